@@ -22,6 +22,7 @@ const quiet = {
   migrations: [],
   faults: [],
   autostarted: [],
+  removesLeftovers: false,
   strikes: [],
 } as const;
 const powerFails: DiskFault = {
@@ -42,6 +43,7 @@ describe("runs in which controllers and hosts fail while disks move", () => {
       expect(violations).toEqual([]);
       for (const outcome of ["completed", "failed", "cancelled", "refused"])
         expect(metrics.outcomes[`disk ${outcome}`]).toBeGreaterThan(0);
+      expect(metrics.outcomes["leftover removed"]).toBeGreaterThan(0);
     },
     timeoutMs,
   );
@@ -70,6 +72,14 @@ describe("runs in which controllers and hosts fail while disks move", () => {
     },
     timeoutMs,
   );
+
+  it("end although the guest writes as fast as its disk is copied, wherever the controller is killed", async () => {
+    const spec = clusterOf({ ...vm1, disks: [{ target: "vda", isBusy: true }] });
+    const run = await diskRun(1, { ...quiet, spec });
+    expect([run.violations, run.outcomes]).toEqual([[], { "disk completed": 1 }]);
+    for (let number = 5; number <= 8; number += 1)
+      expect([number, await lawsOf({ spec, strikes: [{ kind: "record", number }] })]).toEqual([number, []]);
+  });
 
   it("list the old image if a person moves the disk again during the switch", async () => {
     const at = { call: "switch-disk", when: "after" } as const;
@@ -116,5 +126,18 @@ describe("runs in which controllers and hosts fail while disks move", () => {
     const removed: DiskFault = { kind: "removed", vm: "vm1", forMs: 0, at: { ms: 20_000 }, lagMs: 0 };
     expect(await lawsOf({ faults: [removed] })).toContain("removed-in-use");
     expect(await lawsOf({ forgetsLeftovers: true })).toEqual(["left-over"]);
+  });
+
+  it.each([
+    ["snapshots", { snapshots: 2 }],
+    ["checkpoints", { checkpoints: 2 }],
+  ])("detect %s that a disk move or a migration loses", async (kind, described) => {
+    const spec = clusterOf({ ...vm1, ...described });
+    const toRaw = { ...move, format: "raw" } as const;
+    expect(await lawsOf({ spec, moves: [toRaw] })).toEqual([]);
+    expect(await lawsOf({ spec, moves: [{ ...toRaw, accept: [`disk-${kind}`] }] })).toEqual(["lost-description"]);
+    const migrated = { spec, moves: [], migrations: [{ vm: "vm1", target: "h2", afterMs: 100 }] };
+    expect(await lawsOf(migrated)).toEqual([]);
+    expect(await lawsOf({ ...migrated, forgetsDescriptions: true })).toEqual(["lost-description"]);
   });
 });

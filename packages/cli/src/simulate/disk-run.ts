@@ -5,6 +5,7 @@
  * Invariants in addition to those that the simulator checks at every instant (`stale-disk`, `split-disk`,
  * `removed-in-use`, `wrong-disk`, `runs-twice`):
  * - `left-over`: at the end nobody uses an image, and it is not listed as left behind.
+ * - `lost-description`: the host of a VM does not know a snapshot or checkpoint, or a disk move has lost its data.
  * - `untrue`: the record of a disk's last move names another image than the VM uses.
  * - `down`: at the end a VM is off or paused, although nothing prevents it from running.
  * - `unsettled`: at the end a disk move is unfinished.
@@ -28,6 +29,8 @@ export interface DiskRunChanges extends Partial<DiskStage> {
   readonly strikes?: readonly Strike[];
   /** The controller does not record the images that disk moves leave behind, to test the invariants. */
   readonly forgetsLeftovers?: boolean;
+  /** The journal loses the snapshots and checkpoints that a migration carries, to test the invariants. */
+  readonly forgetsDescriptions?: boolean;
 }
 
 export async function diskRun(seed: number, changes: DiskRunChanges = {}): Promise<CrashRun> {
@@ -87,6 +90,7 @@ class Run {
     }
     const { service } = await this.#begin(store, undefined, () => undefined);
     await this.#settle(store);
+    await this.#removeLeftovers(service, store);
     await service.stop(AbortSignal.abort());
     return await this.#judge(store);
   }
@@ -98,9 +102,10 @@ class Run {
   ): Promise<{ readonly process: SimulatedProcess; readonly service: Service }> {
     const { process, watch } = this.#run.nextController(this.#cluster, strike, onDeath);
     this.#cluster.hooks.onCall = (call) => this.#onCall(call, process, watch);
+    const watched = this.#watchedStore(store, process, watch);
     const service = new Service({
       world: process.world,
-      store: this.#watchedStore(store, process, watch),
+      store: watched,
       as: "service",
       observeIntervalMs: limits.simulatedObserveMs,
       maxMoves: limits.simulatedMoves,
@@ -109,6 +114,7 @@ class Run {
     const life = service.start().then(() => {
       service.vms.keepDefinitions(never());
       void this.#operate(service, process);
+      void this.#tidy(service, watched, process);
     });
     life.catch((error: unknown) => {
       if (process.isAlive) this.#run.violate("unsettled", `a controller failed: ${messageOf(error)}`);
@@ -124,6 +130,9 @@ class Run {
       },
       putLeftover: ({ id }) => {
         if (this.#changes.forgetsLeftovers === true) void store.disks.removeLeftover(id);
+      },
+      putCarried: ({ move }) => {
+        if (this.#changes.forgetsDescriptions === true) void store.journal.removeCarried(move);
       },
     });
   }
@@ -237,6 +246,27 @@ class Run {
     }
   }
 
+  async #tidy(service: Service, store: Store, process: SimulatedProcess): Promise<void> {
+    while (process.isAlive && this.#stage.removesLeftovers) {
+      await process.world.clock.sleep(tidyMs, never());
+      await this.#removeLeftovers(service, store);
+    }
+  }
+
+  /** The operator checks nothing, so only the controller's checks protect the images. */
+  async #removeLeftovers({ storage }: Service, { disks }: Store): Promise<void> {
+    if (!this.#stage.removesLeftovers) return;
+    for (const { id, path } of await disks.leftovers())
+      try {
+        await storage.removeLeftover(id, "ann", never());
+        this.#run.tell(`ann deletes ${path}`);
+        this.#run.outcomes["leftover removed"] = (this.#run.outcomes["leftover removed"] ?? 0) + 1;
+      } catch (error) {
+        if (!(error instanceof TrunklineError)) throw error;
+        this.#run.tell(`refused: ${error.message}`);
+      }
+  }
+
   async #settle(store: OpenStore): Promise<void> {
     const untilMs = this.#clock.nowMs() + limits.simulatedSettleMs;
     do await this.#clock.sleep(limits.simulatedObserveMs, never());
@@ -279,12 +309,29 @@ class Run {
     for (const { name } of this.#cluster.vms)
       if (this.#cluster.runningOn(name).length === 0 && !doubtful.has(name))
         this.#run.violate("down", `${name} does not run: ${this.#cluster.copiesOf(name).join(", ") || "off"}`);
+    this.#judgeDescriptions(moves);
     const left = new Set((await disks.leftovers()).map(({ path }) => path));
     const open = moves.filter(isInDoubt).flatMap(({ request: { plan } }) => [plan.from.path, plan.to.path]);
     for (const { host, path } of this.#cluster.unusedImages())
       if (!left.has(path) && !open.includes(path) && !this.#foreign.has(path))
         this.#run.violate("left-over", `${path} on ${host} is unused, but not listed as left behind`);
     return moves.length;
+  }
+
+  /** Snapshots are in the first image of vda. The bitmaps of checkpoints survive only copies to qcow2. */
+  #judgeDescriptions(moves: readonly JournalDiskMove[]): void {
+    for (const { name, snapshots = 0, checkpoints = 0 } of this.#stage.spec.vms) {
+      for (const lost of this.#cluster.lostDescriptions(name))
+        this.#run.violate("lost-description", `${name}: ${lost}`);
+      for (const { request, report } of moves) {
+        const { vmName, disk, plan } = request;
+        if (vmName !== name || report?.uses !== plan.to.path || report.outcome === "refused") continue;
+        if (snapshots > 0 && disk === "vda")
+          this.#run.violate("lost-description", `${name}: ${plan.to.path} does not contain the snapshots`);
+        if (checkpoints > 0 && plan.from.format !== "raw" && plan.to.format === "raw")
+          this.#run.violate("lost-description", `${name}: ${plan.to.path} does not contain the checkpoints`);
+      }
+    }
   }
 
   #drawStrikes(): readonly Strike[] {
@@ -316,6 +363,7 @@ function textOf(state: JournalDiskMove["state"]): string {
 }
 
 const lostAnswerRatio = 0.01;
+const tidyMs = 9_000;
 const operatorMs = 15_000;
 const lifeOfControllerMs = 60_000;
 const never = (): AbortSignal => new AbortController().signal;

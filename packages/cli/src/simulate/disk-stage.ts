@@ -24,6 +24,7 @@ export interface PlannedDiskMove {
   readonly afterMs: number;
   readonly pause: boolean;
   readonly format?: "qcow2" | "raw";
+  readonly accept?: readonly string[];
   readonly cancelledAfterMs?: number;
 }
 
@@ -34,6 +35,8 @@ export interface DiskStage {
   readonly faults: readonly DiskFault[];
   /** VMs that their hosts start after a loss of power, before anybody asks. */
   readonly autostarted: readonly string[];
+  /** The operator asks to delete all images that are left behind, again and again. */
+  readonly removesLeftovers: boolean;
 }
 
 export const callsOfDisks = [
@@ -57,9 +60,12 @@ export function diskStage(random: SeededRandom): DiskStage {
   const vms = names.map((name): VmSpec => {
     const disks = ["vda", ...(random.next() < 0.4 ? ["vdb"] : [])].map((target): DiskSpec => {
       const capacityMiB = 1_024 * (1 + random.below(8));
-      return { target, pool: oneOf(pools), capacityMiB, heldMiB: Math.ceil(capacityMiB * random.next()) };
+      const heldMiB = Math.ceil(capacityMiB * random.next());
+      return { target, pool: oneOf(pools), capacityMiB, heldMiB, isBusy: random.next() < 0.15 };
     });
-    return { name, host: oneOf(hosts), memoryMiB: 512, workingSetMiB: 16, dirtyRateBps: 20e6, persistent: true, disks };
+    const memory = { memoryMiB: 512, workingSetMiB: 16, dirtyRateBps: 20e6 };
+    const described = { snapshots: random.next() < 0.15 ? 2 : 0, checkpoints: random.next() < 0.25 ? 2 : 0 };
+    return { name, host: oneOf(hosts), ...memory, ...described, persistent: true, disks };
   });
   const moves = Array.from({ length: 1 + random.below(4) }, (): PlannedDiskMove => {
     const { name, disks = [] } = oneOf(vms);
@@ -108,5 +114,6 @@ export function diskStage(random: SeededRandom): DiskStage {
     })),
     // Without a pause, a host that starts the VM by itself may take the old image. `disk move --no-pause` accepts this.
     autostarted: names.filter((name) => !hurried.has(name) && random.next() < 0.5),
+    removesLeftovers: random.next() < 0.5,
   };
 }

@@ -59,7 +59,8 @@ export class DiskEffects {
         });
       case "start-copy":
         return await this.#try("copy-started", async () => {
-          const { to, capacityBytes, synchronousWrites } = plan;
+          const { to, capacityBytes } = plan;
+          const { synchronousWrites } = effect;
           await this.#host.startDiskCopy({ vm, target: disk, to, capacityBytes, rateBps, synchronousWrites }, signal);
         });
       case "look":

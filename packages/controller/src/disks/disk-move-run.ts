@@ -9,6 +9,7 @@ import type { DiskEffectsOptions } from "./disk-move-effects.ts";
 import type { JudgedDiskMove } from "./disk-move-judge.ts";
 import { diskMoveReport } from "./disk-move-report.ts";
 import { DiskRoomWatch } from "./disk-room-watch.ts";
+import { DiskWriteWatch } from "./disk-write-watch.ts";
 
 export interface DiskMoveRunOptions extends Omit<DiskEffectsOptions, "request" | "copies"> {
   readonly move: JournalDiskMove;
@@ -21,6 +22,7 @@ export class DiskMoveRun {
   readonly #options: DiskMoveRunOptions;
   readonly #effects: DiskEffects;
   readonly #room: DiskRoomWatch;
+  readonly #writes: DiskWriteWatch;
   readonly #pace: DiskCopyPace;
   #progress: DiskCopyProgress | undefined;
   #cancel: (DiskMoveEvent & { readonly kind: "cancel-requested" }) | undefined;
@@ -36,6 +38,7 @@ export class DiskMoveRun {
     };
     this.#effects = new DiskEffects({ ...options, request: move.request, copies });
     this.#room = new DiskRoomWatch(options.world, move.request);
+    this.#writes = new DiskWriteWatch(options.world, move.request);
   }
 
   /** @returns false if the VM may already use the new image. */
@@ -66,6 +69,7 @@ export class DiskMoveRun {
         const failure = await this.#room.look(this.#options.signal);
         if (failure !== undefined) this.cancel(failure);
         await this.#pace.look(this.#progress, this.#options.signal);
+        if (await this.#writes.look(this.#progress, this.#options.signal)) await this.#take({ kind: "outrun" });
       }
       if (this.#cancel !== undefined) {
         const cancel = this.#cancel;
@@ -93,13 +97,15 @@ export class DiskMoveRun {
     if (state !== this.move.state) {
       const { world, store, judged } = this.#options;
       const at = world.clock.timestamp();
-      const { request } = this.move;
+      const asked = this.move.request;
+      const isSynchronous = "synchronousWrites" in state && state.synchronousWrites === "used";
+      const request = isSynchronous ? { ...asked, plan: { ...asked.plan, synchronousWrites: true } } : asked;
       const steps = [...this.move.steps, { at, event: event.kind, phase: state.phase }];
       const { pauseMs } = this.#effects;
       const { fullSpeedMs } = this.#pace;
       const told = { request, state, judged, steps, pauseMs, fullSpeedMs };
       const report = isDiskMoveOver(state) ? diskMoveReport(told) : null;
-      const next = { ...this.move, state, steps, changedAt: at, report };
+      const next = { ...this.move, request, state, steps, changedAt: at, report };
       await store.disks.putMove(next);
       this.move = next;
     }

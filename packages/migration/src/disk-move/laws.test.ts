@@ -24,6 +24,7 @@ const anyEvent: fc.Arbitrary<DiskMoveEvent> = fc.oneof(
   fc.record({
     kind: fc.constantFrom(
       "cancel-requested" as const,
+      "outrun" as const,
       "made" as const,
       "copy-started" as const,
       "tried" as const,
@@ -66,6 +67,7 @@ const anyState: fc.Arbitrary<DiskMoveState> = fc.oneof(
       failure: fc.option(failure, { nil: null }),
       uses: fc.constantFrom("old" as const, "new" as const, "unknown" as const),
       why: fc.option(text, { nil: null }),
+      synchronousWrites: fc.constantFrom(undefined, "due" as const, "used" as const),
     }),
   },
 );
@@ -92,6 +94,10 @@ const laws: Readonly<Record<string, Law>> = {
   "removes only images that it created and that no guest has used": (state, _, taken) =>
     !taken.effects.some((effect) => effect.kind === "clean" && effect.removes) ||
     ("volume" in state && state.volume === "ours" && state.newest !== "new" && state.newest !== "either"),
+  "copies again only once, and only into an image that no guest has used": (state, event, taken) =>
+    effectOf(taken) !== "start-copy" ||
+    seen(event) === undefined ||
+    ("newest" in state && state.newest === "old" && state.synchronousWrites === "due" && seen(event)?.live === "old"),
   "resumes only a guest that it has paused": (state, _, taken) =>
     effectOf(taken) !== "resume" || ("isPausedByUs" in state && state.isPausedByUs),
   "completes only if the guest or its next start uses the new image": (state, event, taken) =>

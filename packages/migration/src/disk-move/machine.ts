@@ -69,6 +69,10 @@ function underWay(state: DiskMoveUnderWay, event: DiskMoveEvent): DiskMoveTurn {
     case "cancel-requested":
       if (state.cancelRequested || !isDiskMoveCancellable(state)) return to(state);
       return to({ ...state, cancelRequested: true, failure: event.failure ?? null });
+    case "outrun":
+      return to(
+        isCopying(state) && state.synchronousWrites === undefined ? { ...state, synchronousWrites: "due" } : state,
+      );
     case "made":
       if (state.phase !== "preparing" || state.volume !== "maybe") return to(state);
       return to({ ...state, volume: "ours" }, state.cancelRequested ? lookNow : { kind: "start-copy" });
@@ -127,6 +131,11 @@ function judge(before: DiskMoveUnderWay, sight: DiskSight): DiskMoveTurn {
     }
     case "stayed": {
       if (state.isPausedByUs) return to({ ...state, newest: "old" }, { kind: "resume" });
+      if (beginsAgain(state, sight))
+        return to(
+          { ...state, phase: "preparing", synchronousWrites: "used", why: null },
+          { kind: "start-copy", synchronousWrites: true },
+        );
       const failure = state.failure ?? (state.cancelRequested ? null : ended(verdict.why));
       return clean({ ...state, uses: "old", failure }, verdict.mayRemove);
     }
@@ -140,6 +149,7 @@ function duringCopy(before: DiskMoveUnderWay, isReady: boolean, sight: DiskSight
   const state = { ...before, newest: "old", why: before.phase === "unsettled" ? null : before.why } as const;
   if (state.isPausedByUs) return to(state, { kind: "resume" });
   if (state.cancelRequested || state.failure !== null) return to({ ...state, phase: "copying" }, { kind: "end-copy" });
+  if (!isReady && state.synchronousWrites === "due") return to({ ...state, phase: "copying" }, { kind: "end-copy" });
   if (!isReady) return to(isCopying(before) ? before : { ...state, phase: "copying" }, lookSoon);
   if (state.attempt >= limits.diskSwitchAttempts) {
     const why = state.why ?? "the host reported no reason";
@@ -153,6 +163,15 @@ function duringCopy(before: DiskMoveUnderWay, isReady: boolean, sight: DiskSight
 }
 
 const isCopying = ({ phase, newest }: DiskMoveUnderWay): boolean => phase === "copying" && newest === "old";
+
+/** Only an image that no guest has used is overwritten. */
+const beginsAgain = (state: DiskMoveUnderWay, sight: DiskSight): boolean =>
+  state.synchronousWrites === "due" &&
+  isCopying(state) &&
+  !state.cancelRequested &&
+  state.failure === null &&
+  sight.kind === "present" &&
+  sight.power !== "off";
 
 const clean = (state: DiskMoveUnderWay, mayRemove: boolean): DiskMoveTurn =>
   to({ ...state, phase: "cleaning", why: null }, { kind: "clean", removes: mayRemove && state.volume === "ours" });

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { nextCopyRate, scheduledRate } from "./pace.ts";
+import { isOutrun, nextCopyRate, scheduledRate } from "./pace.ts";
 
 const look = { flushMs: 5, usualFlushMs: 6, copiedBps: 1.5e9, limitBps: undefined, askedBps: undefined } as const;
 
@@ -35,4 +35,13 @@ it("a copy that is ahead of its prediction slows down by at most 2 s", () => {
   expect(nextCopyRate({ ...look, scheduledBps: scheduledRate(schedule) })).toBe(1.6e9);
   expect(scheduledRate({ ...schedule, predictedMs: 60_000 })).toBe(Math.round(8e12 / 6_000));
   expect(nextCopyRate({ ...look, scheduledBps: scheduledRate({ ...schedule, elapsedMs: 6_000 }) })).toBeUndefined();
+});
+
+it("a copy begins again only if the guest rewrites most of it, and a new copy would end sooner", () => {
+  const period = { copiedBytes: 100, rewrittenBytes: 80, remainingBytes: 500, allocatedBytes: 1_000 };
+  expect(isOutrun(period)).toBe(true);
+  expect(isOutrun({ ...period, rewrittenBytes: 70 })).toBe(false);
+  expect(isOutrun({ ...period, remainingBytes: 100 })).toBe(false);
+  expect(isOutrun({ ...period, remainingBytes: 1, rewrittenBytes: 100 })).toBe(true);
+  expect(isOutrun({ ...period, copiedBytes: 0 })).toBe(false);
 });

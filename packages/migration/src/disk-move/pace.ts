@@ -10,6 +10,11 @@ const limits = {
   leastRatio: 0.6,
   reserveMs: 2_000,
   reserveRatio: 0.3,
+  /** A copy hardly advances if the guest writes more than this part of the copied data again. */
+  outrunRatio: 0.7,
+  outrunMs: 10_000,
+  /** Long copies are observed for this part of their duration, so that a burst of writes does not discard them. */
+  outrunShare: 0.25,
 } as const;
 
 export interface DiskCopyLook {
@@ -44,6 +49,24 @@ export const copyReserveMs = (fullSpeedMs: number): number =>
 /** The first second of a copy may be faster than the rest, which then shows in its duration. */
 export const neededCopyMs = (copyMs: number, fullSpeedMs = copyMs): number =>
   Math.max(1, fullSpeedMs, copyMs - limits.reserveMs);
+
+/** Progress of a copy during a period. QEMU adds the data that the guest writes again to the total. */
+export interface DiskCopyPeriod {
+  readonly copiedBytes: number;
+  readonly rewrittenBytes: number;
+  readonly remainingBytes: number;
+  /** Data that a new copy would have to copy. */
+  readonly allocatedBytes: number;
+}
+
+/** Length of the next period for `isOutrun`. */
+export const outrunPeriodMs = (elapsedMs: number): number => Math.max(limits.outrunMs, limits.outrunShare * elapsedMs);
+
+/** True if a new copy with synchronous writes would end sooner than this one. */
+export function isOutrun({ copiedBytes, rewrittenBytes, remainingBytes, allocatedBytes }: DiskCopyPeriod): boolean {
+  if (copiedBytes <= 0 || rewrittenBytes <= limits.outrunRatio * copiedBytes) return false;
+  return remainingBytes * copiedBytes >= allocatedBytes * (copiedBytes - rewrittenBytes);
+}
 
 export function nextCopyRate(look: DiskCopyLook): number | undefined {
   const { flushMs, usualFlushMs = 0, copiedBps, limitBps } = look;

@@ -57,7 +57,7 @@ function speedOf({
   measured,
 }: FinishedDiskMove): readonly { readonly bytesPerS: number; readonly restMs: number }[] {
   const { copyMs = 0, moveMs = 0, fullSpeedMs } = measured ?? {};
-  if (copyMs <= 0 || plan.allocatedBytes < usual.leastBytes) return [];
+  if (copyMs <= 0 || plan.allocatedBytes < usual.leastBytes || plan.synchronousWrites === true) return [];
   const neededMs = neededCopyMs(copyMs, fullSpeedMs);
   return [{ bytesPerS: (1_000 * plan.allocatedBytes) / neededMs, restMs: Math.max(0, moveMs - copyMs) }];
 }

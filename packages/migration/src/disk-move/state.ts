@@ -35,6 +35,8 @@ export interface DiskMoveUnderWay {
   readonly why: string | null;
   /** While `unsettled`: the VM is off, and a person must choose the image for its next start. */
   readonly needsPerson?: boolean;
+  /** `due`: the copy is ended, and then begins again with synchronous writes. `used`: it has begun again. */
+  readonly synchronousWrites?: "due" | "used";
 }
 
 export type ImageName = "old" | "new" | "other" | "none";
@@ -55,6 +57,8 @@ export type DiskMoveEvent =
   | { readonly kind: "start"; readonly volume: "new" | "given"; readonly pauses: boolean }
   | { readonly kind: "refused"; readonly failure: MoveFailure }
   | { readonly kind: "cancel-requested"; readonly failure?: MoveFailure }
+  /** The guest writes so fast that the copy may never end. */
+  | { readonly kind: "outrun" }
   | { readonly kind: "made" }
   | { readonly kind: "copy-started" }
   /** `isCertain`: the host reported the error, so the call had no effect. */
@@ -69,7 +73,7 @@ export type DiskMoveEvent =
 
 export type DiskMoveEffect =
   | { readonly kind: "make-volume" }
-  | { readonly kind: "start-copy" }
+  | { readonly kind: "start-copy"; readonly synchronousWrites?: true }
   | { readonly kind: "look"; readonly afterMs: number }
   | { readonly kind: "end-copy" }
   | { readonly kind: "switch"; readonly pauses: boolean }

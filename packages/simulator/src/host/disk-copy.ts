@@ -37,6 +37,8 @@ interface CopyPlan {
   readonly to: DiskImageRef;
   readonly image: DiskImage;
   readonly rateBps: number | undefined;
+  /** The guest writes as fast as the copy proceeds, and its writes do not wait for the new image. */
+  readonly isOutrun: boolean;
   readonly onChange: (change: "ready" | "failed") => void;
 }
 
@@ -63,10 +65,15 @@ export class DiskCopy {
   progress(): { readonly copiedBytes: number; readonly totalBytes: number } {
     const totalBytes = this.#plan.from.capacityBytes;
     if (this.isReady) return { copiedBytes: totalBytes, totalBytes };
+    if (this.#plan.isOutrun && this.#ratio >= 1 - tolerance) {
+      const rewrittenBytes = Math.floor(((this.#plan.shared.timers.nowMs() - this.#sinceMs) * pace.diskBps) / 8_000);
+      return { copiedBytes: totalBytes - 1 + rewrittenBytes, totalBytes: totalBytes + rewrittenBytes };
+    }
     return { copiedBytes: Math.min(totalBytes - 1, Math.floor(totalBytes * this.#ratioNow())), totalBytes };
   }
 
   limit(rateBps: number): void {
+    if (this.#plan.isOutrun && this.#ratio >= 1 - tolerance) return;
     this.#settle();
     this.#rateBps = rateBps;
     if (!this.isReady) this.#next();
@@ -94,7 +101,7 @@ export class DiskCopy {
     }
     image.heldBytes += Math.max(0, grownBytes);
     if (this.#ratio < 1 - tolerance) this.#next();
-    else {
+    else if (!this.#plan.isOutrun) {
       this.isReady = true;
       this.#plan.onChange("ready");
     }

@@ -91,6 +91,8 @@ export interface DiskSpec {
   readonly capacityMiB?: number;
   readonly heldMiB?: number;
   readonly isShareable?: boolean;
+  /** The guest writes as fast as a copy of the disk proceeds. */
+  readonly isBusy?: boolean;
   /** Another VM whose first disk this is. */
   readonly sharedWith?: string;
 }

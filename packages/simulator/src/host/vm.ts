@@ -24,6 +24,7 @@ export interface Vm {
   /** Names of the VM's disks by target. VMs that share a disk have the same name for it. */
   readonly diskNames: ReadonlyMap<string, string>;
   readonly sharedDisks: ReadonlySet<string>;
+  readonly busyDisks: ReadonlySet<string>;
   disks: DiskRefs;
   readonly cpuModel: string;
   readonly hostDevices: readonly string[];
@@ -52,6 +53,7 @@ export function vmOf(spec: VmSpec, random: SeededRandom): Vm {
     persistent: spec.persistent ?? true,
     diskNames: new Map(disks.map((disk) => [disk.target, disk.sharedWith ?? nameOf(spec, disk)])),
     sharedDisks: new Set(disks.flatMap(({ target, isShareable }) => (isShareable === true ? [target] : []))),
+    busyDisks: new Set(disks.flatMap(({ target, isBusy }) => (isBusy === true ? [target] : []))),
     disks: new Map(disks.map((disk) => [disk.target, refOf(spec, disk)])),
     cpuModel: spec.cpuModel ?? "qemu64",
     hostDevices: spec.hostDevices ?? [],

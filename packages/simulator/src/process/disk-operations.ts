@@ -41,7 +41,8 @@ export function startDiskCopy(host: Host, order: DiskCopyOrder, answer: Answer<u
       if (change === "failed") live.copy = undefined;
       host.emit({ kind: "disks-changed", vm, why: `the copy of its disk ${target} is ${change}` });
     };
-    live.copy = new DiskCopy({ shared, spec, from: live.image, to, image, rateBps, onChange });
+    const isOutrun = copy.vm.busyDisks.has(target) && order.synchronousWrites !== true;
+    live.copy = new DiskCopy({ shared, spec, from: live.image, to, image, rateBps, isOutrun, onChange });
     answer.done(undefined);
   }
 }

@@ -4,12 +4,12 @@
  */
 import { storeWith } from "@trunkline/ports";
 import type { HostName, HostRecord } from "@trunkline/model";
-import type { DiskRecords, Intents, Store } from "@trunkline/ports";
+import type { DiskRecords, Intents, Journal, Store } from "@trunkline/ports";
 import type { SimulatedProcess } from "../cluster/cluster.ts";
 
 /** Called with the written value before the write returns. */
 export type Watched = { readonly [K in keyof Parts]?: (value: Parameters<Parts[K]>[0]) => void };
-type Parts = Intents & DiskRecords;
+type Parts = Intents & DiskRecords & Pick<Journal, "putCarried">;
 
 /**
  * Finds writes that change one part of a host's record. Use one function for all processes of a run.
@@ -27,7 +27,7 @@ export function changesIn<Part extends "standby" | "failure">(part: Part): (reco
 
 export function storeOfLife(store: Store, process: SimulatedProcess, watched: Watched): Store {
   return storeWith(store, {
-    journal: whileAlive(store.journal, process),
+    journal: whileAlive(store.journal, process, watched),
     intents: whileAlive(store.intents, process, watched),
     definitions: whileAlive(store.definitions, process),
     disks: whileAlive(store.disks, process, watched),
