@@ -160,7 +160,7 @@ const launcher = fileURLToPath(new URL("../../../trunkline", import.meta.url));
 const vm = "vm1";
 const disk = "vda";
 const pool = "images";
-/** Predictions use the last three disk moves. */
+/** Predictions use earlier disk moves. */
 const teachingMoves = 3;
 /** As in one-host.yaml. */
 const diskMiB = 2_048;

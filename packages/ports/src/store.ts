@@ -216,6 +216,10 @@ export interface JournalDiskMove {
   readonly createdAt: string;
   readonly changedAt: string;
   readonly report: DiskMoveReport | null;
+  /** Links to network storage that carry the copy, each with the device that sends. */
+  readonly links?: readonly { readonly link: string; readonly from: string }[];
+  /** Rate that the budgets of these links granted. */
+  readonly shareBps?: number;
 }
 
 /** User accounts and credentials. Secrets are stored only as hashes. */

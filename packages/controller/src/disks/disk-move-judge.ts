@@ -51,11 +51,10 @@ export async function judgeDiskMove(
 ): Promise<JudgedDiskMove> {
   const target = await planDiskMove(world, { ...wish, vm }, signal);
   const { plan, pools } = target;
-  const [facts, moves, servers, document] = await Promise.all([
+  const [facts, moves, route] = await Promise.all([
     gatherDiskFacts(world, vm, wish.disk, target, signal),
     store.disks.pageMoves({ host: vm.host, isOver: true, limit: limits.history }),
-    serversOf(world, vm, plan, signal),
-    tell(world.fabricDocument()),
+    routeOf({ world, snapshot }, vm, plan, signal),
   ]);
   const history = moves.flatMap(({ request, report }) =>
     report?.outcome === "completed" ? [{ ...report, plan: request.plan, maxRateBps: request.maxRateBps }] : [],
@@ -66,25 +65,24 @@ export async function judgeDiskMove(
     checks: acceptBlocks(checkDiskMove(facts), accept, by),
     predicted,
     room: facts.room.known ? facts.room.value : null,
-    links: storageLinks({
-      host: vm.host,
-      servers,
-      bps: Math.round((8_000 * predicted.bytes) / Math.max(1, predicted.totalMs)),
-      links: networkOf(snapshot).links,
-      document: document.known ? document.value : undefined,
-    }),
+    links: storageLinks({ ...route, bps: Math.round((8_000 * predicted.bytes) / Math.max(1, predicted.totalMs)) }),
     makesVolume: !isExistingDevice(plan.to, pools),
   };
 }
 
-async function serversOf(
-  world: World,
+/** Storage servers of both images, and the network that leads to them. */
+export async function routeOf(
+  { world, snapshot }: Pick<DiskMoveContext, "world" | "snapshot">,
   { host }: VmObservation,
   { from, to }: DiskMovePlan,
   signal: AbortSignal,
-): Promise<StorageTraffic["servers"]> {
-  const [old, next] = await lookAt(world.shell(host), [dirname(from.path), dirname(to.path)], signal);
-  return { from: serverOf(old), to: serverOf(next) };
+): Promise<Omit<StorageTraffic, "bps">> {
+  const [[old, next], document] = await Promise.all([
+    lookAt(world.shell(host), [dirname(from.path), dirname(to.path)], signal),
+    tell(world.fabricDocument()),
+  ]);
+  const servers = { from: serverOf(old), to: serverOf(next) };
+  return { host, servers, links: networkOf(snapshot).links, document: document.known ? document.value : undefined };
 }
 
 /** `share` is text like `NFS 10.0.0.5:/export`. CephFS lists several monitors. */

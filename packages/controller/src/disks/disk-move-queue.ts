@@ -121,8 +121,8 @@ export class DiskMoveQueue implements OtherWork {
   async limitRate(id: MoveId, maxRateBps: number): Promise<boolean> {
     const running = this.#running.get(id);
     if (running === undefined) return await this.#amend(id, (request) => ({ ...request, maxRateBps }));
-    running.maxRateBps = maxRateBps;
-    await running.run?.limitRate(maxRateBps);
+    running.maxRateBps = Math.min(maxRateBps, running.move.shareBps ?? Infinity);
+    await running.run?.limitRate(running.maxRateBps);
     return true;
   }
 
@@ -186,14 +186,20 @@ export class DiskMoveQueue implements OtherWork {
   }
 
   inFlight(): readonly MoveInFlight[] {
-    return [...this.#running.values()].map(({ move, run }) => this.#claimOf(run?.move ?? move));
+    return [...this.#running.values()].map(({ move, run, maxRateBps }) => ({
+      ...this.#claimOf(run?.move ?? move),
+      maxRateBps,
+    }));
   }
 
-  start(id: MoveId): boolean {
+  start(id: MoveId, rateBps: number | undefined): boolean {
     const waiting = this.#waiting.get(id);
     if (waiting === undefined) return false;
     this.#waiting.delete(id);
-    this.#begin(waiting.move, "start");
+    const { move } = waiting;
+    const isLimitedByLink = rateBps !== undefined && rateBps !== move.request.maxRateBps;
+    const granted = { ...move, request: { ...move.request, maxRateBps: rateBps }, shareBps: rateBps };
+    this.#begin(isLimitedByLink ? granted : move, "start");
     return true;
   }
 
@@ -211,11 +217,12 @@ export class DiskMoveQueue implements OtherWork {
     this.#waiting.set(move.request.id, { move, sequence: this.#count, waitsFor: [] });
   }
 
-  #claimOf({ request, state }: JournalDiskMove): MoveInFlight {
+  #claimOf({ request, state, links = [] }: JournalDiskMove): MoveInFlight {
     const { id, vm, vmName, maxRateBps, plan } = request;
     const host = this.#find(vm)?.host ?? request.host;
-    const pools = isDiskMoveInDoubt(state) ? [] : [plan.from, plan.to].flatMap(({ pool }) => pool ?? []);
-    return { id, vm, vmName, source: host, target: host, maxRateBps, pools };
+    const pools = [plan.from, plan.to].flatMap(({ pool }) => pool ?? []);
+    const used = isDiskMoveInDoubt(state) ? { pools: [] } : { pools, links };
+    return { id, vm, vmName, source: host, target: host, maxRateBps, ...used };
   }
 
   #find(vm: VmId): VmObservation | undefined {

@@ -1,11 +1,11 @@
-import { isDiskMoveCancellable } from "@trunkline/migration";
+import { isDiskMoveCancellable, storageLinks } from "@trunkline/migration";
 import { TrunklineError, isBlocked, moveId } from "@trunkline/model";
 import type { DiskMovePreview, ErrorCode, MoveId } from "@trunkline/model";
 import type { JournalDiskMove, MovePage, Store, World } from "@trunkline/ports";
 import type { ClusterView } from "../cluster-view.ts";
 import { chooseVm } from "../moves/choose-vm.ts";
 import type { MoveEvents } from "../moves/move-events.ts";
-import { judgeDiskMove } from "./disk-move-judge.ts";
+import { judgeDiskMove, routeOf } from "./disk-move-judge.ts";
 import { planDiskMove } from "./disk-move-plan.ts";
 import type { DiskMovePlane, DiskMoveSpec, DiskMoveView } from "./disk-move-plane.ts";
 import type { DiskMoveQueue } from "./disk-move-queue.ts";
@@ -32,6 +32,7 @@ export class DiskMoveRequests implements DiskMovePlane {
     cluster.refuseEarly();
     const vm = chooseVm(cluster.snapshot(), spec.vm, undefined);
     const { plan } = await planDiskMove(world, { ...spec, vm }, signal);
+    const route = await routeOf({ world, snapshot: cluster.snapshot() }, vm, plan, signal);
     const at = world.clock.timestamp();
     const request = this.#requestOf(spec, vm, plan, actor);
     await diskQueue.request({
@@ -41,6 +42,7 @@ export class DiskMoveRequests implements DiskMovePlane {
       createdAt: at,
       changedAt: at,
       report: null,
+      links: storageLinks({ ...route, bps: 0 }).map(({ link, from }) => ({ link, from })),
     });
     return await this.find(request.id);
   }
@@ -124,6 +126,7 @@ export class DiskMoveRequests implements DiskMovePlane {
   }
 
   #viewOf(move: JournalDiskMove): DiskMoveView {
-    return { ...move, ...this.#options.diskQueue.standingOf(move) };
+    const { request, state, steps, createdAt, changedAt, report } = move;
+    return { request, state, steps, createdAt, changedAt, report, ...this.#options.diskQueue.standingOf(move) };
   }
 }

@@ -76,6 +76,7 @@ export class MoveQueue {
   constructor(options: MoveQueueOptions) {
     this.#options = options;
     this.unfinished = options.unfinished;
+    options.rates.leaveRoomFor(() => options.otherWork.inFlight());
     this.#settling = new SettleController({
       ...options,
       journal: options.store.journal,
@@ -287,7 +288,7 @@ export class MoveQueue {
       otherWork.setWaitReasons(id, waitsFor);
     }
     for (const { id, rateBps, remark } of verdict.start) {
-      if (otherWork.start(id)) continue;
+      if (otherWork.start(id, rateBps)) continue;
       const move = this.unfinished.waiting.get(id);
       if (move === undefined) continue;
       if (this.unfinished.admitted().length >= maxMoves) {

@@ -6,6 +6,6 @@ export interface OtherWork {
   waiting(): readonly MoveWaiting[];
   inFlight(): readonly MoveInFlight[];
   /** @returns false if the work has another owner. */
-  start(id: MoveId): boolean;
+  start(id: MoveId, rateBps: number | undefined): boolean;
   setWaitReasons(id: MoveId, waitsFor: readonly WaitReason[]): void;
 }

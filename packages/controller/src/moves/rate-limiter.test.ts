@@ -111,6 +111,20 @@ const settled = async (): Promise<void> => {
   for (let turn = 0; turn < 20; turn += 1) await Promise.resolve();
 };
 
+describe("a disk move on the link of a migration", () => {
+  it("keeps its part of the budget", async () => {
+    const stage = new Stage();
+    stage.begin(user(1), fabricOf({ moveBudget: { rateBps: 40 * MiBps } }));
+    const { id, vm, source } = user(2);
+    const diskMove = { id, vm, vmName: "db", source, target: source, links: [path], maxRateBps: 15 * MiBps };
+    stage.limiter.leaveRoomFor(() => [diskMove]);
+    await stage.measure(2);
+    stage.limiter.leaveRoomFor(() => []);
+    await stage.measure(2);
+    expect(stage.changes).toEqual(["1 to 25", "1 to 40"]);
+  });
+});
+
 describe("a rate limit that is changed during a migration", () => {
   it("applies from the next measurement, even on a path without a limit", async () => {
     const stage = new Stage();

@@ -10,6 +10,7 @@
 import { indexFabric, linkId, linkLoads } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
 import { LinkYield, rateStepBps, shareRates } from "@trunkline/scheduler";
+import type { MoveInFlight } from "@trunkline/scheduler";
 import type { HostName, LinkTraffic, MoveId } from "@trunkline/model";
 import type { PortCounters, World } from "@trunkline/ports";
 import { sentBytes } from "./sent-bytes.ts";
@@ -56,9 +57,15 @@ export class RateLimiter implements RateOffers {
   readonly #links = new Map<string, BoundLink>();
   readonly #over = new AbortController();
   #isLooking = false;
+  #diskMoves: () => readonly MoveInFlight[] = () => [];
 
   constructor(world: World) {
     this.#world = world;
+  }
+
+  /** Disk moves keep the rates that they were granted. Migrations share the rest of a link's budget. */
+  leaveRoomFor(diskMoves: () => readonly MoveInFlight[]): void {
+    this.#diskMoves = diskMoves;
   }
 
   offerBps(move: LinkUser, fabric: Fabric): number | undefined {
@@ -222,11 +229,17 @@ export class RateLimiter implements RateOffers {
   }
 
   #shares(moves: readonly LinkUser[]): ReadonlyMap<MoveId, number> {
+    const diskMoves = this.#diskMoves();
+    const grantedBps = (direction: string): number =>
+      diskMoves
+        .filter(({ links = [] }) => links.some((path) => directionOf(path) === direction))
+        .reduce((sum, { maxRateBps = 0 }) => sum + maxRateBps, 0);
     const left = new Map(
       [...this.#links].map(([direction, { yielding, capacityBps, budgetBps, owedBps, isQueued }]) => [
         direction,
         Math.min(
           isQueued ? (capacityBps ?? Infinity) : (yielding?.allowedBps ?? Infinity) + owedBps,
+          Math.max(rateStepBps, (budgetBps ?? Infinity) - grantedBps(direction)),
           budgetBps ?? Infinity,
         ),
       ]),

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { isOutrun, nextCopyRate, scheduledRate } from "./pace.ts";
+import { copyReserveMs, isOutrun, nextCopyRate, scheduledRate } from "./pace.ts";
 
 const look = { flushMs: 5, usualFlushMs: 6, copiedBps: 1.5e9, limitBps: undefined, askedBps: undefined } as const;
 
@@ -44,4 +44,8 @@ it("a copy begins again only if the guest rewrites most of it, and a new copy wo
   expect(isOutrun({ ...period, remainingBytes: 100 })).toBe(false);
   expect(isOutrun({ ...period, remainingBytes: 1, rewrittenBytes: 100 })).toBe(true);
   expect(isOutrun({ ...period, copiedBytes: 0 })).toBe(false);
+});
+
+it("only a copy that is long enough to be slowed down is predicted with a reserve", () => {
+  expect([1_000, 4_000, 60_000].map(copyReserveMs)).toEqual([0, 1_200, 2_000]);
 });

@@ -10,6 +10,8 @@ const limits = {
   leastRatio: 0.6,
   reserveMs: 2_000,
   reserveRatio: 0.3,
+  /** The speed of a copy is known after two queries of its progress, so a shorter copy never slows down. */
+  pacedMs: 3_000,
   /** A copy hardly advances if the guest writes more than this part of the copied data again. */
   outrunRatio: 0.7,
   outrunMs: 10_000,
@@ -44,7 +46,7 @@ export function scheduledRate({ predictedMs, fullSpeedMs, elapsedMs, remainingBy
 
 /** Copies are predicted to take this much longer than at full speed, so that most of them end in time. */
 export const copyReserveMs = (fullSpeedMs: number): number =>
-  Math.min(limits.reserveMs, limits.reserveRatio * fullSpeedMs);
+  fullSpeedMs < limits.pacedMs ? 0 : Math.min(limits.reserveMs, limits.reserveRatio * fullSpeedMs);
 
 /** The first second of a copy may be faster than the rest, which then shows in its duration. */
 export const neededCopyMs = (copyMs: number, fullSpeedMs = copyMs): number =>

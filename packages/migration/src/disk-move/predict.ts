@@ -6,7 +6,7 @@ const usual = {
   bytesPerS: 200 * 2 ** 20,
   pauseMs: 200,
   restMs: 2_000,
-  moves: 3,
+  moves: 5,
   /** Copies of less data take about as long as an empty one, so they do not show the speed of the storage. */
   leastBytes: 256 * 2 ** 20,
 } as const;

@@ -5,6 +5,7 @@
  * INVARIANT: no move is admitted beyond a budget's slots or rate. Running moves may exceed them, because budgets can be
  * lowered at any time.
  */
+import { linkId } from "@trunkline/fabric";
 import type { MigrationPath, PathFinder } from "@trunkline/fabric";
 import type { HostName, Network, NetworkLink, MoveRequest } from "@trunkline/model";
 import { limits, rateStepBps } from "../limits.ts";
@@ -12,6 +13,8 @@ import { limits, rateStepBps } from "../limits.ts";
 export interface MoveClaim extends Pick<MoveRequest, "id" | "vm" | "vmName" | "source" | "target" | "maxRateBps"> {
   /** Set for a disk move, which stays on its host: the storage pools that it reads and writes. */
   readonly pools?: readonly string[];
+  /** Links between the host of a disk move and its network storage, each with the device that sends. */
+  readonly links?: readonly { readonly link: string; readonly from: string }[];
 }
 
 export interface Budget {
@@ -37,6 +40,7 @@ export interface Claim {
 export class Ledger {
   readonly #hosts: ReadonlyMap<string, Network["hosts"][number]>;
   readonly #hasBudgets: boolean;
+  readonly #links: readonly NetworkLink[];
   readonly #pathOf: PathFinder;
   readonly #into = new Map<string, Budget>();
   readonly #out = new Map<string, Budget>();
@@ -46,11 +50,12 @@ export class Ledger {
   constructor({ hosts, links }: Network, pathOf: PathFinder) {
     this.#hosts = new Map(hosts.map((host) => [host.name, host]));
     this.#hasBudgets = links.some(hasBudget);
+    this.#links = links;
     this.#pathOf = pathOf;
   }
 
   claimOf(move: MoveClaim): Claim {
-    if (move.pools !== undefined) return this.#diskClaim(move.source, move.pools, move.maxRateBps);
+    if (move.pools !== undefined) return this.#diskClaim(move);
     const out = this.#hostBudget("host-out", move.source);
     const into = this.#hostBudget("host-in", move.target);
     const path: MigrationPath | undefined = !this.#hasBudgets ? undefined : this.#pathOf(move.source, move.target);
@@ -69,11 +74,17 @@ export class Ledger {
     return { budgets, rateBps: Number.isFinite(rateBps) ? rateBps : undefined, remark };
   }
 
-  #diskClaim(host: HostName, pools: readonly string[], rateBps: number | undefined): Claim {
+  #diskClaim({ source: host, pools = [], links = [], maxRateBps = Infinity }: MoveClaim): Claim {
     const budget = (kind: "disks" | "pool", subject: string, slots: number): Budget =>
       remembered(this.#disks, `${kind} ${subject}`, () => emptyBudget(kind, subject, slots, {}));
     const ofPools = [...new Set(pools)].map((pool) => budget("pool", `${pool} on ${host}`, limits.poolCopies));
-    return { budgets: [budget("disks", host, limits.hostCopies), ...ofPools], rateBps, remark: undefined };
+    const ofLinks = (this.#hasBudgets ? links : []).flatMap(({ link: id, from }) => {
+      const link = this.#links.find((one) => linkId(one) === id);
+      return (link && this.#linkBudget(id, link, from)) ?? [];
+    });
+    const rateBps = Math.min(maxRateBps, ...ofLinks.map(({ shareBps }) => shareBps));
+    const budgets = [budget("disks", host, limits.hostCopies), ...ofPools, ...new Set(ofLinks)];
+    return { budgets, rateBps: Number.isFinite(rateBps) ? rateBps : undefined, remark: undefined };
   }
 
   #hostBudget(kind: "host-out" | "host-in", host: HostName): Budget {
