@@ -30,6 +30,9 @@ export class VirtualClock implements Clock, Timers {
   readonly #heap: Timer[] = [];
   #nowMs = 0;
   #order = 0;
+  #stamp = { ms: -1, text: "" };
+  /** One error for each duration. Nearly every deadline expires unnoticed, and a stack trace takes long to record. */
+  readonly #timeouts = new Map<number, Error>();
 
   constructor({ epoch = "2026-01-01T00:00:00.000Z", turn = eventLoopTurns() }: VirtualClockOptions = {}) {
     this.#epochMs = Date.parse(epoch);
@@ -41,7 +44,9 @@ export class VirtualClock implements Clock, Timers {
   }
 
   timestamp(): string {
-    return new Date(this.#epochMs + Math.floor(this.#nowMs)).toISOString();
+    const ms = Math.floor(this.#nowMs);
+    if (ms !== this.#stamp.ms) this.#stamp = { ms, text: new Date(this.#epochMs + ms).toISOString() };
+    return this.#stamp.text;
   }
 
   async sleep(ms: number, signal: AbortSignal): Promise<void> {
@@ -62,7 +67,9 @@ export class VirtualClock implements Clock, Timers {
   deadline(ms: number): AbortSignal {
     const controller = new AbortController();
     this.after(ms, () => {
-      controller.abort(timeoutError(ms));
+      const error = this.#timeouts.get(ms) ?? timeoutError(ms);
+      if (Number.isInteger(ms)) this.#timeouts.set(ms, error);
+      controller.abort(error);
     });
     return controller.signal;
   }
