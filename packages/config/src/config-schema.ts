@@ -191,7 +191,8 @@ export const configSchema = z
         hours: hours("When a host may leave service for its update; empty: always."),
         timeZone: timeZone(),
         installMs: whole(60_000, 86_400_000, 3_600_000, "Time for an installation."),
-        bootMs: whole(60_000, 7_200_000, 900_000, "Time for a reboot."),
+        bootMs: whole(60_000, 7_200_000, 900_000, "Time for a reboot. Then the power of a silent host is cycled once."),
+        checkMs: whole(90_000, 7_200_000, 300_000, "Time for an updated host to be as before for a minute."),
         beforeHost: hook("before"),
         afterHost: hook("after"),
       })

@@ -6,7 +6,7 @@
  * interrupted migrations and runs one request.
  */
 import { setMaxListeners } from "node:events";
-import type { ClusterEvent, HostName, StandbyPhase } from "@trunkline/model";
+import type { ClusterEvent, HostName } from "@trunkline/model";
 import type { HypervisorEvent } from "@trunkline/ports";
 import { isOffByOrder } from "@trunkline/scheduler";
 import { AutomationSwitch } from "./automation.ts";
@@ -101,18 +101,14 @@ export class Service implements ControlPlane {
     const network = new NetworkLoop(world);
     const isReadOnly = store.journal.readOnly;
     const news = new ClusterNews({ clock: world.clock, events: isReadOnly ? undefined : store.events, log });
-    const phaseOf = (host: HostName): StandbyPhase | "rebooting" | undefined =>
-      this.updates.isRebooting(host) ? "rebooting" : intents.standbys.get(host)?.phase;
-    const isOff = (host: HostName): boolean => {
-      const phase = phaseOf(host);
-      return phase === "rebooting" || isOffByOrder(phase);
-    };
+    const isOff = (host: HostName): boolean =>
+      isOffByOrder(host, { standby: intents.standbys.get(host)?.phase, updates: this.updates.newest });
     const hostEvents = new Signal<{ readonly host: HostName; readonly event: HypervisorEvent }>();
     const collector = Collector.continued(options.collector, {
       world,
       intervalMs: options.observeIntervalMs,
       limits: options.observeLimits ?? {},
-      onEvents: (events) => void news.add(events.map((event) => withOrder(event, phaseOf))),
+      onEvents: (events) => void news.add(events.map((event) => withOrder(event, isOff))),
       onHostEvent: (host, event) => hostEvents.emit({ host, event }),
       intents,
       links: () => network.links,
@@ -190,6 +186,7 @@ export class Service implements ControlPlane {
       config: options.power ?? manualPower,
       maintenance,
       isUpdating,
+      isOffByOrder: isOff,
       isKeptOn: (host) => this.updates.keepsOn(host),
     });
     const placements = new PlacementBook(shared);
@@ -214,6 +211,7 @@ export class Service implements ControlPlane {
       returns,
       isOffByOrder: isOff,
       standby: power.controller,
+      whyNeeded: async (host) => await power.against(host),
       onUpdated: options.onHostUpdated,
       power: async (...words) => await vms.power(...words),
       settings: { ...manualUpdates, ...options.updates },

@@ -83,9 +83,10 @@ const incomplete = "the answer of the host is incomplete";
 
 function progressIn(answer: string): InstallProgress {
   const [state = "", ...log] = answer.trim().split("\n");
-  if (state === "unknown" || state === "running") return { kind: state };
+  if (state === "unknown") return { kind: state };
   if (state === "0") return { kind: "succeeded" };
   const end = log.filter((line) => line.trim() !== "").join("\n");
+  if (state === "running") return end === "" ? { kind: state } : { kind: state, log: end };
   if (state === "lost") return { kind: "failed", why: "the installation was interrupted" };
   return { kind: "failed", why: `the package manager ended with status ${state}: ${end || "no message"}` };
 }

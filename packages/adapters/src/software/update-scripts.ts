@@ -159,7 +159,8 @@ ended() { [ -e "$folder/status" ] && { cat "$folder/status"; tail -n 20 "$folder
 ended
 pid=$(cat "$folder/pid" 2>/dev/null)
 [ -z "$pid" ] || [ -e "/proc/$pid" ] || { ended; echo lost; exit; }
-echo running`;
+echo running
+tail -n 3 "$folder/log" 2>/dev/null || true`;
 
 /** Unlike \`reboot\`, systemctl is not covered by molly-guard, which would ask a question. */
 const reboot = `

@@ -87,7 +87,7 @@ async function run(names: readonly string[], options: RunOptions): Promise<void>
     return;
   }
   if (options.json === true) printJson({ plan: answer });
-  else printText(updatePlanText(answer));
+  else printText(updatePlanText(answer, atOnce));
   if (answer.hosts.some(({ problems }) => problems.length > 0)) process.exitCode = exitCode.failed;
 }
 

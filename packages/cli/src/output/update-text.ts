@@ -3,26 +3,32 @@ import type { ClusterEvent, PlannedHostUpdate, UpdatePlan, UpdateRun, UpdatedHos
 import { table } from "./table.ts";
 import { roughly } from "./text.ts";
 
-export function updatePlanText({ hosts }: UpdatePlan): string {
+export function updatePlanText({ hosts, leftOut }: UpdatePlan, atOnce = 1): string {
   const due = hosts.filter(({ isDue }) => isDue);
-  const overview = `${due.length} of ${countText(hosts.length, "host")} would be updated, one after the other`;
-  if (due.length === 0) return overview;
+  const pace = atOnce === 1 ? "one after the other" : `up to ${atOnce} at a time; the table is for one at a time`;
+  const overview = `${due.length} of ${countText(hosts.length, "host")} would be updated, ${pace}`;
+  if (due.length === 0) return [overview, ...leftOutLines(leftOut)].join("\n");
   const rows = table(due, [
     { title: "HOST", value: ({ host }) => host },
     { title: "UPDATES", value: ({ updates, isAsleep }) => (isAsleep ? "in standby" : String(updates)), isNumber: true },
     { title: "REBOOT", value: ({ reboot }) => reboot[0] ?? "if the updates need it" },
+    { title: "QEMU", value: ({ qemu }) => (qemu === undefined ? "–" : `${qemu.from} to ${qemu.to}`) },
     { title: "VMS", value: ({ vms }) => String(vms.length), isNumber: true },
     { title: "GO TO", value: targetsOf },
     { title: "EMPTY AFTER", value: ({ emptyingMs }) => roughly(emptyingMs) },
   ]);
   const problems = due.flatMap(({ host, problems: found }) => found.map((problem) => `  BLOCKED  ${host}: ${problem}`));
-  return [overview, rows, ...problems].join("\n");
+  const risks = due.flatMap(({ host, warnings = [] }) => warnings.map((warning) => `  WARNING  ${host}: ${warning}`));
+  return [overview, rows, ...problems, ...risks, ...leftOutLines(leftOut)].join("\n");
 }
+
+const leftOutLines = (hosts: UpdatePlan["leftOut"] = []): readonly string[] =>
+  hosts.map(({ why }) => `  LEFT OUT  ${why}`);
 
 const targetsOf = ({ vms }: PlannedHostUpdate): string =>
   [...new Set(vms.map(({ target }) => target))].toSorted().join(", ") || "–";
 
-export function updateRunText({ id, state, why, hosts, requestedBy }: UpdateRun): string {
+export function updateRunText({ id, state, why, hosts, leftOut, requestedBy }: UpdateRun): string {
   const headline = `update run ${id} of ${requestedBy} is ${state}${why === null ? "" : `: ${why}`}`;
   const rows = table(hosts, [
     { title: "HOST", value: ({ host }) => host },
@@ -33,7 +39,7 @@ export function updateRunText({ id, state, why, hosts, requestedBy }: UpdateRun)
     { title: "REMARK", value: ({ why, remarks = [] }) => [...(why === null ? [] : [why]), ...remarks].join("; ") },
   ]);
   const next = state === "paused" || state === "stopped" ? [`continue with: trunkline host update continue`] : [];
-  return [headline, rows, ...next].join("\n");
+  return [headline, rows, ...leftOutLines(leftOut), ...next].join("\n");
 }
 
 const versionsOf = ({ before, after }: UpdatedHost): string =>

@@ -1,15 +1,43 @@
 import { describe, expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { UpdateRun } from "@trunkline/model";
+import { oneSwitch } from "@trunkline/simulator";
 import { crashRuns } from "./crash-runs.ts";
 import type { Strike } from "./strikes.ts";
 import { updateRun } from "./update-run.ts";
 import type { UpdateStrikes } from "./update-run.ts";
+import type { UpdateStage } from "./update-stage.ts";
 
 /** Timeout on a busy machine. Hours of virtual time need seconds of CPU time. */
 const timeoutMs = 600_000;
 const seed = 1;
-const noFaults = new Map();
+const options = { return: "home", reboot: "needed" } as const;
+const names = ["h1", "h2", "h3", "h4"];
+const vm = { memoryMiB: 512, memoryInUseMiB: 64, dirtyRateBps: 1e6, workingSetMiB: 16, persistent: true };
+/** Four hosts with a newer QEMU among their updates. The last one has no running VM. */
+const plain: UpdateStage = {
+  spec: {
+    hosts: names.map((name, at) => ({
+      name,
+      memoryMiB: 16_384,
+      cpuThreads: 8,
+      migration: { address: `10.20.0.${at + 1}`, vlan: 20 },
+      power: [{ method: "ipmi", can: ["tell", "shut-down", "cut", "wake"] }],
+      hypervisorVersion: { major: 7, minor: 2, patch: 15 },
+      updates: { packages: 3, qemu: { major: 8, minor: 2, patch: 2 } },
+    })),
+    ...oneSwitch(names, 1e10),
+    vms: [
+      ...names.slice(0, 3).map((host) => ({ ...vm, name: `vm-${host}`, host })),
+      ...names.map((host) => ({ ...vm, name: `off-${host}`, host, isStopped: true })),
+    ],
+  },
+  options,
+  autostarted: [],
+  faults: new Map(),
+  asleep: [],
+  stopAfterMs: undefined,
+};
 const afterAll: Strike = { kind: "time", afterMs: 1 };
 
 describe("runs in which controllers crash while hosts are updated", () => {
@@ -18,8 +46,8 @@ describe("runs in which controllers crash while hosts are updated", () => {
     async () => {
       const { violations, metrics } = await crashRuns(1, 5, "update-anywhere");
       expect(violations).toEqual([]);
-      for (const phase of ["installing", "rebooting", "returning", "failed"])
-        expect(metrics.outcomes[phase]).toBeGreaterThan(0);
+      for (const outcome of ["rebooting", "returning", "failed", "beside-another", "from-standby", "with-shut-down"])
+        expect(metrics.outcomes).toHaveProperty(outcome);
     },
     timeoutMs,
   );
@@ -33,7 +61,7 @@ describe("runs in which controllers crash while hosts are updated", () => {
       const records = Array.from({ length: 10 }, (_, at): Strike => ({ kind: "record", number: at + 2 }));
       const hits = new Set<string>();
       for (const strike of [...calls, ...records]) {
-        const run = await updateRun(seed, { strike, faults: noFaults });
+        const run = await updateRun(seed, { strike, stage: plain });
         expect(run.violations).toEqual([]);
         for (const hit of run.hits) hits.add(hit);
       }
@@ -45,8 +73,8 @@ describe("runs in which controllers crash while hosts are updated", () => {
 });
 
 describe("a violation is found", () => {
-  const lawsAfter = async (onRecord: UpdateStrikes["onRecord"], faults: UpdateStrikes["faults"] = noFaults) => {
-    const { violations } = await updateRun(seed, { strike: afterAll, faults, onRecord });
+  const lawsAfter = async (onRecord: UpdateStrikes["onRecord"], stage: Partial<UpdateStage> = {}) => {
+    const { violations } = await updateRun(seed, { strike: afterAll, stage: { ...plain, ...stage }, onRecord });
     return new Set(violations.map(({ law }) => law));
   };
   /** Acts once, when a host reaches the phase. */
@@ -84,8 +112,37 @@ describe("a violation is found", () => {
       const install = when("failed", (host, run, cluster) => {
         cluster.packages(other(run, host)).begin("by hand");
       });
-      const all = new Map(["h1", "h2", "h3", "h4", "h5"].map((name) => [name, "fails"] as const));
-      expect(await lawsAfter(install, all)).toContain("went-on");
+      const all = new Map(["h1", "h2", "h3", "h4"].map((name) => [name, "fails"] as const));
+      expect(await lawsAfter(install, { faults: all })).toContain("went-on");
+    },
+    timeoutMs,
+  );
+
+  it(
+    "if more hosts install than the operator has allowed at once",
+    async () => {
+      const install = when("installing", (_, run, cluster) => {
+        for (const { host } of run.hosts.slice(1)) cluster.packages(host).begin("by hand");
+      });
+      expect(await lawsAfter(install, { options: { ...options, atOnce: 3 } })).toContain("too-many-away");
+    },
+    timeoutMs,
+  );
+
+  it(
+    "if somebody shuts a VM down that was not named, or wakes a host that was in standby",
+    async () => {
+      const shutDown = when("installing", (_, __, cluster, service) => {
+        void service.vms.power(cluster.vm("vm-h2").id, { action: "shutdown" }, "ben", new AbortController().signal);
+      });
+      const laws = await lawsAfter(
+        (...given) => {
+          shutDown(...given);
+          if (given[0].state === "completed") void given[2].hosts.changePower(hostName("h4"), "wake", "ben");
+        },
+        { asleep: ["h4"] },
+      );
+      for (const law of ["vm-stopped", "left-awake"]) expect(laws).toContain(law);
     },
     timeoutMs,
   );

@@ -1,12 +1,15 @@
 /**
  * Tests host updates in virtual time with a seed. Controllers are killed at random moments, installations and reboots
- * fail, hosts lose power, and VMs are started on empty hosts. An operator repairs the faults and continues the run.
+ * fail, hosts lose power, and VMs are started on empty hosts. Some runs update several hosts at once or hosts in
+ * standby, shut VMs down, or are stopped. An operator repairs the faults and continues the run.
  * Invariants in addition to the simulator's own checks:
  * - `vm-on-updating`: an installation or a reboot began while a VM was on the host.
- * - `too-many-away`: a host was installed or rebooted while another one was.
- * - `went-on`: a host was installed although another one had failed, and no operator had continued.
+ * - `too-many-away`: more hosts were being updated at a time than the operator allowed.
+ * - `went-on`: a host began its installation after another one had failed, and no operator had continued.
  * - `installed-twice`, `rebooted-twice`: a host was installed or rebooted more than once.
  * - `older-qemu`: a VM migrated to an older QEMU.
+ * - `vm-stopped`: a VM was shut down that the operator had not named, or while its host was not being emptied.
+ * - `left-awake`: at the end a host that was in standby is on.
  * - `not-home`: at the end a VM is not on its host, or a VM that was off was started.
  * - `left-closed`: at the end a host accepts no VMs, or a VM has lost its autostart.
  * - `unsettled`: the run did not end, although everything responds.
@@ -15,20 +18,21 @@ import { Service } from "@trunkline/controller";
 import { silentLog } from "@trunkline/ports";
 import type { JournalMove } from "@trunkline/ports";
 import type { OpenStore } from "@trunkline/store";
-import { TrunklineError, messageOf } from "@trunkline/model";
+import { TrunklineError, hostName, messageOf } from "@trunkline/model";
 import type { UpdateRun } from "@trunkline/model";
 import { SeededRandom, SimulatedCluster, VirtualClock, storeOfLife } from "@trunkline/simulator";
-import type { SimulatedProcess } from "@trunkline/simulator";
+import type { Call, SimulatedProcess } from "@trunkline/simulator";
 import { limits } from "../limits.ts";
 import { RunStory } from "./run-story.ts";
 import type { CrashRun } from "./run-story.ts";
 import type { Strike } from "./strikes.ts";
 import { updateStage } from "./update-stage.ts";
-import type { StagedFault, UpdateStage } from "./update-stage.ts";
+import type { UpdateStage } from "./update-stage.ts";
 
 export interface UpdateStrikes {
   readonly strike?: Strike;
-  readonly faults?: ReadonlyMap<string, StagedFault>;
+  /** Replaces the stage that the seed would draw. */
+  readonly stage?: UpdateStage;
   /** Called with each record. Tests use it to act against an invariant. */
   readonly onRecord?: (run: UpdateRun, cluster: SimulatedCluster, service: Service) => void;
 }
@@ -47,14 +51,17 @@ class Run {
   readonly #homes: ReadonlyMap<string, string>;
   readonly #byHand = new Map<string, number>();
   readonly #befallen = new Set<string>();
+  readonly #restarts = new Map<string, number>();
+  /** Hosts that may install, because they reached this phase before any host failed. */
+  readonly #admitted = new Set<string>();
+  #wasStopped = false;
   #updates: UpdateRun | undefined;
 
   constructor(seed: number, given: UpdateStrikes) {
     this.#run = new RunStory(seed, this.#clock);
     this.#given = given;
     this.#random = new SeededRandom(seed);
-    const stage = updateStage(this.#random);
-    this.#stage = { ...stage, faults: given.faults ?? stage.faults };
+    this.#stage = given.stage ?? updateStage(this.#random);
     this.#cluster = new SimulatedCluster({ ...this.#stage.spec, seed, clock: this.#clock });
     this.#homes = new Map(
       this.#cluster.vms.flatMap(({ name }) => this.#cluster.runningOn(name).map((host) => [name, host] as const)),
@@ -96,6 +103,8 @@ class Run {
     const untilMs = this.#clock.nowMs() + settleMs;
     while (this.#updates?.state !== "completed" && this.#clock.nowMs() < untilMs)
       await this.#clock.sleep(personMs, never);
+    // The last host may still be on its way to standby.
+    if (this.#stage.asleep.length > 0) await this.#clock.sleep(standbyMs, never);
     await this.#judgeEnd(store);
     process.kill();
   }
@@ -108,6 +117,7 @@ class Run {
     const { process, watch } = this.#run.nextController(this.#cluster, strike, onDeath);
     this.#cluster.hooks.onCall = (call) => {
       if (call.process === process.name) watch.call(call.name, call.when);
+      this.#judgeCall(call);
       const mayBeLost = strike !== undefined && lostCalls.has(call.name);
       return mayBeLost && this.#random.next() < lostRatio ? "lose" : undefined;
     };
@@ -133,14 +143,35 @@ class Run {
   }
 
   #heard(run: UpdateRun): void {
-    for (const { host, phase, why } of run.hosts) {
-      if (this.#updates?.hosts.find((one) => one.host === host)?.phase === phase) continue;
+    const away = run.hosts.filter(({ phase }) => !resting.has(phase)).length;
+    if (away > this.#atOnce) this.#run.violate("too-many-away", `${away} hosts are being updated`);
+    for (const { host, phase, why, wasAsleep, shutDown = [], powerCycle } of run.hosts) {
+      if (this.#phaseOf(host) === phase) continue;
       this.#run.tell(`${host} is ${phase}${why === null ? "" : `: ${why}`}`);
-      this.#run.outcomes[phase] = (this.#run.outcomes[phase] ?? 0) + 1;
-      if (phase === "installing") this.#befall(host);
+      this.#count(phase);
+      if (this.#phaseOf(host) === "rebooting" && powerCycle !== undefined) this.#count("power-cycled");
+      this.#admitted.delete(host);
+      if (phase !== "installing") continue;
+      if (run.hosts.every((one) => one.phase !== "failed")) this.#admitted.add(host);
+      if (away > 1) this.#count("beside-another");
+      if (wasAsleep === true) this.#count("from-standby");
+      if (shutDown.length > 0) this.#count("with-shut-down");
+      this.#befall(host);
     }
     if (this.#updates?.state !== run.state) this.#run.tell(`the run is ${run.state}: ${run.why ?? "-"}`);
     this.#updates = run;
+  }
+
+  #count(outcome: string): void {
+    this.#run.outcomes[outcome] = (this.#run.outcomes[outcome] ?? 0) + 1;
+  }
+
+  #phaseOf(host: string): string | undefined {
+    return this.#updates?.hosts.find((one) => one.host === host)?.phase;
+  }
+
+  get #atOnce(): number {
+    return this.#stage.options.atOnce ?? 1;
   }
 
   #befall(name: string): void {
@@ -169,9 +200,12 @@ class Run {
       await clock.sleep(personMs, never);
       const run = this.#updates;
       try {
-        if (run === undefined)
-          await service.updates.begin({ hosts: [], options: { return: "home", reboot: "needed" } }, "ann");
-        else if (run.state === "paused" || run.state === "stopped") {
+        if (run === undefined) await this.#beginRun(service);
+        else if (this.#isStopDue(run)) {
+          this.#wasStopped = true;
+          this.#run.tell("ann stops the run");
+          await service.updates.stop(run.id, "ann");
+        } else if (run.state === "paused" || run.state === "stopped") {
           this.#repair();
           // A host that was off needs time to boot.
           await clock.sleep(repairMs, never);
@@ -184,6 +218,21 @@ class Run {
     }
   }
 
+  /** Puts the hosts of the stage into standby first. */
+  async #beginRun({ hosts, updates }: Service): Promise<void> {
+    for (const name of this.#stage.asleep.map(hostName)) {
+      const { phase } = await hosts.standby(name);
+      if (phase === "awake") await hosts.changePower(name, "standby", "ann");
+      if (phase !== "asleep") return;
+    }
+    await updates.begin({ hosts: [], options: this.#stage.options }, "ann");
+  }
+
+  #isStopDue({ state, requestedAt }: UpdateRun): boolean {
+    const passedMs = Date.parse(this.#clock.timestamp()) - Date.parse(requestedAt);
+    return !this.#wasStopped && state === "running" && passedMs >= (this.#stage.stopAfterMs ?? Infinity);
+  }
+
   #repair(): void {
     this.#run.tell("ann repairs all hosts");
     for (const { name, power } of this.#cluster.hosts) {
@@ -191,6 +240,8 @@ class Run {
       const isHung = packages.faults.has("hangs") || packages.faults.has("old-kernel");
       packages.faults.clear();
       if (this.#cluster.copiesOf(`off-${name}`).length > 0) this.#cluster.stopVm(`off-${name}`);
+      const isInStandby = this.#stage.asleep.includes(name) && this.#phaseOf(name) !== "failed";
+      if (isInStandby) continue;
       if (power === "off") this.#cluster.turnOn(name);
       else if (isHung && this.#cluster.host(name).copies.size === 0) {
         this.#byHand.set(name, (this.#byHand.get(name) ?? 0) + 1);
@@ -210,23 +261,37 @@ class Run {
       const present = [...host.copies.values()].map(({ vm }) => vm.name);
       if (present.length > 0)
         this.#run.violate("vm-on-updating", `${present.join(", ")} is on ${name}, which begins to ${what}`);
-      const others = this.#cluster.hosts.filter(
-        (other) => other !== host && this.#cluster.packages(other.name).isInstalling,
+      const others = this.#cluster.hosts.flatMap((other) =>
+        other !== host && this.#cluster.packages(other.name).isInstalling ? [other.name] : [],
       );
-      for (const other of others)
-        this.#run.violate("too-many-away", `${name} begins to ${what} while ${other.name} installs`);
+      if (others.length >= this.#atOnce)
+        this.#run.violate("too-many-away", `${name} begins to ${what} while ${others.join(", ")} installs`);
     };
     packages.onInstall = () => {
       judge("install");
       if (packages.installations > 0) this.#run.violate("installed-twice", `${name} installs again`);
       const failed = this.#updates?.hosts.find((other) => other.phase === "failed" && other.host !== name);
-      if (failed !== undefined) this.#run.violate("went-on", `${name} installs although ${failed.host} has failed`);
+      if (failed !== undefined && !this.#admitted.has(name))
+        this.#run.violate("went-on", `${name} installs although ${failed.host} has failed`);
     };
-    supply.onOff = () => {
+    supply.onRestart = () => {
       judge("reboot");
-      if (supply.switched.on > (this.#byHand.get(name) ?? 0))
-        this.#run.violate("rebooted-twice", `${name} reboots again`);
+      const earlier = this.#restarts.get(name) ?? 0;
+      this.#restarts.set(name, earlier + 1);
+      if (earlier > (this.#byHand.get(name) ?? 0)) this.#run.violate("rebooted-twice", `${name} reboots again`);
     };
+  }
+
+  #judgeCall({ name, when, host, vm }: Call): void {
+    if (when !== "before") return;
+    if (name === "power-off" && this.#phaseOf(host) === "rebooting" && this.#cluster.host(host).answers)
+      this.#run.violate("rebooted-twice", `the power of ${host} is cut, although it has booted`);
+    if (name !== "shut-down-vm" && name !== "power-off-vm") return;
+    const stopped = this.#cluster.vms.find(({ id }) => id === vm)?.name ?? "";
+    // A request may still be on its way when an operator stops the run.
+    const isItsTurn = ["emptying", "returning"].includes(this.#phaseOf(host) ?? "");
+    if (name === "power-off-vm" || !isItsTurn || this.#stage.options.shutDown?.includes(stopped) !== true)
+      this.#run.violate("vm-stopped", `${stopped} is stopped on ${host}`);
   }
 
   #judgeMove({ request, createdAt, state }: JournalMove): void {
@@ -247,13 +312,18 @@ class Run {
       this.#run.violate("unsettled", `the run is ${this.#updates?.state ?? "missing"}: ${this.#updates?.why ?? "-"}`);
     for (const [vm, home] of this.#homes) {
       // VMs that use a newer QEMU cannot return to a host whose installation failed.
-      if (this.#cluster.packages(home).waiting().length > 0) continue;
+      const isPinned = this.#stage.options.shutDown?.includes(vm) === true;
+      if (!isPinned && this.#cluster.packages(home).waiting().length > 0) continue;
       const places = this.#cluster.runningOn(vm);
       if (places.join() !== home)
         this.#run.violate("not-home", `${vm} is on ${places.join(", ") || "no host"}, not on ${home}`);
     }
     for (const { host, holds } of await intents.hostRecords())
-      for (const { why } of holds) this.#run.violate("left-closed", `${host} accepts no VMs: ${why}`);
+      for (const { by, why } of holds)
+        if (by !== "power" || !this.#stage.asleep.includes(host))
+          this.#run.violate("left-closed", `${host} accepts no VMs: ${why}`);
+    for (const host of this.#stage.asleep)
+      if (this.#cluster.supply(host).isOn) this.#run.violate("left-awake", `${host} was in standby, but is on`);
     for (const vm of this.#stage.autostarted) {
       if (this.#cluster.runningOn(vm).length > 0) this.#run.violate("not-home", `${vm} was off, but runs`);
       if (!this.#homeOf(vm).autostarted.has(this.#cluster.vm(vm).id))
@@ -266,7 +336,7 @@ class Run {
       const kind = this.#random.next();
       if (kind < 0.5) return { kind: "record", number: 1 + this.#random.below(20) };
       if (kind < 0.7) return { kind: "time", afterMs: this.#random.next() * lifeMs };
-      const name = (["install", "reboot-host", "autostart", "list"] as const)[this.#random.below(4)] ?? "install";
+      const name = struckCalls[this.#random.below(struckCalls.length)] ?? "install";
       return {
         kind: "call",
         name,
@@ -279,10 +349,22 @@ class Run {
 
 const resting: ReadonlySet<string> = new Set(["waiting", "done", "failed"]);
 
+const struckCalls = [
+  "install",
+  "reboot-host",
+  "autostart",
+  "list",
+  "shut-down-vm",
+  "start-vm",
+  "power-off",
+  "power-on",
+] as const;
+
 const never = new AbortController().signal;
 const lifeMs = 400_000;
 const personMs = 10_000;
 const repairMs = 120_000;
+const standbyMs = 120_000;
 const settleMs = 6_000_000;
 const lostRatio = 0.05;
 /** Hosts that lose other answers come into quarantine, which keeps their VMs away. */

@@ -1,3 +1,4 @@
+import type { UpdateOptions } from "@trunkline/model";
 import type { ClusterSpec, HostSpec, SeededRandom } from "@trunkline/simulator";
 import { oneSwitch } from "@trunkline/simulator";
 
@@ -8,6 +9,11 @@ export interface UpdateStage {
   readonly spec: ClusterSpec;
   readonly faults: ReadonlyMap<string, StagedFault>;
   readonly autostarted: readonly string[];
+  readonly options: UpdateOptions;
+  /** Hosts that are in standby when the run begins. */
+  readonly asleep: readonly string[];
+  /** Time from the begin of the run until an operator stops it once. undefined: never. */
+  readonly stopAfterMs: number | undefined;
 }
 
 const [oldQemu, newQemu] = [
@@ -15,8 +21,13 @@ const [oldQemu, newQemu] = [
   { major: 8, minor: 2, patch: 2 },
 ];
 
+const powerControl = { method: "ipmi", can: ["tell", "shut-down", "cut", "wake"] } as const;
+
 export function updateStage(random: SeededRandom): UpdateStage {
   const names = Array.from({ length: 3 + random.below(3) }, (_, at) => `h${at + 1}`);
+  // Three hosts stay awake, so that each VM has a place and the cluster has a reserve.
+  const asleep = names.slice(3).filter(() => random.next() < 0.4);
+  const awake = names.filter((name) => !asleep.includes(name));
   const hosts = names.map((name, at): HostSpec => {
     const isCurrent = random.next() < 0.15;
     return {
@@ -24,6 +35,7 @@ export function updateStage(random: SeededRandom): UpdateStage {
       memoryMiB: 16_384,
       cpuThreads: 8,
       migration: { address: `10.20.0.${at + 1}`, vlan: 20 },
+      power: asleep.includes(name) || random.next() < 0.5 ? [powerControl] : [],
       hypervisorVersion: isCurrent ? newQemu : oldQemu,
       updates: isCurrent
         ? {}
@@ -32,20 +44,31 @@ export function updateStage(random: SeededRandom): UpdateStage {
   });
   const vms = Array.from({ length: names.length + random.below(names.length) }, (_, at) => ({
     name: `vm${at + 1}`,
-    host: names[random.below(names.length)] ?? "h1",
+    host: awake[random.below(awake.length)] ?? "h1",
     memoryMiB: 512 * (1 + random.below(3)),
     memoryInUseMiB: 64 + random.below(128),
     dirtyRateBps: Math.round(50e6 * random.next()),
     workingSetMiB: 16,
     persistent: true,
   }));
+  const pinned = awake
+    .filter(() => random.next() < 0.15)
+    .map((host) => ({ name: `gpu-${host}`, host, memoryMiB: 512, persistent: true, hostDevices: ["0000:01:00.0"] }));
   const off = names.map((host) => ({ name: `off-${host}`, host, memoryMiB: 512, persistent: true, isStopped: true }));
   const faults = new Map<string, StagedFault>();
   for (const name of names)
     if (random.next() < 0.3) faults.set(name, updateFaults[random.below(updateFaults.length)] ?? "fails");
   return {
-    spec: { hosts, ...oneSwitch(names, 1e10), vms: [...vms, ...off] },
+    spec: { hosts, ...oneSwitch(names, 1e10), vms: [...vms, ...pinned, ...off] },
     faults,
-    autostarted: off.filter(() => random.next() < 0.5).map(({ name }) => name),
+    autostarted: off.filter(({ host }) => awake.includes(host) && random.next() < 0.5).map(({ name }) => name),
+    options: {
+      return: "home",
+      reboot: "needed",
+      atOnce: random.next() < 0.5 ? 1 : 2 + random.below(2),
+      shutDown: pinned.map(({ name }) => name),
+    },
+    asleep,
+    stopAfterMs: random.next() < 0.2 ? random.next() * 600_000 : undefined,
   };
 }

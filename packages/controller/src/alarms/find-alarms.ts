@@ -1,7 +1,7 @@
 import type { Finding } from "@trunkline/fabric";
 import { commandLine } from "@trunkline/model";
 import type { JournalDiskMove } from "@trunkline/ports";
-import { isOffByOrder, isRebootingForUpdate } from "@trunkline/scheduler";
+import { isOffByOrder } from "@trunkline/scheduler";
 import type { CutOffHost } from "@trunkline/scheduler";
 import type {
   Alarm,
@@ -203,12 +203,9 @@ function failedUpdates(run: UpdateRun | undefined): readonly Untitled[] {
 }
 
 function silentHosts({ snapshot: { hosts, vms }, standbys, updates }: AlarmSources): readonly Untitled[] {
-  const off = new Set([
-    ...standbys.flatMap(({ host, phase }) => (isOffByOrder(phase) ? [host] : [])),
-    ...(updates?.hosts ?? []).flatMap((updated) => (isRebootingForUpdate(updated) ? [updated.host] : [])),
-  ]);
+  const phases = new Map(standbys.map(({ host, phase }) => [host, phase]));
   return hosts.flatMap(({ name, reach }): readonly Untitled[] => {
-    if (reach.kind !== "unreachable" || off.has(name)) return [];
+    if (reach.kind !== "unreachable" || isOffByOrder(name, { standby: phases.get(name), updates })) return [];
     const running = vms.filter(({ host, power }) => host === name && power === "running").length;
     const about = { why: reach.why, since: reach.since, host: name };
     if (running === 0) return [{ ...warning("host-silent", name), title: `${name} does not answer`, ...about }];

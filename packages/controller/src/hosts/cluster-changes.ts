@@ -4,7 +4,7 @@
  * A VM is gone only if its host answered without it. The first answer of a host causes no VM events, because its VMs
  * existed before.
  */
-import type { ClusterEvent, HostName, StandbyPhase, VmObservation } from "@trunkline/model";
+import type { ClusterEvent, HostName, VmObservation } from "@trunkline/model";
 import type { HostReading } from "./snapshot-builder.ts";
 
 export function changesOf(before: HostReading, after: HostReading): readonly ClusterEvent[] {
@@ -28,15 +28,9 @@ export function changesOf(before: HostReading, after: HostReading): readonly Clu
 }
 
 /** Marks the silence of a host that the controller has turned off, because the host has not failed. */
-export function withOrder(
-  event: ClusterEvent,
-  phaseOf: (host: HostName) => StandbyPhase | "rebooting" | undefined,
-): ClusterEvent {
+export function withOrder(event: ClusterEvent, isOffByOrder: (host: HostName) => boolean): ClusterEvent {
   if (event.kind !== "host-reach" || event.reach.kind !== "unreachable") return event;
-  const phase = phaseOf(event.host);
-  return phase === "turning-off" || phase === "asleep" || phase === "waking" || phase === "rebooting"
-    ? { ...event, isOrdered: true }
-    : event;
+  return isOffByOrder(event.host) ? { ...event, isOrdered: true } : event;
 }
 
 function vmEvent(host: HostName, vm: VmObservation, change: "appeared" | "gone" | "power"): ClusterEvent {

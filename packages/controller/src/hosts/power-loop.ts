@@ -52,6 +52,7 @@ export interface PowerLoopOptions {
   readonly config: PowerConfig;
   readonly log: ServiceLog;
   readonly isUpdating: () => boolean;
+  readonly isOffByOrder: (host: HostName) => boolean;
   readonly isKeptOn: (host: HostName) => boolean;
 }
 

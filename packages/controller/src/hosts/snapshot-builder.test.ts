@@ -167,8 +167,8 @@ describe("changes between two readings", () => {
     ]);
     expect(changesOf(silent, withSilence(silent, silence))).toEqual([]);
     const [event] = changesOf(up, silent);
-    expect(event && withOrder(event, () => "asleep")).toMatchObject({ host: "h1", isOrdered: true });
-    expect(event && withOrder(event, () => "awake")).toEqual(event);
+    expect(event && withOrder(event, () => true)).toMatchObject({ host: "h1", isOrdered: true });
+    expect(event && withOrder(event, () => false)).toEqual(event);
     expect(changesOf(silent, withAnswer(silent, host, answer(9_000, [vm(1)])))).toMatchObject([
       { kind: "host-reach" },
       { kind: "vm", vm: idOf(2), change: "gone" },

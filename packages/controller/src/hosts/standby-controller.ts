@@ -36,6 +36,7 @@ export interface StandbyControllerOptions {
   readonly maintenance: MaintenanceController;
   readonly log: ServiceLog;
   readonly power: PowerPlanner;
+  readonly isOffByOrder: (host: HostName) => boolean;
 }
 
 interface PowerPlanner {
@@ -141,7 +142,9 @@ export class StandbyController {
     const before = this.known(host);
     const seen = this.#options.snapshot().hosts.find(({ name }) => name === host);
     const asked = { by, at: this.#options.world.clock.timestamp() };
-    const after = askedToWake(before, asked, seen?.reach.kind === "unreachable");
+    // A host that reboots for an update is silent, but needs no wake-up.
+    const isRebooting = before.phase === "awake" && this.#options.isOffByOrder(host);
+    const after = askedToWake(before, asked, seen?.reach.kind === "unreachable" && !isRebooting);
     if (after !== before) await this.#put(after);
     this.#drive(host);
     return after;

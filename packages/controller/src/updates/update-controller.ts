@@ -12,16 +12,16 @@ import {
   hostToAdd,
   hostsWithoutWayBack,
   inUpdatePhase,
+  isBootOverdue,
   isRebootingForUpdate,
   isRunOpen,
   isUpdateDue,
+  maySoonShutDown,
   nextHostUpdateStep,
   nextRunStep,
   releasedHost,
   stoppedRun,
-  updateOrder,
   waitingHost,
-  whyHeld,
   whyNoNextHost,
   whyRefused,
   holdsMemory,
@@ -30,7 +30,7 @@ import {
 } from "@trunkline/scheduler";
 import type { UpdateAction, UpdateStatus } from "@trunkline/scheduler";
 import { TrunklineError, messageOf } from "@trunkline/model";
-import type { HostName, Snapshot, UpdatePlan, UpdateRun, UpdatedHost, VmId } from "@trunkline/model";
+import type { HostName, Snapshot, UpdateOptions, UpdatePlan, UpdateRun, UpdatedHost, VmId } from "@trunkline/model";
 import type { ServiceLog, Store, World } from "@trunkline/ports";
 import { Reconciler } from "../concurrency/reconciler.ts";
 import type { AfterStep } from "../concurrency/reconciler.ts";
@@ -43,12 +43,14 @@ import type { VmReturns } from "../hosts/vm-returns.ts";
 import type { MoveEvents } from "../moves/move-events.ts";
 import type { UnfinishedMoves } from "../moves/unfinished-moves.ts";
 import { chooseVm } from "../moves/choose-vm.ts";
-import type { VmPlane } from "../vms/vm-plane.ts";
+import type { VmPlane, VmPowerRequest } from "../vms/vm-plane.ts";
 import { readHealth } from "./host-health.ts";
-import { isOwnBoot, ownHostOf, whyNotOwnHost } from "./own-host.ts";
+import { isOwnBoot, whyNotOwnHost } from "./own-host.ts";
+import { powerToCycle, switchPower } from "./power-cycle.ts";
 import { watchUpdates } from "./update-automation.ts";
 import type { UpdateConfig } from "./update-config.ts";
 import { UpdateHooks } from "./update-hooks.ts";
+import { chooseHosts, mayJoin } from "./update-hosts.ts";
 import type { UpdatePlane, UpdateSpec } from "./update-plane.ts";
 import { planUpdates } from "./update-plan.ts";
 
@@ -58,6 +60,8 @@ const limits = {
   /** While a host waits for an administrator's command or another package manager. */
   prepareAgainMs: 30_000,
   requestMs: 30_000,
+  /** Longest wait for a silent host before VMs return. */
+  silenceMs: 600_000,
 } as const;
 
 export interface UpdateControllerOptions {
@@ -66,6 +70,7 @@ export interface UpdateControllerOptions {
   readonly intents: CurrentIntents;
   readonly cluster: ClusterView;
   readonly snapshot: () => Snapshot;
+  readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
   readonly unfinished: UnfinishedMoves;
   readonly maintenance: MaintenanceController;
   readonly returns: VmReturns;
@@ -74,6 +79,8 @@ export interface UpdateControllerOptions {
   readonly settings: UpdateConfig;
   readonly isOffByOrder: (host: HostName) => boolean;
   readonly standby: Pick<StandbyController, "phaseOf" | "wake" | "putToSleep">;
+  /** Returns what the cluster would lack without the host. null: nothing. */
+  readonly whyNeeded: (host: HostName) => Promise<string | null>;
   readonly power: VmPlane["power"];
   readonly onUpdated?: ((host: UpdatedHost) => void) | undefined;
 }
@@ -130,47 +137,53 @@ export class UpdateController implements UpdatePlane {
     return this.isOpen() && !(isReady && updated.wasAsleep === true);
   }
 
-  isRebooting(host: HostName): boolean {
-    return this.#run?.hosts.some((one) => one.host === host && isRebootingForUpdate(one)) === true;
+  get newest(): UpdateRun | undefined {
+    return this.#run;
   }
 
   async preview(spec: UpdateSpec, signal: AbortSignal): Promise<UpdatePlan> {
     await this.#options.cluster.look(signal);
-    return await planUpdates(this.#options, await this.#hostsOf(spec, signal), spec.options, signal);
+    const chosen = await chooseHosts(this.#options, spec.hosts, signal);
+    return await planUpdates(this.#options, chosen, this.#withVmIds(spec), signal);
   }
 
   async begin(spec: UpdateSpec, actor: string): Promise<UpdateRun> {
     const { world, cluster } = this.#options;
     cluster.refuseEarly();
-    const hosts = await this.#hostsOf(spec, this.#over.signal);
+    this.#refuseSecondRun();
+    const { hosts, leftOut } = await chooseHosts(this.#options, spec.hosts, this.#over.signal);
+    if (hosts.length === 0) {
+      const reasons = (leftOut ?? []).map(({ why }) => why);
+      throw new TrunklineError("update.refused", ["no host can be updated now", ...reasons].join("; "));
+    }
     return await this.#change(async () => {
-      const last = this.#run;
-      if (last !== undefined && isRunOpen(last))
-        throw new TrunklineError("update.running", `the update run ${last.id} is ${last.state}`);
-      const failed = last?.hosts.find(({ phase }) => phase === "failed");
-      if (failed !== undefined && this.#isHeld(failed.host))
-        throw new TrunklineError("update.refused", `${failed.host} is still out of service after its failed update`, {
-          hint: `Continue the last run with: trunkline host update continue; or take the host back with: trunkline host maintenance exit ${failed.host}`,
-        });
-      const held = cluster.snapshot().hosts.find(({ name }) => spec.hosts.includes(name) && this.#isHeld(name));
-      const why = held && whyHeld(held);
-      if (why !== undefined) throw new TrunklineError("update.refused", why.message, { hint: why.fix });
-      const free = hosts.filter((host) => !this.#isHeld(host));
-      if (free.length === 0) throw new TrunklineError("update.refused", "no host can be updated now");
+      this.#refuseSecondRun();
       const at = world.clock.timestamp();
       const run: UpdateRun = {
         id: world.random.uuid(),
         requestedBy: actor,
         requestedAt: at,
-        options: { ...spec.options, shutDown: this.#named(spec) },
+        options: this.#withVmIds(spec),
         state: "running",
         why: null,
         stoppedBy: null,
         continuedAfter: 0,
-        hosts: free.map((host) => waitingHost(host, at)),
+        hosts: hosts.map((host) => waitingHost(host, at)),
+        leftOut,
       };
       await this.#put(run, actor);
       return run;
+    });
+  }
+
+  #refuseSecondRun(): void {
+    const last = this.#run;
+    if (last !== undefined && isRunOpen(last))
+      throw new TrunklineError("update.running", `the update run ${last.id} is ${last.state}`);
+    const failed = last?.hosts.find(({ host, phase }) => phase === "failed" && this.#isHeldForUpdate(host));
+    if (failed === undefined) return;
+    throw new TrunklineError("update.refused", `${failed.host} is still out of service after its failed update`, {
+      hint: `Continue the last run with: trunkline host update continue; or take the host back with: trunkline host maintenance exit ${failed.host}`,
     });
   }
 
@@ -216,12 +229,12 @@ export class UpdateController implements UpdatePlane {
     await this.#change(async () => {
       const run = this.#run;
       const updated = run?.hosts.find((one) => one.host === host);
-      if (run === undefined || updated === undefined || !this.#isHeld(host)) return;
+      if (run === undefined || updated === undefined || !this.#isHeldForUpdate(host)) return;
       if (updated.phase !== "failed")
         throw new TrunklineError("update.refused", `${host} is being updated`, {
           hint: `Stop the update first: trunkline host update stop ${run.id}`,
         });
-      if (updated.orders.length > 0 && updated.failedIn === "rebooting") {
+      if (updated.orders.length > 0 && (updated.failedIn === "rebooting" || updated.failedIn === "emptying")) {
         const bootId = await this.#options.world.software(host).bootId(signal);
         if (bootId === updated.before?.bootId)
           throw new TrunklineError("update.refused", `${host} was ordered to reboot and may still do so`, {
@@ -233,33 +246,23 @@ export class UpdateController implements UpdatePlane {
       const done = { ...inUpdatePhase(updated, "done", at), autostarts: [], why: `taken back by ${actor}` };
       await this.#put(withHost(run, done), actor);
       await this.#options.maintenance.endUpdate(host);
+      if ((done.shutDown ?? []).length === 0) return;
+      const { shutDown, why } = await this.#startVms(done, actor);
+      await this.#put(withHost(run, { ...done, shutDown, why: why ?? done.why }), actor);
     });
   }
 
-  #named({ options: { shutDown } }: UpdateSpec): readonly VmId[] | undefined {
-    return shutDown?.map((vm) => chooseVm(this.#options.snapshot(), vm, undefined).id);
-  }
-
-  /** The controller's own host comes last, because it reboots with the controller. */
-  async #hostsOf({ hosts: named }: UpdateSpec, signal: AbortSignal): Promise<readonly HostName[]> {
-    const { world, snapshot, standby } = this.#options;
-    for (const host of named) world.hypervisor(host);
-    const excluded = new Set(
-      world.inventory.hosts.flatMap(({ name, software }) => (software === "none" ? [name] : [])),
-    );
-    const isAsleep = (host: HostName): boolean => standby.phaseOf(host) === "asleep";
-    const chosen =
-      named.length > 0 ? [...new Set(named)] : updateOrder(snapshot(), isAsleep).filter((host) => !excluded.has(host));
-    const refused = chosen.find((host) => excluded.has(host));
-    const own = refused === undefined ? await ownHostOf(world, chosen, signal) : undefined;
-    if (refused === undefined) return chosen.toSorted((one, other) => Number(one === own) - Number(other === own));
-    throw new TrunklineError("update.refused", `the inventory excludes ${refused} from updates (software: none)`);
-  }
-
-  #isHeld(host: HostName): boolean {
-    const { intents, standby } = this.#options;
-    const isAsleep = standby.phaseOf(host) === "asleep";
-    return intents.stateOf(host).holds.some(({ by }) => by !== "power" || !isAsleep);
+  /** @throws vm.unknown, vm.ambiguous, vm.transient. */
+  #withVmIds({ options }: UpdateSpec): UpdateOptions {
+    const shutDown = options.shutDown?.map((wanted) => {
+      const { id, name, persistent } = chooseVm(this.#options.snapshot(), wanted, undefined);
+      if (persistent) return id;
+      throw new TrunklineError(
+        "vm.transient",
+        `${name} has no stored definition, so it would be deleted when it stops`,
+      );
+    });
+    return { ...options, shutDown };
   }
 
   #isHeldForUpdate(host: HostName): boolean {
@@ -301,7 +304,7 @@ export class UpdateController implements UpdatePlane {
     if (run?.state !== "running") return "rest";
     const current = currentHostsOf(run);
     if (current.length === 0) {
-      const next = nextRunStep(run, this.#now(), this.#heldBack());
+      const next = nextRunStep(run, this.#now(), await this.#heldBack(run));
       await this.#replace(run, next);
       return next.state !== "running" ? "rest" : currentHostsOf(next).length === 0 ? later : "again";
     }
@@ -310,6 +313,12 @@ export class UpdateController implements UpdatePlane {
     const steps = await Promise.all(
       current.map(async (host) => nextHostUpdateStep(host, await this.#look(run, host, signal), run, settings)),
     );
+    const failed = steps.find(({ host }) => host.phase === "failed");
+    if (failed !== undefined) {
+      // The failure is stored first, so that no other host begins its installation in the same step.
+      await this.#replace(run, withHost(run, failed.host));
+      return "again";
+    }
     const after = steps.reduce((changed, { host }) => withHost(changed, host), run);
     const pauses = steps.flatMap(({ host, pause }) => (pause === undefined ? [] : [`${host.host}: ${pause}`]));
     const isPaused = pauses.length === steps.length;
@@ -330,14 +339,13 @@ export class UpdateController implements UpdatePlane {
     return this.#options.world.clock.timestamp();
   }
 
-  /** When another host fails, hosts that are being emptied take VMs again, because their memory is needed. */
+  /** When another host or its update fails, hosts that are being emptied take VMs again: their memory is needed. */
   async #release(run: UpdateRun): Promise<boolean> {
-    const hasFailed = this.#options.intents.failures
-      .all()
-      .some(
-        ({ host, phase }) =>
-          phase !== "silent" && !run.hosts.some((one) => one.host === host && isRebootingForUpdate(one)),
-      );
+    const isRebooting = (host: HostName): boolean =>
+      run.hosts.some((one) => one.host === host && isRebootingForUpdate(one));
+    const hasFailed =
+      run.hosts.some(({ phase }) => phase === "failed") ||
+      this.#options.intents.failures.all().some(({ host, phase }) => phase !== "silent" && !isRebooting(host));
     const hosts = hasFailed ? run.hosts.map((host) => releasedHost(host, this.#now())) : run.hosts;
     if (hosts.every((host, at) => host === run.hosts[at])) return false;
     this.#options.log.warn("a host has failed, so no further host is emptied for updates");
@@ -349,24 +357,9 @@ export class UpdateController implements UpdatePlane {
   async #addHost(signal: AbortSignal): Promise<boolean> {
     const run = this.#run;
     const next = run && hostToAdd(run);
-    if (run === undefined || next === undefined || this.#heldBack() !== null) return false;
-    const why = await this.#whyAlone(run, next, signal);
-    if (why !== null) return false;
+    if (run === undefined || next === undefined || (await this.#heldBack(run)) !== null) return false;
+    if (!(await mayJoin(this.#options, run, next.host, signal))) return false;
     return (await this.#replace(run, withHost(run, inUpdatePhase(next, "preparing", this.#now())))) !== undefined;
-  }
-
-  /** @returns why the host cannot be updated beside the current ones. null: it can. */
-  async #whyAlone(run: UpdateRun, { host }: UpdatedHost, signal: AbortSignal): Promise<string | null> {
-    const { world, maintenance, intents } = this.#options;
-    const away = currentHostsOf(run).map((one) => one.host);
-    const domainOf = (name: HostName): string | undefined =>
-      world.inventory.hosts.find((one) => one.name === name)?.domain;
-    if (away.some((one) => domainOf(one) !== domainOf(host))) return "it is in another fault domain";
-    const guests = away.flatMap((one) => intents.evacuations.get(one)?.vms ?? []);
-    if (guests.some(({ target }) => target === host)) return "it has VMs of the hosts that are being updated";
-    if ((await ownHostOf(world, [host], signal)) !== undefined) return "the controller runs there";
-    const { blocked } = await maintenance.preview(host, {}, signal);
-    return blocked.length === 0 ? null : `${blocked.map(({ name }) => name).join(", ")} cannot leave it now`;
   }
 
   /** @returns the current run. undefined: an operator has changed it since it was read. */
@@ -393,10 +386,12 @@ export class UpdateController implements UpdatePlane {
     await turn;
   }
 
-  #heldBack(): string | null {
-    const { snapshot, intents, isOffByOrder, unfinished, settings } = this.#options;
+  async #heldBack(run: UpdateRun): Promise<string | null> {
+    const { snapshot, store, intents, isOffByOrder, unfinished, settings } = this.#options;
     return whyNoNextHost({
       ...settings,
+      run,
+      alarms: await store.intents.alarms(),
       snapshot: snapshot(),
       failures: intents.failures.all().map(({ host }) => host),
       isOffByOrder,
@@ -405,7 +400,7 @@ export class UpdateController implements UpdatePlane {
   }
 
   async #look(run: UpdateRun, updated: UpdatedHost, signal: AbortSignal): Promise<UpdateStatus> {
-    const { world, intents, store, unfinished, settings } = this.#options;
+    const { world, intents, store, unfinished, settings, snapshot, isOffByOrder } = this.#options;
     const { host, phase, before } = updated;
     const evacuation = intents.evacuations.get(host);
     const software = world.software(host);
@@ -417,6 +412,9 @@ export class UpdateController implements UpdatePlane {
       });
     };
     const isEmptied = phase === "emptying" && evacuation?.state === "done";
+    const at = world.clock.timestamp();
+    const isOverdue = isBootOverdue(updated, settings, at);
+    const power = await when(isOverdue, async () => await powerToCycle(world, snapshot(), updated, signal));
     const healthDeadline = AbortSignal.any([signal, world.clock.deadline(limits.healthMs)]);
     const [preparation, bootId, installation, reboot, health, autostarts, batch, hook] = await Promise.all([
       phase === "preparing" && this.#options.standby.phaseOf(host) === "awake"
@@ -440,15 +438,18 @@ export class UpdateController implements UpdatePlane {
       .map(({ name, why }) => `${name}: ${why ?? "?"}`);
     // A host that returns after a failure may start VMs until its failure has ended.
     const isFailing = intents.failures.get(host) !== undefined;
-    const isBusy = isEmptied || phase === "installing" || phase === "rebooting" || phase === "checking";
+    const isWoken = preparation !== null && updated.wasAsleep === true;
+    const isBusy = isWoken || isEmptied || phase === "installing" || phase === "rebooting" || phase === "checking";
     return {
-      at: world.clock.timestamp(),
+      at,
+      power,
       preparation,
       standby: this.#options.standby.phaseOf(host),
       toShutDown: phase === "emptying" ? await this.#runningOf(run, host, signal) : [],
       isHeld: this.#isHeldForUpdate(host),
       evacuation: evacuation === undefined || evacuation.state === "cancelled" ? "none" : evacuation.state,
       ...(stuck === undefined || stuck.length === 0 ? {} : { stuckWhy: stuck.join("; ") }),
+      silentHost: snapshot().hosts.find(({ name, reach }) => reach.kind === "unreachable" && !isOffByOrder(name))?.name,
       autostarts,
       bootId,
       installation,
@@ -494,13 +495,34 @@ export class UpdateController implements UpdatePlane {
     return vms && vms.flatMap((vm) => (shutDown.includes(vm.id) && holdsMemory(vm) ? [vm.id] : []));
   }
 
-  async #powerVms(vms: readonly VmId[], action: "shutdown" | "start", actor: string): Promise<void> {
+  /** @returns why the request failed. null: it was carried out. */
+  async #powerVm(vm: VmId, request: VmPowerRequest, actor: string): Promise<string | null> {
     const { power, world, log } = this.#options;
     const deadline = AbortSignal.any([this.#over.signal, world.clock.deadline(limits.requestMs)]);
-    for (const vm of vms)
-      await power(vm, { action }, actor, deadline).catch((error: unknown) => {
-        log.warn(`could not ${action === "start" ? "start" : "shut down"} a VM: ${messageOf(error)}`, { vm });
-      });
+    try {
+      await power(vm, request, actor, deadline);
+      return null;
+    } catch (error) {
+      const why = `could not ${request.action === "start" ? "start" : "shut down"} a VM: ${messageOf(error)}`;
+      log.warn(why, { vm });
+      return why;
+    }
+  }
+
+  /** Starts the VMs that were shut down. Each stays in the record until it runs. */
+  async #startVms(updated: UpdatedHost, actor: string): Promise<UpdatedHost> {
+    const { refreshHosts, snapshot } = this.#options;
+    const { host, shutDown = [], startsFailed = 0 } = updated;
+    await refreshHosts([host]);
+    const [left, problems]: [VmId[], string[]] = [[], []];
+    for (const vm of shutDown) {
+      const isRunning = snapshot().vms.some((copy) => copy.id === vm && !copy.isLastSeen && holdsMemory(copy));
+      const why = isRunning ? null : await this.#powerVm(vm, { action: "start", host }, actor);
+      if (why !== null) problems.push(why);
+      if (why !== null || (isRunning && maySoonShutDown(updated, this.#now()))) left.push(vm);
+    }
+    if (problems.length === 0) return { ...updated, shutDown: left, why: null };
+    return { ...updated, shutDown: left, startsFailed: startsFailed + 1, why: problems.join("; ") };
   }
 
   async #autostartsOn(host: HostName, signal: AbortSignal): Promise<readonly VmId[]> {
@@ -519,7 +541,7 @@ export class UpdateController implements UpdatePlane {
 
   async #carryOut(run: UpdateRun, updated: UpdatedHost, action: UpdateAction, signal: AbortSignal): Promise<void> {
     const { world, maintenance, standby, log } = this.#options;
-    const { host, before, shutDown = [] } = updated;
+    const { host, before } = updated;
     switch (action) {
       case "wake":
         await standby.wake(host, run.requestedBy);
@@ -531,11 +553,12 @@ export class UpdateController implements UpdatePlane {
         });
         return;
       case "shut-down":
-        await this.#powerVms((await this.#runningOf(run, host, signal)) ?? [], "shutdown", run.requestedBy);
+        // Only VMs in the stored record are started again.
+        for (const vm of (await this.#runningOf(run, host, signal)) ?? [])
+          if (updated.shutDown?.includes(vm) === true) await this.#powerVm(vm, { action: "shutdown" }, run.requestedBy);
         return;
       case "start-vms":
-        await this.#powerVms(shutDown, "start", run.requestedBy);
-        await this.#replaceHost(updated, { ...updated, shutDown: [] });
+        await this.#replaceHost(updated, await this.#startVms(updated, run.requestedBy));
         return;
       case "empty":
         await this.#empty(run, updated, run.requestedBy);
@@ -555,6 +578,11 @@ export class UpdateController implements UpdatePlane {
         this.#ordered.add(host);
         return;
       }
+      case "cut-power":
+      case "power-on":
+        log.warn(`${host} has not returned from its reboot, so it is turned ${action === "power-on" ? "on" : "off"}`);
+        await switchPower(world, updated, action === "power-on" ? "wake" : "cut", signal);
+        return;
       case "start-autostart":
         await this.#setAutostart(updated, true, signal);
         await this.#replaceHost(updated, { ...updated, autostarts: [] });
@@ -574,10 +602,21 @@ export class UpdateController implements UpdatePlane {
     await maintenance.emptyForUpdate(host, actor, [...hostsWithoutWayBack(snapshot(), host, packages), ...next]);
   }
 
+  /** VMs on a silent host cannot return, and would be left out. A short loss of the connection must not cause this. */
+  async #awaitsSilentHost({ host, since }: UpdatedHost): Promise<boolean> {
+    const { refreshHosts, snapshot, intents } = this.#options;
+    if (Date.parse(this.#now()) - Date.parse(since) >= limits.silenceMs) return false;
+    const needed = new Set([host, ...(intents.away.get(host)?.vms ?? []).map((vm) => vm.host)]);
+    await refreshHosts([...needed]);
+    const hasFailed = (name: HostName): boolean => (intents.failures.get(name)?.phase ?? "silent") !== "silent";
+    return snapshot().hosts.some(({ name, reach }) => needed.has(name) && reach.kind !== "up" && !hasFailed(name));
+  }
+
   async #return(run: UpdateRun, updated: UpdatedHost, signal: AbortSignal): Promise<void> {
     const { returns, unfinished } = this.#options;
     const { host } = updated;
     if (unfinished.all().some(({ source }) => source === host)) return;
+    if (await this.#awaitsSilentHost(updated)) return;
     const over = (why: string | null): UpdatedHost => withoutReturn(updated, why, this.#now());
     try {
       const batch = await returns.begin(host, run.requestedBy, signal, "update");
@@ -586,7 +625,7 @@ export class UpdateController implements UpdatePlane {
       if (signal.aborted || !(error instanceof TrunklineError) || error.code === "store.failed") throw error;
       const why = `the VMs of ${host} did not return: ${error.message}`;
       // Other VMs may have the same problem if the first ones cannot return.
-      const isFirst = updated.returnsFailed === undefined;
+      const isFirst = updated.returnsFailed === undefined && updated.after !== null;
       await this.#replaceHost(updated, over(why), isFirst ? why : undefined);
     }
   }

@@ -15,7 +15,8 @@ const notYet = 75;
 
 export class UpdateHooks {
   readonly #world: World;
-  #later: { readonly of: string; readonly answer: HookAnswer; readonly untilMs: number } | undefined;
+  /** Commands that have asked to be run again later, by their words. */
+  readonly #later = new Map<string, { readonly answer: HookAnswer; readonly untilMs: number }>();
 
   constructor(world: World) {
     this.#world = world;
@@ -26,8 +27,9 @@ export class UpdateHooks {
     if (command.length === 0) return { kind: "passed" };
     const words = [...command, host];
     const of = JSON.stringify(words);
-    if (this.#later?.of === of && clock.nowMs() < this.#later.untilMs) return this.#later.answer;
-    this.#later = undefined;
+    const last = this.#later.get(of);
+    if (last !== undefined && clock.nowMs() < last.untilMs) return last.answer;
+    this.#later.delete(of);
     const [program = ""] = command;
     if (ownShell === undefined) return { kind: "refused", why: `${program} cannot be run here` };
     try {
@@ -35,8 +37,8 @@ export class UpdateHooks {
       if (answer.status === 0) return { kind: "passed" };
       const why = `${program} ${host}: ${lastLine(answer.stdout) || complaintOf(answer)}`;
       if (answer.status !== notYet) return { kind: "refused", why };
-      this.#later = { of, answer: { kind: "later", why }, untilMs: clock.nowMs() + limits.hookAgainMs };
-      return this.#later.answer;
+      this.#later.set(of, { answer: { kind: "later", why }, untilMs: clock.nowMs() + limits.hookAgainMs });
+      return { kind: "later", why };
     } catch (error) {
       signal.throwIfAborted();
       return { kind: "refused", why: messageOf(error) };

@@ -1,15 +1,25 @@
-import { hostsWithoutWayBack, isUpdateDue, verdictsAfterUpdates, whyRefused, withNewQemu } from "@trunkline/scheduler";
-import { messageOf } from "@trunkline/model";
+import {
+  hostsWithoutWayBack,
+  isUpdateDue,
+  qemuOf,
+  verdictsAfterUpdates,
+  whyRefused,
+  withNewQemu,
+} from "@trunkline/scheduler";
+import { isOlder, messageOf, versionText } from "@trunkline/model";
 import type { HostName, PlannedHostUpdate, Snapshot, UpdateOptions, UpdatePlan, VmId } from "@trunkline/model";
 import type { HostSoftware, World } from "@trunkline/ports";
 import type { MaintenanceController } from "../hosts/maintenance-controller.ts";
 import type { StandbyController } from "../hosts/standby-controller.ts";
+import { whyNotOwnHost } from "./own-host.ts";
+import type { ChosenHosts } from "./update-hosts.ts";
 
 interface PlanOptions {
   readonly world: World;
   readonly maintenance: MaintenanceController;
   readonly snapshot: () => Snapshot;
   readonly standby: Pick<StandbyController, "phaseOf">;
+  readonly whyNeeded: (host: HostName) => Promise<string | null>;
 }
 
 const limits = {
@@ -22,7 +32,7 @@ type Waiting = Awaited<ReturnType<HostSoftware["waiting"]>>;
 /** Each host begins its update with the cluster as it is now, because VMs return after each host. */
 export async function planUpdates(
   given: PlanOptions,
-  hosts: readonly HostName[],
+  { hosts, own, leftOut }: ChosenHosts,
   options: UpdateOptions,
   signal: AbortSignal,
 ): Promise<UpdatePlan> {
@@ -33,6 +43,7 @@ export async function planUpdates(
       standby.phaseOf(host) === "asleep" ? undefined : await answerOf(world.software(host).waiting(deadline), signal),
     ),
   );
+  const ownProblem = own === undefined ? null : await whyNotOwnHost(world, signal);
   let later = snapshot();
   const planned = hosts.map(async (host, at): Promise<PlannedHostUpdate> => {
     const updates = asked[at];
@@ -40,9 +51,10 @@ export async function planUpdates(
     if (typeof updates === "string") return { ...unread(host), problems: [updates] };
     const before = later;
     if (isUpdateDue(updates, options)) later = withNewQemu(later, host, updates.updates);
-    return await planHost(given, host, { updates, later: before, options }, deadline, signal);
+    const from = { updates, later: before, options, problem: host === own ? ownProblem : null };
+    return await planHost(given, host, from, deadline, signal);
   });
-  return { hosts: await Promise.all(planned) };
+  return { hosts: await Promise.all(planned), leftOut };
 }
 
 /** @returns the message of an error, unless the caller has given up. */
@@ -70,12 +82,13 @@ interface PlannedFrom {
   /** The cluster after the updates of the hosts before this one. */
   readonly later: Snapshot;
   readonly options: UpdateOptions;
+  readonly problem: string | null;
 }
 
 async function planHost(
-  { maintenance, snapshot }: PlanOptions,
+  { maintenance, snapshot, whyNeeded }: PlanOptions,
   host: HostName,
-  { updates, later, options }: PlannedFrom,
+  { updates, later, options, problem }: PlannedFrom,
   deadline: AbortSignal,
   signal: AbortSignal,
 ): Promise<PlannedHostUpdate> {
@@ -94,14 +107,37 @@ async function planHost(
   });
   const plan = await answerOf(preview, signal);
   if (typeof plan === "string") return { ...known, problems: [...known.problems, plan] };
-  const isShutDown = ({ vm, name }: { readonly vm: VmId; readonly name: string }): boolean =>
-    options.shutDown?.some((wanted) => wanted === vm || wanted === name) === true;
+  const isShutDown = ({ vm }: { readonly vm: VmId }): boolean => options.shutDown?.includes(vm) === true;
   const leaving = plan.waves.flat().filter((move) => !isShutDown(move));
   const blocked = plan.blocked.filter((vm) => !isShutDown(vm));
+  const needed = await whyNeeded(host);
+  const { qemu, warning } = qemuChange(later, host, updates);
+  const warnings = [needed === null ? null : `while it is away: ${needed}`, warning].filter((one) => one !== null);
   return {
     ...known,
+    qemu,
+    warnings: warnings.length === 0 ? undefined : warnings,
     vms: leaving.map(({ vm, name, target }) => ({ vm, name, target })),
     emptyingMs: plan.predictedMs,
-    problems: [...known.problems, ...blocked.map(({ name, why }) => `${name} cannot leave: ${why}`)],
+    problems: [
+      ...known.problems,
+      ...(problem === null ? [] : [problem]),
+      ...blocked.map(({ name, why }) => `${name} cannot leave: ${why}`),
+    ],
+  };
+}
+
+function qemuChange(
+  before: Snapshot,
+  host: HostName,
+  { updates }: Waiting,
+): Pick<PlannedHostUpdate, "qemu"> & { readonly warning: string | null } {
+  const [from, to] = [qemuOf(before, host), qemuOf(withNewQemu(before, host, updates), host)];
+  if (from === undefined || to === undefined || !isOlder(from, to)) return { warning: null };
+  const others = before.hosts.flatMap(({ name }) => (name === host ? [] : (qemuOf(before, name) ?? [])));
+  const isNewest = others.length > 0 && others.every((version) => isOlder(version, to));
+  return {
+    qemu: { from: versionText(from), to: versionText(to) },
+    warning: isNewest ? "it cannot be emptied automatically until another host has its new QEMU, too" : null,
   };
 }

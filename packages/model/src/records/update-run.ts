@@ -79,10 +79,18 @@ const updatedHost = z.object({
   after: health.nullable().describe("The host after its update. null: not checked yet."),
   failedIn: phase.nullable().describe("Phase that failed. null: none."),
   orders: z.array(timestamp).describe("When the host was ordered to reboot."),
+  powerCycle: z
+    .enum(["cut", "on"])
+    .optional()
+    .describe("Last power order to a host that did not answer after its reboot. Absent: none."),
   healthySince: timestamp.nullable(),
   autostarts: z.array(vmIdText).describe("VMs whose autostart is off until the host is ready."),
   batch: batchIdText.nullable().describe("The batch that moves VMs back. null: none."),
   returnsFailed: z.number().optional().describe("Batches that did not bring all VMs back. Absent: none."),
+  emptiesAgain: z
+    .literal(true)
+    .optional()
+    .describe("VMs could not leave while a host was silent, and try again when it answers. Absent: no."),
   isAccepted: z.literal(true).optional().describe("An operator continued after a failed installation."),
   remarks: z.array(z.string()).optional().describe("Harmless differences after the update. Absent: none."),
   wasAsleep: z.literal(true).optional().describe("The host was in standby, and returns to it. Absent: it was on."),
@@ -90,9 +98,15 @@ const updatedHost = z.object({
     .array(vmIdText)
     .optional()
     .describe("VMs that were shut down for the update and start again on this host. Absent: none."),
+  startsFailed: z.number().optional().describe("Failed attempts to start these VMs again. Absent: none."),
   tookMs: z.partialRecord(phase, z.number()).describe("Time in each phase."),
 });
 export interface UpdatedHost extends RecordOf<typeof updatedHost> {}
+
+const leftOut = z
+  .array(z.object({ host: hostNameText, why: z.string() }))
+  .optional()
+  .describe("Hosts of the cluster that cannot take part. Absent: none.");
 
 export const updateRunSchema = record("UpdateRun", {
   id: z.string(),
@@ -109,6 +123,7 @@ export const updateRunSchema = record("UpdateRun", {
     .describe("Operator who stopped the run. It ends when its current host is ready. null: nobody."),
   continuedAfter: z.number().describe("Number of updated hosts when an operator last continued the run."),
   hosts: z.array(updatedHost).describe("In their order."),
+  leftOut,
 });
 export interface UpdateRun extends RecordOf<typeof updateRunSchema> {}
 
@@ -124,8 +139,16 @@ const plannedHost = z.object({
     .optional()
     .describe("The host is in standby, so its updates are unknown. Absent: it is on."),
   problems: z.array(z.string()).describe("What blocks the update of this host. Empty: nothing known."),
+  warnings: z.array(z.string()).optional().describe("Risks that do not block the update. Absent: none."),
+  qemu: z
+    .object({ from: z.string(), to: z.string() })
+    .optional()
+    .describe("QEMU versions before and after the update. Absent: QEMU stays."),
 });
 export interface PlannedHostUpdate extends RecordOf<typeof plannedHost> {}
 
-export const updatePlanSchema = record("UpdatePlan", { hosts: z.array(plannedHost).describe("In their order.") });
+export const updatePlanSchema = record("UpdatePlan", {
+  hosts: z.array(plannedHost).describe("In their order."),
+  leftOut,
+});
 export interface UpdatePlan extends RecordOf<typeof updatePlanSchema> {}

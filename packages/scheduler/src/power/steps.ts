@@ -102,13 +102,6 @@ export const neverSlept = (host: HostStandby["host"], at: string): HostStandby =
 });
 
 /**
- * True if power management expects the host to be silent, so the silence is no failure. A host that is still being
- * emptied runs VMs and must answer.
- */
-export const isOffByOrder = (phase: HostStandby["phase"] | undefined): boolean =>
-  phase !== undefined && phase !== "awake" && phase !== "emptying";
-
-/**
  * Handles a request to wake the host, in any phase.
  * @param isSilent libvirt does not answer. A silent host in phase `awake` is off, or will soon be found off.
  */

@@ -1,7 +1,16 @@
-import type { HostName, Snapshot } from "@trunkline/model";
+import type { AlarmRecord, HostName, Snapshot, UpdateRun } from "@trunkline/model";
 import { isWithinHours } from "../power/hours.ts";
 
+const limits = {
+  /** Assumed duration of a host's update until the first host of the run has shown it. */
+  assumedHostMs: 900_000,
+  /** A host may always begin this early in a window. Otherwise a short window would never be used. */
+  windowStartMs: 600_000,
+} as const;
+
 export interface HoldBackInput {
+  readonly run: Pick<UpdateRun, "requestedAt" | "hosts">;
+  readonly alarms: readonly AlarmRecord[];
   readonly snapshot: Snapshot;
   readonly failures: readonly HostName[];
   readonly isOffByOrder: (host: HostName) => boolean;
@@ -11,6 +20,8 @@ export interface HoldBackInput {
 }
 
 export function whyNoNextHost({
+  run,
+  alarms,
   snapshot,
   failures,
   isOffByOrder,
@@ -20,12 +31,31 @@ export function whyNoNextHost({
 }: HoldBackInput): string | null {
   const { automation, hosts } = snapshot;
   if (automation.paused) return `automation is paused by ${automation.by}: ${automation.reason}`;
-  if (!isWithinHours(hours, timeZone, snapshot.takenAt))
-    return `hosts are updated only at ${hours.join(", ")} (${timeZone})`;
+  const isOpenIn = (ms: number): boolean =>
+    isWithinHours(hours, timeZone, new Date(Date.parse(snapshot.takenAt) + ms).toISOString());
+  const window = `hosts are updated only at ${hours.join(", ")} (${timeZone})`;
+  if (!isOpenIn(0)) return window;
+  if (!isOpenIn(hostMs(run)) && isOpenIn(-limits.windowStartMs)) return `${window}, and it would not be ready in time`;
   const silent = hosts.find(({ name, reach }) => reach.kind === "unreachable" && !isOffByOrder(name));
   if (silent !== undefined) return `${silent.name} does not answer`;
   const [failed] = failures;
   if (failed !== undefined) return `the failure of ${failed} is being handled`;
   const [vm] = unsettled;
-  return vm === undefined ? null : `the result of the last migration of ${vm} is unknown`;
+  if (vm !== undefined) return `the result of the last migration of ${vm} is unknown`;
+  const raised = alarms.find(
+    ({ alarm, raisedAt, endedAt }) =>
+      alarm.severity === "critical" &&
+      alarm.acknowledged === undefined &&
+      endedAt === null &&
+      Date.parse(raisedAt) > Date.parse(run.requestedAt),
+  );
+  return raised === undefined ? null : `a new critical alarm is not acknowledged: ${raised.alarm.title}`;
+}
+
+/** Duration of the fastest updated host. Others may have waited for an operator. */
+function hostMs({ hosts }: Pick<UpdateRun, "hosts">): number {
+  const durations = hosts
+    .filter(({ phase, after }) => phase === "done" && after !== null)
+    .map(({ tookMs }) => Object.values({ ...tookMs, waiting: 0, failed: 0 }).reduce((sum, ms) => sum + ms, 0));
+  return durations.length === 0 ? limits.assumedHostMs : Math.min(...durations);
 }

@@ -11,12 +11,15 @@
  *   host accepts no VMs.
  * - After an order to reboot, the host accepts no VMs until it has another boot ID: the order may take effect late.
  * - A host accepts VMs again only after it was as before for `settleMs`.
+ * - The power of a host is cut only if it was empty when it was ordered to reboot, and has been silent for `bootMs`.
  * - A failed host stays empty until an operator decides.
  */
 import { isRebootDue, isUpdateDue, whyRefused } from "./need.ts";
+import { defined } from "@trunkline/model";
 import type {
   Batch,
   HostHealth,
+  HostPower,
   HostUpdates,
   InstallProgress,
   StandbyPhase,
@@ -29,6 +32,7 @@ import { healthProblems, healthRemarks } from "./compare.ts";
 export interface UpdateSettings {
   readonly installMs: number;
   readonly bootMs: number;
+  readonly checkMs: number;
 }
 
 export interface UpdateStatus {
@@ -41,6 +45,8 @@ export interface UpdateStatus {
   readonly isHeld: boolean;
   readonly evacuation: "none" | "running" | "stuck" | "done";
   readonly stuckWhy?: string;
+  /** A host of the cluster that should answer, but does not. */
+  readonly silentHost?: string | undefined;
   /** VMs with memory on the host, and VMs that are moving from or to the host. null: libvirt does not answer. */
   readonly running: readonly string[] | null;
   readonly autostarts: readonly VmId[] | null;
@@ -49,6 +55,8 @@ export interface UpdateStatus {
   readonly reboot: readonly string[] | null;
   readonly health: HostHealth | null;
   readonly hook: HookAnswer | null;
+  /** Power state of a host that is overdue after its reboot. null: not read, or its power must not be cut. */
+  readonly power: HostPower | null;
   /** The last order to reboot was given by this process, and its answer is known. */
   readonly hasOrdered: boolean;
   readonly batch: Batch | null;
@@ -69,6 +77,8 @@ export type UpdateAction =
   | "stop-autostart"
   | "install"
   | "reboot"
+  | "cut-power"
+  | "power-on"
   | "start-autostart"
   | "open"
   | "start-vms"
@@ -87,9 +97,10 @@ const limits = {
   prepareMs: 600_000,
   reorderMs: 120_000,
   settleMs: 60_000,
-  checkMs: 300_000,
+  cutMs: 120_000,
   guestShutdownMs: 300_000,
   returnsAgain: 2,
+  startAttempts: 5,
 } as const;
 
 export function nextHostUpdateStep(
@@ -112,7 +123,7 @@ export function nextHostUpdateStep(
     case "rebooting":
       return whileRebooting(host, status, options, settings);
     case "checking":
-      return whileChecking(host, status, options);
+      return whileChecking(host, status, options, settings);
     case "returning":
       return whileReturning(host, status, options);
   }
@@ -141,10 +152,26 @@ export function inUpdatePhase(host: UpdatedHost, phase: UpdatedHost["phase"], at
 
 /** The VMs return at once if nothing was installed. Otherwise the update of the host ends normally. */
 export function releasedHost(host: UpdatedHost, at: string): UpdatedHost {
-  if (host.phase === "preparing") return waitingHost(host.host, at);
-  const isUntouched = host.phase === "emptying" && host.orders.length === 0;
-  return isUntouched ? inUpdatePhase(host, "returning", at) : host;
+  if (host.phase === "preparing") return { ...waitingHost(host.host, at), ...defined({ wasAsleep: host.wasAsleep }) };
+  return host.phase === "emptying" && !isTouched(host) ? inUpdatePhase(host, "returning", at) : host;
 }
+
+/** A host that waits for its reboot because a VM was started there cannot finish by itself. */
+export function stoppedHost(host: UpdatedHost, at: string): UpdatedHost {
+  if (host.phase !== "emptying" || !isTouched(host)) return releasedHost(host, at);
+  return failed(host, "the run was stopped between its installation and its reboot", at).host;
+}
+
+/** True if the host has passed its installation, or was ordered to reboot. */
+const isTouched = ({ orders, packages, tookMs }: UpdatedHost): boolean =>
+  orders.length > 0 || (packages.length > 0 && tookMs.rebooting !== undefined);
+
+/** True while the guests of a released host may still obey the request to shut down. */
+export const maySoonShutDown = (host: UpdatedHost, at: string): boolean =>
+  host.after === null && !isLate(host, limits.guestShutdownMs, at);
+
+export const isBootOverdue = (host: UpdatedHost, { bootMs }: UpdateSettings, at: string): boolean =>
+  isRebootingForUpdate(host) && (host.powerCycle !== undefined || isLate(host, bootMs, at));
 
 /** No VM is left that could return. A host that was released before its update can be updated later. */
 export const withoutReturn = (host: UpdatedHost, why: string | null, at: string): UpdatedHost =>
@@ -154,6 +181,8 @@ export const withoutReturn = (host: UpdatedHost, why: string | null, at: string)
 
 /** An operator has looked at a failed host. Its installation is not repeated. */
 export function continuedHost(host: UpdatedHost, at: string): UpdatedHost {
+  // Guests get the full time to shut down again.
+  if (host.phase === "emptying") return inUpdatePhase(host, "emptying", at);
   if (host.phase !== "failed") return host;
   const phase = host.failedIn ?? "checking";
   const again = { ...inUpdatePhase(host, phase, at), failedIn: null };
@@ -167,12 +196,17 @@ type Options = UpdateRun["options"];
 
 function whilePreparing(
   host: UpdatedHost,
-  { preparation, standby, at }: UpdateStatus,
+  { preparation, standby, running, at }: UpdateStatus,
   options: Options,
 ): HostUpdateStep {
   if (standby === "asleep" || standby === "turning-off")
     return { host: { ...host, wasAsleep: true, why: "it is waking from standby" }, action: "wake" };
   if (standby === "lost") return failed(host, "it did not wake from standby", at);
+  if (host.wasAsleep === true && running !== null && running.length > 0) {
+    // The host has got VMs since it woke up, so it stays on.
+    const { wasAsleep: _, ...awake } = host;
+    return rest(awake);
+  }
   if (preparation === null || standby !== "awake") return rest(host);
   if (typeof preparation === "string")
     return isLate(host, limits.prepareMs, at) ? failed(host, preparation, at) : rest({ ...host, why: preparation });
@@ -196,13 +230,19 @@ function whileEmptying(host: UpdatedHost, status: UpdateStatus): HostUpdateStep 
     return { host: { ...host, shutDown: united(host.shutDown, toShutDown) }, action: "shut-down" };
   }
   if (!isHeld || evacuation === "none") return { host, action: "empty" };
+  if (evacuation === "stuck" && status.silentHost !== undefined)
+    return rest({ ...host, emptiesAgain: true, why: `${status.silentHost} does not answer` });
+  if (host.emptiesAgain === true) {
+    const { emptiesAgain: _, ...again } = host;
+    return { host: { ...again, why: null }, action: "empty" };
+  }
   if (evacuation === "stuck") return paused(host, stuckWhy ?? "not all of its VMs can leave");
   if (evacuation === "running" || running === null || autostarts === null) return rest(host);
   if (running.length > 0) return paused(host, `${running.join(", ")} was started there after the other VMs had left`);
   if (autostarts.length > 0) {
     return { host: { ...host, autostarts: united(host.autostarts, autostarts) }, action: "stop-autostart" };
   }
-  const isInstalled = host.packages.length === 0 || host.orders.length > 0;
+  const isInstalled = host.packages.length === 0 || isTouched(host);
   return rest(inUpdatePhase(host, isInstalled ? "rebooting" : "installing", at));
 }
 
@@ -213,7 +253,7 @@ function whileInstalling(host: UpdatedHost, status: UpdateStatus, { installMs }:
   if (installation === null) return late("it does not answer during the installation");
   switch (installation.kind) {
     case "running":
-      return late("the installation is still running");
+      return late(`the installation is still running${installation.log === undefined ? "" : `: ${installation.log}`}`);
     case "succeeded":
       return installed;
     case "failed":
@@ -237,6 +277,8 @@ function whileRebooting(
   const { reboot, bootId, running, hasOrdered, at } = status;
   const { orders } = host;
   const late = (why: string): HostUpdateStep => (isLate(host, bootMs, at) ? failed(host, why, at) : rest(host));
+  const cycle = powerCycleStep(host, status, bootMs);
+  if (cycle !== undefined) return cycle;
   if (bootId === null || running === null)
     return late(orders.length === 0 ? "it does not answer" : "it has not answered since it was ordered to reboot");
   if (orders.length > 0 && bootId !== host.before?.bootId) return rest(inUpdatePhase(host, "checking", at));
@@ -253,8 +295,37 @@ function whileRebooting(
   return { host: { ...host, before, orders: [...orders, at] }, action: "reboot" };
 }
 
-function whileChecking(host: UpdatedHost, { running, health, at }: UpdateStatus, options: Options): HostUpdateStep {
-  const isOver = isLate(host, limits.checkMs, at);
+/** Cuts the power of a host that has not returned from its reboot, and switches it on, once. */
+function powerCycleStep(host: UpdatedHost, status: UpdateStatus, bootMs: number): HostUpdateStep | undefined {
+  const { power, bootId, running, at } = status;
+  const isSilent = bootId === null && running === null;
+  const order = (powerCycle: "cut" | "on"): HostUpdateStep => ({
+    host: host.powerCycle === powerCycle ? host : { ...inUpdatePhase(host, "rebooting", at), powerCycle },
+    action: powerCycle === "cut" ? "cut-power" : "power-on",
+  });
+  switch (host.powerCycle) {
+    case undefined:
+      if (!isSilent || !isRebootingForUpdate(host) || !isLate(host, bootMs, at)) return undefined;
+      return power === "on" ? order("cut") : power === "off" ? order("on") : undefined;
+    case "cut":
+      if (isSilent && power === "off") return order("on");
+      // The order may take effect late, so a host that answers must wait, too.
+      if (!isLate(host, limits.cutMs, at)) return isSilent && power === "on" ? order("cut") : rest(host);
+      return isSilent
+        ? failed(host, "it does not answer after its reboot, and its power could not be cut", at)
+        : undefined;
+    case "on":
+      return isSilent && power === "off" && !isLate(host, bootMs, at) ? order("on") : undefined;
+  }
+}
+
+function whileChecking(
+  host: UpdatedHost,
+  { running, health, at }: UpdateStatus,
+  options: Options,
+  { checkMs }: UpdateSettings,
+): HostUpdateStep {
+  const isOver = isLate(host, checkMs, at);
   // A single lost answer says nothing about the host.
   if (health === null && running !== null) return isOver ? failed(host, silent, at) : rest(host);
   const lost =
@@ -280,7 +351,11 @@ function whileReturning(host: UpdatedHost, status: UpdateStatus, options: Option
     if (hook?.kind === "refused") return failed(host, hook.why, at);
     return hook?.kind === "passed" ? { host, action: "open" } : rest({ ...host, why: hook?.why ?? host.why });
   }
-  if ((host.shutDown ?? []).length > 0) return { host, action: "start-vms" };
+  if ((host.shutDown ?? []).length > 0) {
+    if ((host.startsFailed ?? 0) < limits.startAttempts) return { host, action: "start-vms" };
+    const why = host.why ?? "not all VMs that were shut down have started again";
+    return paused({ ...host, shutDown: [], remarks: [...(host.remarks ?? []), why] }, why);
+  }
   // No VM was on a host in standby.
   if (host.wasAsleep === true)
     return status.standby === "awake" ? { host, action: "sleep" } : rest(withoutReturn(host, host.why, at));
@@ -295,7 +370,7 @@ function whileReturning(host: UpdatedHost, status: UpdateStatus, options: Option
   if (returnsFailed < limits.returnsAgain)
     return { host: { ...host, why, batch: null, returnsFailed: returnsFailed + 1 }, action: "return" };
   const done = rest(withoutReturn(host, why, at));
-  return left.length === batch.steps.length ? { ...done, pause: why } : done;
+  return left.length === batch.steps.length && host.after !== null ? { ...done, pause: why } : done;
 }
 
 const united = (some: readonly VmId[] = [], others: readonly VmId[]): readonly VmId[] => [

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { HostObservation } from "@trunkline/model";
-import { host, snapshot } from "../evacuation/snapshot.fixture.ts";
+import { at, host, snapshot } from "../evacuation/snapshot.fixture.ts";
 import { whyNoNextHost } from "./hold-back.ts";
 import { updateOrder } from "./order.ts";
 
@@ -20,6 +20,8 @@ it("hosts with the oldest QEMU come first, then those in standby, then those wit
 it("no further host leaves service while automation is paused, a host is silent, or a VM's place is unknown", () => {
   const [h1, h2] = [host("h1", 8_192), host("h2", 8_192, { reach: "unreachable" })];
   const input = {
+    run: { requestedAt: at(0), hosts: [] },
+    alarms: [],
     snapshot: snapshot([h1], []),
     failures: [],
     isOffByOrder: () => false,
@@ -36,4 +38,21 @@ it("no further host leaves service while automation is paused, a host is silent,
   expect(whyNoNextHost({ ...input, hours: ["mon 01:00-01:01"] })).toContain("mon 01:00-01:01 (UTC)");
   const automation = { paused: true, by: "ann", reason: "new switches", since: "now" } as const;
   expect(whyNoNextHost({ ...input, snapshot: { ...input.snapshot, automation } })).toContain("new switches");
+});
+
+it("no host begins that would not be ready before the window ends, unless the window has just begun", () => {
+  const whyAt = (time: string, window: string): string | null =>
+    whyNoNextHost({
+      run: { requestedAt: at(0), hosts: [] },
+      alarms: [],
+      snapshot: { ...snapshot([host("h1", 8_192)], []), takenAt: `2027-01-04T${time}:00Z` },
+      failures: [],
+      isOffByOrder: () => false,
+      unsettled: [],
+      hours: [`mon ${window}`],
+      timeZone: "UTC",
+    });
+  expect(whyAt("02:40", "01:00-03:00")).toBeNull();
+  expect(whyAt("02:50", "01:00-03:00")).toContain("not be ready in time");
+  expect(whyAt("01:01", "01:00-01:10")).toBeNull();
 });

@@ -1,5 +1,5 @@
 import type { UpdateRun, UpdatedHost } from "@trunkline/model";
-import { continuedHost, inUpdatePhase, releasedHost } from "./host-steps.ts";
+import { continuedHost, inUpdatePhase, stoppedHost } from "./host-steps.ts";
 
 export const currentHostsOf = ({ hosts }: Pick<UpdateRun, "hosts">): readonly UpdatedHost[] =>
   hosts.filter(({ phase }) => phase !== "waiting" && phase !== "done" && phase !== "failed");
@@ -25,16 +25,16 @@ export function nextRunStep(run: UpdateRun, at: string, heldBack: string | null)
 }
 
 /**
- * The next host, if it may be updated beside the current ones. These must be empty, because VMs that leave a host and
- * then the next one could not return.
+ * The next host, if it may be updated beside the current ones. These must be empty, and their VMs must not be on the way
+ * back, because a VM that leaves a second host would return to that one.
  */
 export function hostToAdd(run: UpdateRun): UpdatedHost | undefined {
   const { options, hosts, stoppedBy, state } = run;
   const current = currentHostsOf(run);
   const isFull = current.length === 0 || current.length >= (options.atOnce ?? 1);
   const isHeldBack = options.pause !== undefined || stoppedBy !== null || hosts.some(({ phase }) => phase === "failed");
-  const isEmptying = current.some(({ phase }) => phase === "preparing" || phase === "emptying");
-  if (state !== "running" || isFull || isHeldBack || isEmptying) return undefined;
+  const isMoving = current.some(({ phase }) => phase === "preparing" || phase === "emptying" || phase === "returning");
+  if (state !== "running" || isFull || isHeldBack || isMoving) return undefined;
   return hosts.find(({ phase }) => phase === "waiting");
 }
 
@@ -49,7 +49,7 @@ export const stoppedRun = (run: UpdateRun, by: string, at: string): UpdateRun =>
   state: "running",
   why: null,
   stoppedBy: by,
-  hosts: run.hosts.map((host) => releasedHost(host, at)),
+  hosts: run.hosts.map((host) => stoppedHost(host, at)),
 });
 
 export const withHost = (run: UpdateRun, host: UpdatedHost): UpdateRun => ({

@@ -9,7 +9,7 @@ import { continuedRun, nextRunStep, stoppedRun, withHost } from "./run-steps.ts"
 
 const [h1, h2] = [hostName("h1"), hostName("h2")];
 const options: UpdateOptions = { return: "home", reboot: "needed" };
-const settings = { installMs: 3_600_000, bootMs: 900_000 };
+const settings = { installMs: 3_600_000, bootMs: 900_000, checkMs: 300_000 };
 const id = vmId("6f1d9d1e-1111-4222-8333-abcdefabcdef");
 const health: HostHealth = {
   bootId: "b1",
@@ -45,6 +45,7 @@ const empty: UpdateStatus = {
   reboot: ["kernel 1 runs, 2 is installed"],
   health,
   hook: { kind: "passed" },
+  power: null,
   hasOrdered: false,
   batch: null,
 };

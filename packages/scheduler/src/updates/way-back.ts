@@ -44,7 +44,7 @@ export function verdictsAfterUpdates(verdictOf: VerdictOf, host: HostName, now: 
 
 const isAboutQemu = ({ rule }: CheckResult): boolean => rule === "machine-type" || rule === "qemu-older";
 
-const qemuOf = ({ hosts }: Snapshot, host: HostName): Version | undefined =>
+export const qemuOf = ({ hosts }: Snapshot, host: HostName): Version | undefined =>
   hosts.find(({ name }) => name === host)?.figures?.hypervisorVersion;
 
 /** The system emulator of Debian, Proxmox, RHEL, SUSE and Alpine. */

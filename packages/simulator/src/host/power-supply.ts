@@ -20,6 +20,8 @@ export class PowerSupply {
   readonly switched = { off: 0, on: 0 };
   /** Called before a power order turns the host off. `excuse` says why this is no violation. */
   onOff: ((excuse: string | undefined) => void) | undefined;
+  /** Called before a reboot turns the host off. */
+  onRestart: (() => void) | undefined;
   readonly #bootMs: number;
   #isPowered = true;
   #order = 0;
@@ -55,6 +57,7 @@ export class PowerSupply {
     const order = this.#nextOrder();
     this.host.shared.timers.after(pace.shutDownMs, () => {
       if (order !== this.#order) return;
+      this.onRestart?.();
       this.onOff?.(this.excuse);
       this.#isPowered = false;
       this.host.turnOff("off", this.excuse);
