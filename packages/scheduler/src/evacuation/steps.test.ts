@@ -54,6 +54,18 @@ const oneVm = snapshot(hosts, ["vm1 h1 1024"]);
 const movedAway = snapshot(hosts, ["vm1 h2 1024"]);
 
 describe("a running evacuation", () => {
+  it("starts with the same VM as its plan, although a smaller VM is harder to place", () => {
+    const cluster = snapshot(hosts, ["vm1 h1 1024", "vm2 h1 4096"]);
+    const block = { rule: "vlan-trunked", severity: "block", subject: "h2", message: "no VLAN" } as const;
+    const verdictOf: VerdictOf = (id, target) => ({
+      checks: id === vmNumber(1) && target === "h2" ? [block] : [],
+      predicted,
+    });
+    const { waves } = planEvacuation({ host: hostName("h1"), snapshot: cluster, arrivals: [], verdictOf });
+    const { request } = nextEvacuationSteps(begun, cluster, [], verdictOf);
+    expect(request.map(({ name }) => name)).toEqual(waves.flat().map(({ name }) => name));
+  });
+
   it("requests all moves at once, hardest and largest first, to hosts with room for all of them", () => {
     const cluster = snapshot(
       [...hosts.slice(0, 1), host("h2", 3072), host("h3", 2048)],

@@ -130,7 +130,13 @@ export function nextEvacuationSteps(
     if (obstacle === undefined) return entry;
     return { ...entry, ...obstacle, target: null, state: mayChange ? "waiting" : givenUp(entry) };
   });
-  const request = [...chosen.values()].map(({ vm, name, target, copiedDiskBytes, diskMoves, shutsDown }) => ({
+  // Largest first, as in the plan. A large VM that starts last would migrate alone and delay the end.
+  const sizeOf = (move: PlannedMove): number => {
+    const vm = observer.vmOnHost(move.vm);
+    return vm === undefined ? 0 : withoutRoom(vm).memoryMiB;
+  };
+  const inOrder = [...chosen.values()].toSorted((one, other) => sizeOf(other) - sizeOf(one));
+  const request = inOrder.map(({ vm, name, target, copiedDiskBytes, diskMoves, shutsDown }) => ({
     vm,
     name,
     target,
