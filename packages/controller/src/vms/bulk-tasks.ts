@@ -149,12 +149,14 @@ export class BulkTasks implements BulkPlane {
     return stored.map(({ task }) => this.#running.get(task.id)?.record.task ?? task);
   }
 
-  #choose({ action, vms, target, mayVanish }: BulkSpec, pace?: BulkPace): BulkChoice {
+  #choose({ action, vms, target, mayVanish, options }: BulkSpec, pace?: BulkPace): BulkChoice {
     const { world, snapshot, unfinished } = this.#options;
     if (target !== undefined) world.hypervisor(target);
     const seen = snapshot();
     const ids = idsOf(vms, seen);
-    return planBulk({ action, vms: ids, target, mayVanish, snapshot: seen, arrivals: unfinished.all(), pace });
+    const mayBeOff = options.allowOffline;
+    const arrivals = unfinished.all();
+    return planBulk({ action, vms: ids, target, mayVanish, mayBeOff, snapshot: seen, arrivals, pace });
   }
 
   #begin(record: BulkRecord, vms: readonly VmId[]): void {

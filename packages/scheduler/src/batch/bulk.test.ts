@@ -51,6 +51,17 @@ describe("power actions", () => {
 });
 
 describe("migrations", () => {
+  it("include VMs that are off only on request, and reserve no memory for them", () => {
+    const seen = snapshot(three, ["vm1 h1 4096 shutoff", "vm2 h2 6144"]);
+    const toFullHost = { vms: seen.vms.slice(0, 1).map(({ id }) => id), target: hostName("h2") };
+    expect(plan(seen, "migrate", toFullHost).plan.skipped).toEqual([{ why: "Not running", vms: 1, names: ["vm1"] }]);
+    const { hosts } = plan(seen, "migrate", { ...toFullHost, mayBeOff: true }).plan;
+    expect(hosts).toEqual([
+      { host: "h1", leaving: 1, arriving: 0, memoryRatio: 0 },
+      { host: "h2", leaving: 0, arriving: 1, memoryRatio: 0.75 },
+    ]);
+  });
+
   it("go to the hosts with the most free capacity", () => {
     const seen = snapshot(three, ["vm1 h1 2048", "vm2 h1 2048", "vm3 h1 1024", "vm4 h2 2048"]);
     const { plan: found } = plan(seen, "migrate", { vms: seen.vms.slice(0, 3).map(({ id }) => id) });

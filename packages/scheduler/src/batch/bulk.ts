@@ -5,7 +5,7 @@
  */
 import { grouped } from "@trunkline/model";
 import type { BulkAction, BulkPlan, HostName, Snapshot, VmId, VmObservation } from "@trunkline/model";
-import { holdsMemory } from "../evacuation/arrival.ts";
+import { holdsMemory, withoutRoom } from "../evacuation/arrival.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
 import { FreeMemory } from "../evacuation/candidates.ts";
 import { limits } from "../limits.ts";
@@ -18,6 +18,8 @@ export interface BulkInput {
   readonly target?: HostName;
   /** True if VMs without a stored definition may be stopped, which deletes them. */
   readonly mayVanish: boolean;
+  /** True if a migration also moves VMs that are off. */
+  readonly mayBeOff?: boolean;
   readonly snapshot: Snapshot;
   readonly arrivals: readonly Arrival[];
   readonly pace?: BulkPace;
@@ -68,7 +70,7 @@ function copiesOf({ vms, snapshot }: BulkInput): ReadonlyMap<VmId, VmObservation
 const rankOf = (vm: VmObservation): number => Number(vm.isLastSeen) * 2 + Number(!holdsMemory(vm));
 
 function whyNot(
-  { action, target, mayVanish }: BulkInput,
+  { action, target, mayVanish, mayBeOff = false }: BulkInput,
   vm: VmObservation,
   moving: ReadonlySet<VmId>,
 ): string | undefined {
@@ -76,7 +78,8 @@ function whyNot(
   if (moving.has(vm.id)) return "A migration is already running or queued";
   const isActive = holdsMemory(vm);
   if (action === "start") return isActive ? "Already running" : undefined;
-  if (!isActive) return "Not running";
+  const movesOffline = action === "migrate" && mayBeOff && vm.power === "shutoff";
+  if (!isActive && !movesOffline) return "Not running";
   if (action === "suspend") return vm.power === "paused" ? "Already suspended" : undefined;
   if (action === "resume") return vm.power === "paused" ? undefined : "Not suspended";
   if (action === "migrate") return vm.host === target ? `Already on ${target}` : undefined;
@@ -111,7 +114,7 @@ function spread(
   const count = (counts: Map<HostName, number>, host: HostName): void =>
     void counts.set(host, (counts.get(host) ?? 0) + 1);
   // Large VMs first, because small ones still fit into the gaps.
-  for (const vm of vms.toSorted((one, other) => other.memoryMiB - one.memoryMiB)) {
+  for (const vm of vms.map(withoutRoom).toSorted((one, other) => other.memoryMiB - one.memoryMiB)) {
     const found = target === undefined ? hosts.bestFor(vm) : room.takes(vm, target) ? target : undefined;
     if (found === undefined) {
       reasons.set(vm.id, `Not enough free memory, or a rule forbids it, on ${target ?? "every other host"}`);
