@@ -91,6 +91,8 @@ class Run {
     const { service } = await this.#begin(store, undefined, () => undefined);
     await this.#settle(store);
     await this.#removeLeftovers(service, store);
+    // A removal can trigger a fault.
+    if (this.#clock.nowMs() < this.#faultsEndMs) await this.#settle(store);
     await service.stop(AbortSignal.abort());
     return await this.#judge(store);
   }

@@ -152,7 +152,14 @@ function checkpointsLost({ vm, host, plan, checkpoints }: DiskMoveFacts): readon
   const rule = "disk-checkpoints";
   if (plan.to.format !== "raw" || plan.from.format === "raw") return [];
   if (!checkpoints.known)
-    return [{ rule, severity: "unknown", message: `${host} does not report the VM's checkpoints: ${checkpoints.why}` }];
+    return [
+      {
+        rule,
+        severity: "block",
+        message: `raw images lose checkpoints, and ${host} does not report those of the VM: ${checkpoints.why}`,
+        fix: "try again, or use --format qcow2",
+      },
+    ];
   if (checkpoints.value === 0) return [];
   return [
     {
