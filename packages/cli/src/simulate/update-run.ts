@@ -55,13 +55,14 @@ class Run {
   /** Hosts that may install, because they reached this phase before any host failed. */
   readonly #admitted = new Set<string>();
   #wasStopped = false;
+  readonly #completed = new AbortController();
   #updates: UpdateRun | undefined;
 
   constructor(seed: number, given: UpdateStrikes) {
     this.#run = new RunStory(seed, this.#clock);
     this.#given = given;
     this.#random = new SeededRandom(seed);
-    this.#stage = given.stage ?? updateStage(this.#random);
+    this.#stage = given.stage ?? updateStage(this.#random, seed % 100 < largePercent);
     this.#cluster = new SimulatedCluster({ ...this.#stage.spec, seed, clock: this.#clock });
     this.#homes = new Map(
       this.#cluster.vms.flatMap(({ name }) => this.#cluster.runningOn(name).map((host) => [name, host] as const)),
@@ -79,6 +80,10 @@ class Run {
     });
   }
 
+  #scaled(ms: number): number {
+    return ms * (this.#stage.timeRatio ?? 1);
+  }
+
   #homeOf(stopped: string) {
     return this.#cluster.host(stopped.slice("off-".length));
   }
@@ -92,11 +97,14 @@ class Run {
       });
       void this.#operate(service, process);
       const longestMs = strike.kind === "time" ? strike.afterMs : lifeMs;
-      await this.#clock.sleep(longestMs, isDead.signal).catch(() => undefined);
+      await this.#clock
+        .sleep(longestMs, AbortSignal.any([isDead.signal, this.#completed.signal]))
+        .catch(() => undefined);
       process.kill();
       await this.#clock.sleep(this.#random.next() * limits.simulatedPauseMs, never);
       store = store.heir();
       onHeir(store);
+      if (this.#completed.signal.aborted) break;
     }
     const { service, process } = await this.#begin(store, undefined, () => undefined);
     void this.#operate(service, process);
@@ -133,7 +141,7 @@ class Run {
       as: "service",
       observeIntervalMs: limits.simulatedObserveMs,
       maxMoves: limits.simulatedMoves,
-      updates: { installMs: 200_000, bootMs: 300_000 },
+      updates: { installMs: this.#scaled(200_000), bootMs: this.#scaled(300_000) },
       log: silentLog,
     });
     service.start().catch((error: unknown) => {
@@ -160,6 +168,7 @@ class Run {
     }
     if (this.#updates?.state !== run.state) this.#run.tell(`the run is ${run.state}: ${run.why ?? "-"}`);
     this.#updates = run;
+    if (run.state === "completed") this.#completed.abort();
   }
 
   #count(outcome: string): void {
@@ -184,7 +193,7 @@ class Run {
     else if (fault === "never-boots") this.#cluster.supply(name).wakeFaults.push("no-start");
     else if (fault === "vm-started") this.#startByHand(name);
     else if (fault === "off")
-      void this.#clock.sleep(this.#random.next() * 60_000, never).then(() => {
+      void this.#clock.sleep(this.#random.next() * this.#scaled(60_000), never).then(() => {
         this.#cluster.turnOff(name);
       });
   }
@@ -208,7 +217,7 @@ class Run {
         } else if (run.state === "paused" || run.state === "stopped") {
           this.#repair();
           // A host that was off needs time to boot.
-          await clock.sleep(repairMs, never);
+          await clock.sleep(this.#scaled(repairMs), never);
           await service.updates.proceed(run.id, "ann");
         }
       } catch (error) {
@@ -361,6 +370,7 @@ const struckCalls = [
 ] as const;
 
 const never = new AbortController().signal;
+const largePercent = 10;
 const lifeMs = 400_000;
 const personMs = 10_000;
 const repairMs = 120_000;

@@ -14,6 +14,8 @@ export interface UpdateStage {
   readonly asleep: readonly string[];
   /** Time from the begin of the run until an operator stops it once. undefined: never. */
   readonly stopAfterMs: number | undefined;
+  /** Factor for the times of installations, boots and repairs. Absent: 1. */
+  readonly timeRatio?: number;
 }
 
 const [oldQemu, newQemu] = [
@@ -23,8 +25,11 @@ const [oldQemu, newQemu] = [
 
 const powerControl = { method: "ipmi", can: ["tell", "shut-down", "cut", "wake"] } as const;
 
-export function updateStage(random: SeededRandom): UpdateStage {
-  const names = Array.from({ length: 3 + random.below(3) }, (_, at) => `h${at + 1}`);
+/** @param isLarge false: few hosts and VMs, and short installations. Such a run takes a third of the time. */
+export function updateStage(random: SeededRandom, isLarge: boolean): UpdateStage {
+  const moreHosts = isLarge ? random.below(3) : Number(random.next() < 0.15);
+  const names = Array.from({ length: 3 + moreHosts }, (_, at) => `h${at + 1}`);
+  const timeRatio = isLarge ? 1 : 0.3;
   // Three hosts stay awake, so that each VM has a place and the cluster has a reserve.
   const asleep = names.slice(3).filter(() => random.next() < 0.4);
   const awake = names.filter((name) => !asleep.includes(name));
@@ -34,15 +39,16 @@ export function updateStage(random: SeededRandom): UpdateStage {
       name,
       memoryMiB: 16_384,
       cpuThreads: 8,
+      bootMs: timeRatio * 90_000,
       migration: { address: `10.20.0.${at + 1}`, vlan: 20 },
       power: asleep.includes(name) || random.next() < 0.5 ? [powerControl] : [],
       hypervisorVersion: isCurrent ? newQemu : oldQemu,
       updates: isCurrent
         ? {}
-        : { packages: 1 + random.below(40), installMs: 20_000 + random.below(60_000), qemu: newQemu },
+        : { packages: 1 + random.below(40), installMs: timeRatio * (20_000 + random.below(60_000)), qemu: newQemu },
     };
   });
-  const vms = Array.from({ length: names.length + random.below(names.length) }, (_, at) => ({
+  const vms = Array.from({ length: (isLarge ? names.length : 1) + random.below(names.length) }, (_, at) => ({
     name: `vm${at + 1}`,
     host: awake[random.below(awake.length)] ?? "h1",
     memoryMiB: 512 * (1 + random.below(3)),
@@ -69,6 +75,7 @@ export function updateStage(random: SeededRandom): UpdateStage {
       shutDown: pinned.map(({ name }) => name),
     },
     asleep,
-    stopAfterMs: random.next() < 0.2 ? random.next() * 600_000 : undefined,
+    timeRatio,
+    stopAfterMs: random.next() < 0.2 ? random.next() * (isLarge ? 600_000 : 300_000) : undefined,
   };
 }
