@@ -3,7 +3,7 @@
  * unanswered question is a reason. Backup programs are unknown to all hosts.
  */
 import { basename, dirname } from "node:path";
-import { messageOf } from "@trunkline/model";
+import { commandLine, messageOf } from "@trunkline/model";
 import type { DiskLeftover, HostName, ImagePlace, Snapshot, VmDescription } from "@trunkline/model";
 import { lastLine, noShell, sharedLimits } from "@trunkline/ports";
 import type { HostShell, World } from "@trunkline/ports";
@@ -49,7 +49,7 @@ export async function doubtsAbout(
 /** Compares the file with the one that the VM left. Another program may have changed or replaced it since. */
 async function whyOtherFile(
   shell: HostShell | undefined,
-  { host, path, image }: DiskLeftover,
+  { id, host, path, image }: DiskLeftover,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const before = image?.place;
@@ -58,7 +58,8 @@ async function whyOtherFile(
   const [current] = await lookAt(shell, [path], signal);
   const now: ImagePlace = current?.place ?? { kind: "unseen", why: noShell };
   if (now.kind === "unseen") return `${host} could not identify the file: ${now.why}`;
-  if (now.kind === "absent") return `${host} does not find the file`;
+  if (now.kind === "absent")
+    return `${host} does not find the file. To remove it from the list: ${commandLine(["trunkline", "disk", "leftovers", "--remove", id])}`;
   const isSame =
     now.kind === "file" &&
     now.inode === before.inode &&

@@ -97,7 +97,7 @@ async function staged(stage: Stage) {
     isMoving: () => stage.isMoving === true,
     log: silentLog,
   });
-  return { leftovers, removed, records };
+  return { leftovers, removed, records, files };
 }
 
 describe("a file that a disk move left behind", () => {
@@ -140,4 +140,14 @@ describe("a file that a disk move left behind", () => {
     await expect(leftovers.remove("m1-vda", "ann", never)).rejects.toThrow(reason);
     expect(removed).toEqual([]);
   });
+});
+
+it("a file that no longer exists is removed from the list, unless its storage pool is stopped", async () => {
+  const gone = await staged({});
+  gone.files.delete("old.qcow2");
+  await gone.leftovers.remove("m1-vda", "ada", never);
+  expect([gone.removed, gone.records.size]).toEqual([[], 0]);
+  const stopped = await staged({ hasPool: false });
+  stopped.files.delete("old.qcow2");
+  await expect(stopped.leftovers.remove("m1-vda", "ada", never)).rejects.toThrow("does not find the file");
 });

@@ -2,6 +2,7 @@
 import { TrunklineError } from "@trunkline/model";
 import type { DiskLeftover, LeftoverStatus, Snapshot, VmId } from "@trunkline/model";
 import type { DiskRecords, ServiceLog, World } from "@trunkline/ports";
+import { lookAt } from "../facts/disk-look.ts";
 import { askedOnce, askedWithLayers, doubtsAbout, whyOpen } from "./leftover-doubts.ts";
 
 export interface LeftoversOptions {
@@ -40,6 +41,11 @@ export class Leftovers {
       throw new TrunklineError("leftover.needed", `${path} on ${host} is already being deleted`);
     this.#removed.add(id);
     try {
+      if (await this.#isGone(leftover, signal)) {
+        log.info(`${actor} removes ${path} on ${host} from the list: the file no longer exists`, { vm, host });
+        await store.disks.removeLeftover(id);
+        return;
+      }
       const question = { world, snapshot: snapshot(), ask: askedWithLayers(world), readsFiles: true };
       const doubts = this.#whyMoving(leftover) ?? (await doubtsAbout(question, leftover, signal));
       const open = doubts.length > 0 ? undefined : await whyOpen(world.shell(host), path, signal);
@@ -60,6 +66,13 @@ export class Leftovers {
     } finally {
       this.#removed.delete(id);
     }
+  }
+
+  /** A person has deleted the file, or the answer to an earlier deletion was lost. A stopped pool proves nothing. */
+  async #isGone({ host, path }: DiskLeftover, signal: AbortSignal): Promise<boolean> {
+    const { world } = this.#options;
+    const [seen] = await lookAt(world.shell(host), [path], signal);
+    return seen?.place.kind === "absent" && (await world.hypervisor(host).roomFor(path, signal)) !== undefined;
   }
 
   #whyMoving({ vm, vmName }: DiskLeftover): readonly string[] | undefined {
