@@ -49,10 +49,8 @@ export async function run(options: BenchOptions): Promise<BenchResult> {
       await host.prepare(filledMiB, stateFolder);
       const service = await ServiceProcess.start(lab.name, stateFolder, signal);
       try {
-        for (let move = 0; move < (quick ? 1 : teachingMoves); move += 1) {
-          await host.blockcopy();
-          await moveBack(lab, host, stateFolder, signal);
-        }
+        for (let move = 0; move < (quick ? 1 : teachingRounds); move += 1)
+          await oneRound(lab, host, stateFolder, signal);
         const all: Round[] = [];
         for (let number = 1; number <= rounds; number += 1) {
           const round = await oneRound(lab, host, stateFolder, signal);
@@ -160,8 +158,8 @@ const launcher = fileURLToPath(new URL("../../../trunkline", import.meta.url));
 const vm = "vm1";
 const disk = "vda";
 const pool = "images";
-/** Predictions use earlier disk moves. */
-const teachingMoves = 3;
+/** Predictions use earlier disk moves. These are whole rounds, because the other copies change the host's caches. */
+const teachingRounds = 3;
 /** As in one-host.yaml. */
 const diskMiB = 2_048;
 const aloneMs = 4_000;

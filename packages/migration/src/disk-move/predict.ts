@@ -78,5 +78,6 @@ function slowerPool({ from, to }: DiskMovePlan, history: readonly FinishedDiskMo
 
 function medianOf(values: readonly number[]): number | undefined {
   const sorted = values.toSorted((one, other) => one - other);
-  return sorted[Math.floor((sorted.length - 1) / 2)];
+  const [low, high] = [Math.floor, Math.ceil].map((round) => sorted[round((sorted.length - 1) / 2)]);
+  return low === undefined || high === undefined ? undefined : (low + high) / 2;
 }
