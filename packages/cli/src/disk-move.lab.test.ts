@@ -1,21 +1,28 @@
 /** Moves disks of a running VM on a real host, while processes die and a pool fills up. The guest loses no write. */
-import { execFile } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { setTimeout as sleep } from "node:timers/promises";
 import { realWorld } from "@trunkline/adapters";
-import { labDown, labUp, openLab } from "@trunkline/lab";
+import { labDown } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
 import { hostName, vmId } from "@trunkline/model";
-import type { DiskMoveReport, StoragePlan } from "@trunkline/model";
+import type { DiskMoveReport, MoveReport, StoragePlan } from "@trunkline/model";
 import { diskContract } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { RunningCommand } from "./testing/command.fixture.ts";
+import { Backups } from "./testing/backups.fixture.ts";
+import { RunningCommand, documentIn } from "./testing/command.fixture.ts";
+import type { Death } from "./testing/dying-controller.fixture.ts";
 import { livingGuest, until } from "./testing/faults.fixture.ts";
+import { labBuildMs, linuxHosts, releaseLab } from "./testing/release-lab.fixture.ts";
 import { virsh } from "./testing/second-opinion.fixture.ts";
+import { startService } from "./testing/service.fixture.ts";
 
 const isRoot = process.getuid?.() === 0;
 const name = `dm${process.pid}`;
@@ -34,14 +41,14 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
   let device = "";
 
   beforeAll(async () => {
-    await labUp({ name, topology: "linux-hosts" });
-    lab = openLab(name);
+    lab = await releaseLab({ name, topology: linuxHosts, folder: state });
     world = realWorld(lab.inventory());
+    await virsh(lab, host, "destroy", "app2");
     await onHost("mkdir", "-p", "/srv/fast", "/srv/tiny", "/srv/server");
     await onHost("mount", "-t", "tmpfs", "-o", "size=8M", "tmpfs", "/srv/tiny");
     // Its file system can be frozen, like that of a storage server that does not answer.
     await onHost("truncate", "-s", "400M", "/srv/fast/server");
-    await onHost("mkfs.ext4", "-q", "/srv/fast/server");
+    await run("mkfs.ext4", ["-q", `/proc/${lab.libvirtdPid(host)}/root/srv/fast/server`]);
     await onHost("mount", "-o", "loop", "/srv/fast/server", "/srv/server");
     for (const pool of ["fast", "tiny", "server"]) {
       await virsh(lab, host, "pool-define-as", pool, "dir", "--target", `/srv/${pool}`);
@@ -50,7 +57,7 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
     // Larger than the disk.
     await onHost("truncate", "-s", "300M", "/srv/fast/device");
     device = await onHost("losetup", "--find", "--show", "/srv/fast/device");
-  });
+  }, labBuildMs);
 
   afterAll(async () => {
     await world.close();
@@ -138,6 +145,31 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
     for (const pid of await lab.qemuPids(host, vm)) process.kill(pid, "SIGKILL");
   };
 
+  /** Moves the disk to the other pool, and resolves when the controller has sent itself the signal. */
+  async function dyingController(at: Pick<Death, "when" | "record" | "signal">) {
+    const death: Death = { ...at, lab: name, state, move: { vm, disk: "vda", to: await otherPool() } };
+    const script = fileURLToPath(new URL("testing/dying-controller.fixture.ts", import.meta.url));
+    const loader = ["--no-warnings", "--conditions=source", "--import", import.meta.resolve("tsx")];
+    const child = spawn(process.execPath, [...loader, script, JSON.stringify(death)], { timeout: 200_000 });
+    const ended = Promise.all([text(child.stdout), once(child, "exit")]).then(([printed]) => documentIn(printed));
+    const [phase = "", path = ""] = String(await once(child.stderr, "data"))
+      .trim()
+      .split(" ");
+    return { phase, path, ended, resume: () => child.kill("SIGCONT") };
+  }
+
+  async function settledByNextController(): Promise<DiskMoveReport> {
+    const service = await startService({ state, args: ["--lab", name] });
+    const newest = async (): Promise<DiskMoveReport | null | undefined> =>
+      (await service.client.call("disk-moves.list", { query: { limit: 1 } }, service.asked())).items[0]?.report;
+    try {
+      await until(async () => (await newest()) !== null);
+      return (await newest()) as DiskMoveReport;
+    } finally {
+      await service.stopped();
+    }
+  }
+
   test.each(diskContract)("$duty", async ({ check }) => {
     const id = vmId(await virsh(lab, host, "domuuid", vm));
     const harness = { world, host: hostName(host), vm: id, target: "vda", folder: "/srv/fast" };
@@ -166,7 +198,7 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
     expect(Math.min(...pausesMs)).toBeLessThan(pauseLimitMs);
   });
 
-  test("moves alone if the VM has a second disk, and its old image is deleted only while nothing is layered on it", async () => {
+  test("moves alone if the VM has a second disk, and its old image is deleted only if no VM, image or silent host may need it", async () => {
     await virsh(lab, host, "vol-create-as", "fast", "data.qcow2", "16M", "--format", "qcow2");
     const disk = ["/srv/fast/data.qcow2", "vdb", "--subdriver", "qcow2"] as const;
     await virsh(lab, host, "attach-disk", vm, ...disk, "--persistent");
@@ -178,15 +210,60 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
 
     const layer = ["-f", "qcow2", "-F", "qcow2", "-b", "/srv/fast/data.qcow2", "/srv/fast/layer.qcow2"];
     await onHost("qemu-img", "create", ...layer);
-    const remove = async (): Promise<unknown> =>
-      (await trunkline("disk", "leftovers", "--remove", report.moveId).ended).json;
-    expect(await remove()).toMatchObject({
-      error: { code: "leftover.needed", message: expect.stringContaining("layer.qcow2") as string },
+    const remove = async (id = report.moveId): Promise<unknown> =>
+      (await trunkline("disk", "leftovers", "--remove", id).ended).json;
+    const refusal = (reason: string): object => ({
+      error: { code: "leftover.needed", message: expect.stringContaining(reason) as string },
     });
+    expect(await remove()).toMatchObject(refusal("layer.qcow2"));
     await onHost("rm", "/srv/fast/layer.qcow2");
+    await virsh(lab, host, "attach-disk", "app2", ...disk, "--config");
+    expect(await remove()).toMatchObject(refusal("app2 on kvm1"));
+    await virsh(lab, host, "detach-disk", "app2", "vdb", "--config");
     expect(await remove()).toMatchObject({ removed: true });
     await expect(onHost("ls", "/srv/fast/data.qcow2")).rejects.toThrow("No such file");
+
+    // Other hosts can reach the image that this move leaves.
+    const { moveId } = await reportOf(trunkline("disk", "move", vm, "vdb", "--to", "fast"));
+    await lab.killLibvirtd("kvm3");
+    const whileSilent = await remove(moveId);
+    await lab.startLibvirtd("kvm3");
+    expect(whileSilent).toMatchObject(refusal("kvm3 may use"));
+    expect(await remove(moveId)).toMatchObject({ removed: true });
     await virsh(lab, host, "detach-disk", vm, "vdb", "--persistent");
+  });
+
+  test("is moved although the guest writes faster than the copy", async () => {
+    await virsh(lab, host, "vol-create-as", "fast", "busy.raw", "8M", "--format", "raw");
+    await virsh(lab, host, "attach-disk", vm, "/srv/fast/busy.raw", "vdb", "--live");
+    const backend = "/machine/peripheral/virtio-disk1/virtio-backend";
+    const command = trunkline("disk", "move", vm, "vdb", "--to", "/srv/vms", "--rate", "8M", "--deadline", "90");
+    let pattern = 0;
+    do {
+      pattern = (pattern + 1) % 256;
+      await virsh(lab, host, "qemu-monitor-command", vm, "--hmp", `qemu-io -d ${backend} "write -P ${pattern} 0 8M"`);
+    } while (await Promise.race([command.ended.then(() => false), sleep(500, true)]));
+    const { outcome, failure, to } = await reportOf(command);
+    await virsh(lab, host, "detach-disk", vm, "vdb", "--live");
+    expect([outcome, failure]).toEqual(["completed", null]);
+    await onHost("qemu-io", "-r", "-U", "-f", "raw", "-c", `read -P ${pattern} 0 8M`, to.path);
+  });
+
+  /** The lab has no DRBD, so a loop device gets its name. */
+  test("blocks a migration if it is a DRBD device", async () => {
+    const [path, file] = [`/dev/drbd${process.pid}`, "/srv/fast/replicated"];
+    await onHost("truncate", "-s", "4M", file);
+    const loop = await onHost("losetup", "--find", "--show", file);
+    try {
+      await onHost("cp", "-a", loop, path);
+      await virsh(lab, host, "attach-disk", vm, path, "vdb", "--live");
+      const { checks } = (await trunkline("migrate", vm, "--to", "kvm2", "--dry-run").ended).json as MoveReport;
+      await virsh(lab, host, "detach-disk", vm, "vdb", "--live");
+      expect(checks.filter(({ rule }) => rule === "drbd")).toMatchObject([{ severity: "block", subject: "app1/vdb" }]);
+    } finally {
+      await onHost("rm", "-f", path);
+      await onHost("losetup", "--detach", loop);
+    }
   });
 
   test("is not moved if it has a snapshot, which a copy would lose", async () => {
@@ -281,11 +358,15 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
     const thin = ["--disk-only", "--no-metadata", "--diskspec", `vda,file=${layer}`];
     await virsh(lab, host, "snapshot-create-as", vm, "thin", ...thin);
     await expectKept(async () => {
-      const command = move("fast", "--rate", "100M");
+      const service = await startService({ state, args: ["--lab", name] });
+      const command = move("fast", "--rate", "50M");
       await command.says(/copying/);
       await onHost("dd", "if=/dev/zero", "of=/srv/server/other", "bs=64K").catch(() => undefined);
       await until(async () => (await virsh(lab, host, "domstate", vm, "--reason")).includes("I/O error"));
+      const alarms = async () => await service.client.call("alarms.list", {}, service.asked());
+      await until(async () => JSON.stringify(await alarms()).includes("storage-full"));
       const { outcome, to } = await reportOf(command);
+      await service.stopped();
       expect([outcome, await virsh(lab, host, "domstate", vm)]).toEqual(["completed", "paused"]);
       await virsh(lab, host, "resume", vm);
       await onHost("rm", "/srv/server/other", layer);
@@ -297,7 +378,8 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
     const [neighbour, image] = ["app2", "/srv/server/data.qcow2"];
     await virsh(lab, host, "vol-create-as", "server", "data.qcow2", "340M", "--format", "qcow2");
     await onHost("qemu-io", "-c", "write -P 7 0 330M", image);
-    await virsh(lab, host, "attach-disk", neighbour, image, "vdb", "--subdriver", "qcow2", "--persistent");
+    await virsh(lab, host, "attach-disk", neighbour, image, "vdb", "--subdriver", "qcow2", "--config");
+    await virsh(lab, host, "start", neighbour);
     // Disks that were moved today stay where they are.
     const where = ["--lab", name, "--state", join(state, "balance")];
     const service = new RunningCommand(["serve", "--port", "0", ...where]);
@@ -308,7 +390,7 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
     await until(async () => !(await virsh(lab, host, "domblklist", neighbour, "--inactive")).includes(image));
     service.signal("SIGTERM");
     await service.ended;
-    await virsh(lab, host, "detach-disk", neighbour, "vdb", "--persistent");
+    await virsh(lab, host, "destroy", neighbour);
   });
 
   test("stays on its image if the move is cancelled", async () => {
@@ -338,21 +420,78 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
     });
   });
 
-  test.each(["copying", "switching"])(
-    "is moved by the next controller if the first one is killed while %s",
-    async (phase) => {
+  // Before the copy is ordered, the next controller ends the disk move instead of beginning it again.
+  test.each([
+    ["after", 1, "queued", "completed"],
+    ["after", 2, "preparing", "failed"],
+    ["before", 3, "preparing", "failed"],
+    ["after", 3, "preparing", "failed"],
+    ["before", 4, "copying", "completed"],
+    ["after", 4, "copying", "completed"],
+    ["after", 5, "switching", "completed"],
+    ["before", 6, "proving", "completed"],
+    ["after", 6, "proving", "completed"],
+    ["before", 7, "proving", "completed"],
+    ["after", 7, "proving", "completed"],
+    ["before", 8, "completed", "completed"],
+  ] as const)("is whole if the controller is killed %s record %i, %s", async (when, record, phase, outcome) => {
+    await expectKept(async () => {
+      const first = await dyingController({ when, record, signal: "SIGKILL" });
+      expect([first.phase, await first.ended]).toEqual([phase, undefined]);
+      const report = await settledByNextController();
+      expect([report.outcome, await virsh(lab, host, "domstate", vm)]).toEqual([outcome, "running"]);
+      return report.uses ?? "";
+    });
+  });
+
+  test.each([
+    [3, "failed"],
+    [4, "failed"],
+    [5, "failed"],
+    [6, "completed"],
+    [7, "completed"],
+  ])("is whole if the controller, libvirtd and QEMU die after record %i", async (record, outcome) => {
+    await expectKept(async () => {
+      await (
+        await dyingController({ when: "after", record, signal: "SIGKILL" })
+      ).ended;
+      await lab.killLibvirtd(host);
+      await killEmulator();
+      await lab.startLibvirtd(host);
+      const report = await settledByNextController();
+      expect(report.outcome).toBe(outcome);
+      return report.uses ?? "";
+    });
+  });
+
+  test("does not overwrite or remove a file that appears at its new path after the checks", async () => {
+    await expectKept(async () => {
+      const [before] = await images();
+      const { path, resume, ended } = await dyingController({ when: "after", record: 2, signal: "SIGSTOP" });
+      await onHost("sh", "-c", 'echo precious >"$1"', "sh", path);
+      resume();
+      expect(await ended).toMatchObject({ outcome: "failed", uses: before });
+      expect(await onHost("cat", path)).toBe("precious");
+      await onHost("rm", path);
+      return before;
+    });
+  });
+
+  test.each([
+    ["during the copy", 4],
+    ["after the switch", 6],
+  ])(
+    "is moved, and a person's change is kept, if virsh defines the VM with the old image %s",
+    async (title, record) => {
       await expectKept(async () => {
-        const folder = await otherPool();
-        const command = move(folder, ...slow);
-        await command.says(new RegExp(phase));
-        await command.killed();
-        const next = new RunningCommand(["serve", "--port", "0", "--lab", name, "--state", state]);
-        await until(async () => (await images())[1].startsWith(folder));
-        await until(async () => (await virsh(lab, host, "domstate", vm)) === "running");
-        next.signal("SIGTERM");
-        await next.ended;
-        const [path] = await images();
-        expect(path).toContain(folder);
+        const file = join(state, "edited.xml");
+        const stored = await virsh(lab, host, "dumpxml", vm, "--inactive");
+        writeFileSync(file, stored.replace(/<\/uuid>(\s*<title>.*<\/title>)?/, `</uuid><title>${title}</title>`));
+        const { path, resume, ended } = await dyingController({ when: "after", record, signal: "SIGSTOP" });
+        await virsh(lab, host, "define", file);
+        resume();
+        expect(await ended).toMatchObject({ outcome: "completed", uses: path });
+        expect(await virsh(lab, host, "desc", vm, "--title", "--config")).toBe(title);
         return path;
       });
     },
@@ -390,41 +529,32 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
   });
 
   test.each([
-    ["switches the VM to the copy", ["--pivot"]],
-    ["aborts the copy", []],
+    ["switches the VM to the copy", "--pivot"],
+    ["aborts the copy", "--abort"],
   ])("is where the VM uses it if a person %s with virsh", async (_, how) => {
     await expectKept(async () => {
-      const command = move(await otherPool(), ...slow);
-      await command.says(/copying/);
-      await until(async () => (await virsh(lab, host, "dumpxml", vm)).includes("ready='yes'") || how.length === 0);
-      await virsh(lab, host, "blockjob", vm, "vda", how.length === 0 ? "--abort" : "--pivot").catch(() => undefined);
-      const { uses } = await reportOf(command);
-      expect(uses).toBe((await images())[0]);
-      return uses ?? "";
+      const [before] = await images();
+      const { path, resume, ended } = await dyingController({ when: "after", record: 4, signal: "SIGSTOP" });
+      await until(async () => (await virsh(lab, host, "dumpxml", vm)).includes("ready='yes'"));
+      await virsh(lab, host, "blockjob", vm, "vda", how);
+      resume();
+      const uses = how === "--pivot" ? path : before;
+      expect(await ended).toMatchObject({ outcome: "failed", uses });
+      return uses;
     });
   });
 
   test("has the same data in incremental backups from before and after the move as in a full one", async () => {
-    const backup = async (file: string, since?: string): Promise<void> => {
-      const [job, checkpoint] = [join(state, "backup.xml"), join(state, "checkpoint.xml")];
-      const incremental = since === undefined ? "" : `<incremental>${since}</incremental>`;
-      const disk = `<disk name='vda' type='file'><driver type='qcow2'/><target file='/srv/fast/${file}.backup'/></disk>`;
-      writeFileSync(job, `<domainbackup mode='push'>${incremental}<disks>${disk}</disks></domainbackup>`);
-      writeFileSync(checkpoint, `<domaincheckpoint><name>${file}</name></domaincheckpoint>`);
-      await virsh(lab, host, "backup-begin", vm, job, checkpoint);
-      await until(async () => /^Job type: +None/m.test(await virsh(lab, host, "domjobinfo", vm)));
-    };
-    await backup("sunday");
-    await livingGuest(lab, vm);
+    const backups = new Backups(lab, vm, "/srv/fast", state);
+    for (const _ of ["full", "incremental"]) {
+      await backups.add(host);
+      await livingGuest(lab, vm);
+    }
     expect((await reportOf(move(await otherPool()))).outcome).toBe("completed");
     await livingGuest(lab, vm);
     await virsh(lab, host, "suspend", vm);
-    await backup("monday", "sunday");
-    await backup("full");
+    await backups.add(host);
+    expect(await backups.equalsFull(host)).toEqual([false, false, true]);
     await virsh(lab, host, "resume", vm);
-    const [sunday, monday, full] = ["sunday", "monday", "full"].map((file) => `/srv/fast/${file}.backup`);
-    const base = ["-u", "-f", "qcow2", "-F", "qcow2", "-b", sunday ?? "", monday ?? ""];
-    await onHost("qemu-img", "rebase", ...base);
-    expect(await onHost("qemu-img", "compare", monday ?? "", full ?? "")).toContain("Images are identical");
   });
 });

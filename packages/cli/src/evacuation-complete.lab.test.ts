@@ -8,13 +8,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { fileURLToPath } from "node:url";
-import { labDown, labUp, openLab } from "@trunkline/lab";
+import { labDown } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
 import type { Batch, Evacuation } from "@trunkline/model";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Backups } from "./testing/backups.fixture.ts";
 import { RunningCommand } from "./testing/command.fixture.ts";
 import { livingGuest, stateOn, until } from "./testing/faults.fixture.ts";
+import { releaseLab } from "./testing/release-lab.fixture.ts";
 import { virsh } from "./testing/second-opinion.fixture.ts";
 
 const isRoot = process.getuid?.() === 0;
@@ -29,12 +30,11 @@ const longMs = 1_200_000;
 describe.skipIf(!isRoot)("a host with ten VMs", () => {
   const state = mkdtempSync(join(tmpdir(), "tl-evacuation-"));
   let lab: Lab;
-  let backups: Backups;
+  const backups = new Map<string, Backups>();
   let firmware = "";
 
   beforeAll(async () => {
-    await labUp({ name, topology });
-    lab = openLab(name);
+    lab = await releaseLab({ name, topology, folder: state });
     for (const host of [home, other]) {
       await onHost(host, "mkdir", "-p", localFolder);
       await virsh(lab, host, "pool-define-as", "images", "dir", "--target", localFolder);
@@ -54,8 +54,12 @@ describe.skipIf(!isRoot)("a host with ten VMs", () => {
     await redefine("pair", (xml) => withDevice(xml, secondDiskOf(`${localFolder}/pair-b.qcow2`)));
     await redefine("firm", withFirmware);
     for (const each of ["clean", "patched"]) await virsh(lab, home, "snapshot-create-as", "snaps", each);
-    backups = new Backups(lab, "daily", "/srv/vms", state);
-    await backups.add(home);
+    // Their disks stay where they are, move to the shared pool, and are copied while the VM is off.
+    for (const vm of ["daily", "local", "off"]) {
+      await onHost(home, "mkdir", "-p", `/srv/vms/backups/${vm}`);
+      backups.set(vm, new Backups(lab, vm, `/srv/vms/backups/${vm}`, state));
+      await backups.get(vm)?.add(home);
+    }
     await virsh(lab, home, "destroy", "off");
     await virsh(lab, home, "qemu-monitor-command", "pair", "--hmp", pattern("write"));
     for (const vm of running) await until(async () => (await lab.guestStatus(vm)) !== undefined);
@@ -119,7 +123,7 @@ describe.skipIf(!isRoot)("a host with ten VMs", () => {
     expect(await virsh(lab, host, "qemu-monitor-command", "pair", "--hmp", pattern("read"))).not.toMatch(/fail/i);
     expect(await firmwareFiles(host)).toBe(firmware);
     expect(await virsh(lab, host, "domblklist", "tools")).toContain("/srv/vms/tools.iso");
-    await backups.add(host);
+    for (const vm of ["daily", "local"]) await backups.get(vm)?.add(host);
   }
 
   test(
@@ -162,9 +166,11 @@ describe.skipIf(!isRoot)("a host with ten VMs", () => {
         const status = await lab.guestStatus(vm, { verify: true });
         expect([vm, status]).toMatchObject([vm, { memoryErrors: 0, diskVerifyErrors: 0, writeErrors: 0 }]);
       }
-      await virsh(lab, home, "suspend", "daily");
-      await backups.add(home);
-      expect((await backups.equalsFull(home)).at(-1)).toBe(true);
+      for (const [vm, chain] of backups) {
+        await virsh(lab, home, "suspend", vm);
+        await chain.add(home);
+        expect([vm, (await chain.equalsFull(home)).at(-1)]).toEqual([vm, true]);
+      }
     },
     longMs,
   );

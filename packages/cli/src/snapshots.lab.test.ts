@@ -5,13 +5,14 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { labDown, labUp, openLab } from "@trunkline/lab";
+import { labDown } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
 import type { MoveReport } from "@trunkline/model";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Backups } from "./testing/backups.fixture.ts";
 import { RunningCommand } from "./testing/command.fixture.ts";
 import { livingGuest } from "./testing/faults.fixture.ts";
+import { labBuildMs, linuxHosts, releaseLab } from "./testing/release-lab.fixture.ts";
 import { placesOf, virsh } from "./testing/second-opinion.fixture.ts";
 
 const isRoot = process.getuid?.() === 0;
@@ -24,14 +25,13 @@ describe.skipIf(!isRoot)("a migrated VM", () => {
   let lab: Lab;
 
   beforeAll(async () => {
-    await labUp({ name, topology: "linux-hosts" });
-    lab = openLab(name);
+    lab = await releaseLab({ name, topology: linuxHosts, folder: state });
     for (const each of ["clean", "patched"]) await virsh(lab, "kvm1", "snapshot-create-as", "app1", each);
     await virsh(lab, "kvm1", "snapshot-create-as", "app1", "tested");
     // Continues from "patched", so that the snapshots form a tree and the newest one is not the current one.
     await virsh(lab, "kvm1", "snapshot-revert", "app1", "patched");
     await livingGuest(lab, "app1");
-  });
+  }, labBuildMs);
 
   afterAll(async () => {
     await labDown({ name });

@@ -6,13 +6,14 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { labDown, labUp, openLab } from "@trunkline/lab";
+import { labDown } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
 import type { MoveReport } from "@trunkline/model";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Backups } from "./testing/backups.fixture.ts";
 import { RunningCommand } from "./testing/command.fixture.ts";
 import { runningCopies, stateOn, until } from "./testing/faults.fixture.ts";
+import { labBuildMs, releaseLab } from "./testing/release-lab.fixture.ts";
 import { smallGuestXml, virsh } from "./testing/second-opinion.fixture.ts";
 
 const isRoot = process.getuid?.() === 0;
@@ -27,9 +28,8 @@ describe.skipIf(!isRoot)("a disk that the target does not share", () => {
   let lab: Lab;
 
   beforeAll(async () => {
-    await labUp({ name, topology });
-    lab = openLab(name);
-  });
+    lab = await releaseLab({ name, topology, folder: state });
+  }, labBuildMs);
 
   afterAll(async () => {
     await labDown({ name });
@@ -81,6 +81,18 @@ describe.skipIf(!isRoot)("a disk that the target does not share", () => {
     expect(checkOf(report, "disk-shared")).toMatchObject([{ severity: "block" }]);
     expect(checkOf(report, "disk-shared")[0]?.message).toContain("clone on h1");
     expect(lab.localDiskBytes(vm, "h2")).toBeUndefined();
+  });
+
+  test("is never copied if it is shareable, even if a person accepts the check", async () => {
+    const path = "/var/lib/libvirt/images/cluster.raw";
+    await virsh(lab, "h1", "vol-create-as", "images", "cluster.raw", "4M", "--format", "raw");
+    await virsh(lab, "h1", "attach-disk", vm, path, "vdb", "--mode", "shareable", "--live");
+    const report = await reportOf(migrate("h2", "--copy-storage", "full", "--accept", "disk-shared"));
+    await virsh(lab, "h1", "detach-disk", vm, "vdb", "--live");
+    await until(async () => !(await virsh(lab, "h1", "domblklist", vm)).includes(path));
+    expect(report.outcome).toBe("refused");
+    expect(checkOf(report, "disk-shared").filter(({ severity }) => severity === "block")).toHaveLength(1);
+    expect(await virsh(lab, "h2", "vol-list", "images")).not.toContain("cluster.raw");
   });
 
   test("leaves no file on the target if the migration is cancelled", async () => {

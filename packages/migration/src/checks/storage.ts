@@ -127,15 +127,12 @@ function backingText(backing: DiskBacking): string {
   }
 }
 
-function diskFix({ vm, target, sourceState }: MoveFacts, kind: string, what: string, mayCopy = false): string {
+function diskFix({ target }: MoveFacts, kind: string, what: string, mayCopy = false): string {
   if (kind === "network")
     return `check the storage network and the SAN's access list for ${target}: ${commandLine(["qemu-img", "info", "-U", what])}`;
   if (kind === "block") return `put ${what} on storage that ${target} shares; devices of the host are not copied`;
   const shared = `put ${what} on storage that ${target} shares`;
-  if (!mayCopy) return shared;
-  return sourceState.kind === "present" && sourceState.power === "shutoff"
-    ? `${shared}, or start ${vm.name}: only running VMs can be migrated with their disks`
-    : `${shared}, or copy the disk with the migration: --copy-storage full`;
+  return mayCopy ? `${shared}, or copy the disk with the migration: --copy-storage full` : shared;
 }
 
 /** Suggests no command that ejects the medium: a guest may run from it, and cloud-init needs it at every start. */
