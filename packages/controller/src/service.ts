@@ -149,6 +149,7 @@ export class Service implements ControlPlane {
       ...shared,
       moves: { unfinished },
       config: options.failover ?? restartsNothing,
+      reservedHosts: () => (options.power ?? manualPower).failoverHosts,
       isOffByOrder: isOff,
     });
     const diskQueue = new DiskMoveQueue({

@@ -29,3 +29,4 @@ export type { FilterKind, FilterPlan, LabPlan } from "./topology/lab-plan.ts";
 export type { Counter, EndCounters, LinkCounters, MacEntry } from "./world/counters.ts";
 export type { VlanCounter } from "./world/vlan-counters.ts";
 export type { SanSession } from "./world/tgt-show.ts";
+export type { LabLeases } from "./world/leases.ts";

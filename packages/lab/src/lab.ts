@@ -27,6 +27,7 @@ import type { HostPlan, LabPlan, SanTargetPlan, VmPlan } from "./topology/lab-pl
 import { domainXmlOf } from "./world/domain-xml.ts";
 import { chosenEmulator } from "./world/emulator.ts";
 import { ensureLibvirtd, keeperPid, livingLibvirtd } from "./world/hypervisor.ts";
+import { LabLeases } from "./world/leases.ts";
 import { localDiskFile } from "./world/local-disks.ts";
 import { setLink } from "./world/links.ts";
 import { inNamespace, namespacePids } from "./world/namespaces.ts";
@@ -94,6 +95,8 @@ export type Lab = {
   readonly startVm: (vm: string, host: string) => Promise<void>;
   readonly migrateVm: (vm: string, host: string) => Promise<void>;
   readonly sanSessions: (vm: string) => Promise<readonly SanSession[]>;
+  /** Gives every host a lease of a stand-in for sanlock. */
+  readonly simulateLeases: () => LabLeases;
 } & LabNetwork &
   LabPower &
   LabSoftware;
@@ -118,6 +121,7 @@ export function openLab(name: string, options: LabOptions = {}): Lab {
     ...labSoftware((host) => hostOf(plan, host).node),
     name,
     plan,
+    simulateLeases: () => new LabLeases(plan, labPower(context)),
     status: () => labStatus(name, options),
     inventory: () => writeInventory(plan, state),
     hostCommand: (host) => {

@@ -14,6 +14,14 @@ export interface HostLease {
   readonly deadAfterS: number;
   readonly problem: string | null;
   readonly path?: string;
+  /** Other hosts can reset the host through the storage, because sanlk-resetd runs. */
+  readonly acceptsReset?: boolean;
+  /** Renewals fail at present, so the watchdog will reset the host. */
+  readonly isOverdue?: boolean;
+  /** Weaknesses that do not invalidate the proof. */
+  readonly warnings?: readonly string[];
+  /** When `ha prepare --try-watchdog` last reset the host. */
+  readonly watchdogTriedAt?: string;
   /**
    * Set before the controller releases the lease because storage has failed, until the lease is in use again. In
    * between, the host runs on without storage, so its dead lease proves nothing.

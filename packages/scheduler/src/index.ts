@@ -32,6 +32,7 @@ export * from "./failover/lease-outage.ts";
 export { nextGuestStep } from "./failover/guest-steps.ts";
 export type { GuestWatch } from "./failover/guest-steps.ts";
 export { failoverQuestions, planFailover } from "./failover/plan-failover.ts";
+export { failoverReserve } from "./failover/reserve.ts";
 export type { FailoverInput } from "./failover/plan-failover.ts";
 export { placeRestarts } from "./failover/place-restarts.ts";
 export type { RestartPlace } from "./failover/place-restarts.ts";

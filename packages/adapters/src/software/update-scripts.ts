@@ -65,11 +65,7 @@ case $manager in
 esac
 echo "== kernels"; uname -r; ls -v /boot/vmlinuz-* 2>/dev/null | grep -v rescue | tail -n 1
 echo "== replaced"
-for maps in $(grep -ls "\.so.*(deleted)" /proc/[0-9]*/maps); do
-  process=${"$"}{maps%/maps}
-  # Programs in containers have their own root folder, whose libraries an update of the host does not replace.
-  [ ! "$process/root" -ef / ] || cat "$process/comm"
-done 2>/dev/null | sort -u`;
+for maps in $(grep -ls "\.so.*(deleted)" /proc/[0-9]*/maps); do cat "${"$"}{maps%maps}comm"; done 2>/dev/null | sort -u`;
 
 /** apt-get ends with 0 after a failed download unless \`Error-Mode\` is set. */
 const askUpdates = `

@@ -11,7 +11,7 @@ import type {
   StandbyPhase,
   HostCompatibility,
 } from "@trunkline/model";
-import { whyHeld } from "@trunkline/scheduler";
+import { failoverReserve, whyHeld } from "@trunkline/scheduler";
 import { randomUUID } from "node:crypto";
 import { withClient } from "../access/open-client.ts";
 import type { Access } from "../access/open-client.ts";
@@ -222,9 +222,12 @@ async function enter(name: string, options: MaintenanceOptions): Promise<void> {
     return;
   }
   const acting = { acts: options.dryRun !== true };
-  const entered = await withClient(options, acting, async ({ client, isEmbedded }): Promise<Entered> => {
+  const entered = await withClient(options, acting, async (access): Promise<Entered> => {
+    const { client, isEmbedded } = access;
     const wish = { moveStopped: options.leaveStopped !== true, shutDown: options.shutDown };
     const plan = await planOf(client, name, wish);
+    const warning = await reserveWarning(access, name);
+    if (warning !== null) note(`warning: while ${name} is in maintenance: ${warning}`);
     if (options.dryRun === true) return { plan };
     if (options.json !== true) note(planText(plan));
     const waits = options.wait !== false;
@@ -238,6 +241,14 @@ async function enter(name: string, options: MaintenanceOptions): Promise<void> {
     };
   });
   showOutcome(entered, options);
+}
+
+async function reserveWarning(access: Access, name: string): Promise<string | null> {
+  // Only a running controller restarts VMs.
+  if (access.isEmbedded) return null;
+  const { automation, reserve } = await access.client.call("failover.status", {}, { signal: requestTimeout() });
+  if (automation === "off" || reserve === undefined) return null;
+  return failoverReserve(await freshSnapshot(access), reserve.hosts, { without: hostName(name) }).warning;
 }
 
 function showOutcome({ plan, evacuation }: Entered, options: MaintenanceOptions): void {

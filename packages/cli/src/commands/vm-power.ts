@@ -64,7 +64,7 @@ async function start(wanted: string, { on, dryRun, ...options }: StartOptions): 
         { signal: requestTimeout("long") },
       );
       if (options.json === true) printJson({ plan });
-      else printText(planText(plan));
+      else printText([planText(plan), ...warningLines(plan)].join("\n"));
       return;
     }
     const body = { action: "start", ...host } as const;
@@ -106,8 +106,11 @@ async function idOf(opened: Access, wanted: string): Promise<VmId> {
 
 function printResult(result: VmPowerResult, options: GlobalOptions): void {
   if (options.json === true) printJson({ result });
-  else printText(resultText(result));
+  else printText([resultText(result), ...warningLines(result)].join("\n"));
 }
+
+const warningLines = ({ warnings = [] }: Pick<StartPlan, "warnings">): readonly string[] =>
+  warnings.map((warning) => `  warn   ${warning}`);
 
 function resultText({ name, host, action, power, why }: VmPowerResult): string {
   switch (action) {

@@ -22,6 +22,7 @@ import { limits } from "../limits.ts";
 import { areas, askAll } from "./finding.ts";
 import type { Finding } from "./finding.ts";
 import { compareUuids, compareVersions, hostQuestions } from "./hosts.ts";
+import { leaseQuestions } from "./leases.ts";
 import { machineQuestions } from "./machine.ts";
 import type { Machine } from "./machine.ts";
 import { powerQuestions } from "./power.ts";
@@ -50,7 +51,9 @@ export async function examine(
       [
         ...machineQuestions(machine),
         ...stateQuestions(journalPath(resolved), options.server),
-        ...(world === undefined ? [] : [...hostQuestions(world, observed), ...powerQuestions(world)]),
+        ...(world === undefined
+          ? []
+          : [...hostQuestions(world, observed), ...powerQuestions(world), ...leaseQuestions(world)]),
       ],
       deadlineMs,
     );

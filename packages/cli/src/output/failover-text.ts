@@ -18,7 +18,7 @@ const columns: readonly Column<PlannedRestart>[] = [
   { title: "WHY", value: ({ reason }) => reason },
 ];
 
-export function failoverText({ host, restarts, lost }: FailoverPlan): string {
+export function failoverText({ host, restarts, lost, protection }: FailoverPlan): string {
   const count = restarts.length + lost.length;
   if (count === 0) return `if ${host} fails: no VM runs on it`;
   return [
@@ -26,8 +26,19 @@ export function failoverText({ host, restarts, lost }: FailoverPlan): string {
     ...(restarts.length === 0 ? [] : [table(restarts, columns)]),
     ...restarts.flatMap(({ name, warnings }) => warnings.map((text) => `  warn   ${name}: ${text}`)),
     ...lost.map(({ name, why }) => `  block  ${name}: ${why}`),
+    ...(protection === undefined ? [] : [protectionText(protection), ...leaseLines(protection)]),
   ].join("\n");
 }
+
+const protectionText = ({ host, by, withinS, why }: HostProtection): string =>
+  withinS === null
+    ? `  a person must first confirm that ${host} is off: ${why}`
+    : `  ${proofs[by]} would prove within ${withinS} s that ${host} is off`;
+
+const leaseLines = ({ host, why, leaseProblem, warnings = [] }: HostProtection): readonly string[] =>
+  [...(leaseProblem === undefined || leaseProblem === why ? [] : [leaseProblem]), ...warnings].map(
+    (text) => `  warn   ${host}: ${text}`,
+  );
 
 export const restartsText = (vms: readonly VmRestart[]): string =>
   table(vms, [
@@ -39,15 +50,19 @@ export const restartsText = (vms: readonly VmRestart[]): string =>
   ]);
 
 export function failoverStatusText(status: FailoverStatus, plans: readonly FailoverPlan[], now: string): string {
-  const { automation, hosts, vms, protection = [] } = status;
+  const { automation, hosts, vms, protection = [], reserve } = status;
   const head = `failover is ${automation}; ${hosts.length === 0 ? "no host is failing" : countText(hosts.length, "host is failing", "hosts are failing")}`;
-  const next = hosts.map((failure) => nextText(failure, automation, now)).filter((text) => text !== "");
+  const proofOf = (name: string) => protection.find(({ host }) => host === name)?.by;
+  const next = hosts.map((one) => nextText(one, automation, proofOf(one.host), now)).filter((text) => text !== "");
   return [
     head,
     ...(hosts.length === 0 ? [] : [table(hosts, hostColumns(now))]),
     ...next,
     ...(vms.length === 0 ? [] : ["", restartsText(vms)]),
-    ...(hosts.length > 0 || protection.length === 0 ? [] : [table(protection, protectionColumns)]),
+    ...(hosts.length > 0 || protection.length === 0
+      ? []
+      : [table(protection, protectionColumns), ...protection.flatMap(leaseLines)]),
+    ...(automation === "off" || typeof reserve?.warning !== "string" ? [] : [`  warn   ${reserve.warning}`]),
     ...plans.flatMap((plan) => ["", failoverText(plan)]),
   ].join("\n");
 }
@@ -74,10 +89,14 @@ const proofText = ({ by, name }: NonNullable<HostFailure["proof"]>): string =>
 function nextText(
   { host, phase, silentSince }: HostFailure,
   automation: FailoverStatus["automation"],
+  by: HostProtection["by"] | undefined,
   now: string,
 ): string {
   if (phase === "unproven") return `  if you are sure that ${host} is off: trunkline host confirm-off ${host}`;
   if (automation !== "automatic" || (phase !== "silent" && phase !== "suspect")) return "";
+  if (by === "person") return "";
+  if (by === "lease")
+    return `  the VMs of ${host} restart when its lease is dead, unless it answers or other hosts reach it`;
   return `  ${host} will be powered off in ${Math.max(0, fenceAfterMs / 1_000 - secondsSince(silentSince, now))} s, unless it answers or other hosts reach it`;
 }
 

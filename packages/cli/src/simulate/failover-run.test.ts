@@ -62,11 +62,47 @@ it(
     expect([dead.violations, dead.outcomes]).toEqual([[], expect.objectContaining({ fenced: 1, "vm starting": 1 })]);
     const fencedS = Number.parseFloat(dead.story.find((line) => line.includes("h4 is fenced")) ?? "");
     expect(fencedS - failsMs / 1_000).toBeLessThan(150);
-    // The watchdog resets a host without network and storage. A host that renews its lease keeps its VMs.
+    // The watchdog resets a host without network and storage.
     const isolated = await failing("isolated", ["h4"], { leases: {}, losesLease: true });
     expect([isolated.violations, isolated.outcomes]).toEqual([[], expect.objectContaining({ "vm starting": 1 })]);
-    const alive = await failing("isolated", ["h4"], { leases: {} });
-    expect([alive.violations, Object.keys(alive.outcomes)]).toEqual([[], ["silent", "suspect", "unproven"]]);
+  },
+  timeoutMs,
+);
+
+const withLeases = { strikes: [], isPunctual: true, isUnattended: true, leases: {} } as const;
+const isolatedFor = (forMs: number) => ({ host: "h4", kind: "isolated", atMs: failsMs, forMs }) as const;
+
+it(
+  "a host that has only its storage left is reset through it, but not while other hosts reach it",
+  async () => {
+    // The host has booted again long before its lease is dead.
+    const alone = await failoverRun(1, { ...withLeases, faults: [isolatedFor(600_000)] });
+    expect(alone.violations).toEqual([]);
+    expect(alone.outcomes).toMatchObject({ reset: 1, fenced: 1, "vm starting": 1 });
+    const reached = await failing("cut-off", ["h4"], withLeases);
+    expect([reached.violations, Object.keys(reached.outcomes)]).toEqual([[], ["silent", "unproven"]]);
+  },
+  timeoutMs,
+);
+
+it(
+  "a host that answers after the request for its reset stays failed until the reset, and its VMs restart",
+  async () => {
+    const { violations, story } = await failoverRun(1, { ...withLeases, faults: [isolatedFor(90_000)] });
+    expect(violations).toEqual([]);
+    expect(story.join("\n")).toMatch(/cannot be withdrawn[^]*the watchdog resets h4[^]*is running/);
+  },
+  timeoutMs,
+);
+
+it(
+  "the old lease of a host that has rebooted without storage proves nothing when the host fails again",
+  async () => {
+    const dies = { host: "h4", kind: "dies", atMs: failsMs, forMs: 10_000 } as const;
+    const noStorage = { host: "h4", kind: "no-storage", atMs: failsMs + 20_000, forMs: 900_000 } as const;
+    const faults = [dies, noStorage, { ...isolatedFor(400_000), atMs: failsMs + 115_000 }];
+    const { violations, outcomes } = await failoverRun(1, { ...withLeases, faults });
+    expect([violations, outcomes["fenced"]]).toEqual([[], undefined]);
   },
   timeoutMs,
 );

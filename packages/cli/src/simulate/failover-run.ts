@@ -3,8 +3,8 @@
  * unreachable, and some management controllers report a wrong state. Controllers are killed at random moments. At the
  * end everything responds again, and the records are compared with the cluster.
  * Invariants in addition to the simulator's own checks, above all `runs-twice`:
- * - `unproven`: a host was considered off, but was on.
- * - `cut-alive`: the power of a host was cut although others could see that the host was alive.
+ * - `unproven`: a host was considered off, but was on, and was not reset since it last renewed its lease.
+ * - `cut-alive`: the power of a host was cut, or its reset requested, although others could see that the host was alive.
  * - `wrong-disk`: a VM started from a disk that is not its own newest disk.
  * - `down`: at the end a VM does not run although every host responds and has room.
  * - `left-over`: at the end a host still has the definition of a VM that runs elsewhere. libvirt keeps definitions with
@@ -305,7 +305,9 @@ class Run {
   #judgeFailure({ host, phase, proof, why }: HostFailure): void {
     this.#run.tell(`${host} is ${phase}${why === null ? "" : `: ${why}`}`);
     this.#run.outcomes[phase] = (this.#run.outcomes[phase] ?? 0) + 1;
-    if (phase === "fenced" && proof !== null && this.#cluster.host(host).power === "on")
+    const { power, lease } = this.#cluster.host(host);
+    const wasReset = proof?.by === "lease" && lease?.hasEnded === true;
+    if (phase === "fenced" && proof !== null && power === "on" && !wasReset)
       this.#run.violate("unproven", `${host} is recorded as off because of ${proof.name}, but is on`);
   }
 
@@ -317,17 +319,30 @@ class Run {
     this.#run.outcomes[`vm ${phase}`] = (this.#run.outcomes[`vm ${phase}`] ?? 0) + 1;
   }
 
-  /** Checks the invariants at the moment when a power order turns this host off. */
+  /** Checks the invariants at the moment when a power order turns this host off, or its reset is requested. */
   #watch(name: string): void {
     const supply = this.#cluster.supply(name);
-    supply.onOff = (excuse) => {
-      this.#run.tell(`the power of ${name} is cut`);
+    const judge = (excuse: string | undefined): void => {
       const there = this.#vmsOn(name);
       if (there.length > 0 && excuse === undefined)
         this.#run.violate(
           "cut-alive",
           `${there.join(", ")} ran on ${name}, although other hosts could see that it was running`,
         );
+    };
+    supply.onOff = (excuse) => {
+      this.#run.tell(`the power of ${name} is cut`);
+      judge(excuse);
+    };
+    supply.host.onResetRequest = () => {
+      this.#run.tell(`${name} is asked to reset itself`);
+      this.#run.outcomes["reset"] = (this.#run.outcomes["reset"] ?? 0) + 1;
+      judge(supply.excuse);
+      return () => {
+        this.#run.tell(`the watchdog resets ${name}`);
+        supply.host.turnOff("off", `${name} was asked to reset itself`);
+        supply.turnOn();
+      };
     };
   }
 

@@ -76,11 +76,14 @@ export function failoverStage(seed: number, random: SeededRandom, given?: LeaseS
   const failing = random.next() < 0.6 || second.host === first.host ? [first] : [first, second];
   const outageMs = first.atMs - 60_000 + leases.next() * 120_000;
   const outage = hasLeases && leases.next() < 0.3 ? { atMs: outageMs, forMs: 30_000 + leases.next() * 400_000 } : null;
+  // The end of a lease takes 140 s, and twice as long after a reset through the storage.
+  const longerMs = hasLeases && leases.next() < 0.6 ? leases.next() * 300_000 : 0;
+  const withoutStorage = leases.next() < 0.6 ? hosts : hosts.filter(() => leases.next() < 0.4);
   return {
     spec,
     faults: [
-      ...failing.map((one) => ({ ...one, losesLease })),
-      ...(outage === null ? [] : hosts.map((host) => ({ host, kind: "no-storage" as const, ...outage }))),
+      ...failing.map((one) => ({ ...one, losesLease, forMs: one.forMs + longerMs })),
+      ...(outage === null ? [] : withoutStorage.map((host) => ({ host, kind: "no-storage" as const, ...outage }))),
     ],
     liars: new Set(random.next() < 0.2 ? [first.host] : []),
     autostarted: vms.filter(() => random.next() < 0.3),

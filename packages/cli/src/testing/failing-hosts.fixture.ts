@@ -193,7 +193,7 @@ export async function expectEachRunsOnce(failing: FailingHosts): Promise<void> {
 }
 
 /** Inventory that uses the management network. The lab's own inventory uses sockets, which network faults do not affect. */
-function byManagementNetwork(lab: Lab, folder: string): Inventory {
+export function byManagementNetwork(lab: Lab, folder: string): Inventory {
   const inventory = lab.inventory();
   const place = lab.clientCommand("controller");
   const addressOf = (name: HostName): string =>

@@ -53,6 +53,7 @@ export class AlarmList {
       plane.rules.list(signal),
       this.#lookAtNetwork(),
     ]);
+    const failover = plane.failover.status();
     return findAlarms({
       snapshot,
       moves: moves.flatMap(({ request, report, changedAt }) =>
@@ -62,7 +63,8 @@ export class AlarmList {
       evacuations: evacuations.filter((evacuation) => evacuation !== undefined),
       standbys,
       updates,
-      restarts: plane.failover.status().vms,
+      restarts: failover.vms,
+      failover,
       secondDefinitions: plane.vms.secondDefinitions(),
       cutOff: plane.hosts.cutOff(),
       powerProblems: plane.failover.powerProblems(),

@@ -216,3 +216,16 @@ describe("alarms", () => {
     ]);
   });
 });
+
+it("raises alarms for leases that protect nothing, and for a missing reserve of an automatic failover", () => {
+  const weak = { by: "person", withinS: null, why: null, leaseProblem: "no watchdog device is active" } as const;
+  const failover = {
+    protection: ["kvm1", "silent"].map((name) => ({ host: hostName(name), ...weak })),
+    reserve: { hosts: 1, spareMiB: -1, warning: "if kvm1 fails, not all VMs can restart" },
+  };
+  const idsWith = (automation: "off" | "manual" | "automatic") =>
+    findAlarms({ ...none, failover: { ...failover, automation } }).map(({ id }) => id);
+  expect(idsWith("automatic")).toEqual(["host-lease:kvm1", "failover-reserve:memory"]);
+  expect(idsWith("manual")).toEqual(["host-lease:kvm1"]);
+  expect(idsWith("off")).toEqual([]);
+});

@@ -6,6 +6,7 @@ import type { CutOffHost } from "@trunkline/scheduler";
 import type {
   Alarm,
   Evacuation,
+  FailoverStatus,
   HostName,
   HostStandby,
   LoadSample,
@@ -43,6 +44,7 @@ export interface AlarmSources {
   readonly standbys: readonly HostStandby[];
   readonly updates: UpdateRun | undefined;
   readonly restarts: readonly VmRestart[];
+  readonly failover?: Pick<FailoverStatus, "automation" | "protection" | "reserve">;
   readonly secondDefinitions: readonly SecondDefinition[];
   readonly cutOff?: readonly CutOffHost[];
   readonly powerProblems: readonly { readonly host: HostName; readonly why: string }[];
@@ -89,6 +91,7 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
       since: null,
       host,
     })),
+    ...weakFailover(sources),
     ...evacuations.flatMap(stuckEvacuation),
     ...busyHosts(sources),
     ...fillingPools(sources),
@@ -114,6 +117,24 @@ function failedStore(trouble: StoreTrouble | undefined): readonly Untitled[] {
   const { machine, why, since } = trouble;
   const title = `the controller on ${machine} cannot use its database, so it starts no migrations`;
   return [{ ...critical("store-failed", machine), title, why, since }];
+}
+
+/** Silent hosts have their own alarm. */
+function weakFailover({ failover, snapshot }: AlarmSources): readonly Untitled[] {
+  if (failover === undefined || failover.automation === "off") return [];
+  const up = new Set(snapshot.hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));
+  const leases = (failover.protection ?? []).flatMap(({ host, leaseProblem: why }) => {
+    const title = `the lease of ${host} needs attention`;
+    return why === undefined || !up.has(host)
+      ? []
+      : [{ ...warning("host-lease", host), title, why, since: null, host }];
+  });
+  const why = failover.automation === "automatic" && snapshot.hosts.length > 1 ? failover.reserve?.warning : null;
+  if (typeof why !== "string") return leases;
+  return [
+    ...leases,
+    { ...warning("failover-reserve", "memory"), title: "too little memory for a failover", why, since: null },
+  ];
 }
 
 /** `of` identifies the subject of the alarm and becomes part of its ID. */

@@ -25,6 +25,8 @@ export interface FailoverOptions {
   readonly moveEvents: MoveEvents;
   readonly log: ServiceLog;
   readonly config: FailoverConfig;
+  /** Number of hosts that may fail without a lack of memory. */
+  readonly reservedHosts: () => number;
   /** Stopped copies of VMs that belong to another host. */
   readonly second: Pick<SecondDefinitions, "all" | "notAutostarted">;
   readonly startVerdicts: () => Verdicts;

@@ -3,11 +3,12 @@
  * can continue.
  */
 import { setMaxListeners } from "node:events";
-import { isProvenOff } from "@trunkline/scheduler";
+import { failoverReserve, isProvenOff } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
 import type {
   FailoverStatus,
   HostName,
+  HostProtection,
   LeaseSetup,
   MoveReport,
   MoveRequest,
@@ -16,7 +17,7 @@ import type {
   VmObservation,
 } from "@trunkline/model";
 import { observationOf } from "./last-seen.ts";
-import { needsOf, restartOrder } from "./restart-order.ts";
+import { needsOf, ranksOf, restartOrder } from "./restart-order.ts";
 import type { FailoverPlane, LeaseChange } from "../control-plane.ts";
 import { Autostarts } from "./autostarts.ts";
 import type { FailoverOptions } from "./failover-options.ts";
@@ -80,9 +81,33 @@ export class Failover implements FailoverPlane {
   }
 
   status(): FailoverStatus {
-    const { intents, config, world } = this.#options;
-    const protection = world.inventory.hosts.map(({ name }) => this.#hosts.protectionOf(name));
-    return { automation: config.automation, hosts: intents.failures.all(), vms: this.#vms.open(), protection };
+    const { intents, config, snapshot, reservedHosts } = this.#options;
+    return {
+      automation: config.automation,
+      hosts: intents.failures.all(),
+      vms: this.#vms.open(),
+      protection: this.#hosts.protection(),
+      reserve: failoverReserve(snapshot(), reservedHosts()),
+    };
+  }
+
+  protectionOf(host: HostName): HostProtection | undefined {
+    return this.#hosts.protection().find((one) => one.host === host);
+  }
+
+  /** Warns if the cluster could not restart all VMs after this start. A single host has no failover to lose. */
+  warningsOfStart(vm: VmId): readonly string[] {
+    const { config, snapshot, reservedHosts, world } = this.#options;
+    if (config.automation === "off" || world.inventory.hosts.length < 2) return [];
+    const { warning } = failoverReserve(snapshot(), reservedHosts(), { starts: vm });
+    return warning === null ? [] : [warning];
+  }
+
+  ranksOf(vms: readonly VmObservation[]): ReadonlyMap<VmId, number> {
+    return ranksOf(
+      vms.map(({ id, name, memoryMiB }) => ({ vm: id, name, memoryMiB })),
+      this.#options.config,
+    );
   }
 
   powerProblems(): readonly PowerProblem[] {

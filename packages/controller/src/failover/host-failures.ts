@@ -2,7 +2,7 @@
  * Handles failed hosts. Each failure is a stored record, and a pure function calculates its next state and action.
  *
  * Invariants:
- * - The record is stored before the power is cut. After a crash, the host is observed again.
+ * - The record is stored before the power is cut or a reset is requested. After a crash, the host is observed again.
  * - The VMs of a host have restart records before the host counts as off.
  * - If the host answers, earlier observations are discarded. It is queried again right before its power is cut.
  */
@@ -10,7 +10,6 @@ import { otherManager } from "@trunkline/migration";
 import {
   beginFailure,
   confirmedOff,
-  fenceAfterMs,
   isProvenOff,
   nextFailureStep,
   noLease,
@@ -35,6 +34,7 @@ import { HostPowerReader } from "./host-power.ts";
 import type { PowerProblem, PowerWord } from "./host-power.ts";
 import type { LastSeenBook } from "./last-seen-book.ts";
 import { mayStartWithHost } from "./start-elsewhere.ts";
+import { protectionOf } from "./protection.ts";
 import type { VmRestarts } from "./vm-restarts.ts";
 import { failoverLimits } from "./limits.ts";
 
@@ -84,7 +84,7 @@ export class HostFailures {
     this.#power = new HostPowerReader(options.world, options.intents.powerTrusts);
     const { world, intents, log } = options;
     this.leases = new HostLeases(world, intents.leases);
-    this.#outages = new LeaseOutages({ world, known: intents.leases, log });
+    this.#outages = new LeaseOutages({ world, known: intents.leases, leases: this.leases, log });
     this.#networks = new HostRounds({
       clock: options.world.clock,
       everyMs: limits.networkLearnMs,
@@ -113,7 +113,10 @@ export class HostFailures {
       } else await intents.failures.remove(failure.host);
     for (const part of [intents.powerTrusts, intents.leases])
       for (const { host } of part.all()) if (!known.has(host)) await part.remove(host);
-    for (const { host } of intents.failures.all()) void this.#loop.reconcile(host);
+    for (const { host } of intents.failures.all()) {
+      this.leases.wasSilent(host);
+      void this.#loop.reconcile(host);
+    }
   }
 
   async stop(): Promise<void> {
@@ -123,8 +126,8 @@ export class HostFailures {
   /** Creates records for silent hosts. Reads the power controls and networks of the others. */
   async look(signal: AbortSignal): Promise<void> {
     const { snapshot, intents, config, isOffByOrder } = this.#options;
-    this.leases.learn(snapshot(), signal);
-    this.#outages.look(snapshot(), signal);
+    this.#outages.look((host) => isOffByOrder(host) || isProvenOff(intents.failures.get(host)), signal);
+    await this.leases.learn(snapshot(), (host) => intents.failures.get(host) !== undefined, signal);
     if (config.automation === "off") return;
     for (const { name, reach } of snapshot().hosts) {
       if (reach.kind !== "unreachable" || intents.failures.get(name) !== undefined || isOffByOrder(name)) continue;
@@ -151,17 +154,14 @@ export class HostFailures {
     return this.#power.problems();
   }
 
-  protectionOf(host: HostName): HostProtection {
-    const lease = this.leases.get(host);
-    const canCut = this.#options.world.power(host).some(({ can }) => can.includes("cut"));
-    if (canCut && this.#power.isTrusted(host))
-      return { host, by: "power", withinS: (fenceAfterMs + failoverLimits.powerProofMs) / 1_000, why: null };
-    if (lease?.problem === null && lease.releasedAt === undefined)
-      return { host, by: "lease", withinS: lease.deadAfterS, why: null };
-    if (lease?.releasedAt !== undefined)
-      return { host, by: "person", withinS: null, why: "its lease is released, because shared storage has failed" };
-    const why = canCut ? "its power control was not verified yet" : "it has no power control and no lease";
-    return { host, by: "person", withinS: null, why: lease?.problem ?? why };
+  protection(): readonly HostProtection[] {
+    const { world } = this.#options;
+    const leases = this.leases.all();
+    return world.inventory.hosts.map(({ name: host }) => {
+      const canCut = world.power(host).some(({ can }) => can.includes("cut"));
+      const power = canCut ? (this.#power.isTrusted(host) ? "trusted" : "untried") : "none";
+      return protectionOf({ host, power, lease: this.leases.get(host), leases });
+    });
   }
 
   heard(host: HostName): void {
@@ -207,10 +207,10 @@ export class HostFailures {
       this.leases.judge(host, snapshot(), silentSince, signal),
     ]);
     if (signs.length > 0) throw alive(signs.join("; "));
-    if (lease.state === "renewed" && !force)
+    if (lease.isLive === true && !force)
       throw alive(
-        lease.why ?? "it renews its lease",
-        "Its VMs run. Use --force only if you have checked on site that the host has no power.",
+        lease.state === "renewed" ? (lease.why ?? "it renews its lease") : "other hosts report its lease as live",
+        "Wait until the lease has expired. Use --force only if you have checked on site that the host has no power.",
       );
     if (word.power === "on" && !force)
       throw alive(
@@ -242,7 +242,7 @@ export class HostFailures {
     const timesHeard = this.#timesHeard(host);
     const { failure, action } = nextFailureStep(before, await this.#look(before, signal));
     // The checks take seconds, and the host may have returned in the meantime.
-    if (action?.kind === "cut-power" && (await this.#isAlive(host, signal))) return "again";
+    if (action !== null && action.kind !== "clear" && (await this.#isAlive(host, signal))) return "again";
     if (this.#timesHeard(host) !== timesHeard || intents.failures.get(host) !== before) return "again";
     if (failure === null) {
       await this.#end(before);
@@ -286,6 +286,8 @@ export class HostFailures {
     asked?.catch(() => undefined);
     const running = await vmsWithMemory(world, host, signal);
     const answers = running !== null;
+    if (answers) await this.leases.hasAnswered(host);
+    else this.leases.wasSilent(host);
     if (answers) enough.abort();
     const { word, life, lease } = answers ? whileAnswering : await (asked ?? ask());
     return {
@@ -305,8 +307,10 @@ export class HostFailures {
     };
   }
 
-  async #askOthers({ host, silentSince }: HostFailure, signal: AbortSignal): Promise<OthersAnswer> {
+  async #askOthers({ host, silentSince, orders }: HostFailure, signal: AbortSignal): Promise<OthersAnswer> {
     const { world, snapshot } = this.#options;
+    // Renewals before a power cut do not show that the host still runs.
+    const since = orders.findLast(({ isRefused }) => !isRefused)?.at ?? silentSince;
     const look = async (): Promise<SignsOfLife> => await signsOfLife(world, host, snapshot(), signal);
     let lookedMs = 0;
     const looking = look().finally(() => {
@@ -315,12 +319,11 @@ export class HostFailures {
     const [word, first, lease] = await Promise.all([
       this.#power.read(host, false, signal),
       looking,
-      this.leases.judge(host, snapshot(), silentSince, signal),
+      this.leases.judge(host, snapshot(), since, signal),
     ]);
     // The power control may have taken long to time out. The pings are then outdated.
     const life = world.clock.nowMs() - lookedMs > limits.failureLookMs ? await look() : first;
-    const renewal = lease.state === "renewed" && lease.why !== null ? [lease.why] : [];
-    return { word, lease, life: { ...life, signs: [...life.signs, ...renewal] } };
+    return { word, lease, life };
   }
 
   /** True if VMs of the host wait for a restart, the host has rebooted, or none of its unhandled VMs kept running. */
@@ -356,9 +359,14 @@ export class HostFailures {
       await restarts.clear(host, signal);
       return;
     }
-    log.warn(`cutting the power of ${host} with ${action.method}`, { host });
     try {
-      await this.#power.cut(host, action.method, signal);
+      if (action.kind === "reset") {
+        log.warn(`${action.by} asks ${host} through the storage to reset itself`, { host });
+        await this.leases.reset(host, action.by, signal);
+      } else {
+        log.warn(`cutting the power of ${host} with ${action.method}`, { host });
+        await this.#power.cut(host, action.method, signal);
+      }
       this.#given.set(host, null);
     } catch (error) {
       if (signal.aborted) throw error;

@@ -1,17 +1,21 @@
 /** Stores the leases of running hosts, and asks other hosts about the lease of a silent one. */
 import { judgeLease, noLease } from "@trunkline/scheduler";
 import type { LeaseVerdict } from "@trunkline/scheduler";
+import { messageOf } from "@trunkline/model";
 import type { HostLease, HostName, Snapshot } from "@trunkline/model";
+import { complaintOf, noShell, sharedLimits } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
 import { HostRounds } from "../concurrency/host-rounds.ts";
 import type { HostParts } from "../hosts/host-records.ts";
 import { failoverLimits } from "./limits.ts";
-import { readLease } from "./read-lease.ts";
+import { readLease, resetCommand, takeCommand } from "./read-lease.ts";
 import type { LeaseReading } from "./read-lease.ts";
 
 const limits = {
   /** A lease that somebody has released since the last reading would be a wrong proof. */
   leaseReadMs: 60_000,
+  /** A lease that could not be read for so long, although libvirt answers, may have changed unnoticed. */
+  unreadMs: 180_000,
   witnesses: 3,
 } as const;
 
@@ -21,6 +25,11 @@ export class HostLeases {
   readonly #world: LeaseWorld;
   readonly #known: HostParts<HostLease>;
   readonly #rounds: HostRounds;
+  /** Hosts that were silent, and may have rebooted without taking their lease. */
+  readonly #silent = new Set<HostName>();
+  readonly #unreadSinceMs = new Map<HostName, number>();
+  /** Hosts that are giving their lease back. */
+  readonly #leaving = new Set<HostName>();
 
   constructor(world: LeaseWorld, known: HostParts<HostLease>) {
     this.#world = world;
@@ -29,12 +38,33 @@ export class HostLeases {
       clock: world.clock,
       everyMs: limits.leaseReadMs,
       atOnce: failoverLimits.powerAsksAtOnce,
-      ask: async ({ name }, signal) => void (await this.learnNow(name, signal)),
+      ask: async ({ name }, signal) => await this.#learnOrDoubt(name, signal),
     });
   }
 
-  learn(snapshot: Snapshot, signal: AbortSignal): void {
+  /** @param isFailing true if the caller reports the silence and the answers of this host itself. */
+  async learn(snapshot: Snapshot, isFailing: (host: HostName) => boolean, signal: AbortSignal): Promise<void> {
+    for (const { name, reach } of snapshot.hosts) {
+      if (this.#known.get(name) === undefined || isFailing(name)) continue;
+      if (reach.kind === "unreachable") this.wasSilent(name);
+      else if (reach.kind === "up" && this.#silent.has(name)) await this.hasAnswered(name);
+    }
     this.#rounds.look(snapshot, signal);
+  }
+
+  wasSilent(host: HostName): void {
+    this.#silent.add(host);
+    this.#unreadSinceMs.delete(host);
+  }
+
+  /**
+   * After a reboot, the old lease stays dead while the host runs. If the host then lost its network, this lease would be
+   * a wrong proof, so it does not count until it was read again.
+   */
+  async hasAnswered(host: HostName): Promise<void> {
+    if (!this.#silent.has(host)) return;
+    await this.#doubt(host, "the lease was not read since the host was last silent");
+    this.#silent.delete(host);
   }
 
   get(host: HostName): HostLease | undefined {
@@ -66,21 +96,72 @@ export class HostLeases {
     });
   }
 
-  async learnNow(host: HostName, signal: AbortSignal): Promise<HostLease | undefined> {
+  /** Reads and stores the lease of a host. @throws if the host does not answer. */
+  async learnNow(host: HostName, signal: AbortSignal): Promise<LeaseReading | undefined> {
     const shell = this.#world.shell(host);
     if (shell === undefined) return undefined;
-    const own = (await readLease(host, shell, signal))?.own;
+    const reading = await readLease(host, shell, this.#withLogin(signal));
+    this.#unreadSinceMs.delete(host);
     const known = this.#known.get(host);
     // Only the controller that released a lease ends this state, after it is in use again.
-    if (known?.releasedAt !== undefined) return own;
-    if (own === undefined) {
-      if (known !== undefined) await this.#known.remove(host);
-    } else if (JSON.stringify(own) !== JSON.stringify(known)) await this.#known.put(own);
-    return own;
+    if (known?.releasedAt !== undefined || this.#leaving.has(host)) return reading;
+    if (reading !== undefined) await this.keep(reading.own);
+    else if (known !== undefined) await this.#known.remove(host);
+    if (reading?.state === "waiting") await this.run(host, takeCommand, signal);
+    return reading;
   }
 
-  async forget(host: HostName): Promise<void> {
-    if (this.#known.get(host) !== undefined) await this.#known.remove(host);
+  async keep(own: HostLease): Promise<void> {
+    const known = this.#known.get(own.host);
+    const watchdogTriedAt = own.watchdogTriedAt ?? known?.watchdogTriedAt;
+    const lease = watchdogTriedAt === undefined ? own : { ...own, watchdogTriedAt };
+    if (JSON.stringify(lease) !== JSON.stringify(known)) await this.#known.put(lease);
+  }
+
+  /** Forgets the lease of a host before `giveBack` runs, because a lease that is no longer in use proves nothing. */
+  async leave<Result>(host: HostName, giveBack: () => Promise<Result>): Promise<Result> {
+    this.#leaving.add(host);
+    try {
+      await this.#known.remove(host);
+      return await giveBack();
+    } finally {
+      this.#leaving.delete(host);
+    }
+  }
+
+  /** Lets the host `by` ask a host through the storage to reset itself. */
+  async reset(host: HostName, by: HostName, signal: AbortSignal): Promise<void> {
+    const lease = this.#known.get(host);
+    if (lease === undefined) throw new Error(`${host} has no lease`);
+    await this.run(by, resetCommand(lease), signal);
+  }
+
+  /** @throws if the command fails. */
+  async run(host: HostName, command: readonly string[], signal: AbortSignal): Promise<void> {
+    const answer = await this.#world.shell(host)?.run(command, { timeoutMs: sharedLimits.shellMs, signal });
+    if (answer?.status !== 0) throw new Error(answer === undefined ? noShell : complaintOf(answer));
+  }
+
+  /** The timeout of a command excludes the login, and one silent host must not delay the release of other leases. */
+  #withLogin(signal: AbortSignal): AbortSignal {
+    return AbortSignal.any([signal, this.#world.clock.deadline(sharedLimits.shellMs)]);
+  }
+
+  async #learnOrDoubt(host: HostName, signal: AbortSignal): Promise<void> {
+    try {
+      await this.learnNow(host, signal);
+    } catch (error) {
+      if (signal.aborted || this.#known.get(host) === undefined) return;
+      const nowMs = this.#world.clock.nowMs();
+      const sinceMs = this.#unreadSinceMs.get(host) ?? nowMs;
+      this.#unreadSinceMs.set(host, sinceMs);
+      if (nowMs - sinceMs >= limits.unreadMs) await this.#doubt(host, `the lease cannot be read: ${messageOf(error)}`);
+    }
+  }
+
+  async #doubt(host: HostName, problem: string): Promise<void> {
+    const known = this.#known.get(host);
+    if (known?.problem === null && known.releasedAt === undefined) await this.#known.put({ ...known, problem });
   }
 
   async #readingsOf(
@@ -88,11 +169,12 @@ export class HostLeases {
     hosts: readonly HostName[],
     signal: AbortSignal,
   ): Promise<readonly LeaseReading[]> {
-    const witnesses = hosts.filter((name) => name !== host && this.#known.get(name) !== undefined);
+    const isAble = (name: HostName): boolean => (this.#known.get(name)?.generation ?? 0) > 0;
+    const witnesses = hosts.filter((name) => name !== host && isAble(name));
     const readings = await Promise.all(
       witnesses.slice(0, limits.witnesses).map(async (name) => {
         const shell = this.#world.shell(name);
-        return shell && (await readLease(name, shell, signal).catch(() => undefined));
+        return shell && (await readLease(name, shell, this.#withLogin(signal)).catch(() => undefined));
       }),
     );
     signal.throwIfAborted();

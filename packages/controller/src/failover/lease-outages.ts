@@ -7,12 +7,11 @@
  */
 import { isOverdue, leasesToRelease } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
-import type { HostLease, HostName, Snapshot } from "@trunkline/model";
-import { complaintOf, sharedLimits } from "@trunkline/ports";
+import type { HostLease, HostName } from "@trunkline/model";
 import type { ServiceLog } from "@trunkline/ports";
 import type { HostParts } from "../hosts/host-records.ts";
-import type { LeaseWorld } from "./host-leases.ts";
-import { joinCommand, readLease, releaseCommand, useCommand } from "./read-lease.ts";
+import type { HostLeases, LeaseWorld } from "./host-leases.ts";
+import { joinCommand, releaseCommand, useCommand } from "./read-lease.ts";
 import type { LeaseReading } from "./read-lease.ts";
 
 const limits = {
@@ -28,6 +27,7 @@ const limits = {
 export interface LeaseOutagesOptions {
   readonly world: LeaseWorld;
   readonly known: HostParts<HostLease>;
+  readonly leases: Pick<HostLeases, "learnNow" | "keep" | "run">;
   readonly log: ServiceLog;
 }
 
@@ -48,12 +48,12 @@ export class LeaseOutages {
     this.#options = options;
   }
 
-  look({ hosts }: Snapshot, signal: AbortSignal): void {
+  /** Also asks hosts with a silent libvirt, which may hang on the failed storage. @param isOff excludes a host. */
+  look(isOff: (host: HostName) => boolean, signal: AbortSignal): void {
     const { world, known, log } = this.#options;
     const nowMs = world.clock.nowMs();
     if (this.#isLooking || nowMs - this.#lookedMs < limits.outageLookMs) return;
-    const up = new Set(hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));
-    const leases = known.all().filter(({ host, problem }) => up.has(host) && problem === null);
+    const leases = known.all().filter(({ host }) => !isOff(host));
     if (leases.length === 0) return;
     this.#lookedMs = nowMs;
     this.#isLooking = true;
@@ -79,11 +79,13 @@ export class LeaseOutages {
         )
       : [];
     const renewals = [...sampled, ...others].flatMap(({ lease: { host }, found }) =>
-      found === undefined || found === null ? [] : [{ host, renewedAgoS: found.renewedAgoS }],
+      found?.own.problem === null ? [{ host, renewedAgoS: found.renewedAgoS }] : [],
     );
-    const failing = new Set(leasesToRelease(leases, renewals));
+    const { known } = this.#options;
+    const guarded = leases.flatMap(({ host }) => known.get(host) ?? []).filter(({ problem }) => problem === null);
+    const failing = new Set(leasesToRelease(guarded, renewals));
     await Promise.all([
-      ...held.filter(({ host }) => failing.has(host)).map(async (lease) => await this.#release(lease, signal)),
+      ...guarded.filter(({ host }) => failing.has(host)).map(async (lease) => await this.#release(lease, signal)),
       ...gone.map(async (reading) => await this.#takeAgain(reading, signal)),
     ]);
   }
@@ -97,9 +99,8 @@ export class LeaseOutages {
   async #read(leases: readonly HostLease[], signal: AbortSignal): Promise<readonly Reading[]> {
     const readings = await Promise.all(
       leases.map(async (lease): Promise<Reading> => {
-        const shell = this.#options.world.shell(lease.host);
-        const reading = shell && readLease(lease.host, shell, signal).then((found) => found ?? null);
-        const found = await reading?.catch(() => undefined);
+        const reading = this.#options.leases.learnNow(lease.host, signal);
+        const found = await reading.then((one) => (one?.state === "held" ? one : null)).catch(() => undefined);
         return { lease, found };
       }),
     );
@@ -116,7 +117,7 @@ export class LeaseOutages {
   }
 
   async #takeAgain({ lease, found }: Reading, signal: AbortSignal): Promise<void> {
-    const { known, log, world } = this.#options;
+    const { leases, log, world } = this.#options;
     const { host, number, path, renewS, releasedAt = "" } = lease;
     if (found === undefined) return;
     const isUsed = found?.own.problem === null;
@@ -135,15 +136,14 @@ export class LeaseOutages {
     await this.#run(host, useCommand, signal);
     const [after] = await this.#read([lease], signal);
     if (after?.found?.own.problem !== null) return;
-    await known.put(after.found.own);
+    await leases.keep(after.found.own);
     log.info(`${host} has its lease again`, { host });
   }
 
   async #run(host: HostName, command: readonly string[], signal: AbortSignal): Promise<void> {
-    const { world, log } = this.#options;
+    const { leases, log } = this.#options;
     try {
-      const answer = await world.shell(host)?.run(command, { timeoutMs: sharedLimits.shellMs, signal });
-      if (answer !== undefined && answer.status !== 0) throw new Error(complaintOf(answer));
+      await leases.run(host, command, signal);
     } catch (error) {
       if (signal.aborted) throw error;
       log.warn(`could not change the lease of ${host}: ${messageOf(error)}`, { host });

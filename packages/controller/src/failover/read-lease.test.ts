@@ -50,7 +50,16 @@ lockspace trunkline
     owner_generation=4
     io_timeout=2
     owner_name=kvm2
+== renewals
+timestamp=3054 read_ms=3 write_ms=5 next_timeouts=0 next_errors=0
+== setup
+LOCKSPACE=trunkline:1:/dev/vg/lease:0
+IO_TIMEOUT=2
+wanted
+enabled
+resettable
 == watchdogs
+watchdog0/identity:iTCO_wdt
 watchdog0/state:active
 watchdog0/timeout:60
 watchdog1/state:inactive
@@ -68,9 +77,18 @@ it("reads the host's lease, and the leases of the other hosts", () => {
     deadAfterS: 76,
     problem: null,
     path: "/dev/vg/lease",
+    acceptsReset: true,
+    warnings: [],
   });
   expect(reading?.renewedAgoS).toBe(5);
-  expect(reading?.seen.get(2)).toEqual({ by: host, generation: 4, state: "FAIL", owner: "kvm2", renewedAgoS: 28 });
+  expect(reading?.seen.get(2)).toEqual({
+    by: host,
+    generation: 4,
+    state: "FAIL",
+    owner: "kvm2",
+    renewedAgoS: 28,
+    unchangedS: 27,
+  });
 });
 
 it.each([
@@ -84,7 +102,23 @@ it.each([
 });
 
 it("does not use what a host reports that cannot renew its own lease, or has none", () => {
-  expect(leaseReadingIn(host, answer.replace("3054 LIVE\nh 2 gen 4", "3054 FAIL\nh 2 gen 4"))?.seen.size).toBe(0);
+  expect(leaseReadingIn(host, answer.replace("last_success=3054", "last_success=3051"))?.seen.size).toBe(0);
   expect(leaseReadingIn(host, "")).toBeUndefined();
   expect(leaseReadingIn(host, "== status\n== states\n== hosts\n")).toBeUndefined();
+});
+
+it.each([
+  ["iTCO_wdt", "Software Watchdog", "software watchdog"],
+  ["write_ms=5", "write_ms=1001", "took over 1 s"],
+  ["enabled\n", "", "after its next boot"],
+  ["resettable\n", "", "sanlk-resetd"],
+])("warns if %j becomes %j", (from, to, warning) => {
+  expect(leaseReadingIn(host, answer.replace(from, to))?.own.warnings).toEqual([expect.stringContaining(warning)]);
+});
+
+it("finds a prepared host that has not taken its lease, and whether it waits for the controller", () => {
+  const joining = answer.replace("/dev/vg/lease:0\n    list=spaces", "/dev/vg/lease:0 ADD\n    list=add");
+  const own = { number: 1, generation: 0, problem: expect.stringContaining("has not taken") as string };
+  expect(leaseReadingIn(host, joining)).toMatchObject({ state: "missing", own });
+  expect(leaseReadingIn(host, joining.replace("wanted\n", ""))).toMatchObject({ state: "waiting", own });
 });

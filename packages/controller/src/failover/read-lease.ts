@@ -1,11 +1,16 @@
 /** Reads sanlock's leases on a host. The lockspace `trunkline` has one lease for each host. */
 import type { HostLease, HostName } from "@trunkline/model";
 import type { HostShell } from "@trunkline/ports";
+import { isOverdue } from "@trunkline/scheduler";
 import type { LeaseSight } from "@trunkline/scheduler";
-import { sharedLimits } from "@trunkline/ports";
+import { complaintOf, sharedLimits } from "@trunkline/ports";
+import { leaseFiles, wantedFile } from "./lease-setup/host-scripts.ts";
+import { softwareWatchdog } from "./lease-setup/plan-lease.ts";
 
 export interface LeaseReading {
   readonly own: HostLease;
+  /** `waiting`: the host has booted, and takes its lease when the controller asks it to. `missing`: it was asked. */
+  readonly state: "held" | "waiting" | "missing";
   readonly renewedAgoS: number;
   /** Leases of all hosts by their numbers, as this host sees them. Empty while this host cannot renew its own lease. */
   readonly seen: ReadonlyMap<number, LeaseSight>;
@@ -16,8 +21,10 @@ export async function readLease(
   shell: HostShell,
   signal: AbortSignal,
 ): Promise<LeaseReading | undefined> {
-  const { stdout } = await shell.run(leaseQuestion, { timeoutMs: sharedLimits.shellMs, signal });
-  return leaseReadingIn(host, stdout);
+  const answer = await shell.run(leaseQuestion, { timeoutMs: sharedLimits.shellMs, signal });
+  // A connection that breaks must not look like a host without a lease.
+  if (answer.status !== 0) throw new Error(complaintOf(answer));
+  return leaseReadingIn(host, answer.stdout);
 }
 
 const asRoot = `PATH="$PATH:/usr/sbin:/sbin"; command -v sanlock >/dev/null || exit 0
@@ -29,7 +36,11 @@ const leaseQuestion: readonly string[] = [
   "sh",
   "-c",
   `${asRoot}echo "== status"; ask status -D; echo "== states"; ask gets -h 1; echo "== hosts"; ask host_status -D
-echo "== watchdogs"; cd /sys/class/watchdog 2>/dev/null && grep -s . */state */timeout`,
+echo "== renewals"; ask renewal -s trunkline | tail -n 30
+echo "== setup"; root grep -s . ${leaseFiles.lease}; [ -e ${wantedFile} ] && echo wanted
+[ -e /etc/systemd/system/multi-user.target.wants/trunkline-lease.service ] && echo enabled
+pidof sanlk-resetd >/dev/null && echo resettable
+echo "== watchdogs"; cd /sys/class/watchdog 2>/dev/null && grep -s . */state */timeout */identity; exit 0`,
   "trunkline-lease",
 ];
 
@@ -46,6 +57,22 @@ export const useCommand: readonly string[] = [
   "-c",
   `${asRoot}ask set_config -s trunkline -u 1 && { root sanlk-reset reg trunkline >/dev/null 2>&1; true; }`,
   "trunkline-lease-use",
+];
+
+/** Lets the unit of a host that has booted take the lease. */
+export const takeCommand: readonly string[] = ["sh", "-c", `${asRoot}root touch ${wantedFile}`, "trunkline-lease-take"];
+
+/**
+ * Asks another host to reset itself. sanlk-reset passes the request to sanlock at once and then waits for minutes, so the
+ * timeout (status 124) means success.
+ */
+export const resetCommand = ({ number, generation }: HostLease): readonly string[] => [
+  "sh",
+  "-c",
+  `${asRoot}root timeout 5 sanlk-reset reset -g "$2" "trunkline:$1" || [ $? = 124 ]`,
+  "trunkline-lease-reset",
+  String(number),
+  String(generation),
 ];
 
 /** Joining takes 20 s or longer, so it continues in the background. */
@@ -70,25 +97,71 @@ export function leaseReadingIn(host: HostName, text: string): LeaseReading | und
   const status = blocksIn(parts.get("status") ?? []);
   const space = [...status].find(([name]) => lockspace.test(name));
   const daemon = [...status].find(([name]) => name.startsWith("daemon "))?.[1];
-  if (space === undefined || daemon === undefined) return undefined;
+  const setup = parts.get("setup") ?? [];
+  const fireS = Number(daemon?.get("watchdog_fire_timeout") ?? usualFireS);
+  const owner = daemon?.get("our_host_name") ?? "";
+  if (space === undefined || daemon === undefined) return notHeld({ host, owner }, setup, fireS);
   const [name, own] = space;
   const [, digits, path] = lockspace.exec(name) ?? [];
-  const number = Number(digits);
   const renewS = 2 * numberIn(own, "io_timeout");
-  const fireS = Number(daemon.get("watchdog_fire_timeout") ?? usualFireS);
-  const seen = leasesIn(host, parts, numberIn(daemon, "monotime"));
+  const watchdogs = watchdogsIn(parts.get("watchdogs") ?? []);
   const lease: HostLease = {
     host,
-    number,
+    number: Number(digits),
     generation: numberIn(own, "host_generation"),
-    owner: daemon.get("our_host_name") ?? "",
+    owner,
     renewS,
     deadAfterS: 4 * renewS + fireS,
-    problem: whyNoProof(daemon, own, watchdogsIn(parts.get("watchdogs") ?? []), fireS),
+    problem: whyNoProof(daemon, own, watchdogs, fireS),
     ...(path === undefined ? {} : { path }),
+    acceptsReset: setup.includes("resettable"),
+    warnings: warningsOf(setup, watchdogs, parts.get("renewals") ?? [], renewS),
   };
   const renewedAgoS = numberIn(daemon, "monotime") - numberIn(own, "renewal_last_success");
-  return { own: lease, renewedAgoS, seen: seen.get(number)?.state === "LIVE" ? seen : new Map() };
+  // sanlock reports its own lease as LIVE even without storage, and then reports the leases of healthy hosts as DEAD.
+  if (isOverdue(lease, renewedAgoS))
+    return { own: { ...lease, isOverdue: true }, state: "held", renewedAgoS, seen: new Map() };
+  return { own: lease, state: "held", renewedAgoS, seen: leasesIn(host, parts, numberIn(daemon, "monotime")) };
+}
+
+/** Returns undefined unless the host was prepared. Its record then keeps its number from being given to another host. */
+function notHeld(
+  known: Pick<HostLease, "host" | "owner">,
+  setup: readonly string[],
+  fireS: number,
+): LeaseReading | undefined {
+  const [, number, path, ioTimeoutS] =
+    /^LOCKSPACE=trunkline:(\d+):(.*):0\nIO_TIMEOUT=(\d+)$/m.exec(setup.join("\n")) ?? [];
+  if (path === undefined) return undefined;
+  const renewS = 2 * Number(ioTimeoutS);
+  const problem =
+    "the host has not taken its lease. If this lasts, run there: journalctl -u trunkline-lease -u sanlock";
+  return {
+    own: { ...known, number: Number(number), generation: 0, renewS, deadAfterS: 4 * renewS + fireS, problem, path },
+    state: setup.includes("wanted") ? "missing" : "waiting",
+    renewedAgoS: 0,
+    seen: new Map(),
+  };
+}
+
+function warningsOf(
+  setup: readonly string[],
+  watchdogs: readonly Fields[],
+  renewals: readonly string[],
+  renewS: number,
+): readonly string[] {
+  const found: string[] = [];
+  if (watchdogs.some((one) => one.get("state") === "active" && /soft/i.test(one.get("identity") ?? "")))
+    found.push(softwareWatchdog);
+  if (!setup.includes("enabled"))
+    found.push("the host will not take its lease after its next boot. Run there: systemctl enable trunkline-lease");
+  if (!setup.includes("resettable"))
+    found.push("sanlk-resetd does not run, so the host cannot be reset through the storage if its network fails");
+  const halfTimeoutS = renewS / 4;
+  const accessesMs = [...renewals.join(" ").matchAll(/(?:read|write)_ms=(\d+)/g)].map(([, ms]) => Number(ms));
+  if (accessesMs.some((ms) => ms > halfTimeoutS * 1_000))
+    found.push(`the storage took over ${halfTimeoutS} s for a recent renewal, and renewals fail after twice that time`);
+  return found;
 }
 
 const lockspace = /^s trunkline:(\d+):(.*):\d+\s*$/;
@@ -135,7 +208,8 @@ function leasesIn(
       const found = states.get(number);
       if (found === undefined) return [];
       const renewedAgoS = nowS - numberIn(fields, "last_live");
-      return [[number, { by, ...found, owner: fields.get("owner_name") ?? "", renewedAgoS }] as const];
+      const unchangedS = numberIn(fields, "last_check") - numberIn(fields, "last_live");
+      return [[number, { by, ...found, owner: fields.get("owner_name") ?? "", renewedAgoS, unchangedS }] as const];
     }),
   );
 }

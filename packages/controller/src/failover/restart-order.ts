@@ -2,7 +2,7 @@
  * Sorts VMs for their restart: configured names first, then the largest, which are hardest to place. Dependencies start
  * first. Pure.
  */
-import type { VmRestart } from "@trunkline/model";
+import type { VmId, VmRestart } from "@trunkline/model";
 import { vmNamePattern } from "../vms/vm-names.ts";
 
 export interface RestartRules {
@@ -33,6 +33,24 @@ export function restartOrder<T extends Named>(
     )
     .map(({ restart }) => restart);
   return startAfter.length === 0 ? ranked : eachAfterItsNeeds(ranked, neededBy(ranked, startAfter));
+}
+
+/** Returns the position in `firstVms` of each VM that has one. VMs that such a VM needs get its position. */
+export function ranksOf(
+  vms: readonly (Named & Pick<VmRestart, "vm">)[],
+  rules: RestartRules,
+): ReadonlyMap<VmId, number> {
+  const ranks = new Map<VmId, number>();
+  if (rules.firstVms.length === 0) return ranks;
+  const needs = neededBy(vms, rules.startAfter);
+  const give = (one: (typeof vms)[number], rank: number): void => {
+    if (ranks.has(one.vm)) return;
+    ranks.set(one.vm, rank);
+    for (const need of needs.get(one) ?? []) give(need, rank);
+  };
+  for (const [rank, pattern] of rules.firstVms.map(vmNamePattern).entries())
+    for (const one of vms) if (pattern.test(one.name)) give(one, rank);
+  return ranks;
 }
 
 /**

@@ -12,7 +12,7 @@ import type { RestartPlace, RestartStatus } from "@trunkline/scheduler";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { DomainState, HostFailure, HostName, VmId, VmObservation, VmRestart } from "@trunkline/model";
 import { observationOf } from "./last-seen.ts";
-import { needsOf, restartOrder } from "./restart-order.ts";
+import { needsOf, ranksOf, restartOrder } from "./restart-order.ts";
 import { isNamed } from "../vms/vm-names.ts";
 import { disksOnlyOn } from "../vms/second-definitions.ts";
 import { DiskPlaces } from "./disk-places.ts";
@@ -329,7 +329,8 @@ export class VmRestarts {
       const refusals = this.#disks.refusals(restart.vm);
       return [{ restart, vm, isNext: (needs.get(restart) ?? []).length === 0, refusals }];
     });
-    return placeRestarts({ snapshot: snapshot(), arrivals: moves.unfinished.all(), starting, lost });
+    const ranks = ranksOf(ordered, this.#options.config);
+    return placeRestarts({ snapshot: snapshot(), arrivals: moves.unfinished.all(), starting, lost, ranks });
   }
 
   #lostVm(vm: VmId): VmObservation | undefined {

@@ -12,7 +12,7 @@ export interface HostPlansOptions {
   readonly arrivals: () => readonly Arrival[];
   readonly power: Pick<PowerLoop, "preview">;
   /** Failover data. Only a service has them, because only a service restarts VMs after a host failure. */
-  readonly failover?: Pick<Failover, "lastSeenOn" | "whyHeld" | "inOrder">;
+  readonly failover?: Pick<Failover, "lastSeenOn" | "whyHeld" | "inOrder" | "ranksOf" | "protectionOf">;
 }
 
 export class HostPlans {
@@ -38,14 +38,16 @@ export class HostPlans {
     // If the host failed before this controller started, the snapshot lacks its VMs.
     const isKnown = now.snapshot.vms.some((vm) => vm.host === host);
     const vms = isKnown ? now.snapshot.vms : [...now.snapshot.vms, ...(failover?.lastSeenOn(host) ?? [])];
-    const plan = await failoverPlanOf({ ...now, snapshot: { ...now.snapshot, vms } }, host, arrivals(), signal);
+    const ranks = failover?.ranksOf(vms.filter((vm) => vm.host === host));
+    const around = { ...now, snapshot: { ...now.snapshot, vms } };
+    const plan = await failoverPlanOf(around, { host, arrivals: arrivals(), ranks }, signal);
     if (failover === undefined) return plan;
     const restarts = failover.inOrder(plan.restarts).map(async (restart) => {
       const held = await failover.whyHeld(restart.vm, host);
       if (held === null) return { ...restart, held };
       return { ...restart, held, warnings: [...restart.warnings, `the VM would not restart automatically: ${held}`] };
     });
-    return { ...plan, restarts: await Promise.all(restarts) };
+    return { ...plan, restarts: await Promise.all(restarts), protection: failover.protectionOf(host) };
   }
 }
 
@@ -56,13 +58,12 @@ export class HostPlans {
  */
 async function failoverPlanOf(
   around: VerdictOptions,
-  host: HostName,
-  arrivals: readonly Arrival[],
+  failure: Pick<FailoverInput, "host" | "arrivals" | "ranks">,
   signal: AbortSignal,
 ): Promise<FailoverPlan> {
-  around.world.hypervisor(host);
+  around.world.hypervisor(failure.host);
   const verdicts = startVerdicts(around);
-  const input: FailoverInput = { host, snapshot: around.snapshot, arrivals, verdictOf: verdicts.of };
+  const input: FailoverInput = { ...failure, snapshot: around.snapshot, verdictOf: verdicts.of };
   await verdicts.answer(() => failoverQuestions(input), signal);
   return planFailover(input);
 }

@@ -24,7 +24,9 @@ export async function signsOfLife(
     .filter(({ name, reach }) => name !== host && reach.kind === "up")
     .map(({ name }) => name)
     .slice(0, limits.witnesses);
-  const own = world.shell(host)?.run(["true"], { timeoutMs: sharedLimits.hostAnswerMs, signal });
+  // The timeout of a command excludes the login, which can take minutes on the connection to a host without power.
+  const withLogin = AbortSignal.any([signal, world.clock.deadline(sharedLimits.shellMs)]);
+  const own = world.shell(host)?.run(["true"], { timeoutMs: sharedLimits.hostAnswerMs, signal: withLogin });
   const [status, fromOthers] = await Promise.all([
     own?.then(
       (answer) => answer.status,

@@ -64,7 +64,7 @@ export interface VmControllerOptions {
   readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
   readonly unfinished: UnfinishedMoves;
   readonly isAsleep: (host: HostName) => boolean;
-  readonly failover: Pick<Failover, "autostarts" | "lostWith">;
+  readonly failover: Pick<Failover, "autostarts" | "lostWith" | "warningsOfStart">;
   readonly second: SecondDefinitions;
   readonly startVerdicts: () => Verdicts;
   readonly placements: PlacementBook;
@@ -189,7 +189,10 @@ export class VmController implements VmPlane {
         host,
         tie,
       });
-      if (answer.kind === "start") return answer.plan;
+      if (answer.kind === "start") {
+        const warnings = this.#options.failover.warningsOfStart(vm);
+        return warnings.length === 0 ? answer.plan : { ...answer.plan, warnings };
+      }
       if (answer.kind !== "ask" || definition === undefined) throw refusalOf(answer, vm);
       known.set(answer.host, await whyNotStart(judged, definition, answer.host, signal));
     }
@@ -257,7 +260,8 @@ export class VmController implements VmPlane {
       if (stored?.isAutostarted === true) await world.hypervisor(plan.host).setAutostart(vm, true, signal);
     }
     await world.hypervisor(plan.host).start(vm, signal);
-    const done = { vm, name: plan.name, host: plan.host, action: "start", why: plan.why } as const;
+    const warned = plan.warnings === undefined ? {} : { warnings: plan.warnings };
+    const done = { vm, name: plan.name, host: plan.host, action: "start", why: plan.why, ...warned } as const;
     return await this.#after(done, plan.definitionFrom ?? plan.host);
   }
 

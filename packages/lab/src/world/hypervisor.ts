@@ -179,8 +179,6 @@ log_outputs = "2:file:/var/log/libvirt/libvirtd.log"
 
 /** Disables control groups, private device folders and huge pages, which affect the machine outside the lab. */
 function qemuConfiguration(host: HostPlan): string {
-  // Hosts with their own boot ID show that the shared folder is an overlay, which libvirt does not know as shared.
-  const isDeclared = host.system !== undefined && host.controller !== undefined;
   return `user = "root"
 group = "root"
 security_driver = "none"
@@ -190,5 +188,5 @@ hugetlbfs_mount = [ ]
 stdio_handler = "file"
 ${host.bridge === undefined ? "" : `migration_host = "${host.migrationAddress}"\n`}migrate_tls_x509_cert_dir = "${STREAM_CERTIFICATES}"
 migrate_tls_x509_verify = 1
-${isDeclared ? 'shared_filesystems = [ "/srv/vms" ]\n' : ""}`;
+`;
 }

@@ -12,6 +12,8 @@ const kind = z.enum([
   "host-cut-off",
   "host-not-waking",
   "power-control",
+  "host-lease",
+  "failover-reserve",
   "host-quarantined",
   "host-cpu",
   "host-memory",

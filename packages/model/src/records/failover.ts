@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { hostProtectionSchema } from "./host-failure.ts";
 import { hostNameText, record, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 
@@ -29,5 +30,6 @@ export const failoverSchema = record("FailoverPlan", {
   host: hostNameText,
   restarts: z.array(restart).describe("VMs that can restart, in the recommended order."),
   lost: z.array(lost).describe("VMs that no other host can start."),
+  protection: hostProtectionSchema.optional().describe("How the failure would be proven. Absent without a controller."),
 });
 export interface FailoverPlan extends RecordOf<typeof failoverSchema> {}

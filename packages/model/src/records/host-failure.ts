@@ -14,7 +14,7 @@ export interface OffProof extends RecordOf<typeof offProof> {}
 const hostFailure = z.object({
   host: hostNameText,
   phase: failurePhase.describe(
-    "`silent`: the host does not answer. `suspect`: it has been silent for so long that it may be turned off. `fencing`: power-off was requested. `fenced`: the host is proven off, and its VMs restart elsewhere. `emptied`: no VM is left to restart. `returning`: the host answers again, and old copies of restarted VMs are removed from it. `unproven`: a user must confirm that the host is off.",
+    "`silent`: the host does not answer. `suspect`: it has been silent for so long that it may be turned off. `fencing`: power-off or a reset was requested. `fenced`: the host is proven off, and its VMs restart elsewhere. `emptied`: no VM is left to restart. `returning`: the host answers again, and old copies of restarted VMs are removed from it. `unproven`: a user must confirm that the host is off.",
   ),
   since: timestamp,
   silentSince: timestamp,
@@ -30,6 +30,14 @@ const hostFailure = z.object({
   turnedOnAt: timestamp.nullable().describe("When the power was first reported on after having been off."),
   proof: offProof.nullable().describe("Proof that the host is off. null: not proven."),
   orders: z.array(powerOrderSchema).describe("Power-off commands that were sent."),
+  reset: z
+    .object({
+      at: timestamp,
+      by: hostNameText.describe("The host that writes the request to the storage."),
+      withinS: z.number().describe("The watchdog fires within this time. The request cannot be withdrawn."),
+    })
+    .optional()
+    .describe("The host was asked through the storage of its lease to reset itself."),
   why: z.string().nullable().describe("Why the failover is delayed."),
 });
 /** The record of a failed host. It is stored as JSON before any action. */
@@ -72,15 +80,24 @@ const vmRestart = record("VmRestart", {
 /** The restart of a VM whose host failed. It is stored as JSON before any action. */
 export interface VmRestart extends RecordOf<typeof vmRestart> {}
 
-const hostProtection = z.object({
+export const hostProtectionSchema = z.object({
   host: hostNameText,
   by: z
     .enum(["power", "lease", "person"])
     .describe("What would prove that the silent host is off. `person`: only the confirmation of a user."),
   withinS: z.number().nullable().describe("Longest time until the proof. null: unknown."),
   why: z.string().nullable().describe("Why there is no automatic proof."),
+  leaseProblem: z.string().optional().describe("Why the lease of the host does not protect its VMs at present."),
+  warnings: z.array(z.string()).optional().describe("Weaknesses of the host's lease."),
 });
-export interface HostProtection extends RecordOf<typeof hostProtection> {}
+export interface HostProtection extends RecordOf<typeof hostProtectionSchema> {}
+
+const failoverReserve = z.object({
+  hosts: z.number().describe("Number of hosts that may fail, the largest first: the setting `power.failoverHosts`."),
+  spareMiB: z.number().describe("Memory that the other hosts have left with all VMs. Negative: missing memory."),
+  warning: z.string().nullable(),
+});
+export interface FailoverReserve extends RecordOf<typeof failoverReserve> {}
 
 export const failoverStatusSchema = record("FailoverStatus", {
   automation: z
@@ -90,6 +107,7 @@ export const failoverStatusSchema = record("FailoverStatus", {
     ),
   hosts: z.array(hostFailure).describe("Hosts that have failed."),
   vms: z.array(vmRestart).describe("VMs of these hosts."),
-  protection: z.array(hostProtection).optional().describe("For each host, how its failure would be proven."),
+  protection: z.array(hostProtectionSchema).optional().describe("For each host, how its failure would be proven."),
+  reserve: failoverReserve.optional(),
 });
 export interface FailoverStatus extends RecordOf<typeof failoverStatusSchema> {}

@@ -87,6 +87,11 @@ export const vmDetailsSchema = record("VmDetails", {
 });
 export interface VmDetails extends RecordOf<typeof vmDetailsSchema> {}
 
+const startWarnings = z
+  .array(z.string())
+  .optional()
+  .describe("Consequences of the start, such as too little memory for a failover.");
+
 export const startPlanSchema = record("StartPlan", {
   vm: vmIdText,
   name: z.string(),
@@ -96,6 +101,7 @@ export const startPlanSchema = record("StartPlan", {
     .describe("Host from which the VM's definition is copied. null: `host` has the definition."),
   why: z.string(),
   others: z.array(z.object({ host: hostNameText, why: z.string() })),
+  warnings: startWarnings,
 });
 export interface StartPlan extends RecordOf<typeof startPlanSchema> {}
 
@@ -111,6 +117,7 @@ export const vmPowerResultSchema = record("VmPowerResult", {
     "State immediately after the action. A guest that was asked to shut down is still running then.",
   ),
   why: z.string().optional().describe("For `start`: the reason for the choice of the host."),
+  warnings: startWarnings,
 });
 export interface VmPowerResult extends RecordOf<typeof vmPowerResultSchema> {}
 

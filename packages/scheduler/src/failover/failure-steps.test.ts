@@ -191,3 +191,46 @@ describe("a host that is proven off", () => {
     expect(play({ 10: { oldCopies: 1 }, 20: {} }, returning)).toEqual(["silent", "silent"]);
   });
 });
+
+describe("a host without network that renews its lease", () => {
+  const renewed = { state: "renewed", why: "h2 sees it", reset: { by: hostName("h2"), withinS: 140 } } as const;
+  const alone = { controls: [], power: "unknown", lease: renewed } as const;
+  const dead = { lease: { state: "dead", why: "h2 reports it as dead" } } as const;
+
+  it("is reset once through the storage, and is off only when its lease is dead", () => {
+    expect(play({ 59: alone, 60: {}, 200: { lease: noLease }, 320: dead })).toEqual([
+      "suspect",
+      "fencing reset",
+      "fencing",
+      "fenced",
+    ]);
+    expect(play({ 60: alone, 400: {}, 402: {} })).toEqual(["fencing reset", "unproven", "unproven"]);
+  });
+
+  it.each<Partial<FailureStatus>>([
+    { signs: ["h2 reaches the host"] },
+    { witnesses: 0 },
+    { against: "the host is in maintenance" },
+    { automation: "manual" },
+    { lease: { ...renewed, reset: "sanlk-resetd does not run" } },
+  ])("is not reset with %j", (change) => {
+    expect(play({ 60: { ...alone, ...change } })).toEqual(["unproven"]);
+  });
+
+  it("loses its power first, and is reset if no power control works or if one reports a wrong state", () => {
+    expect(play({ 60: { lease: renewed }, 90: {}, 120: {}, 122: {} })).toEqual([
+      "fencing cut-power ipmi",
+      "fencing cut-power redfish",
+      "unproven",
+      "fencing reset",
+    ]);
+    expect(play({ 40: { ...off, lease: renewed }, 50: {}, 60: {} })).toEqual(["suspect", "suspect", "fencing reset"]);
+  });
+
+  it("stays failed while the reset may still happen, also for a controller that has restarted", () => {
+    expect(play({ 60: alone, 70: { answers: true }, 200: {} })).toEqual(["fencing reset", "fencing", "up"]);
+    const resumed = resumedFailure(inPhase("fencing", { reset: { ...renewed.reset, at: at(60) } }), at(70));
+    expect(play({ 71: { ...alone, answers: true } }, resumed)).toEqual(["fencing"]);
+    expect(play({ 130: alone }, resumed)).toEqual(["fencing reset"]);
+  });
+});

@@ -11,11 +11,14 @@
  *   confirmation by a person.
  * - A proof becomes invalid with the first contradicting reading or the first answer of the host.
  * - The power of a host is never cut while another host can reach it, or while the controller itself may be isolated.
+ *   The same holds for a reset through the storage.
+ * - A host stays failed, and takes no VMs, while a requested reset may still take effect.
  */
 import type {
   FailoverAutomation,
   FailurePhase,
   HostFailure,
+  HostName,
   HostPower,
   OffProof,
   PowerMethod,
@@ -49,6 +52,8 @@ export interface FailureStatus {
 
 export type FailureAction =
   | { readonly kind: "cut-power"; readonly method: PowerMethod }
+  /** The host `by` asks the failed host through the storage of the leases to reset itself. */
+  | { readonly kind: "reset"; readonly by: HostName }
   /** Removes copies and definitions of VMs that run elsewhere. */
   | { readonly kind: "clear" };
 
@@ -133,25 +138,32 @@ function whileInDoubt(before: HostFailure, status: FailureStatus): FailureStep {
   if (status.signs.length > 0) return noAction(inPhase(failure, "unproven", status, aliveText(status)));
   if (failure.seenOffSince !== null && failure.isPowerTrusted)
     return noAction(inPhase(failure, "suspect", status, status.powerWhy));
-  if (silentMs < limits.fenceAfterMs) return noAction(inPhase(failure, "suspect", status, status.powerWhy));
+  if (silentMs < limits.fenceAfterMs) return noAction(inPhase(failure, "suspect", status, waitingText(status)));
   const wasOrdered = failure.orders.length > 0;
   const obstacle = wasOrdered
     ? `cutting its power did not turn it off: ${status.powerWhy}`
     : whyNotCut(failure, status);
-  if (obstacle !== null) return noAction(inPhase(failure, "unproven", status, obstacle));
+  if (obstacle !== null) return withoutPowerControl(failure, status, obstacle);
   return (
     cut(inPhase(failure, "fencing", status, null), status) ??
     noAction(inPhase(failure, "unproven", status, noPowerControl(status)))
   );
 }
 
-function whyNotCut({ isPowerTrusted, turnedOnAt }: HostFailure, status: FailureStatus): string | null {
+function whyNotCut(failure: HostFailure, status: FailureStatus): string | null {
   if (status.signs.length > 0) return aliveText(status);
   if (status.automation !== "automatic")
-    return `failover is not automatic, so a person must confirm that it is off: ${status.powerWhy}`;
+    return `failover is not automatic, so a person must confirm that it is off: ${waitingText(status)}`;
   if (!status.controls.some(cuts)) return noPowerControl(status);
-  if (!isPowerTrusted)
+  if (!failure.isPowerTrusted)
     return `${status.powerWhy}, but its power control has never reported the correct state while the host ran`;
+  // After a cut, the same wrong report would count as a proof.
+  if (status.power === "off" && status.lease.state === "renewed") return `${status.powerWhy}, but ${status.lease.why}`;
+  return whyLeftRunning(failure, status);
+}
+
+/** Conditions of both a power cut and a reset. */
+function whyLeftRunning({ turnedOnAt }: HostFailure, status: FailureStatus): string | null {
   if (turnedOnAt !== null && msBetween(turnedOnAt, status.at) < limits.bootMs)
     return "it was turned on recently and may still be booting";
   if (status.against !== null) return status.against;
@@ -160,8 +172,45 @@ function whyNotCut({ isPowerTrusted, turnedOnAt }: HostFailure, status: FailureS
   return `no other host could check whether it is alive${typeof whyBlind === "string" ? `: ${whyBlind}` : ""}`;
 }
 
+/**
+ * Resets a host that no network reaches, but that still renews its lease.
+ * @param why reason why no power control turns the host off.
+ */
+function withoutPowerControl(failure: HostFailure, status: FailureStatus, why: string): FailureStep {
+  const { reset } = status.lease;
+  const unproven = (text: string): FailureStep => noAction(inPhase(failure, "unproven", status, text));
+  if (reset === undefined || status.automation !== "automatic") return unproven(why);
+  if (isResetRequested(failure)) return unproven(`${why}; the request to reset it through the storage had no effect`);
+  if (typeof reset === "string") return unproven(`${why}; it cannot be reset through the storage: ${reset}`);
+  const obstacle = whyLeftRunning(failure, status);
+  if (obstacle !== null) return unproven(why === obstacle ? why : `${why}; it is not reset: ${obstacle}`);
+  const fencing = inPhase(failure, "fencing", status, `${reset.by} asks it through the storage to reset itself`);
+  return { failure: { ...fencing, reset: { ...reset, at: status.at } }, action: { kind: "reset", by: reset.by } };
+}
+
+function whileResetting(failure: HostFailure, status: FailureStatus): FailureStep {
+  if (status.answers) return recover(failure, status);
+  const proof = proofOf(failure, status);
+  if (proof !== null) return noAction(fenced(failure, status, proof));
+  if (status.refusal !== null)
+    return noAction(inPhase(failure, "unproven", status, `it could not be reset: ${status.refusal.why}`));
+  // The lease ends as long after the reset as the reset after the request, and other hosts notice that later.
+  const isInTime = mayStillReset(failure, status, resetsUntilProof);
+  return noAction(isInTime ? failure : inPhase(failure, "unproven", status, status.lease.why));
+}
+
+/** A controller that has restarted repeats the request, because its predecessor may not have sent it. */
+const isResetRequested = ({ reset, silentSince }: HostFailure): boolean =>
+  reset !== undefined && msBetween(silentSince, reset.at) >= 0;
+
+const mayStillReset = ({ reset }: HostFailure, { at }: FailureStatus, times = 1): boolean =>
+  reset !== undefined && msBetween(reset.at, at) < times * reset.withinS * 1_000;
+
+const resetsUntilProof = 2.2;
+
 function whileFencing(before: HostFailure, status: FailureStatus): FailureStep {
   const failure = withPowerReading(before, status);
+  if (isResetRequested(failure)) return whileResetting(failure, status);
   const last = failure.orders.at(-1);
   const waitedMs = last === undefined ? Infinity : msBetween(last.at, status.at);
   if (status.answers) {
@@ -196,13 +245,14 @@ function whileOff(before: HostFailure, status: FailureStatus): FailureStep {
  * sign of life.
  */
 function withProof(before: HostFailure, status: FailureStatus): HostFailure {
-  if (before.proof?.by === "person" && status.signs.length === 0) return before;
+  const signs = signsOf(status);
+  if (before.proof?.by === "person" && signs.length === 0) return before;
   const failure = withPowerReading(before, status);
   const proof = proofOf(failure, status);
-  const isPowerOff = status.power === "off" && status.signs.length === 0;
+  const isPowerOff = status.power === "off" && signs.length === 0;
   if (proof === null && !(isPowerOff && before.proof?.by !== "lease")) {
     const doubt = before.proof?.by === "lease" ? (status.lease.why ?? status.powerWhy) : status.powerWhy;
-    return { ...failure, proof: null, why: `it was off, and may be on again: ${status.signs[0] ?? doubt}` };
+    return { ...failure, proof: null, why: `it was off, and may be on again: ${signs[0] ?? doubt}` };
   }
   if (proof === null || failure.proof?.by === proof.by) return failure;
   return { ...failure, proof, why: null };
@@ -210,7 +260,7 @@ function withProof(before: HostFailure, status: FailureStatus): HostFailure {
 
 function whileReturning(failure: HostFailure, status: FailureStatus): FailureStep {
   if (!status.answers) return noAction(beginFailure(failure, status.at));
-  if (status.oldCopies === 0 && status.waiting === 0) return recovered;
+  if (status.oldCopies === 0 && status.waiting === 0 && !mayStillReset(failure, status)) return recovered;
   return { failure, action: status.oldCopies === 0 ? null : { kind: "clear" } };
 }
 
@@ -221,11 +271,19 @@ const returning = (failure: HostFailure, status: FailureStatus): HostFailure => 
   orders: [],
 });
 
-const recover = (failure: HostFailure, status: FailureStatus): FailureStep =>
-  status.hasRestarted ? noAction(returning(failure, status)) : recovered;
+function recover(failure: HostFailure, status: FailureStatus): FailureStep {
+  if (mayStillReset(failure, status))
+    return noAction(inPhase(failure, "fencing", status, "it answers again, but its reset cannot be withdrawn"));
+  return status.hasRestarted ? noAction(returning(failure, status)) : recovered;
+}
 
-function withPowerReading(failure: HostFailure, { power, signs, at }: FailureStatus): HostFailure {
-  const isOff = power === "off" && signs.length === 0;
+/** A renewed lease contradicts a proof like any sign of life. Unlike other signs, it does not prevent a power cut. */
+const signsOf = ({ signs, lease }: FailureStatus): readonly string[] =>
+  lease.state === "renewed" ? [...signs, lease.why ?? "it renews its lease"] : signs;
+
+function withPowerReading(failure: HostFailure, status: FailureStatus): HostFailure {
+  const { power, at } = status;
+  const isOff = power === "off" && signsOf(status).length === 0;
   if (isOff === (failure.seenOffSince !== null)) return failure;
   if (isOff) return { ...failure, seenOffSince: at };
   return { ...failure, seenOffSince: null, ...(power === "on" ? { turnedOnAt: at } : {}) };
@@ -288,6 +346,8 @@ const inPhase = (
 const noAction = (failure: HostFailure): FailureStep => ({ failure, action: null });
 const recovered: FailureStep = { failure: null, action: null };
 const aliveText = ({ signs }: FailureStatus): string => `it is alive, so its VMs stay there: ${signs.join("; ")}`;
+const waitingText = ({ controls, lease, powerWhy }: FailureStatus): string =>
+  controls.length === 0 ? (lease.why ?? powerWhy) : powerWhy;
 const noPowerControl = ({ lease: { why } }: FailureStatus): string =>
   `no configured power control can cut its power${why === null ? "" : `; ${why}`}`;
 const msBetween = (from: string, until: string): number => Date.parse(until) - Date.parse(from);

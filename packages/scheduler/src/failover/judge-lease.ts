@@ -7,38 +7,68 @@ export interface LeaseSight {
   readonly generation: number;
   readonly owner: string;
   readonly renewedAgoS: number;
+  /** Time from the last renewal that `by` noticed until its last successful read of the storage. */
+  readonly unchangedS: number;
 }
 
 export interface LeaseVerdict {
   /** `renewed`: the host has renewed its lease since it became silent, so it is running. */
   readonly state: "dead" | "renewed" | "unknown";
   readonly why: string | null;
+  /** Another host reports the lease as LIVE, which it also does for 80 s after the last renewal. */
+  readonly isLive?: boolean;
+  /** Only for `renewed`: the host that can request a reset through the storage, or the reason why none can. */
+  readonly reset?: { readonly by: HostName; readonly withinS: number } | string;
 }
 
 export const noLease: LeaseVerdict = { state: "unknown", why: null };
 
 export function judgeLease(lease: HostLease | undefined, sights: readonly LeaseSight[], silentS: number): LeaseVerdict {
   if (lease === undefined) return noLease;
+  const verdict = verdictOf(lease, sights, silentS);
+  return sights.some(({ state, owner }) => state === "LIVE" && owner === lease.owner)
+    ? { ...verdict, isLive: true }
+    : verdict;
+}
+
+function verdictOf(lease: HostLease, sights: readonly LeaseSight[], silentS: number): LeaseVerdict {
   const renewed = sights.find((sight) => isRenewed(lease, sight, silentS));
-  if (renewed !== undefined)
-    return { state: "renewed", why: `${renewed.by} sees that the host renews its lease on the shared storage` };
-  if (lease.releasedAt !== undefined)
-    return { state: "unknown", why: "it had to give up its lease because shared storage failed for many hosts" };
-  if (lease.problem !== null)
-    return { state: "unknown", why: `the end of its lease would not prove that it is off: ${lease.problem}` };
+  if (renewed !== undefined) {
+    const why = `${renewed.by} sees that the host renews its lease on the shared storage`;
+    return {
+      state: "renewed",
+      why,
+      reset: whyNoReset(lease, renewed) ?? { by: renewed.by, withinS: lease.deadAfterS },
+    };
+  }
+  const invalid = whyNoProof(lease);
+  if (invalid !== null) return { state: "unknown", why: invalid };
   const [first] = sights;
   if (first === undefined) return { state: "unknown", why: "no other host can read its lease" };
   const other = sights.find(({ generation, owner }) => generation !== lease.generation || owner !== lease.owner);
   if (other !== undefined)
     return { state: "unknown", why: `${other.by} sees another lease than the one that the host had` };
-  if (sights.every(({ state }) => state === "DEAD"))
+  // sanlock reports DEAD by its own timers, even if it has not read the storage since the lease could be renewed.
+  if (sights.every(({ state, unchangedS }) => state === "DEAD" && unchangedS >= lease.deadAfterS))
     return { state: "dead", why: `${first.by} reports its lease on the shared storage as dead` };
-  const leftS = Math.max(...sights.map(({ renewedAgoS }) => lease.deadAfterS - renewedAgoS));
-  if (sights.every(({ state }) => state === "LIVE" || state === "FAIL" || state === "DEAD") && leftS > 0)
-    return { state: "unknown", why: `its lease on the shared storage ends in ${Math.ceil(leftS)} s` };
-  return { state: "unknown", why: `${first.by} reports its lease as ${first.state}, which proves nothing` };
+  const useless = sights.find(({ state }) => state === "FREE" || state === "UNKNOWN");
+  if (useless !== undefined)
+    return { state: "unknown", why: `${useless.by} reports its lease as ${useless.state}, which proves nothing` };
+  const leftS = Math.max(1, ...sights.map(({ renewedAgoS }) => lease.deadAfterS - renewedAgoS));
+  return { state: "unknown", why: `its lease on the shared storage ends in ${Math.ceil(leftS)} s` };
 }
 
-/** Other hosts notice a renewal up to one interval after it. */
-const isRenewed = (lease: HostLease, { state, generation, renewedAgoS }: LeaseSight, silentS: number): boolean =>
-  state === "LIVE" && generation >= lease.generation && renewedAgoS + lease.renewS < silentS;
+function whyNoProof({ releasedAt, problem }: HostLease): string | null {
+  if (releasedAt !== undefined) return "it had to give up its lease because shared storage failed for many hosts";
+  return problem === null ? null : `the end of its lease would not prove that it is off: ${problem}`;
+}
+
+/** A reset only helps if the dead lease proves it afterwards. */
+function whyNoReset(lease: HostLease, { generation }: LeaseSight): string | null {
+  if (generation !== lease.generation) return "it has taken a new lease since it last answered";
+  return whyNoProof(lease) ?? (lease.acceptsReset === true ? null : "sanlk-resetd does not run on the host");
+}
+
+/** Other hosts notice a renewal up to one interval after it. Another owner is another host with the same number. */
+const isRenewed = (lease: HostLease, { state, generation, owner, renewedAgoS }: LeaseSight, silentS: number): boolean =>
+  state === "LIVE" && owner === lease.owner && generation >= lease.generation && renewedAgoS + lease.renewS < silentS;

@@ -4,9 +4,9 @@
  */
 import type { CheckResult, HostName, Snapshot, VmId, VmObservation, VmRestart } from "@trunkline/model";
 import type { Arrival } from "../evacuation/arrival.ts";
-import { FreeMemory } from "../evacuation/candidates.ts";
-import { noPrediction, placeVms } from "../evacuation/placement.ts";
+import { noPrediction } from "../evacuation/placement.ts";
 import { limits } from "../limits.ts";
+import { placeByPriority } from "./place-by-priority.ts";
 import { spentHosts } from "./restart-steps.ts";
 
 export interface RestartPlaces {
@@ -21,6 +21,7 @@ export interface RestartPlaces {
     readonly isNext: boolean;
     readonly refusals?: ReadonlyMap<HostName, string>;
   }[];
+  readonly ranks?: ReadonlyMap<VmId, number>;
 }
 
 export interface RestartPlace {
@@ -28,7 +29,13 @@ export interface RestartPlace {
   readonly why: string;
 }
 
-export function placeRestarts({ snapshot, arrivals, starting, lost }: RestartPlaces): ReadonlyMap<VmId, RestartPlace> {
+export function placeRestarts({
+  snapshot,
+  arrivals,
+  starting,
+  lost,
+  ranks,
+}: RestartPlaces): ReadonlyMap<VmId, RestartPlace> {
   const exhaustedHosts = new Map(lost.map(({ restart }) => [restart.vm, spentHosts(restart)]));
   const refusals = new Map(lost.map(({ restart, refusals: refused }) => [restart.vm, refused]));
   const checksOf = (vm: VmId, host: HostName): readonly CheckResult[] => {
@@ -37,10 +44,14 @@ export function placeRestarts({ snapshot, arrivals, starting, lost }: RestartPla
   };
   const otherVms = snapshot.vms.filter(({ id, isLastSeen }) => !isLastSeen && !exhaustedHosts.has(id));
   const others = [...arrivals.filter(({ vm }) => !exhaustedHosts.has(vm)), ...starting];
-  const { moves, blocked } = placeVms(
+  const { moves, blocked } = placeByPriority(
     lost.map(({ vm }) => vm),
-    () => new FreeMemory({ ...snapshot, vms: otherVms }, others),
-    (vm, host) => ({ checks: checksOf(vm, host), predicted: noPrediction }),
+    {
+      snapshot: { ...snapshot, vms: otherVms },
+      arrivals: others,
+      ranks,
+      verdictOf: (vm, host) => ({ checks: checksOf(vm, host), predicted: noPrediction }),
+    },
   );
   const targets = new Map(moves.map((move) => [move.vm, move]));
   const places = new Map<VmId, RestartPlace>(blocked.map(({ vm, why }) => [vm, { host: null, why }]));

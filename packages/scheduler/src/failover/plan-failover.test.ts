@@ -38,6 +38,20 @@ describe("failover preview", () => {
     expect(textOf(input(vms))).toEqual(["vm2 on h3", "vm1 on h2"]);
   });
 
+  it("gives scarce room to VMs with a priority, not to the largest", () => {
+    const vms = ["vm1 h1 2048", "vm2 h1 7168", "vm3 h1 7168"];
+    const lostOf = (change: Partial<FailoverInput>) => planFailover(input(vms, change)).lost.map(({ name }) => name);
+    expect(lostOf({})).toEqual(["vm1"]);
+    expect(
+      lostOf({
+        ranks: new Map([
+          [vmNumber(1), 1],
+          [vmNumber(3), 0],
+        ]),
+      }),
+    ).toEqual(["vm2"]);
+  });
+
   it("lists VMs without a host as lost, with the reason of each host", () => {
     const [lost] = planFailover(input(["vm1 h1 12288"])).lost;
     expect(lost).toMatchObject({ name: "vm1", memoryMiB: 12_288 });

@@ -5,18 +5,19 @@
  * Migrations to and from the failed host are ignored, because they would end with it.
  */
 import { otherManager, otherManagerText } from "@trunkline/migration";
-import type { FailoverPlan, HostName, LostVm, PlannedRestart, Snapshot, VmObservation } from "@trunkline/model";
+import type { FailoverPlan, HostName, LostVm, PlannedRestart, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { holdsMemory } from "../evacuation/arrival.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
-import { FreeMemory } from "../evacuation/candidates.ts";
-import { placeVms } from "../evacuation/placement.ts";
 import type { Placement, PlacementQuestion, VerdictOf } from "../evacuation/placement.ts";
+import { placeByPriority } from "./place-by-priority.ts";
 
 export interface FailoverInput {
   readonly host: HostName;
   readonly snapshot: Snapshot;
   readonly arrivals: readonly Arrival[];
   readonly verdictOf: VerdictOf;
+  /** VMs with lower ranks get room first, and VMs without a rank last. */
+  readonly ranks?: ReadonlyMap<VmId, number> | undefined;
 }
 
 export function planFailover(input: FailoverInput): FailoverPlan {
@@ -48,7 +49,7 @@ export function planFailover(input: FailoverInput): FailoverPlan {
 export const failoverQuestions = (input: FailoverInput): readonly PlacementQuestion[] => placed(input).questions;
 
 function placed(input: FailoverInput): Placement {
-  const { host, snapshot, arrivals, verdictOf } = input;
+  const { host, snapshot, arrivals, verdictOf, ranks } = input;
   const restartable = vmsOfFailedHost(input).filter((vm) => otherManager(vm, snapshot.inventory) === undefined);
   const ids = new Set(restartable.map(({ id }) => id));
   const remaining: Snapshot = {
@@ -57,7 +58,7 @@ function placed(input: FailoverInput): Placement {
     vms: snapshot.vms.filter((vm) => vm.host !== host),
   };
   const others = arrivals.filter(({ vm, target }) => target !== host && !ids.has(vm));
-  return placeVms(restartable, () => new FreeMemory(remaining, others), verdictOf);
+  return placeByPriority(restartable, { snapshot: remaining, arrivals: others, verdictOf, ranks });
 }
 
 const vmsOfFailedHost = ({ host, snapshot }: FailoverInput): readonly VmObservation[] =>

@@ -5,6 +5,11 @@ import type { LeaseSpec } from "./spec.ts";
 
 export type LeaseState = "LIVE" | "FAIL" | "DEAD";
 
+export function leaseStateAfter(ageMs: number): LeaseState {
+  if (ageMs < pace.leaseFailsMs) return "LIVE";
+  return ageMs < pace.leaseDeadMs ? "FAIL" : "DEAD";
+}
+
 export class HostLease {
   readonly #timers: Timers;
   readonly #isOn: () => boolean;
@@ -16,6 +21,8 @@ export class HostLease {
   #isJoined = true;
   #isCutOff = false;
   #isReleased = false;
+  /** The host has booted, and takes its lease when the controller asks it to, or when a VM runs. */
+  #isWaiting = false;
 
   constructor(spec: LeaseSpec, timers: Timers, isOn: () => boolean) {
     this.#timers = timers;
@@ -25,6 +32,19 @@ export class HostLease {
 
   get generation(): number {
     return this.#generation;
+  }
+
+  get isWaiting(): boolean {
+    return this.#isWaiting;
+  }
+
+  get isCutOff(): boolean {
+    return this.#isCutOff;
+  }
+
+  /** True if the host has been off since it last renewed this lease. */
+  get hasEnded(): boolean {
+    return !this.#isJoined;
   }
 
   get reported(): { readonly hasWatchdog: boolean; readonly isUsed: boolean } {
@@ -38,9 +58,7 @@ export class HostLease {
   }
 
   get state(): LeaseState {
-    const ageMs = this.#nowMs - this.renewedMs;
-    if (ageMs < pace.leaseFailsMs) return "LIVE";
-    return ageMs < pace.leaseDeadMs ? "FAIL" : "DEAD";
+    return leaseStateAfter(this.#nowMs - this.renewedMs);
   }
 
   /** sanlock drops a released lease that it cannot renew. */
@@ -63,7 +81,23 @@ export class HostLease {
 
   hostStarts(): void {
     this.#isReleased = false;
+    this.#isWaiting = true;
+  }
+
+  take(): void {
+    if (!this.#isWaiting) return;
+    this.#isWaiting = false;
     if (!this.#isCutOff) this.#join();
+  }
+
+  /** @param reset called when the request has passed the storage and the watchdog fires. */
+  requestReset(generation: number, reset: () => void): void {
+    this.#timers.after(2 * pace.leaseRenewMs, () => {
+      if (this.#generation !== generation || this.#untilMs !== Infinity || this.#spec.hasWatchdog === false) return;
+      this.#timers.after(pace.watchdogMs, () => {
+        if (this.#generation === generation && this.#isJoined) reset();
+      });
+    });
   }
 
   hostStops(): void {
@@ -86,7 +120,7 @@ export class HostLease {
 
   findStorage(): void {
     this.#isCutOff = false;
-    if (!this.#isOn()) return;
+    if (!this.#isOn() || this.#isWaiting) return;
     if (this.#isJoined && this.state === "LIVE") this.#untilMs = Infinity;
     else if (!this.#isReleased) this.#join();
   }
@@ -96,6 +130,7 @@ export class HostLease {
     this.#fromMs = this.#nowMs;
     this.#untilMs = Infinity;
     this.#isJoined = true;
+    this.#isWaiting = false;
   }
 
   get #nowMs(): number {

@@ -70,6 +70,8 @@ export class Host {
   readonly lastTransfers = new Map<VmId, TransferFigures>();
   readonly peak = { in: 0, out: 0 };
   readonly lease: HostLease | undefined;
+  /** Called when another host asks this one through the storage to reset itself. Returns the effect of the reset. */
+  onResetRequest: (() => () => void) | undefined;
   isCutOff = false;
   cpuBusyNs = 0;
   daemonLife = 0;
@@ -446,6 +448,7 @@ export class Host {
       startedMs,
     };
     this.copies.set(vm.id, copy);
+    this.lease?.take();
     return copy;
   }
 

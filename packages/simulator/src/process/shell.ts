@@ -1,5 +1,6 @@
 import type { HostName } from "@trunkline/model";
 import type { HostShell, ShellResult } from "@trunkline/ports";
+import { leaseStateAfter } from "../host/host-lease.ts";
 import type { Host } from "../host/host.ts";
 import type { DiskImage } from "../host/storage.ts";
 import { folderOf, poolKind, poolNameOf, poolsOf } from "../host/storage.ts";
@@ -42,7 +43,7 @@ function resultOf(host: Host, hosts: readonly Host[], words: readonly string[]):
       if (command[3] === "ip" && command.includes("link")) return printed(JSON.stringify(linksOf(host)));
       // The controller lists the process names to find services that other machines use, such as storage.
       if (last === "trunkline-lease") return printed(leasesOf(host, hosts));
-      if (command[3]?.startsWith("trunkline-lease-") === true) return changeLease(host, command[3]);
+      if (command[3]?.startsWith("trunkline-lease-") === true) return changeLease(host, hosts, command.slice(3));
       if (!last.includes("/proc/[0-9]*/comm")) return notFound(command);
       return host.spec.hidesProcesses === true
         ? failed("the scenario does not define the services of the host (serves: [] for none)")
@@ -148,8 +149,17 @@ function answerTo(host: Host, question: string): string {
   return answer("", 0);
 }
 
-function changeLease({ lease }: Host, order: string): ShellResult {
-  if (order === "trunkline-lease-release") lease?.release();
+function changeLease(
+  { lease }: Host,
+  hosts: readonly Host[],
+  [order, number, generation]: readonly string[],
+): ShellResult {
+  if (order === "trunkline-lease-reset") {
+    const target = hosts[Number(number) - 1];
+    const reset = target?.onResetRequest?.();
+    if (reset !== undefined && lease?.isCutOff === false) target?.lease?.requestReset(Number(generation), reset);
+  } else if (order === "trunkline-lease-take") lease?.take();
+  else if (order === "trunkline-lease-release") lease?.release();
   else if (order === "trunkline-lease-use") lease?.use();
   else lease?.joinAgain();
   return succeeded;
@@ -161,32 +171,43 @@ function leasesOf(host: Host, hosts: readonly Host[]): string {
   if (lease === undefined) return "";
   const { hasWatchdog, isUsed } = lease.reported;
   const seconds = (ms: number): number => Math.floor(ms / 1_000);
-  const others = hosts.flatMap(({ name, lease: other }, at) =>
-    other === undefined ? [] : [{ name, lease: other, number: at + 1 }],
-  );
-  const space = `s trunkline:${hosts.indexOf(host) + 1}:/srv/leases:0`;
+  const others = hosts.flatMap(({ name, lease: other }, at) => {
+    if (other === undefined) return [];
+    // A host without storage notices no renewals, but sanlock's timers continue.
+    const liveMs = lease.isCutOff ? Math.min(other.renewedMs, lease.renewedMs) : other.renewedMs;
+    const state = other === lease ? "LIVE" : leaseStateAfter(shared.timers.nowMs() - liveMs);
+    return [{ name, generation: other.generation, number: at + 1, liveMs, state }];
+  });
+  const space = `trunkline:${hosts.indexOf(host) + 1}:/srv/leases:0`;
   return [
     "== status",
     `daemon ${host.name}`,
     ` our_host_name=${host.name}`,
     ` use_watchdog=${Number(hasWatchdog)}`,
     ` monotime=${seconds(shared.timers.nowMs())}`,
-    ...(lease.isHeld ? [space] : []),
+    ...(lease.isHeld ? [`s ${space}`] : []),
     ` io_timeout=${pace.leaseRenewMs / 2_000}`,
     ` host_generation=${lease.generation}`,
     ` external_used=${Number(isUsed)}`,
     ` renewal_last_success=${seconds(lease.renewedMs)}`,
     "== states",
-    space,
-    ...others.map((one) => `h ${one.number} gen ${one.lease.generation} timestamp 1 ${one.lease.state}`),
+    `s ${space}`,
+    ...others.map((one) => `h ${one.number} gen ${one.generation} timestamp 1 ${one.state}`),
     "== hosts",
     "lockspace trunkline",
     ...others.flatMap((one) => [
       `${one.number} timestamp 1`,
       ` owner_id=${one.number}`,
       ` owner_name=${one.name}`,
-      ` last_live=${seconds(one.lease.renewedMs)}`,
+      ` last_live=${seconds(one.liveMs)}`,
+      ` last_check=${seconds(lease.isCutOff ? lease.renewedMs : shared.timers.nowMs())}`,
     ]),
+    "== setup",
+    `LOCKSPACE=${space}`,
+    `IO_TIMEOUT=${pace.leaseRenewMs / 2_000}`,
+    ...(lease.isWaiting ? [] : ["wanted"]),
+    "enabled",
+    "resettable",
     "== watchdogs",
     ...(hasWatchdog ? ["watchdog0/state:active", "watchdog0/timeout:60"] : []),
     "",

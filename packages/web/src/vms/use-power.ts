@@ -21,11 +21,11 @@ export function usePower(): Power {
         // The confirmation has told the user that a transient VM disappears when it stops.
         { params: { id }, body: { action, ...(persistent ? {} : { mayVanish: true }) } },
         {
-          onSuccess: ({ host, why }) =>
+          onSuccess: ({ host, why, warnings = [] }) =>
             notify({
-              variant: "success",
+              variant: warnings.length === 0 ? "success" : "warning",
               title: `${bulkActionTexts[action].done} ${name}`,
-              text: why === undefined ? `On ${host}` : `On ${host}: ${why}`,
+              text: [why === undefined ? `On ${host}` : `On ${host}: ${why}`, ...warnings].join(". Warning: "),
             }),
           onError: (error) => notify(refusalNotice(`Could not ${bulkActionTexts[action].verb} ${name}`, error)),
         },

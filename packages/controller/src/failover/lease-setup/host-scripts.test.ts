@@ -90,7 +90,7 @@ it("restarts neither VMs nor libvirt", () => {
   expect(run(joinCommand(root, leases(), "10", true)).status).toBe(0);
   const calls = readFileSync(join(folder, "calls"), "utf8");
   expect(calls).toContain(`sanlock client init -s trunkline:0:${leases()}:0 -o 10`);
-  expect(calls).toContain("systemctl start --no-block trunkline-lease");
+  expect(calls).toContain("systemctl restart trunkline-lease");
   expect(calls).not.toMatch(/libvirt|virt/);
 });
 

@@ -10,8 +10,12 @@ export const leaseFiles = {
   options: "/etc/default/sanlock",
   modules: "/etc/modules-load.d/trunkline-watchdog.conf",
   lease: "/etc/trunkline/lease",
+  script: "/etc/trunkline/lease.sh",
   unit: "/etc/systemd/system/trunkline-lease.service",
 } as const;
+
+/** Exists if the controller has reached the host since its boot. */
+export const wantedFile = "/run/trunkline-lease";
 
 const backup = "/etc/trunkline/before-lease";
 
@@ -146,8 +150,14 @@ fi
 if [ "$3" = first ]; then
   sanlock client init -s "trunkline:0:$path:0" -o "$2" >&2 || refuse "sanlock cannot write $path"
 fi
+touch "$root${wantedFile}"
 systemctl enable -q trunkline-lease
-systemctl start --no-block trunkline-lease`;
+if sanlock client status 2>/dev/null | grep -q "^s trunkline:.*[0-9] *$"; then
+  sanlock client set_config -s trunkline -u 1 >&2
+  systemctl start trunkline-lease
+else
+  systemctl restart trunkline-lease
+fi`;
 
 export const undoCommand = (root: string, dryRun: boolean): readonly string[] =>
   asRoot(root, undo, dryRun ? "dry-run" : "");
@@ -165,14 +175,15 @@ for file in $(cat "$backup/created" 2>/dev/null); do [ -e "$root$file" ] && echo
 for file in $restored; do echo "$file $(encoded "$root$file") $(encoded "$backup/files$file")"; done
 [ -z "$1" ] || exit 0
 
-space=$(sanlock client status 2>/dev/null | sed -n 's/^s \(trunkline:.*[^ ]\) *$/\1/p')
+systemctl stop trunkline-lease 2>/dev/null
+space=$(sanlock client status 2>/dev/null | sed -n 's/^s \(trunkline:[^ ]*\).*/\1/p')
 if [ -n "$space" ]; then
-  sanlock client set_config -s trunkline -u 0 >&2 || refuse "sanlock did not release the lease"
+  sanlock client set_config -s trunkline -u 0 >&2
   sanlk-reset end trunkline >/dev/null 2>&1
   timeout 60 sanlock client rem_lockspace -s "$space" >&2 || refuse "sanlock did not give the lease back"
 fi
 systemctl disable -q trunkline-lease 2>/dev/null
-systemctl stop trunkline-lease 2>/dev/null
+rm -f "$root${wantedFile}"
 for file in $(cat "$backup/created" 2>/dev/null) $restored; do
   [ ! -e "$root$file" ] || cmp -s "$root$file" "$backup/written$file" || cp -a "$root$file" "$root$file.before-undo"
   if [ -e "$backup/files$file" ]; then cp -a "$backup/files$file" "$root$file" || exit 1; else rm -f "$root$file"; fi

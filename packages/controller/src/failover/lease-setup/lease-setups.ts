@@ -1,6 +1,6 @@
 /** Configures the leases of hosts: `trunkline ha prepare`. */
-import { TrunklineError } from "@trunkline/model";
-import type { HostName, LeaseSetup, Snapshot } from "@trunkline/model";
+import { TrunklineError, messageOf } from "@trunkline/model";
+import type { HostLease, HostName, LeaseSetup, Snapshot } from "@trunkline/model";
 import { complaintOf, noShell } from "@trunkline/ports";
 import type { HostShell, World } from "@trunkline/ports";
 import type { LeaseChange } from "../../control-plane.ts";
@@ -26,6 +26,8 @@ const limits = {
   /** The default of sanlock. A shorter time would reset hosts while a disk array fails over. */
   ioTimeoutS: 10,
   watchdogLookMs: 2_000,
+  /** A busy host may miss one question. */
+  silentLooks: 4,
   /** Time after the watchdog's own within which a reset host is silent. */
   watchdogExtraMs: 10_000,
 } as const;
@@ -117,9 +119,9 @@ export class LeaseSetups {
   }
 
   async #undo(host: HostName, dryRun: boolean, signal: AbortSignal): Promise<LeaseSetup> {
-    // From now on, a dead lease of the host proves nothing.
-    if (!dryRun) await this.#options.leases.forget(host);
-    const answer = await this.#run(host, undoCommand(this.#root, dryRun), limits.undoMs, signal);
+    const undo = async (): Promise<string> =>
+      await this.#run(host, undoCommand(this.#root, dryRun), limits.undoMs, signal);
+    const answer = await (dryRun ? undo() : this.#options.leases.leave(host, undo));
     if (!dryRun) this.#given.delete(host);
     const changes = answer.split("\n").flatMap((line) => {
       const [file = "", before = "", after] = line.split(" ");
@@ -141,23 +143,31 @@ export class LeaseSetups {
     const observed = hosts.find(({ name }) => name === host);
     if (observed?.maintenance !== "in" || vms.some((vm) => vm.host === host && vm.power !== "shutoff"))
       throw refused(host, ["only an empty host in maintenance can try its watchdog, because the host restarts"]);
-    const lease = await leases.learnNow(host, signal);
+    const lease = await this.#heldLease(host, signal);
     if (lease === undefined) throw refused(host, ["the host has no lease"]);
     const setup: LeaseSetup = { ...nothing(host), state: "ready", why: lease.problem };
     if (dryRun) return setup;
     await this.#run(host, tryWatchdogCommand(this.#root), limits.joinMs, signal);
     const beganMs = world.clock.nowMs();
     const untilMs = beganMs + (lease.deadAfterS - 4 * lease.renewS) * 1_000 + limits.watchdogExtraMs;
-    while (world.clock.nowMs() < untilMs) {
+    let answeredMs = beganMs;
+    let missed = 0;
+    while (answeredMs < untilMs) {
       const isSilent = await this.#shell(host)
-        .run(["true"], { timeoutMs: limits.watchdogLookMs, signal })
+        .run(["true"], {
+          timeoutMs: limits.watchdogLookMs,
+          signal: AbortSignal.any([signal, world.clock.deadline(limits.watchdogLookMs)]),
+        })
         .then(
           ({ status }) => status !== 0,
           () => true,
         );
       signal.throwIfAborted();
-      if (isSilent) {
-        const seconds = Math.round((world.clock.nowMs() - beganMs) / 1_000);
+      missed = isSilent ? missed + 1 : 0;
+      if (!isSilent) answeredMs = world.clock.nowMs();
+      if (missed >= limits.silentLooks) {
+        await leases.keep({ ...(leases.get(host) ?? lease), watchdogTriedAt: world.clock.timestamp() });
+        const seconds = Math.round((answeredMs - beganMs) / 1_000);
         return { ...setup, state: "none", warnings: [`its watchdog reset ${host} after ${seconds} s`] };
       }
       await world.clock.sleep(limits.watchdogLookMs, signal);
@@ -189,7 +199,7 @@ export class LeaseSetups {
 
   async #setupOf(host: HostName, { plan, path }: Planned, signal: AbortSignal): Promise<LeaseSetup> {
     const { leases } = this.#options;
-    const own = await leases.learnNow(host, signal);
+    const own = await this.#heldLease(host, signal);
     const seenBy = own === undefined ? [] : await leases.seenBy(own, signal);
     return {
       host,
@@ -202,6 +212,14 @@ export class LeaseSetups {
       obstacles: plan.obstacles,
       warnings: plan.warnings,
     };
+  }
+
+  async #heldLease(host: HostName, signal: AbortSignal): Promise<HostLease | undefined> {
+    this.#shell(host);
+    const reading = await this.#options.leases.learnNow(host, signal).catch((error: unknown) => {
+      throw signal.aborted || error instanceof TrunklineError ? error : refused(host, [messageOf(error)]);
+    });
+    return reading?.state === "held" ? reading.own : undefined;
   }
 
   async #run(host: HostName, command: readonly string[], timeoutMs: number, signal: AbortSignal): Promise<string> {

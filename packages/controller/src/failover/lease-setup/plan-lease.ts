@@ -1,6 +1,6 @@
 /** Plans which files of a host change, so that the host renews a lease on shared storage. Pure. */
 import type { LeaseFileChange } from "@trunkline/model";
-import { leaseFiles } from "./host-scripts.ts";
+import { leaseFiles, wantedFile } from "./host-scripts.ts";
 import type { WrittenFile } from "./host-scripts.ts";
 
 export interface LeaseSurvey {
@@ -68,6 +68,7 @@ export function planLease(survey: LeaseSurvey, wish: LeaseWish): LeasePlan {
     { file: leaseFiles.names, text: namesText(survey) },
     ...optionsText(survey),
     { file: leaseFiles.lease, text: leaseText(wish) },
+    { file: leaseFiles.script, text: scriptText },
     { file: leaseFiles.unit, text: unitText(wish.path) },
   ];
   const files = wanted.filter(({ file, text }) => survey.files.get(file) !== text);
@@ -109,10 +110,11 @@ function obstaclesOf(survey: LeaseSurvey, { path, others }: LeaseWish): readonly
 
 function warningsOf({ watchdogs }: LeaseSurvey): readonly string[] {
   if (watchdogs.length === 0) return ["no watchdog driver is loaded; the first that works is used"];
-  if (watchdogs.every(({ identity }) => /soft/i.test(identity)))
-    return ["the host has only a software watchdog, which does not fire when the kernel hangs"];
+  if (watchdogs.every(({ identity }) => /soft/i.test(identity))) return [softwareWatchdog];
   return [];
 }
+
+export const softwareWatchdog = "the host has only a software watchdog, which does not fire when the kernel hangs";
 
 const sharedFileSystems = /^(?:nfs4?|ceph|gfs2|ocfs2|fuse\.(?:glusterfs|ceph).*)$/;
 
@@ -142,7 +144,28 @@ export function keptNumber({ files }: LeaseSurvey): number | undefined {
 
 const withLineEnd = (text: string): string => (text === "" || text.endsWith("\n") ? text : `${text}\n`);
 
-/** While VMs run, the host keeps its lease when somebody stops the unit. Otherwise the watchdog would no longer guard them. */
+const scriptText = `# Takes (start) and gives back (stop) the lease of this host, for trunkline-lease.service.
+. ${leaseFiles.lease}
+vm_runs() { pgrep -f '^[^ ]*qemu[^ ]* -name guest=' >/dev/null; }
+
+if [ "$1" = start ]; then
+  # After a reset, the old lease must stay dead until the VMs run on other hosts. The host therefore takes a new lease
+  # only when the controller reaches it, or when a VM runs here.
+  until [ -e ${wantedFile} ] || vm_runs; do sleep 2; done
+  until sanlock client inq_lockspace -s "$LOCKSPACE" >/dev/null; do
+    sanlock client add_lockspace -s "$LOCKSPACE" -o "$IO_TIMEOUT" || sleep 10
+  done
+  sanlock client set_config -s trunkline -u 1 || exit 1
+  sanlk-reset reg trunkline
+elif ! vm_runs; then
+  # While VMs run, the host keeps its lease. Otherwise the watchdog would no longer guard them.
+  sanlock client set_config -s trunkline -u 0
+  sanlock client rem_lockspace -s "$LOCKSPACE"
+fi
+exit 0
+`;
+
+/** The unit does not delay libvirt at boot. `Before` makes it stop after the VMs. */
 const unitText = (path: string): string => `[Unit]
 Description=Lease of this host for the automatic failover of Trunkline
 Requires=sanlock.service wdmd.service
@@ -151,18 +174,11 @@ After=sanlock.service wdmd.service sanlk-resetd.service remote-fs.target
 Before=libvirtd.service virtqemud.service libvirt-guests.service
 ${path.startsWith("/dev/") ? "" : `RequiresMountsFor=${path}\n`}
 [Service]
-Type=oneshot
 RemainAfterExit=yes
-EnvironmentFile=/etc/trunkline/lease
-TimeoutStartSec=300
 Restart=on-failure
 RestartSec=10
-ExecStart=-/usr/sbin/sanlock client add_lockspace -s \${LOCKSPACE} -o \${IO_TIMEOUT}
-ExecStart=/usr/sbin/sanlock client set_config -s trunkline -u 1
-ExecStart=-/usr/sbin/sanlk-reset reg trunkline
-ExecStop=/bin/sh -c '! pgrep -f "^[^ ]*qemu[^ ]* -name guest=" >/dev/null'
-ExecStop=/usr/sbin/sanlock client set_config -s trunkline -u 0
-ExecStop=/usr/sbin/sanlock client rem_lockspace -s \${LOCKSPACE}
+ExecStart=/bin/sh ${leaseFiles.script} start
+ExecStop=/bin/sh ${leaseFiles.script} stop
 
 [Install]
 WantedBy=multi-user.target

@@ -147,6 +147,10 @@ test("high availability shows where and in which order the VMs of a host restart
   await page.getByRole("button", { name: "Save" }).click();
   await expect.poll(async () => (await shown())[0], patience).toBe(last?.name);
   await rows.filter({ hasText: "Restart after confirmation" }).first().waitFor();
+  const proofs = page.getByRole("table", { name: "Protection of hosts" });
+  await proofs
+    .getByRole("row", { name: new RegExp(`^${home} (Power control \\d+ s|Confirmation by a user)`) })
+    .waitFor();
   await expectAccessible(page);
   await client.call("rules.remove", { params: { name: "licence" } }, once());
   expect(faults).toEqual([]);

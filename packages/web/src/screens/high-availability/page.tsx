@@ -1,7 +1,7 @@
 import { Button, SearchInput } from "@patternfly/react-core";
 import { useSearchParams } from "react-router";
 import type { AnswerOf } from "@trunkline/api";
-import type { FailoverAutomation, HostName, HostObservation } from "@trunkline/model";
+import type { FailoverAutomation, HostName, HostObservation, HostProtection } from "@trunkline/model";
 import { ha } from "../../cluster/features.ts";
 import { LevelButton } from "../../cluster/level.tsx";
 import { SettingForm } from "../../cluster/setting-form.tsx";
@@ -24,6 +24,7 @@ import { StateView } from "../../states/state-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
 import { FailoverPanel } from "../overview/failover-panel.tsx";
 import { HostPlan } from "./host-plan.tsx";
+import { ProofPanel } from "./proof-panel.tsx";
 import { outcomeOf } from "./protection.ts";
 import { usePlans } from "./use-plans.ts";
 import type { KnownPlan } from "./use-plans.ts";
@@ -48,10 +49,10 @@ export function Page() {
             />
           ) : (
             <AnswerView answer={status} name="failover status">
-              {({ automation }) => (
+              {({ automation, protection = [] }) => (
                 <Stack>
                   <FailoverPanel />
-                  <Plans hosts={items} automation={automation} />
+                  <Plans hosts={items} automation={automation} protection={protection} />
                 </Stack>
               )}
             </AnswerView>
@@ -65,9 +66,10 @@ export function Page() {
 interface PlansProps {
   readonly hosts: readonly HostObservation[];
   readonly automation: FailoverAutomation;
+  readonly protection: readonly HostProtection[];
 }
 
-function Plans({ hosts, automation }: PlansProps) {
+function Plans({ hosts, automation, protection }: PlansProps) {
   const address = useAddress();
   const find = useTyped(address, "find");
   const isLarge = hosts.length > limits.plannedHosts;
@@ -103,6 +105,7 @@ function Plans({ hosts, automation }: PlansProps) {
           )}
         </Panel>
         {chosen !== undefined && <HostPlan key={chosen.name} host={chosen.name} automation={automation} />}
+        <ProofPanel protection={protection.filter(({ host }) => shown.some(({ name }) => name === host))} />
       </Stack>
       <Stack>
         <Capacity hosts={hosts} />

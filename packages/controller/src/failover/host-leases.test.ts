@@ -1,0 +1,46 @@
+import { expect, it } from "vitest";
+import { hostName } from "@trunkline/model";
+import { silentLog } from "@trunkline/ports";
+import type { HostShell, World } from "@trunkline/ports";
+import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
+import { openStore } from "@trunkline/store";
+import { Service } from "../index.ts";
+import { plainHosts } from "../plain-hosts.fixture.ts";
+
+const never = new AbortController().signal;
+const names = ["h1", "h2", "h3"];
+
+it("a login that hangs on a host without power delays neither its proof nor the release of other leases", async () => {
+  const clock = new VirtualClock();
+  const hosts = plainHosts(names).map((host) => ({ ...host, lease: {} }));
+  const cluster = new SimulatedCluster({ hosts, ...oneSwitch(names, 1e9), vms: [], seed: 1, clock });
+  const { world: plain } = cluster.connect("controller");
+  const hanging: HostShell = {
+    run: async (_, { signal }) => {
+      await clock.sleep(600_000, signal);
+      throw new Error("no login");
+    },
+  };
+  const shell: World["shell"] = (host) => (cluster.host(host).power === "on" ? plain.shell(host) : hanging);
+  const world = Object.create(plain, { shell: { value: shell } }) as World;
+  const store = await openStore({ path: ":memory:", clock });
+  const failover = { automation: "automatic", firstVms: [], startAfter: [], monitoredVms: [] } as const;
+  const options = { world, store, failover, observeIntervalMs: 5_000, maxMoves: 2, log: silentLog };
+  const service = new Service({ ...options, as: "service" });
+  await clock.run(
+    (async () => {
+      await service.start();
+      await clock.sleep(10_000, never);
+      cluster.turnOff("h1");
+      await clock.sleep(60_000, never);
+      expect(service.failover.status().hosts).toMatchObject([
+        { host: hostName("h1"), why: expect.stringContaining("ends in") as string },
+      ]);
+      for (const name of ["h2", "h3"]) cluster.cutLeases(name, true);
+      await clock.sleep(150_000, never);
+      await service.stop(AbortSignal.abort());
+    })(),
+  );
+  expect(["h2", "h3"].map((name) => cluster.host(name).power)).toEqual(["on", "on"]);
+  await store.close();
+});

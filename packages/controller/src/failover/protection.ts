@@ -1,0 +1,58 @@
+/** Describes what would prove that a host is off, how long that takes, and what is missing. Pure. */
+import type { HostLease, HostName, HostProtection } from "@trunkline/model";
+import { fenceAfterMs } from "@trunkline/scheduler";
+import { failoverLimits } from "./limits.ts";
+
+export interface ProtectionFacts {
+  readonly host: HostName;
+  /** `untried`: the power control can cut the power, but has not reported the correct state yet. */
+  readonly power: "trusted" | "untried" | "none";
+  readonly lease: HostLease | undefined;
+  /** Leases of all hosts. */
+  readonly leases: readonly HostLease[];
+}
+
+export function protectionOf({ host, power, lease, leases }: ProtectionFacts): HostProtection {
+  const conditions = lease && leaseConditionsOf(lease, leases);
+  const leaseProblem = conditions?.problem;
+  const ofLease = {
+    ...(leaseProblem === undefined ? {} : { leaseProblem }),
+    ...(lease === undefined ? {} : { warnings: warningsOf(lease) }),
+  };
+  if (power === "trusted")
+    return { host, by: "power", withinS: (fenceAfterMs + failoverLimits.powerProofMs) / 1_000, why: null, ...ofLease };
+  if (conditions?.isProof === true) return { host, by: "lease", withinS: conditions.withinS, why: null, ...ofLease };
+  const why = power === "untried" ? "its power control was not verified yet" : "it has no power control and no lease";
+  return { host, by: "person", withinS: null, why: leaseProblem ?? why, ...ofLease };
+}
+
+export function leaseConditionsOf(
+  lease: HostLease,
+  leases: readonly HostLease[],
+): { readonly isProof: boolean; readonly withinS: number; readonly problem: string | undefined } {
+  const invalid = whyInvalid(lease, leases);
+  return {
+    isProof: invalid === undefined,
+    // Other hosts notice the last renewal up to one interval late.
+    withinS: lease.deadAfterS + lease.renewS,
+    problem: invalid ?? (lease.isOverdue === true ? overdue : undefined),
+  };
+}
+
+const overdue = "the host cannot renew its lease, so its watchdog will reset it unless the storage returns";
+
+function whyInvalid(lease: HostLease, leases: readonly HostLease[]): string | undefined {
+  if (lease.releasedAt !== undefined) return "its lease is released, because shared storage has failed";
+  if (lease.problem !== null) {
+    const twin = leases.find(({ host, number }) => host !== lease.host && number === lease.number);
+    if (twin === undefined) return lease.problem;
+    return `${twin.host} has the same host number ${lease.number}. Run: trunkline ha prepare ${lease.host}`;
+  }
+  const hasWitness = leases.some(({ host, generation }) => host !== lease.host && generation > 0);
+  return hasWitness ? undefined : "no other host has a lease, so no host could report its lease as dead";
+}
+
+const warningsOf = ({ host, warnings = [], watchdogTriedAt }: HostLease): readonly string[] =>
+  watchdogTriedAt === undefined
+    ? [...warnings, `its watchdog was never tried. In maintenance, run: trunkline ha prepare --try-watchdog ${host}`]
+    : warnings;
