@@ -81,6 +81,12 @@ describe("runs in which controllers and hosts fail while disks move", () => {
       expect([number, await lawsOf({ spec, strikes: [{ kind: "record", number }] })]).toEqual([number, []]);
   });
 
+  it("keep the checkpoints of a VM that is started while another host has more room", async () => {
+    const spec = clusterOf({ ...vm1, checkpoints: 1 }, { ...vm1, name: "vm2", memoryMiB: 6_000 });
+    const dies: DiskFault = { kind: "emulator", vm: "vm1", forMs: 0, at: { ms: 1_000 }, lagMs: 0 };
+    expect(await lawsOf({ spec, faults: [dies] })).toEqual([]);
+  });
+
   it("list the old image if a person moves the disk again during the switch", async () => {
     const at = { call: "switch-disk", when: "after" } as const;
     const byHand: DiskFault = { kind: "switched", vm: "vm1", forMs: 0, at, lagMs: 0 };

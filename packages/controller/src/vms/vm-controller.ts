@@ -464,7 +464,7 @@ function consolesOf({ needs }: VmDescription): readonly ConsoleKind[] {
 
 /** Finds a part of a VM that exists only on its host and would be missing on another one. */
 function tieOf(
-  { hostDevices, needs, firmwarePath, snapshotCount }: VmDescription,
+  { hostDevices, needs, firmwarePath, snapshotCount, hasCheckpoints }: VmDescription,
   stored: StoredDefinition | undefined,
   host: HostName,
 ): string | undefined {
@@ -474,5 +474,6 @@ function tieOf(
   if (needs?.tpmBackend !== undefined) return `the VM's TPM state is on ${host}`;
   if (firmwarePath !== undefined) return `the VM's firmware settings are on ${host}`;
   if (stored?.hasSavedMemory === true) return `the VM's saved memory is on ${host}`;
+  if (hasCheckpoints === true) return `the checkpoints of the VM's backups are on ${host}`;
   return snapshotCount > 0 ? `the VM's snapshot data is on ${host}` : undefined;
 }
