@@ -33,6 +33,8 @@ export const limits = {
   typingPauseMs: 300,
   requestTimeoutMs: 60_000,
   loadingDelayMs: 300,
+  /** Maximum time for which a page stays while the script of the next one loads. */
+  previousPageMs: 1_000,
   slowLoadingMs: 10_000,
   preloadDelayMs: 1_000,
   shortcutMs: 1_000,

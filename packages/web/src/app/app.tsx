@@ -1,5 +1,5 @@
 import { QueryClientProvider } from "@tanstack/react-query";
-import { Suspense, lazy, useState } from "react";
+import { Suspense, useState } from "react";
 import { Link, Navigate, RouterProvider, createBrowserRouter, useRouteError } from "react-router";
 import { createBriefClient, fetchTransport } from "@trunkline/api";
 import { messageOf } from "@trunkline/model";
@@ -12,6 +12,7 @@ import { NoticesProvider } from "../notices/notices.tsx";
 import { SessionGate } from "../session/session-gate.tsx";
 import { CommandsProvider } from "../commands/commands.tsx";
 import { StateView } from "../states/state-view.tsx";
+import { lazyPage } from "./lazy-page.tsx";
 import { screens } from "./screens.ts";
 
 const makeRouter = () =>
@@ -21,7 +22,7 @@ const makeRouter = () =>
       errorElement: <BrokenPage />,
       children: [
         ...screens.map(({ path, load }) => {
-          const Page = lazy(async () => ({ default: (await load()).Page }));
+          const Page = lazyPage(load);
           const element = (
             <Suspense fallback={<StateView kind="loading" />}>
               <Page />

@@ -44,6 +44,40 @@ test("a page whose data takes longer than a minute says so, offers a retry, and 
   expect(faults).toEqual([]);
 });
 
+test("an action that the server answers after 70 s is not reported as failed, and the page shows its effect", async () => {
+  await using open = await stage.openAsAdmin("/vms/vpn?ask=suspend");
+  const { page, faults } = open;
+  await page.clock.install();
+  const sent = page.waitForRequest(/\/power$/);
+  await page.route(/\/power$/, async () => await new Promise(() => undefined));
+  await page.getByRole("dialog").getByRole("button", { name: "Suspend" }).click();
+  const request = await sent;
+  await page.clock.fastForward(70_000);
+  await page.getByText("No answer to the request to suspend vpn").waitFor();
+  await page.context().request.fetch(request);
+  await page.getByRole("button", { name: "Resume" }).waitFor();
+  expect(faults).toEqual([]);
+});
+
+test("a page whose script does not arrive says so, and appears when the script is there", async () => {
+  await using open = await stage.openAsAdmin("/hosts");
+  const { page, faults } = open;
+  await page.clock.install();
+  let release = (): void => undefined;
+  const released = new Promise<void>((resolve) => (release = resolve));
+  await page.route(/\/assets\//, async (route) => {
+    await released;
+    await route.continue();
+  });
+  await page.getByRole("navigation", { name: "Screens" }).getByRole("link", { name: "Rules" }).click();
+  await page.locator('[data-state="loading"]').waitFor();
+  await page.clock.fastForward(70_000);
+  await heading(page, "Could not load this page");
+  release();
+  await heading(page, "Rules");
+  expect(faults).toEqual([]);
+});
+
 test("if the server does not even answer who is logged in, the page says so", async () => {
   await using open = await stage.openAsAdmin("/hosts");
   const { page, faults } = open;

@@ -19,9 +19,10 @@ const NoticesContext = createContext<Notify>(() => undefined);
 
 export const useNotices = (): Notify => useContext(NoticesContext);
 
+/** @param title such as "Could not reboot web-02". After a timeout, this is unknown: the request may still take effect. */
 export const refusalNotice = (title: string, error: TrunklineError): Notice => ({
   variant: "danger",
-  title,
+  title: error.code === "service.timeout" ? title.replace(/^Could not /, "No answer to the request to ") : title,
   text: `${errorText(error)}. ${error.hint}`,
 });
 

@@ -27,7 +27,7 @@ export function AnswerView<T>({ answer, name, children }: AnswerViewProps<T>) {
     return error === null ? <StateView kind="loading" /> : <Failure {...{ error, name, retry }} />;
   return (
     <>
-      {error !== null && !(isLost && error.code === "service.unreachable") && (
+      {error !== null && !(isLost && ["disconnected", "timeout"].includes(kindOf(error))) && (
         <Alert
           component="p"
           isInline

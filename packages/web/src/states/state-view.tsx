@@ -1,5 +1,4 @@
 import { Button, EmptyState, EmptyStateBody, EmptyStateFooter, Skeleton } from "@patternfly/react-core";
-import { useEffect, useState } from "react";
 import type { ComponentType, ReactNode } from "react";
 import { BanIcon } from "@patternfly/react-icons/dist/esm/icons/ban-icon";
 import { CheckCircleIcon } from "@patternfly/react-icons/dist/esm/icons/check-circle-icon";
@@ -10,6 +9,7 @@ import { PlusCircleIcon } from "@patternfly/react-icons/dist/esm/icons/plus-circ
 import { SearchIcon } from "@patternfly/react-icons/dist/esm/icons/search-icon";
 import { CodeLine } from "../controls/code-line.tsx";
 import { limits } from "../limits.ts";
+import { useAfter } from "./use-after.ts";
 
 export type StateKind =
   | "empty"
@@ -103,17 +103,4 @@ function Loading() {
       </p>
     </div>
   );
-}
-
-function useAfter(ms: number): boolean {
-  const [isOver, setOver] = useState(false);
-  useEffect(() => {
-    const timer = setTimeout(() => {
-      setOver(true);
-    }, ms);
-    return () => {
-      clearTimeout(timer);
-    };
-  }, [ms]);
-  return isOver;
 }
