@@ -13,6 +13,8 @@ export interface Feature {
   /** Abbreviation that administrators know. */
   readonly name: string;
   readonly title: string;
+  /** Label of the switch, if the function also works at its first level. */
+  readonly switchLabel?: string;
   readonly levels: readonly Level[];
 }
 
@@ -20,6 +22,7 @@ export const drs: Feature = {
   path: "balance.automation",
   name: "DRS",
   title: "Load balancing",
+  switchLabel: "DRS automation",
   levels: [
     { value: "manual", label: "Manual", effect: "Trunkline recommends migrations, and starts none of them." },
     {

@@ -53,7 +53,7 @@ export function LevelSwitch({ feature, known }: { readonly feature: Feature; rea
     <span title={why}>
       <Switch
         id={`switch-${feature.name}`}
-        label={feature.name}
+        label={feature.switchLabel ?? feature.name}
         isChecked={level !== undefined && level !== off}
         isDisabled={level === undefined || why !== undefined}
         onChange={(_, isOn) => choose((isOn ? on : off)?.value)}

@@ -19,3 +19,11 @@ test("text that is not a number is sent as text, so that the service explains wh
   expect(valueOf("many", { usual: 3 }, { label: "Always on" })).toBe("many");
   expect(valueOf("", { usual: 3 }, { label: "Always on" })).toBe("");
 });
+
+test("yes and no are stored as booleans", () => {
+  const spec = { label: "Delete old images" };
+  expect([true, false].map((value) => valueOf(draftOf({ value }, spec), { usual: false }, spec))).toEqual([
+    true,
+    false,
+  ]);
+});

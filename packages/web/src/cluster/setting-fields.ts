@@ -23,6 +23,24 @@ export const fieldSpecs: Readonly<Record<string, FieldSpec>> = {
     },
   },
   "balance.maxMoves": { label: "Maximum per run", unit: "migrations" },
+  "balance.forecastMs": {
+    label: "Look ahead",
+    unit: "min",
+    help: "Plans also consider the usual load of this period, as it was last week or yesterday. 0: only the current load",
+  },
+  "storage.automation": {
+    label: "Disks of full pools",
+    choices: { manual: "Recommend moves", automatic: "Move automatically" },
+  },
+  "storage.fullRatio": { label: "A pool is full above", unit: "%", help: "Full pools raise an alarm." },
+  "storage.removeOld": {
+    label: "Delete old images",
+    help: "After automatic moves, if all hosts confirm that the images are unused",
+  },
+  "failover.emptyCutOffHosts": {
+    label: "Evacuate isolated hosts",
+    help: "Migrates the VMs away from a host whose VM network has no link.",
+  },
   "failover.firstVms": {
     label: "Start first",
     of: "vms",
@@ -73,6 +91,7 @@ export function draftOf({ value }: Pick<Setting, "value">, spec: FieldSpec): Dra
 
 export function valueOf(draft: Draft, { usual }: Pick<Setting, "usual">, spec: FieldSpec): SettingValue {
   if (typeof draft !== "string") return [...draft];
+  if (typeof usual === "boolean") return draft === "true";
   const number = Number(draft);
   return typeof usual === "number" && draft.trim() !== "" && !Number.isNaN(number) ? storedNumber(number, spec) : draft;
 }

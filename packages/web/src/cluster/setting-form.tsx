@@ -14,6 +14,8 @@ type Drafts = Readonly<Record<string, Draft>>;
 
 const specOf = (path: string): FieldSpec => fieldSpecs[path] ?? { label: path };
 
+const yesOrNo: Readonly<Record<string, string>> = { true: "Yes", false: "No" };
+
 export function SettingForm({ settings }: { readonly settings: readonly Setting[] }) {
   const [drafts, setDrafts] = useState<Drafts>({});
   const [problems, setProblems] = useState<Readonly<Record<string, string>>>({});
@@ -155,11 +157,19 @@ function Control({ id, setting: { path, choices, usual }, draft, isDisabled, des
       <NamePicker {...props} hasSpaces placeholder="None" />
     );
   }
-  if (choices !== undefined) {
+  const labels = typeof usual === "boolean" ? yesOrNo : spec.choices;
+  const values = typeof usual === "boolean" ? Object.keys(yesOrNo) : choices;
+  if (values !== undefined) {
     return (
-      <FormSelect id={id} value={draft} isDisabled={isDisabled} onChange={(_, next) => edit(next)}>
-        {choices.map((choice) => (
-          <FormSelectOption key={choice} value={choice} label={spec.choices?.[String(choice)] ?? String(choice)} />
+      <FormSelect
+        id={id}
+        value={draft}
+        isDisabled={isDisabled}
+        aria-describedby={described}
+        onChange={(_, next) => edit(next)}
+      >
+        {values.map((choice) => (
+          <FormSelectOption key={choice} value={choice} label={labels?.[String(choice)] ?? String(choice)} />
         ))}
       </FormSelect>
     );

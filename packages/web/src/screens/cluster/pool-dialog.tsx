@@ -73,9 +73,8 @@ export function PoolDialog({ pool, others, close }: PoolDialogProps) {
         </FormGroup>
       </div>
       <CodeLine text={`${commandOf(name, parent, claims)}${pool?.isExpandable === false ? " --no-expandable" : ""}`} />
-      {added.length > 0 && (
-        <CodeLine text={["trunkline pool assign", ...[name || "NAME", ...added].map(shellWord)].join(" ")} />
-      )}
+      {/* Always shown: a click on "Save" adds the typed VMs, and a new line would move the button from under the pointer. */}
+      <CodeLine text={`trunkline pool assign ${shellWord(name || "NAME")} ${added.map(shellWord).join(" ") || "VM"}`} />
     </Dialog>
   );
 }

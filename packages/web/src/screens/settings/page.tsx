@@ -2,6 +2,7 @@ import { useCaller, useMay } from "../../session/session.ts";
 import { dpm, drs, ha } from "../../cluster/features.ts";
 import type { Feature } from "../../cluster/features.ts";
 import { LevelButton } from "../../cluster/level.tsx";
+import { fieldSpecs } from "../../cluster/setting-fields.ts";
 import { SettingForm } from "../../cluster/setting-form.tsx";
 import { settingsOf, useSettings } from "../../cluster/use-setting.ts";
 import { Facts } from "../../controls/facts.tsx";
@@ -70,6 +71,7 @@ export function Page() {
         {[drs, ha, dpm].map((feature) => (
           <FeatureSettings key={feature.path} feature={feature} />
         ))}
+        <StorageSettings />
         {isAdmin && <Configuration />}
       </Panels>
     </>
@@ -86,6 +88,19 @@ function FeatureSettings({ feature }: { readonly feature: Feature }) {
             <LevelButton feature={feature} />
             <SettingForm settings={settingsOf(items, feature)} />
           </div>
+        )}
+      </AnswerView>
+    </Panel>
+  );
+}
+
+function StorageSettings() {
+  const settings = useSettings();
+  return (
+    <Panel title="Storage pools (Storage DRS)" isWide>
+      <AnswerView answer={settings} name="settings">
+        {({ items }) => (
+          <SettingForm settings={items.filter(({ path }) => path.startsWith("storage.") && path in fieldSpecs)} />
         )}
       </AnswerView>
     </Panel>

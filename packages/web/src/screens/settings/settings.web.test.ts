@@ -82,7 +82,11 @@ test("settings have labels and units, explain wrong values, and change the autom
   const { items } = await stage.service.client.call("service.settings", {}, requestTimeout());
   expect(items.find(({ path }) => path === "power.sleepWindowMs")).toMatchObject({ value: 1_800_000, from: "stored" });
   // Every setting that can change has a label.
-  expect(await page.getByText(/^(?:balance|power|failover)\.\w+$/).count()).toBe(0);
+  expect(await page.getByText(/^(?:balance|power|failover|storage)\.\w+$/).allTextContents()).toEqual([]);
+  const storage = page.getByRole("region", { name: "Storage pools" });
+  await storage.getByLabel("Delete old images").selectOption("Yes");
+  await storage.getByRole("button", { name: "Save" }).click();
+  await storage.getByRole("button", { name: "Default of Delete old images" }).waitFor();
   await page
     .getByRole("region", { name: "Load balancing (DRS)" })
     .getByRole("button", { name: "Change automation" })
