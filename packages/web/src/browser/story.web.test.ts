@@ -85,7 +85,7 @@ test.each(["by keyboard alone", "by mouse"])(
     // Put a host into maintenance mode and take it out again.
     await openScreen("Hosts");
     await press(link("edsger"));
-    await press(button("Maintenance"));
+    await press(button("Maintenance mode"));
     await press(button("Enter maintenance mode"));
     await page.getByText("edsger is in maintenance mode").waitFor(patience);
     await press(button("Exit maintenance mode"));

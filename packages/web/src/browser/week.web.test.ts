@@ -179,11 +179,8 @@ test.each(["by keyboard alone", "by mouse"])(
     await level.waitFor({ state: "detached" });
     await openScreen("Rules");
     await page.getByRole("row", { name: /^pair OK/ }).waitFor(patience);
-    const { items } = await service.client.call(
-      "moves.list",
-      { query: { isOver: true, limit: 100 } },
-      requestTimeout(),
-    );
+    // The rule is kept as soon as the VM runs on its target, which is before the migration ends.
+    const { items } = await service.client.call("moves.list", { query: { limit: 100 } }, requestTimeout());
     expect(items.map(({ request }) => request.asked.origin)).toContain("drs");
     expect(faults).toEqual([]);
   },

@@ -53,6 +53,16 @@ test("action words before or after a name are not part of the search text", () =
   expect(titles("power off db-01", [vm("db-01")])[0]).toBe("Power off db-01");
 });
 
+test.each([
+  ["enter maintenance mode ada", "ada", "ada maintenance"],
+  ["ada exit maintenance", "ada", "ada maintenance"],
+  ["enter standby mode ada", "ada", "Standby and wake-up of ada"],
+  ["shut down guest OS db-01", "db-01", "Shut down db-01"],
+  ["Storage vMotion db-01", "db-01", "Move disks of db-01"],
+])("the menu entry in “%s” is understood", (typed, text, title) => {
+  expect([parseSearch(typed).text, titles(typed, [ada, vm("db-01")])[0]]).toEqual([text, title]);
+});
+
 test("objects found by address or VLAN link to the map", () => {
   const network: SearchHit = { kind: "network", name: "tools", what: "network, VLAN 40", vlan: 40 };
   const port: SearchHit = { kind: "port", name: "sw1/Gi1/0/7", what: "port to ada/eno1" };

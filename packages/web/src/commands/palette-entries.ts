@@ -60,6 +60,20 @@ const actions: readonly Action[] = [
   powerAction("Resume", "resume", ["resume", "unpause", "continue"]),
   powerAction("Power off", "power-off", ["poweroff", "power-off", "kill"]),
   {
+    kind: "vm",
+    words: ["svmotion", "disks"],
+    title: (name) => `Move disks of ${name}`,
+    address: ({ name }) => `/storage?${new URLSearchParams({ show: "disks", name }).toString()}`,
+    isOnRequest: true,
+  },
+  {
+    kind: "host",
+    words: ["standby", "wake"],
+    title: (name) => `Standby and wake-up of ${name}`,
+    address: () => "/power",
+    isOnRequest: true,
+  },
+  {
     kind: "host",
     words: ["maintenance", "evacuate", "drain", "empty"],
     title: (name) => `${name} maintenance`,
@@ -77,8 +91,17 @@ export interface ParsedSearch {
 /** Minimum length of an abbreviated action word. Shorter words are treated as names. */
 const actionCharacters = 4;
 
+/** Names of actions that have several words, each with the single word that replaces it. */
+const phrases: readonly (readonly [RegExp, string])[] = [
+  [/\b(?<verb>shut|power) (?=(?:down|off|on)(?: |$))/i, "$<verb>"],
+  [/\b(?<verb>shutdown|restart|reboot) guest(?: os)?(?= )/i, "$<verb>"],
+  [/\b(?:(?:enter|exit) )?(?<mode>maintenance|standby)(?: mode)?(?= |$)/i, "$<mode>"],
+  [/\b(?:storage (?:vmotion|migration)|move disks?)(?= |$)/i, "svmotion"],
+  [/\bwake up(?= |$)/i, "wake"],
+];
+
 export function parseSearch(typed: string): ParsedSearch {
-  const words = wordsOf(typed.replace(/\b(?<verb>shut|power) (?=down\b|off\b|on\b)/i, "$<verb>"));
+  const words = wordsOf(phrases.reduce((text, [phrase, word]) => text.replace(phrase, word), typed));
   for (const word of [words[0], words.at(-1)]) {
     const meant = actions.filter(({ words: known }) => known.some((each) => isMeant(word, each)));
     const rest = words.filter((each) => each !== word);

@@ -1,5 +1,5 @@
 import { Button } from "@patternfly/react-core";
-import type { ReactNode } from "react";
+import type { MouseEvent, ReactNode } from "react";
 import type { Role } from "@trunkline/model";
 import { useLive } from "../live/live-provider.tsx";
 import { useMay } from "../session/session.ts";
@@ -20,6 +20,10 @@ export function ActButton(props: ActButtonProps) {
   const may = useMay(needs);
   const isLost = useLive(({ connection }) => connection.kind === "lost");
   const reason = isLost ? "No connection to the server" : why;
+  // After the first click of a double click, another action may be under the pointer.
+  const onClick = ({ detail: clicks }: MouseEvent): void => {
+    if (clicks < 2) onAct();
+  };
   return (
     <Button
       size="sm"
@@ -28,7 +32,7 @@ export function ActButton(props: ActButtonProps) {
       // PatternFly reserves room for the spinner unless this is undefined.
       isLoading={isPending === true ? true : undefined}
       title={may ? reason : `Requires the ${needs} role`}
-      {...(form === undefined ? { onClick: onAct } : { type: "submit", form })}
+      {...(form === undefined ? { onClick } : { type: "submit", form })}
     >
       {children}
     </Button>

@@ -38,7 +38,7 @@ function Remedy({ fix, rule }: { readonly fix: string; readonly rule: string }) 
   if (commands.length === 0) return <p className="tl-checks__advice">To fix this, {fix}</p>;
   return commands.map(({ where, command }) => (
     <Fragment key={`${where} ${command}`}>
-      {where !== "" && <p className="tl-checks__advice">Run {where}:</p>}
+      {where !== "" && <p className="tl-checks__advice">To fix this, run {where}:</p>}
       <CodeLine text={command} label={`Copy the fix for ${rule}`} />
     </Fragment>
   ));

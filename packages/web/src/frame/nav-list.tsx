@@ -44,7 +44,7 @@ function ScreenItem({ screen, isActive }: { readonly screen: Screen; readonly is
   return (
     <>
       {/* NavItem uses a single child as the link itself, but puts another link around several children. */}
-      <NavItem isActive={isActive} itemId={path}>
+      <NavItem isActive={isActive} itemId={path} className={screen.within === undefined ? "" : "tl-nav-within"}>
         <Link to={path} aria-current={isActive ? "page" : undefined}>
           {title}
         </Link>

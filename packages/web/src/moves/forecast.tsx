@@ -3,8 +3,18 @@ import { duration, plural, traffic } from "../show/units.ts";
 import { Facts } from "../controls/facts.tsx";
 import { StateLabel } from "../controls/state-label.tsx";
 
-export function Forecast({ predicted }: { readonly predicted: Prediction }) {
+export function Forecast({ predicted, isOff }: { readonly predicted: Prediction; readonly isOff: boolean }) {
   const { ranges, totalMs, downtimeMs, bytes, rounds, basis } = predicted;
+  if (isOff)
+    return (
+      <Facts
+        rows={[
+          ["Duration", duration(totalMs)],
+          ["Disks to copy", bytes === 0 ? "None" : traffic(bytes)],
+          ["Afterwards", "The VM stays powered off"],
+        ]}
+      />
+    );
   const verdict = predicted.verdict ?? (predicted.converges ? "converges" : "does-not-converge");
   return (
     <Facts

@@ -7,13 +7,13 @@ import { AnswerView } from "../states/answer-view.tsx";
 import { phaseTexts } from "./outcome-label.tsx";
 import "./move-list.css";
 
-const shownMoves = 20;
+const shownMoves = 3;
 
 export function MoveList({ of }: { readonly of: { readonly vm: string } | { readonly host: HostName } }) {
   const moves = useAnswer("moves.list", { query: { ...of, limit: shownMoves } });
   return (
     <AnswerView answer={moves} name="migrations">
-      {({ items }) =>
+      {({ items, nextCursor }) =>
         items.length === 0 ? (
           <p className="tl-subtle">None</p>
         ) : (
@@ -32,6 +32,11 @@ export function MoveList({ of }: { readonly of: { readonly vm: string } | { read
                 </span>
               </li>
             ))}
+            {nextCursor !== null && (
+              <li>
+                <ScreenLink to={`/moves?${new URLSearchParams(of).toString()}`}>All migrations</ScreenLink>
+              </li>
+            )}
           </ol>
         )
       }

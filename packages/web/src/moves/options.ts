@@ -1,5 +1,8 @@
 import type { MoveOptions } from "@trunkline/model";
 
 export type Options = Partial<
-  Pick<MoveOptions, "mode" | "maxRateBps" | "maxDowntimeMs" | "copyStorage" | "allowPostCopy" | "handover" | "accept">
+  Pick<
+    MoveOptions,
+    "mode" | "maxRateBps" | "maxDowntimeMs" | "copyStorage" | "allowPostCopy" | "handover" | "accept" | "allowOffline"
+  >
 >;

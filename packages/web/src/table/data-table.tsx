@@ -33,6 +33,8 @@ export interface DataTableProps<T> {
   readonly caption: string;
   readonly columns: readonly Column<T>[];
   readonly rows: readonly T[];
+  /** Renders only the first rows. The selection applies to all. */
+  readonly rowLimit?: number | undefined;
   readonly keyOf: (row: T) => string;
   readonly pageOf?: (row: T) => string;
   readonly sorting?: Sorting;
@@ -44,7 +46,7 @@ export interface DataTableProps<T> {
 
 export function DataTable<T>(props: DataTableProps<T>) {
   const { caption, columns, rows, keyOf, pageOf, sorting, selection, nameOf = keyOf, actionsOf } = props;
-  const { selectionKeyOf = keyOf } = props;
+  const { selectionKeyOf = keyOf, rowLimit } = props;
   const body = useRef<HTMLTableSectionElement>(null);
   const step = (by: 1 | -1) => (): void => {
     const lines = [...(body.current?.rows ?? [])];
@@ -97,7 +99,7 @@ export function DataTable<T>(props: DataTableProps<T>) {
           </tr>
         </thead>
         <tbody ref={body}>
-          {rows.map((row) => (
+          {rows.slice(0, rowLimit).map((row) => (
             <tr
               key={keyOf(row)}
               tabIndex={-1}

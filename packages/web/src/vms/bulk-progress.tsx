@@ -61,6 +61,7 @@ function Task({ task: listed, close }: { readonly task: BulkTask; readonly close
       <span className="tl-subtle">
         Started by {requestedBy}
         <TimeLeft task={task} />
+        {action === "shutdown" && state !== "running" && ". Guests need some time to shut down."}
       </span>
       {state === "running" ? (
         <ActButton

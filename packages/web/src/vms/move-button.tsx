@@ -6,13 +6,14 @@ import type { SelectedVms } from "./selection.ts";
 
 const migrateSelected = "/migrate?vms=selected";
 
-export function MoveButton({ vms }: { readonly vms: SelectedVms }) {
+export function MoveButton({ vms, isPrimary = true }: { readonly vms: SelectedVms; readonly isPrimary?: boolean }) {
   const navigate = useNavigate();
   if (!hasScreen("/migrate")) return null;
   const [first] = vms.keys();
   return (
     <ActButton
       needs="operator"
+      variant={isPrimary ? "primary" : "secondary"}
       isDisabled={first === undefined}
       onAct={() => void navigate(vms.size > 1 ? migrateSelected : `/migrate?vm=${first ?? ""}`)}
     >

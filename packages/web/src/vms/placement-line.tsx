@@ -12,10 +12,16 @@ export function PlacementLine({ vm }: { readonly vm: VmObservation }) {
   const [latest, ...earlier] = places;
   const isCurrent = latest?.host === vm.host && vm.power !== "shutoff";
   const history = isCurrent ? earlier : places;
-  if (latest === undefined) return null;
+  if (answer.data === undefined || (latest === undefined && vm.power === "shutoff")) return null;
   return (
     <div className="tl-place" aria-label="Placement" role="group">
-      {isCurrent ? <Sentence place={latest} /> : <span className="tl-subtle">Not running</span>}
+      {isCurrent ? (
+        <Sentence place={latest} />
+      ) : (
+        <span className="tl-subtle">
+          {vm.power === "shutoff" ? "Not running" : `On ${vm.host}, not placed there by Trunkline`}
+        </span>
+      )}
       {history.length > 0 && (
         <details>
           <summary>Earlier hosts</summary>

@@ -20,7 +20,8 @@ export function PowerButtons({ vm }: { readonly vm: VmObservation }) {
           key={action}
           needs="operator"
           variant={isHarmless(action) ? "primary" : "link"}
-          isPending={power.isPending}
+          isPending={power.pending === action}
+          isDisabled={power.pending !== undefined}
           onAct={() => (isHarmless(action) ? power.act(vm, action) : ask(action))}
         >
           {bulkActionTexts[action].title}

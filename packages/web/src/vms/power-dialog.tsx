@@ -2,6 +2,7 @@
 import type { VmName, VmPowerAction } from "@trunkline/model";
 import { Dialog } from "../controls/dialog.tsx";
 import { useAct } from "../data/use-act.ts";
+import { limits } from "../limits.ts";
 import { refusalNotice, useNotices } from "../notices/notices.tsx";
 import { bulkActionTexts } from "../show/bulk-action-text.ts";
 import { plural } from "../show/units.ts";
@@ -55,6 +56,7 @@ function ForMany({ action, vms, close }: PowerDialogProps) {
   const notify = useNotices();
   const { title, verb } = bulkActionTexts[action];
   const count = plan.data?.vms;
+  const names = [...vms.values()].map(({ name }) => name);
   const begin = (): void =>
     create.mutate(
       { body: { action, vms: [...idsOf(vms)] } },
@@ -75,6 +77,10 @@ function ForMany({ action, vms, close }: PowerDialogProps) {
       close={close}
     >
       <p>{powerEffects[action].many}</p>
+      <p>
+        Selected: {names.slice(0, limits.namesInCommand).join(", ")}
+        {names.length > limits.namesInCommand && ` and ${plural(names.length - limits.namesInCommand, "other")}`}
+      </p>
       <AnswerView answer={plan} name="plan">
         {({ skipped }) => <SkippedVms skipped={skipped} />}
       </AnswerView>

@@ -6,7 +6,7 @@ import { bulkActionTexts } from "../show/bulk-action-text.ts";
 export type PoweredVm = Pick<VmName, "id" | "name" | "power" | "persistent">;
 
 export interface Power {
-  readonly isPending: boolean;
+  readonly pending: VmPowerAction | undefined;
   readonly act: (vm: PoweredVm, action: VmPowerAction) => void;
 }
 
@@ -15,7 +15,7 @@ export function usePower(): Power {
   const power = useAct("vms.power");
   const notify = useNotices();
   return {
-    isPending: power.isPending,
+    pending: power.isPending ? power.variables.body.action : undefined,
     act: ({ id, name, persistent }, action) =>
       power.mutate(
         // The confirmation has told the user that a transient VM disappears when it stops.

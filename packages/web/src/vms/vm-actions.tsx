@@ -29,7 +29,7 @@ export function VmActions({ vm, isConsole = false }: VmActionsProps) {
           Console
         </ActButton>
       )}
-      {isActive && <MoveButton vms={new Map([[vm.id, vm]])} />}
+      <MoveButton vms={new Map([[vm.id, vm]])} isPrimary={vm.power === "running"} />
     </>
   );
 }

@@ -17,6 +17,7 @@ import { usePower } from "./use-power.ts";
 export interface VmTableProps {
   readonly vms: readonly VmEntry[];
   readonly columns?: readonly Column<VmEntry>[];
+  readonly rowLimit?: number | undefined;
   readonly sorting?: Sorting;
   readonly selection?: Selection;
 }
@@ -57,19 +58,14 @@ export function VmTable({ vms, columns = columnsOnHost, ...others }: VmTableProp
 
 function actionsOf(vm: VmEntry, ask: (vm: VmEntry, action: VmPowerAction) => void): readonly RowAction[] {
   const { id, name, power } = vm;
-  const isOff = power === "shutoff";
   return [
-    ...(isOff
-      ? []
-      : [
-          { label: "Migrate", address: `/migrate?vm=${id}` },
-          { label: "Console", address: `/vms/${id}/console` },
-        ]),
+    { label: "Migrate", address: `/migrate?vm=${id}` },
+    ...(power === "shutoff" ? [] : [{ label: "Console", address: `/vms/${id}/console` }]),
     ...powerActionsIn(power).map((action, at) => ({
       label: bulkActionTexts[action].title,
       act: () => ask(vm, action),
       needs: "operator" as const,
-      isNewGroup: at === 0 && !isOff,
+      isNewGroup: at === 0,
     })),
     {
       label: "Add rule …",

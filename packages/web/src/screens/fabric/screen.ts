@@ -3,8 +3,8 @@ import type { ScreenEntry } from "../../app/screen.ts";
 export const screen: ScreenEntry = {
   path: "/fabric",
   title: "Fabric",
-  alsoCalled: ["network", "switches", "uplinks", "VLANs", "findings", "port groups"],
+  alsoCalled: ["network", "switches", "uplinks", "VLANs", "findings", "port groups", "vSwitch", "distributed switch"],
   help: "findings",
-  nav: { order: 65 },
+  nav: { order: 47 },
   shortcut: "g f",
 };

@@ -147,7 +147,7 @@ function HostTable({ shown, plans, automation, chosen }: HostTableProps) {
       pageOf={({ name }) => addressOf(name)}
       columns={[
         {
-          title: "Failed host",
+          title: "Host",
           cell: ({ name }) => (
             <span aria-current={name === chosen} className="tl-chosen">
               <ScreenLink to={addressOf(name)}>{name}</ScreenLink>

@@ -6,6 +6,6 @@ export const screen: ScreenEntry = {
   alsoCalled: ["HA", "failover", "host failure", "restart of VMs", "admission control", "fencing"],
   help: "failover",
   within: "/cluster",
-  nav: { order: 75 },
+  nav: { order: 62 },
   shortcut: "g a",
 };

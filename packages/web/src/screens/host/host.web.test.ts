@@ -90,7 +90,7 @@ test("a VM with a long name leaves the other columns in sight", async () => {
 test("used and assigned memory have the same names and figures on both pages of hosts", async () => {
   await using open = await stage.openAsAdmin("/hosts/grace");
   const { page } = open;
-  const details = page.getByRole("region", { name: "Details" });
+  const details = page.getByRole("region", { name: "Capacity" });
   const assigned = /\d[\d.]* GiB of 96 GiB \((\d+ %)\)/.exec(
     (await details
       .locator("div", { hasText: /^Memory assigned/ })

@@ -5,8 +5,8 @@ import { LoadCurves, spanOf } from "../../charts/load-curves.tsx";
 import { ActButton } from "../../controls/act-button.tsx";
 import { Facts } from "../../controls/facts.tsx";
 import { HostState } from "../../controls/host-state.tsx";
-import { Columns, Stack } from "../../controls/columns.tsx";
-import { Panel } from "../../controls/panel.tsx";
+import { Stack } from "../../controls/columns.tsx";
+import { Panel, Panels } from "../../controls/panel.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAddress } from "../../data/use-address.ts";
@@ -14,24 +14,15 @@ import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
 import { Age } from "../../show/age.tsx";
 import { memoryAssignedRatio, memoryLeftMiB, memoryUsedRatio } from "../../show/host-figures.ts";
-import { gibibytes, percent, unknown } from "../../show/units.ts";
+import { gibibytes, percent, plural, unknown } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
 import { VmReturn } from "../../hosts/vm-return.tsx";
-import { VmTable, vmColumns } from "../../vms/vm-table.tsx";
+import { VmTable } from "../../vms/vm-table.tsx";
 import { MoveList } from "../../moves/move-list.tsx";
 import { Compatibility } from "./compatibility.tsx";
 
 const shownVms = 50;
-const vmColumnsOfHost = [
-  vmColumns.name,
-  vmColumns.power,
-  vmColumns.cpu,
-  vmColumns.memory,
-  vmColumns.memoryUsed,
-  vmColumns.networkIn,
-  vmColumns.networkOut,
-];
 
 export function Page() {
   const name = hostName(useParams()["name"] ?? "");
@@ -46,30 +37,33 @@ export function Page() {
   return (
     <>
       <ScreenHead title={name} beside={host.data !== undefined && <HostState host={host.data} />}>
+        <ScreenLink to={`/high-availability?host=${encodeURIComponent(name)}`}>Restart plan</ScreenLink>
         <ActButton
           needs="operator"
           variant="secondary"
           onAct={() => void navigate(`/hosts/${encodeURIComponent(name)}/maintenance`)}
         >
-          Maintenance
+          Maintenance mode
         </ActButton>
       </ScreenHead>
       {maintenance.data !== undefined && <VmReturn status={maintenance.data} />}
       <AnswerView answer={host} name={`host ${name}`}>
         {(observed) => (
           <Stack>
-            <Columns>
-              <LoadCurves loads={loads} span={span} network="VM network" />
-              <Stack>
-                <Panel title="Details" beside={<Age at={observed.observedAt} />}>
-                  <Facts rows={factsOf(observed)} />
-                </Panel>
-                <Panel title="Migrations">
-                  <MoveList of={{ host: name }} />
-                </Panel>
-                <Compatibility host={name} />
-              </Stack>
-            </Columns>
+            <Panels>
+              <Panel title="Capacity" beside={<Age at={observed.observedAt} />}>
+                <Facts rows={capacityOf(observed)} />
+              </Panel>
+              <Panel title="Details">
+                <Facts rows={factsOf(observed)} />
+              </Panel>
+              <Panel
+                title="Migrations"
+                beside={<ScreenLink to={`/events?about=${encodeURIComponent(name)}`}>Tasks and events</ScreenLink>}
+              >
+                <MoveList of={{ host: name }} />
+              </Panel>
+            </Panels>
             <Panel
               title="VMs"
               beside={
@@ -83,11 +77,13 @@ export function Page() {
                   items.length === 0 ? (
                     <StateView kind="all-good" title="No VMs" what="You can service the host or power it off." />
                   ) : (
-                    <VmTable vms={items} columns={vmColumnsOfHost} />
+                    <VmTable vms={items} />
                   )
                 }
               </AnswerView>
             </Panel>
+            <LoadCurves loads={loads} span={span} network="VM network" />
+            <Compatibility host={name} />
           </Stack>
         )}
       </AnswerView>
@@ -100,16 +96,24 @@ const partText = (ratio: number | null, allMiB: number | undefined): string =>
     ? unknown
     : `${gibibytes(ratio * allMiB)} of ${gibibytes(allMiB)} (${percent(ratio)})`;
 
-function factsOf(host: HostObservation): readonly (readonly [string, string])[] {
-  const { uri, reach, figures } = host;
+function capacityOf(host: HostObservation): readonly (readonly [string, string])[] {
+  const { figures } = host;
+  return [
+    [
+      "CPU used",
+      figures === null ? unknown : `${percent(figures.cpuUsedRatio)} of ${plural(figures.cpuThreads, "thread")}`,
+    ],
+    ["Memory used", partText(memoryUsedRatio(host), figures?.memoryMiB)],
+    ["Memory assigned", partText(memoryAssignedRatio(host), figures?.memoryMiB)],
+    ["Free for VMs", gibibytes(memoryLeftMiB(host))],
+  ];
+}
+
+function factsOf({ uri, reach, figures }: HostObservation): readonly (readonly [string, string])[] {
   return [
     ...(reach.kind === "unreachable" ? [["Not responding", reach.why] as const] : []),
     ["URI", uri],
     ["Hostname", figures?.hostname ?? unknown],
-    ["Threads", figures === null ? unknown : String(figures.cpuThreads)],
-    ["Memory used", partText(memoryUsedRatio(host), figures?.memoryMiB)],
-    ["Memory assigned", partText(memoryAssignedRatio(host), figures?.memoryMiB)],
-    ["Free for VMs", gibibytes(memoryLeftMiB(host))],
     ["libvirt", figures === null ? unknown : versionText(figures.libvirtVersion)],
     ["QEMU", figures === null ? unknown : versionText(figures.hypervisorVersion)],
     ["Architecture", figures?.arch ?? unknown],

@@ -64,6 +64,9 @@ const pageOf = ({ name }: HostObservation): string => `/hosts/${encodeURICompone
 
 const actionsOf = (host: HostObservation) => [
   { label: "Maintenance mode", address: `${pageOf(host)}/maintenance` },
+  { label: "Standby and wake-up", address: "/power" },
+  { label: "Restart plan", address: `/high-availability?host=${encodeURIComponent(host.name)}` },
+  { label: "Tasks and events", address: `/events?about=${encodeURIComponent(host.name)}` },
   { label: "VMs", address: `/vms?host=${encodeURIComponent(host.name)}` },
   { label: "Show on map", address: `/topology?at=${encodeURIComponent(host.name)}` },
 ];

@@ -7,7 +7,7 @@ import { copiedRatio } from "../../frame/copied-ratio.ts";
 import { limits } from "../../limits.ts";
 import { useLive } from "../../live/live-provider.tsx";
 import { phaseTexts } from "../../moves/outcome-label.tsx";
-import { percent, unknown } from "../../show/units.ts";
+import { percent, plural, unknown } from "../../show/units.ts";
 import { DataTable } from "../../table/data-table.tsx";
 import type { Column } from "../../table/data-table.tsx";
 import { StayReason } from "./stay-reason.tsx";
@@ -34,13 +34,17 @@ const columnsFor = (moves: Moves): readonly Column<EvacuatedVm>[] => {
     { title: "VM", cell: ({ vm, name }) => <ScreenLink to={`/vms/${vm}`}>{name}</ScreenLink> },
     { title: "State", cell: (entry) => <VmState entry={entry} move={moveOf(entry)} /> },
     { title: "Target", cell: ({ target }) => target ?? unknown },
-    { title: "Failed attempts", isNumber: true, cell: ({ attempts }) => attempts },
     {
       title: "Details",
       cell: (entry) => {
         const stays = entry.state === "stuck" || entry.state === "stays";
         const why = entry.why ?? moveOf(entry)?.waitsFor[0]?.message ?? "";
-        return stays ? <StayReason why={why} options={entry.options} /> : why;
+        return (
+          <>
+            {stays ? <StayReason why={why} options={entry.options} /> : why}
+            {entry.attempts > 0 && <div className="tl-subtle">{plural(entry.attempts, "failed attempt")}</div>}
+          </>
+        );
       },
     },
   ];

@@ -29,6 +29,19 @@ test("the plan has one line for a warning that concerns several VMs", async () =
   expect(faults).toEqual([]);
 });
 
+test("the second click of a double click does not start the evacuation", async () => {
+  await using open = await stage.openAsAdmin("/hosts/ada");
+  const { page } = open;
+  const actions: string[] = [];
+  page.on("request", (request) => void actions.push(request.postData() ?? ""));
+  await page.getByRole("button", { name: "Maintenance mode" }).click();
+  await page.getByRole("button", { name: "Enter maintenance mode" }).waitFor();
+  await page.mouse.down({ clickCount: 2 });
+  await page.mouse.up({ clickCount: 2 });
+  await page.getByRole("table", { name: "Planned migrations" }).waitFor(patience);
+  expect(actions.filter((body) => body.includes('"enter"'))).toEqual([]);
+});
+
 test("VMs are queued or show their progress, with the remaining time of the evacuation, which can be cancelled", async () => {
   await using open = await stage.openAsAdmin(address);
   const { page, faults } = open;
@@ -45,6 +58,11 @@ test("VMs are queued or show their progress, with the remaining time of the evac
   await page.getByRole("progressbar", { name: "Evacuation of ada" }).waitFor();
   await page.getByText(/\d+ of \d+ VMs migrated, about .+ left/).waitFor(patience);
   await expectAccessible(page);
+  await page.goto("/moves");
+  const queue = page.getByRole("table", { name: "Running and queued migrations" }).getByRole("row");
+  await queue.last().getByText("Queued", { exact: true }).waitFor();
+  expect(await queue.nth(1).textContent()).not.toContain("Queued");
+  await page.goto(address);
   await page.getByText(/^[1-9]\d* of \d+ VMs migrated\./).waitFor(patience);
   await page.getByRole("button", { name: "Cancel evacuation" }).click();
   await page.getByRole("button", { name: "Enter maintenance mode" }).waitFor();

@@ -26,6 +26,7 @@ function EvacuationStatus({ status: { host, maintenance, evacuation, progress } 
   if (evacuation === null) return null;
   const { vms, requestedBy, state } = evacuation;
   const { moved, all, staying } = evacuated(vms);
+  const hasBar = state === "running" && progress !== null;
   return (
     <>
       {maintenance === "in" && (
@@ -35,12 +36,15 @@ function EvacuationStatus({ status: { host, maintenance, evacuation, progress } 
           what="You can service it or power it off."
         />
       )}
-      {state === "running" && progress !== null && <PlanProgress name={`Evacuation of ${host}`} progress={progress} />}
+      {hasBar && <PlanProgress name={`Evacuation of ${host}`} progress={progress} />}
       {vms.length > 0 && (
         <>
           <p role="status">
-            {moved} of {plural(all, "VM")} migrated. Started by {requestedBy}.
-            {staying > 0 && ` ${plural(staying, "VM")} not running, not migrated.`}
+            {/* The bar shows the same count, but screen readers do not announce it. */}
+            <span className={hasBar ? "tl-spoken" : undefined}>
+              {moved} of {plural(all, "VM")} migrated.{" "}
+            </span>
+            Started by {requestedBy}.{staying > 0 && ` ${plural(staying, "VM")} not running, not migrated.`}
           </p>
           <EvacuatedVms host={host} vms={vms} />
         </>

@@ -14,7 +14,8 @@ const modeTexts = {
 
 const downtimesMs = [50, 100, 300, 500, 1_000, 3_000];
 
-export function AdvancedOptions() {
+/** The only option for a VM that is off concerns its disks. */
+export function AdvancedOptions({ isOff = false }: { readonly isOff?: boolean }) {
   const [search, setSearch] = useSearchParams();
   const set = (name: string, value: string): void => {
     const next = new URLSearchParams(search);
@@ -34,6 +35,16 @@ export function AdvancedOptions() {
       </FormSelect>
     );
   };
+  const disks = (
+    <Field name="disks" label="Local disks">
+      <FormSelect id="disks" value={search.get("disks") ?? ""} onChange={(_, value) => set("disks", value)}>
+        <FormSelectOption value="" label="Do not migrate" />
+        <FormSelectOption value="full" label="Copy" />
+        <FormSelectOption value="incremental" label="Copy only changes to the backing file on the target" />
+      </FormSelect>
+    </Field>
+  );
+  if (isOff) return <div className="tl-how__fields">{disks}</div>;
   const hasOptions = ["mode", "rate", "downtime", "disks", "postcopy", "handover"].some((name) => search.has(name));
   return (
     <details className="tl-how" open={hasOptions}>
@@ -56,13 +67,7 @@ export function AdvancedOptions() {
         <Field name="downtime" label="Maximum downtime">
           {choice("downtime", "Automatic", downtimesMs, duration)}
         </Field>
-        <Field name="disks" label="Local disks">
-          <FormSelect id="disks" value={search.get("disks") ?? ""} onChange={(_, value) => set("disks", value)}>
-            <FormSelectOption value="" label="Do not migrate" />
-            <FormSelectOption value="full" label="Copy" />
-            <FormSelectOption value="incremental" label="Copy only changes to the backing file on the target" />
-          </FormSelect>
-        </Field>
+        {disks}
         <Checkbox
           id="postcopy"
           label="Use post-copy if the migration does not converge"

@@ -17,6 +17,7 @@ import { useAnswer } from "../../data/use-answer.ts";
 import { usePreview } from "../../data/use-preview.ts";
 import { limits } from "../../limits.ts";
 import { FoldedChecks } from "../../moves/folded-checks.tsx";
+import type { Options } from "../../moves/options.ts";
 import { useMay } from "../../session/session.ts";
 import { curlOf } from "../../show/curl.ts";
 import { shellWord } from "../../show/shell-word.ts";
@@ -47,11 +48,12 @@ function Checked({ vms }: ManyProps) {
   const create = useAct("batches.create");
   const isFrozen = create.isPending || create.isSuccess;
   const moves = (ids: readonly string[]) => ids.map((vm) => ({ vm, ...to }));
-  const plan = usePreview("batches.create", { moves: moves(idsOf(vms)), ...optionsOf(search) }, { enabled: !isFrozen });
+  const options = optionsOf(search, vms.values());
+  const plan = usePreview("batches.create", { moves: moves(idsOf(vms)), ...options }, { enabled: !isFrozen });
   const showMigrations = useShowMigrations();
   const left = new Set<string>([...(plan.data?.blocked ?? []), ...(plan.data?.stays ?? [])].map(({ vm }) => vm));
   const going = [...vms.values()].filter(({ id }) => !left.has(id));
-  const body = { moves: moves(going.map(({ id }) => id)), ...optionsOf(search) };
+  const body = { moves: moves(going.map(({ id }) => id)), ...options };
   const names = going.map(({ name }) => shellWord(target === undefined ? name : `${name}=${target}`));
   return (
     <Form
@@ -59,7 +61,7 @@ function Checked({ vms }: ManyProps) {
       going={plan.data === undefined ? undefined : going.length}
       isFrozen={isFrozen}
       error={create.error}
-      command={<CodeLine text={commandOf("batch run", names, search)} curl={curlOf("batches.create", { body })} />}
+      command={<CodeLine text={commandOf("batch run", names, options)} curl={curlOf("batches.create", { body })} />}
       begin={() => create.mutate({ body }, { onSuccess: showMigrations })}
     >
       <AnswerView answer={plan} name="plan">
@@ -99,7 +101,7 @@ function Checked({ vms }: ManyProps) {
 function Estimated({ vms }: ManyProps) {
   const [search] = useSearchParams();
   const target = search.get("target");
-  const options = bulkOptionsOf(search);
+  const options = useMemo(() => bulkOptionsOf(search, vms), [search, vms]);
   const create = useAct("bulk.create");
   const isFrozen = create.isPending || create.isSuccess;
   const plan = useBulkPlan(vms, options, !isFrozen);
@@ -107,16 +109,19 @@ function Estimated({ vms }: ManyProps) {
   // Memoized, because the commands contain all VMs.
   const command = useMemo(() => {
     const names = [...vms.values()].map(({ name }) => shellWord(name));
-    const to = search.get("target");
     const withNames = (some: readonly string[]): string =>
-      commandOf(`bulk run migrate${to === null ? "" : ` --to ${shellWord(to)}`}`, some, search);
+      commandOf(
+        `bulk run migrate${options.target === undefined ? "" : ` --to ${shellWord(options.target)}`}`,
+        some,
+        options,
+      );
     const hidden = plural(names.length - limits.namesInCommand, "more VM");
     return {
       text: withNames(names),
       shown: withNames([...names.slice(0, limits.namesInCommand), `… (${hidden})`]),
-      curl: curlOf("bulk.create", { body: { ...bulkOptionsOf(search), vms: [...idsOf(vms)] } }),
+      curl: curlOf("bulk.create", { body: { ...options, vms: [...idsOf(vms)] } }),
     };
-  }, [vms, search]);
+  }, [vms, options]);
   return (
     <Form
       vms={vms}
@@ -150,11 +155,11 @@ function Estimated({ vms }: ManyProps) {
   );
 }
 
-function bulkOptionsOf(search: URLSearchParams) {
+function bulkOptionsOf(search: URLSearchParams, vms: SelectedVms) {
   const target = search.get("target");
   return {
     action: "migrate",
-    ...optionsOf(search),
+    ...optionsOf(search, vms.values()),
     ...(target === null ? {} : { target: hostName(target) }),
   } as const;
 }
@@ -167,8 +172,8 @@ function useShowMigrations(): () => void {
   };
 }
 
-const commandOf = (command: string, names: readonly string[], search: URLSearchParams): string =>
-  [`trunkline ${command}`, ...names, ...optionWords(optionsOf(search))].join(" ");
+const commandOf = (command: string, names: readonly string[], options: Options): string =>
+  [`trunkline ${command}`, ...names, ...optionWords(options)].join(" ");
 
 interface FormProps extends ManyProps {
   readonly going: number | undefined;

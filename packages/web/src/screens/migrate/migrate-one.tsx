@@ -56,7 +56,7 @@ interface MigrationFormProps {
 
 function MigrationForm({ vm, observed }: MigrationFormProps) {
   const [search, setSearch] = useSearchParams();
-  const options = optionsOf(search);
+  const options = optionsOf(search, [observed]);
   const chosen = search.get("target");
   const create = useAct("moves.create");
   // The form keeps its figures from the click until the page of the migration opens.
@@ -71,6 +71,7 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
   const target = chosen ?? automatic.data?.target;
   const predicted = report.data?.predicted ?? null;
   const { name, host: source } = observed;
+  const isOff = observed.power === "shutoff";
   const network = useNetwork();
   const navigate = useNavigate();
   const close = useClose();
@@ -127,7 +128,10 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
   const isRisky = options.allowPostCopy === true || options.mode === "postcopy";
   return (
     <form onSubmit={submit} onKeyDown={onKeyDown}>
-      <ScreenHead title={`Migrate ${name}`} beside={`${gibibytes(observed.memoryMiB)} on ${source}`} />
+      <ScreenHead
+        title={`Migrate ${name}`}
+        beside={`${isOff ? "Powered off" : gibibytes(observed.memoryMiB)} on ${source}`}
+      />
       <div inert={isFrozen} data-frozen={isFrozen} className="tl-migrate__form">
         <Columns>
           <Stack>
@@ -135,7 +139,14 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
               {...{ vm, source, options, isFrozen, chosen, choose }}
               automatic={hasNoTarget ? "No compatible host" : automaticText(automatic.data)}
             />
-            <AdvancedOptions />
+            <AdvancedOptions isOff={isOff} />
+            {report.data?.network !== undefined && predicted?.bytes !== 0 && (
+              <div className="tl-migrate__network">
+                <Panel title="Network">
+                  <NetworkImpact network={report.data.network} overMs={predicted?.totalMs ?? null} {...network} />
+                </Panel>
+              </div>
+            )}
           </Stack>
           <Stack>
             {target === undefined ? (
@@ -149,7 +160,7 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
                     title={`Checks for ${target}`}
                     beside={<Age at={new Date(report.dataUpdatedAt).toISOString()} />}
                   >
-                    {isOnTarget && <p>{`${name} already runs on ${target}. Select another host.`}</p>}
+                    {isOnTarget && <p>{`${name} is already on ${target}. Select another host.`}</p>}
                     {checks.length === 0 && failure !== null && <p>{failure.message}</p>}
                     <FoldedChecks checks={checks} />
                     <AcceptBlocks checks={checks} />
@@ -157,17 +168,12 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
                 )}
               </AnswerView>
             )}
+            {predicted !== null && (
+              <Panel title="Prediction">
+                <Forecast predicted={predicted} isOff={isOff} />
+              </Panel>
+            )}
           </Stack>
-          {report.data?.network !== undefined && (
-            <Panel title="Network">
-              <NetworkImpact network={report.data.network} overMs={predicted?.totalMs ?? null} {...network} />
-            </Panel>
-          )}
-          {predicted !== null && (
-            <Panel title="Prediction">
-              <Forecast predicted={predicted} />
-            </Panel>
-          )}
         </Columns>
       </div>
       <ErrorAlert error={create.error} />

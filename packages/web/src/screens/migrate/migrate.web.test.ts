@@ -167,3 +167,25 @@ test("from the click on “Migrate”, the form keeps its figures", async () => 
   await page.waitForURL(/\/moves\/[0-9a-f-]{36}$/);
   expect(previews).toEqual([]);
 });
+
+test("a VM that is off migrates from its page, alone or with running VMs, and stays off", async () => {
+  const source = await hostOf("web-05");
+  await using open = await stage.openAsAdmin("/vms/web-05?ask=power-off");
+  const { page, faults } = open;
+  await page.getByRole("dialog").getByRole("button", { name: "Power off" }).click();
+  await page.getByRole("button", { name: "Start", exact: true }).waitFor();
+  await page.getByRole("button", { name: "Migrate", exact: true }).click();
+  await page.getByText(/^trunkline migrate web-05 --to [a-z]+ --allow-offline$/).waitFor();
+  await page.getByText("The VM stays powered off").waitFor();
+  await expectAccessible(page);
+  await page.getByRole("button", { name: /^Migrate to / }).click();
+  const result = page.getByText(/^web-05 is on \w+ and stays powered off\.$/);
+  expect(await result.textContent()).not.toContain(source);
+  expect(await hostOf("web-05")).toBeUndefined();
+  await page.goto("/migrate?vm=web-05&vm=web-06");
+  await page
+    .getByRole("table", { name: "Planned migrations" })
+    .getByRole("row", { name: /^web-05 / })
+    .waitFor();
+  expect(faults).toEqual([]);
+});

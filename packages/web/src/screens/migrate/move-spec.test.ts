@@ -5,7 +5,7 @@ test("the address and the command say the same", () => {
   const search = new URLSearchParams(
     "vm=a&mode=precopy&rate=200&downtime=300&disks=full&postcopy=allowed&handover=off&accept=placement",
   );
-  const options = optionsOf(search);
+  const options = optionsOf(search, [{ power: "running" }]);
   expect(options).toEqual({
     mode: "precopy",
     maxRateBps: 200e6,
@@ -21,5 +21,10 @@ test("the address and the command say the same", () => {
 });
 
 test("an address that makes no sense asks for nothing", () => {
-  expect(optionsOf(new URLSearchParams("mode=warp&rate=-1&downtime=1e9&disks=some&accept=a%20b"))).toEqual({});
+  expect(optionsOf(new URLSearchParams("mode=warp&rate=-1&downtime=1e9&disks=some&accept=a%20b"), [])).toEqual({});
+});
+
+test("a VM that is off needs --allow-offline", () => {
+  const options = optionsOf(new URLSearchParams(), [{ power: "running" }, { power: "shutoff" }]);
+  expect(optionWords(options)).toEqual(["--allow-offline"]);
 });

@@ -1,10 +1,11 @@
+import type { PowerState } from "@trunkline/model";
 import type { Options } from "../../moves/options.ts";
 
 export const modes = ["auto", "precopy", "auto-converge", "postcopy"] as const;
 const copies = ["full", "incremental"] as const;
 const bitsPerMegabit = 1e6;
 
-export function optionsOf(search: URLSearchParams): Options {
+export function optionsOf(search: URLSearchParams, vms: Iterable<{ readonly power: PowerState }>): Options {
   const mode = modes.find((known) => known === search.get("mode") && known !== "auto");
   const copyStorage = copies.find((known) => known === search.get("disks"));
   const rate = positive(search.get("rate"));
@@ -18,6 +19,7 @@ export function optionsOf(search: URLSearchParams): Options {
     ...(search.get("postcopy") === "allowed" ? { allowPostCopy: true } : {}),
     ...(search.get("handover") === "off" ? { handover: false } : {}),
     ...(accept.length === 0 ? {} : { accept }),
+    ...([...vms].some(({ power }) => power === "shutoff") ? { allowOffline: true } : {}),
   };
 }
 
@@ -33,6 +35,7 @@ export function optionWords(options: Options): readonly string[] {
     ...(copyStorage === undefined ? [] : [`--copy-storage ${copyStorage}`]),
     ...(allowPostCopy === true ? ["--allow-postcopy"] : []),
     ...(handover === false ? ["--no-handover"] : []),
+    ...(options.allowOffline === true ? ["--allow-offline"] : []),
     ...accept.map((rule) => `--accept ${rule}`),
   ];
 }

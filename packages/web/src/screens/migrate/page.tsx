@@ -3,6 +3,7 @@ import { useMemo } from "react";
 import { useSearchParams } from "react-router";
 import { SearchInput } from "@patternfly/react-core";
 import type { VmObservation } from "@trunkline/model";
+import { PowerLabel } from "../../controls/power-label.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { MigrateMany } from "./migrate-many.tsx";
 import { MigrateOne } from "./migrate-one.tsx";
@@ -20,7 +21,7 @@ import type { Column } from "../../table/data-table.tsx";
 
 function ChooseVm() {
   const { text: name, type } = useTyped(useAddress(), "name");
-  const vms = useAnswer("vms.list", { query: { power: "running", ...(name === "" ? {} : { name }) } });
+  const vms = useAnswer("vms.list", { query: name === "" ? {} : { name } });
   return (
     <>
       <SearchInput
@@ -35,12 +36,12 @@ function ChooseVm() {
           items.length === 0 ? (
             <StateView
               kind={name === "" ? "empty" : "no-results"}
-              title={name === "" ? "No running VMs" : `No running VM matches “${name}”`}
-              what="Only running VMs can be migrated."
+              title={name === "" ? "No VMs" : `No VM matches “${name}”`}
+              what="Running VMs migrate live. VMs that are off stay off."
             />
           ) : (
             <DataTable
-              caption="Running VMs"
+              caption="VMs"
               columns={columns}
               rows={items}
               keyOf={({ id, host }) => `${id} ${host}`}
@@ -57,6 +58,7 @@ const pageOf = ({ name }: VmObservation): string => `/migrate?vm=${encodeURIComp
 
 const columns: readonly Column<VmObservation>[] = [
   { title: "Name", cell: (vm) => <ScreenLink to={pageOf(vm)}>{vm.name}</ScreenLink> },
+  { title: "State", cell: (vm) => <PowerLabel vm={vm} /> },
   { title: "Host", cell: ({ host }) => host },
   { title: "Memory", isNumber: true, cell: ({ memoryMiB }) => gibibytes(memoryMiB) },
   { title: "CPU", isNumber: true, cell: ({ cpuUsedRatio }) => percent(cpuUsedRatio) },

@@ -8,9 +8,22 @@ import { duration, traffic, unknown } from "../../show/units.ts";
 import { DataTable } from "../../table/data-table.tsx";
 import type { Column } from "../../table/data-table.tsx";
 
-export function MigrationResult({ report }: { readonly report: MoveReport }) {
+export function MigrationResult({ report, isOff }: { readonly report: MoveReport; readonly isOff: boolean }) {
   const { failure, runsOn, vm, target, predicted, measured } = report;
-  const hostText = runsOn === null ? "The current host of the VM is unknown." : `${vm} runs on ${runsOn}.`;
+  const link = <ScreenLink to={`/vms/${encodeURIComponent(vm)}`}>{vm}</ScreenLink>;
+  if (isOff && failure === null)
+    return (
+      <Panel title="Result">
+        <p>
+          {link} is on {target} and stays powered off.
+        </p>
+      </Panel>
+    );
+  const hostText = (
+    <span className="tl-among-words">
+      {link} {isOff ? "is powered off" : runsOn === null ? "is on an unknown host" : `runs on ${runsOn}`}.
+    </span>
+  );
   return (
     <>
       {failure !== null && (

@@ -43,6 +43,7 @@ export function Page() {
 function Shows({ move }: { readonly move: Move }) {
   const { request, state, report, createdAt } = move;
   const predicted = report?.predicted ?? move.predicted;
+  const isOff = request.guest === "off";
   const curve = report?.measured?.curve ?? move.curve;
   return (
     <>
@@ -63,13 +64,13 @@ function Shows({ move }: { readonly move: Move }) {
       <Path id={request.id} />
       <Columns>
         <Stack>
-          {report === null ? <MigrationProgress move={move} /> : <MigrationResult report={report} />}
-          <CopyCharts points={curve} predicted={predicted} isOver={isOver(state)} />
+          {report === null ? <MigrationProgress move={move} /> : <MigrationResult report={report} isOff={isOff} />}
+          {!isOff && <CopyCharts points={curve} predicted={predicted} isOver={isOver(state)} />}
         </Stack>
         <Stack>
           {report === null && predicted !== null && (
             <Panel title="Prediction">
-              <Forecast predicted={predicted} />
+              <Forecast predicted={predicted} isOff={isOff} />
             </Panel>
           )}
           {report !== null && report.evidence.length > 0 && (
@@ -77,7 +78,7 @@ function Shows({ move }: { readonly move: Move }) {
               <FoldedChecks checks={report.evidence} />
             </Panel>
           )}
-          {report?.network !== undefined && (
+          {report?.network !== undefined && predicted?.bytes !== 0 && (
             <Panel title="Network">
               <NetworkImpact network={report.network} overMs={report.measured?.totalMs ?? predicted?.totalMs ?? null} />
             </Panel>

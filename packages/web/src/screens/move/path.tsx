@@ -38,11 +38,12 @@ function journalText({ event }: Transition): string {
   return "failure" in event ? `${text}: ${event.failure.message}` : text;
 }
 
-const variants = { done: "success", now: "info", broke: "danger", "to-come": "pending" } as const;
+const variants = { done: "success", now: "info", broke: "danger", skipped: "default", "to-come": "pending" } as const;
 const stepTexts: Readonly<Record<PhaseStep["is"], string>> = {
   done: "completed",
   now: "running",
   broke: "stopped here",
+  skipped: "skipped",
   "to-come": "not started",
 };
 

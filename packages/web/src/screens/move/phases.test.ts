@@ -28,10 +28,21 @@ test("a running migration has completed, current and pending phases", () => {
   ]);
 });
 
+test("a phase before the current one that was never entered is skipped", () => {
+  const transitions = journal([0, { phase: "queued", driver }], [100, copying]);
+  expect(phasesOf(transitions, startMs + 200).map(({ is }) => is)).toEqual([
+    "done",
+    "skipped",
+    "now",
+    "to-come",
+    "to-come",
+  ]);
+});
+
 test("a cancelled migration stops in its last phase, whose time does not increase", () => {
   const transitions = journal([0, { phase: "queued", driver }], [100, copying], [900, { phase: "cancelled" }]);
   const steps = phasesOf(transitions, startMs + 1e9);
-  expect(steps.map(({ is }) => is)).toEqual(["done", "to-come", "broke", "to-come", "to-come"]);
+  expect(steps.map(({ is }) => is)).toEqual(["done", "skipped", "broke", "to-come", "to-come"]);
   expect(steps[2]?.ms).toBe(800);
 });
 

@@ -6,7 +6,7 @@ export type Transition = AnswerOf<"moves.transitions">["items"][number];
 
 export interface PhaseStep {
   readonly title: string;
-  readonly is: "done" | "now" | "broke" | "to-come";
+  readonly is: "done" | "now" | "broke" | "skipped" | "to-come";
   /** Time spent in this phase. null: not entered. */
   readonly ms: number | null;
 }
@@ -39,7 +39,7 @@ export function phasesOf(transitions: readonly Transition[], nowMs: number): rea
   return shown.map(({ title, phases }, index) => {
     const times = phases.flatMap((phase) => spent.get(phase) ?? []);
     const ms = times.length === 0 ? null : times.reduce((sum, each) => sum + each, 0);
-    if (ms === null) return { title, is: "to-come", ms };
+    if (ms === null) return { title, is: index < entered ? "skipped" : "to-come", ms };
     if (!ended && phases.some((phase) => phase === last.state.phase)) return { title, is: "now", ms };
     const isEnd = ended && last.state.phase !== "completed" && index === entered;
     return { title, is: isEnd ? "broke" : "done", ms };

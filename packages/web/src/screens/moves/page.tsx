@@ -7,6 +7,7 @@ import { Panel } from "../../controls/panel.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAnswer } from "../../data/use-answer.ts";
+import { byTurn } from "../../frame/by-turn.ts";
 import { limits } from "../../limits.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
@@ -64,7 +65,7 @@ export function Page() {
   const cursor = search.get("before");
   const onlyBroken = search.get("ended") === "otherwise";
   const filter = { ...(vm === null ? {} : { vm }), ...(host === null ? {} : { host: hostName(host) }) };
-  const current = useAnswer("moves.list", { query: { ...filter, isOver: false, limit: limits.historyPageSize } });
+  const current = useAnswer("moves.list", { query: { ...filter, isOver: false, limit: limits.evacuatedVms } });
   const past = useAnswer("moves.list", {
     query: { ...filter, isOver: true, limit: limits.historyPageSize, ...(cursor === null ? {} : { cursor }) },
   });
@@ -96,7 +97,7 @@ export function Page() {
                 <DataTable
                   caption="Running and queued migrations"
                   columns={currentColumns}
-                  rows={items}
+                  rows={items.toSorted(byTurn)}
                   keyOf={({ request }) => request.id}
                   pageOf={pageOf}
                 />

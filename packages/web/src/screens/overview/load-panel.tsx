@@ -27,7 +27,7 @@ export function LoadPanel({ hosts, pressures }: LoadPanelProps) {
       title: "CPU",
       cell: ({ name, figures }) => <LoadBar name={`CPU of ${name}`} ratio={figures?.cpuUsedRatio ?? null} />,
     },
-    { title: "Memory", cell: (host) => <LoadBar name={`Memory of ${host.name}`} ratio={memoryUsedRatio(host)} /> },
+    { title: "Memory used", cell: (host) => <LoadBar name={`Memory of ${host.name}`} ratio={memoryUsedRatio(host)} /> },
     {
       title: "Uplink",
       cell: ({ name }) => <LoadBar name={`Uplink of ${name}`} ratio={uplinks.get(name) ?? null} />,

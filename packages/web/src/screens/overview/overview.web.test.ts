@@ -42,6 +42,13 @@ test("the balance is short, and its panel uses the width of its column", async (
   expect(box?.height).toBeLessThan(500);
 });
 
+test("the capacity after a host failure leads to the restart plans", async () => {
+  await using open = await stage.openAsAdmin("/");
+  await open.page.getByRole("link", { name: "restart plan" }).click();
+  await open.page.getByRole("heading", { name: "If ada fails" }).waitFor();
+  expect(open.faults).toEqual([]);
+});
+
 test("the capacity names the hosts that it counts", async () => {
   const change = async (action: "enter" | "exit"): Promise<void> => {
     const input = { params: { name: hostName("edsger") }, body: { action } };

@@ -48,8 +48,7 @@ function Overview({ overview: { plan, energy, hosts } }: { readonly overview: An
           rows={[
             ["Saved", kilowattHours(energy.savedWh)],
             ["Used", kilowattHours(energy.usedWh)],
-            ["Current power", `${Math.round(before.watts)} W`],
-            ["Power after recommendations", `${Math.round(after.watts)} W`],
+            ["Current power", change(`${Math.round(before.watts)} W`, `${Math.round(after.watts)} W`)],
           ]}
         />
         {assumptions.map((assumption) => (
@@ -64,13 +63,14 @@ function Overview({ overview: { plan, energy, hosts } }: { readonly overview: An
             ["CPU demand", threads(outlook.nowThreads)],
             ["Maximum CPU demand, short term", threads(outlook.soonThreads)],
             ["Maximum CPU demand, long term", threads(outlook.laterThreads)],
-            ["CPU utilization", `${percent(before.cpuRatio)} → ${percent(after.cpuRatio)}`],
-            ["Memory assigned", `${percent(before.memoryRatio)} → ${percent(after.memoryRatio)}`],
+            ["CPU utilization", change(percent(before.cpuRatio), percent(after.cpuRatio))],
+            ["Memory assigned", change(percent(before.memoryRatio), percent(after.memoryRatio))],
           ]}
         />
-        <p className="tl-subtle">{outlook.basis}</p>
+        <p className="tl-subtle">{sentence(outlook.basis)}</p>
       </Panel>
-      <Panel title="Recommendations" beside={actions.length === 0 ? "No recommendations" : undefined} isWide>
+      <Panel title="Recommendations" isWide>
+        {actions.length === 0 && <p className="tl-subtle">No recommendations</p>}
         {actions.length > 0 && (
           <DataTable
             caption="Recommendations"
@@ -103,5 +103,6 @@ function Overview({ overview: { plan, energy, hosts } }: { readonly overview: An
   );
 }
 
+const change = (now: string, then: string): string => (now === then ? now : `${now}, with the recommendations ${then}`);
 const kilowattHours = (wattHours: number): string => `${(wattHours / 1_000).toFixed(2)} kWh`;
 const threads = (count: number): string => `${count.toFixed(1)} threads`;

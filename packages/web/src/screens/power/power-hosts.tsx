@@ -140,7 +140,7 @@ function StatusCell({ row: { phase, why, refusal } }: { readonly row: Row }) {
     <>
       {why}
       {phase === "awake" && refusal !== undefined && refusal !== why && (
-        <div className="tl-subtle">Needed at the moment: {refusal}</div>
+        <div className="tl-subtle">Cannot enter standby now: {refusal}</div>
       )}
     </>
   );

@@ -11,7 +11,7 @@ test("a host that the cluster needs says why, and offers neither standby nor a w
   const row = page.getByRole("row", { name: /^edsger / });
   await row.getByText("Never", { exact: true }).waitFor();
   await row.getByText("Wake-up not tested").waitFor();
-  await row.getByText(/^Needed at the moment: if 1 host fails/).waitFor();
+  await row.getByText(/^Cannot enter standby now: if 1 host fails/).waitFor();
   await expectAccessible(page);
   for (const name of ["Enter standby", "Test wake-up"]) {
     const button = row.getByRole("button", { name });

@@ -6,7 +6,7 @@ export const screen: ScreenEntry = {
   alsoCalled: ["affinity", "anti-affinity"],
   help: "rules",
   within: "/cluster",
-  nav: { order: 80 },
+  nav: { order: 72 },
   shortcut: "g u",
   commands: [{ label: "Add rule", address: "/rules?add=yes", alsoCalled: ["new rule"] }],
 };

@@ -90,7 +90,8 @@ export function TrialForm({ scenarios, spec, change, run, children }: TrialFormP
         }}
       >
         <div className="tl-trial__fields">
-          <div className="tl-trial__policy">
+          <fieldset className="tl-trial__policy">
+            <legend>Cluster</legend>
             <FormGroup label="Scenario" fieldId="scenario">
               <FormSelect id="scenario" value={spec.scenario} onChange={(_, scenario) => change({ scenario })}>
                 {scenarios.map(({ name }) => (
@@ -99,8 +100,9 @@ export function TrialForm({ scenarios, spec, change, run, children }: TrialFormP
               </FormSelect>
             </FormGroup>
             <p className="tl-subtle">{scenarios.find(({ name }) => name === spec.scenario)?.about}</p>
-          </div>
-          <div className="tl-trial__policy">
+          </fieldset>
+          <fieldset className="tl-trial__policy">
+            <legend>Runs</legend>
             <FormGroup label="Host failures" fieldId="faults">
               <FormSelect id="faults" value={spec.faults} onChange={(_, faults) => change({ faults })}>
                 {faultLevels.map((level) => (
@@ -125,7 +127,7 @@ export function TrialForm({ scenarios, spec, change, run, children }: TrialFormP
                 ))}
               </FormSelect>
             </FormGroup>
-          </div>
+          </fieldset>
           <PolicyFields title="A" policy={spec.a} change={(a) => change({ a })} />
           <PolicyFields title="B" policy={spec.b} change={(b) => change({ b })} />
         </div>

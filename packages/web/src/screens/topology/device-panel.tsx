@@ -98,9 +98,7 @@ function HostVms({ host }: { readonly host: HostName }) {
               <span className="tl-subtle">
                 {vm.power === "running" ? `CPU ${percent(vm.cpuUsedRatio)}` : powerTexts[vm.power]}
               </span>
-              {vm.power === "running" && (
-                <ScreenLink to={`/migrate?${new URLSearchParams({ vm: vm.name }).toString()}`}>Migrate</ScreenLink>
-              )}
+              <ScreenLink to={`/migrate?${new URLSearchParams({ vm: vm.name }).toString()}`}>Migrate</ScreenLink>
             </span>
           </li>
         ))}

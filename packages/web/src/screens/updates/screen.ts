@@ -3,8 +3,8 @@ import type { ScreenEntry } from "../../app/screen.ts";
 export const screen: ScreenEntry = {
   path: "/updates",
   title: "Host updates",
-  alsoCalled: ["patches", "upgrade", "reboot"],
+  alsoCalled: ["patches", "upgrade", "reboot", "Lifecycle Manager", "Update Manager", "remediate"],
   help: "host-updates",
   within: "/cluster",
-  nav: { order: 93 },
+  nav: { order: 74 },
 };

@@ -1,11 +1,11 @@
 import { Switch } from "@patternfly/react-core";
-import type { DiskBacking, SizedDisk, VmDetails, VmId, VmNic } from "@trunkline/model";
+import type { DiskBacking, SizedDisk, VmDetails, VmNic } from "@trunkline/model";
+import { Columns } from "../../controls/columns.tsx";
 import { Facts } from "../../controls/facts.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAct } from "../../data/use-act.ts";
-import { useAnswer } from "../../data/use-answer.ts";
-import { limits } from "../../limits.ts";
+import type { Answer } from "../../data/use-answer.ts";
 import { refusalNotice, useNotices } from "../../notices/notices.tsx";
 import { useMay } from "../../session/session.ts";
 import { traffic, unknown } from "../../show/units.ts";
@@ -13,38 +13,33 @@ import { AnswerView } from "../../states/answer-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
 import type { Column } from "../../table/data-table.tsx";
 
-export function Details({ vm }: { readonly vm: VmId }) {
-  const details = useAnswer("vms.details", { params: { id: vm } }, { everyMs: limits.slowRefreshMs });
+export function Guest({ details }: { readonly details: Answer<VmDetails> }) {
   return (
-    <>
-      <Panel title="Guest and hardware">
-        <AnswerView answer={details} name="VM details">
-          {(found) => (
-            <>
-              <Facts rows={factsOf(found)} />
-              <p className="tl-subtle">
-                Create snapshots and VMs with virsh or virt-manager. They show up here automatically.
-              </p>
-            </>
-          )}
-        </AnswerView>
+    <Panel title="Guest and hardware">
+      <AnswerView answer={details} name="VM details">
+        {(found) => (
+          <>
+            <Facts rows={factsOf(found)} />
+            <p className="tl-subtle">
+              Create snapshots and VMs with virsh or virt-manager. They show up here automatically.
+            </p>
+          </>
+        )}
+      </AnswerView>
+    </Panel>
+  );
+}
+
+export function Devices({ vm }: { readonly vm: VmDetails }) {
+  return (
+    <Columns>
+      <Panel title="Disks">
+        <DataTable caption="Disks" columns={diskColumnsOf(vm)} rows={vm.disks} keyOf={({ target }) => target} />
       </Panel>
-      {details.data !== undefined && (
-        <>
-          <Panel title="Networks">
-            <DataTable caption="Networks" columns={nicColumns} rows={details.data.nics} keyOf={({ mac }) => mac} />
-          </Panel>
-          <Panel title="Disks" isWide>
-            <DataTable
-              caption="Disks"
-              columns={diskColumnsOf(details.data)}
-              rows={details.data.disks}
-              keyOf={({ target }) => target}
-            />
-          </Panel>
-        </>
-      )}
-    </>
+      <Panel title="Networks">
+        <DataTable caption="Networks" columns={nicColumns} rows={vm.nics} keyOf={({ mac }) => mac} />
+      </Panel>
+    </Columns>
   );
 }
 

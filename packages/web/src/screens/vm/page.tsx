@@ -1,6 +1,7 @@
 import type { AnswerOf } from "@trunkline/api";
 import type { VmEntry, VmId } from "@trunkline/model";
 import { LoadCurves, spanOf } from "../../charts/load-curves.tsx";
+import { Stack } from "../../controls/columns.tsx";
 import { Facts } from "../../controls/facts.tsx";
 import { Panel, Panels } from "../../controls/panel.tsx";
 import { PowerLabel } from "../../controls/power-label.tsx";
@@ -20,7 +21,7 @@ import { AnswerView } from "../../states/answer-view.tsx";
 import { PlacementLine } from "../../vms/placement-line.tsx";
 import { uptimeText } from "../../vms/uptime-text.ts";
 import { VmActions } from "../../vms/vm-actions.tsx";
-import { Details } from "./details.tsx";
+import { Devices, Guest } from "./details.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { OnRequest } from "../../controls/on-request.tsx";
 import { TargetTable } from "../../moves/target-table.tsx";
@@ -30,18 +31,17 @@ interface TargetsProps {
   readonly vm: VmId;
   readonly name: string;
   readonly source: string | undefined;
+  readonly isOff: boolean;
 }
 
-const asUsual = {};
-
-function Targets({ vm, name, source }: TargetsProps) {
+function Targets({ vm, name, source, isOff }: TargetsProps) {
   return (
-    <Panel title="Compatible hosts" isWide>
+    <Panel title="Compatible hosts">
       <OnRequest field="targets" button="Check hosts">
         {() => (
           <TargetTable
             {...{ vm, source }}
-            options={asUsual}
+            options={isOff ? { allowOffline: true } : {}}
             host={(host) => (
               <ScreenLink to={`/migrate?${new URLSearchParams({ vm, target: host.name }).toString()}`}>
                 {host.name}
@@ -58,6 +58,7 @@ function Targets({ vm, name, source }: TargetsProps) {
 export function Page() {
   const id = useVmParam();
   const vm = useAnswer("vms.show", { params: { id } });
+  const details = useAnswer("vms.details", { params: { id } }, { everyMs: limits.slowRefreshMs });
   const rules = useAnswer("rules.list", {}, { everyMs: limits.slowRefreshMs });
   const span = spanOf(useAddress());
   const loads = useAnswer("vms.loads", { params: { id }, query: { span } }, { everyMs: limits.chartRefreshMs });
@@ -73,37 +74,51 @@ export function Page() {
       {first !== undefined && <PlacementLine vm={first} />}
       <AnswerView answer={vm} name="VM">
         {({ copies }) => (
-          <Panels>
-            {copies.map((copy) => (
-              <Panel
-                key={copy.host}
-                title={copies.length > 1 ? `Copy on ${copy.host}` : "Summary"}
-                beside={<Age at={copy.observedAt} />}
-              >
-                <Facts rows={factsOf(copy)} />
-              </Panel>
-            ))}
-            <Details vm={id} />
+          <Stack>
+            <Panels>
+              {" "}
+              {copies.map((copy) => (
+                <Panel
+                  key={copy.host}
+                  title={copies.length > 1 ? `Copy on ${copy.host}` : "Summary"}
+                  beside={<Age at={copy.observedAt} />}
+                >
+                  <Facts rows={factsOf(copy)} />
+                </Panel>
+              ))}
+              <Guest details={details} />
+              <Stack>
+                {" "}
+                <Panel title="Placement rules">
+                  <AnswerView answer={rules} name="rules">
+                    {({ items }) => <OwnRules rules={items.filter(({ rule }) => rule.vms.some(isThis))} />}
+                  </AnswerView>
+                </Panel>
+                <Panel title="Resource pool">
+                  <AnswerView answer={pools} name="resource pools">
+                    {({ items }) => {
+                      const own = items.find(({ pool }) => pool.vms.some(isThis));
+                      if (own === undefined) return <p className="tl-subtle">Not in a resource pool</p>;
+                      return <Facts rows={[["Pool", own.pool.name]]} />;
+                    }}
+                  </AnswerView>
+                </Panel>
+                <Panel
+                  title="Migration history"
+                  beside={
+                    first && (
+                      <ScreenLink to={`/events?about=${encodeURIComponent(first.name)}`}>Tasks and events</ScreenLink>
+                    )
+                  }
+                >
+                  <MoveList of={{ vm: id }} />
+                </Panel>
+              </Stack>
+            </Panels>
+            {details.data !== undefined && <Devices vm={details.data} />}
             <LoadCurves loads={loads} span={span} network="Network" />
-            <Panel title="Migration history">
-              <MoveList of={{ vm: id }} />
-            </Panel>
-            <Panel title="Placement rules">
-              <AnswerView answer={rules} name="rules">
-                {({ items }) => <OwnRules rules={items.filter(({ rule }) => rule.vms.some(isThis))} />}
-              </AnswerView>
-            </Panel>
-            <Panel title="Resource pool">
-              <AnswerView answer={pools} name="resource pools">
-                {({ items }) => {
-                  const own = items.find(({ pool }) => pool.vms.some(isThis));
-                  if (own === undefined) return <p className="tl-subtle">Not in a resource pool</p>;
-                  return <Facts rows={[["Pool", own.pool.name]]} />;
-                }}
-              </AnswerView>
-            </Panel>
-            <Targets vm={id} name={first?.name ?? id} source={first?.host} />
-          </Panels>
+            <Targets vm={id} name={first?.name ?? id} source={first?.host} isOff={first?.power === "shutoff"} />
+          </Stack>
         )}
       </AnswerView>
     </>
@@ -152,7 +167,6 @@ const factsOf = (vm: VmEntry) =>
           ["Network in", megabits(vm.rxBps)],
           ["Network out", megabits(vm.txBps)],
         ] as const)),
-    ["MAC", vm.macs.join(", ")],
     ...(vm.persistent ? [] : [["Transient", "The VM disappears when it stops"] as const]),
     ["UUID", vm.id],
   ] as const;

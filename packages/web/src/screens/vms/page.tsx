@@ -17,6 +17,7 @@ import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
 import { RowMenu } from "../../table/row-menu.tsx";
 import { BulkProgress } from "../../vms/bulk-progress.tsx";
+import { useRowLimit } from "../../table/use-row-limit.ts";
 import { MoveButton } from "../../vms/move-button.tsx";
 import { PowerDialog } from "../../vms/power-dialog.tsx";
 import { powerActions } from "../../vms/power-texts.ts";
@@ -65,7 +66,9 @@ export function Page() {
   };
   const cursor = typed.isSettled ? address.get("cursor") : undefined;
   const order = isDescending ? "descending" : "ascending";
-  const vms = useAnswer("vms.list", { query: { ...filters, sort, order, cursor, limit: limits.vmsPerPage } });
+  const query = { ...filters, sort, order, cursor, limit: limits.vmsPerPage } as const;
+  const vms = useAnswer("vms.list", { query });
+  const rowLimit = useRowLimit(query, vms);
   // Memoized because there may be a thousand options, and creating them for each key press is slow.
   const hostNames = hosts.data?.items.map((each) => each.name).join("\n") ?? "";
   const hostOptions = useMemo(
@@ -133,6 +136,7 @@ export function Page() {
               <>
                 <VmTable
                   vms={items}
+                  rowLimit={rowLimit}
                   columns={columns.columns}
                   selection={{
                     chosen: new Set(selected.keys()),

@@ -27,7 +27,9 @@ export function SelectionBar({ selected, filters, isFiltered, total }: Selection
     { query: filters },
     { everyMs: limits.slowRefreshMs, enabled: isFiltered && selected.size > 0 },
   );
-  if (selected.size === 0) return null;
+  // The line is always there, so that the rows do not move when the first one is selected.
+  if (selected.size === 0)
+    return <div className="tl-selection tl-subtle">Select VMs to migrate them or to change their power state.</div>;
   const isKnown = isFiltered && matching.data !== undefined && !matching.isPlaceholderData;
   const shown = new Set<string>(matching.data?.items.map(({ id }) => id));
   const hidden = isKnown ? [...selected.keys()].filter((id) => !shown.has(id)).length : 0;

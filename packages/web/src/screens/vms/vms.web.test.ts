@@ -40,6 +40,10 @@ test("the box in the head selects the page, one more click selects all VMs, and 
 test("selected VMs that a filter hides are counted, and can be deselected", async () => {
   await using open = await stage.openAsAdmin("/vms");
   const { page } = open;
+  const firstRow = await rowOf(page, "app-01").boundingBox();
+  await page.getByLabel("Select app-01").check();
+  expect(await rowOf(page, "app-01").boundingBox()).toEqual(firstRow);
+  await page.getByLabel("Select app-01").uncheck();
   for (const name of ["web-01", "web-02"]) await page.getByLabel(`Select ${name}`, { exact: true }).check();
   await page.getByLabel("Filter by name").fill("web-01");
   await page.getByText("2 VMs selected, 1 hidden by the filter").waitFor();
@@ -79,6 +83,18 @@ test("hundreds of VMs are planned without asking the hosts; the command names a 
   await page.getByRole("button", { name: "Copy as curl" }).waitFor();
   await expectAccessible(page);
   expect(faults).toEqual([]);
+});
+
+test("a new list shows the rows that fit into the window first, and then all", async () => {
+  await using open = await stage.openAsAdmin("/vms?name=vpn", { height: 300 });
+  const { page } = open;
+  const rows = page.locator("tbody tr");
+  await page.evaluate(`globalThis.counts = [];
+    new MutationObserver(([{ target }]) => counts.push(target.rows.length))
+      .observe(document.querySelector("tbody"), { childList: true });`);
+  await page.getByLabel("Filter by name").fill("");
+  await rows.nth(23).waitFor();
+  expect(await page.evaluate("counts")).toEqual([10, 24]);
 });
 
 test("a VM is found by its IP address, MAC address and UUID, and the list shows its address and uptime", async () => {
@@ -124,6 +140,7 @@ test("the menu of a row powers a VM off and on; the menu of a selection powers s
   for (const name of ["cache-01", "cache-02"]) await page.getByLabel(`Select ${name}`).check();
   await page.getByRole("button", { name: "Power", exact: false }).first().click();
   await page.getByRole("menuitem", { name: "Reboot" }).click();
+  await page.getByRole("dialog").getByText("Selected: cache-01, cache-02").waitFor();
   await page.getByRole("dialog").getByRole("button", { name: "Reboot 2 VMs" }).click();
   const progress = page.getByRole("region", { name: "Actions on several VMs" });
   await progress.getByText("Reboot 2 VMs: completed, 2 done").first().waitFor();
