@@ -75,6 +75,8 @@ test("timeout: if the server does not answer within a minute, every screen says 
   await page.reload();
   const missing = await screensWithout(page, "timeout", async (address) => {
     await visit(page, address);
+    // Otherwise the minute would pass while the script of the screen loads.
+    await page.getByRole("heading", { level: 1 }).waitFor();
     const late = page.locator('.tl-screen [data-state="timeout"]').first();
     // On a busy machine, the first minutes may pass before the screen sends its requests.
     for (let minutes = 0; minutes < 10 && !(await late.isVisible()); minutes += 1) {
