@@ -66,7 +66,7 @@ export const serviceOperations = operationsOf({
     path: "/api/v1/settings",
     role: "viewer",
     acts: "no",
-    summary: "Lists the settings of load balancing, high availability and power saving.",
+    summary: "Lists the settings of load balancing, high availability, power saving and storage pools.",
     answers: { 200: configurationSchema },
     errors: [],
   },

@@ -11,7 +11,7 @@ import { runningTasks } from "../tasks/running-tasks.ts";
 import { cursorOf, placeOf } from "../cursors.ts";
 
 /** These groups contain no secrets and no files of the controller, so viewers may read them. */
-const clusterSettings = /^(?:balance|power|failover)\./;
+const clusterSettings = /^(?:balance|power|failover|storage)\./;
 
 export function serviceHandlers(context: HandlerContext): HandlersOf<"service" | "events" | "tasks"> {
   const { about, configuration = [], settings, readiness, metrics, document, hub } = context;
