@@ -52,6 +52,14 @@ describe("runs in which controllers crash while hosts are updated", () => {
     timeoutMs,
   );
 
+  it.each([[1294, "a host in standby is not woken while another one is away"]])(
+    "seed %i: %s",
+    async (known) => {
+      expect((await updateRun(known)).violations).toEqual([]);
+    },
+    timeoutMs,
+  );
+
   it(
     "install and reboot once if the controller crashes before or after either order, or in any phase",
     async () => {

@@ -89,7 +89,8 @@ export async function mayJoin(
     world.inventory.hosts.find((one) => one.name === name)?.domain;
   // Rules that separate VMs by domain count on the other domains.
   if (away.some((one) => domainOf(one) !== domainOf(host))) return false;
-  if (standby.phaseOf(host) === "asleep") return true;
+  // A host could not return to standby while others are away, because the cluster would need it.
+  if (standby.phaseOf(host) === "asleep") return current.every(({ wasAsleep }) => wasAsleep === true);
   // A host accepts VMs for a moment before it returns to standby. These would move twice, and not return.
   if (current.some(({ wasAsleep }) => wasAsleep === true)) return false;
   const guests = away.flatMap((one) => intents.evacuations.get(one)?.vms ?? []);
