@@ -273,10 +273,13 @@ class Run {
       open = await this.#openOnes(store);
     } while (open.length > 0 && this.#clock.nowMs() < untilMs);
     for (const why of open) this.#run.violate(why.startsWith("vm") ? "down" : "unsettled", why);
+    // Hosts that are emptied to sleep move their VMs, too.
+    const moves = await store.journal.pageMoves({ isOver: true, limit: limits.simulatedMoves });
+    const interrupted = moves.filter(({ report }) => report?.outcome !== "completed").map(({ request }) => request.vm);
     for (const { name, id } of this.#cluster.vms) {
       // Definitions that a move leaves behind belong to the record of that move. Older definitions have to be removed
       // manually.
-      if (this.#cluster.hosts.some((host) => host.hasOldDisks(id))) continue;
+      if (interrupted.includes(id) || this.#cluster.hosts.some((host) => host.hasOldDisks(id))) continue;
       if (!this.#restarted.has(name) || this.#stage.moves.some(({ vm }) => vm === name)) continue;
       const defined = this.#cluster.hosts.filter(({ name: host, definitions, descriptions, autostarted }) => {
         const isKept = (descriptions.get(id)?.snapshots.length ?? 0) > 0 && !autostarted.has(id);
