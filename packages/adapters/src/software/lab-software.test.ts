@@ -70,6 +70,11 @@ it.each([
   expect(await installed(host(manager))).toMatchObject({ kind: "failed", why: expect.stringContaining(end) });
 });
 
+it("apt: an installation that finds the lock taken fails with this message", async () => {
+  put("fault", "locked");
+  expect(await installed(host("apt"))).toMatchObject({ kind: "failed", why: expect.stringContaining("get lock") });
+});
+
 it.each(packageManagers)("%s: a lock of another package manager is reported", async (manager) => {
   put("fault", "locked");
   await expect(host(manager).waiting(never)).rejects.toThrow(/lock/i);

@@ -40,10 +40,17 @@ export async function readHealth(
 }
 
 async function linksOf(world: World, host: HostName, signal: AbortSignal): Promise<HostHealth["links"]> {
-  const { bridges } = await networkingOf(world, host, await readFabric(world, signal), signal);
-  return bridges.flatMap(({ name, mtu, uplinks = [] }) =>
-    [{ name, mtu }, ...uplinks].map((link) => ({ name: link.name, mtu: link.mtu ?? null })),
-  );
+  const { bridges, links } = await networkingOf(world, host, await readFabric(world, signal), signal);
+  const devices = links.known ? links.value : [];
+  const uplinks = bridges.flatMap((bridge) => bridge.uplinks ?? []);
+  const members = devices.filter(({ master }) => uplinks.some(({ name }) => name === master));
+  // A bridge without an uplink loses its carrier with its last VM, so only the state of cables counts.
+  const cables = [...uplinks, ...members].map(({ name, mtu }) => ({
+    name,
+    mtu: mtu ?? null,
+    isUp: devices.find((device) => device.name === name)?.isUp,
+  }));
+  return [...bridges.map(({ name, mtu }) => ({ name, mtu: mtu ?? null })), ...cables];
 }
 
 async function stillReached(

@@ -124,6 +124,16 @@ describe("a host fails and stays empty", () => {
     await UpdateStage.play(clusterOf(3), act, { updates: { installMs: 300_000 } });
   });
 
+  it("if the reboot does nothing, and cannot be taken back while it may still reboot", async () => {
+    const act = async (stage: UpdateStage): Promise<void> => {
+      stage.cluster.supply("h1").restart = () => undefined;
+      await stage.begin(["h1", "h2"]);
+      expect(await failureOf(stage)).toContain("has not rebooted");
+      await expect(stage.service.hosts.exitMaintenance(h1, "ann")).rejects.toThrow("may still do so");
+    };
+    await UpdateStage.play(clusterOf(3), act, { updates: { bootMs: 200_000 } });
+  });
+
   it("if it loses power during the installation, and is not installed again", async () => {
     await UpdateStage.play(clusterOf(3), async (stage) => {
       await stage.begin(["h1", "h2"]);

@@ -106,7 +106,10 @@ async function planHost(
     verdicts: (of) => verdictsAfterUpdates(of, host, snapshot(), later),
   });
   const plan = await answerOf(preview, signal);
-  if (typeof plan === "string") return { ...known, problems: [...known.problems, plan] };
+  if (typeof plan === "string") {
+    const why = deadline.aborted ? "its VMs could not be checked in time; repeat the dry run" : plan;
+    return { ...known, problems: [...known.problems, why] };
+  }
   const isShutDown = ({ vm }: { readonly vm: VmId }): boolean => options.shutDown?.includes(vm) === true;
   const leaving = plan.waves.flat().filter((move) => !isShutDown(move));
   const blocked = plan.blocked.filter((vm) => !isShutDown(vm));

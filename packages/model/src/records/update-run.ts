@@ -57,8 +57,10 @@ const health = z.object({
   pools: z.array(z.string()).describe("Active storage pools."),
   networks: z.array(z.string()).describe("Active virtual networks."),
   links: z
-    .array(z.object({ name: z.string(), mtu: z.number().nullable() }))
-    .describe("Bridges and their uplinks. The MTU is null if unknown."),
+    .array(z.object({ name: z.string(), mtu: z.number().nullable(), isUp: z.boolean().optional() }))
+    .describe(
+      "Bridges, their uplinks and the members of bonds. The MTU is null if unknown. `isUp` is absent for bridges.",
+    ),
   vlans: z.array(z.number()).describe("VLANs of other hosts' VMs that reach the host."),
   reboot: z.array(z.string()).describe("Reasons to reboot the host. Empty: none."),
   clockOffsetMs: z.number().optional().describe("Difference to the clock of the controller. Absent: not read."),

@@ -22,9 +22,10 @@ export function healthProblems(
       : [`it has ${after.cpuThreads} CPU threads instead of ${before.cpuThreads}`]),
     ...missing("storage pools", lost(before.pools, after.pools)),
     ...missing("virtual networks", lost(before.networks, after.networks)),
-    ...before.links.flatMap(({ name, mtu }) => {
+    ...before.links.flatMap(({ name, mtu, isUp }) => {
       const now = after.links.find((link) => link.name === name);
       if (now === undefined) return [`the network device ${name} is missing`];
+      if (isUp === true && now.isUp === false) return [`the network device ${name} is down`];
       const isLess = mtu !== null && now.mtu !== null && now.mtu < mtu;
       return isLess ? [`${name} has an MTU of ${now.mtu} instead of ${mtu}`] : [];
     }),

@@ -259,11 +259,11 @@ function whileInstalling(host: UpdatedHost, status: UpdateStatus, { installMs }:
     case "failed":
       return host.isAccepted === true ? installed : failed(host, installation.why, at);
     case "unknown":
-      if (bootId === null || running === null) return late("it does not answer");
-      if (bootId !== host.before?.bootId)
+      if (bootId !== null && bootId !== host.before?.bootId)
         return host.isAccepted === true
           ? installed
           : failed(host, "it restarted during the installation, so packages may be half installed", at);
+      if (bootId === null || running === null) return late("it does not answer");
       return isEmpty(status) ? { host, action: "install" } : rest(inUpdatePhase(host, "emptying", at));
   }
 }

@@ -20,7 +20,7 @@ const health: HostHealth = {
   cpuThreads: 8,
   pools: ["vms"],
   networks: ["default"],
-  links: [{ name: "br0", mtu: 9_000 }],
+  links: [{ name: "br0", mtu: 9_000, isUp: true }],
   vlans: [10, 20],
   reboot: [],
 };
@@ -121,7 +121,7 @@ describe("an update of a host", () => {
   });
 
   it("fails if the host restarts during the installation, and never installs a second time", () => {
-    const { host } = step(inPhase("installing"), { bootId: "b2" });
+    const { host } = step(inPhase("installing"), { bootId: "b2", running: null });
     expect(host).toMatchObject({ phase: "failed", failedIn: "installing" });
     const again = continuedHost(host, at(9));
     expect(step(again, { bootId: "b2" })).toMatchObject({ action: null, host: { phase: "rebooting" } });
@@ -183,6 +183,7 @@ it("a host is worse than before if it lacks a part, or still runs the old kernel
     { networks: [] },
     { links: [] },
     { links: [{ name: "br0", mtu: 1_500 }] },
+    { links: [{ name: "br0", mtu: 9_000, isUp: false }] },
     { vlans: [10] },
     { reboot: ["kernel 1 runs, 2 is installed"] },
   ];
