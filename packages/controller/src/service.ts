@@ -155,6 +155,7 @@ export class Service implements ControlPlane {
     const diskQueue = new DiskMoveQueue({
       ...shared,
       disksChange: async (host, vm, why) => await this.vms.disksChange(host, vm, why),
+      readDefinition: async (host, vm, signal) => await this.vms.readDefinition(host, vm, signal),
     });
     const queue = new MoveQueue({
       ...shared,

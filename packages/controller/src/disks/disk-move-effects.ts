@@ -24,6 +24,8 @@ export interface DiskEffectsOptions {
   readonly snapshot: () => Snapshot;
   /** Prevents that other hosts start the VM from its old image. */
   readonly disksChange: (host: HostName, vm: VmId, why: string) => Promise<void>;
+  /** Lets other hosts start the VM from its new image. */
+  readonly readDefinition: (host: HostName, vm: VmId, signal: AbortSignal) => Promise<void>;
   readonly request: DiskMoveRequest;
   readonly copies: (progress: DiskCopyProgress) => void;
   /** Aborted when the controller stops. `signal` is aborted later, so that a paused guest can be resumed first. */
@@ -123,11 +125,12 @@ export class DiskEffects {
   }
 
   async #prove(): Promise<DiskMoveEvent> {
-    const { request, disksChange, world, leaving } = this.#options;
+    const { request, disksChange, readDefinition, world, leaving } = this.#options;
     const { host, vm, disk, plan } = request;
     if (!this.#isFlushed) await world.clock.sleep(limits.unflushedMs, leaving);
     await disksChange(host, vm, `the VM uses another image of its disk ${disk}`);
-    await this.#leave(plan.from, plan.to.path);
+    // After an error, the VM stays protected from a start elsewhere until the next regular read.
+    await Promise.all([tell(readDefinition(host, vm, this.#deadline())), this.#leave(plan.from, plan.to.path)]);
     return { kind: "proved", sight: await this.#look(), note: null };
   }
 

@@ -93,9 +93,11 @@ describe("if the host fails", () => {
     });
   });
 
-  it("after the switch, the VM starts on another host from its new disk", async () => {
+  it("right after the move, the VM starts on another host from its new disk", async () => {
     await duringMove(async ({ cluster, clock, service, move, usedDisk }) => {
-      await clock.sleep(300_000, never);
+      await clock.sleep(200_000, never);
+      for (let looks = 0; looks < 2_000 && (await service.diskMoves.find(move)).report === null; looks += 1)
+        await clock.sleep(50, never);
       expect((await service.diskMoves.find(move)).report).toMatchObject({ outcome: "completed", uses: moved });
       cluster.turnOff("h1");
       await clock.sleep(180_000, never);

@@ -38,7 +38,7 @@ const limits = {
   settleLookMs: 200,
 } as const;
 
-export interface DiskMoveQueueOptions extends Pick<DiskEffectsOptions, "disksChange"> {
+export interface DiskMoveQueueOptions extends Pick<DiskEffectsOptions, "disksChange" | "readDefinition"> {
   readonly world: World;
   readonly store: Store;
   readonly snapshot: () => Snapshot;

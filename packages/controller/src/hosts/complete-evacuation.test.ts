@@ -82,12 +82,13 @@ test("a local disk is copied with its VM to another host and back if the hosts s
 });
 
 test("a VM that is off moves with its local disk and its snapshots, and comes back", async () => {
-  const vm = { ...usual, name: "vm1", pool: "ssd", isStopped: true, snapshots: 1 };
+  const vm = { ...usual, name: "vm1", pool: "ssd", isStopped: true, snapshots: 1, checkpoints: 1 };
   const cluster = await evacuate({ hosts: { pools: [], localPools: ["ssd"] }, vms: [vm] }, async (_, { vms }) => {
     expect(vms).toMatchObject([{ name: "vm1", state: "moved", target: "h2", isOff: true, attempts: 0 }]);
   });
   expect(cluster.lostDescriptions("vm1")).toEqual([]);
-  expect(cluster.connect("reader").world.inventory.hosts).toHaveLength(2);
+  const { id } = cluster.vm("vm1");
+  expect(cluster.hosts.filter(({ definitions }) => definitions.has(id)).map(({ name }) => name)).toEqual(["h1"]);
 });
 
 test("a VM that cannot move while it runs is shut down on request, and started on another host", async () => {

@@ -49,6 +49,8 @@ export class DefinitionBackup {
   /** Stopped definitions, as `VM HOST`, that are older than the stored one because the VM ran on another host. */
   readonly #outdated = new Set<string>();
   readonly #images = new Map<VmId, string>();
+  /** Last read of each host. Reads run one after the other, so that an old result never replaces a new one. */
+  readonly #reading = new Map<HostName, Promise<void>>();
   #entries: Map<VmId, KeptDefinitionEntry> | undefined;
   #nap = new AbortController();
 
@@ -116,6 +118,13 @@ export class DefinitionBackup {
     this.#wake();
   }
 
+  /** Reads the definition of a running VM without waiting for the next round. */
+  async readNow(vm: VmObservation, signal: AbortSignal): Promise<void> {
+    const images = (await this.#world.hypervisor(vm.host).activeImages(signal)).get(vm.id);
+    if (images !== undefined) this.#images.set(vm.id, images.join("\n"));
+    await this.#readInTurn(vm.host, [vm], signal);
+  }
+
   async round({ hosts, vms }: Pick<Snapshot, "hosts" | "vms">, signal: AbortSignal): Promise<void> {
     const entries = this.#entries ?? (await this.#load());
     const now = this.#world.clock.timestamp();
@@ -148,7 +157,7 @@ export class DefinitionBackup {
       return this.#isDue(id, host, entries.get(id), now);
     });
     const read = async (host: HostName, asked: readonly VmObservation[]): Promise<void> =>
-      await this.#readHost(host, asked, signal);
+      await this.#readInTurn(host, asked, signal);
     await askHosts(due, { hostsAtOnce: limits.definitionHostsAtOnce, clock: this.#world.clock }, read, signal);
     const present = new Set(vms.map(({ id }) => id));
     const gone = [...entries.values()].filter(
@@ -213,6 +222,16 @@ export class DefinitionBackup {
   async #record(vm: VmId, host: HostName, why: string): Promise<void> {
     this.#recorded.add(vm);
     await this.#store.putDiskChange({ vm, host, at: this.#world.clock.timestamp(), why });
+  }
+
+  async #readInTurn(host: HostName, vms: readonly VmObservation[], signal: AbortSignal): Promise<void> {
+    const before = this.#reading.get(host) ?? Promise.resolve();
+    const read = before.then(async () => await this.#readHost(host, vms, signal));
+    this.#reading.set(
+      host,
+      read.catch(() => undefined),
+    );
+    await read;
   }
 
   async #readHost(host: HostName, vms: readonly VmObservation[], signal: AbortSignal): Promise<void> {

@@ -107,6 +107,13 @@ export class VmController implements VmPlane {
     await this.#definitions.heard(host, { kind: "disks-changed", vm, why });
   }
 
+  /** Stores the definition of a running VM, so that another host can start it if its host fails now. */
+  async readDefinition(host: HostName, vm: VmId, signal: AbortSignal): Promise<void> {
+    const copy = this.#options.snapshot().vms.find((one) => one.id === vm && one.host === host);
+    if (copy !== undefined && !copy.isLastSeen && copy.power !== "shutoff")
+      await this.#definitions.readNow(copy, signal);
+  }
+
   hostCameBack(): void {
     this.#definitions.hostCameBack();
   }
