@@ -114,23 +114,19 @@ export class ServiceProcess {
     return this.#movingMs;
   }
 
-  async clientGapsMs(): Promise<readonly number[]> {
-    const { items } = await this.#client.call("moves.list", { query: { isOver: true } }, callOptions());
-    return items.flatMap(({ report }) => report?.measured?.clientGapMs ?? []);
+  async endedMoves(): Promise<AnswerOf<"moves.list">["items"]> {
+    return (await this.#client.call("moves.list", { query: { isOver: true } }, callOptions())).items;
   }
 
-  /** Updates all hosts, and waits until the run ends or needs an operator. */
-  async updateHosts(log: (text: string) => void, signal: AbortSignal): Promise<UpdateRun> {
+  /** Begins the update of all hosts. @returns the ID of the run. */
+  async updateHosts(): Promise<string> {
     const begun = await this.#client.call("updates.create", { body: {} }, callOptions());
     if (!("id" in begun)) throw new TypeError("the service returned a plan instead of an update run");
-    for (let shown = ""; ;) {
-      const run = await this.#client.call("updates.show", { params: { id: begun.id } }, callOptions());
-      const text = `${run.state}: ${run.hosts.map(({ host, phase }) => `${host} ${phase}`).join(", ")}`;
-      if (text !== shown) log(text);
-      if (run.state !== "running") return run;
-      shown = text;
-      await pause(updatePauseMs, undefined, { signal });
-    }
+    return begun.id;
+  }
+
+  async updateRun(id: string): Promise<UpdateRun> {
+    return await this.#client.call("updates.show", { params: { id } }, callOptions());
   }
 
   async network(): Promise<AnswerOf<"fabric.show">> {
@@ -229,5 +225,4 @@ async function waitForAddress(child: ChildProcess, path: string, errors: () => s
 
 const ends = new Set(["completed", "failed", "cancelled", "refused", "unsettled"]);
 const readyPauseMs = 100;
-const updatePauseMs = 1_000;
 const callOptions = (): { readonly signal: AbortSignal } => ({ signal: AbortSignal.timeout(limits.commandMs) });
