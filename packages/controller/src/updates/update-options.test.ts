@@ -39,6 +39,14 @@ it("the dry run and the run leave out the same hosts, and send no command to a h
   );
 });
 
+it("a dry run that runs out of time says so, instead of blocking VMs for the interrupted checks", async () => {
+  await UpdateStage.play(clusterOf(3), async ({ cluster, service }) => {
+    cluster.hooks.onCall = ({ name }) => (name === "software" ? undefined : { delayMs: 7_000 });
+    const { hosts } = await service.updates.preview({ hosts: [hostName("h1")], options }, never);
+    expect(hosts[0]?.problems).toEqual([expect.stringContaining("repeat the dry run")]);
+  });
+});
+
 it("no host begins during a new critical alarm until an operator acknowledges it", async () => {
   await UpdateStage.play(clusterOf(3), async (stage) => {
     await stage.begin(["h1", "h2"]);

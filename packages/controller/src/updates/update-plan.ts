@@ -106,8 +106,10 @@ async function planHost(
     verdicts: (of) => verdictsAfterUpdates(of, host, snapshot(), later),
   });
   const plan = await answerOf(preview, signal);
-  if (typeof plan === "string") {
-    const why = deadline.aborted ? "its VMs could not be checked in time; repeat the dry run" : plan;
+  // Checks that the deadline has interrupted may block VMs for wrong reasons.
+  if (typeof plan === "string" || deadline.aborted) {
+    const isLate = typeof plan !== "string" || deadline.aborted;
+    const why = isLate ? "its VMs could not be checked in time; repeat the dry run" : plan;
     return { ...known, problems: [...known.problems, why] };
   }
   const isShutDown = ({ vm }: { readonly vm: VmId }): boolean => options.shutDown?.includes(vm) === true;
