@@ -52,7 +52,10 @@ describe("runs in which controllers crash while hosts are updated", () => {
     timeoutMs,
   );
 
-  it.each([[1294, "a host in standby is not woken while another one is away"]])(
+  it.each([
+    [930, "a VM that could not start while another host was silent starts after the pause"],
+    [1294, "a host in standby is not woken while another one is away"],
+  ])(
     "seed %i: %s",
     async (known) => {
       expect((await updateRun(known)).violations).toEqual([]);

@@ -352,9 +352,12 @@ function whileReturning(host: UpdatedHost, status: UpdateStatus, options: Option
     return hook?.kind === "passed" ? { host, action: "open" } : rest({ ...host, why: hook?.why ?? host.why });
   }
   if ((host.shutDown ?? []).length > 0) {
-    if ((host.startsFailed ?? 0) < limits.startAttempts) return { host, action: "start-vms" };
+    const { startsFailed = 0 } = host;
     const why = host.why ?? "not all VMs that were shut down have started again";
-    return paused({ ...host, shutDown: [], remarks: [...(host.remarks ?? []), why] }, why);
+    // An operator may remove the cause during the pause, so the attempts are repeated once afterwards.
+    if (startsFailed === limits.startAttempts) return paused({ ...host, startsFailed: startsFailed + 1 }, why);
+    if (startsFailed <= 2 * limits.startAttempts) return { host, action: "start-vms" };
+    return rest({ ...host, shutDown: [], remarks: [...(host.remarks ?? []), why] });
   }
   // No VM was on a host in standby.
   if (host.wasAsleep === true)
