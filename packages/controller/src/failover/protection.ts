@@ -45,7 +45,7 @@ function whyInvalid(lease: HostLease, leases: readonly HostLease[]): string | un
   if (lease.releasedAt !== undefined) return "its lease is released, because shared storage has failed";
   if (lease.problem !== null) {
     const twin = leases.find(({ host, number }) => host !== lease.host && number === lease.number);
-    if (twin === undefined) return lease.problem;
+    if (twin === undefined || lease.generation > 0) return lease.problem;
     return `${twin.host} has the same host number ${lease.number}. Run: trunkline ha prepare ${lease.host}`;
   }
   const hasWitness = leases.some(({ host, generation }) => host !== lease.host && generation > 0);
