@@ -78,19 +78,21 @@ export class GanetiTable implements ScoreTable {
     if ((this.#freeVcpus[target] ?? 0) < this.#weight(vm, 1)) return Infinity;
     const leavesOffline = this.#isOffline[source] === 1;
     let score = (this.#onOffline - Number(leavesOffline)) * offlineWeight;
-    for (let term = 0; term < terms; term += 1) {
-      const weight = this.#weight(vm, term);
-      const added = weight * this.#scale(target, term);
-      const targetValue = this.#value(target, term);
-      let total = (this.#sums[term] ?? 0) + added;
-      let squares = (this.#squares[term] ?? 0) + added * (added + 2 * targetValue);
-      if (!leavesOffline) {
-        const taken = weight * this.#scale(source, term);
-        total -= taken;
-        squares += taken * (taken - 2 * this.#value(source, term));
-      }
-      score += this.#deviation(total, squares);
-    }
+    for (let term = 0; term < terms; term += 1)
+      score += this.#deviationAfter(term, this.#weight(vm, term), source, target);
+    return score;
+  }
+
+  scoreAfterSwap(vm: number, other: number): number {
+    const [source, target] = [this.hostOf(vm), this.hostOf(other)];
+    if (this.#isOffline[source] === 1 || this.#isOffline[target] === 1) return Infinity;
+    const memory = this.#weight(vm, 0) - this.#weight(other, 0);
+    const vcpus = this.#weight(vm, 1) - this.#weight(other, 1);
+    if ((this.#freeMiB[target] ?? 0) + memory <= 0 || (this.#freeMiB[source] ?? 0) - memory <= 0) return Infinity;
+    if ((this.#freeVcpus[target] ?? 0) < vcpus || (this.#freeVcpus[source] ?? 0) < -vcpus) return Infinity;
+    let score = this.#onOffline * offlineWeight;
+    for (let term = 0; term < terms; term += 1)
+      score += this.#deviationAfter(term, this.#weight(vm, term) - this.#weight(other, term), source, target);
     return score;
   }
 
@@ -114,6 +116,14 @@ export class GanetiTable implements ScoreTable {
     this.#hosts[vm] = host;
     // Recalculates the sums, so that rounding errors do not accumulate.
     this.#sumUp();
+  }
+
+  /** Deviation of a term after `weight` has moved from the source to the target. */
+  #deviationAfter(term: number, weight: number, source: number, target: number): number {
+    const added = weight * this.#scale(target, term);
+    const taken = this.#isOffline[source] === 1 ? 0 : weight * this.#scale(source, term);
+    const squares = added * (added + 2 * this.#value(target, term)) + taken * (taken - 2 * this.#value(source, term));
+    return this.#deviation((this.#sums[term] ?? 0) + added - taken, (this.#squares[term] ?? 0) + squares);
   }
 
   #deviation(total: number, squares: number): number {

@@ -167,7 +167,7 @@ function resultOf(compared: readonly Compared[]): BenchResult {
         "score, ours/hbal, worst row",
         Math.max(...against.map(({ peer, ours }) => ours.score / peer.score)),
         "",
-        1.01,
+        1 + rounding,
       ),
       atMost(
         "moves more than hbal's, worst row",

@@ -23,6 +23,13 @@ describe("plan of moves", () => {
     expect(planned(loads, { minGain: best + 1 }).steps).toEqual([]);
   });
 
+  it("finds better moves than the best ones in turn, if their number is limited", () => {
+    // The best move and then the next best one reach 350.
+    const loads = { capacities: [40, 40, 40], sizes: [8, 4, 5, 6, 9], hosts: [0, 0, 1, 0, 1] };
+    const { steps, scoreAfter } = planned(loads, { maxMoves: 2 });
+    expect([steps.length, scoreAfter]).toEqual([2, 346]);
+  });
+
   it("ends when its evaluations are used up", () => {
     const loads = { capacities: [40, 40, 40], sizes: [5, 4, 3, 2, 1], hosts: [0, 0, 0, 0, 0] };
     expect(planned(loads, { evaluations: 1 }).steps).toEqual([]);

@@ -1,6 +1,6 @@
 /**
  * Searches for a better placement. Repeats the move that helps most, then tries pairs of moves that help only together.
- * In small clusters it also perturbs the placement: it puts a VM on a random host and lets the others adapt. Changes
+ * If the number of moves is limited, it replaces moves by better ones. In small clusters it also perturbs the placement: it puts a VM on a random host and lets the others adapt. Changes
  * that gain too little for their number of moves are reverted. Pure, and the same for the same input.
  */
 import { limits } from "../limits.ts";
@@ -28,6 +28,7 @@ export function* improveByGain(table: ScoreTable, goals: SearchGoals): Generator
   const search = new Search(table, goals);
   for (const [index, minGain] of minGains.entries()) {
     search.descendTo(minGain, index === surely);
+    if (index === surely) search.revise();
     if (index === surely && table.vmCount * table.hostCount <= limits.perturbedClusterSize) search.perturb();
     yield placementOf(table);
   }
@@ -77,6 +78,50 @@ class Search {
       this.#moves.evaluateAll();
       if ((this.#moves.best()?.gain ?? 0) < this.#minGain && !this.#takePair()) return;
     }
+  }
+
+  /** Improves the placement without more moves. A move that was the best at its time may help little after later ones. */
+  revise(): void {
+    this.#exchangeAll();
+    if (this.#swapTargets()) this.#descend();
+  }
+
+  /** Takes each move back and makes the best other one, if all allowed moves are used. */
+  #exchangeAll(): void {
+    for (let pass = 0; pass < maxExchangePasses && this.#moved.size >= this.#maxMoves; pass += 1) {
+      this.#moves.evaluate();
+      const before = this.#table.score();
+      for (const vm of Array.from(this.#moved)) if (this.#moved.has(vm) && !this.#isOver) this.#exchange(vm);
+      if (before - this.#table.score() <= minDifference) return;
+    }
+  }
+
+  #exchange(vm: number): void {
+    const [before, origin] = [this.#table.score(), this.#origins[vm] ?? 0];
+    if (this.#table.scoreAfter(vm, origin) === Infinity) return;
+    this.#undo = [];
+    this.#place(vm, origin);
+    this.#takeBest();
+    if (before - this.#table.score() > minDifference) return;
+    for (const { vm: moved, host } of this.#undo.toReversed())
+      if (this.#table.hostOf(moved) !== host) this.#place(moved, host);
+  }
+
+  /** Lets pairs of moved VMs swap their targets. @returns false if no swap gains enough. */
+  #swapTargets(): boolean {
+    const table = this.#table;
+    const moved = Array.from(this.#moved);
+    if (table.scoreAfterSwap === undefined || moved.length > maxSwappedVms) return false;
+    const before = table.score();
+    for (const [index, vm] of moved.entries())
+      for (const other of moved.slice(index + 1)) {
+        const [host, otherHost] = [table.hostOf(vm), table.hostOf(other)];
+        if (host === otherHost || !this.#moved.has(vm) || !this.#moved.has(other)) continue;
+        if (table.score() - table.scoreAfterSwap(vm, other) < this.#minGain) continue;
+        this.#place(vm, otherHost);
+        this.#place(other, host);
+      }
+    return table.score() < before;
   }
 
   perturb(): void {
@@ -191,6 +236,9 @@ const noMove = { vm: 0, target: 0, gain: -Infinity } as const;
 /** Smaller differences are rounding errors, and could make the search endless. */
 const minDifference = 1e-9;
 
+const maxExchangePasses = 3;
+/** The number of pairs grows with the square. */
+const maxSwappedVms = 400;
 const pairSearches = 2;
 const movesPerPerturbation = 3;
 const maxVmsMakingRoom = 5;
