@@ -9,6 +9,8 @@ export interface SyntheticHost {
 }
 
 export interface SyntheticVm {
+  /** Absent: the position in the list. */
+  readonly index?: number;
   readonly vcpus: number;
   readonly memoryMiB: number;
   readonly threads: number;
@@ -29,7 +31,7 @@ export function snapshotOf(hosts: readonly SyntheticHost[], vms: readonly Synthe
     sequence: 1,
     takenAt,
     hosts: hosts.map((host, index) => observed(host, index, usedThreads[index] ?? 0, usedMiB[index] ?? 0, takenAt)),
-    vms: vms.map((vm, index) => running(vm, index, takenAt)),
+    vms: vms.map((vm, index) => running(vm, vm.index ?? index, takenAt)),
     inventory: { hosts: [], switches: [], links: [], probes: [], services: [] },
     automation: { paused: false },
     rules: [],

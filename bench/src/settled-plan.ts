@@ -9,13 +9,23 @@ export interface SettledPlan {
 }
 
 export function settledPlan(input: Omit<BalanceInput, "verdicts">): SettledPlan {
+  const { search, rounds } = settledSearch(input);
+  return { plan: search.plan(), rounds };
+}
+
+/** Saves the explanations of a plan if the search has no move to ask about. */
+export function settledMoves(input: Omit<BalanceInput, "verdicts">): BalancePlan["moves"] {
+  const { search, rounds } = settledSearch(input);
+  return rounds === 1 ? [] : search.plan().moves;
+}
+
+function settledSearch(input: Omit<BalanceInput, "verdicts">) {
   const verdicts = new KnownVerdicts();
-  const known = { ...input, verdicts };
   let rounds = 1;
-  let search = balanceSearch(known);
+  let search = balanceSearch({ ...input, verdicts });
   for (; search.questions.length > 0; search = search.again(), rounds += 1)
     for (const { vm, target } of search.questions) verdicts.add(vm.id, target, passing(vm.memoryMiB));
-  return { plan: search.plan(), rounds };
+  return { search, rounds };
 }
 
 const passing = (memoryMiB: number) => ({

@@ -8,7 +8,7 @@ import type { PoweredHost } from "@trunkline/scheduler";
 import type { HostName, Snapshot } from "@trunkline/model";
 import { SeededRandom } from "@trunkline/simulator";
 import { syntheticSnapshot } from "../drs-scale/synthetic-snapshot.ts";
-import { provenHost } from "./cluster.ts";
+import { provenHost } from "./power-manager.ts";
 
 export interface Decided {
   readonly leastS: number;

@@ -1,9 +1,11 @@
 import { readConfig } from "@trunkline/config";
-import { DemandHistory } from "@trunkline/scheduler";
+import { controllerLimits } from "@trunkline/controller";
+import { DemandHistory, wattsOf } from "@trunkline/scheduler";
 import { SeededRandom } from "@trunkline/simulator";
 import { serveOneTask } from "../child-task.ts";
-import { PowerManagedCluster } from "./cluster.ts";
+import { DayWorld } from "../drs-day/world.ts";
 import { joulesPerKwh, leastKwh } from "./optimum.ts";
+import { PowerManager } from "./power-manager.ts";
 import { WeekWorkload, dayMinutes } from "./workload.ts";
 
 export interface Order {
@@ -40,26 +42,43 @@ function simulateWeek({ hosts, days, seed, hasSpikes, sleeps }: Order): WeekResu
     demand.add(firstMs + minute * 60_000, workload.sum);
   }
   const settings = sleeps ? power : undefined;
-  const cluster = new PowerManagedCluster(machines, workload.vms, first, { settings, figures: power, demand });
+  const world = new DayWorld(machines, workload.vms, first);
+  const { emptiedAtOnce } = controllerLimits;
+  const manager = new PowerManager(world, {
+    settings,
+    hosts: machines.map(() => ({ figures: power })),
+    demand,
+    emptiedAtOnce,
+  });
   const demandPerMinute: number[] = [];
+  let [usedJ, awakeMinutes] = [0, 0];
   for (let minute = 0; minute < days * dayMinutes; minute += 1) {
     workload.advance();
     demandPerMinute.push(workload.sum);
-    cluster.pass(workload.demand, minute);
+    world.pass(workload.demand);
+    const observed = world.observed();
+    for (const [index, { figures }] of observed.hosts.entries()) {
+      const phase = manager.phaseOf(index);
+      const busyRatio = phase === "waking" ? 1 : (figures?.cpuUsedRatio ?? 0);
+      usedJ += 60 * (phase === "asleep" ? power.asleepWatts : wattsOf(power, busyRatio));
+      if (phase !== "asleep") awakeMinutes += 1;
+    }
+    manager.manage(observed);
+    if (minute % balanceMinutes === 0) manager.balance(observed);
   }
   const usedMiB = workload.vms.reduce((sum, { memoryMiB }) => sum + memoryMiB, 0);
   const fleet = { hosts, ...host, usedMiB, failoverHosts: power.failoverHosts, figures: power };
-  const { totals } = cluster.world;
+  const { totals } = world;
   return {
-    kwh: cluster.usedJ / joulesPerKwh,
+    kwh: usedJ / joulesPerKwh,
     leastKwh: leastKwh(demandPerMinute, fleet),
     leastWithoutReserveKwh: leastKwh(demandPerMinute, { ...fleet, failoverHosts: 0 }),
     unmetPercent: (100 * totals.unmetThreadS) / totals.askedThreadS,
-    awakeHosts: cluster.awakeMinutes / demandPerMinute.length,
-    wakesPerHost: cluster.wakes.reduce((sum, count) => sum + count, 0) / hosts,
-    mostWakes: Math.max(...cluster.wakes),
+    awakeHosts: awakeMinutes / demandPerMinute.length,
+    wakesPerHost: manager.wakes.reduce((sum, count) => sum + count, 0) / hosts,
+    mostWakes: Math.max(...manager.wakes),
     movesPerDay: totals.moves / days,
-    planMs: cluster.planMs / Math.max(1, cluster.plans),
+    planMs: manager.planMs / Math.max(1, manager.plans),
   };
 }
 
@@ -67,3 +86,5 @@ const host = { threads: 48, memoryMiB: 589_824 } as const;
 const vmsPerHost = 22;
 const watchedDays = 14;
 const firstMs = 1_800_000_000_000;
+/** Planning is expensive, so the simulation runs it less often than the controller (once per minute). */
+const balanceMinutes = 5;

@@ -1,4 +1,5 @@
 /** A simple balancer: moves the best VM from the busiest to the least busy host until all hosts have a similar load. */
+import type { Snapshot } from "@trunkline/model";
 import { indexOfHost, indexOfVm } from "../cluster-snapshot.ts";
 import type { Policy, PolicyInput } from "./policy.ts";
 import type { Move } from "./world.ts";
@@ -19,6 +20,7 @@ interface Candidate {
 
 export class GreedyPolicy implements Policy {
   readonly name = "greedy";
+  readonly reads = "use";
   readonly everyMinutes: number;
   readonly #maxMoves: number;
 
@@ -27,22 +29,24 @@ export class GreedyPolicy implements Policy {
     this.#maxMoves = maxMoves;
   }
 
-  plan({ snapshot: { hosts, vms } }: PolicyInput): readonly Move[] {
-    const sides = hosts.map(({ name, figures }): Side => ({
-      host: indexOfHost(name),
-      capacity: figures?.cpuThreads ?? 1,
-      threads: (figures?.cpuUsedRatio ?? 0) * (figures?.cpuThreads ?? 1),
-      freeMiB: figures?.memoryFreeMiB ?? 0,
-    }));
-    const candidates = vms.map(({ id, host, vcpus, cpuUsedRatio, memoryMiB }): Candidate => ({
+  plan({ snapshot }: PolicyInput): readonly Move[] {
+    const candidates = snapshot.vms.map(({ id, host, vcpus, cpuUsedRatio, memoryMiB }): Candidate => ({
       vm: indexOfVm(id),
       host: indexOfHost(host),
       threads: vcpus * (cpuUsedRatio ?? 0),
       memoryMiB,
     }));
-    return balancingMoves(sides, candidates, this.#maxMoves);
+    return balancingMoves(sidesOf(snapshot), candidates, this.#maxMoves);
   }
 }
+
+export const sidesOf = ({ hosts }: Snapshot): readonly Side[] =>
+  hosts.map(({ name, figures }) => ({
+    host: indexOfHost(name),
+    capacity: figures?.cpuThreads ?? 1,
+    threads: (figures?.cpuUsedRatio ?? 0) * (figures?.cpuThreads ?? 1),
+    freeMiB: figures?.memoryFreeMiB ?? 0,
+  }));
 
 /** Changes its arguments. */
 function balancingMoves(sides: readonly Side[], candidates: readonly Candidate[], maxMoves: number): readonly Move[] {

@@ -13,6 +13,7 @@ import type { Move } from "./world.ts";
 
 export class HbalPolicy implements Policy {
   readonly name = "hbal's policy";
+  readonly reads = "use";
   readonly everyMinutes: number;
   readonly #maxMoves: number;
 

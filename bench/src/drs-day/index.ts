@@ -1,38 +1,32 @@
 /**
  * Simulates one week of the same demand with different balancing policies. Compares unmet demand and the number of
- * moves. All policies use the same smoothed measurements and the same limits for moves per plan and per host.
+ * moves. All policies use the same smoothing and the same limits for moves per plan and per host. A full host hides the
+ * demand of its VMs from policies that read only the used CPU time.
  */
 import { readConfig } from "@trunkline/config";
-import { LoadHistory } from "@trunkline/scheduler";
 import { TrunklineError } from "@trunkline/model";
-import { SeededRandom } from "@trunkline/simulator";
+import type { LoadHistory as StoredLoads } from "@trunkline/ports";
+import { openStore } from "@trunkline/store";
+import { SeededRandom, VirtualClock } from "@trunkline/simulator";
 import { atMost } from "../bench-result.ts";
 import type { Bar, BenchOptions, BenchResult } from "../bench-result.ts";
-import { vmNumber } from "../cluster-snapshot.ts";
 import { numberOf } from "../number-of.ts";
 import { tableOf } from "../table.ts";
 import { GreedyPolicy } from "./greedy.ts";
 import { HbalPolicy } from "./hbal-policy.ts";
 import { OurPolicy } from "./our-policy.ts";
+import { PolicyRun } from "./policy-run.ts";
+import { ProxLbPolicy } from "./proxlb-policy.ts";
 import type { Policy } from "./policy.ts";
 import { Workload, dayMinutes } from "./workload.ts";
 import type { VmSize } from "./workload.ts";
 import { DayWorld } from "./world.ts";
 import type { HostSize } from "./world.ts";
-import { controllerLimits } from "@trunkline/controller";
 
 export const description =
   "a simulated week with daily load and bursts: unmet demand and moves, compared with other policies";
 
-const { watchMs, maxMoves } = readConfig().balance;
-
-interface Run {
-  readonly policy: Policy | undefined;
-  readonly world: DayWorld;
-  readonly history: LoadHistory;
-  plans: number;
-  cpuMs: number;
-}
+const { maxMoves } = readConfig().balance;
 
 export async function run({ quick, args, log, signal }: BenchOptions): Promise<BenchResult> {
   const size = quick ? quickSize : weekSize;
@@ -42,21 +36,16 @@ export async function run({ quick, args, log, signal }: BenchOptions): Promise<B
   const host = { ...usualHost, threads: numberOf(args, "threads") ?? usualHost.threads };
   const hosts = Array.from({ length: size.hosts }, () => host);
   const first = firstPlacement(hosts, workload.vms);
-  const runs = policies(args).map((policy): Run => {
-    const world = new DayWorld(hosts, workload.vms, first);
-    return { policy, world, history: new LoadHistory(watchMs), plans: 0, cpuMs: 0 };
-  });
-  for (let minute = 0; minute < days * dayMinutes; minute += 1) {
-    workload.advance();
-    for (const each of runs) {
-      each.world.pass(workload.demand);
-      if (each.policy !== undefined) decide(each, each.policy, minute);
-    }
-    if (minute % abortCheckMinutes !== 0) continue;
-    if (minute % dayMinutes === dayMinutes - abortCheckMinutes) log(`day ${Math.ceil(minute / dayMinutes)} of ${days}`);
-    // The simulation is synchronous, so abort events are only processed here.
-    await new Promise((resolve) => setImmediate(resolve));
-    signal.throwIfAborted();
+  const store = await openStore({ path: ":memory:", clock: new VirtualClock() });
+  const runOf = (policy: Policy | undefined, loads?: StoredLoads): PolicyRun =>
+    new PolicyRun(new DayWorld(hosts, workload.vms, first), policy, loads);
+  const theirMinutes = numberOf(args, "interval") ?? peerMinutes;
+  const peers = [GreedyPolicy, HbalPolicy, ProxLbPolicy].map((Peer) => runOf(new Peer(theirMinutes, maxMoves)));
+  const runs = [runOf(undefined), ...peers, runOf(new OurPolicy("use")), runOf(new OurPolicy("demand"), store.loads)];
+  try {
+    await play(runs, workload, days, { log, signal });
+  } finally {
+    await store.close();
   }
   return resultOf(
     runs.map((each) => summaryOf(each, days)),
@@ -65,25 +54,21 @@ export async function run({ quick, args, log, signal }: BenchOptions): Promise<B
   );
 }
 
-function policies(args: BenchOptions["args"]): readonly (Policy | undefined)[] {
-  const theirMinutes = numberOf(args, "interval") ?? peerMinutes;
-  return [undefined, new GreedyPolicy(theirMinutes, maxMoves), new HbalPolicy(theirMinutes, maxMoves), new OurPolicy()];
-}
-
-function decide(each: Run, policy: Policy, minute: number): void {
-  const { world, history } = each;
-  const observed = world.observed();
-  history.add(observed);
-  if (world.isMoving || minute % policy.everyMinutes !== 0) return;
-  const resting = new Map(history.young(observed, watchMs));
-  for (const { vm } of world.departedWithin(restMinutes)) resting.set(vmNumber(vm), "it was moved a moment ago");
-  const departures = world.departedWithin(returnMinutes);
-  const before = process.cpuUsage();
-  const moves = policy.plan({ snapshot: history.smooth(observed), resting, departures });
-  const { user, system } = process.cpuUsage(before);
-  each.plans += 1;
-  each.cpuMs += (user + system) / 1_000;
-  world.request(moves);
+async function play(
+  runs: readonly PolicyRun[],
+  workload: Workload,
+  days: number,
+  { log, signal }: Pick<BenchOptions, "log" | "signal">,
+): Promise<void> {
+  for (let minute = 0; minute < days * dayMinutes; minute += 1) {
+    workload.advance();
+    for (const each of runs) await each.pass(workload.demand, minute);
+    if (minute % abortCheckMinutes !== 0) continue;
+    if (minute % dayMinutes === dayMinutes - abortCheckMinutes) log(`day ${Math.ceil(minute / dayMinutes)} of ${days}`);
+    // The simulation is synchronous, so abort events are only processed here.
+    await new Promise((resolve) => setImmediate(resolve));
+    signal.throwIfAborted();
+  }
 }
 
 /** The initial placement spreads vCPUs evenly, because the load of the VMs is still unknown. */
@@ -117,7 +102,7 @@ interface Summary {
   readonly excessThreadHours: number;
 }
 
-function summaryOf({ policy, world, plans, cpuMs }: Run, days: number): Summary {
+function summaryOf({ policy, world, plans, cpuMs }: PolicyRun, days: number): Summary {
   const { totals } = world;
   const threads = world.hosts.reduce((sum, host) => sum + host.threads, 0);
   const perMove = (count: number): number => (100 * count) / Math.max(1, totals.moves);
@@ -144,8 +129,9 @@ function resultOf(
   { threads, ...size }: Size & { readonly threads: number },
   days: number,
 ): BenchResult {
-  const [none, greedy, hbal, ours] = summaries;
-  if (none === undefined || greedy === undefined || hbal === undefined || ours === undefined)
+  const [none, ...peers] = summaries.slice(0, -2);
+  const [byUse, ours] = summaries.slice(-2);
+  if (none === undefined || byUse === undefined || ours === undefined)
     throw new TrunklineError("internal.defect", "a policy is missing");
   const heads = ["policy", "unmet thread h", "% of demand", "moves/day", "GiB/day", "flaps", "% of moves"];
   const more = ["again in 1 h %", "moves' thread h", "mean score", "dropped", "CPU ms/plan"];
@@ -167,10 +153,12 @@ function resultOf(
   return {
     figures: { size, threads, days, summaries },
     bars: [
-      ...[none, greedy, hbal].map((other) =>
+      ...[none, ...peers].map((other) =>
         below(`unmet demand, ours/${other.name}`, ratio(ours.unmetThreadHours, other.unmetThreadHours)),
       ),
-      ...[greedy, hbal].map((other) => below(`moves, ours/${other.name}`, ratio(ours.movesPerDay, other.movesPerDay))),
+      ...peers.map((other) => below(`moves, ours/${other.name}`, ratio(ours.movesPerDay, other.movesPerDay))),
+      atMost(`unmet demand, ours/${byUse.name}`, ratio(ours.unmetThreadHours, byUse.unmetThreadHours), "", 0.5),
+      atMost(`moves, ours/${byUse.name}`, ratio(ours.movesPerDay, byUse.movesPerDay), "", 1),
       atMost("flaps of ours", ours.flapPercent, "% of moves", 0.1),
     ],
     table: [
@@ -194,6 +182,4 @@ const quickSize: Size = { hosts: 10, vms: 150, days: 1 };
 const usualHost: HostSize = { threads: 40, memoryMiB: 393_216 };
 /** The interval of DRS for most of its history. hbal has no schedule and rarely runs more often. */
 const peerMinutes = 5;
-const restMinutes = controllerLimits.balanceRestMs / 60_000;
-const returnMinutes = controllerLimits.balanceReturnMs / 60_000;
 const abortCheckMinutes = 60;

@@ -3,16 +3,25 @@
  * that they left recently, and all checks pass.
  */
 import { readConfig } from "@trunkline/config";
+import { controllerLimits } from "@trunkline/controller";
+import type { Snapshot } from "@trunkline/model";
+import type { LoadHistory } from "@trunkline/scheduler";
 import { indexOfHost, indexOfVm, hostNumber, vmNumber } from "../cluster-snapshot.ts";
-import { settledPlan } from "../settled-plan.ts";
+import { settledMoves } from "../settled-plan.ts";
 import type { Policy, PolicyInput } from "./policy.ts";
-import type { Move } from "./world.ts";
+import type { Departure, Move } from "./world.ts";
 
 const { threshold, intervalMs, watchMs, maxMoves } = readConfig().balance;
 
 export class OurPolicy implements Policy {
-  readonly name = `ours, threshold ${threshold}`;
+  readonly name: string;
   readonly everyMinutes = intervalMs / 60_000;
+  readonly reads: Policy["reads"];
+
+  constructor(reads: Policy["reads"]) {
+    this.name = reads === "use" ? "ours by use alone" : `ours, threshold ${threshold}`;
+    this.reads = reads;
+  }
 
   plan({ snapshot, resting, departures }: PolicyInput): readonly Move[] {
     const leftHosts = new Map(
@@ -22,10 +31,24 @@ export class OurPolicy implements Policy {
       ]),
     );
     const spec = { threshold, maxMoves, horizonMs: watchMs };
-    const { moves } = settledPlan({ ...spec, snapshot, resting, leftHosts, arrivals: [] }).plan;
+    const moves = settledMoves({ ...spec, snapshot, resting, leftHosts, arrivals: [] });
     // Skips temporary moves to intermediate hosts. In the controller, the batch plans them by itself.
     return moves
       .filter(({ isTemporary }) => !isTemporary)
       .map(({ vm, target }) => ({ vm: indexOfVm(vm), target: indexOfHost(target) }));
   }
+}
+
+export interface MovingCluster {
+  readonly isMoving: boolean;
+  request(moves: readonly Move[]): void;
+  departedWithin(minutes: number): readonly Departure[];
+}
+
+export function policyInput(observed: Snapshot, history: LoadHistory, cluster: MovingCluster): PolicyInput {
+  const resting = new Map(history.young(observed, watchMs));
+  for (const { vm } of cluster.departedWithin(controllerLimits.balanceRestMs / 60_000))
+    resting.set(vmNumber(vm), "it was moved a moment ago");
+  const departures = cluster.departedWithin(controllerLimits.balanceReturnMs / 60_000);
+  return { snapshot: history.smooth(observed), resting, departures };
 }

@@ -1,10 +1,11 @@
 /** A balancing policy. It is only called while none of its moves is running. */
 import type { Snapshot, VmId } from "@trunkline/model";
-import type { Departure, Move } from "./world.ts";
+import type { Departure, Move, Reading } from "./world.ts";
 
 export interface Policy {
   readonly name: string;
   readonly everyMinutes: number;
+  readonly reads: Reading;
   plan(input: PolicyInput): readonly Move[];
 }
 

@@ -1,6 +1,6 @@
 /**
  * Simulates one cluster with one policy in steps of one minute. An overloaded host divides its CPU time between its VMs
- * in proportion to their demand, and policies only observe the received CPU time. A move uses memory and CPU time on
+ * in proportion to their demand. A move uses memory and CPU time on
  * both hosts until it ends. The number of concurrent moves per host is limited like in the controller.
  */
 import type { Snapshot } from "@trunkline/model";
@@ -13,6 +13,9 @@ export interface HostSize {
   readonly threads: number;
   readonly memoryMiB: number;
 }
+
+/** `use`: the CPU time that VMs received. `demand`: also the time in which they waited. */
+export type Reading = "use" | "demand";
 
 export interface Move {
   readonly vm: number;
@@ -103,12 +106,12 @@ export class DayWorld {
     this.#minute += 1;
   }
 
-  observed(): Snapshot {
+  observed(reads: Reading = "demand"): Snapshot {
     const hosts = this.hosts.map((host, index) => ({ ...host, ownThreads: this.#moveLoad[index] ?? 0 }));
     const vms = this.#vms.map((vm, index) => ({
       ...vm,
       threads: this.#received[index] ?? 0,
-      waitingThreads: this.#waited[index] ?? 0,
+      waitingThreads: reads === "use" ? 0 : (this.#waited[index] ?? 0),
       host: this.#placement[index] ?? 0,
     }));
     return snapshotOf(hosts, vms, firstMs + this.#minute * 60_000);

@@ -4,6 +4,7 @@ export type { AlarmSending } from "./alarms/alarm-watch.ts";
 export type { LoadThresholds, StoreTrouble } from "./alarms/find-alarms.ts";
 export { followerAlarms } from "./alarms/follower-alarms.ts";
 export type { BalanceSettings } from "./balance/balance-loop.ts";
+export { LoadForecast } from "./balance/load-forecast.ts";
 export type { BatchSpec, ControlPlane, MaintenanceOptions, MoveSpec, MoveView } from "./control-plane.ts";
 export type { DiskMovePlane, DiskMoveSpec, DiskMoveView } from "./disks/disk-move-plane.ts";
 export { judgePower } from "./failover/judge-power.ts";

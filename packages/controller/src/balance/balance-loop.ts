@@ -5,18 +5,16 @@
  * - Nothing is requested while automation is paused or an earlier batch is running.
  * - A load must be observed for `watchMs` before a VM migrates because of it.
  */
-import { LoadHistory, withExpectedLoads } from "@trunkline/scheduler";
+import { LoadHistory } from "@trunkline/scheduler";
 import type { ExpectedLoads } from "@trunkline/scheduler";
 import { countText, messageOf } from "@trunkline/model";
 import type {
   BalanceAutomation,
   BalancePlan,
   BalanceThreshold,
-  PastLoad,
   Recommendation,
   Rule,
   Snapshot,
-  VmId,
 } from "@trunkline/model";
 import { SharedWork } from "../concurrency/shared-work.ts";
 import type { BatchController } from "../moves/batch-controller.ts";
@@ -24,22 +22,18 @@ import type { RunningBatches } from "../moves/running-batches.ts";
 import { balancePlan } from "./balance-plan.ts";
 import type { BalanceOptions } from "./balance-plan.ts";
 import { BalanceShadow } from "./balance-shadow.ts";
+import { LoadForecast } from "./load-forecast.ts";
 import type { ClusterView } from "../cluster-view.ts";
 import type { BalancePlane, BalanceSpec, BatchSpec } from "../control-plane.ts";
 import { defaultMoveOptions } from "../moves/planned-verdict.ts";
 import type { ServiceLog } from "@trunkline/ports";
 import { repeat } from "@trunkline/ports";
 
-const limits = {
-  /** Stored loads are averages of 15 minutes. */
-  pastReadMs: 900_000,
-} as const;
-
 export interface BalanceSettings {
   readonly automation: BalanceAutomation;
   readonly threshold: BalanceThreshold;
   readonly intervalMs: number;
-  /** Minimum time to observe a load before a VM migrates, and approximate averaging period. */
+  /** Minimum time to observe a load before a VM migrates. The averaging periods follow from it. */
   readonly watchMs: number;
   readonly maxMoves: number;
   /** Second threshold that is only logged for comparison, see `BalanceShadow`. 0 disables it. */
@@ -66,13 +60,16 @@ export class BalanceLoop implements BalancePlane {
   readonly #shadow: BalanceShadow | undefined;
   readonly #asked = new SharedWork<BalancePlan>();
   readonly #over = new AbortController();
-  #past: { readonly atMs: number; readonly loads: ReadonlyMap<VmId, PastLoad> } = { atMs: 0, loads: new Map() };
+  readonly #forecast: LoadForecast;
   #soon = new AbortController();
   #watching: Promise<void> | undefined;
 
   constructor(options: KeeperOptions) {
     this.#options = options;
-    this.#history = new LoadHistory(options.settings.watchMs);
+    this.#history = LoadHistory.forBalance(options.settings.watchMs);
+    this.#forecast = new LoadForecast(options.store.loads, (error) => {
+      options.log.warn(`could not read past loads, so the balance uses the current ones: ${messageOf(error)}`);
+    });
     const { shadowThreshold } = options.settings;
     this.#shadow = shadowThreshold === 0 ? undefined : new BalanceShadow(shadowThreshold, options.log);
   }
@@ -111,19 +108,7 @@ export class BalanceLoop implements BalancePlane {
   }
 
   async #expected(snapshot: Snapshot): Promise<ExpectedLoads> {
-    const { store, world, settings, log } = this.#options;
-    const { forecastMs = 0 } = settings;
-    if (forecastMs === 0) return { snapshot, rising: new Set() };
-    const nowMs = Date.parse(world.clock.timestamp());
-    if (nowMs - this.#past.atMs >= limits.pastReadMs) {
-      this.#past = { atMs: nowMs, loads: this.#past.loads };
-      try {
-        this.#past = { atMs: nowMs, loads: await store.loads.lastTime(nowMs, forecastMs) };
-      } catch (error) {
-        log.warn(`could not read past loads, so the balance uses the current ones: ${messageOf(error)}`);
-      }
-    }
-    return withExpectedLoads(snapshot, this.#past.loads);
+    return await this.#forecast.expected(snapshot, this.#options.settings.forecastMs ?? 0);
   }
 
   async #watch(): Promise<void> {

@@ -19,4 +19,7 @@ export interface PastLoad {
   readonly before: number;
   /** Highest average in the time that followed. */
   readonly next: number;
+  readonly of: "day" | "week";
+  /** Average of the five days in between, in the busier of the two-hour slots that follow. null: no record. */
+  readonly usual: number | null;
 }

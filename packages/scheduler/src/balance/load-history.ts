@@ -13,13 +13,23 @@ interface Mean {
 
 export class LoadHistory {
   readonly #windowMs: number;
+  readonly #urgentMs: number;
   #takenMs = Number.NEGATIVE_INFINITY;
   #cpuRatios: ReadonlyMap<VmId, Mean> = new Map();
   #ownThreads: ReadonlyMap<HostName, Mean> = new Map();
 
-  /** @param windowMs age at which a reading counts a third of a new one. */
-  constructor(windowMs: number) {
+  /**
+   * @param windowMs age at which a reading counts a third of a new one.
+   * @param urgentMs the same for the rising load of a VM that waits for processors, and so already suffers.
+   */
+  constructor(windowMs: number, urgentMs = windowMs * urgentWindow) {
     this.#windowMs = windowMs;
+    this.#urgentMs = urgentMs;
+  }
+
+  /** VMs that wait are noticed quickly, so the others can be averaged longer. This saves migrations for short bursts. */
+  static forBalance(watchMs: number): LoadHistory {
+    return new LoadHistory(watchMs * balanceWindow, watchMs * urgentWindow);
   }
 
   /** Forgets VMs and hosts without a reading in this snapshot, so their history starts again after a gap. */
@@ -27,7 +37,7 @@ export class LoadHistory {
     const nowMs = Date.parse(snapshot.takenAt);
     if (nowMs <= this.#takenMs) return;
     const weightIn = (windowMs: number): number => 1 - Math.exp((this.#takenMs - nowMs) / windowMs);
-    const [usual, urgent] = [weightIn(this.#windowMs), weightIn(this.#windowMs * urgentWindow)];
+    const [usual, urgent] = [weightIn(this.#windowMs), weightIn(this.#urgentMs)];
     const meanOf = (before: Mean | undefined, reading: number, isWaiting = false): Mean => {
       if (before === undefined) return { sinceMs: nowMs, value: reading };
       const weight = isWaiting && reading > before.value ? urgent : usual;
@@ -78,8 +88,8 @@ export class LoadHistory {
   }
 }
 
-/** A rising load of a VM that waits for processors counts in a fifth of the time, because the VM already suffers. */
 const urgentWindow = 0.2;
+const balanceWindow = 1.6;
 const notableWait = 0.005;
 
 function ownThreads({ figures }: HostObservation, ofVms: number): number | undefined {

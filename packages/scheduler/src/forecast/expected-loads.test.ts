@@ -19,16 +19,26 @@ function ratiosWith(past: Readonly<Record<"web" | "db", PastLoad>>) {
   return { ratios: expected.snapshot.vms.map(({ cpuUsedRatio }) => cpuUsedRatio), rising: [...expected.rising] };
 }
 
+const daily = (before: number, next: number, usual: number | null): PastLoad => ({ before, next, of: "day", usual });
+const steady = daily(0.5, 0.5, 0.5);
+
 it("a VM counts with its next peak if it is as busy now as it was last time", () => {
-  expect(ratiosWith({ web: { before: 0.05, next: 0.9 }, db: { before: 0.5, next: 0.2 } })).toEqual({
+  expect(ratiosWith({ web: daily(0.05, 0.9, 0.95), db: daily(0.5, 0.2, 0.2) })).toEqual({
     ratios: [0.9, 0.5],
     rising: [hostName("h1")],
   });
 });
 
 it("a VM whose load differs from last time counts with its current load", () => {
-  expect(ratiosWith({ web: { before: 0.6, next: 0.9 }, db: { before: 0.1, next: 1 } })).toEqual({
-    ratios: [0.1, 0.5],
-    rising: [],
-  });
+  expect(ratiosWith({ web: daily(0.6, 0.9, 0.9), db: daily(0.1, 1, 1) })).toEqual({ ratios: [0.1, 0.5], rising: [] });
+});
+
+it.each([
+  ["counts only as far as other days confirm it", daily(0.1, 0.9, 0.6), 0.6],
+  ["of yesterday alone does not count", daily(0.1, 0.9, 0.15), 0.1],
+  ["does not count without other days", daily(0.1, 0.9, null), 0.1],
+  ["of last week counts if it was high", { ...daily(0.1, 0.9, 0.1), of: "week" }, 0.9],
+  ["of last week alone does not count if it was low", { ...daily(0.1, 0.4, 0.1), of: "week" }, 0.1],
+] as const)("a peak %s", (_, past, expected) => {
+  expect(ratiosWith({ web: past, db: steady }).ratios).toEqual([expected, 0.5]);
 });

@@ -1,6 +1,7 @@
 /**
- * Raises the load of VMs that will soon be busy, judged by the same time last week or yesterday, so that VMs move before
- * their host is overloaded. Pure.
+ * Raises the load of VMs that will soon be busy, judged by the same time on earlier days, so that VMs move before their
+ * host is overloaded. Only large peaks that recur count: following the random ones of a single day causes more
+ * migrations and more unmet demand than no forecast (`bench drs-day`). Pure.
  */
 import type { HostName, PastLoad, Snapshot, VmId, VmObservation } from "@trunkline/model";
 
@@ -16,9 +17,11 @@ export function withExpectedLoads(snapshot: Snapshot, past: ReadonlyMap<VmId, Pa
   const vms = snapshot.vms.map((vm): VmObservation => {
     const { cpuUsedRatio: now, host, vcpus } = vm;
     const last = past.get(vm.id);
-    if (now === null || last === undefined || !isAlike(now, last) || last.next <= now) return vm;
-    more.set(host, (more.get(host) ?? 0) + vcpus * (last.next - now));
-    return { ...vm, cpuUsedRatio: last.next };
+    if (now === null || last === undefined || !isAlike(now, last)) return vm;
+    const peak = provenPeak(last);
+    if (peak - Math.max(now, last.before) < leastRise) return vm;
+    more.set(host, (more.get(host) ?? 0) + vcpus * (peak - now));
+    return { ...vm, cpuUsedRatio: peak };
   });
   const rising = new Set<HostName>();
   const hosts = snapshot.hosts.map((host) => {
@@ -36,5 +39,12 @@ export function withExpectedLoads(snapshot: Snapshot, past: ReadonlyMap<VmId, Pa
 /** A VM that differs from the last time now, for example on a holiday, will probably differ later too. */
 const isAlike = (now: number, { before }: PastLoad): boolean => Math.abs(now - before) <= alikeRatio;
 
+/** A peak counts as far as the other days confirm it. A weekly job has no other days, so it must stand out. */
+const provenPeak = ({ before, next, of, usual }: PastLoad): number =>
+  of === "week" && next - before >= leastWeeklyRise ? next : Math.min(next, usual ?? before);
+
 const alikeRatio = 0.15;
+/** The balance follows smaller rises as they happen. */
+const leastRise = 0.2;
+const leastWeeklyRise = 0.5;
 const notableRatio = 0.05;

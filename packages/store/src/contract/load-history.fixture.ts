@@ -44,7 +44,7 @@ export function loadHistorySuite(create: NewDatabase): void {
     expect(month?.[0]).toMatchObject({ at: "1970-01-09T16:00:00.000Z", cpuRatio: 0.9 });
   });
 
-  it("knows the load of VMs at the same time yesterday and last week", async () => {
+  it("knows the load of VMs at the same time yesterday, last week and on the days in between", async () => {
     const { loads } = opened.store;
     const [web, db] = [vmId("1".padStart(32, "0")), vmId("2".padStart(32, "0"))];
     const add = async (atMs: number, vm: VmId, cpuRatio: number): Promise<void> =>
@@ -53,6 +53,13 @@ export function loadHistorySuite(create: NewDatabase): void {
     // Last week: busy from eight o'clock. Yesterday: quiet.
     for (let at = dayMs + 6 * hourMs; at < dayMs + 10 * hourMs; at += slotMs)
       await add(at, web, at < dayMs + 8 * hourMs ? 0.1 : 0.9);
+    // Three and two days ago: busy from ten o'clock.
+    for (const [day, cpuRatio] of [
+      [5, 0.4],
+      [6, 0.6],
+    ] as const)
+      for (let at = day * dayMs + 8 * hourMs; at < day * dayMs + 12 * hourMs; at += slotMs)
+        await add(at, db, at < day * dayMs + 10 * hourMs ? 0.2 : cpuRatio);
     for (let at = nowMs - dayMs; at < nowMs - dayMs + 2 * hourMs; at += slotMs) {
       await loads.add(at, [
         { ...load(0.1), of: { vm: web } },
@@ -61,8 +68,8 @@ export function loadHistorySuite(create: NewDatabase): void {
     }
     expect(await loads.lastTime(nowMs, hourMs)).toEqual(
       new Map([
-        [web, { before: 0.1, next: 0.9 }],
-        [db, { before: 0.2, next: 0.6 }],
+        [web, { before: 0.1, next: 0.9, of: "week", usual: null }],
+        [db, { before: 0.2, next: 0.6, of: "day", usual: 0.5 }],
       ]),
     );
   });

@@ -26,6 +26,8 @@ const limits = {
 const spanNumbers = { day: 1, week: 2, month: 3 } as const satisfies Readonly<Record<StoredSpan, number>>;
 const perMille = 1_000;
 const bitsPerKbit = 1_000;
+const dayMs = 86_400_000;
+const daysInBetween = [2, 3, 4, 5, 6] as const;
 
 export class SqlLoadHistory implements LoadHistory {
   readonly #access: Access;
@@ -72,6 +74,7 @@ export class SqlLoadHistory implements LoadHistory {
 
   async lastTime(nowMs: number, aheadMs: number): Promise<ReadonlyMap<VmId, PastLoad>> {
     const found = new Map<VmId, PastLoad>();
+    const usual = await this.#usualAt(nowMs + aheadMs);
     for (const span of ["day", "week"] as const) {
       const { slotMs, slots } = loadGrains[span];
       const [first, last] = [nowMs, nowMs + aheadMs].map((ms) => Math.floor(ms / slotMs) - slots + 1);
@@ -92,9 +95,37 @@ export class SqlLoadHistory implements LoadHistory {
       );
       for (const { name, before, next } of rows)
         if (before !== null && next !== null)
-          found.set(vmId(name.slice(vmPrefix.length)), { before: before / perMille, next: next / perMille });
+          found.set(vmId(name.slice(vmPrefix.length)), {
+            before: before / perMille,
+            next: next / perMille,
+            of: span,
+            usual: usual.get(name) ?? null,
+          });
     }
     return found;
+  }
+
+  /** A peak that begins late in its slot hardly raises the average, so the next slot counts too. */
+  async #usualAt(atMs: number): Promise<ReadonlyMap<string, number>> {
+    const { slotMs } = loadGrains.week;
+    const usual = new Map<string, number>();
+    for (const ms of [atMs, atMs + slotMs]) {
+      const slots = daysInBetween.map((days) => Math.floor((ms - days * dayMs) / slotMs));
+      const rows = await this.#access.all(
+        sqlOf
+          .selectFrom("load")
+          .innerJoin("load_subject", "load_subject.id", "load.subject")
+          .select(["name", sql<number | null>`cast(round(avg(cpu)) as integer)`.as("cpu")])
+          .where("span", "=", spanNumbers.week)
+          .where("slot", "in", slots)
+          .where("name", "like", `${vmPrefix}%`)
+          .groupBy("name"),
+      );
+      for (const { name, cpu } of rows)
+        if (cpu !== null) usual.set(name, Math.max(cpu / perMille, usual.get(name) ?? 0));
+      await turn();
+    }
+    return usual;
   }
 
   spaces = async (): Promise<readonly SpaceHistory[]> => await this.#spaces.all();
