@@ -13,10 +13,10 @@ const measureOf = ({ measures }: Comparison, name: MeasureComparison["name"]): M
   measures.find((measure) => measure.name === name);
 
 it("a policy without migrations leaves more demand unmet than a policy with migrations", async () => {
-  const spec = { policies: { a: "automation=manual", b: "threshold=5" }, seed: 1, seeds: 3, faults: "none" } as const;
+  const spec = { policies: { a: "automation=manual", b: "threshold=5" }, seed: 1, seeds: 5, faults: "none" } as const;
   const runs: number[] = [];
   const comparison = await comparePolicies(scenarioOf("one-host-hot"), spec, { onRun: (done) => runs.push(done) });
-  expect(runs).toEqual([1, 2, 3, 4, 5, 6]);
+  expect(runs).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
   expect(comparison.violations).toEqual([]);
   expect(measureOf(comparison, "moves")).toMatchObject({ a: 0, better: "a" });
   const unmet = measureOf(comparison, "unmetThreadMinutes");
