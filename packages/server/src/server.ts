@@ -241,7 +241,9 @@ export async function buildServer(options: ServerOptions): Promise<FastifyInstan
         const reason = isExplained(status) ? refusal?.error.message : undefined;
         const audited = { request, caller, action: id, status, address, reason, note };
         await store.audit.append(auditEntryOf(audited, vms(), clock));
-        const isRepeated = reply.getHeader("idempotency-replayed") !== undefined;
+        // The first request has its own entry, also if it still runs.
+        const isRepeated =
+          reply.getHeader("idempotency-replayed") !== undefined || refusal?.error.code === "request.in-doubt";
         const event = isRepeated ? undefined : actionEventOf({ ...audited, tookMs: reply.elapsedTime }, vms());
         if (event !== undefined) await store.events.append(event);
       }

@@ -188,3 +188,12 @@ it("says why an action failed", async () => {
   ]);
   expect(await newestEntry(service)).toMatchObject({ status: 409, reason: "h1 has running moves" });
 });
+
+it("does not list a request that a client repeats while the first one runs", async () => {
+  await using service = await startService();
+  const headers = { ...bearer(service.tokens.admin), "idempotency-key": "k1" };
+  const remove = async () => await service.app.inject({ method: "DELETE", url: "/api/v1/hosts/h1", headers });
+  const answers = await Promise.all([remove(), remove()]);
+  expect(answers.map(({ statusCode }) => statusCode)).toContain(409);
+  expect((await tasksOf(service)).filter(({ state }) => state === "failed")).toEqual([]);
+});

@@ -92,7 +92,7 @@ async function chooseTarget(
   );
   const [best, ...others] = judged.toSorted(bestFirst);
   if (best !== undefined && others.length + closed.length === 0)
-    return { target: best.candidate.host, choice: { why: "there is no other host", others: [] } };
+    return { target: best.candidate.host, choice: { why: "the only possible target", others: [] } };
   if (best === undefined || isBlocked(best.checks)) throw nowhere(vm, [...judged.map(blockedOther), ...closed]);
   const unasked = candidates.slice(judged.length).map((candidate): OtherTarget => ({
     host: candidate.host,

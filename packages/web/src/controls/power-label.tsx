@@ -1,4 +1,4 @@
-import type { PowerState, VmObservation } from "@trunkline/model";
+import type { PowerReason, PowerState, VmObservation } from "@trunkline/model";
 import { powerTexts } from "../show/power-text.ts";
 import { StateLabel } from "./state-label.tsx";
 
@@ -8,7 +8,16 @@ const statuses: Partial<Record<PowerState, "success" | "warning" | "danger">> = 
   crashed: "danger",
 };
 
+/** libvirt reports a VM as paused while it arrives on a host. */
+const passingPauses: Partial<Record<PowerReason, string>> = {
+  migration: "Migrating",
+  postcopy: "Migrating",
+  "starting-up": "Starting",
+};
+
 export function PowerLabel({ vm: { power, reason, isLastSeen } }: { readonly vm: VmObservation }) {
+  const passing = power === "paused" && !isLastSeen ? passingPauses[reason] : undefined;
+  if (passing !== undefined) return <StateLabel title={reason}>{passing}</StateLabel>;
   const status = isLastSeen ? undefined : statuses[power];
   return (
     <StateLabel title={reason} status={status}>
