@@ -38,6 +38,11 @@ describe("failover preview", () => {
     expect(textOf(input(vms))).toEqual(["vm2 on h3", "vm1 on h2"]);
   });
 
+  it("leaves out a VM that is still arriving on the host", () => {
+    const arrivals = [{ vm: vmNumber(1), target: h1, memoryMiB: 1_024 }];
+    expect(textOf(input(["vm1 h1 1024 paused", "vm1 h2 1024"], { arrivals }))).toEqual([]);
+  });
+
   it("gives scarce room to VMs with a priority, not to the largest", () => {
     const vms = ["vm1 h1 2048", "vm2 h1 7168", "vm3 h1 7168"];
     const lostOf = (change: Partial<FailoverInput>) => planFailover(input(vms, change)).lost.map(({ name }) => name);

@@ -37,7 +37,11 @@ export function planFailover(input: FailoverInput): FailoverPlan {
   });
   const lost = [
     ...managed,
-    ...blocked.map(({ vm, name, why }): LostVm => ({ vm, name, memoryMiB: vms.get(vm)?.memoryMiB ?? 0, why })),
+    ...blocked.map(({ vm, name, why }): LostVm => {
+      const move = input.arrivals.find((arrival) => arrival.vm === vm);
+      const reason = move === undefined ? why : `its migration to ${move.target} is not over yet; meanwhile ${why}`;
+      return { vm, name, memoryMiB: vms.get(vm)?.memoryMiB ?? 0, why: reason };
+    }),
     ...questions.map(({ vm, target }): LostVm => {
       const why = `it has not been checked yet whether ${target} can start ${vm.name}`;
       return { vm: vm.id, name: vm.name, memoryMiB: vm.memoryMiB, why };
@@ -61,8 +65,13 @@ function placed(input: FailoverInput): Placement {
   return placeByPriority(restartable, { snapshot: remaining, arrivals: others, verdictOf, ranks });
 }
 
-const vmsOfFailedHost = ({ host, snapshot }: FailoverInput): readonly VmObservation[] =>
-  snapshot.vms.filter((vm) => vm.host === host && holdsMemory(vm));
+/** A VM that is still arriving would go on running on its source. */
+function vmsOfFailedHost({ host, snapshot, arrivals }: FailoverInput): readonly VmObservation[] {
+  const arriving = new Set(arrivals.flatMap(({ vm, target }) => (target === host ? [vm] : [])));
+  return snapshot.vms.filter(
+    (vm) => vm.host === host && holdsMemory(vm) && (vm.power === "running" || !arriving.has(vm.id)),
+  );
+}
 
 const largestFirst = (
   one: { readonly memoryMiB: number; readonly name: string },

@@ -75,7 +75,15 @@ export function Page() {
               <AnswerView answer={vms} name="VMs">
                 {({ items }) =>
                   items.length === 0 ? (
-                    <StateView kind="all-good" title="No VMs" what="You can service the host or power it off." />
+                    <StateView
+                      kind="all-good"
+                      title="No VMs"
+                      what={
+                        observed.maintenance === "in"
+                          ? "You can service the host or power it off."
+                          : "VMs may arrive here. Enter maintenance mode before you service the host."
+                      }
+                    />
                   ) : (
                     <VmTable vms={items} />
                   )
