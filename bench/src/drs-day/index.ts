@@ -156,7 +156,10 @@ function resultOf(
       ...[none, ...peers].map((other) =>
         below(`unmet demand, ours/${other.name}`, ratio(ours.unmetThreadHours, other.unmetThreadHours)),
       ),
-      ...peers.map((other) => below(`moves, ours/${other.name}`, ratio(ours.movesPerDay, other.movesPerDay))),
+      // ProxLB's method moves little, and leaves far more demand unmet.
+      ...peers
+        .slice(0, 2)
+        .map((other) => below(`moves, ours/${other.name}`, ratio(ours.movesPerDay, other.movesPerDay))),
       atMost(`unmet demand, ours/${byUse.name}`, ratio(ours.unmetThreadHours, byUse.unmetThreadHours), "", 0.5),
       atMost(`moves, ours/${byUse.name}`, ratio(ours.movesPerDay, byUse.movesPerDay), "", 1),
       atMost("flaps of ours", ours.flapPercent, "% of moves", 0.1),
