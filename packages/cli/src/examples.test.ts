@@ -56,6 +56,10 @@ describe.skipIf(!isInstalled("python3"))(`events (python3 is ${isInstalled("pyth
       sequences.push((JSON.parse(line) as { readonly sequence: number }).sequence);
       if (line.includes(reason)) break;
     }
+    // The script saves its position after it has printed the event.
+    await expect
+      .poll(() => Number(readFileSync(join(folder, "last"), "utf8")), { timeout: 30_000 })
+      .toBeGreaterThanOrEqual(sequences.at(-1) ?? 0);
     script.kill();
     await once(script, "close");
     return sequences;
