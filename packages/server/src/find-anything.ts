@@ -21,32 +21,39 @@ interface Candidate {
 }
 
 interface Hit {
-  readonly candidate: Candidate;
   readonly rank: number;
+  readonly name: string;
+  readonly subject: VmObservation | Candidate;
 }
 
 export function findAnything(sources: SearchSources, text: string, limit: number): readonly SearchHit[] {
+  const { snapshot, addresses, fabric } = sources;
   const words = wordsOf(text);
   if (words.length === 0) return [];
   const best: Hit[] = [];
-  const consider = (candidate: Candidate): void => {
-    const rank = rankOf(candidate.text, words);
+  const consider = (subject: Hit["subject"], searched: string): void => {
+    const rank = rankOf(searched, words);
     if (rank === undefined) return;
-    const hit = { candidate, rank };
+    const hit = { rank, name: subject.name, subject };
     const last = best.at(-1);
     if (best.length === limit && last !== undefined && !isBefore(hit, last)) return;
     const at = best.findIndex((other) => isBefore(hit, other));
     best.splice(at === -1 ? best.length : at, 0, hit);
     if (best.length > limit) best.pop();
   };
-  for (const candidate of hostsAndVms(sources)) consider(candidate);
-  if (sources.fabric !== null) for (const candidate of networkOf(sources.fabric)) consider(candidate);
-  const hosts = new Map(sources.snapshot.hosts.map(({ name }) => [String(name), name]));
-  return best.map(({ candidate }) => candidate.found(hosts));
+  const addressesOf = ({ id }: VmObservation): readonly string[] => addresses.get(id) ?? noAddresses;
+  for (const host of hostsOf(snapshot)) consider(host, host.text);
+  // VMs get no candidate, because creating one for each of 20,000 VMs takes longer than the search.
+  for (const vm of snapshot.vms) consider(vm, textOfVm(vm, addressesOf(vm)));
+  if (fabric !== null) for (const candidate of networkOf(fabric)) consider(candidate, candidate.text);
+  const hosts = new Map(snapshot.hosts.map(({ name }) => [String(name), name]));
+  return best.map(({ subject }) =>
+    "found" in subject ? subject.found(hosts) : foundVm(subject, addressesOf(subject)),
+  );
 }
 
 const isBefore = (one: Hit, other: Hit): boolean =>
-  one.rank === other.rank ? one.candidate.name < other.candidate.name : one.rank < other.rank;
+  one.rank === other.rank ? one.name < other.name : one.rank < other.rank;
 
 type Word = readonly string[];
 
@@ -116,18 +123,12 @@ function textOfVm(vm: VmObservation, addresses: readonly string[]): string {
 
 const noAddresses: readonly string[] = [];
 
-function* hostsAndVms({ snapshot, addresses }: SearchSources): Iterable<Candidate> {
-  for (const { name, uri, figures } of snapshot.hosts)
-    yield {
-      name,
-      text: textOf(name, figures?.hostname ?? "", uri),
-      found: () => ({ kind: "host", name, what: "host", host: name }),
-    };
-  for (const vm of snapshot.vms) {
-    const known = addresses.get(vm.id) ?? noAddresses;
-    yield { name: vm.name, text: textOfVm(vm, known), found: () => foundVm(vm, known) };
-  }
-}
+const hostsOf = ({ hosts }: Snapshot): readonly Candidate[] =>
+  hosts.map(({ name, uri, figures }) => ({
+    name,
+    text: textOf(name, figures?.hostname ?? "", uri),
+    found: () => ({ kind: "host", name, what: "host", host: name }),
+  }));
 
 function foundVm({ id, name, host, power, isLastSeen }: VmObservation, addresses: readonly string[]): SearchHit {
   const state = isLastSeen ? `last known state: ${power}` : power;

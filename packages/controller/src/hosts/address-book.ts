@@ -12,7 +12,6 @@ const limits = {
 
 interface Entry {
   readonly host: HostName;
-  readonly addresses: readonly string[];
   readonly readMs: number;
 }
 
@@ -21,6 +20,7 @@ type AskedWorld = Pick<World, "hypervisor" | "clock">;
 export class AddressBook {
   readonly #world: AskedWorld;
   readonly #entries = new Map<VmId, Entry>();
+  readonly #addresses = new Map<VmId, readonly string[]>();
   /** VMs whose last query failed. The next round asks them last. */
   readonly #silent = new Set<VmId>();
 
@@ -28,12 +28,14 @@ export class AddressBook {
     this.#world = world;
   }
 
+  /** Later answers change the returned map. A copy would delay every search and every list of VMs. */
   known(): ReadonlyMap<VmId, readonly string[]> {
-    return new Map([...this.#entries].map(([vm, { addresses }]) => [vm, addresses]));
+    return this.#addresses;
   }
 
   learn(vm: VmId, host: HostName, addresses: readonly string[]): void {
-    this.#entries.set(vm, { host, addresses, readMs: this.#world.clock.nowMs() });
+    this.#entries.set(vm, { host, readMs: this.#world.clock.nowMs() });
+    this.#addresses.set(vm, addresses);
   }
 
   async watch(snapshot: () => Snapshot, signal: AbortSignal): Promise<void> {
@@ -50,7 +52,11 @@ export class AddressBook {
     const up = new Set(hosts.filter(({ reach }) => reach.kind === "up").map(({ name }) => name));
     const running = vms.filter(({ power, isLastSeen, host }) => power === "running" && !isLastSeen && up.has(host));
     const there = new Set(vms.map(({ id }) => id));
-    for (const id of this.#entries.keys()) if (!there.has(id)) this.#entries.delete(id);
+    for (const id of this.#entries.keys()) {
+      if (there.has(id)) continue;
+      this.#entries.delete(id);
+      this.#addresses.delete(id);
+    }
     const due = running.filter(({ id, host }) => {
       const entry = this.#entries.get(id);
       return entry?.host !== host || nowMs - entry.readMs >= limits.addressKeptMs;
