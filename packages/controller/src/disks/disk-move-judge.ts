@@ -59,7 +59,8 @@ export async function judgeDiskMove(
   const history = moves.flatMap(({ request, report }) =>
     report?.outcome === "completed" ? [{ ...report, plan: request.plan, maxRateBps: request.maxRateBps }] : [],
   );
-  const predicted = predictDiskMove({ plan, maxRateBps, history });
+  const qemu = snapshot.hosts.find(({ name }) => name === vm.host)?.figures?.hypervisorVersion;
+  const predicted = predictDiskMove({ plan, maxRateBps, qemu, history });
   return {
     plan,
     checks: acceptBlocks(checkDiskMove(facts), accept, by),

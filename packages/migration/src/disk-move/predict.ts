@@ -1,4 +1,5 @@
-import type { DiskMovePlan, DiskMovePrediction, DiskMoveReport } from "@trunkline/model";
+import { isOlder } from "@trunkline/model";
+import type { DiskMovePlan, DiskMovePrediction, DiskMoveReport, Version } from "@trunkline/model";
 import { copyReserveMs, neededCopyMs } from "./pace.ts";
 
 const usual = {
@@ -11,27 +12,34 @@ const usual = {
   leastBytes: 256 * 2 ** 20,
 } as const;
 
+/**
+ * From this version on, QEMU skips the empty parts of a disk, so a rate limit counts only the data. Source: QEMU's
+ * tests/qemu-iotests/tests/mirror-sparse.
+ */
+const firstSkipping: Version = { major: 10, minor: 1, patch: 0 };
+
 export interface DiskMoveForecast {
   readonly plan: DiskMovePlan;
   readonly maxRateBps?: number | undefined;
+  readonly qemu?: Version | undefined;
   /** Newest first. */
   readonly history: readonly FinishedDiskMove[];
 }
 
-/** A rate limit counts the whole disk, the storage only the allocated part. */
 export interface FinishedDiskMove extends Pick<DiskMoveReport, "from" | "to" | "measured"> {
   readonly plan: DiskMovePlan;
   readonly maxRateBps?: number | undefined;
 }
 
-export function predictDiskMove({ plan, maxRateBps, history }: DiskMoveForecast): DiskMovePrediction {
+export function predictDiskMove({ plan, maxRateBps, qemu, history }: DiskMoveForecast): DiskMovePrediction {
   const { allocatedBytes: bytes, capacityBytes, from, to } = plan;
   const unlimited = history.filter((move) => move.maxRateBps === undefined);
   const same = unlimited.filter((move) => move.from.pool === from.pool && move.to.pool === to.pool);
   const known = (same.length > 0 ? same : unlimited).slice(0, usual.moves).flatMap(speedOf);
   const speed = medianOf(known.map(({ bytesPerS }) => bytesPerS)) ?? usual.bytesPerS;
   const restMs = medianOf(known.map((move) => move.restMs)) ?? usual.restMs;
-  const limitedMs = maxRateBps === undefined ? 0 : (8_000 * capacityBytes) / maxRateBps;
+  const countedBytes = qemu === undefined || isOlder(qemu, firstSkipping) ? capacityBytes : bytes;
+  const limitedMs = maxRateBps === undefined ? 0 : (8_000 * countedBytes) / maxRateBps;
   const copyMsAt = (bytesPerS: number): number => {
     const fullSpeedMs = (1_000 * bytes) / bytesPerS;
     return Math.max(fullSpeedMs + copyReserveMs(fullSpeedMs), limitedMs);
@@ -39,7 +47,7 @@ export function predictDiskMove({ plan, maxRateBps, history }: DiskMoveForecast)
   const durationAt = (bytesPerS: number): number => Math.round(restMs + copyMsAt(bytesPerS));
   // Without a measurement between these pools, the storage may be several times faster or slower.
   const doubt = same.length > 1 ? 1.2 : same.length === 1 ? 1.5 : 4;
-  const isLimited = maxRateBps !== undefined && (8 * capacityBytes) / maxRateBps > bytes / speed;
+  const isLimited = limitedMs > (1_000 * bytes) / speed;
   const basis = `${known.length} disk moves ${same.length > 0 ? "between these storage pools" : "on this host"}`;
   return {
     totalMs: durationAt(speed),
