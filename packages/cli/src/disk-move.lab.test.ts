@@ -44,6 +44,9 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
     lab = await releaseLab({ name, topology: linuxHosts, folder: state });
     world = realWorld(lab.inventory());
     await virsh(lab, host, "destroy", "app2");
+    // Newer versions of QEMU copy an empty disk at once, at any rate. The guest reads zeros as free space.
+    const backend = "/machine/peripheral/virtio-disk0/virtio-backend";
+    await virsh(lab, host, "qemu-monitor-command", vm, "--hmp", `qemu-io -d ${backend} "write -P 0 192M 32M"`);
     await onHost("mkdir", "-p", "/srv/fast", "/srv/tiny", "/srv/server");
     await onHost("mount", "-t", "tmpfs", "-o", "size=8M", "tmpfs", "/srv/tiny");
     // Its file system can be frozen, like that of a storage server that does not answer.

@@ -1,6 +1,6 @@
 /**
  * VMs with a shared disk and a persistent definition, created by virt-install(1). Without virt-install, the lab defines
- * them with equivalent XML.
+ * them with equivalent XML, and creates the same storage pool.
  */
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -10,11 +10,12 @@ import { MIGRATION_TIMEOUT_MS } from "../limits.ts";
 import { run, runUnchecked } from "../process/run.ts";
 import type { HostPlan, LabPlan, VmPlan } from "../topology/lab-plan.ts";
 import type { Emulator } from "../world/emulator.ts";
+import { ensureFolderPool } from "../world/folder-pool.ts";
 import { libvirtUri, virsh } from "../world/hypervisor.ts";
 import { inSystem, sharedFolder } from "../world/system.ts";
 import { guestOptions } from "./options.ts";
 import { storedDomainXml } from "./stored-domain-xml.ts";
-import { bridgeOf, diskOf, INITRAMFS, KERNEL } from "./stored-places.ts";
+import { bridgeOf, diskOf, INITRAMFS, KERNEL, SHARED } from "./stored-places.ts";
 
 export type GuestParts = { readonly image: GuestImage; readonly emulator: Emulator };
 
@@ -35,6 +36,7 @@ export async function createStored(
     await run([...inHost, ...virtInstall(plan, host, vm, emulator)], { signal });
     return;
   }
+  await ensureFolderPool(host, SHARED, signal);
   const create = ["qemu-img", "create", "-q", "-f", "qcow2", diskOf(vm), `${vm.diskMiB}M`];
   if (!existsSync(externalPath(diskOf(vm)))) await run([...inHost, ...create], { signal });
   mkdirSync(dirname(vm.definition), { recursive: true });

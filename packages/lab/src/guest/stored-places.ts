@@ -1,6 +1,6 @@
 import type { LabPlan, VmPlan } from "../topology/lab-plan.ts";
 
-const SHARED = "/srv/vms";
+export const SHARED = "/srv/vms";
 export const KERNEL = `${SHARED}/vmlinuz`;
 export const INITRAMFS = `${SHARED}/initrd.img`;
 

@@ -5,12 +5,10 @@
 import { closeSync, existsSync, ftruncateSync, mkdirSync, openSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { LabContext } from "../context.ts";
-import { run } from "../process/run.ts";
 import type { HostPlan, VmPlan } from "../topology/lab-plan.ts";
-import { virsh } from "./hypervisor.ts";
+import { ensureFolderPool } from "./folder-pool.ts";
 
 const FOLDER = "/var/lib/libvirt/images";
-const POOL = "images";
 const MIB = 1024 * 1024;
 
 export const localDiskPath = (vm: VmPlan): string => `${FOLDER}/${vm.name}.raw`;
@@ -30,10 +28,5 @@ export function ensureLocalDisk(host: HostPlan, vm: VmPlan): void {
 export async function ensurePool({ plan, signal }: LabContext, host: HostPlan): Promise<void> {
   if (!plan.vms.some(({ disk }) => disk === "local")) return;
   mkdirSync(join(host.node.folder, "lib", "images"), { recursive: true });
-  const runVirsh = async (...words: readonly string[]): Promise<string> => await run(virsh(host, words), { signal });
-  const names = async (...which: readonly string[]): Promise<readonly string[]> =>
-    (await runVirsh("pool-list", "--name", ...which)).split("\n").map((name) => name.trim());
-  if (!(await names("--all")).includes(POOL)) await runVirsh("pool-define-as", POOL, "dir", "--target", FOLDER);
-  await runVirsh("pool-autostart", POOL);
-  if (!(await names()).includes(POOL)) await runVirsh("pool-start", POOL);
+  await ensureFolderPool(host, FOLDER, signal);
 }
