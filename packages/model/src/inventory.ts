@@ -52,7 +52,12 @@ export interface InventoryHost {
    */
   readonly serves?: "nothing";
   /** Package manager for host updates. Default: that of the distribution. `none`: the host is never updated. */
-  readonly software?: PackageManager | "none";
+  readonly software?: PackageManager | "none" | UpdateCommand;
+}
+
+/** A command that updates a host without a package manager, such as `[bootc, upgrade]`. */
+export interface UpdateCommand {
+  readonly run: readonly string[];
 }
 
 export const packageManagers = ["apt", "dnf", "zypper", "apk"] as const;

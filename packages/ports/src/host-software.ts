@@ -11,7 +11,10 @@
  */
 import type { HostHealth, HostUpdates, InstallProgress } from "@trunkline/model";
 
-export type HostSystem = Pick<HostHealth, "clockOffsetMs" | "mounts" | "microcode" | "cpuFeatures" | "failedUnits">;
+export type HostSystem = Pick<
+  HostHealth,
+  "clockOffsetMs" | "mounts" | "microcode" | "cpuFeatures" | "failedUnits" | "hasKvm" | "addresses" | "speedsMbps"
+>;
 
 export interface HostSoftware {
   waiting(signal: AbortSignal): Promise<Omit<HostUpdates, "host" | "checkedAt">>;

@@ -67,6 +67,7 @@ export type { Step } from "./search/sequence.ts";
 export { fullAt, growthPerDay } from "./storage/growth.ts";
 export * from "./storage/plan.ts";
 export { isOffByOrder } from "./host/off-by-order.ts";
+export { updateDurationMs } from "./updates/duration.ts";
 export { whyNoNextHost } from "./updates/hold-back.ts";
 export * from "./updates/host-steps.ts";
 export { isUpdateDue, whyRefused } from "./updates/need.ts";

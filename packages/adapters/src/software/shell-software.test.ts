@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
-import type { PackageManager } from "@trunkline/model";
+import type { InventoryHost, PackageManager } from "@trunkline/model";
 import type { HostSoftware } from "@trunkline/ports";
 import { commandShell } from "../system/command-shell.ts";
 import { shellSoftware, updatesIn } from "./shell-software.ts";
@@ -44,7 +44,7 @@ function fakePath(): string {
 }
 
 /** The host is this machine with the fakes, and the folder of installations is in the test's folder. */
-function software(manager: PackageManager | "none" = "apt"): HostSoftware {
+function software(manager: InventoryHost["software"] = "apt"): HostSoftware {
   const shell = commandShell("h1", ["env", `PATH=${fakePath()}`]);
   return shellSoftware({ name: hostName("h1"), software: manager }, shell, join(folder, "runs"));
 }
@@ -59,7 +59,7 @@ async function ended(host: HostSoftware, run: string) {
 const calls = (): readonly string[] => readFileSync(join(folder, "calls"), "utf8").trim().split("\n");
 
 function read(manager: PackageManager) {
-  const [file = "", ...words] = updateCommand(manager);
+  const [file = "", ...words] = updateCommand(manager, folder);
   const env = { PATH: fakePath() };
   const stdout = execFileSync(file, words, { env, encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] });
   return updatesIn({ status: 0, stdout, stderr: "" });
@@ -183,6 +183,28 @@ it("orders for an earlier boot have no effect", async () => {
   await host.reboot("earlier", never);
   await host.reboot(await host.bootId(never), never);
   expect(calls()).toEqual([expect.stringMatching(/^(systemctl|reboot)$/)]);
+});
+
+it("a command of the inventory is always due, gets its arguments as text, and then needs a reboot", async () => {
+  program("systemd-run", 'while [ "$1" != sh ]; do shift; done; "$@" &');
+  program("new-image", `printf '%s\\n' "$@" >>${folder}/calls`);
+  const words = ["it's", "$(id) ;;", "*"];
+  const host = software({ run: ["new-image", ...words] });
+  const reason = "the update command has run since the last boot";
+  expect(await host.waiting(never)).toMatchObject({ manager: "command", updates: [{ to: "unknown" }] });
+  expect(await host.rebootReasons(never)).not.toContain(reason);
+  await host.begin("r1", await host.bootId(never), never);
+  expect([await ended(host, "r1"), calls()]).toEqual([{ kind: "succeeded" }, words]);
+  expect(await host.rebootReasons(never)).toContain(reason);
+});
+
+it("reads the static addresses of a host", async () => {
+  program("systemctl", "exit 0");
+  program(
+    "ip",
+    `echo "4: br0    inet 10.0.20.11/24 brd 10.0.20.255 scope global br0"; echo "4: br0    inet6 fd00::b/64 scope global"`,
+  );
+  expect((await software().system(never)).addresses).toEqual(["10.0.20.11/24", "fd00::b/64"]);
 });
 
 it("a host that the inventory excludes gets no command", async () => {

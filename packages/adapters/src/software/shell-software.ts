@@ -1,4 +1,4 @@
-import { packageManagers, TrunklineError } from "@trunkline/model";
+import { commandLine, packageManagers, TrunklineError } from "@trunkline/model";
 import type { HostName, InstallProgress, InventoryHost, PackageManager, WaitingUpdate } from "@trunkline/model";
 import { complaintOf, lastLine, noShell, sharedLimits } from "@trunkline/ports";
 import type { HostShell, HostSoftware, HostSystem, ShellResult } from "@trunkline/ports";
@@ -11,6 +11,7 @@ import {
   systemCommand,
   updateCommand,
 } from "./update-scripts.ts";
+import type { Manager } from "./update-scripts.ts";
 
 /** Slow mirrors need more than a minute to refresh all package lists. */
 const checkMs = 240_000;
@@ -25,7 +26,7 @@ export function shellSoftware(
   const manager = software ?? "auto";
   const run = async (
     doing: string,
-    commandOf: (manager: PackageManager | "auto") => readonly string[],
+    commandOf: (manager: Manager) => readonly string[],
     signal: AbortSignal,
     timeoutMs: number = sharedLimits.shellMs,
   ): Promise<ShellResult> => {
@@ -38,9 +39,11 @@ export function shellSoftware(
   return {
     waiting: async (signal) => {
       const doing = "read the updates";
-      const read = updatesIn(await run(doing, updateCommand, signal, checkMs));
+      const read = updatesIn(await run(doing, (own) => updateCommand(own, folder), signal, checkMs));
       if (typeof read === "string") throw failed(host, doing, read);
-      return read;
+      if (typeof manager === "string") return read;
+      // A command cannot tell whether it has something to install.
+      return { ...read, updates: [{ name: commandLine(manager.run), from: null, to: "unknown" }] };
     },
     download: async (signal) => {
       await run("download the updates", downloadCommand, signal, downloadMs);
@@ -61,7 +64,7 @@ export function shellSoftware(
     },
     rebootReasons: async (signal) => {
       const doing = "read the reasons to reboot";
-      const parts = partsOf(await run(doing, rebootReasonsCommand, signal));
+      const parts = partsOf(await run(doing, (own) => rebootReasonsCommand(own, folder), signal));
       if (!parts.has("end")) throw failed(host, doing, incomplete);
       return reasonsIn(parts);
     },
@@ -110,7 +113,7 @@ export function updatesIn(answer: ShellResult): Awaited<ReturnType<HostSoftware[
     return lastLine(answer.stderr) || incomplete;
   return {
     manager,
-    updates: listed.flatMap((line) => readers[manager](line) ?? []),
+    updates: manager === "command" ? [] : listed.flatMap((line) => readers[manager](line) ?? []),
     removes: manager === "apt" ? listed.flatMap((line) => /^Remv (\S+)/.exec(line)?.[1] ?? []) : [],
     reboot: reasonsIn(parts),
     onOldQemu: lines("vms").flatMap((line) => {
@@ -132,12 +135,21 @@ function systemIn(parts: Parts, ownMs: number): HostSystem {
     mounts: parts.get("mounts") ?? [],
     microcode: parts.get("microcode")?.[0],
     cpuFeatures: parts.get("features")?.[0]?.split(" ") ?? [],
+    hasKvm: parts.get("kvm")?.[0] === "yes",
+    addresses: (parts.get("addresses") ?? []).flatMap((line) => / inet6? (\S+)/.exec(line)?.[1] ?? []),
+    speedsMbps: Object.fromEntries(
+      (parts.get("speeds") ?? []).flatMap((line) => {
+        const [name = "", speed] = line.split(" ");
+        // A card without a link reports -1 or nothing.
+        return Number(speed) > 0 ? [[name, Number(speed)]] : [];
+      }),
+    ),
     failedUnits: (parts.get("failed") ?? []).flatMap((line) => line.split(" ")[0] ?? []),
   };
 }
 
-const managerIn = (parts: Parts): PackageManager | undefined =>
-  packageManagers.find((one) => one === parts.get("manager")?.[0]);
+const managerIn = (parts: Parts): PackageManager | "command" | undefined =>
+  [...packageManagers, "command" as const].find((one) => one === parts.get("manager")?.[0]);
 
 function reasonsIn(parts: Parts): readonly string[] {
   const [running = "", newest = ""] = parts.get("kernels") ?? [];

@@ -3,19 +3,23 @@
  *
  * The answer to a question has sections that start with `== NAME`. A list that was read completely ends with `ok`.
  */
-import type { PackageManager } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
+import type { PackageManager, UpdateCommand } from "@trunkline/model";
 
-type Manager = PackageManager | "auto";
+export type Manager = PackageManager | UpdateCommand | "auto";
+
+const nameOf = (manager: Manager): string => (typeof manager === "string" ? manager : "command");
 
 /** Waiting updates, reasons to reboot, and VMs on an old QEMU. Refreshes the package lists and changes nothing else. */
-export const updateCommand = (manager: Manager): readonly string[] =>
-  asRoot(`${findManager}${askReboot}${askUpdates}${askVms}`, manager);
+export const updateCommand = (manager: Manager, folder: string): readonly string[] =>
+  asRoot(`${findManager}${askReboot}${askUpdates}${askVms}`, nameOf(manager), folder);
 
-export const rebootReasonsCommand = (manager: Manager): readonly string[] =>
-  asRoot(`${findManager}${askReboot}\necho "== end"`, manager);
+export const rebootReasonsCommand = (manager: Manager, folder: string): readonly string[] =>
+  asRoot(`${findManager}${askReboot}\necho "== end"`, nameOf(manager), folder);
 
 /** Repeated calls continue an interrupted download. */
-export const downloadCommand = (manager: Manager): readonly string[] => asRoot(`${findManager}${download}`, manager);
+export const downloadCommand = (manager: Manager): readonly string[] =>
+  asRoot(`${findManager}${download}`, nameOf(manager));
 
 export const systemCommand = (): readonly string[] => ["sh", "-c", askSystem];
 
@@ -26,7 +30,7 @@ export interface InstallPlace {
 }
 
 export const beginCommand = (manager: Manager, { run, folder }: InstallPlace, bootId: string): readonly string[] =>
-  asRoot(`${findManager}${beginInstallation}`, manager, run, folder, bootId, install);
+  asRoot(`${findManager}${beginInstallation}`, nameOf(manager), run, folder, bootId, install(manager));
 
 export const progressCommand = ({ run, folder }: InstallPlace): readonly string[] => asRoot(askProgress, run, folder);
 
@@ -62,6 +66,7 @@ case $manager in
   dnf) dnf needs-restarting -r 2>/dev/null | grep -q "Reboot is required" && echo "the distribution asks for it" ;;
   zypper) zypper needs-rebooting >/dev/null 2>&1; [ $? = 102 ] && echo "the distribution asks for it" ;;
   apk) [ -d "/lib/modules/$(uname -r)" ] || echo "the modules of the running kernel were removed" ;;
+  command) ls "$2"/update-*/status >/dev/null 2>&1 && echo "the update command has run since the last boot" ;;
 esac
 echo "== kernels"; uname -r; ls -v /boot/vmlinuz-* 2>/dev/null | grep -v rescue | tail -n 1
 echo "== replaced"
@@ -76,6 +81,7 @@ case $manager in
   dnf) dnf -q --refresh check-update; case $? in 0 | 100) echo ok ;; esac ;;
   zypper) zypper -n -q refresh && zypper -n list-updates && echo ok ;;
   apk) apk -q update && apk version -l "<" && echo ok ;;
+  command) echo ok ;;
 esac`;
 
 const download = `
@@ -95,6 +101,10 @@ while read -r _ folder type _; do
 done </proc/self/mounts
 echo "== microcode"; sed -n "s/^microcode[^:]*: //p" /proc/cpuinfo | head -n 1
 echo "== features"; sed -n "s/^flags[^:]*: //p" /proc/cpuinfo | head -n 1
+echo "== kvm"; [ ! -c /dev/kvm ] || echo yes
+echo "== addresses"; PATH="$PATH:/usr/sbin:/sbin" ip -o address show scope global permanent
+echo "== speeds"
+for card in /sys/class/net/*; do [ ! -e "$card/device" ] || echo "$(basename "$card") $(cat "$card/speed" 2>/dev/null)"; done
 echo "== failed"; [ ! -d /run/systemd/system ] || systemctl --failed --no-legend --plain
 echo "== end"`;
 
@@ -128,7 +138,7 @@ fi`;
  * Keeps changed configuration files. needrestart would restart services in the middle, which is useless on an empty
  * host. zypper ends with 102 if a reboot is due, and with 103 if it updated itself and must run again.
  */
-const install = `manager=$1 folder=$2
+const install = (manager: Manager): string => `manager=$1 folder=$2
 echo $$ >"$folder/pid"
 export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin" ZYPP_LOCK_TIMEOUT=600
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 APT_LISTCHANGES_FRONTEND=none
@@ -144,6 +154,7 @@ upgrade() {
     dnf) dnf -y upgrade ;;
     zypper) suse; code=$?; [ $code != 103 ] || { suse; code=$?; }; [ $code = 102 ] || return $code ;;
     apk) apk --wait 600 upgrade ;;
+    command) (${typeof manager === "string" ? "false" : commandLine(manager.run)}) ;;
   esac
 }
 upgrade >"$folder/log" 2>&1 </dev/null

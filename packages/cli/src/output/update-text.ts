@@ -8,6 +8,7 @@ export function updatePlanText({ hosts, leftOut }: UpdatePlan, atOnce = 1): stri
   const pace = atOnce === 1 ? "one after the other" : `up to ${atOnce} at a time; the table is for one at a time`;
   const overview = `${due.length} of ${countText(hosts.length, "host")} would be updated, ${pace}`;
   if (due.length === 0) return [overview, ...leftOutLines(leftOut)].join("\n");
+  const total = `, in ${roughly(due.reduce((sum, { takesMs = 0 }) => sum + takesMs, 0))}`;
   const rows = table(due, [
     { title: "HOST", value: ({ host }) => host },
     { title: "UPDATES", value: ({ updates, isAsleep }) => (isAsleep ? "in standby" : String(updates)), isNumber: true },
@@ -16,10 +17,11 @@ export function updatePlanText({ hosts, leftOut }: UpdatePlan, atOnce = 1): stri
     { title: "VMS", value: ({ vms }) => String(vms.length), isNumber: true },
     { title: "GO TO", value: targetsOf },
     { title: "EMPTY AFTER", value: ({ emptyingMs }) => roughly(emptyingMs) },
+    { title: "TAKES", value: ({ takesMs }) => (takesMs === undefined ? "–" : roughly(takesMs)) },
   ]);
   const problems = due.flatMap(({ host, problems: found }) => found.map((problem) => `  BLOCKED  ${host}: ${problem}`));
   const risks = due.flatMap(({ host, warnings = [] }) => warnings.map((warning) => `  WARNING  ${host}: ${warning}`));
-  return [overview, rows, ...problems, ...risks, ...leftOutLines(leftOut)].join("\n");
+  return [atOnce === 1 ? overview + total : overview, rows, ...problems, ...risks, ...leftOutLines(leftOut)].join("\n");
 }
 
 const leftOutLines = (hosts: UpdatePlan["leftOut"] = []): readonly string[] =>

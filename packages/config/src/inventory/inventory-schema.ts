@@ -57,8 +57,12 @@ export const hostSchema = z.strictObject({
   power: powerSchema.optional(),
   serves: servesSchema.optional(),
   software: z
-    .enum([...packageManagers, "none"])
-    .describe("Package manager for host updates. Default: that of the distribution. `none`: no updates.")
+    .union([z.enum([...packageManagers, "none"]), z.strictObject({ run: command })], {
+      error: `expected ${packageManagers.join(", ")}, none, or { run: [COMMAND] }`,
+    })
+    .describe(
+      "Package manager for host updates. Default: that of the distribution. `none`: no updates. `run`: a command that updates an image-based system.",
+    )
     .optional(),
 });
 

@@ -26,17 +26,18 @@ async function startedRuns(hours: readonly string[], last?: Partial<UpdateRun>, 
   const updates = {
     list: async () => (started.length > 0 ? [{ state: "paused" }] : last === undefined ? [] : [last]),
     preview: async () => ({
-      hosts: [planned("h1"), planned("h2", { isDue: false }), planned("h3", { problems: ["-"] })],
+      hosts: [planned("h1"), planned("h2", { isDue: false }), planned("h3", { problems: ["-"] }), planned("h4")],
     }),
     begin: async (spec: UpdateSpec) => void started.push(spec),
   } as unknown as UpdatePlane;
+  const inventory = { hosts: [{ name: "h4", software: { run: ["bootc", "upgrade"] } }] };
   const over = new AbortController();
   const snapshot = (): Snapshot => ({ automation: { paused } }) as unknown as Snapshot;
   const settings = { ...manualUpdates, automation: "automatic", hours } as const;
   await clock.run(
     (async () => {
       const watching = watchUpdates(
-        { world: { clock } as unknown as World, snapshot, settings, updates, log: silentLog },
+        { world: { clock, inventory } as unknown as World, snapshot, settings, updates, log: silentLog },
         over.signal,
       );
       await clock.sleep(7_200_000, over.signal);
@@ -47,7 +48,7 @@ async function startedRuns(hours: readonly string[], last?: Partial<UpdateRun>, 
   return started;
 }
 
-it("updates start by themselves within their hours, for hosts without problems, and pause after the first host", async () => {
+it("updates start by themselves within their hours, for hosts without problems or update command, and pause after the first host", async () => {
   expect(await startedRuns(["thu 00:00-02:00"])).toEqual([
     { hosts: ["h1"], options: { pause: "first", return: "home", reboot: "needed" } },
   ]);

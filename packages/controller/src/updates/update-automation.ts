@@ -42,7 +42,11 @@ async function startUpdates(
   // An operator decides about runs that were paused or stopped.
   if (isRecent || (last !== undefined && last.state !== "completed")) return;
   const plan = await updates.preview({ hosts: [], options }, signal);
-  const due = plan.hosts.filter(({ isDue, problems }) => isDue && problems.length === 0).map(({ host }) => host);
+  // Hosts with an update command are always due, so they would reboot in every window.
+  const byCommand = world.inventory.hosts.flatMap(({ name, software }) => (typeof software === "object" ? [name] : []));
+  const due = plan.hosts
+    .filter(({ host, isDue, problems }) => isDue && problems.length === 0 && !byCommand.includes(host))
+    .map(({ host }) => host);
   if (due.length === 0) return;
   log.info(`starting the updates of ${due.join(", ")}`);
   await updates.begin({ hosts: due, options }, "trunkline");

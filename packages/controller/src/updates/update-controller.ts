@@ -144,7 +144,7 @@ export class UpdateController implements UpdatePlane {
   async preview(spec: UpdateSpec, signal: AbortSignal): Promise<UpdatePlan> {
     await this.#options.cluster.look(signal);
     const chosen = await chooseHosts(this.#options, spec.hosts, signal);
-    return await planUpdates(this.#options, chosen, this.#withVmIds(spec), signal);
+    return await planUpdates({ ...this.#options, last: this.#run }, chosen, this.#withVmIds(spec), signal);
   }
 
   async begin(spec: UpdateSpec, actor: string): Promise<UpdateRun> {

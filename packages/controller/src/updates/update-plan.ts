@@ -2,12 +2,21 @@ import {
   hostsWithoutWayBack,
   isUpdateDue,
   qemuOf,
+  updateDurationMs,
   verdictsAfterUpdates,
   whyRefused,
   withNewQemu,
 } from "@trunkline/scheduler";
 import { isOlder, messageOf, versionText } from "@trunkline/model";
-import type { HostName, PlannedHostUpdate, Snapshot, UpdateOptions, UpdatePlan, VmId } from "@trunkline/model";
+import type {
+  HostName,
+  PlannedHostUpdate,
+  Snapshot,
+  UpdateOptions,
+  UpdatePlan,
+  UpdateRun,
+  VmId,
+} from "@trunkline/model";
 import type { HostSoftware, World } from "@trunkline/ports";
 import type { MaintenanceController } from "../hosts/maintenance-controller.ts";
 import type { StandbyController } from "../hosts/standby-controller.ts";
@@ -20,6 +29,7 @@ interface PlanOptions {
   readonly snapshot: () => Snapshot;
   readonly standby: Pick<StandbyController, "phaseOf">;
   readonly whyNeeded: (host: HostName) => Promise<string | null>;
+  readonly last: UpdateRun | undefined;
 }
 
 const limits = {
@@ -54,7 +64,9 @@ export async function planUpdates(
     const from = { updates, later: before, options, problem: host === own ? ownProblem : null };
     return await planHost(given, host, from, deadline, signal);
   });
-  return { hosts: await Promise.all(planned), leftOut };
+  const timed = (host: PlannedHostUpdate): PlannedHostUpdate =>
+    host.isDue ? { ...host, takesMs: updateDurationMs(host.emptyingMs, options, given.last) } : host;
+  return { hosts: (await Promise.all(planned)).map(timed), leftOut };
 }
 
 /** @returns the message of an error, unless the caller has given up. */

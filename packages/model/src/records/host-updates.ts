@@ -18,7 +18,9 @@ const vmOnOldQemu = z.object({
 export const hostUpdatesSchema = record("HostUpdates", {
   host: hostNameText,
   checkedAt: timestamp,
-  manager: z.enum(packageManagers),
+  manager: z
+    .enum([...packageManagers, "command"])
+    .describe("`command`: the inventory names a command, which is listed as the only update."),
   updates: z.array(waitingUpdateSchema),
   removes: z.array(z.string()).describe("Installed packages that the updates would remove."),
   reboot: z.array(z.string()).describe("Reasons to reboot the host. Empty: none."),

@@ -67,6 +67,12 @@ const health = z.object({
   mounts: z.array(z.string()).optional().describe("Mounted folders of other machines. Absent: not read."),
   microcode: z.string().optional().describe("Version of the processor's microcode. Absent: unknown."),
   cpuFeatures: z.array(z.string()).optional().describe("Absent: not read."),
+  hasKvm: z.boolean().optional().describe("Absent: not read."),
+  addresses: z.array(z.string()).optional().describe("Static IP addresses. Absent: not read."),
+  speedsMbps: z
+    .record(z.string(), z.number())
+    .optional()
+    .describe("Speed of each network card that reports one. Absent: not read."),
   failedUnits: z.array(z.string()).optional().describe("Failed systemd units. Absent: not read."),
 });
 export interface HostHealth extends RecordOf<typeof health> {}
@@ -136,6 +142,10 @@ const plannedHost = z.object({
   isDue: z.boolean().describe("false: nothing to update, so the host is left alone."),
   vms: z.array(z.object({ vm: vmIdText, name: z.string(), target: hostNameText })),
   emptyingMs: z.number(),
+  takesMs: z
+    .number()
+    .optional()
+    .describe("Estimated time until the host has its VMs back, from the last run if there is one. Absent: not due."),
   isAsleep: z
     .literal(true)
     .optional()

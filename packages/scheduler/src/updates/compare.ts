@@ -20,6 +20,7 @@ export function healthProblems(
     ...(after.cpuThreads >= before.cpuThreads
       ? []
       : [`it has ${after.cpuThreads} CPU threads instead of ${before.cpuThreads}`]),
+    ...(before.hasKvm === true && after.hasKvm === false ? ["KVM is no longer available"] : []),
     ...missing("storage pools", lost(before.pools, after.pools)),
     ...missing("virtual networks", lost(before.networks, after.networks)),
     ...before.links.flatMap(({ name, mtu, isUp }) => {
@@ -29,6 +30,8 @@ export function healthProblems(
       const isLess = mtu !== null && now.mtu !== null && now.mtu < mtu;
       return isLess ? [`${name} has an MTU of ${now.mtu} instead of ${mtu}`] : [];
     }),
+    ...slowerCards(before, after),
+    ...missing("IP addresses", lost(before.addresses ?? [], after.addresses ?? before.addresses ?? [])),
     ...missing("VLANs", lost(before.vlans, after.vlans)),
     ...missing("mounted folders", lost(before.mounts ?? [], after.mounts ?? before.mounts ?? [])),
     ...clockProblem(before, after),
@@ -48,6 +51,12 @@ export function healthRemarks(before: HostHealth, after: HostHealth): readonly s
     ...(units.length === 0 ? [] : [`failed services: ${units.join(", ")}`]),
   ];
 }
+
+const slowerCards = ({ speedsMbps: before = {} }: HostHealth, { speedsMbps: after }: HostHealth): readonly string[] =>
+  Object.entries(before).flatMap(([name, earlier]) => {
+    const now = after?.[name] ?? earlier;
+    return now < earlier ? [`${name} runs at ${now} Mbit/s instead of ${earlier} Mbit/s`] : [];
+  });
 
 function clockProblem({ clockOffsetMs: before }: HostHealth, { clockOffsetMs: after }: HostHealth): readonly string[] {
   if (before === undefined || after === undefined || Math.abs(after - before) <= clockToleranceMs) return [];

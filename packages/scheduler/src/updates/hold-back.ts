@@ -1,9 +1,8 @@
 import type { AlarmRecord, HostName, Snapshot, UpdateRun } from "@trunkline/model";
 import { isWithinHours } from "../power/hours.ts";
+import { assumedHostMs } from "./duration.ts";
 
 const limits = {
-  /** Assumed duration of a host's update until the first host of the run has shown it. */
-  assumedHostMs: 900_000,
   /** A host may always begin this early in a window. Otherwise a short window would never be used. */
   windowStartMs: 600_000,
 } as const;
@@ -57,5 +56,5 @@ function hostMs({ hosts }: Pick<UpdateRun, "hosts">): number {
   const durations = hosts
     .filter(({ phase, after }) => phase === "done" && after !== null)
     .map(({ tookMs }) => Object.values({ ...tookMs, waiting: 0, failed: 0 }).reduce((sum, ms) => sum + ms, 0));
-  return durations.length === 0 ? limits.assumedHostMs : Math.min(...durations);
+  return durations.length === 0 ? assumedHostMs : Math.min(...durations);
 }

@@ -3,6 +3,7 @@ import { hostName, vmId } from "@trunkline/model";
 import type { HostHealth, UpdateOptions, UpdateRun, UpdatedHost } from "@trunkline/model";
 import { at } from "../evacuation/snapshot.fixture.ts";
 import { healthProblems } from "./compare.ts";
+import { updateDurationMs } from "./duration.ts";
 import { continuedHost, isRebootingForUpdate, nextHostUpdateStep, waitingHost } from "./host-steps.ts";
 import type { HostUpdateStep, UpdateStatus } from "./host-steps.ts";
 import { continuedRun, nextRunStep, stoppedRun, withHost } from "./run-steps.ts";
@@ -22,6 +23,9 @@ const health: HostHealth = {
   networks: ["default"],
   links: [{ name: "br0", mtu: 9_000, isUp: true }],
   vlans: [10, 20],
+  hasKvm: true,
+  addresses: ["10.0.20.11/24"],
+  speedsMbps: { eno1: 10_000 },
   reboot: [],
 };
 const waiting = {
@@ -185,11 +189,22 @@ it("a host is worse than before if it lacks a part, or still runs the old kernel
     { links: [{ name: "br0", mtu: 1_500 }] },
     { links: [{ name: "br0", mtu: 9_000, isUp: false }] },
     { vlans: [10] },
+    { hasKvm: false },
+    { addresses: [] },
+    { speedsMbps: { eno1: 1_000 } },
     { reboot: ["kernel 1 runs, 2 is installed"] },
   ];
   for (const loss of losses) expect(after(loss)).toBe(1);
   const pinned = { ...health, reboot: ["kernel 1 runs, 2 is installed"] };
   expect(healthProblems(pinned, { ...health, reboot: ["kernel 1 runs, 3 is installed"] }, options)).toEqual([]);
+});
+
+it("a host takes as long as those of the last run, plus the migrations of its VMs", () => {
+  const tookMs = { waiting: 9e6, emptying: 9e6, installing: 60_000, rebooting: 120_000, checking: 60_000 };
+  const last = { hosts: [{ ...waitingHost(h1, at(0)), phase: "done", after: health, tookMs }] } as const;
+  expect(updateDurationMs(10_000, options, last)).toBe(260_000);
+  expect(updateDurationMs(10_000, { return: "none" }, last)).toBe(250_000);
+  expect(updateDurationMs(10_000, options, undefined)).toBe(920_000);
 });
 
 describe("a run", () => {
