@@ -62,7 +62,6 @@ export class SharedFolders {
     const proofs = await this.#store.folderProofs();
     for (const [key, { host, folder }] of due.slice(0, limits.folderProofsAtOnce)) {
       if (signal.aborted) return;
-      this.#tried.set(key, { atMs: nowMs, hosts: up });
       const ends = [host, ...[...up].filter((name) => name !== host)].flatMap((name): readonly FolderEnd[] => {
         const shell = this.#world.shell(name);
         return shell === undefined ? [] : [{ host: name, shell }];
@@ -72,6 +71,8 @@ export class SharedFolders {
       // The result for an unreachable host stays valid while the folder is unchanged.
       const found = proof === undefined ? undefined : withSilent(proof, before, up);
       if (found !== undefined) await this.#store.putFolderProof(found);
+      // Rounds may overlap. The second one repeats the test, so that its caller can rely on the result.
+      this.#tried.set(key, { atMs: nowMs, hosts: up });
     }
   }
 }

@@ -118,17 +118,18 @@ export class DefinitionBackup {
     this.#wake();
   }
 
-  /** Reads the definition of a running VM without waiting for the next round. */
-  async readNow(vm: VmObservation, signal: AbortSignal): Promise<void> {
+  /** Reads the definition of a running VM, and tests new folders of disks, without waiting for the next round. */
+  async readNow(vm: VmObservation, hosts: Snapshot["hosts"], signal: AbortSignal): Promise<void> {
     const images = (await this.#world.hypervisor(vm.host).activeImages(signal)).get(vm.id);
     if (images !== undefined) this.#images.set(vm.id, images.join("\n"));
     await this.#readInTurn(vm.host, [vm], signal);
+    await this.#folders.round(upAmong(hosts), signal);
   }
 
   async round({ hosts, vms }: Pick<Snapshot, "hosts" | "vms">, signal: AbortSignal): Promise<void> {
     const entries = this.#entries ?? (await this.#load());
     const now = this.#world.clock.timestamp();
-    const up = new Set(hosts.filter(({ reach }) => reach.kind === "up").map(({ name }) => name));
+    const up = upAmong(hosts);
     await this.#findSnapshots(
       vms.filter(({ host, power, isLastSeen }) => up.has(host) && power !== "shutoff" && !isLastSeen),
       signal,
@@ -310,5 +311,8 @@ export class DefinitionBackup {
     }
   }
 }
+
+const upAmong = (hosts: Snapshot["hosts"]): ReadonlySet<HostName> =>
+  new Set(hosts.filter(({ reach }) => reach.kind === "up").map(({ name }) => name));
 
 const isWithin = (at: string, now: string, spanMs: number): boolean => Date.parse(now) - Date.parse(at) < spanMs;

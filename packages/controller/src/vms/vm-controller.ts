@@ -109,9 +109,10 @@ export class VmController implements VmPlane {
 
   /** Stores the definition of a running VM, so that another host can start it if its host fails now. */
   async readDefinition(host: HostName, vm: VmId, signal: AbortSignal): Promise<void> {
-    const copy = this.#options.snapshot().vms.find((one) => one.id === vm && one.host === host);
+    const { hosts, vms } = this.#options.snapshot();
+    const copy = vms.find((one) => one.id === vm && one.host === host);
     if (copy !== undefined && !copy.isLastSeen && copy.power !== "shutoff")
-      await this.#definitions.readNow(copy, signal);
+      await this.#definitions.readNow(copy, hosts, signal);
   }
 
   hostCameBack(): void {
