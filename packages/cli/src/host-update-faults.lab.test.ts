@@ -237,6 +237,7 @@ describe.runIf(process.getuid?.() === 0)("the update of a host", { timeout: test
     const why = await failure();
     for (const loss of ["is installed", "br-vm has an MTU of 1400 instead of 1500", "storage pools missing: scratch"])
       expect(why).toContain(loss);
+    await takeBack();
   });
 
   test("has changed nothing on the machine of the lab", () => {

@@ -179,6 +179,9 @@ log_outputs = "2:file:/var/log/libvirt/libvirtd.log"
 
 /** Disables control groups, private device folders and huge pages, which affect the machine outside the lab. */
 function qemuConfiguration(host: HostPlan): string {
+  // Hosts that can reboot share an overlay (world/system.ts), which an administrator would have to declare.
+  const shared =
+    host.system === undefined || host.controller === undefined ? "" : 'shared_filesystems = [ "/srv/vms" ]\n';
   return `user = "root"
 group = "root"
 security_driver = "none"
@@ -188,5 +191,5 @@ hugetlbfs_mount = [ ]
 stdio_handler = "file"
 ${host.bridge === undefined ? "" : `migration_host = "${host.migrationAddress}"\n`}migrate_tls_x509_cert_dir = "${STREAM_CERTIFICATES}"
 migrate_tls_x509_verify = 1
-`;
+${shared}`;
 }
