@@ -2,6 +2,7 @@
  * Empties hosts whose VM network has no link while libvirt still answers. The VMs migrate live through the migration
  * network. The host accepts VMs again when its link has returned and stays up.
  */
+import { setMaxListeners } from "node:events";
 import { isLasting, nextNetworkLoss, whyNotEmptied } from "@trunkline/scheduler";
 import type { CutOffHost } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
@@ -11,6 +12,7 @@ import type { ServiceLog, World } from "@trunkline/ports";
 import { HostRounds } from "../concurrency/host-rounds.ts";
 import type { CurrentIntents } from "../current-intents.ts";
 import { readBridgeLinks } from "../facts/bridge-links.ts";
+import { controllerLimits } from "../limits.ts";
 import type { MaintenanceController } from "./maintenance-controller.ts";
 
 const limits = {
@@ -37,6 +39,7 @@ export class CutOffHosts {
 
   constructor(options: CutOffHostsOptions) {
     this.#options = options;
+    setMaxListeners(controllerLimits.concurrentQuestions, this.#over.signal);
     this.#rounds = new HostRounds({
       clock: options.world.clock,
       everyMs: limits.linkReadMs,
