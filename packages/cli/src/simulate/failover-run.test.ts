@@ -191,6 +191,14 @@ it.each(rareSeeds)(
 );
 
 it(
+  "a VM with autostart does not run twice if its new host fails right after the migration",
+  async () => {
+    expect((await failoverRun(6816)).violations).toEqual([]);
+  },
+  timeoutMs,
+);
+
+it(
   "a host that failed while it was emptied to sleep is not turned off while its VMs start there again",
   async () => {
     expect((await failoverRun(583)).violations).toEqual([]);

@@ -68,8 +68,10 @@ export class Autostarts {
     }
     // A VM's other manager may become known only after the controller took over its autostart.
     await this.#returnAutostart((vm) => this.#isManagedElsewhere(vm), signal);
+    // A migration may still turn autostart on at its target.
+    const moving = new Set(this.#options.moves.unfinished.admitted().map(({ vm }) => vm));
     await this.#tellEach(
-      (vm) => vm.hostStartsIt && !this.#isManagedElsewhere(vm),
+      (vm) => vm.hostStartsIt && !moving.has(vm.id) && !this.#isManagedElsewhere(vm),
       false,
       (vm) => ({ ...vm, hostStartsIt: false }),
       signal,

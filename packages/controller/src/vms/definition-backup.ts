@@ -39,6 +39,7 @@ export class DefinitionBackup {
   readonly #store: Definitions;
   readonly #folders: SharedFolders;
   readonly #lostWith: (vm: VmId) => HostName | undefined;
+  readonly #bringAutostart: () => Promise<readonly VmId[]>;
   readonly second: SecondDefinitions;
   /** VMs whose last query failed. The next round reads them last. */
   readonly #silent = new Set<VmId>();
@@ -54,16 +55,19 @@ export class DefinitionBackup {
   #entries: Map<VmId, KeptDefinitionEntry> | undefined;
   #nap = new AbortController();
 
+  /** @param bringAutostart returns the VMs whose unfinished migration will turn autostart on at its target. */
   constructor(
     world: AskedWorld,
     store: Definitions,
     lostWith: (vm: VmId) => HostName | undefined = () => undefined,
     second = new SecondDefinitions(world),
+    bringAutostart: () => Promise<readonly VmId[]> = async () => [],
   ) {
     this.#world = world;
     this.#store = store;
     this.#lostWith = lostWith;
     this.#folders = new SharedFolders(world, store);
+    this.#bringAutostart = bringAutostart;
     this.second = second;
   }
 
@@ -238,6 +242,8 @@ export class DefinitionBackup {
   async #readHost(host: HostName, vms: readonly VmObservation[], signal: AbortSignal): Promise<void> {
     const read: KeptVm[] = [];
     const events = this.#events;
+    // libvirt sends no event when the migration turns autostart on, and the host may fail before the next read.
+    const autostarted = await this.#bringAutostart();
     for (const vm of silentLast(vms, this.#silent).slice(0, limits.definitionsAtOnce)) {
       const bounded = AbortSignal.any([signal, this.#world.clock.deadline(sharedLimits.questionMs)]);
       const kept = await this.#readVm(vm, bounded).catch(() => null);
@@ -250,7 +256,7 @@ export class DefinitionBackup {
         break;
       }
       this.#silent.delete(vm.id);
-      if (kept !== undefined) read.push(kept);
+      if (kept !== undefined) read.push(autostarted.includes(vm.id) ? { ...kept, isAutostarted: true } : kept);
     }
     if (read.length === 0) return;
     await this.#store.put(read);

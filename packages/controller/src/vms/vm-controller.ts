@@ -82,7 +82,10 @@ export class VmController implements VmPlane {
     this.#options = options;
     this.#book = new AddressBook(options.world);
     const { world, store, failover, second } = options;
-    this.#definitions = new DefinitionBackup(world, store.definitions, (vm) => failover.lostWith(vm), second);
+    const bringAutostart = async (): Promise<readonly VmId[]> =>
+      (await store.journal.unfinished()).flatMap(({ request }) => (request.autostart === true ? [request.vm] : []));
+    const lostWith = (vm: VmId): HostName | undefined => failover.lostWith(vm);
+    this.#definitions = new DefinitionBackup(world, store.definitions, lostWith, second, bringAutostart);
   }
 
   watchAddresses(signal: AbortSignal): void {
