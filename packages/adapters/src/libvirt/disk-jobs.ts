@@ -30,12 +30,15 @@ import { powerOf } from "./domain-state.ts";
 import { resolveSource } from "./images-in-use.ts";
 
 export async function startDiskCopy(connection: Connection, order: DiskCopyOrder, signal: AbortSignal): Promise<void> {
-  const { vm, target, rateBps, synchronousWrites = false } = order;
+  const { vm, target, rateBps, bufferBytes, synchronousWrites = false } = order;
   const flags =
     blockCopyFlags.reuseExternal |
     blockCopyFlags.transientJob |
     (synchronousWrites ? blockCopyFlags.synchronousWrites : 0);
-  const params = rateBps === undefined ? [] : [typedParam.ullong(blockCopyParam.bandwidth, bytesPerS(rateBps))];
+  const params = [
+    ...(rateBps === undefined ? [] : [typedParam.ullong(blockCopyParam.bandwidth, bytesPerS(rateBps))]),
+    ...(bufferBytes === undefined ? [] : [typedParam.ullong(blockCopyParam.bufferSize, bufferBytes)]),
+  ];
   const args = { dom: domByUuid(vm), path: target, targetXml: targetXml(order), params, flags };
   await connection.call("domainBlockCopy", args, { signal });
 }

@@ -1,6 +1,6 @@
-import { nextCopyRate, scheduledRate } from "@trunkline/migration";
+import { nextCopyRate, scheduledRate, spreadBufferBytes, spreadRate } from "@trunkline/migration";
 import type { DiskMovePrediction, DiskMoveRequest } from "@trunkline/model";
-import type { DiskCopyProgress, DiskFlushes, World } from "@trunkline/ports";
+import type { DiskCopyOrder, DiskCopyProgress, DiskFlushes, World } from "@trunkline/ports";
 import { tell } from "../facts/tell.ts";
 
 interface Reading extends DiskFlushes {
@@ -8,10 +8,13 @@ interface Reading extends DiskFlushes {
   readonly atMs: number;
 }
 
+const firstShare = 0.75;
+
 export class DiskCopyPace {
   readonly #world: World;
   readonly #request: Pick<DiskMoveRequest, "host" | "vm" | "disk" | "plan">;
   readonly #predictedMs: number | undefined;
+  #spreadMs: number | undefined;
   #askedBps: number | undefined;
   #limitBps: number | undefined;
   #last: Reading | undefined;
@@ -27,17 +30,20 @@ export class DiskCopyPace {
     this.#world = world;
     this.#request = request;
     this.#askedBps = request.maxRateBps;
-    this.#limitBps = request.maxRateBps;
+    this.#spreadMs = request.maxRateBps === undefined ? predicted?.spreadMs : undefined;
+    this.#limitBps =
+      this.#spreadMs === undefined ? request.maxRateBps : spreadRate(request.plan.allocatedBytes, this.#spreadMs);
     this.#isLimitKnown = predicted !== undefined;
     this.#predictedMs = predicted?.copyMs;
   }
 
-  get rateBps(): number | undefined {
-    return this.#limitBps;
+  get order(): Pick<DiskCopyOrder, "rateBps" | "bufferBytes"> {
+    return { rateBps: this.#limitBps, bufferBytes: this.#spreadMs === undefined ? undefined : spreadBufferBytes };
   }
 
   /** @throws host.unreachable, host.failed. */
   async ask(rateBps: number, isCopying: boolean, signal: AbortSignal): Promise<void> {
+    this.#spreadMs = undefined;
     this.#askedBps = rateBps;
     this.#limitBps = rateBps;
     this.#isLimitKnown = true;
@@ -46,6 +52,7 @@ export class DiskCopyPace {
 
   /** Call this after each query for the progress. The first call takes the mean since the start of the VM as usual. */
   async look(progress: DiskCopyProgress | undefined, signal: AbortSignal): Promise<void> {
+    if (this.#spreadMs !== undefined) return await this.#spread(this.#spreadMs, progress, signal);
     const { host, vm, disk } = this.#request;
     const flushes = await tell((async () => await this.#world.hypervisor(host).diskFlushes?.(vm, disk, signal))());
     if (!flushes.known || flushes.value === undefined) return;
@@ -72,6 +79,16 @@ export class DiskCopyPace {
     });
     if (nextBps === undefined || nextBps === this.#limitBps) return;
     if ((await tell(this.#set(nextBps, signal))).known) this.#limitBps = nextBps;
+  }
+
+  /** Raises the rate if the copy is late, for example because QEMU counts the empty parts of the disk. */
+  async #spread(spreadMs: number, progress: DiskCopyProgress | undefined, signal: AbortSignal): Promise<void> {
+    const nowMs = this.#world.clock.nowMs();
+    const leftMs = spreadMs - (nowMs - (this.#begunMs ??= nowMs));
+    // At first, the remaining bytes include empty parts, which QEMU may skip.
+    if (progress === undefined || progress.isReady || leftMs > spreadMs * firstShare) return;
+    const nextBps = spreadRate(progress.totalBytes - progress.copiedBytes, leftMs);
+    if (nextBps > (this.#limitBps ?? 0) && (await tell(this.#set(nextBps, signal))).known) this.#limitBps = nextBps;
   }
 
   /**

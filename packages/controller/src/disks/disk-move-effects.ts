@@ -3,7 +3,7 @@ import type { DiskMoveEffect, DiskMoveEvent, DiskSight, ImageName } from "@trunk
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { DiskMoveRequest, HostName, MoveFailure, Snapshot, VmId } from "@trunkline/model";
 import { askShell, sharedLimits } from "@trunkline/ports";
-import type { DiskCopyProgress, DiskImageRef, DiskPlaces, Store, World } from "@trunkline/ports";
+import type { DiskCopyOrder, DiskCopyProgress, DiskImageRef, DiskPlaces, Store, World } from "@trunkline/ports";
 import { runAllowed } from "../facts/disk-look.ts";
 import { tell } from "../facts/tell.ts";
 import { diskHostOf } from "./disk-move-plan.ts";
@@ -50,7 +50,7 @@ export class DiskEffects {
     this.#nap.abort();
   }
 
-  async run(effect: DiskMoveEffect, rateBps: number | undefined): Promise<DiskMoveEvent> {
+  async run(effect: DiskMoveEffect, pace: Pick<DiskCopyOrder, "rateBps" | "bufferBytes">): Promise<DiskMoveEvent> {
     const { request, world } = this.#options;
     const { vm, disk, plan } = request;
     const signal = this.#deadline();
@@ -63,7 +63,7 @@ export class DiskEffects {
         return await this.#try("copy-started", async () => {
           const { to, capacityBytes } = plan;
           const { synchronousWrites } = effect;
-          await this.#host.startDiskCopy({ vm, target: disk, to, capacityBytes, rateBps, synchronousWrites }, signal);
+          await this.#host.startDiskCopy({ vm, target: disk, to, capacityBytes, ...pace, synchronousWrites }, signal);
         });
       case "look":
         await this.#sleep(effect.afterMs);

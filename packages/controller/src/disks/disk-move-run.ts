@@ -78,7 +78,7 @@ export class DiskMoveRun {
       }
       const effect = await this.#take(event);
       if (this.move.report !== null) return this.move.report;
-      event = effect === undefined ? { kind: "tried" } : await this.#effects.run(effect, this.#pace.rateBps);
+      event = effect === undefined ? { kind: "tried" } : await this.#effects.run(effect, this.#pace.order);
     }
   }
 

@@ -94,6 +94,8 @@ export const blockCopyFlags = {
 export const blockCopyParam = {
   /** ullong, bytes/s */
   bandwidth: "bandwidth",
+  /** ullong, bytes */
+  bufferSize: "buf-size",
 } as const;
 
 /** virDomainBlockJobAbortFlags. */

@@ -12,6 +12,14 @@ const limits = {
   reserveRatio: 0.3,
   /** The speed of a copy is known after two queries of its progress, so a shorter copy never slows down. */
   pacedMs: 3_000,
+  /**
+   * Such a copy is spread over this time instead, and has only one request in progress, because the guest's flushes
+   * wait behind these requests. QEMU's default is 16 requests of 1 MiB.
+   */
+  spreadMs: 2_200,
+  spreadBufferBytes: 2 ** 20,
+  /** QEMU passes empty parts in steps of its buffer, which would take too long for larger disks. */
+  spreadCapacityBytes: 32 * 2 ** 30,
   /** A copy hardly advances if the guest writes more than this part of the copied data again. */
   outrunRatio: 0.7,
   outrunMs: 10_000,
@@ -47,6 +55,16 @@ export function scheduledRate({ predictedMs, fullSpeedMs, elapsedMs, remainingBy
 /** Copies are predicted to take this much longer than at full speed, so that most of them end in time. */
 export const copyReserveMs = (fullSpeedMs: number): number =>
   fullSpeedMs < limits.pacedMs ? 0 : Math.min(limits.reserveMs, limits.reserveRatio * fullSpeedMs);
+
+/** Time over which a copy is spread that would end before it can slow down. Undefined for other copies. */
+export const spreadMsOf = (fullSpeedMs: number, capacityBytes: number): number | undefined =>
+  fullSpeedMs < limits.pacedMs && capacityBytes <= limits.spreadCapacityBytes ? limits.spreadMs : undefined;
+
+export const spreadBufferBytes = limits.spreadBufferBytes;
+
+/** Rate at which a spread copy ends in time. A late one gets a tenth of a second for the rest. */
+export const spreadRate = (remainingBytes: number, leftMs: number): number =>
+  Math.max(limits.leastBps, Math.round((8_000 * remainingBytes) / Math.max(100, leftMs)));
 
 /** The first second of a copy may be faster than the rest, which then shows in its duration. */
 export const neededCopyMs = (copyMs: number, fullSpeedMs = copyMs): number =>

@@ -1,6 +1,7 @@
 import type { DiskMovePlan } from "@trunkline/model";
 import { expect, test } from "vitest";
 import { predictDiskMove } from "./predict.ts";
+import type { FinishedDiskMove } from "./predict.ts";
 
 const plan: DiskMovePlan = {
   from: { pool: "slow", kind: "file", path: "/slow/web.qcow2", format: "qcow2" },
@@ -18,4 +19,26 @@ test.each([
     totalMs,
     limitedBy: "the requested rate",
   });
+});
+
+const finished = (copyMs: number, history: readonly FinishedDiskMove[] = []): FinishedDiskMove => ({
+  ...plan,
+  plan,
+  predicted: predictDiskMove({ plan, history }),
+  measured: { moveMs: copyMs + 300, copyMs },
+});
+
+test("a copy is spread if earlier moves show that it is short, unless it has a rate", () => {
+  const history = [finished(1_000)];
+  expect(predictDiskMove({ plan, history })).toMatchObject({ spreadMs: 2_200, totalMs: 2_500 });
+  expect(predictDiskMove({ plan, history, maxRateBps: 80e9 }).spreadMs).toBeUndefined();
+  expect(predictDiskMove({ plan, history: [finished(5_000)] }).spreadMs).toBeUndefined();
+  expect(predictDiskMove({ plan, history: [] }).spreadMs).toBeUndefined();
+});
+
+test("spread copies do not make the storage seem slow for a large disk", () => {
+  const first = [finished(1_000)];
+  const history = [finished(2_200, first), finished(2_200, first), ...first];
+  const large = { ...plan, capacityBytes: 200e9, allocatedBytes: 100e9 };
+  expect(predictDiskMove({ plan: large, history })).toMatchObject({ copyMs: 102_000 });
 });

@@ -1,6 +1,6 @@
 import { isOlder } from "@trunkline/model";
 import type { DiskMovePlan, DiskMovePrediction, DiskMoveReport, Version } from "@trunkline/model";
-import { copyReserveMs, neededCopyMs } from "./pace.ts";
+import { copyReserveMs, neededCopyMs, spreadMsOf } from "./pace.ts";
 
 const usual = {
   /** Copy rate without earlier disk moves: 200 MiB/s, as for one hard disk. */
@@ -27,6 +27,7 @@ export interface DiskMoveForecast {
 }
 
 export interface FinishedDiskMove extends Pick<DiskMoveReport, "from" | "to" | "measured"> {
+  readonly predicted?: DiskMovePrediction | null;
   readonly plan: DiskMovePlan;
   readonly maxRateBps?: number | undefined;
 }
@@ -35,14 +36,18 @@ export function predictDiskMove({ plan, maxRateBps, qemu, history }: DiskMoveFor
   const { allocatedBytes: bytes, capacityBytes, from, to } = plan;
   const unlimited = history.filter((move) => move.maxRateBps === undefined);
   const same = unlimited.filter((move) => move.from.pool === from.pool && move.to.pool === to.pool);
-  const known = (same.length > 0 ? same : unlimited).slice(0, usual.moves).flatMap(speedOf);
-  const speed = medianOf(known.map(({ bytesPerS }) => bytesPerS)) ?? usual.bytesPerS;
+  const earlier = (same.length > 0 ? same : unlimited).flatMap(speedOf);
+  const known = earlier.slice(0, usual.moves);
+  const recentSpeed = medianOf(known.map(({ bytesPerS }) => bytesPerS));
+  const maySpread = recentSpeed !== undefined && maxRateBps === undefined && bytes >= usual.leastBytes;
+  const spreadMs = maySpread ? spreadMsOf((1_000 * bytes) / recentSpeed, capacityBytes) : undefined;
+  const speed = (spreadMs === undefined ? fullSpeedOf(earlier) : undefined) ?? recentSpeed ?? usual.bytesPerS;
   const restMs = medianOf(known.map((move) => move.restMs)) ?? usual.restMs;
   const countedBytes = qemu === undefined || isOlder(qemu, firstSkipping) ? capacityBytes : bytes;
   const limitedMs = maxRateBps === undefined ? 0 : (8_000 * countedBytes) / maxRateBps;
   const copyMsAt = (bytesPerS: number): number => {
     const fullSpeedMs = (1_000 * bytes) / bytesPerS;
-    return Math.max(fullSpeedMs + copyReserveMs(fullSpeedMs), limitedMs);
+    return Math.max(fullSpeedMs + copyReserveMs(fullSpeedMs), limitedMs, spreadMs ?? 0);
   };
   const durationAt = (bytesPerS: number): number => Math.round(restMs + copyMsAt(bytesPerS));
   // Without a measurement between these pools, the storage may be several times faster or slower.
@@ -53,6 +58,7 @@ export function predictDiskMove({ plan, maxRateBps, qemu, history }: DiskMoveFor
     totalMs: durationAt(speed),
     range: { low: durationAt(speed * doubt), high: durationAt(speed / doubt) },
     ...(known.length === 0 ? {} : { copyMs: Math.round(copyMsAt(speed)) }),
+    ...(spreadMs === undefined ? {} : { spreadMs }),
     pauseMs: medianOf(history.flatMap(({ measured }) => measured?.pauseMs ?? [])) ?? usual.pauseMs,
     bytes,
     limitedBy: isLimited ? "the requested rate" : slowerPool(plan, unlimited),
@@ -60,14 +66,22 @@ export function predictDiskMove({ plan, maxRateBps, qemu, history }: DiskMoveFor
   };
 }
 
-function speedOf({
-  plan,
-  measured,
-}: FinishedDiskMove): readonly { readonly bytesPerS: number; readonly restMs: number }[] {
+interface Speed {
+  readonly bytesPerS: number;
+  readonly restMs: number;
+  readonly isSpread: boolean;
+}
+
+/** Spread copies show only that the storage is at least as fast. */
+const fullSpeedOf = (speeds: readonly Speed[]): number | undefined =>
+  medianOf(speeds.flatMap(({ bytesPerS, isSpread }) => (isSpread ? [] : [bytesPerS])).slice(0, usual.moves));
+
+function speedOf({ plan, measured, predicted }: FinishedDiskMove): readonly Speed[] {
   const { copyMs = 0, moveMs = 0, fullSpeedMs } = measured ?? {};
   if (copyMs <= 0 || plan.allocatedBytes < usual.leastBytes || plan.synchronousWrites === true) return [];
+  const isSpread = predicted?.spreadMs !== undefined;
   const neededMs = neededCopyMs(copyMs, fullSpeedMs);
-  return [{ bytesPerS: (1_000 * plan.allocatedBytes) / neededMs, restMs: Math.max(0, moveMs - copyMs) }];
+  return [{ bytesPerS: (1_000 * plan.allocatedBytes) / neededMs, restMs: Math.max(0, moveMs - copyMs), isSpread }];
 }
 
 /** The pool whose fastest copy was slower. Without measurements, writing usually takes longer than reading. */

@@ -68,6 +68,10 @@ const range = z.object({ low: z.number(), high: z.number() });
 
 export const diskMovePredictionSchema = record("DiskMovePrediction", {
   totalMs: z.number(),
+  spreadMs: z
+    .number()
+    .optional()
+    .describe("A short copy is slowed down to this duration, so that it hardly delays the guest. Absent: it is not."),
   copyMs: z.number().optional().describe("Part of the duration that the copy takes. Absent: no earlier disk moves."),
   range: range.describe("Range of the duration in milliseconds."),
   pauseMs: z.number().describe("Time for which the guest is paused."),
