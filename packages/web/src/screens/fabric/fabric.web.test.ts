@@ -23,6 +23,8 @@ test("a VLAN missing on a trunk is found, previewed, fixed with the keyboard and
   await page.keyboard.press("Enter");
   const dialog = page.getByRole("dialog");
   await dialog.getByText("Resolved: VLAN 40 missing on rack-b/to-2").waitFor();
+  // Other findings count VLANs, so their text changes with the fix. They are neither resolved nor new.
+  expect(await dialog.getByRole("listitem").allTextContents()).toEqual([expect.stringContaining("Resolved: VLAN 40")]);
   await expectAccessible(page);
   await dialog.getByRole("button", { name: "Apply 1 change" }).focus();
   await page.keyboard.press("Enter");
