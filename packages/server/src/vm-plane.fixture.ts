@@ -22,7 +22,7 @@ export function vmPlaneFixture(act: (action: string) => void, find: (vm: string)
     details: async (vm) => detailsOf(find(vm)),
     planStart: async (vm, host) => {
       const { id, name, host: own } = find(vm);
-      return { vm: id, name, host: host ?? own, definitionFrom: null, why: "its definition is there", others: [] };
+      return { vm: id, name, host: host ?? own, definitionFrom: null, why: "its current host", others: [] };
     },
     power: async (vm, { action, host }) => {
       const { id, name, host: own, power } = find(vm);

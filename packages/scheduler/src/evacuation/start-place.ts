@@ -68,7 +68,7 @@ export function startPlaceOf(question: StartQuestion): StartAnswer {
     }
     const percent = (ratio: number): string => `${Math.round(ratio * 100)} %`;
     const room = `memory ${percent(candidate.memoryRatio)}, CPU ${percent(candidate.cpuRatio)} afterwards`;
-    const why = wanted === host ? "the requested host" : isHome ? "its definition is there" : "most free capacity";
+    const why = wanted === host ? "the requested host" : isHome ? "its current host" : "most free capacity";
     const plan: StartPlan = {
       vm,
       name: definition.name,

@@ -80,6 +80,7 @@ function Curves({ samples, network, span }: CurvesProps) {
   const memory = line("Memory", "second", ({ memoryRatio }) => memoryRatio);
   const received = line("Network in", "main", ({ rxBps }) => rxBps);
   const sent = line("Network out", "second", ({ txBps }) => txBps);
+  const isQuiet = [...received.values, ...sent.values].every((bps) => (bps ?? 0) <= leastScaleBps);
   return (
     <Panels>
       <Chart
@@ -93,13 +94,15 @@ function Curves({ samples, network, span }: CurvesProps) {
         title={network}
         summary={`Network in ${summaryOf(received.values, megabits)}; network out ${summaryOf(sent.values, megabits)}.`}
         x={x}
-        y={{ title: "Rate", format: megabits }}
+        y={{ title: "Rate", format: megabits, ...(isQuiet ? { max: leastScaleBps } : {}) }}
         lines={[received, sent]}
       />
     </Panels>
   );
 }
 
+/** On a smaller scale, all marks would read "0 Mbit/s". */
+const leastScaleBps = 1e6;
 const msPerS = 1_000;
 const steps = {
   hour: [15, 60, 300, 600, 900],
