@@ -144,6 +144,20 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
     if ((await virsh(lab, host, "domstate", vm)) === "shut off") await killEmulator();
   }
 
+  /** Follows the advice of the command, if libvirt has missed the switch. */
+  async function repairMissedSwitch(command: RunningCommand): Promise<void> {
+    const isMissed = command.says(/missed the switch/).then(
+      () => true,
+      () => false,
+    );
+    if (await Promise.race([isMissed, command.ended.then(() => false)])) await saveAndRestore();
+  }
+
+  async function saveAndRestore(): Promise<void> {
+    await virsh(lab, host, "save", vm, "/srv/fast/memory");
+    await virsh(lab, host, "restore", "/srv/fast/memory", "--running");
+  }
+
   const killEmulator = async (): Promise<void> => {
     for (const pid of await lab.qemuPids(host, vm)) process.kill(pid, "SIGKILL");
   };
@@ -417,6 +431,7 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
       await struck();
       await lab.startLibvirtd(host);
       await endLostVm();
+      await repairMissedSwitch(command);
       const { outcome, uses, to, from } = await reportOf(command);
       expect([`completed ${to.path}`, `failed ${from.path}`]).toContain(`${outcome} ${uses}`);
       return uses ?? "";
@@ -544,6 +559,36 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
       const uses = how === "--pivot" ? path : before;
       expect(await ended).toMatchObject({ outcome: "failed", uses });
       return uses;
+    });
+  });
+
+  /** libvirt is in this state if it dies between its order to QEMU and the record of that order. */
+  test("stays paused, and keeps both images, if QEMU has switched and libvirt has missed it", async () => {
+    await expectKept(async () => {
+      const [before] = await images();
+      const { path, ended } = await dyingController({ when: "after", record: 5, signal: "SIGKILL" });
+      await ended;
+      await virsh(lab, host, "suspend", vm);
+      const jobs = await virsh(lab, host, "qemu-monitor-command", vm, "query-jobs");
+      const id = /"id":"(copy-[^"]+)"/.exec(jobs)?.[1];
+      await virsh(
+        lab,
+        host,
+        "qemu-monitor-command",
+        vm,
+        JSON.stringify({ execute: "job-complete", arguments: { id } }),
+      );
+      await until(async () => !(await virsh(lab, host, "dumpxml", vm)).includes("<mirror"));
+      const service = await startService({ state, args: ["--lab", name] });
+      const alarms = async () => JSON.stringify(await service.client.call("alarms.list", {}, service.asked()));
+      await until(async () => (await alarms()).includes("missed the switch"));
+      await service.stopped();
+      expect([await virsh(lab, host, "domstate", vm), await images()]).toEqual(["paused", [before, before]]);
+      await saveAndRestore();
+      expect(await settledByNextController()).toMatchObject({ outcome: "failed", uses: before });
+      await onHost("ls", path);
+      await virsh(lab, host, "destroy", vm);
+      return before;
     });
   });
 

@@ -16,6 +16,11 @@ export interface DiskJobs {
    * in between. Fails if the VM is off.
    */
   storeLiveDisk(vm: VmId, target: string, signal: AbortSignal): Promise<void>;
+  /**
+   * Asks QEMU itself whether a disk of the running VM uses this image. If libvirt dies during `switchDisk`, it may
+   * afterwards report the old image although QEMU has switched (qemuDomainBlockPivot in libvirt's qemu_driver.c).
+   */
+  usesImage?(vm: VmId, path: string, signal: AbortSignal): Promise<boolean>;
   diskFlushes?(vm: VmId, target: string, signal: AbortSignal): Promise<DiskFlushes | undefined>;
   /** Pauses the guest. `Hypervisor.resume` continues it. */
   suspend(vm: VmId, signal: AbortSignal): Promise<void>;

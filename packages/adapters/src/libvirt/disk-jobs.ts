@@ -28,6 +28,8 @@ import type { VmId } from "@trunkline/model";
 import type { DiskCopyOrder, DiskFlushes, DiskImageRef, DiskPlaces } from "@trunkline/ports";
 import { powerOf } from "./domain-state.ts";
 import { resolveSource } from "./images-in-use.ts";
+import { askMonitor } from "./monitor.ts";
+import type { Ask } from "./monitor.ts";
 
 export async function startDiskCopy(connection: Connection, order: DiskCopyOrder, signal: AbortSignal): Promise<void> {
   const { vm, target, rateBps, bufferBytes, synchronousWrites = false } = order;
@@ -133,6 +135,17 @@ async function copyOf(
   const args = { dom: domByUuid(vm), path: target, flags: blockJobRateFlags.bytes };
   const info = await connection.call("domainGetBlockJobInfo", args, { signal });
   return info.found === 1 && info.type === blockJobType.copy ? info : undefined;
+}
+
+export async function usesImage(connection: Connection, vm: VmId, path: string, signal: AbortSignal): Promise<boolean> {
+  const ask: Ask = async (procedure, args) => await connection.call(procedure, args, { signal });
+  type Devices = readonly { readonly inserted?: { readonly file: string } }[];
+  const answer = await askMonitor<Devices>(ask, domByUuid(vm), "query-block");
+  if (answer.return === undefined) throw new TrunklineError("host.failed", answer.error?.desc ?? "QEMU did not answer");
+  // With a filter or a slice, the name is "json:" and the description of the image.
+  return answer.return.some(
+    ({ inserted }) => inserted?.file === path || inserted?.file.includes(JSON.stringify(path)) === true,
+  );
 }
 
 export async function diskFlushes(

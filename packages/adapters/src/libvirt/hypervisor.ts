@@ -75,6 +75,7 @@ import {
   startDiskCopy,
   storeLiveDisk,
   switchDisk,
+  usesImage,
 } from "./disk-jobs.ts";
 import { equipmentFor } from "./equipment.ts";
 import { hostError, ifPresent, remoteCodeOf } from "./errors.ts";
@@ -393,6 +394,11 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   async startDiskCopy(order: DiskCopyOrder, signal: AbortSignal): Promise<void> {
     const doing = `copy disk ${order.target} to ${order.to.path}`;
     await this.#on(doing, signal, async (connection) => await startDiskCopy(connection, order, signal));
+  }
+
+  async usesImage(vm: VmId, path: string, signal: AbortSignal): Promise<boolean> {
+    const ask = async (connection: Connection): Promise<boolean> => await usesImage(connection, vm, path, signal);
+    return await this.#on(`ask QEMU whether it uses ${path}`, signal, ask);
   }
 
   async diskFlushes(vm: VmId, target: string, signal: AbortSignal): Promise<DiskFlushes | undefined> {

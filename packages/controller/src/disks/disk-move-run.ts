@@ -11,7 +11,7 @@ import { diskMoveReport } from "./disk-move-report.ts";
 import { DiskRoomWatch } from "./disk-room-watch.ts";
 import { DiskWriteWatch } from "./disk-write-watch.ts";
 
-export interface DiskMoveRunOptions extends Omit<DiskEffectsOptions, "request" | "copies"> {
+export interface DiskMoveRunOptions extends Omit<DiskEffectsOptions, "request" | "copies" | "isSwitchOrdered"> {
   readonly move: JournalDiskMove;
   readonly judged?: JudgedDiskMove;
   readonly onProgress: (progress: DiskCopyProgress) => void;
@@ -36,7 +36,8 @@ export class DiskMoveRun {
       this.#progress = progress;
       onProgress(progress);
     };
-    this.#effects = new DiskEffects({ ...options, request: move.request, copies });
+    const isSwitchOrdered = (): boolean => "attempt" in this.move.state && this.move.state.attempt > 0;
+    this.#effects = new DiskEffects({ ...options, request: move.request, copies, isSwitchOrdered });
     this.#room = new DiskRoomWatch(options.world, move.request);
     this.#writes = new DiskWriteWatch(options.world, move.request);
   }

@@ -117,6 +117,10 @@ function judge(before: DiskMoveUnderWay, sight: DiskSight): DiskMoveTurn {
       return state.phase === "copying" ? to(state, lookLater) : unsettled(state, verdict.why);
     case "doubt":
       return unsettled(state, verdict.why, true);
+    case "misreported":
+      if (state.phase === "unsettled" && state.why === verdict.why) return to(state, lookLater);
+      // A person takes over the pause.
+      return unsettled({ ...state, newest: verdict.newest, isPausedByUs: false }, verdict.why, true);
     case "copying":
       return duringCopy(state, verdict.isReady, sight);
     case "moved": {

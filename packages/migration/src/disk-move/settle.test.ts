@@ -47,3 +47,16 @@ it("waits for a silent host, and gives up if the VM is gone", () => {
   expect(settleDisk({ kind: "silent", why: "no route" }, { newest: "new" })).toEqual({ kind: "wait", why: "no route" });
   expect(settleDisk({ kind: "gone" }, { newest: "old" }).kind).toBe("changed");
 });
+
+it.each([
+  ["paused", "equal", "equal"],
+  ["running", "equal", "new"],
+  ["paused", "new", "new"],
+  ["running", "either", "new"],
+] as const)(
+  "a %s VM whose switch libvirt has missed waits for a person; newest data: %s → %s",
+  (power, newest, after) => {
+    const sight = { kind: "present", power, live: "old", stored: "old", copy: "none", isMisreported: true } as const;
+    expect(settleDisk(sight, { newest })).toMatchObject({ kind: "misreported", newest: after });
+  },
+);

@@ -13,6 +13,8 @@ export type DiskVerdict =
   | { readonly kind: "store-live" }
   /** A start from either image could lose data, so a person must choose. */
   | { readonly kind: "doubt"; readonly why: string }
+  /** libvirt would start, migrate and copy the VM with the old image, which the guest no longer writes to. */
+  | { readonly kind: "misreported"; readonly newest: "equal" | "new"; readonly why: string }
   /** Somebody else changed the disk. Both images are kept. */
   | { readonly kind: "changed"; readonly uses: "old" | "new" | "unknown"; readonly why: string };
 
@@ -21,6 +23,7 @@ export function settleDisk(sight: DiskSight, { newest }: Pick<DiskMoveUnderWay, 
   if (sight.kind === "gone") return { kind: "changed", uses: "unknown", why: "no host has a VM with this disk" };
   const { power, live, stored, copy } = sight;
   if (power === "off") return settleOff(stored, newest);
+  if (sight.isMisreported === true) return misreported[power === "paused" && newest === "equal" ? "equal" : "new"];
   if (live === "old" && newest === "new") return rolledBack;
   if (copy !== "none" && live === "old") return { kind: "copying", isReady: copy === "ready" };
   switch (live) {
@@ -41,6 +44,21 @@ export function settleDisk(sight: DiskSight, { newest }: Pick<DiskMoveUnderWay, 
       };
   }
 }
+
+const missedSwitch = "QEMU uses the new image, but libvirt has missed the switch and reports the old one";
+
+const misreported = {
+  equal: {
+    kind: "misreported",
+    newest: "equal",
+    why: `${missedSwitch}. The VM stays paused, so both images have the same data. Do not resume it. Continue it on the old image with: virsh save VM FILE; virsh restore FILE --running`,
+  },
+  new: {
+    kind: "misreported",
+    newest: "new",
+    why: `${missedSwitch}, which is outdated. Do not migrate or save the VM. Shut it down, choose the new image with virsh edit, and start it`,
+  },
+} as const satisfies Record<string, DiskVerdict>;
 
 const rolledBack: DiskVerdict = {
   kind: "changed",

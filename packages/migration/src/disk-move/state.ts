@@ -33,7 +33,7 @@ export interface DiskMoveUnderWay {
   readonly failure: MoveFailure | null;
   readonly uses: DiskUse;
   readonly why: string | null;
-  /** While `unsettled`: the VM is off, and a person must choose the image for its next start. */
+  /** While `unsettled`: no copy runs, and a person must choose the image for the next start. */
   readonly needsPerson?: boolean;
   /** `due`: the copy is ended, and then begins again with synchronous writes. `used`: it has begun again. */
   readonly synchronousWrites?: "due" | "used";
@@ -51,6 +51,8 @@ export type DiskSight =
       readonly live: ImageName;
       readonly stored: ImageName;
       readonly copy: "none" | "running" | "ready";
+      /** libvirt reports the old image, but QEMU uses the new one. */
+      readonly isMisreported?: true;
     };
 
 export type DiskMoveEvent =
@@ -98,6 +100,6 @@ export const isDiskMoveCancellable = ({ phase }: DiskMoveState): boolean =>
 export const isDiskMoveAtSwitch = (state: DiskMoveState): boolean =>
   "isPausedByUs" in state && (state.isPausedByUs || state.phase === "switching");
 
-/** The VM is off and no copy runs, so this disk move does not use its storage pools. */
+/** No copy runs, so this disk move does not use its storage pools. */
 export const isDiskMoveInDoubt = (state: DiskMoveState): boolean =>
   state.phase === "unsettled" && state.needsPerson === true;
