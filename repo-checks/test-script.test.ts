@@ -130,10 +130,11 @@ test("runs long tests only on request", () => {
     expect.stringContaining(" --exclude=packages/cli/src/faults.lab.test.ts"),
   ]);
   machine.set("log");
-  expect(runTest("long")).toMatchObject({ exitCode: 0, lastLine: "tests: 18 passed, 0 failed, 0 skipped" });
+  expect(runTest("long")).toMatchObject({ exitCode: 0, lastLine: "tests: 20 passed, 0 failed, 0 skipped" });
   expect(words()).toEqual([
     expect.stringContaining(" packages/web/src/browser/states.web.test.ts"),
     expect.stringContaining(" packages/cli/src/faults.lab.test.ts"),
+    expect.stringMatching(/ packages\/cli\/src\/snapshots.lab.test.ts$/),
   ]);
 });
 
