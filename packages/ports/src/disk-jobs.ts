@@ -18,7 +18,7 @@ export interface DiskJobs {
   storeLiveDisk(vm: VmId, target: string, signal: AbortSignal): Promise<void>;
   /**
    * Asks QEMU itself whether a disk of the running VM uses this image. If libvirt dies during `switchDisk`, it may
-   * afterwards report the old image although QEMU has switched (qemuDomainBlockPivot in libvirt's qemu_driver.c).
+   * afterwards report the old image although QEMU has switched (seen with libvirt 9.0).
    */
   usesImage?(vm: VmId, path: string, signal: AbortSignal): Promise<boolean>;
   diskFlushes?(vm: VmId, target: string, signal: AbortSignal): Promise<DiskFlushes | undefined>;

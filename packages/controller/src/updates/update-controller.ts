@@ -79,7 +79,7 @@ export interface UpdateControllerOptions {
   readonly settings: UpdateConfig;
   readonly isOffByOrder: (host: HostName) => boolean;
   readonly standby: Pick<StandbyController, "phaseOf" | "wake" | "putToSleep">;
-  /** Returns what the cluster would lack without the host. null: nothing. */
+  /** Returns why the cluster needs the host, or null if it does not. */
   readonly whyNeeded: (host: HostName) => Promise<string | null>;
   readonly power: VmPlane["power"];
   readonly onUpdated?: ((host: UpdatedHost) => void) | undefined;

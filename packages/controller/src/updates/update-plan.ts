@@ -39,7 +39,7 @@ const limits = {
 
 type Waiting = Awaited<ReturnType<HostSoftware["waiting"]>>;
 
-/** Each host begins its update with the cluster as it is now, because VMs return after each host. */
+/** Plans each host from the current placement, because VMs return to a host before the next one begins. */
 export async function planUpdates(
   given: PlanOptions,
   { hosts, own, leftOut }: ChosenHosts,
