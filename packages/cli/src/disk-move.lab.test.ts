@@ -150,7 +150,38 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
       () => true,
       () => false,
     );
-    if (await Promise.race([isMissed, command.ended.then(() => false)])) await saveAndRestore();
+    if (!(await Promise.race([isMissed, command.ended.then(() => false)]))) return;
+    const mirror = /<mirror[^>]* file='([^']+)'/.exec(await virsh(lab, host, "dumpxml", vm))?.[1];
+    await (mirror === undefined ? saveAndRestore() : restartOn(mirror));
+  }
+
+  async function restartOn(path: string): Promise<void> {
+    await virsh(lab, host, "resume", vm);
+    await livingGuest(lab, vm);
+    // The guest of the lab has no shutdown, but flushes each record.
+    await virsh(lab, host, "destroy", vm);
+    const [file, [, stored]] = [join(state, "repaired.xml"), await images()];
+    writeFileSync(file, (await virsh(lab, host, "dumpxml", vm)).replace(stored, path));
+    await virsh(lab, host, "define", file);
+    await boot();
+  }
+
+  /** Switches the VM to its copy without libvirt's knowledge. */
+  async function switchInQemu(): Promise<void> {
+    const jobs = await virsh(lab, host, "qemu-monitor-command", vm, "query-jobs");
+    const id = /"id":"(copy-[^"]+)"/.exec(jobs)?.[1];
+    await virsh(lab, host, "qemu-monitor-command", vm, JSON.stringify({ execute: "job-complete", arguments: { id } }));
+    await until(async () => !(await virsh(lab, host, "dumpxml", vm)).includes("<mirror"));
+  }
+
+  async function awaitAlarm(words: string): Promise<void> {
+    const service = await startService({ state, args: ["--lab", name] });
+    const alarms = async () => JSON.stringify(await service.client.call("alarms.list", {}, service.asked()));
+    try {
+      await until(async () => (await alarms()).includes(words));
+    } finally {
+      await service.stopped();
+    }
   }
 
   async function saveAndRestore(): Promise<void> {
@@ -569,26 +600,34 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
       const { path, ended } = await dyingController({ when: "after", record: 5, signal: "SIGKILL" });
       await ended;
       await virsh(lab, host, "suspend", vm);
-      const jobs = await virsh(lab, host, "qemu-monitor-command", vm, "query-jobs");
-      const id = /"id":"(copy-[^"]+)"/.exec(jobs)?.[1];
-      await virsh(
-        lab,
-        host,
-        "qemu-monitor-command",
-        vm,
-        JSON.stringify({ execute: "job-complete", arguments: { id } }),
-      );
-      await until(async () => !(await virsh(lab, host, "dumpxml", vm)).includes("<mirror"));
-      const service = await startService({ state, args: ["--lab", name] });
-      const alarms = async () => JSON.stringify(await service.client.call("alarms.list", {}, service.asked()));
-      await until(async () => (await alarms()).includes("missed the switch"));
-      await service.stopped();
+      await switchInQemu();
+      await awaitAlarm("virsh save");
       expect([await virsh(lab, host, "domstate", vm), await images()]).toEqual(["paused", [before, before]]);
       await saveAndRestore();
       expect(await settledByNextController()).toMatchObject({ outcome: "failed", uses: before });
       await onHost("ls", path);
       await virsh(lab, host, "destroy", vm);
       return before;
+    });
+  });
+
+  /** libvirt is in this state if it dies after QEMU has forgotten the job, and before it has stored its own state. */
+  test("is moved after a restart if libvirt has missed the switch and still lists the copy", async () => {
+    await expectKept(async () => {
+      const { path, ended } = await dyingController({ when: "after", record: 5, signal: "SIGKILL" });
+      await ended;
+      await virsh(lab, host, "suspend", vm);
+      const status = `/run/libvirt/qemu/${vm}.xml`;
+      await onHost("cp", status, "/srv/fast/status.xml");
+      await switchInQemu();
+      await lab.killLibvirtd(host);
+      await onHost("cp", "/srv/fast/status.xml", status);
+      await lab.startLibvirtd(host);
+      await awaitAlarm("choose the new image");
+      expect(await virsh(lab, host, "domstate", vm)).toBe("paused");
+      await restartOn(path);
+      expect(await settledByNextController()).toMatchObject({ outcome: "completed", uses: path });
+      return path;
     });
   });
 

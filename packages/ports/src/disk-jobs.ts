@@ -54,6 +54,8 @@ export interface DiskPlaces {
   readonly live: DiskImageRef | undefined;
   readonly stored: DiskImageRef | undefined;
   readonly copy?: DiskCopyProgress;
+  /** libvirt still lists a copy that has ended, and does not know how it ended. */
+  readonly hasStaleCopy?: true;
 }
 
 export interface DiskCopyProgress {

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import {
   attribute,
   blockCopyFlags,
@@ -64,6 +65,7 @@ export function targetXml({ to, capacityBytes }: Pick<DiskCopyOrder, "to" | "cap
 /**
  * Reads the stored definition before the running one, because libvirt updates it after the switch. So the result never
  * has a new stored image with an old live one. Reads again if the VM or the job ended in the meantime.
+ * If libvirt died while the job ended, it lists the mirror without a job until the VM stops (qemuBlockJobRefreshJobs).
  */
 export async function diskPlaces(
   connection: Connection,
@@ -72,6 +74,7 @@ export async function diskPlaces(
   signal: AbortSignal,
 ): Promise<DiskPlaces | undefined> {
   const dom = domByUuid(vm);
+  let mirrorsWithoutJob = 0;
   for (let attempt = 0; attempt < readings; attempt += 1) {
     const { persistent } = await connection.call("domainIsPersistent", { dom }, { signal });
     const stored = await connection.call("domainGetXmlDesc", { dom, flags: xmlFlags.inactive }, { signal });
@@ -84,14 +87,19 @@ export async function diskPlaces(
     const kept = persistent === 1 ? diskIn(parseDomain(stored.xml).disks, target) : undefined;
     if (live === undefined && kept === undefined) return undefined;
     const job = isActive && live?.mirror?.job === "copy" ? await copyOf(connection, vm, target, signal) : undefined;
-    const isUnchanged = isActive === (power !== "shutoff") && (job === undefined) === (live?.mirror?.job !== "copy");
-    if (!isUnchanged) continue;
+    if (isActive !== (power !== "shutoff")) continue;
+    if (job === undefined && live?.mirror?.job === "copy") {
+      mirrorsWithoutJob += 1;
+      if (mirrorsWithoutJob > 1) await sleep(jobEndMs, undefined, { signal });
+      if (mirrorsWithoutJob < readings) continue;
+    }
     const imageOf = async (source: DiskSource, format = "raw"): Promise<DiskImageRef> =>
       await imageRef(connection, source, format, signal);
     return {
       power,
       live: isActive && live !== undefined ? await imageOf(live.source, live.format) : undefined,
       stored: kept && (await imageOf(kept.source, kept.format)),
+      ...(mirrorsWithoutJob === readings ? { hasStaleCopy: true } : {}),
       ...(job === undefined || live?.mirror === undefined
         ? {}
         : {
@@ -108,6 +116,8 @@ export async function diskPlaces(
 }
 
 const readings = 5;
+/** Time for libvirt to process the end of a job. */
+const jobEndMs = 250;
 
 const diskIn = (disks: readonly DomainDisk[], target: string): DomainDisk | undefined =>
   disks.find((disk) => disk.target === target);

@@ -170,7 +170,7 @@ export class DiskEffects {
   async #look(): Promise<DiskSight> {
     const { request } = this.#options;
     const home = await tell(this.#placesOn(request.host));
-    if (home.known && home.value?.live !== undefined) return await this.#confirmed(this.#sightOf(home.value));
+    if (home.known && home.value?.live !== undefined) return await this.#confirmed(home.value);
     const host = this.#presentHost();
     const elsewhere = host === undefined ? undefined : await tell(this.#placesOn(host));
     if (elsewhere?.known === true && elsewhere.value?.live !== undefined) return this.#sightOf(elsewhere.value);
@@ -184,13 +184,15 @@ export class DiskEffects {
   }
 
   /** A switch counts as failed only if QEMU agrees. */
-  async #confirmed(sight: DiskSight): Promise<DiskSight> {
+  async #confirmed(places: DiskPlaces): Promise<DiskSight> {
     const { request, isSwitchOrdered } = this.#options;
-    if (sight.kind !== "present" || sight.live !== "old" || sight.copy !== "none" || !isSwitchOrdered()) return sight;
+    const sight = this.#sightOf(places);
+    const mayHaveSwitched = isSwitchOrdered() || places.hasStaleCopy === true;
+    if (sight.kind !== "present" || sight.live !== "old" || sight.copy !== "none" || !mayHaveSwitched) return sight;
     if (this.#host.usesImage === undefined) return sight;
     const usesNew = await tell(this.#host.usesImage(request.vm, request.plan.to.path, this.#deadline()));
     if (!usesNew.known) return { kind: "silent", why: usesNew.why };
-    return usesNew.value ? { ...sight, isMisreported: true } : sight;
+    return usesNew.value ? { ...sight, isMisreported: true, hasStaleCopy: places.hasStaleCopy } : sight;
   }
 
   /** libvirt 9.0 loses a running VM if it is killed while it ends the copy. QEMU then still has the images open. */

@@ -60,3 +60,9 @@ it.each([
     expect(settleDisk(sight, { newest })).toMatchObject({ kind: "misreported", newest: after });
   },
 );
+
+it("does not advise to save a VM whose copy libvirt still lists", () => {
+  const sight = { kind: "present", power: "paused", live: "old", stored: "old", copy: "none" } as const;
+  const verdict = settleDisk({ ...sight, isMisreported: true, hasStaleCopy: true }, { newest: "equal" });
+  expect(verdict).toMatchObject({ newest: "new", why: expect.stringContaining("choose the new image") as string });
+});

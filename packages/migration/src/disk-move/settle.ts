@@ -23,7 +23,8 @@ export function settleDisk(sight: DiskSight, { newest }: Pick<DiskMoveUnderWay, 
   if (sight.kind === "gone") return { kind: "changed", uses: "unknown", why: "no host has a VM with this disk" };
   const { power, live, stored, copy } = sight;
   if (power === "off") return settleOff(stored, newest);
-  if (sight.isMisreported === true) return misreported[power === "paused" && newest === "equal" ? "equal" : "new"];
+  if (sight.isMisreported === true)
+    return misreported[power === "paused" && newest === "equal" && sight.hasStaleCopy !== true ? "equal" : "new"];
   if (live === "old" && newest === "new") return rolledBack;
   if (copy !== "none" && live === "old") return { kind: "copying", isReady: copy === "ready" };
   switch (live) {
@@ -56,7 +57,7 @@ const misreported = {
   new: {
     kind: "misreported",
     newest: "new",
-    why: `${missedSwitch}, which is outdated. Do not migrate or save the VM. Shut it down, choose the new image with virsh edit, and start it`,
+    why: `${missedSwitch}, which is outdated. Do not migrate or save the VM. Resume it if it is paused, shut it down, choose the new image with virsh edit, and start it`,
   },
 } as const satisfies Record<string, DiskVerdict>;
 

@@ -53,6 +53,8 @@ export type DiskSight =
       readonly copy: "none" | "running" | "ready";
       /** libvirt reports the old image, but QEMU uses the new one. */
       readonly isMisreported?: true;
+      /** libvirt also lists the copy that has ended, and so refuses to save the VM. */
+      readonly hasStaleCopy?: true | undefined;
     };
 
 export type DiskMoveEvent =
