@@ -6,7 +6,9 @@ export interface Quantity {
 }
 
 /** @returns two quantities if a comma or point may separate decimals or thousands, and none if this is not a number. */
-export function quantitiesIn(text: string): readonly Quantity[] {
+export function quantitiesIn(typed: string): readonly Quantity[] {
+  // East Asian keyboards type full-width digits and letters.
+  const text = typed.replaceAll(/[！-～]/g, (sign) => sign.normalize("NFKC"));
   // Excel shortens large numbers to 1.6384E+04.
   if (/^\d(?:[.,]\d+)?E[-+]?\d{1,2}$/i.test(text.trim())) return [{ value: Number(text.trim().replace(",", ".")) }];
   const [, sign = "", digits, unit = ""] = /^([-+]?)(\d[\d.,'’\s]*)(%|[a-z]+)?$/i.exec(text.trim()) ?? [];

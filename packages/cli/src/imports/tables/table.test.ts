@@ -84,3 +84,15 @@ it("reads logical values in the languages of spreadsheet programs", () => {
   expect([false, "FALSCH", "0"].map((cell) => rowOf("Off", cell).flag("isOff"))).toEqual(Array(3).fill(false));
   expect(() => rowOf("Off", "perhaps").flag("isOff")).toThrow('"perhaps" is neither yes nor no');
 });
+
+it("takes units from a row below the header, and reads full-width digits", () => {
+  const { rows } = tableOf([
+    ["VM", "CPUs", "Memory", "Speed"],
+    [undefined, "-", "GB", "[GHz]"],
+    ["a", "８", 16, 2.5],
+  ]);
+  const range = { least: 1, most: 9 };
+  expect(rows.map((row) => [row.count("vcpus", range), row.memoryMiB("memory"), row.speedMHz("speed")])).toEqual([
+    [8, 16_384, 2_500],
+  ]);
+});

@@ -21,7 +21,7 @@ export class Table<Name extends string> {
   readonly sheet: Sheet;
   readonly #columns: ReadonlyMap<string, Column>;
 
-  constructor(sheet: Sheet, header: number, columns: ReadonlyMap<string, Column>) {
+  constructor(sheet: Sheet, header: number, columns: ReadonlyMap<string, Column>, firstRow = header + 1) {
     this.sheet = sheet;
     this.#columns = columns;
     const places = [...columns.values()].map(({ index }) => index);
@@ -30,7 +30,7 @@ export class Table<Name extends string> {
       // A single value is the title of a group of rows, and a header may be repeated on each page.
       const filled = places.filter((index) => !isEmpty(cells[index])).length;
       const isTotal = 2 * filled <= places.length && places.some((index) => totals.test(String(cells[index]).trim()));
-      const isData = row > header && filled > Math.min(1, places.length - 1) && JSON.stringify(cells) !== titles;
+      const isData = row >= firstRow && filled > Math.min(1, places.length - 1) && JSON.stringify(cells) !== titles;
       return isData && !isTotal ? [new Row(sheet, row, columns)] : [];
     });
   }
@@ -53,10 +53,28 @@ export function tableIn<Name extends string>(
 ): Table<Name> | undefined {
   for (const [row, cells] of sheet.rows.slice(0, limits.rowsAboveHeader).entries()) {
     const columns = columnsOf(cells, titles);
-    if (required.every((name) => columns.has(name))) return new Table(sheet, row, columns);
+    if (!required.every((name) => columns.has(name))) continue;
+    const withUnits = withUnitsOf(sheet.rows[row + 1] ?? [], columns);
+    return withUnits === undefined ? new Table(sheet, row, columns) : new Table(sheet, row, withUnits, row + 2);
   }
   return undefined;
 }
+
+/** @returns undefined unless the row has only units, such as `GB` or `[MHz]`, and signs for "no unit". */
+function withUnitsOf(
+  cells: readonly Cell[],
+  columns: ReadonlyMap<string, Column>,
+): ReadonlyMap<string, Column> | undefined {
+  const withUnits = new Map<string, Column>();
+  for (const [name, column] of columns) {
+    const found = unitCell.exec(String(cells[column.index] ?? "").trim());
+    if (found === null) return undefined;
+    withUnits.set(name, { ...column, unit: found[1]?.toLowerCase() ?? column.unit });
+  }
+  return withUnits;
+}
+
+const unitCell = /^[[(]?(?:([kmgt]i?b|bytes|[mg]hz)|[-–%#]|count)?[\])]?$/i;
 
 export function tablesIn<Name extends string>(
   sheets: readonly Sheet[],
