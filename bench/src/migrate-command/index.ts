@@ -46,7 +46,7 @@ export async function run(options: BenchOptions): Promise<BenchResult> {
         const timed: Timed =
           name === "virsh"
             ? { wallMs: (await virsh.move(task, signal)).totalMs }
-            : await byCommand(lab.name, stateFolder, task, signal);
+            : await byCommand(["--state", stateFolder], task, signal);
         log(`${title}: ${name}, ${task.source} to ${task.target}: ${Math.round(timed.wallMs)} ms`);
         return timed;
       });
@@ -80,4 +80,4 @@ export async function run(options: BenchOptions): Promise<BenchResult> {
 
 const vm = "vm1";
 
-const ratioLimit = 1.5;
+const ratioLimit = 1.2;

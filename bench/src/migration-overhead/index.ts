@@ -86,7 +86,11 @@ async function commandMoves(
 ): Promise<readonly CommandMove[]> {
   const moves: CommandMove[] = [];
   for (let number = 0; number < (quick ? 0 : 2); number += 1) {
-    const move = await byCommand(lab.name, stateFolder, { vm, ...(await watch.sourceAndTarget()) }, signal);
+    const move = await byCommand(
+      ["--lab", lab.name, "--state", stateFolder],
+      { vm, ...(await watch.sourceAndTarget()) },
+      signal,
+    );
     log(`the command: ${Math.round(move.wallMs)} ms, of which the move ${move.moveMs} ms`);
     moves.push(move);
   }

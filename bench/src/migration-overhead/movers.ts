@@ -130,14 +130,14 @@ async function reportOf(service: Service, events: EventLog, spec: MoveSpec): Pro
   }
 }
 
+/** @param cluster options that select the state folder, and the hosts if no controller runs. */
 export async function byCommand(
-  lab: string,
-  stateFolder: string,
+  cluster: readonly string[],
   task: MoveTask,
   signal: AbortSignal,
 ): Promise<{ readonly wallMs: number; readonly moveMs: number }> {
   const program = new URL("../../../trunkline", import.meta.url).pathname;
-  const where = ["--lab", lab, "--state", stateFolder, "--json"];
+  const where = [...cluster, "--json"];
   const { stdout, wallMs } = await runCommand([program, "migrate", task.vm, "--to", task.target, ...where], signal);
   const report = JSON.parse(stdout) as { outcome: string; measured: { moveMs: number } | null };
   if (report.outcome !== "completed" || report.measured === null) throw notCompleted(report.outcome, task);

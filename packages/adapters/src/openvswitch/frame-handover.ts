@@ -221,7 +221,7 @@ class OvsHandover implements FrameHandover {
     this.#ready = undefined;
     const opened = this.#opened;
     this.#opened = [];
-    for (const { database, flows } of opened) {
+    const removals = opened.map(async ({ database, flows }) => {
       await this.#tryTo(async () => {
         await flows?.deleteFlows({ cookie: this.#cookie });
       });
@@ -231,7 +231,8 @@ class OvsHandover implements FrameHandover {
       await this.#tryTo(async () => {
         await Promise.all([flows?.close(), database.close()]);
       });
-    }
+    });
+    await Promise.all(removals);
     return { engaged: this.#engaged, frames, problem: this.#problem };
   }
 

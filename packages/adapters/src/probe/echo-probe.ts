@@ -65,8 +65,8 @@ export function echoProbe(point: ProbePoint): Probe {
     point: point.name,
     watch: async (target: ProbeTarget, signal: AbortSignal): Promise<ProbeWatch> => {
       const where = `${point.name} (${target.address}:${target.echoPort})`;
-      const capture = await captureAnnounces(point.shell, target.macs);
       const echo = new EchoProcess(point.shell, target.address, target.echoPort, where);
+      const capture = await captureAnnounces(point.shell, target.macs);
       try {
         await echo.up(signal);
       } catch (error) {

@@ -36,7 +36,9 @@ export class EchoProcess {
     this.#where = where;
     const program = fileURLToPath(new URL("./echo-client.mjs", import.meta.url));
     const client = [process.execPath, program, address, String(port), String(intervalsMs.closely)];
-    this.#child = spawnWith(prefix, client, { stdio: ["pipe", "pipe", "ignore"] });
+    // Reading certificates takes longer than the rest of Node's start, and the client needs none.
+    const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
+    this.#child = spawnWith(prefix, client, { stdio: ["pipe", "pipe", "ignore"], env });
     this.#child.stdin?.on("error", () => undefined);
     let markUp: () => void = () => undefined;
     this.#up = new Promise((resolve) => {

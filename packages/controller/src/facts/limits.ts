@@ -1,7 +1,7 @@
 export const factLimits = {
   /** Maximum age of dirty-rate samples, long enough for all targets of one preview. */
   dirtyRateFreshMs: 45_000,
-  /** Interval between a VM's announcements during the VLAN test, and between reads of a bridge's MAC table. */
+  /** Longest interval between a VM's announcements during the VLAN test, and between reads of a bridge's MAC table. */
   vlanCallMs: 600,
   /** Pause after each queried host: a multiple of its response time, with a maximum. */
   askRests: 9,

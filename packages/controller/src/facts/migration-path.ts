@@ -126,7 +126,7 @@ async function tryPath(
   const shell = world.shell(from);
   if (shell === undefined) return { ...path, reaches: unknown(noShell) };
   const bind = own === undefined ? [] : ["-I", own.address];
-  const ping = ["ping", "-n", "-q", "-c", "3", "-i", "0.2", "-W", "1", ...bind, migrationInterface.address];
+  const ping = ["ping", "-n", "-q", ...threePings, ...bind, migrationInterface.address];
   const [{ reaches, stdout }, lostBytes] = await Promise.all([
     ask(shell, ping, signal),
     lostSize(world, from, shell, own?.address, migrationInterface.address, signal),
@@ -156,7 +156,7 @@ async function lostSize(
   if (mtu === undefined || mtu <= 1500) return undefined;
   const headers = target.includes(":") ? 48 : 28;
   const size = ["-M", "do", "-s", String(mtu - headers)];
-  const ping = ["ping", "-n", "-c", "3", "-i", "0.2", "-W", "1", ...size, "-I", own, target];
+  const ping = ["ping", "-n", ...threePings, ...size, "-I", own, target];
   const { reaches, stdout, stderr } = await ask(shell, ping, signal);
   if (!reaches.known || reaches.value) return undefined;
   const isTold = /too long|too big|frag needed|invalid option|unrecognized option|usage/i.test(stdout + stderr);
@@ -208,6 +208,9 @@ async function windowOf(
   const windowBytes = Math.min(sender ?? Number.NaN, (receiver ?? Number.NaN) / 2);
   return Number.isFinite(windowBytes) && windowBytes > 0 ? windowBytes : undefined;
 }
+
+/** With -A, the next packet follows the answer at once. */
+const threePings = ["-c", "3", "-A", "-i", "0.2", "-W", "1"] as const;
 
 /** Below this round-trip time the usual window of 3 MiB carries more than 25 Gbit/s, so it need not be read. */
 const nearMs = 1;

@@ -35,7 +35,8 @@ export async function isPortOpen(
 }
 
 const dialers = (address: string, port: number): readonly (readonly string[])[] => [
-  ["bash", "-c", 'exec 3<>"/dev/tcp/$0/$1"', address, String(port)],
+  // Without --norc, bash runs ~/.bashrc if it is started by ssh (bash(1), INVOCATION).
+  ["bash", "--norc", "-c", 'exec 3<>"/dev/tcp/$0/$1"', address, String(port)],
   ["nc", "-v", "-w", String(silenceS), address, String(port)],
 ];
 

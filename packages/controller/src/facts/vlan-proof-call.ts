@@ -6,9 +6,9 @@ import type { TriedNic } from "./vlan-proof-place.ts";
 import { factLimits } from "./limits.ts";
 
 const limits = {
-  /** Time for the VM's own answer, time for the listeners to start, and maximum number of announcements. */
+  /** Time for the VM's own answer, shortest time for the listeners to start, and maximum number of announcements. */
   vlanPatienceMs: 700,
-  vlanReadyMs: 250,
+  vlanReadyMs: 70,
   vlanCalls: 40,
 } as const;
 
@@ -56,7 +56,7 @@ async function callVm(
   for (let call = 0; call < limits.vlanCalls && !until.aborted; call += 1) {
     // Waits for a running announcement, so that none is sent after the VM's migration.
     await hypervisor.announce(vm.id, world.clock.deadline(sharedLimits.questionMs), "once");
-    await world.clock.sleep(factLimits.vlanCallMs, until);
+    await world.clock.sleep(Math.min(factLimits.vlanCallMs, limits.vlanReadyMs * 2 ** call), until);
   }
 }
 

@@ -206,7 +206,6 @@ async function whenTimeIsUp({ world, request, resumeFrom }: RunOptions, over: Ab
 }
 
 interface Seen extends CopyWatch {
-  readonly nearEnd: () => void;
   figures: TransferFigures | undefined;
 }
 
@@ -232,10 +231,7 @@ async function watchHosts(
           if (side === "source" && event.kind === "suspended" && event.byMigration)
             mailbox.put({ kind: "source-suspended" });
           if (side === "target" && event.kind === "resumed") mailbox.put({ kind: "target-resumed" });
-          if (side === "source" && event.kind === "round") {
-            seen.look();
-            if (event.round > 1) seen.nearEnd();
-          }
+          if (side === "source" && event.kind === "round") seen.look();
           if (side === "source" && event.kind === "transfer-completed") seen.figures = event.figures;
         }, signal);
       } catch {

@@ -2,7 +2,14 @@
  * Monitors a copy and controls its switch-over through the downtime limit and post-copy. The limit stays too low for a switch-over until frames go to both
  * hosts.
  */
-import { DowntimeLadder, StallWatch, heldDowntimeMs, isEndless, nearsSwitchOver } from "@trunkline/migration";
+import {
+  DowntimeLadder,
+  StallWatch,
+  heldDowntimeMs,
+  isEndless,
+  nearsSwitchOver,
+  usualDowntimeMs,
+} from "@trunkline/migration";
 import type { CopyCurve, CopyTracer } from "@trunkline/migration";
 import type { MoveRequest } from "@trunkline/model";
 import type { Clock, FrameHandover, Hypervisor, TransferProgress, World } from "@trunkline/ports";
@@ -22,6 +29,8 @@ export interface CopyWatch {
   readonly tracer: CopyTracer;
   readonly curve: CopyCurve;
   look: () => void;
+  /** Called when the guest may be paused before the next poll. */
+  readonly nearEnd: () => void;
 }
 
 export interface SteeredCopy {
@@ -53,6 +62,7 @@ export async function steerCopy(copy: SteeredCopy, watch: CopyWatch, signal: Abo
       watch.tracer.look(progress);
       watch.curve.look(progress);
       observer.progress(progress);
+      if (steer.isNearEnd(progress)) watch.nearEnd();
       await steer.look(progress, bounded);
       if (isEndless(progress, watch.tracer.firstRoundBytes)) copy.endCopy("endless");
       if (stall.look({ elapsedMs: progress.elapsedMs, sentBytes: sentBytes(progress) })) copy.endCopy("stalled");
@@ -115,6 +125,12 @@ class Steering {
     }
     if (isTime) this.#askForPostCopy?.();
     await this.#apply(this.isHeld ? heldDowntimeMs : this.#limitMs, signal);
+  }
+
+  isNearEnd(progress: TransferProgress): boolean {
+    if (this.#askForPostCopy !== undefined) return progress.round > 1;
+    const pollMs = this.isHeld ? 0 : limits.progressMs;
+    return nearsSwitchOver(progress, (this.#limitMs ?? usualDowntimeMs()) + pollMs);
   }
 
   get #limitMs(): number | undefined {
