@@ -40,9 +40,17 @@ export function snapshotOf(hosts: readonly SyntheticHost[], vms: readonly Synthe
 
 export const indexOfVm = (id: VmId): number => Number.parseInt(id.replaceAll("-", ""), 16);
 
-export const vmNumber = (index: number): VmId => vmId(index.toString(16).padStart(32, "0"));
+/** Simulations make thousands of snapshots of the same VMs and hosts. */
+function cached<Value>(valueOf: (index: number) => Value): (index: number) => Value {
+  const values: Value[] = [];
+  return (index) => (values[index] ??= valueOf(index));
+}
 
-export const hostNumber = (index: number): HostName => hostName(`host-${String(index).padStart(4, "0")}`);
+export const vmNumber = cached((index): VmId => vmId(index.toString(16).padStart(32, "0")));
+
+const vmNameOf = cached((index) => `vm-${String(index).padStart(5, "0")}`);
+
+export const hostNumber = cached((index): HostName => hostName(`host-${String(index).padStart(4, "0")}`));
 
 export const indexOfHost = (name: string): number => Number(name.slice("host-".length));
 
@@ -81,7 +89,7 @@ function running(
 ): VmObservation {
   return {
     id: vmNumber(index),
-    name: `vm-${String(index).padStart(5, "0")}`,
+    name: vmNameOf(index),
     host: hostNumber(host),
     power: "running",
     reason: "booted",

@@ -50,7 +50,7 @@ export async function run({ quick, args, log, signal }: BenchOptions): Promise<B
     bars: [
       atMost("1,000 hosts decided: processor time, at worst", thousand.mostS, "s", 2),
       ...weeks.flatMap(({ name, ours, alwaysOn }) => [
-        atMost(`${name}: energy, ours/hindsight`, ours.kwh / ours.leastKwh, "", 1.1),
+        atMost(`${name}: energy, ours/hindsight`, ours.kwh / ours.leastKwh, "", 1.05),
         atMost(
           `${name}: unmet demand beyond always on`,
           ours.unmetPercent - alwaysOn.unmetPercent,

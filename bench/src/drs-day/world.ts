@@ -108,8 +108,9 @@ export class DayWorld {
 
   observed(reads: Reading = "demand"): Snapshot {
     const hosts = this.hosts.map((host, index) => ({ ...host, ownThreads: this.#moveLoad[index] ?? 0 }));
-    const vms = this.#vms.map((vm, index) => ({
-      ...vm,
+    const vms = this.#vms.map(({ vcpus, memoryMiB }, index) => ({
+      vcpus,
+      memoryMiB,
       threads: this.#received[index] ?? 0,
       waitingThreads: reads === "use" ? 0 : (this.#waited[index] ?? 0),
       host: this.#placement[index] ?? 0,

@@ -6,14 +6,14 @@ import { tableOf } from "../table.ts";
 import type { Size } from "./synthetic-snapshot.ts";
 import type { Order, PassResult } from "./pass.ts";
 
-export const description = "time and memory of a complete balancing plan, for 10 to 2,000 hosts";
+export const description = "time and memory of a complete balancing plan, for 10 to 5,000 hosts";
 
 const program = new URL("./pass.ts", import.meta.url);
 
 const sizeOf = (hosts: number): Size => ({ hosts, vms: hosts * vmsPerHost, rules: Math.round(hosts * rulesPerHost) });
 const vmsPerHost = 20;
 const rulesPerHost = 0.3;
-const sizes = { full: [10, 30, 100, 300, 1_000, 2_000], quick: [10, 100] } as const;
+const sizes = { full: [10, 30, 100, 300, 1_000, 5_000], quick: [10, 100] } as const;
 const movesOfInterval = readConfig().balance.maxMoves;
 
 interface Row {
@@ -34,18 +34,24 @@ export async function run({ quick, log, signal }: BenchOptions): Promise<BenchRe
     }
   const of = (hosts: number): PassResult | undefined =>
     rows.find(({ size, isBounded }) => size.hosts === hosts && !isBounded)?.passed;
-  const [small, large] = [of(100), of(1_000)];
+  const [small, large, largest] = [of(100), of(1_000), of(5_000)];
   return {
     figures: { rows },
     bars: [
-      atMost("100 hosts, 2,000 VMs, to the end: processor time", small?.cpuS ?? Number.NaN, "s", 0.3),
+      atMost("100 hosts, 2,000 VMs, to the end: processor time", small?.cpuS ?? Number.NaN, "s", 0.1),
       atMost("the same, first in a new process", small?.firstCpuS ?? Number.NaN, "s", 0.3),
       ...(large === undefined
         ? []
         : [
-            atMost("1,000 hosts, 20,000 VMs, 300 rules, to the end: processor time", large.cpuS, "s", 5),
-            atMost("the same, first in a new process", large.firstCpuS, "s", 5),
+            atMost("1,000 hosts, 20,000 VMs, 300 rules, to the end: processor time", large.cpuS, "s", 2),
+            atMost("the same, first in a new process", large.firstCpuS, "s", 4),
             atMost("1,000 hosts, 20,000 VMs, 300 rules: memory of the process", large.memoryMiB, "MiB", 512),
+          ]),
+      ...(largest === undefined
+        ? []
+        : [
+            atMost("5,000 hosts, 100,000 VMs, first in a new process: processor time", largest.firstCpuS, "s", 20),
+            atMost("5,000 hosts, 100,000 VMs: memory of the process", largest.memoryMiB, "MiB", 1_536),
           ]),
     ],
     table: tableOf([header, ...rows.map(cellsOf)]),

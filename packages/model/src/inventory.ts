@@ -33,6 +33,8 @@ export interface InventoryHost {
   readonly memoryMiB?: number;
   /** Processor threads for all VMs together. If set, other load on the host is ignored. */
   readonly cpuThreads?: number;
+  /** Speed of a core relative to the other hosts. Absent: 1. */
+  readonly cpuSpeed?: number;
   /** Fault domain: hosts with the same rack, power feed or room. Rules can separate VMs by domain. */
   readonly domain?: string;
   readonly migration?: MigrationEndpoint;

@@ -93,6 +93,8 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
    */
   guestSystem?(vm: VmId, signal: AbortSignal): Promise<string | undefined>;
   guestSigns?(vm: VmId, signal: AbortSignal): Promise<GuestSigns>;
+  /** Fails if the VM is not running. */
+  diskWaits?(vm: VmId, signal: AbortSignal): Promise<DiskWaits>;
   /** Resets the VM without asking the guest. Fails if the VM is not running. Available together with `guestSigns`. */
   reset?(vm: VmId, signal: AbortSignal): Promise<void>;
 
@@ -152,11 +154,19 @@ export interface HostSurvey {
   readonly libvirtVersion: Version;
   readonly hypervisorVersion: Version;
   readonly cpuThreads: number;
+  readonly threadsPerCore?: number;
+  readonly numaNodes?: number;
   /** Busy time of all threads since the host started. Undefined if the host does not report it. */
   readonly cpuBusyNs: number | undefined;
   readonly memoryMiB: number;
   readonly memoryFreeMiB: number;
   readonly vms: readonly VmSurvey[];
+}
+
+/** Totals of all disks of a VM since its process started. */
+export interface DiskWaits {
+  readonly requests: number;
+  readonly waitedNs: number;
 }
 
 export interface VmSurvey extends VmSummary {

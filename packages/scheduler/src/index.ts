@@ -74,3 +74,4 @@ export { isUpdateDue, whyRefused } from "./updates/need.ts";
 export { updateOrder } from "./updates/order.ts";
 export * from "./updates/run-steps.ts";
 export { hostsWithoutWayBack, qemuOf, verdictsAfterUpdates, withNewQemu } from "./updates/way-back.ts";
+export { quietTimeOf } from "./forecast/quiet-time.ts";

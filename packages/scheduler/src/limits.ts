@@ -42,12 +42,19 @@ export const limits = {
   perturbedClusterSize: 400,
   perturbations: 100,
   perturbationEvaluations: 1_000_000,
+  /** Plans with more moves are continued after their checks, and not searched again from the beginning. */
+  restartedPlanMoves: 50,
   gainDurationMs: 300_000,
   /** Placements tried before rules count as satisfiable. Contradictions usually appear after a few. */
   ruleSearchSteps: 10_000,
   forecastSteps: 288,
   /** Forecast horizon for putting a host to sleep: one night. */
   powerHorizonMs: 43_200_000,
+  /**
+   * Share of steps in which demand may exceed the one for which hosts stay awake. Rarer peaks use the room above
+   * `highRatio` and the reserve for rises, so they need no third reserve.
+   */
+  excessDemandShare: 0.1,
   shortestSleepMs: 1_800_000,
   powerActions: 1_000,
   previewedVms: 10,

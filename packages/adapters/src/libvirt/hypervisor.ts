@@ -41,6 +41,7 @@ import type {
   DiskSize,
   EmulatorOffer,
   HostSurvey,
+  DiskWaits,
   Hypervisor,
   HypervisorEvent,
   ImageUser,
@@ -81,6 +82,7 @@ import { equipmentFor } from "./equipment.ts";
 import { hostError, ifPresent, remoteCodeOf } from "./errors.ts";
 import { figuresOf, mibPerS, progressOf } from "./figures.ts";
 import { guestAddressesOf } from "./guest-addresses.ts";
+import { diskWaitsOf } from "./disk-waits.ts";
 import { guestSignsOf, resetVm } from "./guest-signs.ts";
 import { guestSystemOf } from "./guest-system.ts";
 import { imagesInUse } from "./images-in-use.ts";
@@ -323,6 +325,14 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   async guestSystem(vm: VmId, signal: AbortSignal): Promise<string | undefined> {
     const doing = "read the operating system of the guest";
     return await this.#on(doing, signal, async (connection) => await guestSystemOf(connection, vm, signal));
+  }
+
+  async diskWaits(vm: VmId, signal: AbortSignal): Promise<DiskWaits> {
+    return await this.#on(
+      "read the disk statistics of the VM",
+      signal,
+      async (line) => await diskWaitsOf(line, vm, signal),
+    );
   }
 
   async guestSigns(vm: VmId, signal: AbortSignal): Promise<GuestSigns> {

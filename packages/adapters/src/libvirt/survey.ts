@@ -135,7 +135,14 @@ const share = new EventLoopShare(limits.surveysPerTurn);
 
 interface HostConstants extends Pick<
   HostSurvey,
-  "hostname" | "hostUuid" | "arch" | "libvirtVersion" | "hypervisorVersion" | "cpuThreads"
+  | "hostname"
+  | "hostUuid"
+  | "arch"
+  | "libvirtVersion"
+  | "hypervisorVersion"
+  | "cpuThreads"
+  | "threadsPerCore"
+  | "numaNodes"
 > {
   /** Huge pages are usually reserved at boot. Later changes are read with the next connection. */
   readonly hugePagesMiB: number;
@@ -171,6 +178,8 @@ async function askConstants(connection: Connection, options: CallOptions): Promi
     libvirtVersion: versionOf(libvirt.version),
     hypervisorVersion: versionOf(hypervisor.version),
     cpuThreads: node.cpus,
+    threadsPerCore: node.threads,
+    numaNodes: numaCells.length,
     hugePagesMiB: numaCells.reduce((sum, cell) => sum + cell.hugePagesMiB, 0),
   };
 }

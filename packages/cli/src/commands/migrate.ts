@@ -12,7 +12,7 @@ import type { MoveSpec } from "../follow/follow-move.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { progressPrinter } from "../output/progress.ts";
 import { choiceText } from "../output/choice-text.ts";
-import { checkLines, predictedLine, reportText } from "../output/text.ts";
+import { cheaperLine, checkLines, predictedLine, reportText } from "../output/text.ts";
 import { addMoveOptions, moveOptionsOf } from "./move-options.ts";
 import type { MoveOptionTexts } from "./move-options.ts";
 
@@ -102,6 +102,7 @@ function show(report: MovePreview | Started, input: MoveSpec, options: MigrateOp
       [
         checkLines(report.checks, true),
         ...(report.predicted === null ? [] : [predictedLine(report.predicted)]),
+        ...(report.cheaper === undefined ? [] : [cheaperLine(report.cheaper)]),
         text,
         ...(report.choice === undefined ? [] : [choiceText(report.target, report.choice)]),
       ].join("\n"),

@@ -88,7 +88,7 @@ const hostColumns = [
   { title: "AFTER", value: ({ after }: HostPressure) => percent(after.memoryRatio), isNumber: true },
   { title: "SCORE", value: ({ before }: HostPressure) => points(before.score), isNumber: true },
   { title: "AFTER", value: ({ after }: HostPressure) => points(after.score), isNumber: true },
-  { title: "", value: ({ closed }: HostPressure) => closed ?? "" },
+  { title: "", value: ({ closed, slowDisks }: HostPressure) => closed ?? slowDisks ?? "" },
 ] as const;
 
 const points = (value: number): string => value.toFixed(1);

@@ -1,7 +1,16 @@
 /** Formats values for people. Unknown values are a dash, never zero. */
 import pc from "picocolors";
 import { countText } from "@trunkline/model";
-import type { Accuracy, CheckResult, MoveReport, NetworkReport, Prediction, Range, Severity } from "@trunkline/model";
+import type {
+  Accuracy,
+  CheaperTime,
+  CheckResult,
+  MoveReport,
+  NetworkReport,
+  Prediction,
+  Range,
+  Severity,
+} from "@trunkline/model";
 
 export const ms = (value: number | undefined): string => (value === undefined ? "–" : `${Math.round(value)} ms`);
 
@@ -35,6 +44,11 @@ const marks: Readonly<Record<Severity, string>> = {
 
 export const predictedLine = (predicted: Prediction): string =>
   `  predicted: ${predictionText(predicted)} (${predicted.basis})`;
+
+export function cheaperLine({ at, totalMs }: CheaperTime): string {
+  const time = new Date(at).toTimeString().slice(0, "00:00".length);
+  return `  at ${time} the VM is usually quiet, and the migration would take about ${roughly(totalMs)}`;
+}
 
 function predictionText({ totalMs, downtimeMs, bytes, converges, ranges }: Prediction): string {
   if (!converges) return "the copy would never finish: the guest changes memory faster than it is sent";

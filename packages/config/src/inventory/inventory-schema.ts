@@ -40,6 +40,7 @@ export const hostSchema = z.strictObject({
   peerUri: z.string().optional(),
   memoryMiB: z.int().positive().optional(),
   cpuThreads: z.int().positive().optional(),
+  cpuSpeed: z.number().min(0.1).max(10).optional(),
   domain: z.string().min(1).max(63).optional(),
   migration: z
     .strictObject({

@@ -22,6 +22,7 @@ import type { RunningBatches } from "../moves/running-batches.ts";
 import { balancePlan } from "./balance-plan.ts";
 import type { BalanceOptions } from "./balance-plan.ts";
 import { BalanceShadow } from "./balance-shadow.ts";
+import { DiskWaitWatch } from "./disk-wait-watch.ts";
 import { LoadForecast } from "./load-forecast.ts";
 import type { ClusterView } from "../cluster-view.ts";
 import type { BalancePlane, BalanceSpec, BatchSpec } from "../control-plane.ts";
@@ -61,6 +62,7 @@ export class BalanceLoop implements BalancePlane {
   readonly #asked = new SharedWork<BalancePlan>();
   readonly #over = new AbortController();
   readonly #forecast: LoadForecast;
+  readonly #diskWaits: DiskWaitWatch;
   #soon = new AbortController();
   #watching: Promise<void> | undefined;
 
@@ -70,6 +72,7 @@ export class BalanceLoop implements BalancePlane {
     this.#forecast = new LoadForecast(options.store.loads, (error) => {
       options.log.warn(`could not read past loads, so the balance uses the current ones: ${messageOf(error)}`);
     });
+    this.#diskWaits = new DiskWaitWatch(options.world, options.settings.watchMs);
     const { shadowThreshold } = options.settings;
     this.#shadow = shadowThreshold === 0 ? undefined : new BalanceShadow(shadowThreshold, options.log);
   }
@@ -107,24 +110,27 @@ export class BalanceLoop implements BalancePlane {
     return await balancePlan({ ...this.#options, ...expected, resting: new Map(), horizonMs: watchMs }, spec, signal);
   }
 
-  async #expected(snapshot: Snapshot): Promise<ExpectedLoads> {
-    return await this.#forecast.expected(snapshot, this.#options.settings.forecastMs ?? 0);
+  async #expected(snapshot: Snapshot): Promise<ExpectedLoads & Pick<BalanceOptions, "diskWaitsMs">> {
+    const expected = await this.#forecast.expected(snapshot, this.#options.settings.forecastMs ?? 0);
+    return { ...expected, diskWaitsMs: this.#diskWaits.waitsMs() };
   }
 
   async #watch(): Promise<void> {
     const { world, settings, log } = this.#options;
     const { signal } = this.#over;
+    const onError = (error: unknown): void => log.warn(`could not balance the cluster: ${messageOf(error)}`);
     const look = async (): Promise<void> => {
       // Changes during the plan start another round.
       this.#soon = new AbortController();
-      this.#history.add(this.#options.snapshot());
+      const snapshot = this.#options.snapshot();
+      this.#history.add(snapshot);
+      this.#diskWaits.look(snapshot, signal).catch(onError);
       await this.#balance(signal);
     };
     const clock = {
       sleep: async (ms: number, over: AbortSignal) =>
         await world.clock.sleep(ms, AbortSignal.any([over, this.#soon.signal])),
     };
-    const onError = (error: unknown): void => log.warn(`could not balance the cluster: ${messageOf(error)}`);
     await repeat(look, { clock, signal, pauseMs: settings.intervalMs, isLater: true, onError });
   }
 

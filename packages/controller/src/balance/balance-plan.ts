@@ -27,6 +27,7 @@ export interface BalanceOptions {
   /** Assumed time for which a migration is beneficial. */
   readonly horizonMs: number;
   readonly rising?: ReadonlySet<HostName>;
+  readonly diskWaitsMs?: ReadonlyMap<HostName, number>;
   readonly automation?: BalanceAutomation;
   readonly unfinished: UnfinishedMoves;
   readonly dirtyRate: DirtyRateWatch;
@@ -55,6 +56,7 @@ export async function balancePlan(
     isApart: await apartNow(world, snapshot, verdicts, signal),
     horizonMs: options.horizonMs,
     rising: options.rising,
+    diskWaitsMs: options.diskWaitsMs,
   };
   let search: BalanceSearch | undefined;
   await verdicts.answer(() => {

@@ -4,7 +4,7 @@ import type { SwitchBridge, World } from "@trunkline/ports";
 import { known } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { bridgesOf, readLinks } from "./host-bridges.ts";
-import { uplinksAmong } from "./nic-links.ts";
+import { mayBeUplink } from "./nic-links.ts";
 import type { HostLink } from "./nic-links.ts";
 import { listSwitched } from "./nic-switched.ts";
 
@@ -20,7 +20,7 @@ export async function readBridgeLinks(
   const shell = world.shell(host);
   if (shell === undefined) return undefined;
   const links = await readLinks(shell, signal);
-  if (uplinksAmong(links).every(({ isUp }) => isUp)) return [];
+  if (!links.some((link) => !link.isUp && mayBeUplink(link))) return [];
   const device = world.virtualSwitches().find(({ name }) => name === host);
   const hasSwitch = links.some(({ kind }) => kind === "openvswitch");
   const switched: Known<readonly SwitchBridge[]> =

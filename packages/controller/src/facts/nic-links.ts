@@ -58,9 +58,11 @@ function linkOf({ ifname, mtu, address, flags, master, link, linkinfo }: z.infer
  * port.
  */
 export function uplinksAmong(ports: readonly HostLink[]): readonly HostLink[] {
-  const outward = ports.filter(({ kind }) => !inward.has(kind ?? ""));
+  const outward = ports.filter(mayBeUplink);
   const cables = outward.filter(({ kind }) => kind !== "veth");
   return cables.length === 0 ? outward : cables;
 }
+
+export const mayBeUplink = ({ kind }: HostLink): boolean => !inward.has(kind ?? "");
 
 const inward: ReadonlySet<string> = new Set(["tun", "openvswitch", "dummy", "macvtap", "bridge"]);

@@ -275,7 +275,7 @@ export class Collector {
 }
 
 function isSameHost(now: InventoryHost | undefined, before: InventoryHost): boolean {
-  return now?.uri === before.uri && now.memoryMiB === before.memoryMiB && now.cpuThreads === before.cpuThreads;
+  return (["uri", "memoryMiB", "cpuThreads", "cpuSpeed"] as const).every((field) => now?.[field] === before[field]);
 }
 
 function isSame(

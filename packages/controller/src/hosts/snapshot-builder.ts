@@ -6,7 +6,7 @@
  * - Figures and VMs of a silent host keep their values and times.
  * - A rate requires two increasing counter values of the same VM on the same host.
  */
-import { ordinaryMemoryMiB } from "@trunkline/model";
+import { defined, ordinaryMemoryMiB } from "@trunkline/model";
 import type {
   Automation,
   HostFigures,
@@ -217,6 +217,7 @@ function figuresOf(survey: HostSurvey, host: InventoryHost, cpuUsedRatio: number
     libvirtVersion: survey.libvirtVersion,
     hypervisorVersion: survey.hypervisorVersion,
     cpuThreads: host.cpuThreads ?? survey.cpuThreads,
+    ...defined({ threadsPerCore: survey.threadsPerCore, numaNodes: survey.numaNodes, cpuSpeed: host.cpuSpeed }),
     // libvirt cannot measure the load of only those threads that are reserved for VMs.
     cpuUsedRatio: host.cpuThreads === undefined ? cpuUsedRatio : null,
     memoryMiB,

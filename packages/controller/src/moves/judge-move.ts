@@ -85,7 +85,7 @@ export async function judgeMove(
     mayGoAhead:
       context.begins === true && isWatched && mayHaveLowDirtyRate(context.snapshot, vm) && facts.driver === "client",
   };
-  const [{ plan, predicted, check, refined: expected }, counted] = await Promise.all([
+  const [{ plan, predicted, predictWith, check, refined: expected }, counted] = await Promise.all([
     planTransfer(world, journal, request, guest, signal),
     evpnMoves(
       world,
@@ -130,6 +130,7 @@ export async function judgeMove(
     facts,
     checks: found,
     predicted,
+    predictWith,
     network,
     ...(isBlockedByCount && counted.blockedForMs !== undefined ? { blockedForMs: counted.blockedForMs } : {}),
   };

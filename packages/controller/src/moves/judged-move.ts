@@ -21,6 +21,8 @@ export interface JudgedMove {
   readonly facts: MoveFacts;
   readonly checks: readonly CheckResult[];
   readonly predicted: Prediction;
+  /** Prediction for a guest that writes this share of what it writes now. Absent: its writes are not measured. */
+  readonly predictWith?: ((writeShare: number) => Prediction) | undefined;
   readonly network: NetworkReport;
   /** Remaining wait if only the EVPN fabric's move limit blocks the move. */
   readonly blockedForMs?: number;

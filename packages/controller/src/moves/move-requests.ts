@@ -1,12 +1,13 @@
 import { accuracyOf, isCancellable } from "@trunkline/migration";
 import type { Foretold } from "@trunkline/migration";
-import { TrunklineError, isBlocked } from "@trunkline/model";
+import { TrunklineError, defined, isBlocked } from "@trunkline/model";
 import type { Accuracy, ErrorCode, MoveId, MovePreview, MoveReport, MoveRequest, VmId } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { JournalMove, MovePage, Transition } from "@trunkline/ports";
 import type { ClusterView } from "../cluster-view.ts";
 import type { MovePlane, MoveSpec, MoveView } from "../control-plane.ts";
 import type { CurrentIntents } from "../current-intents.ts";
+import { cheaperTimeOf } from "./cheaper-time.ts";
 import { requestWithTarget } from "./choose-target.ts";
 import { chooseVm } from "./choose-vm.ts";
 import { alreadyThere, isThere } from "./execute-move.ts";
@@ -54,7 +55,8 @@ export class MoveRequests implements MovePlane {
     if (isThere(vm, asked)) return alreadyThere(asked, vm);
     const judged = await judgeMove(world, store.journal, asked, vm, context, signal);
     const report = reportOf({ ...judged, outcome: "refused", runsOn: vm.host });
-    return isBlocked(report.checks) ? report : { ...report, outcome: "ready" };
+    const cheaper = await cheaperTimeOf(store.loads, vm, judged, Date.parse(world.clock.timestamp()));
+    return { ...report, ...defined({ cheaper }), outcome: isBlocked(report.checks) ? "refused" : "ready" };
   }
 
   async cancel(id: MoveId, actor: string): Promise<MoveView> {

@@ -16,6 +16,7 @@ import type { DirtySample, DiskCopy, HostName, Inventory, MoveRequest, PostCopyP
 import type { Journal, JournalMove, World } from "@trunkline/ports";
 import { rateStepBps } from "@trunkline/scheduler";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
+import type { JudgedMove } from "./judged-move.ts";
 
 const limits = {
   /** Maximum number of close measurements for a guest whose copy might not converge. Each takes about five seconds. */
@@ -27,6 +28,7 @@ const limits = {
 
 export interface PlannedTransfer extends TransferChoice {
   readonly refined?: Promise<Pick<TransferChoice, "predicted" | "check">>;
+  readonly predictWith?: JudgedMove["predictWith"];
 }
 
 export async function planTransfer(
@@ -88,7 +90,12 @@ export async function planTransfer(
     if (goesAhead(ahead)) return { ...ahead, refined: firstLook.then((first) => adviceOf(choose(first))) };
   }
   const first = (await firstLook) ?? dirtyRate.samplesOf(request.vm);
-  return choose(firstLook === undefined ? first : await dirtyRateOf(first, input, request, facts, dirtyRate, signal));
+  const dirtied = firstLook === undefined ? first : await dirtyRateOf(first, input, request, facts, dirtyRate, signal);
+  if (dirtied.length === 0) return choose(dirtied);
+  return {
+    ...choose(dirtied),
+    predictWith: (share) => choose(dirtied.map((sample) => ({ ...sample, bytes: sample.bytes * share }))).predicted,
+  };
 }
 
 function copiedDisksOf(disks: readonly DiskCopy[], boundBps: number | undefined): Pick<PredictionInput, "disks"> {

@@ -12,6 +12,10 @@ const points = z.number().describe("0 to 100.");
 const pressure = z.object({
   cpuRatio: z.number().describe("Requested threads, divided by the threads of the host."),
   memoryRatio: z.number().describe("Assigned memory, divided by the memory that the host may assign."),
+  memoryDemandRatio: z
+    .number()
+    .optional()
+    .describe("Like `memoryRatio`, but memory that guests have not touched counts only in part. The score uses it."),
   uplinkRatio: z
     .number()
     .nullable()
@@ -25,6 +29,7 @@ export interface Pressure extends RecordOf<typeof pressure> {}
 const hostPressure = z.object({
   host: hostNameText,
   closed: z.string().nullable().describe("Why the host accepts no VMs. null: it accepts VMs."),
+  slowDisks: z.string().optional().describe("Present if disk requests take much longer than on other hosts."),
   vms: z.object({ before: z.number(), after: z.number() }).describe("Number of running VMs."),
   before: pressure,
   after: pressure,
@@ -40,7 +45,9 @@ const recommendation = z.object({
   gain: z.number().describe("Total change of all VMs' scores. Can be negative if a rule requires the migration."),
   cost: z
     .number()
-    .describe("Points for the impact on the VM during the migration, and for longer network paths afterwards."),
+    .describe(
+      "Points for the impact on the VM during the migration, and for longer network paths, slower disks or a split between NUMA nodes afterwards.",
+    ),
   mends: z.array(z.string()).describe("Names of the rules that the migration helps to satisfy."),
   level: balanceThresholdSchema.describe("Lowest threshold that recommends the migration."),
   predicted: predictionSchema,

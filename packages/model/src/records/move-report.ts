@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { checkSchema } from "./check.ts";
-import { predictionSchema } from "./prediction.ts";
+import { cheaperTimeSchema, predictionSchema } from "./prediction.ts";
 import { errorDetailsSchema, hostNameText, moveIdText, record } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 
@@ -147,6 +147,9 @@ export const movePreviewSchema = record(
     outcome: z
       .enum([...outcome.options, "ready"])
       .describe("`ready`: no check blocks the migration. `completed`: the VM runs on the target. Otherwise `refused`."),
+    cheaper: cheaperTimeSchema
+      .optional()
+      .describe("Time within a day at which the VM is usually quiet, if the migration would be much shorter then."),
   },
   "Report of a dry run. Nothing was changed.",
 );

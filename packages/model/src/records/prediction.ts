@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { record } from "./record.ts";
+import { record, timestamp } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 
 const range = z.object({ low: z.number(), high: z.number() });
@@ -29,6 +29,9 @@ export const predictionSchema = record("Prediction", {
     ),
 });
 export interface Prediction extends RecordOf<typeof predictionSchema> {}
+
+export const cheaperTimeSchema = z.object({ at: timestamp, totalMs: z.number(), downtimeMs: z.number() });
+export interface CheaperTime extends RecordOf<typeof cheaperTimeSchema> {}
 
 const errorSpread = z.object({ median: z.number(), p90: z.number() });
 export interface ErrorSpread extends RecordOf<typeof errorSpread> {}

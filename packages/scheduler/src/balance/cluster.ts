@@ -3,12 +3,11 @@
  * that cannot move counts as fixed load of its host. Pure.
  */
 import { otherManager, otherManagerText } from "@trunkline/migration";
-import { networkOf, ordinaryMemoryMiB } from "@trunkline/model";
+import { grouped, networkOf, ordinaryMemoryMiB } from "@trunkline/model";
 import type {
   BalanceAutomation,
   HostName,
   HostObservation,
-  NetworkLink,
   Rule,
   Snapshot,
   VmId,
@@ -20,18 +19,28 @@ import { FreeMemory } from "../evacuation/candidates.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
 import { HostReservations } from "../pools/host-reservations.ts";
 import { demandWeightsOf } from "../pools/demand-weights.ts";
-import { countedRule } from "../rules/rule-book.ts";
+import { countedRules } from "../rules/counted-rules.ts";
 import type { RuleBook } from "../rules/rule-book.ts";
 import type { CountedRule } from "../rules/rule-counts.ts";
 import { sumOf } from "../sum-of.ts";
+import { Demand } from "./demand.ts";
+import { slowDisksOf } from "./slow-disks.ts";
+import { linksByHost, trafficOf, uplinksOf, withOwnTraffic } from "./uplinks.ts";
+import type { Traffic, Uplinks } from "./uplinks.ts";
 
 export interface BalanceHost {
   readonly name: HostName;
+  /** Threads of the cluster's mean speed, like all threads in this file except reserved ones. */
   readonly threads: number;
   readonly memoryMiB: number;
+  /** Size of one NUMA node in the host's own threads; infinite if the host has only one node. */
+  readonly node: { readonly threads: number; readonly memoryMiB: number };
+  /** Why disks are slower here than on other hosts; null: they are not, or it is unknown. */
+  readonly slowDisks: string | null;
   /** CPU demand that cannot move: the host's own processes, VMs that stay, and VMs on their way to this host. */
   readonly fixedThreads: number;
   readonly fixedMiB: number;
+  readonly fixedDemandMiB: number;
   readonly roomMiB: MemoryLeft;
   readonly closed: string | null;
   /** Unreserved threads without the movable VMs; infinite if there are no reservations. */
@@ -41,18 +50,16 @@ export interface BalanceHost {
   readonly fixedTraffic: Traffic;
 }
 
-export interface Traffic {
-  readonly txBps: number;
-  readonly rxBps: number;
-}
-
 export interface BalanceVm {
   readonly vm: VmObservation;
   /** Other members of the VM's group, see `withGroups`. All figures are totals of the group. */
   readonly others: readonly VmObservation[];
   readonly host: number;
   readonly threads: number;
+  /** Assigned memory, which decides where the VM fits. */
   readonly memoryMiB: number;
+  /** Memory that the VM needs, which decides the score. */
+  readonly demandMiB: number;
   /** Memory that becomes free on the current host when the VM leaves. Other hosts need room for all of its memory. */
   readonly freesMiB: number;
   readonly reservedThreads: number;
@@ -80,7 +87,10 @@ export interface BalanceCluster {
   /** All rules and the place of each VM. Belongs to this cluster, so callers may place VMs in it. */
   readonly book: RuleBook;
   readonly rules: readonly Rule[];
-  /** The elements of `rules` with indexes instead of names. VMs in `left` have the indexes after those in `vms`. */
+  /** VMs in `left` have the indexes after those in `vms`. */
+  readonly vmIndexes: ReadonlyMap<VmId, number>;
+  readonly hostIndexes: ReadonlyMap<HostName, number>;
+  /** The elements of `rules` with indexes instead of names. */
   readonly counted: readonly CountedRule[];
   readonly vmCount: number;
   /** Lowest weight of a unit of CPU demand, relative to the mean; 1 without pools. */
@@ -90,7 +100,8 @@ export interface BalanceCluster {
    * may avoid it.
    */
   readonly cpuRatio: number;
-  readonly memoryRatio: number;
+  readonly memoryDemandRatio: number;
+  readonly assignedMiB: number;
 }
 
 export interface ClusterInput {
@@ -103,27 +114,94 @@ export interface ClusterInput {
    * plan and decides.
    */
   readonly automation?: BalanceAutomation;
+  /** Mean duration of the disk requests of the VMs on each host. */
+  readonly diskWaitsMs?: ReadonlyMap<HostName, number>;
 }
 
 /** Leaves out hosts that never answered. Sorts by name, so that the order in the snapshot has no effect. */
-export function clusterOf({ snapshot, arrivals, resting, automation }: ClusterInput): BalanceCluster {
+export function clusterOf(input: ClusterInput): BalanceCluster {
+  const { snapshot, arrivals } = input;
   const freeMemory = new FreeMemory(snapshot, arrivals);
   const known = snapshot.hosts.filter(({ figures }) => figures !== null).toSorted(byName);
-  const indexes = new Map(known.map(({ name }, index) => [name, index]));
-  const onTheirWay = new Map(arrivals.map(({ vm, target }) => [vm, target]));
-  const running = snapshot.vms.filter((vm) => holdsMemory(vm) && indexes.has(vm.host)).toSorted(byName);
+  const hostIndexes = new Map(known.map(({ name }, index) => [name, index]));
+  const running = snapshot.vms.filter((vm) => holdsMemory(vm) && hostIndexes.has(vm.host)).sort(byName);
   const { book } = freeMemory;
+  const demand = new Demand(known, running);
   const demandWeights = demandWeightsOf(
     snapshot.pools ?? [],
     running,
     sumOf(known, ({ figures }) => figures?.cpuThreads ?? 0),
   );
-  const { weightOf, minDemandWeight } = weights(running, demandWeights);
+  const { weightOf, minDemandWeight, totals } = weights(running, demand, demandWeights);
   const reservations = new HostReservations(snapshot, arrivals);
+  const context = { known, hostIndexes, book, demand, weightOf, reservations };
+  const { vms, left } = vmsOf(running, input, context);
+  const linksOn = linksByHost(networkOf(snapshot).links);
+  const movedFrom = grouped(vms, ({ host }) => host);
+  const stayingOn = grouped(left, ({ vm }) => vm.host);
+  const arrivingOn = arrivingByHost(arrivals, running, demand);
+  const slowDisks = slowDisksOf(input.diskWaitsMs ?? new Map());
+  const memory = freeMemory.memory();
+  const hosts = known.map((host, index) =>
+    hostOf(host, context, {
+      moved: movedFrom.get(index) ?? [],
+      staying: (stayingOn.get(host.name) ?? []).map(({ vm }) => vm),
+      arriving: arrivingOn.get(host.name) ?? [],
+      leftMiB: memory.left(host.name),
+      uplinks: uplinksOf(linksOn.get(host.name) ?? [], host.name),
+      closed: freeMemory.closed(host.name)?.message ?? null,
+      slowDisks: slowDisks.get(host.name) ?? null,
+    }),
+  );
+  const [threads, memoryMiB] = [sumOf(hosts, (host) => host.threads), sumOf(hosts, (host) => host.memoryMiB)];
+  const rules = book.holding();
+  const vmIndexes = vmIndexesOf(vms, left);
+  return {
+    hosts,
+    vms,
+    left,
+    book,
+    rules,
+    vmIndexes,
+    hostIndexes,
+    counted: countedRules(rules, vmIndexes, [...hostIndexes.keys()], book.domains),
+    vmCount: running.length,
+    minDemandWeight,
+    cpuRatio: totals.threads / Math.max(1, threads),
+    memoryDemandRatio: totals.demandMiB / Math.max(1, memoryMiB),
+    assignedMiB: totals.assignedMiB,
+  };
+}
+
+export function vmIndexesOf(vms: readonly BalanceVm[], left: readonly LeftVm[]): ReadonlyMap<VmId, number> {
+  const indexes = new Map<VmId, number>();
+  vms.forEach(({ vm, others }, index) => {
+    indexes.set(vm.id, index);
+    if (others.length > 0) for (const { id } of others) indexes.set(id, index);
+  });
+  left.forEach(({ vm }, index) => indexes.set(vm.id, vms.length + index));
+  return indexes;
+}
+
+interface Context {
+  readonly known: readonly HostObservation[];
+  readonly hostIndexes: ReadonlyMap<HostName, number>;
+  readonly book: RuleBook;
+  readonly demand: Demand;
+  readonly weightOf: (vm: VmObservation) => number;
+  readonly reservations: HostReservations;
+}
+
+function vmsOf(
+  running: readonly VmObservation[],
+  { snapshot, arrivals, resting, automation }: ClusterInput,
+  { known, hostIndexes, book, demand, weightOf, reservations }: Context,
+): Pick<BalanceCluster, "vms" | "left"> {
+  const onTheirWay = new Map(arrivals.map(({ vm, target }) => [vm, target]));
   const vms: BalanceVm[] = [];
   const left: LeftVm[] = [];
   for (const vm of running) {
-    const host = indexes.get(vm.host) ?? 0;
+    const host = hostIndexes.get(vm.host) ?? 0;
     const target = onTheirWay.get(vm.id);
     const manager = otherManager(vm, snapshot.inventory);
     const why =
@@ -132,105 +210,101 @@ export function clusterOf({ snapshot, arrivals, resting, automation }: ClusterIn
       whyStaying(vm, book) ??
       manualText(vm, book, automation);
     if (why !== undefined) {
-      const place = (target === undefined ? undefined : indexes.get(target)) ?? host;
+      const place = (target === undefined ? undefined : hostIndexes.get(target)) ?? host;
       left.push({ vm, host: known[place]?.maintenance === "no" ? place : -1, why });
       continue;
     }
-    const asks = {
-      threads: threadsOf(vm),
-      memoryMiB: ordinaryMemoryMiB(vm),
-      freesMiB: freedBy(vm),
-      weight: weightOf(vm),
-    };
-    const reservedThreads = reservations.of(vm.id);
     vms.push({
       vm,
-      others: [],
+      others: noOthers,
       host,
-      ...asks,
-      reservedThreads,
-      traffic: trafficOf([vm]),
+      threads: demand.threadsOf(vm),
+      memoryMiB: ordinaryMemoryMiB(vm),
+      demandMiB: demand.memoryMiBOf(vm),
+      freesMiB: freedBy(vm),
+      weight: weightOf(vm),
+      reservedThreads: reservations.of(vm.id),
+      traffic: { txBps: vm.txBps ?? 0, rxBps: vm.rxBps ?? 0 },
       resting: whyResting(vm, book, resting) ?? partialText(vm, book, automation),
     });
   }
-  const { links } = networkOf(snapshot);
-  const movedFrom = byHost(vms, ({ host }) => host);
-  const stayingOn = byHost(left, ({ vm }) => indexes.get(vm.host) ?? 0);
-  const memory = freeMemory.memory();
-  const hosts = known.map((host, index) => {
-    const arriving = arrivals.filter(
-      ({ vm, target }) => target === host.name && !running.some((one) => one.id === vm && one.host === target),
-    );
-    return hostOf(host, {
-      moved: movedFrom.get(index) ?? [],
-      staying: (stayingOn.get(index) ?? []).map(({ vm }) => vm),
-      arrivingMiB: arriving.reduce((sum, arrival) => sum + arrival.memoryMiB, 0),
-      arrivingThreads: arriving.reduce((sum, { vm }) => sum + threadsOf(running.find(({ id }) => id === vm)), 0),
-      leftMiB: memory.left(host.name),
-      unreservedThreads: reservations.left(host.name),
-      uplinks: uplinksOf(links, host.name),
-      closed: freeMemory.closed(host.name)?.message ?? null,
-      weightOf,
-    });
-  });
-  const cpuRatio =
-    sumOf(running, threadsOf) /
-    Math.max(
-      1,
-      sumOf(hosts, ({ threads }) => threads),
-    );
-  const memoryMiB = sumOf(hosts, (host) => host.memoryMiB);
-  const memoryRatio = sumOf(running, ordinaryMemoryMiB) / Math.max(1, memoryMiB);
-  const rules = book.holding();
-  const members = new Map([...vms, ...left].map(({ vm }, index) => [vm.id, index]));
-  const names = hosts.map(({ name }) => name);
-  const counted = rules.map((rule) => countedRule(rule, members, names, book.domains));
-  return { hosts, vms, left, book, rules, counted, vmCount: running.length, minDemandWeight, cpuRatio, memoryRatio };
+  return { vms, left };
 }
 
-interface HostParts {
+const noOthers: readonly VmObservation[] = [];
+
+interface ArrivingVm extends Arrival {
+  readonly threads: number;
+}
+
+/** Leaves out VMs that their target already lists. */
+function arrivingByHost(
+  arrivals: readonly Arrival[],
+  running: readonly VmObservation[],
+  demand: Demand,
+): ReadonlyMap<HostName, readonly ArrivingVm[]> {
+  if (arrivals.length === 0) return new Map();
+  const copies = grouped(running, ({ id }) => id);
+  const arriving = arrivals.flatMap((arrival): readonly ArrivingVm[] => {
+    const found = copies.get(arrival.vm) ?? [];
+    if (found.some(({ host }) => host === arrival.target)) return [];
+    return [{ ...arrival, threads: found[0] === undefined ? 0 : demand.threadsOf(found[0]) }];
+  });
+  return grouped(arriving, ({ target }) => target);
+}
+
+interface HostParts extends Pick<BalanceHost, "closed" | "slowDisks"> {
   readonly moved: readonly BalanceVm[];
   readonly staying: readonly VmObservation[];
-  readonly arrivingMiB: number;
-  readonly arrivingThreads: number;
+  readonly arriving: readonly ArrivingVm[];
   readonly leftMiB: MemoryLeft;
-  readonly unreservedThreads: number;
   readonly uplinks: Uplinks;
-  readonly closed: string | null;
-  readonly weightOf: (vm: VmObservation) => number;
 }
 
-function hostOf({ name, figures }: HostObservation, parts: HostParts): BalanceHost {
-  const { moved, staying, arrivingMiB, arrivingThreads, leftMiB, unreservedThreads, uplinks, closed, weightOf } = parts;
-  const threads = Math.max(1, figures?.cpuThreads ?? 1);
-  const demandThreads = sumOf(moved, (vm) => vm.threads) + sumOf(staying, threadsOf);
-  const ownThreads = Math.max(0, (figures?.cpuUsedRatio ?? 0) * threads - demandThreads);
+function hostOf(
+  { name, figures }: HostObservation,
+  { demand, weightOf, reservations }: Context,
+  { moved, staying, arriving, leftMiB, uplinks, closed, slowDisks }: HostParts,
+): BalanceHost {
+  const { cpuThreads = 1, cpuUsedRatio, memoryMiB = 1, numaNodes = 1 } = figures ?? {};
+  const threads = Math.max(1, cpuThreads) * demand.speedOf(name);
+  const ofMoved = totalOf(moved);
+  const stayingThreads = sumOf(staying, (vm) => demand.threadsOf(vm));
+  const ownThreads = Math.max(0, (cpuUsedRatio ?? 0) * threads - (ofMoved.threads + stayingThreads));
+  const arrivingMiB = sumOf(arriving, (arrival) => arrival.memoryMiB);
+  const nodeShare = numaNodes > 1 ? 1 / numaNodes : Infinity;
   return {
     name,
     threads,
-    memoryMiB: Math.max(1, figures?.memoryMiB ?? 1),
-    fixedThreads: ownThreads + sumOf(staying, threadsOf) + arrivingThreads,
+    memoryMiB: Math.max(1, memoryMiB),
+    node: { threads: cpuThreads * nodeShare, memoryMiB: memoryMiB * nodeShare },
+    slowDisks,
+    fixedThreads: ownThreads + stayingThreads + sumOf(arriving, (arrival) => arrival.threads),
     fixedMiB: sumOf(staying, ordinaryMemoryMiB) + arrivingMiB,
-    roomMiB: {
-      capacityMiB: leftMiB.capacityMiB + sumOf(moved, ({ memoryMiB }) => memoryMiB),
-      freeMiB: leftMiB.freeMiB + sumOf(moved, ({ freesMiB }) => freesMiB),
-    },
+    fixedDemandMiB: sumOf(staying, (vm) => demand.memoryMiBOf(vm)) + arrivingMiB,
+    roomMiB: { capacityMiB: leftMiB.capacityMiB + ofMoved.memoryMiB, freeMiB: leftMiB.freeMiB + ofMoved.freesMiB },
     closed,
-    unreservedThreads: unreservedThreads + sumOf(moved, ({ reservedThreads }) => reservedThreads),
+    unreservedThreads: reservations.left(name) + ofMoved.reservedThreads,
     fixedWeight: sumOf(staying, weightOf),
     uplinkBps: uplinks.capacityBps,
-    fixedTraffic: withOwnTraffic(trafficOf(staying), trafficOf(moved.map(({ vm }) => vm)), uplinks),
+    fixedTraffic: withOwnTraffic(trafficOf(staying), ofMoved.traffic, uplinks),
   };
 }
 
-/** Uplink traffic beyond that of the VMs belongs to the host itself, for example storage and backups. */
-function withOwnTraffic(staying: Traffic, moved: Traffic, { carried }: Uplinks): Traffic {
-  const most = (measured: number, ofVms: number, fixed: number): number =>
-    fixed + Math.max(0, measured - ofVms - fixed);
-  return {
-    txBps: most(carried.txBps, moved.txBps, staying.txBps),
-    rxBps: most(carried.rxBps, moved.rxBps, staying.rxBps),
-  };
+export function totalOf(vms: readonly BalanceVm[]): Omit<BalanceVm, "vm" | "others" | "host" | "resting"> {
+  const traffic = { txBps: 0, rxBps: 0 };
+  const total = { threads: 0, memoryMiB: 0, demandMiB: 0, freesMiB: 0, reservedThreads: 0, weight: 0, traffic };
+  for (const vm of vms) {
+    total.threads += vm.threads;
+    total.memoryMiB += vm.memoryMiB;
+    total.demandMiB += vm.demandMiB;
+    total.freesMiB += vm.freesMiB;
+    total.reservedThreads += vm.reservedThreads;
+    total.weight += vm.weight;
+    traffic.txBps += vm.traffic.txBps;
+    traffic.rxBps += vm.traffic.rxBps;
+  }
+  return total;
 }
 
 function whyLeft(
@@ -276,60 +350,27 @@ const automationOf = (vm: VmId, book: RuleBook, usual: BalanceAutomation): Balan
 
 const stayText = ({ name }: Rule): string => `rule ${name} keeps it on its host`;
 
-/** An unknown demand counts as full use of all vCPUs. */
-const threadsOf = (vm: VmObservation | undefined): number => (vm === undefined ? 0 : vm.vcpus * (vm.cpuUsedRatio ?? 1));
-
 /** Memory that the guest never used is already free on its host. */
 const freedBy = (vm: VmObservation): number => Math.min(vm.memoryInUseMiB ?? 0, ordinaryMemoryMiB(vm));
 
-function weights(
-  vms: readonly VmObservation[],
-  demandWeights: ReadonlyMap<VmId, number>,
-): { readonly weightOf: (vm: VmObservation) => number; readonly minDemandWeight: number } {
+function weights(vms: readonly VmObservation[], demand: Demand, demandWeights: ReadonlyMap<VmId, number>) {
   const demandWeightOf = ({ id }: VmObservation): number => demandWeights.get(id) ?? 1;
-  const counted = (vm: VmObservation): number => demandWeightOf(vm) * threadsOf(vm);
-  const threads = Math.max(Number.MIN_VALUE, sumOf(vms, counted));
-  const memoryMiB = Math.max(1, sumOf(vms, ordinaryMemoryMiB));
-  const least = vms.reduce((lowest, vm) => Math.min(lowest, demandWeightOf(vm)), Infinity);
-  return {
-    weightOf: (vm) => (vms.length * (counted(vm) / threads + ordinaryMemoryMiB(vm) / memoryMiB)) / 2,
-    minDemandWeight: demandWeights.size === 0 ? 1 : (least * sumOf(vms, threadsOf)) / threads,
-  };
-}
-
-function trafficOf(vms: readonly VmObservation[]): Traffic {
-  return { txBps: sumOf(vms, ({ txBps }) => txBps ?? 0), rxBps: sumOf(vms, ({ rxBps }) => rxBps ?? 0) };
-}
-
-interface Uplinks {
-  readonly capacityBps: number | null;
-  readonly carried: Traffic;
-}
-
-function uplinksOf(links: readonly NetworkLink[], host: HostName): Uplinks {
-  const ownLinks = links.filter(({ a, b }) => a.device === host || b.device === host);
-  const isWhole = ownLinks.length > 0 && ownLinks.every(({ capacityBps }) => capacityBps !== undefined);
-  const measured = ownLinks.flatMap(({ a, measured }) =>
-    measured === undefined
-      ? []
-      : a.device === host
-        ? { txBps: measured.fromABps ?? 0, rxBps: measured.fromBBps ?? 0 }
-        : { txBps: measured.fromBBps ?? 0, rxBps: measured.fromABps ?? 0 },
-  );
-  return {
-    capacityBps: isWhole ? sumOf(ownLinks, ({ capacityBps }) => capacityBps ?? 0) : null,
-    carried: { txBps: sumOf(measured, ({ txBps }) => txBps), rxBps: sumOf(measured, ({ rxBps }) => rxBps) },
-  };
-}
-
-function byHost<Item>(items: readonly Item[], hostOf: (item: Item) => number): ReadonlyMap<number, readonly Item[]> {
-  const groups = new Map<number, Item[]>();
-  for (const item of items) {
-    const group = groups.get(hostOf(item));
-    if (group === undefined) groups.set(hostOf(item), [item]);
-    else group.push(item);
+  const totals = { threads: 0, weightedThreads: 0, demandMiB: 0, assignedMiB: 0, leastWeight: Infinity };
+  for (const vm of vms) {
+    totals.threads += demand.threadsOf(vm);
+    totals.weightedThreads += demandWeightOf(vm) * demand.threadsOf(vm);
+    totals.demandMiB += demand.memoryMiBOf(vm);
+    totals.assignedMiB += ordinaryMemoryMiB(vm);
+    totals.leastWeight = Math.min(totals.leastWeight, demandWeightOf(vm));
   }
-  return groups;
+  const threads = Math.max(Number.MIN_VALUE, totals.weightedThreads);
+  const memoryMiB = Math.max(1, totals.demandMiB);
+  return {
+    totals,
+    weightOf: (vm: VmObservation): number =>
+      (vms.length * ((demandWeightOf(vm) * demand.threadsOf(vm)) / threads + demand.memoryMiBOf(vm) / memoryMiB)) / 2,
+    minDemandWeight: demandWeights.size === 0 ? 1 : (totals.leastWeight * totals.threads) / threads,
+  };
 }
 
 function byName(left: { readonly name: string; readonly id?: string }, right: typeof left): number {

@@ -11,16 +11,17 @@ import type {
 import { limits } from "../limits.ts";
 import { VmsByHost } from "../search/vms-by-host.ts";
 import type { BalanceCluster } from "./cluster.ts";
+import { add } from "./columns.ts";
 import { boundOf, lossOf, pointsLost } from "./points-lost.ts";
 import type { PressureTable } from "./pressure-table.ts";
 
 export function scoresOf(
-  { vmCount, cpuRatio, memoryRatio, minDemandWeight }: BalanceCluster,
+  { vmCount, cpuRatio, memoryDemandRatio, minDemandWeight }: BalanceCluster,
   before: PressureTable,
   after: PressureTable,
 ): BalancePlan["score"] {
   const scoreOf = (points: number): number => (vmCount === 0 ? fullScore : scoreWithout(points / vmCount));
-  const bound = vmCount === 0 ? fullScore : scoreWithout(boundOf(cpuRatio, memoryRatio, minDemandWeight));
+  const bound = vmCount === 0 ? fullScore : scoreWithout(boundOf(cpuRatio, memoryDemandRatio, minDemandWeight));
   return { before: scoreOf(before.pressure()), after: scoreOf(after.pressure()), bound };
 }
 
@@ -32,7 +33,7 @@ export function termsOf(
   const lost = (table: PressureTable, name: BalanceTerm): number => {
     let points = 0;
     for (let host = 0; host < table.hostCount; host += 1)
-      points += table.weightOf(host) * lossOf(table.cpuRatioOf(host), table.memoryRatioOf(host))[name];
+      points += table.weightOf(host) * lossOf(table.cpuRatioOf(host), table.memoryDemandRatioOf(host))[name];
     return points / Math.max(1, vmCount);
   };
   return terms.map((name) => ({ name, before: lost(before, name), after: lost(after, name) }));
@@ -44,32 +45,32 @@ export function hostPressures(
   after: PressureTable,
 ): readonly HostPressure[] {
   const [vmsBefore, vmsAfter] = [vmsByHost(cluster, before), vmsByHost(cluster, after)];
-  return cluster.hosts.map(({ name, closed }, host) => ({
+  return cluster.hosts.map(({ name, closed, slowDisks }, host) => ({
     host: name,
     closed,
-    vms: { before: vmsBefore.get(name) ?? 0, after: vmsAfter.get(name) ?? 0 },
+    ...(slowDisks === null ? {} : { slowDisks }),
+    vms: { before: vmsBefore[host] ?? 0, after: vmsAfter[host] ?? 0 },
     before: pressureOf(before, host),
     after: pressureOf(after, host),
   }));
 }
 
-function vmsByHost({ hosts, vms, left }: BalanceCluster, table: PressureTable): ReadonlyMap<HostName, number> {
-  const counts = new Map<HostName, number>();
-  const count = (host: HostName | undefined): void => {
-    if (host !== undefined) counts.set(host, (counts.get(host) ?? 0) + 1);
-  };
-  for (const vm of vms.keys()) count(hosts[table.hostOf(vm)]?.name);
-  for (const { vm } of left) count(vm.host);
+function vmsByHost({ hosts, hostIndexes, left }: BalanceCluster, table: PressureTable): Float64Array {
+  const counts = new Float64Array(hosts.length);
+  for (let vm = 0; vm < table.vmCount; vm += 1) add(counts, table.hostOf(vm), 1);
+  for (const { vm } of left) add(counts, hostIndexes.get(vm.host) ?? 0, 1);
   return counts;
 }
 
 export function pressureOf(table: PressureTable, host: number): Pressure {
-  const [cpuRatio, memoryRatio] = [table.cpuRatioOf(host), table.memoryRatioOf(host)];
+  const cpuRatio = table.cpuRatioOf(host);
+  const memoryDemandRatio = table.memoryDemandRatioOf(host);
   return {
     cpuRatio,
-    memoryRatio,
+    memoryRatio: table.memoryRatioOf(host),
+    memoryDemandRatio,
     uplinkRatio: table.uplinkRatioOf(host),
-    score: scoreWithout(pointsLost(cpuRatio, memoryRatio)),
+    score: scoreWithout(pointsLost(cpuRatio, memoryDemandRatio)),
   };
 }
 
@@ -82,7 +83,7 @@ export function reasonText(
   const isMemory = pointsLost(0, loadBefore.memoryRatio) > pointsLost(loadBefore.cpuRatio, 0);
   const after = `${percent(cpuRatios.source)} on ${source} and ${percent(cpuRatios.target)} on ${target}`;
   if (isMemory)
-    return `${percent(loadBefore.memoryRatio)} of the memory of ${source} is assigned; afterwards CPU demand is ${after}`;
+    return `memory demand on ${source} is ${percent(loadBefore.memoryRatio)}; afterwards CPU demand is ${after}`;
   return loadBefore.isForecast
     ? `CPU demand on ${source} will soon be ${percent(loadBefore.cpuRatio)}, as at the same time before; with this move it will be ${after}`
     : `CPU demand on ${source} is ${percent(loadBefore.cpuRatio)}; afterwards it is ${after}`;

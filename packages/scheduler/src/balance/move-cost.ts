@@ -5,6 +5,7 @@
  */
 import type { CheckResult } from "@trunkline/model";
 import type { MoveVerdict } from "../evacuation/placement.ts";
+import type { BalanceCluster, BalanceHost, BalanceVm } from "./cluster.ts";
 
 /**
  * Points out of 100 that a VM loses while its memory is copied, because pages are sent repeatedly and both hosts need
@@ -19,10 +20,36 @@ const pausePoints = 100;
  */
 const trombonePoints = 25;
 
-export function moveCost({ predicted, checks }: MoveVerdict, horizonMs: number): number {
+/** Penalty for a VM that fits into one NUMA node now, but not on the target, where half of its memory is remote. */
+const numaPoints = 15;
+const slowDisksPoints = 25;
+
+export function moveCost({ predicted, checks }: Pick<MoveVerdict, "predicted" | "checks">, horizonMs: number): number {
   const { totalMs, downtimeMs } = predicted;
   const worse = (copyPoints * Math.max(0, totalMs - downtimeMs) + pausePoints * downtimeMs) / horizonMs;
   return worse + trombonePoints * checks.filter(isTrombone).length;
+}
+
+/** Costs of targets on which a VM runs worse than now, whatever their load. undefined: all hosts are equally good. */
+export function targetCostsOf({ hosts, vms }: BalanceCluster): ((vm: number, host: number) => number) | undefined {
+  const [first] = hosts;
+  const isAlike = ({ node, slowDisks }: BalanceHost): boolean =>
+    slowDisks === null && node.threads === first?.node.threads && node.memoryMiB === first.node.memoryMiB;
+  if (hosts.every(isAlike)) return undefined;
+  return (index, host) => {
+    const vm = vms[index];
+    const source = hosts[vm?.host ?? host];
+    const target = hosts[host];
+    if (vm === undefined || source === undefined || target === undefined) return 0;
+    const isSplit = !fitsNode(vm, target) && fitsNode(vm, source);
+    const isSlower = target.slowDisks !== null && source.slowDisks === null;
+    return (isSplit ? numaPoints : 0) + (isSlower ? slowDisksPoints : 0);
+  };
+}
+
+function fitsNode({ vm, others }: BalanceVm, { node }: BalanceHost): boolean {
+  if (vm.vcpus > node.threads || vm.memoryMiB > node.memoryMiB) return false;
+  return others.every(({ vcpus, memoryMiB }) => vcpus <= node.threads && memoryMiB <= node.memoryMiB);
 }
 
 const isTrombone = ({ rule, severity }: CheckResult): boolean =>

@@ -4,7 +4,6 @@
  * caller answers them and searches again, until there are none and the plan is complete.
  */
 import { otherManager, otherManagerText } from "@trunkline/migration";
-import { isBlocked } from "@trunkline/model";
 import type {
   BalancePlan,
   BalanceThreshold,
@@ -17,21 +16,22 @@ import type {
   RuleOutcome,
 } from "@trunkline/model";
 import { holdsMemory } from "../evacuation/arrival.ts";
-import type { KnownVerdicts, KnownMove } from "../evacuation/known-verdicts.ts";
+import type { KnownVerdicts } from "../evacuation/known-verdicts.ts";
 import type { PlacementQuestion } from "../evacuation/placement.ts";
 import { limits } from "../limits.ts";
 import { withQuarantineRules, isOfQuarantine } from "../rules/quarantine.ts";
-import { rulePoints } from "../rules/rule-counts.ts";
-import { improveByGain } from "../search/improve.ts";
 import type { Placement } from "../search/placement.ts";
-import { inOrder } from "../search/in-order.ts";
 import type { Step } from "../search/sequence.ts";
+import { sumOf } from "../sum-of.ts";
 import { clusterOf } from "./cluster.ts";
 import type { BalanceCluster, ClusterInput } from "./cluster.ts";
+import { columnsOf } from "./columns.ts";
 import { hostsWithoutImprovement, hostPressures, reasonText, scoresOf, termsOf } from "./explain.ts";
+import { KnownConstraints } from "./move-constraints.ts";
 import { moveCost } from "./move-cost.ts";
 import { PressureTable } from "./pressure-table.ts";
-import type { MoveConstraints } from "./pressure-table.ts";
+import { minGainByThreshold, nextRound, thresholds } from "./rounds.ts";
+import type { Round } from "./rounds.ts";
 import { withGroups } from "./vm-groups.ts";
 import { ruleText } from "../rules/rule-text.ts";
 
@@ -51,21 +51,6 @@ export interface BalanceInput extends ClusterInput {
   readonly rising?: ReadonlySet<HostName>;
 }
 
-/**
- * Minimum gain of a move, in points of VMs' scores. Level 3 equals one VM that improves by 42 of 100 points. Below
- * that, more moves hardly gave VMs more resources (`bench drs-day`). Level 1 moves VMs only for must rules, like VMware
- * DRS since vSphere 7.
- */
-const minGainByThreshold: Readonly<Record<BalanceThreshold, number>> = {
-  1: rulePoints.must / 2,
-  2: 80,
-  3: 42,
-  4: 15,
-  5: 3,
-};
-
-const thresholds = [1, 2, 3, 4, 5] as const;
-
 export interface BalanceSearch {
   readonly questions: readonly PlacementQuestion[];
   /** Recommends only moves whose check results were known when the search began. */
@@ -83,19 +68,12 @@ export function balanceSearch(input: BalanceInput): BalanceSearch {
   return searchIn(withGroups(clusterOf({ ...input, snapshot }), input.resting), input);
 }
 
-function searchIn(cluster: BalanceCluster, input: BalanceInput): BalanceSearch {
-  const newTable = tablesOf(cluster, input);
-  const levels = placementsByThreshold(newTable(), input);
-  const placements: Placement[] = [];
-  const searchTo = (threshold: BalanceThreshold): void => {
-    while (placements.length < threshold) {
-      const next = levels.next();
-      if (next.done === true) return;
-      placements.push(next.value);
-    }
-  };
-  searchTo(input.threshold);
-  const steps = stepsTo(newTable(), placements.at(-1));
+function searchIn(cluster: BalanceCluster, input: BalanceInput, lastRound?: Round): BalanceSearch {
+  const { verdicts, leftHosts, isApart, horizonMs = limits.gainDurationMs } = input;
+  const constraints = new KnownConstraints(cluster, { moves: verdicts.all(), leftHosts, isApart, horizonMs });
+  const newTable = (): PressureTable => new PressureTable(cluster, constraints);
+  const round = nextRound(newTable, input, lastRound);
+  const { steps } = round;
   const questionsByStep = steps.map((step) => questionsOf(cluster, step, input));
   const questions = questionsByStep.flat();
   const settled =
@@ -106,9 +84,8 @@ function searchIn(cluster: BalanceCluster, input: BalanceInput): BalanceSearch {
           questionsByStep.findIndex(({ length }) => length > 0),
         );
   const makePlan = (): BalancePlan => {
-    searchTo(5);
     const [before, after] = [newTable(), newTable()];
-    const moves = recommendationsOf(cluster, settled, after, input);
+    const moves = recommendationsOf(cluster, settled, { table: after, constraints }, input);
     return {
       threshold: input.threshold,
       score: scoresOf(cluster, before, after),
@@ -118,11 +95,7 @@ function searchIn(cluster: BalanceCluster, input: BalanceInput): BalanceSearch {
       rules: ruleOutcomes(cluster, moves, { before, after }),
       held: hostsWithoutImprovement(cluster, after, minGainByThreshold[input.threshold], input.threshold),
       ...leftAlone(input.snapshot),
-      movesByThreshold: placements.map((placement, index) =>
-        index + 1 === input.threshold
-          ? steps.reduce((count, { vm }) => count + sizeOf(cluster, vm), 0)
-          : movedCount(cluster, placement),
-      ),
+      movesByThreshold: movesByThreshold(cluster, round),
     };
   };
   // Cached, because making the plan changes the cluster's rule book.
@@ -130,7 +103,7 @@ function searchIn(cluster: BalanceCluster, input: BalanceInput): BalanceSearch {
   return {
     questions,
     plan: () => (plan ??= makePlan()),
-    again: () => (plan === undefined ? searchIn(cluster, input) : balanceSearch(input)),
+    again: () => (plan === undefined ? searchIn(cluster, input, round) : balanceSearch(input)),
   };
 }
 
@@ -163,28 +136,19 @@ function membersOf({ vms }: BalanceCluster, vm: number): readonly VmObservation[
 
 const sizeOf = ({ vms }: BalanceCluster, vm: number): number => 1 + (vms[vm]?.others.length ?? 0);
 
-function tablesOf(
-  cluster: BalanceCluster,
-  { verdicts, horizonMs = limits.gainDurationMs, leftHosts = new Map(), isApart = () => false }: BalanceInput,
-): () => PressureTable {
-  const constraints = moveConstraintsOf(cluster, { moves: verdicts.all(), leftHosts, isApart }, horizonMs);
-  return () => new PressureTable(cluster, constraints);
+function movedCount(cluster: BalanceCluster, placement: Placement): number {
+  const { places } = columnsOf(cluster);
+  let count = 0;
+  for (let vm = 0; vm < placement.length; vm += 1) if (placement[vm] !== places[vm]) count += sizeOf(cluster, vm);
+  return count;
 }
 
-function placementsByThreshold(
-  table: PressureTable,
-  { threshold, maxMoves }: BalanceInput,
-): Generator<Placement, void, undefined> {
-  const minGains = thresholds.map((each) => minGainByThreshold[each]);
-  return improveByGain(table, { minGains, surely: threshold - 1, maxMoves });
-}
-
-const movedCount = (cluster: BalanceCluster, placement: Placement): number =>
-  cluster.vms.reduce((count, { host }, vm) => count + (placement[vm] === host ? 0 : sizeOf(cluster, vm)), 0);
-
-/** Returns the moves of a placement in order. Afterwards, the VMs in the table are on their targets. */
-function stepsTo(table: PressureTable, placement: Placement | undefined): readonly Step[] {
-  return placement === undefined ? [] : inOrder(table, placement).steps;
+function movesByThreshold(cluster: BalanceCluster, { lower, steps, higher }: Round): readonly number[] {
+  const counts = (placements: readonly Placement[]): readonly number[] =>
+    placements.map((placement) => movedCount(cluster, placement));
+  const own = sumOf(steps, ({ vm }) => sizeOf(cluster, vm));
+  // The lower thresholds of a long plan were searched before its checks.
+  return [...counts(lower).map((count) => Math.min(count, own)), own, ...counts(higher())];
 }
 
 /**
@@ -194,7 +158,7 @@ function stepsTo(table: PressureTable, placement: Placement | undefined): readon
 function recommendationsOf(
   cluster: BalanceCluster,
   steps: readonly Step[],
-  table: PressureTable,
+  { table, constraints }: { readonly table: PressureTable; readonly constraints: KnownConstraints },
   { verdicts, horizonMs, threshold, maxMoves, rising }: BalanceInput,
 ): readonly Recommendation[] {
   const { hosts } = cluster;
@@ -208,10 +172,9 @@ function recommendationsOf(
     });
     if (members.length < sizeOf(cluster, vm) || moves.length + members.length > (maxMoves ?? Infinity)) break;
     const [scoreBefore, pressureBefore] = [table.score(), table.pressure()];
-    const breachesBefore = cluster.rules.map((_, rule) => table.breaches(rule));
-    const loadBefore = { cpuRatio: table.cpuRatioOf(source), memoryRatio: table.memoryRatioOf(source) };
+    const mends = table.mendedBy(vm, target).flatMap((rule) => cluster.rules[rule] ?? []);
+    const loadBefore = { cpuRatio: table.cpuRatioOf(source), memoryRatio: table.memoryDemandRatioOf(source) };
     table.place(vm, target);
-    const mends = cluster.rules.filter((_, rule) => table.breaches(rule) < (breachesBefore[rule] ?? 0));
     const pressure = reasonText(from.name, { ...loadBefore, isForecast: rising?.has(from.name) === true }, to.name, {
       source: table.cpuRatioOf(source),
       target: table.cpuRatioOf(target),
@@ -229,7 +192,8 @@ function recommendationsOf(
         target: to.name,
         isTemporary,
         gain,
-        cost: moveCost(verdict, horizonMs ?? limits.gainDurationMs),
+        cost:
+          moveCost(verdict, horizonMs ?? limits.gainDurationMs) + constraints.targetCostOf(vm, target) / members.length,
         mends: mends.map(({ name }) => name),
         level,
         predicted: verdict.predicted,
@@ -284,8 +248,9 @@ function whyBroken(rule: number, cluster: BalanceCluster, table: PressureTable):
   const ids = new Set(cluster.rules[rule]?.vms.map(({ id }) => id));
   const sentences: string[] = [];
   for (const { vm, why } of cluster.left) if (ids.has(vm.id)) sentences.push(`${vm.name} is not moved: ${why}`);
-  for (const [index, { vm }] of cluster.vms.entries()) {
-    if (!ids.has(vm.id)) continue;
+  for (const index of (cluster.counted[rule]?.vms ?? []).toSorted((one, other) => one - other)) {
+    const vm = cluster.vms[index]?.vm;
+    if (vm === undefined || !ids.has(vm.id)) continue;
     const counts = new Map<string, number>();
     for (let host = 0; host < table.hostCount; host += 1) {
       if (host === table.hostOf(index) || table.moreBreaches(rule, index, host) >= 0) continue;
@@ -297,77 +262,4 @@ function whyBroken(rule: number, cluster: BalanceCluster, table: PressureTable):
     sentences.push(`hosts where ${vm.name} would fix it: ${found}`);
   }
   return sentences;
-}
-
-/**
- * Constraints and costs of single moves, as lookup tables for the search. If the copying cost of a move is unknown, the
- * highest known cost per MiB is assumed. If it were zero, another unchecked move would look better after each answer,
- * and the questions would never end. Pure.
- */
-interface MoveConstraintInput {
-  readonly moves: Iterable<KnownMove>;
-  readonly leftHosts: ReadonlyMap<VmId, readonly HostName[]>;
-  readonly isApart: (source: HostName, target: HostName) => boolean;
-}
-
-function moveConstraintsOf(
-  { vms, hosts }: BalanceCluster,
-  { moves: checkedMoves, leftHosts, isApart }: MoveConstraintInput,
-  horizonMs: number,
-): MoveConstraints {
-  const vmIndexes = new Map<VmId, number>();
-  for (const [index, { vm, others }] of vms.entries()) {
-    vmIndexes.set(vm.id, index);
-    for (const other of others) vmIndexes.set(other.id, index);
-  }
-  const hostIndexes = new Map(hosts.map(({ name }, index) => [name, index]));
-  const moveIndex = (vm: number, host: number): number => vm * hosts.length + host;
-  const targetsByVm: CheckedTarget[][] = vms.map(() => []);
-  let maxCostPerMiB = 0;
-  for (const { vm, target, verdict } of checkedMoves) {
-    const [index, host] = [vmIndexes.get(vm), hostIndexes.get(target)];
-    if (index === undefined || host === undefined) continue;
-    const isForbidden = isBlocked(verdict.checks);
-    const cost = isForbidden ? 0 : moveCost(verdict, horizonMs);
-    const before = targetsByVm[index]?.find((one) => one.host === host);
-    // Each member of a group has its own constraints and costs.
-    if (before === undefined) targetsByVm[index]?.push({ host, isForbidden, cost });
-    else {
-      before.isForbidden ||= isForbidden;
-      before.cost += cost;
-    }
-    if (isForbidden) continue;
-    // Only the cost of copying. Longer network paths depend on the target.
-    const copyCost = moveCost({ ...verdict, checks: [] }, horizonMs);
-    maxCostPerMiB = Math.max(maxCostPerMiB, copyCost / Math.max(1, vms[index]?.memoryMiB ?? 1));
-  }
-  const returns = new Set<number>();
-  for (const [vm, left] of leftHosts)
-    for (const host of left) returns.add(moveIndex(vmIndexes.get(vm) ?? -1, hostIndexes.get(host) ?? -1));
-  const estimatedCosts = Float64Array.from(vms, ({ memoryMiB }) => memoryMiB * maxCostPerMiB);
-  const hasTargets = Uint8Array.from(targetsByVm, ({ length }) => Number(length > 0));
-  const checkedTarget = (vm: number, host: number): CheckedTarget | undefined => {
-    if (hasTargets[vm] === 1) for (const target of targetsByVm[vm] ?? []) if (target.host === host) return target;
-    return undefined;
-  };
-  // Cache of `isApart` for each pair of hosts, because the result is the same for all VMs: 0 not called yet, 1 false, 2
-  // true.
-  const apart = new Uint8Array(hosts.length * hosts.length);
-  const areApart = (source: number, target: number): boolean => {
-    const pair = source * hosts.length + target;
-    const [from, to] = [hosts[source], hosts[target]];
-    if (apart[pair] === 0) apart[pair] = from !== undefined && to !== undefined && isApart(from.name, to.name) ? 2 : 1;
-    return apart[pair] === 2;
-  };
-  return {
-    isForbidden: (vm, host) => areApart(vms[vm]?.host ?? host, host) || checkedTarget(vm, host)?.isForbidden === true,
-    isReturn: (vm, host) => returns.size > 0 && returns.has(moveIndex(vm, host)),
-    costOf: (vm, host) => checkedTarget(vm, host)?.cost ?? estimatedCosts[vm] ?? 0,
-  };
-}
-
-interface CheckedTarget {
-  readonly host: number;
-  isForbidden: boolean;
-  cost: number;
 }

@@ -5,6 +5,7 @@
 import { RuleCounts } from "../rules/rule-counts.ts";
 import type { ScoreTable } from "../search/score-table.ts";
 import type { BalanceCluster } from "./cluster.ts";
+import { add, columnsOf } from "./columns.ts";
 import { pointsLost } from "./points-lost.ts";
 
 export interface MoveConstraints {
@@ -22,11 +23,10 @@ export class PressureTable implements ScoreTable {
   readonly #isClosed: Uint8Array;
   readonly #isResting: Uint8Array;
   readonly #rules: RuleCounts;
-  readonly #isForbidden: (vm: number, host: number) => boolean;
-  readonly #isReturn: (vm: number, host: number) => boolean;
-  readonly #costOf: (vm: number, host: number) => number;
+  readonly #constraints: MoveConstraints;
   readonly #vmThreads: Float64Array;
   readonly #vmMemory: Float64Array;
+  readonly #vmDemand: Float64Array;
   readonly #vmFrees: Float64Array;
   readonly #vmWeight: Float64Array;
   readonly #vmReserved: Float64Array;
@@ -34,6 +34,7 @@ export class PressureTable implements ScoreTable {
   readonly #memory: Float64Array;
   readonly #usedThreads: Float64Array;
   readonly #usedMemory: Float64Array;
+  readonly #assignedMemory: Float64Array;
   readonly #capacityLeft: Float64Array;
   readonly #freeLeft: Float64Array;
   readonly #unreserved: Float64Array;
@@ -48,41 +49,40 @@ export class PressureTable implements ScoreTable {
   #removedScore = 0;
   #pressure = 0;
   #costs = 0;
+  #movesSinceSum = 0;
 
-  constructor({ hosts, vms, left, counted }: BalanceCluster, { isForbidden, isReturn, costOf }: MoveConstraints) {
-    this.vmCount = vms.length;
-    this.hostCount = hosts.length;
-    this.#isForbidden = isForbidden;
-    this.#isReturn = isReturn;
-    this.#costOf = costOf;
-    this.#hosts = Int32Array.from(vms, ({ host }) => host);
-    this.#origins = this.#hosts.slice();
-    this.#isClosed = Uint8Array.from(hosts, ({ closed }) => Number(closed !== null));
-    this.#isResting = Uint8Array.from(vms, ({ resting }) => Number(resting !== null));
-    const places = Int32Array.from([...vms, ...left], ({ host }) => host);
-    this.#rules = new RuleCounts(counted, places, hosts.length);
-    this.#vmThreads = column(vms, ({ threads }) => threads);
-    this.#vmMemory = column(vms, ({ memoryMiB }) => memoryMiB);
-    this.#vmFrees = column(vms, ({ freesMiB }) => freesMiB);
-    this.#vmWeight = column(vms, ({ weight }) => weight);
-    this.#vmReserved = column(vms, ({ reservedThreads }) => reservedThreads);
-    this.#unreserved = column(hosts, ({ unreservedThreads }) => unreservedThreads);
-    this.#threads = column(hosts, ({ threads }) => threads);
-    this.#memory = column(hosts, ({ memoryMiB }) => memoryMiB);
-    this.#usedThreads = column(hosts, ({ fixedThreads }) => fixedThreads);
-    this.#usedMemory = column(hosts, ({ fixedMiB }) => fixedMiB);
-    this.#capacityLeft = column(hosts, ({ roomMiB }) => roomMiB.capacityMiB);
-    this.#freeLeft = column(hosts, ({ roomMiB }) => roomMiB.freeMiB);
-    this.#weight = column(hosts, ({ fixedWeight }) => fixedWeight);
-    this.#uplink = column(hosts, ({ uplinkBps }) => uplinkBps ?? Infinity);
-    this.#sent = column(hosts, ({ fixedTraffic }) => fixedTraffic.txBps);
-    this.#received = column(hosts, ({ fixedTraffic }) => fixedTraffic.rxBps);
-    this.#vmSends = column(vms, ({ traffic }) => traffic.txBps);
-    this.#vmReceives = column(vms, ({ traffic }) => traffic.rxBps);
-    this.#points = new Float64Array(hosts.length);
-    for (const [vm, { host }] of vms.entries()) this.#addLoad(vm, host, 1);
-    for (const host of hosts.keys()) this.#updatePoints(host);
-    this.#sumPoints();
+  constructor(cluster: BalanceCluster, constraints: MoveConstraints) {
+    const { places, vms, hosts, first } = columnsOf(cluster);
+    this.vmCount = cluster.vms.length;
+    this.hostCount = cluster.hosts.length;
+    this.#constraints = constraints;
+    this.#origins = places;
+    this.#hosts = places.slice(0, this.vmCount);
+    this.#rules = new RuleCounts(cluster.counted, places, this.hostCount);
+    this.#isResting = vms.isResting;
+    this.#vmThreads = vms.threads;
+    this.#vmMemory = vms.assignedMiB;
+    this.#vmDemand = vms.demandMiB;
+    this.#vmFrees = vms.freesMiB;
+    this.#vmWeight = vms.weight;
+    this.#vmReserved = vms.reservedThreads;
+    this.#vmSends = vms.txBps;
+    this.#vmReceives = vms.rxBps;
+    this.#isClosed = hosts.isClosed;
+    this.#threads = hosts.threads;
+    this.#memory = hosts.memoryMiB;
+    this.#uplink = hosts.uplinkBps;
+    this.#usedThreads = first.threads.slice();
+    this.#usedMemory = first.demandMiB.slice();
+    this.#assignedMemory = first.assignedMiB.slice();
+    this.#capacityLeft = first.capacityLeftMiB.slice();
+    this.#freeLeft = first.freeLeftMiB.slice();
+    this.#unreserved = first.unreservedThreads.slice();
+    this.#weight = first.weight.slice();
+    this.#sent = first.txBps.slice();
+    this.#received = first.rxBps.slice();
+    this.#points = new Float64Array(this.hostCount);
+    for (let host = 0; host < this.hostCount; host += 1) this.#updatePoints(host);
   }
 
   hostOf(vm: number): number {
@@ -110,7 +110,8 @@ export class PressureTable implements ScoreTable {
     if (!this.#hasRoom(vm, target) || !this.#hasUplink(vm, target)) return Infinity;
     const ruleChange = hasRules ? this.#rules.changeBy(vm, target) : 0;
     if (ruleChange === Infinity || (this.#isResting[vm] === 1 && ruleChange >= 0)) return Infinity;
-    if (this.#isForbidden(vm, target) || (ruleChange >= 0 && this.#isReturn(vm, target))) return Infinity;
+    if (this.#constraints.isForbidden(vm, target) || (ruleChange >= 0 && this.#constraints.isReturn(vm, target)))
+      return Infinity;
     return score + ruleChange + this.#cost(vm, target);
   }
 
@@ -127,13 +128,14 @@ export class PressureTable implements ScoreTable {
 
   /** Checks rules and room only for the result of the swap, not in between. */
   scoreAfterSwap(one: number, other: number): number {
-    const [source, target] = [this.hostOf(one), this.hostOf(other)];
+    const source = this.hostOf(one);
+    const target = this.hostOf(other);
     if (this.#isClosed[source] === 1 || this.#isClosed[target] === 1) return Infinity;
     if (this.#isResting[one] === 1 || this.#isResting[other] === 1) return Infinity;
     if (!this.#hasRoom(one, target, other) || !this.#hasUplink(one, target, other)) return Infinity;
     if (!this.#hasRoom(other, source, one) || !this.#hasUplink(other, source, one)) return Infinity;
-    if (this.#isForbidden(one, target) || this.#isForbidden(other, source)) return Infinity;
-    if (this.#isReturn(one, target) || this.#isReturn(other, source)) return Infinity;
+    if (this.#constraints.isForbidden(one, target) || this.#constraints.isForbidden(other, source)) return Infinity;
+    if (this.#constraints.isReturn(one, target) || this.#constraints.isReturn(other, source)) return Infinity;
     const costChange =
       this.#cost(one, target) - this.#cost(one, source) + this.#cost(other, source) - this.#cost(other, target);
     return (
@@ -166,8 +168,14 @@ export class PressureTable implements ScoreTable {
     if (!this.#hasRoom(vm, target)) return "short of memory";
     if (!this.#hasUplink(vm, target)) return "short of uplink bandwidth";
     if (this.#rules.changeBy(vm, target) === Infinity) return "forbidden by another rule";
-    if (this.#isForbidden(vm, target)) return "rejected by a check";
-    return this.#isReturn(vm, target) ? "excluded, because the VM left it less than an hour ago" : undefined;
+    if (this.#constraints.isForbidden(vm, target)) return "rejected by a check";
+    return this.#constraints.isReturn(vm, target)
+      ? "excluded, because the VM left it less than an hour ago"
+      : undefined;
+  }
+
+  mendedBy(vm: number, target: number): readonly number[] {
+    return this.#rules.mendedBy(vm, target);
   }
 
   moreBreaches(rule: number, vm: number, target: number): number {
@@ -184,8 +192,8 @@ export class PressureTable implements ScoreTable {
 
   appeal(host: number): number {
     if (this.#isClosed[host] === 1) return -Infinity;
-    const [cpuRatio, memoryRatio] = [this.cpuRatioOf(host), this.memoryRatioOf(host)];
-    return -pointsLost(cpuRatio, memoryRatio) * lossWeight - cpuRatio - memoryRatio;
+    const cpuRatio = this.cpuRatioOf(host);
+    return -pointsLost(cpuRatio, this.memoryDemandRatioOf(host)) * lossWeight - cpuRatio - this.memoryRatioOf(host);
   }
 
   place(vm: number, host: number): void {
@@ -198,7 +206,10 @@ export class PressureTable implements ScoreTable {
     this.#hosts[vm] = host;
     this.#rules.place(vm, host);
     // Calculates the sum again, so that rounding errors do not accumulate.
-    this.#sumPoints();
+    this.#movesSinceSum += 1;
+    if (this.#movesSinceSum * hostsPerMove < this.hostCount) return;
+    this.#movesSinceSum = 0;
+    this.#pressure = sumOf(this.#points);
   }
 
   cpuRatioOf(host: number): number {
@@ -206,6 +217,10 @@ export class PressureTable implements ScoreTable {
   }
 
   memoryRatioOf(host: number): number {
+    return (this.#assignedMemory[host] ?? 0) / (this.#memory[host] ?? 1);
+  }
+
+  memoryDemandRatioOf(host: number): number {
     return (this.#usedMemory[host] ?? 0) / (this.#memory[host] ?? 1);
   }
 
@@ -226,7 +241,8 @@ export class PressureTable implements ScoreTable {
       if ((this.#unreserved[target] ?? 0) + given < reserves) return false;
     }
     const needs = this.#vmMemory[vm] ?? 0;
-    const [left, freed] = leaving < 0 ? [0, 0] : [this.#vmMemory[leaving] ?? 0, this.#memoryNeeded(leaving, target)];
+    const left = leaving < 0 ? 0 : (this.#vmMemory[leaving] ?? 0);
+    const freed = leaving < 0 ? 0 : this.#memoryNeeded(leaving, target);
     return (
       (this.#capacityLeft[target] ?? 0) + left >= needs &&
       (this.#freeLeft[target] ?? 0) + freed >= this.#memoryNeeded(vm, target)
@@ -236,18 +252,20 @@ export class PressureTable implements ScoreTable {
   #hasUplink(vm: number, target: number, leaving = -1): boolean {
     const most = (this.#uplink[target] ?? Infinity) * maxUplinkRatio;
     if (most === Infinity) return true;
-    const [less, fewer] = leaving < 0 ? [0, 0] : [this.#vmSends[leaving] ?? 0, this.#vmReceives[leaving] ?? 0];
+    const less = leaving < 0 ? 0 : (this.#vmSends[leaving] ?? 0);
+    const fewer = leaving < 0 ? 0 : (this.#vmReceives[leaving] ?? 0);
     const sent = (this.#sent[target] ?? 0) - less + (this.#vmSends[vm] ?? 0);
     return sent <= most && (this.#received[target] ?? 0) - fewer + (this.#vmReceives[vm] ?? 0) <= most;
   }
 
   #cost(vm: number, host: number): number {
-    return host === this.#origins[vm] ? 0 : this.#costOf(vm, host);
+    return host === this.#origins[vm] ? 0 : this.#constraints.costOf(vm, host);
   }
 
   #addLoad(vm: number, host: number, sign: 1 | -1): void {
     add(this.#usedThreads, host, sign * (this.#vmThreads[vm] ?? 0));
-    add(this.#usedMemory, host, sign * (this.#vmMemory[vm] ?? 0));
+    add(this.#usedMemory, host, sign * (this.#vmDemand[vm] ?? 0));
+    add(this.#assignedMemory, host, sign * (this.#vmMemory[vm] ?? 0));
     add(this.#capacityLeft, host, -sign * (this.#vmMemory[vm] ?? 0));
     add(this.#freeLeft, host, -sign * this.#memoryNeeded(vm, host));
     add(this.#unreserved, host, -sign * (this.#vmReserved[vm] ?? 0));
@@ -257,16 +275,18 @@ export class PressureTable implements ScoreTable {
   }
 
   #updatePoints(host: number): void {
-    this.#points[host] = this.weightOf(host) * pointsLost(this.cpuRatioOf(host), this.memoryRatioOf(host));
+    const points = this.weightOf(host) * pointsLost(this.cpuRatioOf(host), this.memoryDemandRatioOf(host));
+    this.#pressure += points - (this.#points[host] ?? 0);
+    this.#points[host] = points;
   }
 
   #pointsWith(vm: number, host: number, sign: 1 | -1, leaving = -1): number {
     let threads = (this.#usedThreads[host] ?? 0) + sign * (this.#vmThreads[vm] ?? 0);
-    let memory = (this.#usedMemory[host] ?? 0) + sign * (this.#vmMemory[vm] ?? 0);
+    let memory = (this.#usedMemory[host] ?? 0) + sign * (this.#vmDemand[vm] ?? 0);
     let weight = this.weightOf(host) + sign * (this.#vmWeight[vm] ?? 0);
     if (leaving >= 0) {
       threads -= this.#vmThreads[leaving] ?? 0;
-      memory -= this.#vmMemory[leaving] ?? 0;
+      memory -= this.#vmDemand[leaving] ?? 0;
       weight -= this.#vmWeight[leaving] ?? 0;
     }
     return weight * pointsLost(threads / (this.#threads[host] ?? 1), memory / (this.#memory[host] ?? 1));
@@ -275,10 +295,6 @@ export class PressureTable implements ScoreTable {
   /** On its original host, a VM needs only the memory that it has used. Other hosts need room for all of its memory. */
   #memoryNeeded(vm: number, host: number): number {
     return (host === this.#origins[vm] ? this.#vmFrees[vm] : this.#vmMemory[vm]) ?? 0;
-  }
-
-  #sumPoints(): void {
-    this.#pressure = sumOf(this.#points);
   }
 }
 
@@ -290,19 +306,8 @@ const maxUplinkRatio = 0.8;
  */
 const lossWeight = 1_000;
 
-/** `Float64Array.from` uses an iterator, which takes longer than the search of a small cluster. */
-function column<Item>(items: readonly Item[], valueOf: (item: Item) => number): Float64Array {
-  const values = new Float64Array(items.length);
-  for (let index = 0; index < items.length; index += 1) {
-    const item = items[index];
-    if (item !== undefined) values[index] = valueOf(item);
-  }
-  return values;
-}
-
-function add(sums: Float64Array, at: number, by: number): void {
-  sums[at] = (sums[at] ?? 0) + by;
-}
+/** The sum of all hosts is calculated again after one move per this many hosts. */
+const hostsPerMove = 32;
 
 function sumOf(values: Float64Array): number {
   let sum = 0;

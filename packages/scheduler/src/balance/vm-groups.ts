@@ -3,8 +3,8 @@
  * to a better host although no member may move alone. The finished plan lists the members separately. Pure.
  */
 import type { VmId } from "@trunkline/model";
-import { countedRule } from "../rules/rule-book.ts";
-import { sumOf } from "../sum-of.ts";
+import { indexesOf } from "../rules/counted-rules.ts";
+import { totalOf, vmIndexesOf } from "./cluster.ts";
 import type { BalanceCluster, BalanceVm } from "./cluster.ts";
 
 /**
@@ -21,11 +21,12 @@ export function withGroups(cluster: BalanceCluster, moved: ReadonlyMap<VmId, str
     const group = firsts.get(vm);
     return group !== undefined ? [asOne(group)] : grouped.has(vm) ? [] : [vm];
   });
-  const places = [...vms.map(({ vm, others }) => [vm, ...others]), ...cluster.left.map(({ vm }) => [vm])];
-  const indexes = new Map(places.flatMap((members, index) => members.map(({ id }) => [id, index] as const)));
-  const names = cluster.hosts.map(({ name }) => name);
-  const counted = cluster.rules.map((rule) => countedRule(rule, indexes, names, cluster.book.domains));
-  return { ...cluster, vms, counted };
+  const vmIndexes = vmIndexesOf(vms, cluster.left);
+  const counted = cluster.counted.map((before, at) => {
+    const rule = cluster.rules[at];
+    return rule === undefined ? before : { ...before, vms: indexesOf(rule, vmIndexes) };
+  });
+  return { ...cluster, vms, vmIndexes, counted };
 }
 
 function groupsOf({ rules, vms, left }: BalanceCluster): readonly (readonly BalanceVm[])[] {
@@ -63,17 +64,11 @@ function firstOfEach(sets: readonly (readonly VmId[])[]): ReadonlyMap<VmId, VmId
 function asOne(group: readonly BalanceVm[]): BalanceVm {
   const [first, ...rest] = group;
   if (first === undefined) throw new RangeError("a group has members");
-  const sum = (valueOf: (vm: BalanceVm) => number): number => sumOf(group, valueOf);
   return {
     ...first,
     others: rest.map(({ vm }) => vm),
     // If one member moves only for rules, so does the group.
     resting: group.find(({ resting }) => resting !== null)?.resting ?? null,
-    threads: sum(({ threads }) => threads),
-    memoryMiB: sum(({ memoryMiB }) => memoryMiB),
-    freesMiB: sum(({ freesMiB }) => freesMiB),
-    reservedThreads: sum(({ reservedThreads }) => reservedThreads),
-    weight: sum(({ weight }) => weight),
-    traffic: { txBps: sum(({ traffic }) => traffic.txBps), rxBps: sum(({ traffic }) => traffic.rxBps) },
+    ...totalOf(group),
   };
 }

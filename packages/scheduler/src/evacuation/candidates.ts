@@ -124,7 +124,7 @@ export class FreeMemory {
   }
 
   closed(host: HostName): CheckResult | undefined {
-    const observed = this.#hosts.find(({ name }) => name === host);
+    const observed = this.#freeMemory.get(host)?.host ?? this.#hosts.find(({ name }) => name === host);
     return observed === undefined ? undefined : whyUnavailable(observed);
   }
 

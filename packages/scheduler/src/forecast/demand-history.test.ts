@@ -66,3 +66,11 @@ describe("a forecast of demand", () => {
     expect(spiky.rise(300_000, 0.1)).toBe(0);
   });
 });
+
+it("expects smaller rises of a low demand, unless a low demand has multiplied before", () => {
+  const spikesByDay = watched(3, (step) => (step % perDay < 144 ? 100 + step / 1e3 : step % 10 === 0 ? 150 : 100));
+  expect(spikesByDay.rise(300_000, 0.001)).toBeCloseTo(50);
+  expect(spikesByDay.rise(300_000, 0.001, 10)).toBeCloseTo(5);
+  const jobs = watched(3, (step) => (step % 10 === 0 ? 50 : 0));
+  expect([0, 1, 500].map((from) => jobs.rise(300_000, 0.001, from))).toEqual([50, 50, 50]);
+});

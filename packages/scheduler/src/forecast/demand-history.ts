@@ -34,13 +34,21 @@ export interface Forecast {
   readonly measured: number;
 }
 
+interface Rise {
+  readonly amount: number;
+  /** Relative to the demand before the rise. */
+  readonly ratio: number;
+}
+
 export class DemandHistory {
   readonly #settings: HistorySettings;
   readonly #perDay: number;
   readonly #errors: readonly ErrorRecord[];
   #values: number[] = [];
   #firstStep = 0;
-  readonly #rises = new Map<string, number>();
+  /** Results since the last step ended. */
+  readonly #rises = new Map<string, Rise>();
+  readonly #forecasts = new Map<string, Forecast | undefined>();
   #open: { readonly step: number; sum: number; count: number } | undefined;
 
   constructor(settings: HistorySettings) {
@@ -93,6 +101,12 @@ export class DemandHistory {
    * @returns undefined until the first step has ended.
    */
   forecast(aheadMs: number, seldom: number): Forecast | undefined {
+    const key = `${aheadMs} ${seldom}`;
+    if (!this.#forecasts.has(key)) this.#forecasts.set(key, this.#forecastOf(aheadMs, seldom));
+    return this.#forecasts.get(key);
+  }
+
+  #forecastOf(aheadMs: number, seldom: number): Forecast | undefined {
     const last = this.#nextStep - 1;
     if (this.#values.length === 0 || Number.isNaN(this.#at(last))) return undefined;
     const count = Math.min(limits.forecastSteps, Math.max(1, Math.ceil(aheadMs / this.#settings.stepMs)));
@@ -115,24 +129,34 @@ export class DemandHistory {
     };
   }
 
-  /** Rise of demand within a time that only the share `seldom` of all rises exceeds. 0: unknown. */
-  rise(withinMs: number, seldom: number): number {
+  /**
+   * Rise of demand within a time that only the share `seldom` of all rises exceeds. 0: unknown.
+   * @param from demand before the rise. A low demand rises less, unless it has multiplied in the past.
+   */
+  rise(withinMs: number, seldom: number, from = Infinity): number {
     const key = `${withinMs} ${seldom}`;
-    const known = this.#rises.get(key);
-    if (known !== undefined) return known;
-    const rise = this.#riseOf(withinMs, seldom);
-    this.#rises.set(key, rise);
-    return rise;
+    const { amount, ratio } = this.#rises.get(key) ?? this.#riseOf(withinMs, seldom);
+    this.#rises.set(key, { amount, ratio });
+    // The product is NaN if demand has risen from zero, and is zero now.
+    return ratio * from < amount ? ratio * from : amount;
   }
 
-  #riseOf(withinMs: number, seldom: number): number {
+  #riseOf(withinMs: number, seldom: number): Rise {
     const lead = Math.max(1, Math.ceil(withinMs / this.#settings.stepMs));
-    const rises = this.#values.flatMap((value, index) => {
-      const before = this.#values[index - lead];
-      return before === undefined || Number.isNaN(before) || Number.isNaN(value) ? [] : [value - before];
-    });
-    const sorted = Float64Array.from(rises).sort();
-    return Math.max(0, sorted[Math.max(0, Math.ceil((1 - seldom) * sorted.length) - 1)] ?? 0);
+    const amounts: number[] = [];
+    const ratios: number[] = [];
+    let count = 0;
+    for (let index = lead; index < this.#values.length; index += 1) {
+      const before = this.#values[index - lead] ?? Number.NaN;
+      const amount = (this.#values[index] ?? Number.NaN) - before;
+      if (!Number.isNaN(amount)) count += 1;
+      if (!(amount > 0)) continue;
+      amounts.push(amount);
+      ratios.push(amount / before);
+    }
+    const exceeding = count - Math.max(1, Math.ceil((1 - seldom) * count));
+    const highest = (values: readonly number[]): number => new Float64Array(values).sort().at(-1 - exceeding) ?? 0;
+    return { amount: highest(amounts), ratio: highest(ratios) };
   }
 
   get #nextStep(): number {
@@ -141,6 +165,7 @@ export class DemandHistory {
 
   #close(step: number, value: number): void {
     this.#rises.clear();
+    this.#forecasts.clear();
     if (this.#values.length === 0) this.#firstStep = step;
     const maxSteps = Math.ceil(this.#settings.keepMs / this.#settings.stepMs);
     // After a gap longer than `keepMs`, all old steps are outdated.

@@ -71,12 +71,12 @@ export class Fleet {
       );
     if (threadsLeft * highRatio < threads)
       return load(
-        `the expected demand of ${threads.toFixed(1)} threads is ${percent(threads / threadsLeft)} of the remaining ${threadsLeft} threads; the maximum is ${percent(highRatio)}`,
+        `the expected demand of ${threads.toFixed(1)} threads is ${percent(threads / threadsLeft)} of the remaining ${Math.round(threadsLeft)} threads; the maximum is ${percent(highRatio)}`,
       );
     const lostThreads = this.#lostCapacity(this.#byThreads, without, (host) => this.#threadsOf(host));
     if (threadsLeft - lostThreads < threads)
       return reserve(
-        `${failing}, ${threadsLeft - lostThreads} threads are left for an expected demand of ${threads.toFixed(1)}`,
+        `${failing}, ${Math.round(threadsLeft - lostThreads)} threads are left for an expected demand of ${threads.toFixed(1)}`,
       );
     if (threadsLeft < threads + riseThreads)
       return reserve(

@@ -18,9 +18,9 @@ export interface OutlookInput {
 }
 
 export function outlookOf({ history, nowThreads, wakeMs, sleepWindowMs }: OutlookInput): Outlook {
-  const forecast = history.forecast(limits.powerHorizonMs, exceedProbability);
+  const forecast = history.forecast(limits.powerHorizonMs, limits.excessDemandShare);
   const recentPeak = Math.max(nowThreads, history.peak(sleepWindowMs) ?? nowThreads);
-  const riseThreads = history.rise(wakeMs, excessRiseShare);
+  const riseThreads = history.rise(wakeMs, excessRiseShare, recentPeak);
   if (forecast === undefined) {
     const basis = "no history yet: assuming 50 % more than the current demand";
     const most = nowThreads * factorWithoutHistory;
@@ -43,7 +43,6 @@ export function outlookOf({ history, nowThreads, wakeMs, sleepWindowMs }: Outloo
   };
 }
 
-const exceedProbability = 0.01;
 /** Share of steps in which demand may rise by more than the reserve: one step in three or four days. */
 const excessRiseShare = 0.001;
 const factorWithoutHistory = 1.5;

@@ -326,8 +326,7 @@ class Planner {
   }
 
   #demand(threads: number): FleetDemand {
-    const memoryMiB = this.#cluster.memoryRatio * this.#cluster.hosts.reduce((sum, host) => sum + host.memoryMiB, 0);
-    return { threads, riseThreads: this.#input.outlook.riseThreads, memoryMiB };
+    return { threads, riseThreads: this.#input.outlook.riseThreads, memoryMiB: this.#cluster.assignedMiB };
   }
 
   #memoryByHost(): Float64Array {

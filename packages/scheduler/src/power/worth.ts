@@ -1,4 +1,5 @@
 import type { Expectation } from "../forecast/demand-history.ts";
+import { limits } from "../limits.ts";
 import { wattsOf } from "./settings.ts";
 import type { PowerFigures } from "./settings.ts";
 
@@ -37,14 +38,14 @@ export function worthOf({ figures, movedMiB, leftThreads, highRatio, steps, leas
 }
 
 /**
- * Expected unmet demand. Demand above the forecast is assumed to be distributed exponentially, scaled so that one step
- * in a hundred exceeds `high`. Unmet demand lasts until a host has woken.
+ * Expected unmet demand. Demand above the forecast is assumed to be distributed exponentially, scaled so that it
+ * exceeds `high` as often as the forecast says. Unmet demand lasts until a host has woken.
  */
 function riskOf(steps: readonly Expectation[], leftThreads: number, wakeMs: number): number {
   let risk = 0;
   let beforeMs = 0;
   for (const { afterMs, value, high } of steps) {
-    const scale = (high - value) / onceInHundred;
+    const scale = (high - value) / -Math.log(limits.excessDemandShare);
     const excess =
       value >= leftThreads
         ? value - leftThreads + scale
@@ -56,7 +57,6 @@ function riskOf(steps: readonly Expectation[], leftThreads: number, wakeMs: numb
 }
 
 const msPerS = 1_000;
-const onceInHundred = Math.log(100);
 const epsilon = 1e-9;
 /** Rough figures for a migration over a 10 Gbit/s network: copy rate, and power for the CPU time on both hosts. */
 const copiedMiBps = 1_000;

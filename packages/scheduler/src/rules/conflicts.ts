@@ -3,7 +3,7 @@
  * rules over newer ones. A rule that contradicts those before it is suspended, with a minimal set of them as
  * explanation. Pure.
  */
-import type { HostName, Rule } from "@trunkline/model";
+import type { HostName, Rule, VmId } from "@trunkline/model";
 import { eachHost } from "./domains.ts";
 import type { PlaceOf } from "./domains.ts";
 import { satisfiable } from "./satisfiable.ts";
@@ -24,14 +24,14 @@ export function effectsOf(
   domains: PlaceOf = eachHost,
 ): readonly Effect[] {
   const known = new Set(hosts);
-  const holding: Rule[] = [];
+  const holding = new Map<VmId, HeldRule[]>();
   return rules
     .filter(({ isEnabled }) => isEnabled)
     .toSorted(byPrecedence)
-    .map((rule): Effect => {
+    .map((rule, rank): Effect => {
       const connected = connectedTo(rule, holding);
       if (satisfiable([...connected, rule], known, domains)) {
-        holding.push(rule);
+        for (const { id } of rule.vms) holding.set(id, [...(holding.get(id) ?? []), { rule, rank }]);
         return { rule, holds: true, conflict: [] };
       }
       return { rule, holds: false, conflict: minimalConflict(rule, connected, known, domains) };
@@ -44,20 +44,23 @@ function byPrecedence(one: Rule, other: Rule): number {
   return one.name < other.name ? -1 : Number(one.name > other.name);
 }
 
+interface HeldRule {
+  readonly rule: Rule;
+  readonly rank: number;
+}
+
 /** Rules that share VMs with this one, directly or through other rules. The others cannot conflict with it. */
-function connectedTo(rule: Rule, others: readonly Rule[]): readonly Rule[] {
-  const reached = new Set(rule.vms.map(({ id }) => id));
-  const connected = new Set<Rule>();
-  for (let hasGrown = true; hasGrown;) {
-    hasGrown = false;
-    for (const other of others) {
-      if (connected.has(other) || !other.vms.some(({ id }) => reached.has(id))) continue;
-      connected.add(other);
-      for (const { id } of other.vms) reached.add(id);
-      hasGrown = true;
+function connectedTo({ vms }: Rule, holding: ReadonlyMap<VmId, readonly HeldRule[]>): readonly Rule[] {
+  const reached = new Set(vms.map(({ id }) => id));
+  const ranks = new Map<Rule, number>();
+  // The loop also visits the VMs that it adds.
+  for (const vm of reached)
+    for (const { rule, rank } of holding.get(vm) ?? []) {
+      if (ranks.has(rule)) continue;
+      ranks.set(rule, rank);
+      for (const { id } of rule.vms) reached.add(id);
     }
-  }
-  return others.filter((other) => connected.has(other));
+  return [...ranks].toSorted(([, one], [, other]) => one - other).map(([rule]) => rule);
 }
 
 function minimalConflict(

@@ -5,7 +5,8 @@ import { describe, expect, it } from "vitest";
 import { vmNumber } from "../admission/cluster.fixture.ts";
 import { host, snapshot, vm } from "../evacuation/snapshot.fixture.ts";
 import { eachHost } from "./domains.ts";
-import { RuleBook, countedRule } from "./rule-book.ts";
+import { countedRules } from "./counted-rules.ts";
+import { RuleBook } from "./rule-book.ts";
 import { RuleCounts, rulePoints } from "./rule-counts.ts";
 import { ruleOf, rulesOf } from "./rules.fixture.ts";
 
@@ -132,7 +133,7 @@ describe("counts of breaches", () => {
         steps,
         (lines, begin, moves) => {
           const indexes = new Map(numbers.map((number, index) => [vmNumber(number), index]));
-          const counted = rulesOf(...lines).map((each) => countedRule(each, indexes, names, eachHost));
+          const counted = countedRules(rulesOf(...lines), indexes, names, eachHost);
           const placement = Int32Array.from(begin);
           const counts = new RuleCounts(counted, placement, 3);
           for (const [moved, target] of moves) {

@@ -16,12 +16,12 @@ import { holdsMemory } from "../evacuation/arrival.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
 import { effectsOf } from "./conflicts.ts";
 import type { Effect } from "./conflicts.ts";
-import { domainsOf, eachHost, placesOf } from "./domains.ts";
+import { countedRules } from "./counted-rules.ts";
+import { domainsOf } from "./domains.ts";
 import type { PlaceOf } from "./domains.ts";
 import { breachText, breakingText, conflictText, isAutomation } from "./rule-text.ts";
 import type { PlacesView } from "./rule-text.ts";
 import { RuleCounts } from "./rule-counts.ts";
-import type { CountedRule } from "./rule-counts.ts";
 
 export const placementRule = "placement-rules";
 
@@ -68,7 +68,7 @@ export class RuleBook {
       for (const { vm, target } of arrivals) this.#depart(vm, target);
     }
     const places = Int32Array.from(ids, (id) => this.#hostIndex(this.#hostOf.get(id)));
-    const counted = this.#counted.map((rule) => countedRule(rule, this.#vmIndexes, this.#hostNames, this.domains));
+    const counted = countedRules(this.#counted, this.#vmIndexes, this.#hostNames, this.domains);
     this.#counts = new RuleCounts(counted, places, this.#hostNames.length);
   }
 
@@ -176,28 +176,3 @@ export class RuleBook {
 }
 
 const isOfVmsOnly = ({ kind }: Rule): boolean => kind === "together" || kind === "apart";
-
-/**
- * Replaces VMs and hosts by the caller's indexes. VMs without an index are left out, and VMs with the same index count
- * as one.
- */
-export function countedRule(
-  rule: Rule,
-  vmIndexes: ReadonlyMap<VmId, number>,
-  hostNames: readonly HostName[],
-  domains: PlaceOf,
-): CountedRule {
-  const { kind, level, vms, hosts } = rule;
-  const named = new Set(hosts);
-  if (kind === "stay" || isAutomation(kind)) throw new TypeError(`a rule of the kind ${kind} counts nothing`);
-  const placeOf = placesOf(rule, domains);
-  const first = new Map<string, number>();
-  for (const [index, name] of hostNames.entries()) if (!first.has(placeOf(name))) first.set(placeOf(name), index);
-  return {
-    kind,
-    level,
-    vms: [...new Set(vms.flatMap(({ id }) => vmIndexes.get(id) ?? []))],
-    isOpen: Uint8Array.from(hostNames, (name) => Number(named.has(name) === (kind === "on"))),
-    ...(placeOf === eachHost ? {} : { places: Int32Array.from(hostNames, (name) => first.get(placeOf(name)) ?? 0) }),
-  };
-}

@@ -41,7 +41,7 @@ export class RuleCounts {
     this.#hosts = hosts.slice();
     this.#first = new Int32Array(hosts.length + 1);
     for (const { vms } of rules) for (const vm of vms) add(this.#first, vm + 1, 1);
-    for (let vm = 0; vm < hosts.length; vm += 1) add(this.#first, vm + 1, this.#first[vm] ?? 0);
+    accumulate(this.#first);
     this.#rulesOf = new Int32Array(this.#first.at(-1) ?? 0);
     this.#counts = new Int32Array(rules.length * hostCount);
     this.#breaches = new Int32Array(rules.length);
@@ -82,6 +82,13 @@ export class RuleCounts {
       change += more * rulePoints[level];
     }
     return change;
+  }
+
+  /** Rules whose breaches this move reduces. */
+  mendedBy(vm: number, target: number): readonly number[] {
+    if (!this.concerns(vm)) return [];
+    const rules = this.#rulesOf.subarray(this.#first[vm], this.#first[vm + 1]);
+    return [...rules].filter((rule) => this.moreBreaches(rule, vm, target) < 0);
   }
 
   mostGain(vm: number): number {
@@ -166,6 +173,10 @@ export class RuleCounts {
     if (found === undefined) throw new RangeError(`there is no rule ${rule}`);
     return found;
   }
+}
+
+function accumulate(counts: Int32Array): void {
+  for (let at = 1; at < counts.length; at += 1) add(counts, at, counts[at - 1] ?? 0);
 }
 
 function add(counts: Int32Array, at: number, by: number): void {

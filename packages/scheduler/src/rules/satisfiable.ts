@@ -14,6 +14,9 @@ export function satisfiable(
   hosts: ReadonlySet<HostName>,
   domains: PlaceOf = eachHost,
 ): boolean {
+  const [only] = rules;
+  const alone = only !== undefined && rules.length === 1 ? satisfiableAlone(only, hosts) : undefined;
+  if (alone !== undefined) return alone;
   const groups = new Groups();
   for (const { kind, vms } of rules) if (kind === "together") groups.join(vms.map(({ id }) => id));
   // Allowed hosts of groups that a rule names. All others may run anywhere.
@@ -37,6 +40,16 @@ export function satisfiable(
   // The groups of one rule need different places. Matching checks that quickly for any number of groups.
   if (!apart.every((rule) => canMatch(rule, choicesOf))) return false;
   return canColour(apart, choicesOf);
+}
+
+/** Most rules share no VM with another one, and need no search. undefined: this one does. */
+function satisfiableAlone({ kind, per, vms, hosts: named }: Rule, hosts: ReadonlySet<HostName>): boolean | undefined {
+  if (vms.length === 0) return true;
+  if (kind === "on") return named.some((host) => hosts.has(host));
+  if (kind === "off") return named.length < hosts.size ? true : undefined;
+  if (kind !== "apart") return true;
+  const isEachOnce = new Set(vms.map(({ id }) => id)).size === vms.length;
+  return per === "domain" ? undefined : isEachOnce && vms.length <= hosts.size;
 }
 
 interface Apart {

@@ -5,6 +5,7 @@
  * `evaluateAll` proves that there is no better one.
  */
 import { LikelyTargets } from "./likely-targets.ts";
+import { placementOf } from "./placement.ts";
 import type { ScoreTable } from "./score-table.ts";
 import { TopGains } from "./top-gains.ts";
 import { VmsByHost } from "./vms-by-host.ts";
@@ -46,7 +47,7 @@ export class BestMoves {
     this.#gains = new TopGains(table.vmCount);
     this.#byHost = new VmsByHost(table);
     this.#targets = new Int32Array(table.vmCount);
-    this.#hosts = Int32Array.from({ length: table.vmCount }, (_, vm) => table.hostOf(vm));
+    this.#hosts = placementOf(table);
     this.#most = new Float64Array(table.vmCount);
     this.#isFresh = new Uint8Array(table.vmCount);
     this.#hasTriedAll = new Uint8Array(table.vmCount);
@@ -58,7 +59,7 @@ export class BestMoves {
     this.#hasTriedAll.fill(0);
     for (let vm = 0; vm < this.#table.vmCount; vm += 1) {
       this.#most[vm] = this.#table.mostGain(vm);
-      this.#evaluate(vm);
+      this.#evaluateLater(vm);
     }
   }
 
@@ -87,8 +88,9 @@ export class BestMoves {
       other = this.#gains.nextNear(other + 1, near)
     ) {
       if (this.#isFresh[other] === 1) continue;
-      this.#evaluate(other);
       evaluated += 1;
+      if (this.#likely !== undefined && (this.#most[other] ?? 0) <= this.#gains.of(vm)) continue;
+      this.#evaluate(other);
       if (this.#gains.of(other) > this.#gains.of(vm)) vm = other;
     }
     return { vm, target: this.#targets[vm] ?? 0, gain: this.#gains.of(vm) };
@@ -104,11 +106,14 @@ export class BestMoves {
     this.#likely?.changed(left, host);
     this.#isFresh.fill(0);
     this.#hasTriedAll[vm] = 0;
-    for (let other = this.#byHost.first(left); other >= 0; other = this.#byHost.next(other))
-      this.#most[other] = table.mostGain(other);
+    for (let other = this.#byHost.first(left); other >= 0; other = this.#byHost.next(other)) {
+      const most = table.mostGain(other);
+      this.#most[other] = most;
+      if (this.#likely !== undefined && most < this.#gains.of(other)) this.#evaluateLater(other);
+    }
     for (let other = this.#byHost.first(host); other >= 0; other = this.#byHost.next(other)) {
       this.#most[other] = table.mostGain(other);
-      this.#evaluate(other);
+      this.#evaluateLater(other);
     }
     if (this.#likely?.includes(left) !== false) this.#offerAll(left);
   }
@@ -147,6 +152,16 @@ export class BestMoves {
     return (this.#most[vm] ?? 0) >= this.#minGain;
   }
 
+  /** With many hosts, the upper bound stands for the gain until the VM reaches the top. Most VMs never do. */
+  #evaluateLater(vm: number): void {
+    const most = this.#most[vm] ?? 0;
+    if (this.#likely === undefined || most === Infinity) this.#evaluate(vm);
+    else {
+      this.#isFresh[vm] = 0;
+      this.#gains.set(vm, most < this.#minGain ? -Infinity : most);
+    }
+  }
+
   #evaluate(vm: number): void {
     if (!this.#begin(vm)) return;
     if (this.#likely === undefined) {
@@ -161,8 +176,13 @@ export class BestMoves {
     for (let rank = 0; rank < this.#likely.count; rank += 1) {
       const target = this.#likely.at(rank);
       if (target !== source && this.#offer(vm, target, score)) return;
+      if (rank >= minLikelyTargets && this.#isGoodEnough(vm)) return;
     }
-    if (!hasTriedAll && this.#gains.of(vm) < (this.#most[vm] ?? 0) * goodEnough) this.#evaluateAllTargets(vm);
+    if (!hasTriedAll) this.#evaluateAllTargets(vm);
+  }
+
+  #isGoodEnough(vm: number): boolean {
+    return this.#gains.of(vm) >= (this.#most[vm] ?? 0) * goodEnough;
   }
 
   #evaluateAllTargets(vm: number): void {
@@ -188,6 +208,7 @@ export class BestMoves {
 const rounding = 1e-12;
 /** If a likely target gives the VM this share of its possible gain, the others are not evaluated. */
 const goodEnough = 0.5;
+const minLikelyTargets = 8;
 /** Moves whose last known gain is at least this share of the best one are evaluated again before the choice. */
 const nearShare = 0.8;
 /**

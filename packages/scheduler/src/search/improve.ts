@@ -15,7 +15,9 @@ export interface SearchGoals {
   readonly minGains: readonly number[];
   /** Index of the minimum gain for which the search proves that no move is left. For the others this is only likely. */
   readonly surely: number;
-  readonly maxMoves?: number;
+  readonly maxMoves?: number | undefined;
+  /** Placement before the first move, if the table already contains moves. */
+  readonly origins?: Placement;
   readonly evaluations?: number;
 }
 
@@ -47,10 +49,12 @@ class Search {
 
   constructor(
     table: ScoreTable,
-    { maxMoves = Infinity, minGains, evaluations = limits.balanceEvaluations }: SearchGoals,
+    { maxMoves = Infinity, minGains, origins, evaluations = limits.balanceEvaluations }: SearchGoals,
   ) {
     this.#table = table;
-    this.#origins = placementOf(table);
+    this.#origins = origins ?? placementOf(table);
+    if (origins !== undefined)
+      for (let vm = 0; vm < table.vmCount; vm += 1) if (table.hostOf(vm) !== origins[vm]) this.#moved.add(vm);
     this.#maxMoves = maxMoves;
     this.#minGain = Math.max(minGains[0] ?? 0, minDifference);
     this.#maxEvaluations = evaluations;
@@ -64,9 +68,10 @@ class Search {
   }
 
   descendTo(minGain: number, surely: boolean): void {
+    const before = this.#minGain;
     this.#minGain = Math.max(minGain, minDifference);
     if (this.#isOver || this.#moved.size >= this.#maxMoves) return;
-    this.#moves.evaluate(this.#minGain);
+    if (this.#minGain !== before) this.#moves.evaluate(this.#minGain);
     if (surely) this.#descend();
     else this.#takeBest();
   }
@@ -113,15 +118,22 @@ class Search {
     const moved = Array.from(this.#moved);
     if (table.scoreAfterSwap === undefined || moved.length > maxSwappedVms) return false;
     const before = table.score();
-    for (const [index, vm] of moved.entries())
-      for (const other of moved.slice(index + 1)) {
-        const [host, otherHost] = [table.hostOf(vm), table.hostOf(other)];
+    const partners = moved.filter((vm) => this.#mayGainBySwap(vm));
+    for (const vm of partners)
+      for (const other of moved) {
+        const host = table.hostOf(vm);
+        const otherHost = table.hostOf(other);
         if (host === otherHost || !this.#moved.has(vm) || !this.#moved.has(other)) continue;
         if (table.score() - table.scoreAfterSwap(vm, other) < this.#minGain) continue;
         this.#place(vm, otherHost);
         this.#place(other, host);
       }
     return table.score() < before;
+  }
+
+  /** A swap gains at most what both VMs gain by leaving, so one of them must reach half of the minimum. */
+  #mayGainBySwap(vm: number): boolean {
+    return this.#table.mostGain(vm) >= this.#minGain / 2;
   }
 
   perturb(): void {

@@ -8,7 +8,6 @@ export class LikelyTargets {
   readonly count = likelyCount;
   readonly #appealOf: (host: number) => number;
   readonly #order: Int32Array;
-  readonly #ranks: Int32Array;
   readonly #appeals: Float64Array;
 
   static of(table: ScoreTable): LikelyTargets | undefined {
@@ -20,7 +19,6 @@ export class LikelyTargets {
   private constructor(hostCount: number, appealOf: (host: number) => number) {
     this.#appealOf = appealOf;
     this.#order = Int32Array.from({ length: hostCount }, (_, host) => host);
-    this.#ranks = this.#order.slice();
     this.#appeals = new Float64Array(hostCount);
     this.allChanged();
   }
@@ -30,37 +28,35 @@ export class LikelyTargets {
   }
 
   includes(host: number): boolean {
-    return (this.#ranks[host] ?? Infinity) < this.count;
+    return this.#compare(host, this.at(this.count)) < 0;
   }
 
   changed(...hosts: readonly number[]): void {
     for (const host of hosts) {
+      const before = this.#rankOf(host, this.#order.length);
+      this.#order.copyWithin(before, before + 1);
       this.#appeals[host] = this.#appealOf(host);
-      this.#settle(host);
+      const rank = this.#rankOf(host, this.#order.length - 1);
+      this.#order.copyWithin(rank + 1, rank);
+      this.#order[rank] = host;
     }
   }
 
   allChanged(): void {
     for (let host = 0; host < this.#appeals.length; host += 1) this.#appeals[host] = this.#appealOf(host);
     this.#order.sort((one, other) => this.#compare(one, other));
-    for (const [rank, host] of this.#order.entries()) this.#ranks[host] = rank;
   }
 
-  /** Changes the rank step by step, because a move changes little. */
-  #settle(host: number): void {
-    let rank = this.#ranks[host] ?? 0;
-    while (rank > 0 && this.#compare(host, this.at(rank - 1)) < 0) rank = this.#swap(rank, rank - 1);
-    while (rank + 1 < this.#order.length && this.#compare(host, this.at(rank + 1)) > 0)
-      rank = this.#swap(rank, rank + 1);
-  }
-
-  #swap(rank: number, other: number): number {
-    const [host, neighbour] = [this.at(rank), this.at(other)];
-    this.#order[rank] = neighbour;
-    this.#order[other] = host;
-    this.#ranks[neighbour] = rank;
-    this.#ranks[host] = other;
-    return other;
+  /** Number of better hosts among the first `count`, by binary search. */
+  #rankOf(host: number, count: number): number {
+    let low = 0;
+    let high = count;
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (this.#compare(this.at(middle), host) < 0) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   }
 
   /** Hosts with equal appeal are ordered by index, so that the order does not depend on earlier moves. */

@@ -2,5 +2,8 @@ import type { ScoreTable } from "./score-table.ts";
 
 export type Placement = Int32Array;
 
-export const placementOf = (table: Pick<ScoreTable, "vmCount" | "hostOf">): Placement =>
-  Int32Array.from({ length: table.vmCount }, (_, vm) => table.hostOf(vm));
+export function placementOf(table: Pick<ScoreTable, "vmCount" | "hostOf">): Placement {
+  const placement = new Int32Array(table.vmCount);
+  for (let vm = 0; vm < placement.length; vm += 1) placement[vm] = table.hostOf(vm);
+  return placement;
+}

@@ -4,6 +4,7 @@
  * host temporarily. Pure.
  */
 import type { ScoreTable } from "./score-table.ts";
+import { TopGains } from "./top-gains.ts";
 
 export interface Step {
   readonly vm: number;
@@ -53,53 +54,60 @@ export function sequence(table: ScoreTable, wanted: Int32Array): Sequence {
  * all VMs before none counts as movable.
  */
 class Waiting {
-  readonly vms = new Set<number>();
+  readonly vms: Set<number>;
   readonly #table: ScoreTable;
   readonly #wanted: Int32Array;
-  readonly #gains: Float64Array;
-  readonly #isStale: Uint8Array;
+  /** VMs that had to move at the beginning. `#gains` and `#byHost` use their positions in this list. */
+  readonly #all: number[] = [];
+  readonly #gains: TopGains;
+  readonly #byHost = new Map<number, number[]>();
 
   constructor(table: ScoreTable, wanted: Int32Array) {
     this.#table = table;
     this.#wanted = wanted;
-    this.#gains = new Float64Array(table.vmCount);
-    this.#isStale = new Uint8Array(table.vmCount);
-    for (let vm = 0; vm < table.vmCount; vm += 1) if (table.hostOf(vm) !== wanted[vm]) this.vms.add(vm);
-    this.#isStale.fill(1);
+    for (let vm = 0; vm < table.vmCount; vm += 1) if (table.hostOf(vm) !== wanted[vm]) this.#all.push(vm);
+    this.vms = new Set(this.#all);
+    this.#gains = new TopGains(this.#all.length);
+    this.#all.forEach((vm, at) => {
+      this.#link(table.hostOf(vm), at);
+      this.#link(wanted[vm] ?? 0, at);
+      this.#evaluate(at);
+    });
   }
 
   best(): number | undefined {
     const best = this.#bestAllowed();
     if (best !== undefined) return best;
-    this.#isStale.fill(1);
+    for (const at of this.#all.keys()) this.#evaluate(at);
     return this.#bestAllowed();
   }
 
   moved(vm: number, source: number): void {
     const target = this.#table.hostOf(vm);
     if (target === this.#wanted[vm]) this.vms.delete(vm);
-    for (const other of this.vms) {
-      const [from, to] = [this.#table.hostOf(other), this.#wanted[other]];
-      if (from === source || from === target || to === source || to === target) this.#isStale[other] = 1;
-    }
+    else this.#link(target, this.#all.indexOf(vm));
+    for (const at of this.#byHost.get(source) ?? []) this.#evaluate(at);
+    for (const at of this.#byHost.get(target) ?? []) this.#evaluate(at);
+  }
+
+  #link(host: number, at: number): void {
+    const linked = this.#byHost.get(host);
+    if (linked === undefined) this.#byHost.set(host, [at]);
+    else linked.push(at);
   }
 
   #bestAllowed(): number | undefined {
-    for (;;) {
-      let best: number | undefined;
-      let most = -Infinity;
-      for (const vm of this.vms) {
-        const gain = this.#isStale[vm] === 1 ? this.#evaluate(vm) : (this.#gains[vm] ?? -Infinity);
-        if (gain > most) [best, most] = [vm, gain];
-      }
-      if (best === undefined || this.#evaluate(best) > -Infinity) return best;
-    }
+    for (let at = this.#gains.top(); at >= 0; at = this.#gains.top())
+      if (this.#evaluate(at) > -Infinity) return this.#all[at];
+    return undefined;
   }
 
-  #evaluate(vm: number): number {
-    const gain = this.#table.score() - this.#table.scoreAfter(vm, this.#wanted[vm] ?? 0);
-    this.#gains[vm] = gain;
-    this.#isStale[vm] = 0;
+  #evaluate(at: number): number {
+    const vm = this.#all[at] ?? 0;
+    const target = this.#wanted[vm] ?? 0;
+    const table = this.#table;
+    const gain = table.hostOf(vm) === target ? -Infinity : table.score() - table.scoreAfter(vm, target);
+    this.#gains.set(at, gain);
     return gain;
   }
 }

@@ -74,6 +74,16 @@ export function loadHistorySuite(create: NewDatabase): void {
     );
   });
 
+  it("returns yesterday's peak if the long slots of last week flatten it", async () => {
+    const { loads } = opened.store;
+    const vm = vmId("1".repeat(32));
+    for (const day of [1, 7])
+      for (let hours = 6; hours < 10; hours += slotMs / hourMs)
+        await loads.add(day * dayMs + hours * hourMs, [{ ...load(hours < 7 ? 0.1 : 0.9), of: { vm } }]);
+    const found = await loads.lastTime(8 * dayMs + 6.5 * hourMs, hourMs);
+    expect(found.get(vm)).toMatchObject({ before: 0.1, next: 0.9, of: "day" });
+  });
+
   it("omits unknown values, and returns nothing for an unknown host", async () => {
     await opened.store.loads.add(0, [load(null)]);
     expect(await opened.store.loads.of({ host }, "day", slotMs)).toMatchObject([{ cpuRatio: null, memoryRatio: 0.5 }]);

@@ -93,14 +93,13 @@ export class SqlLoadHistory implements LoadHistory {
           .where("name", "like", `${vmPrefix}%`)
           .groupBy("name"),
       );
-      for (const { name, before, next } of rows)
-        if (before !== null && next !== null)
-          found.set(vmId(name.slice(vmPrefix.length)), {
-            before: before / perMille,
-            next: next / perMille,
-            of: span,
-            usual: usual.get(name) ?? null,
-          });
+      for (const { name, before, next } of rows) {
+        if (before === null || next === null) continue;
+        const vm = vmId(name.slice(vmPrefix.length));
+        const load = { before: before / perMille, next: next / perMille, of: span, usual: usual.get(name) ?? null };
+        // The long slots of last week flatten a daily peak, so they count only if they show the larger rise.
+        if (riseOf(load) >= riseOf(found.get(vm))) found.set(vm, load);
+      }
     }
     return found;
   }
@@ -223,6 +222,8 @@ function* addSubjects(names: readonly string[], numbers: Map<string, number>): S
     for (const { id, name } of rows) numbers.set(name, id);
   }
 }
+
+const riseOf = (load: PastLoad | undefined): number => (load === undefined ? 0 : load.next - load.before);
 
 const vmPrefix = "vm ";
 const nameOf = (subject: LoadSubject): string =>

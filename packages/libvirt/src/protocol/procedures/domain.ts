@@ -161,6 +161,7 @@ export const domainProcedures = {
     struct({ dom, path: string }),
     struct({ readRequests: hyper, readBytes: hyper, writeRequests: hyper, writeBytes: hyper, errors: hyper }),
   ),
+  domainBlockStatsFlags: remote(243, struct({ dom, path: string, count: int, flags: uint }), paramsAndCount),
   domainGetDiskErrors: remote(
     263,
     struct({ dom, maxErrors: uint, flags: uint }),

@@ -4,7 +4,7 @@ import { useEffect, useRef } from "react";
 import type { FormEvent, KeyboardEvent } from "react";
 import { useNavigate, useSearchParams } from "react-router";
 import { linkId } from "@trunkline/fabric";
-import type { MovePreview, CheckResult, HostObservation, VmObservation } from "@trunkline/model";
+import type { MovePreview, CheaperTime, CheckResult, HostObservation, VmObservation } from "@trunkline/model";
 import { canBeAccepted } from "@trunkline/migration";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
@@ -23,7 +23,7 @@ import { obstacleOf, isOutOfReach } from "../../moves/verdict.ts";
 import { Age } from "../../show/age.tsx";
 import { curlOf } from "../../show/curl.ts";
 import { shellWord } from "../../show/shell-word.ts";
-import { gibibytes } from "../../show/units.ts";
+import { duration, gibibytes } from "../../show/units.ts";
 import { useMay, useCaller } from "../../session/session.ts";
 import { useCommand } from "../../commands/commands.tsx";
 import { AnswerView } from "../../states/answer-view.tsx";
@@ -70,6 +70,7 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
   const report = chosen === null ? automatic : toChosen;
   const target = chosen ?? automatic.data?.target;
   const predicted = report.data?.predicted ?? null;
+  const cheaper = report.data?.cheaper;
   const { name, host: source } = observed;
   const isOff = observed.power === "shutoff";
   const network = useNetwork();
@@ -171,6 +172,7 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
             {predicted !== null && (
               <Panel title="Prediction">
                 <Forecast predicted={predicted} isOff={isOff} />
+                {cheaper !== undefined && <p>{cheaperText(cheaper)}</p>}
               </Panel>
             )}
           </Stack>
@@ -304,4 +306,9 @@ function Choice({ isChosen, choose, ...asked }: ChoiceProps) {
       onChange={() => choose(name)}
     />
   );
+}
+
+function cheaperText({ at, totalMs }: CheaperTime): string {
+  const time = new Date(at).toLocaleTimeString(undefined, { timeStyle: "short" });
+  return `At ${time} the VM is usually quiet, and the migration would take about ${duration(totalMs)}.`;
 }

@@ -43,7 +43,7 @@ function HostTable({ plan: { hosts } }: { readonly plan: BalancePlan }) {
 const change = (before: string, after: string): string => (before === after ? before : `${before} → ${after}`);
 
 const columns: readonly Column<Row>[] = [
-  { title: "Host", cell: ({ host, closed }) => <span title={closed ?? undefined}>{host}</span> },
+  { title: "Host", cell: ({ host, closed, slowDisks }) => <span title={closed ?? slowDisks}>{host}</span> },
   {
     title: "CPU demand",
     isNumber: true,

@@ -1,0 +1,81 @@
+/** Measures how long the disk requests of VMs take on each host. */
+import { grouped } from "@trunkline/model";
+import type { HostName, Snapshot, VmId } from "@trunkline/model";
+import { sharedLimits } from "@trunkline/ports";
+import type { Clock, DiskWaits, Hypervisor } from "@trunkline/ports";
+import { tell } from "../facts/tell.ts";
+
+const limits = {
+  vmsPerHost: 16,
+  /** With fewer requests between two readings, a single slow one would decide. */
+  minRequests: 20,
+} as const;
+
+const nsPerMs = 1_000_000;
+
+interface HostReading {
+  readonly counters: ReadonlyMap<VmId, DiskWaits>;
+  readonly waitMs: number | undefined;
+}
+
+export interface DiskWaitSource {
+  readonly clock: Clock;
+  hypervisor(host: HostName): Pick<Hypervisor, "diskWaits">;
+}
+
+export class DiskWaitWatch {
+  readonly #world: DiskWaitSource;
+  readonly #everyMs: number;
+  #readings: ReadonlyMap<HostName, HostReading> = new Map();
+  #dueMs = -Infinity;
+
+  constructor(world: DiskWaitSource, everyMs: number) {
+    this.#world = world;
+    this.#everyMs = everyMs;
+  }
+
+  /** The median of each host's VMs, so that one VM on slow storage does not stand for its host. */
+  waitsMs(): ReadonlyMap<HostName, number> {
+    const known = [...this.#readings].flatMap(([host, { waitMs }]) =>
+      waitMs === undefined ? [] : [[host, waitMs] as const],
+    );
+    return new Map(known);
+  }
+
+  /** Reads one host after the other if a round is due. */
+  async look({ vms }: Pick<Snapshot, "vms">, signal: AbortSignal): Promise<void> {
+    const { clock } = this.#world;
+    if (clock.nowMs() < this.#dueMs) return;
+    this.#dueMs = Infinity;
+    const readings = new Map<HostName, HostReading>();
+    try {
+      const running = vms.filter(({ power, isLastSeen }) => power === "running" && !isLastSeen);
+      for (const [host, own] of grouped(running, (vm) => vm.host)) {
+        const ids = own.map(({ id }) => id).toSorted();
+        readings.set(host, await this.#read(host, ids.slice(0, limits.vmsPerHost), signal));
+      }
+    } finally {
+      this.#readings = readings;
+      this.#dueMs = clock.nowMs() + this.#everyMs;
+    }
+  }
+
+  async #read(host: HostName, vms: readonly VmId[], signal: AbortSignal): Promise<HostReading> {
+    const hypervisor = this.#world.hypervisor(host);
+    const counters = new Map<VmId, DiskWaits>();
+    if (hypervisor.diskWaits === undefined || signal.aborted) return { counters, waitMs: undefined };
+    const bounded = AbortSignal.any([signal, this.#world.clock.deadline(sharedLimits.questionMs)]);
+    const waitsMs: number[] = [];
+    for (const vm of vms) {
+      const now = await tell(hypervisor.diskWaits(vm, bounded));
+      if (!now.known) continue;
+      counters.set(vm, now.value);
+      const before = this.#readings.get(host)?.counters.get(vm) ?? now.value;
+      const requests = now.value.requests - before.requests;
+      const waitedNs = now.value.waitedNs - before.waitedNs;
+      if (requests >= limits.minRequests && waitedNs >= 0) waitsMs.push(waitedNs / requests / nsPerMs);
+    }
+    const sorted = Float64Array.from(waitsMs).sort();
+    return { counters, waitMs: sorted[Math.floor((sorted.length - 1) / 2)] };
+  }
+}

@@ -1,0 +1,88 @@
+import { hostName } from "@trunkline/model";
+import type { HostFigures, HostObservation, VmObservation } from "@trunkline/model";
+import { describe, expect, it } from "vitest";
+import { host, predicted, snapshot, vm } from "../evacuation/snapshot.fixture.ts";
+import { planBalance } from "./plan.fixture.ts";
+import type { BalanceInput } from "./plan.ts";
+
+const passes = { checks: [], predicted: predicted(1_000) };
+
+function hostWith(name: string, change: Partial<HostFigures> = {}): HostObservation {
+  const usual = host(name, 65_536, { cpuUsedRatio: 0 });
+  return { ...usual, figures: usual.figures && { ...usual.figures, ...change } };
+}
+
+const planOf = (hosts: readonly HostObservation[], vms: readonly VmObservation[], more: Partial<BalanceInput> = {}) =>
+  planBalance({
+    snapshot: snapshot(hosts, vms),
+    arrivals: [],
+    resting: new Map(),
+    threshold: 3,
+    verdicts: { of: () => passes, all: () => [] },
+    ...more,
+  });
+
+const crowded = ["vm1 h1 40000", "vm2 h1 2048"].map((line, index) => ({
+  ...vm(line),
+  vcpus: index === 0 ? 12 : 16,
+  cpuUsedRatio: 1,
+}));
+/** Only vm1 may move. */
+const resting = new Map(crowded.slice(1).map(({ id }) => [id, "it rests"]));
+const targetsOf = (hosts: readonly HostObservation[], more: Partial<BalanceInput> = {}): readonly string[] =>
+  planOf(hosts, crowded, { resting, ...more }).moves.map(({ target }) => target);
+
+describe("a VM of an overloaded host", () => {
+  const [h1, h2, h3] = [hostWith("h1"), hostWith("h2"), hostWith("h3")];
+
+  it("goes to the first of equal hosts", () => {
+    expect(targetsOf([h1, h2, h3])).toEqual(["h2"]);
+  });
+
+  it("prefers a faster host, and needs less of it", () => {
+    const { moves, hosts } = planOf([h1, h2, hostWith("h3", { cpuSpeed: 2 })], crowded, { resting });
+    expect(moves.map(({ target }) => target)).toEqual(["h3"]);
+    expect(hosts[0]?.before.cpuRatio).toBeCloseTo(28 / 16);
+    expect(hosts[2]?.after.cpuRatio).toBeCloseTo(6 / 16);
+  });
+
+  it("prefers whole cores to as many hyper-threads", () => {
+    expect(targetsOf([h1, hostWith("h2", { threadsPerCore: 2 }), h3])).toEqual(["h3"]);
+  });
+
+  it("prefers a host on which it fits into one NUMA node, and otherwise names the cost", () => {
+    const split = hostWith("h2", { numaNodes: 2 });
+    expect(targetsOf([h1, split, h3])).toEqual(["h3"]);
+    expect(planOf([h1, split], crowded, { resting }).moves[0]?.cost).toBeGreaterThan(15);
+  });
+
+  it("avoids a host with slow disks, unless disks are slow everywhere", () => {
+    const waits = (...ms: readonly number[]) => ({
+      diskWaitsMs: new Map(ms.map((each, index) => [hostName(`h${index + 1}`), each])),
+    });
+    expect(targetsOf([h1, h2, h3], waits(2, 80, 3))).toEqual(["h3"]);
+    expect(targetsOf([h1, h2, h3], waits(70, 80, 60))).toEqual(["h2"]);
+    expect(planOf([h1, h2, h3], crowded, waits(2, 80, 3)).hosts.map(({ slowDisks }) => slowDisks)).toEqual([
+      undefined,
+      "disk requests take 80 ms here, and 3.0 ms on a typical host",
+      undefined,
+    ]);
+  });
+});
+
+describe("a host that has assigned more memory than it has", () => {
+  const vms = [1, 2, 3].map((number) => ({ ...vm(`vm${number} h1 32768`), memoryInUseMiB: 8_192 }));
+  const planWith = (memoryFreeMiB: number) => planOf([hostWith("h1", { memoryFreeMiB }), hostWith("h2")], vms);
+
+  it("keeps its VMs while they use little of it", () => {
+    const { moves, hosts } = planWith(40_000);
+    expect(moves).toEqual([]);
+    expect(hosts[0]?.before).toMatchObject({ memoryRatio: 1.5, memoryDemandRatio: 0.65625, score: 100 });
+  });
+
+  it("is relieved if its free memory runs out, because the VMs may be swapped out", () => {
+    expect(planWith(1_000).moves.map(({ reason }) => reason)).toEqual([
+      expect.stringContaining("memory demand on h1 is 150 %"),
+    ]);
+  });
+});

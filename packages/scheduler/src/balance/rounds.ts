@@ -1,0 +1,95 @@
+/**
+ * One round of the search, with the check results that are known so far. A short plan is searched from the beginning
+ * in each round, because the costs may favour other VMs. A long plan keeps the moves that are still good. Otherwise
+ * small changes of the costs would change many targets, and each new target needs checks on the hosts. Pure.
+ */
+import type { BalanceThreshold } from "@trunkline/model";
+import { limits } from "../limits.ts";
+import { rulePoints } from "../rules/rule-counts.ts";
+import { improveByGain } from "../search/improve.ts";
+import { inOrder } from "../search/in-order.ts";
+import { placementOf } from "../search/placement.ts";
+import type { Placement } from "../search/placement.ts";
+import type { Step } from "../search/sequence.ts";
+import type { PressureTable } from "./pressure-table.ts";
+
+/**
+ * Minimum gain of a move, in points of VMs' scores. Level 3 equals one VM that improves by 42 of 100 points. Below
+ * that, more moves hardly gave VMs more resources (`bench drs-day`). Level 1 moves VMs only for must rules, like VMware
+ * DRS since vSphere 7.
+ */
+export const minGainByThreshold: Readonly<Record<BalanceThreshold, number>> = {
+  1: rulePoints.must / 2,
+  2: 80,
+  3: 42,
+  4: 15,
+  5: 3,
+};
+
+export const thresholds = [1, 2, 3, 4, 5] as const;
+const minGains = thresholds.map((threshold) => minGainByThreshold[threshold]);
+
+/** A move that costs this many points more than assumed is searched again, because another one may be better now. */
+const notableCost = 10;
+const rounding = 1e-6;
+
+export interface RoundGoals {
+  readonly threshold: BalanceThreshold;
+  readonly maxMoves?: number | undefined;
+}
+
+export interface Round {
+  readonly scoreBefore: number;
+  readonly steps: readonly Step[];
+  /** Placements of the thresholds below the requested one. */
+  readonly lower: readonly Placement[];
+  /** Searches the placements of the thresholds above the requested one. Call it only once. */
+  readonly higher: () => readonly Placement[];
+}
+
+/** @param newTable returns the cluster before the first move. */
+export function nextRound(newTable: () => PressureTable, goals: RoundGoals, before?: Round): Round {
+  const isLong = before !== undefined && before.steps.length > limits.restartedPlanMoves;
+  return isLong ? continued(newTable, goals, before) : fromBeginning(newTable, goals);
+}
+
+function fromBeginning(newTable: () => PressureTable, { threshold, maxMoves }: RoundGoals): Round {
+  const table = newTable();
+  const scoreBefore = table.score();
+  const levels = improveByGain(table, { minGains, surely: threshold - 1, maxMoves });
+  const lower = Array.from({ length: threshold - 1 }, () => levels.next().value ?? placementOf(table));
+  const { steps } = inOrder(newTable(), levels.next().value ?? placementOf(table));
+  return { scoreBefore, steps, lower, higher: () => [...levels] };
+}
+
+function continued(newTable: () => PressureTable, { threshold, maxMoves }: RoundGoals, before: Round): Round {
+  const table = newTable();
+  const [scoreBefore, origins] = [table.score(), placementOf(table)];
+  const kept = replay(table, before, minGainByThreshold[threshold]);
+  const search = (first: number, surely: number) =>
+    improveByGain(table, { minGains: minGains.slice(first), surely, maxMoves, origins });
+  const round = { scoreBefore, steps: kept, lower: before.lower };
+  // Checks only forbid moves or raise their costs, so no new move can be worth it if all steps remain.
+  if (kept.length === before.steps.length) return { ...round, higher: () => [...search(threshold, -1)] };
+  const replayed = placementOf(table);
+  const levels = search(threshold - 1, 0);
+  const wanted = levels.next().value ?? replayed;
+  const isSame = !kept.some(({ isTemporary }) => isTemporary) && wanted.every((host, vm) => host === replayed[vm]);
+  return { ...round, steps: isSame ? kept : inOrder(newTable(), wanted).steps, higher: () => [...levels] };
+}
+
+/** Makes the steps that are still allowed and worth their cost. */
+function replay(table: PressureTable, { scoreBefore, steps }: Round, minGain: number): readonly Step[] {
+  const kept: Step[] = [];
+  let lastScore = scoreBefore;
+  for (const step of steps) {
+    const { vm, source, target, score } = step;
+    const assumedGain = lastScore - score;
+    lastScore = score;
+    const gain = table.hostOf(vm) === source ? table.score() - table.scoreAfter(vm, target) : -Infinity;
+    if (assumedGain - gain > (gain < minGain ? rounding : notableCost)) continue;
+    table.place(vm, target);
+    kept.push({ ...step, score: table.score() });
+  }
+  return kept;
+}
