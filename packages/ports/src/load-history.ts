@@ -18,7 +18,7 @@ export interface LoadHistory {
    */
   add(startMs: number, averages: readonly LoadAverage[]): Promise<void>;
   of(subject: LoadSubject, span: StoredSpan, nowMs: number): Promise<readonly LoadSample[]>;
-  /** Loads of VMs at the same time last week or yesterday, whichever rose more afterwards. */
+  /** Loads of VMs at the same time last week or yesterday. Returns the day with the larger rise. */
   lastTime(nowMs: number, aheadMs: number): Promise<ReadonlyMap<VmId, PastLoad>>;
   spaces(): Promise<readonly SpaceHistory[]>;
   putSpace(history: SpaceHistory): Promise<void>;

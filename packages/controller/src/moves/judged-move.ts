@@ -21,7 +21,7 @@ export interface JudgedMove {
   readonly facts: MoveFacts;
   readonly checks: readonly CheckResult[];
   readonly predicted: Prediction;
-  /** Prediction for a guest that writes this share of what it writes now. Absent: its writes are not measured. */
+  /** Predicts the move with this share of the current dirty rate. Absent: the dirty rate was not measured. */
   readonly predictWith?: ((writeShare: number) => Prediction) | undefined;
   readonly network: NetworkReport;
   /** Remaining wait if only the EVPN fabric's move limit blocks the move. */

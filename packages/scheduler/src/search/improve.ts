@@ -131,7 +131,7 @@ class Search {
     return table.score() < before;
   }
 
-  /** A swap gains at most what both VMs gain by leaving, so one of them must reach half of the minimum. */
+  /** The gain of a swap is at most the sum of both upper bounds, so one bound must reach half of the minimum. */
   #mayGainBySwap(vm: number): boolean {
     return this.#table.mostGain(vm) >= this.#minGain / 2;
   }
