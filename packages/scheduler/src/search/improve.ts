@@ -119,8 +119,9 @@ class Search {
     if (table.scoreAfterSwap === undefined || moved.length > maxSwappedVms) return false;
     const before = table.score();
     const partners = moved.filter((vm) => this.#mayGainBySwap(vm));
-    for (const vm of partners)
-      for (const other of moved) {
+    const ordered = [...new Set([...partners, ...moved])];
+    for (const [index, vm] of partners.entries())
+      for (const other of ordered.slice(index + 1)) {
         const host = table.hostOf(vm);
         const otherHost = table.hostOf(other);
         if (host === otherHost || !this.#moved.has(vm) || !this.#moved.has(other)) continue;
