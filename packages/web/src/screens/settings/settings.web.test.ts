@@ -71,7 +71,7 @@ test("settings have labels and units, explain wrong values, and change the autom
   const { page, faults } = open;
   const panel = page.getByRole("region", { name: "Power management (DPM)" });
   const time = panel.getByLabel("Observe the load for");
-  expect(await time.inputValue()).toBe("40");
+  expect(await time.inputValue()).toBe("15");
   await time.fill("2000");
   await panel.getByText("0 to 1440").waitFor();
   await panel.getByRole("button", { name: "Save" }).click();
