@@ -49,8 +49,8 @@ export function sequence(table: ScoreTable, wanted: Int32Array): Sequence {
 }
 
 /**
- * VMs that still have to move, and the gain of each. A gain is calculated again when a move touched one of the VM's two
- * hosts. Rules and sums over all hosts can change it as well. So the chosen VM is always evaluated again, and so are
+ * VMs that still have to move, and the gain of each. A gain is calculated again after a move from or to the VM's source
+ * or target. Rules and sums over all hosts can change it as well. So the chosen VM is always evaluated again, and so are
  * all VMs before none counts as movable.
  */
 class Waiting {
