@@ -2,7 +2,7 @@
 import { systemClock, systemRandom } from "@trunkline/adapters";
 import { TrunklineError } from "@trunkline/model";
 import type { ErrorCode, HostName } from "@trunkline/model";
-import type { Hypervisor, PowerControl, Transfer, World } from "@trunkline/ports";
+import type { HostShell, Hypervisor, PowerControl, ShellResult, Transfer, World } from "@trunkline/ports";
 import { isReference } from "./shared-cluster.fixture.ts";
 import type { FromController, Introduction, Target, ToController } from "./shared-cluster.fixture.ts";
 
@@ -102,6 +102,10 @@ export async function distantWorld(): Promise<World> {
     evpnSwitches: () => [],
     probes: () => [],
     vantagePoints: () => [],
-    shell: () => undefined,
+    shell: (host): HostShell => ({
+      // Signals can be sent only as arguments of their own.
+      run: async (command, { signal, ...options }) =>
+        (await line.call(["shell", host], "run", [command, options, signal])) as ShellResult,
+    }),
   });
 }

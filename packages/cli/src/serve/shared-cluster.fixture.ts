@@ -5,13 +5,13 @@
 import type { ChildProcess } from "node:child_process";
 import type { HostName, Inventory, PowerDuty, PowerMethod } from "@trunkline/model";
 import { TrunklineError, messageOf } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { ShellOptions, World } from "@trunkline/ports";
 import type { SimulatedCluster } from "@trunkline/simulator";
 
 /** The target of a call: the world, a part of the world, or an object that an earlier call returned. */
 export type Target =
   | readonly ["world"]
-  | readonly ["hypervisor", HostName]
+  | readonly ["hypervisor" | "shell", HostName]
   | readonly ["power", HostName, number]
   | readonly ["object", number];
 
@@ -113,6 +113,11 @@ function objectOf(world: World, objects: readonly object[], target: Target): obj
       return world;
     case "hypervisor":
       return world.hypervisor(target[1]);
+    case "shell":
+      return {
+        run: async (command: readonly string[], options: ShellOptions, signal: AbortSignal) =>
+          await world.shell(target[1])?.run(command, { ...options, signal }),
+      };
     case "power":
       return world.power(target[1])[target[2]] ?? {};
     case "object":
