@@ -64,7 +64,8 @@ function simulateWeek({ hosts, days, seed, hasSpikes, sleeps }: Order): WeekResu
       if (phase !== "asleep") awakeMinutes += 1;
     }
     manager.manage(observed);
-    if (minute % balanceMinutes === 0) manager.balance(observed);
+    const isUrgent = observed.vms.some(({ cpuWaitRatio }) => (cpuWaitRatio ?? 0) > 0);
+    if (isUrgent || minute % balanceMinutes === 0) manager.balance(observed);
   }
   const usedMiB = workload.vms.reduce((sum, { memoryMiB }) => sum + memoryMiB, 0);
   const fleet = { hosts, ...host, usedMiB, failoverHosts: power.failoverHosts, figures: power };
@@ -86,5 +87,5 @@ const host = { threads: 48, memoryMiB: 589_824 } as const;
 const vmsPerHost = 22;
 const watchedDays = 14;
 const firstMs = 1_800_000_000_000;
-/** Planning is expensive, so the simulation runs it less often than the controller (once per minute). */
+/** The controller plans once per minute. This is expensive, so the simulation does it only while VMs wait. */
 const balanceMinutes = 5;

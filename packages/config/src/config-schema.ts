@@ -167,7 +167,7 @@ export const configSchema = z
           .default("off")
           .describe("`manual`: recommends which hosts to put to sleep or wake. `automatic`: does it."),
         lowRatio: ratio(0.05, 0.9, 0.8, "Hosts sleep only while the others are less busy."),
-        highRatio: ratio(0.1, 0.95, 0.82, "Load above which a host is woken."),
+        highRatio: ratio(0.1, 0.95, 0.84, "Load above which a host is woken."),
         sleepWindowMs: whole(0, 86_400_000, 900_000, "Demand within this time keeps hosts awake."),
         minHosts: whole(1, 10_000, 1, "Hosts that stay awake."),
         failoverHosts: whole(0, 100, 1, "Hosts that may fail, the largest first: the others can take all VMs."),
