@@ -23,14 +23,14 @@ export class OurPolicy implements Policy {
     this.reads = reads;
   }
 
-  plan({ snapshot, resting, departures }: PolicyInput): readonly Move[] {
+  plan({ snapshot, resting, departures, bursts }: PolicyInput): readonly Move[] {
     const leftHosts = new Map(
       departures.map(({ vm }) => [
         vmNumber(vm),
         departures.flatMap((each) => (each.vm === vm ? [hostNumber(each.host)] : [])),
       ]),
     );
-    const spec = { threshold, maxMoves, horizonMs: watchMs };
+    const spec = { threshold, maxMoves, horizonMs: watchMs, bursts: this.reads === "use" ? undefined : bursts };
     const moves = settledMoves({ ...spec, snapshot, resting, leftHosts, arrivals: [] });
     // Skips temporary moves to intermediate hosts. In the controller, the batch plans them by itself.
     return moves
@@ -50,5 +50,5 @@ export function policyInput(observed: Snapshot, history: LoadHistory, cluster: M
   for (const { vm } of cluster.departedWithin(controllerLimits.balanceRestMs / 60_000))
     resting.set(vmNumber(vm), "it was moved a moment ago");
   const departures = cluster.departedWithin(controllerLimits.balanceReturnMs / 60_000);
-  return { snapshot: history.smooth(observed), resting, departures };
+  return { snapshot: history.smooth(observed), resting, departures, bursts: history.bursts() };
 }

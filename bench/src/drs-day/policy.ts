@@ -13,5 +13,6 @@ export interface PolicyInput {
   readonly snapshot: Snapshot;
   /** VMs that must not be moved: too new or recently moved, with the reason. */
   readonly resting: ReadonlyMap<VmId, string>;
+  readonly bursts: ReadonlyMap<VmId, number>;
   readonly departures: readonly Departure[];
 }

@@ -110,9 +110,9 @@ export class BalanceLoop implements BalancePlane {
     return await balancePlan({ ...this.#options, ...expected, resting: new Map(), horizonMs: watchMs }, spec, signal);
   }
 
-  async #expected(snapshot: Snapshot): Promise<ExpectedLoads & Pick<BalanceOptions, "diskWaitsMs">> {
+  async #expected(snapshot: Snapshot): Promise<ExpectedLoads & Pick<BalanceOptions, "bursts" | "diskWaitsMs">> {
     const expected = await this.#forecast.expected(snapshot, this.#options.settings.forecastMs ?? 0);
-    return { ...expected, diskWaitsMs: this.#diskWaits.waitsMs() };
+    return { ...expected, bursts: this.#history.bursts(), diskWaitsMs: this.#diskWaits.waitsMs() };
   }
 
   async #watch(): Promise<void> {

@@ -27,6 +27,7 @@ export interface BalanceOptions {
   /** Assumed time for which a migration is beneficial. */
   readonly horizonMs: number;
   readonly rising?: ReadonlySet<HostName>;
+  readonly bursts?: ReadonlyMap<VmId, number>;
   readonly diskWaitsMs?: ReadonlyMap<HostName, number>;
   readonly automation?: BalanceAutomation;
   readonly unfinished: UnfinishedMoves;
@@ -56,6 +57,7 @@ export async function balancePlan(
     isApart: await apartNow(world, snapshot, verdicts, signal),
     horizonMs: options.horizonMs,
     rising: options.rising,
+    bursts: options.bursts,
     diskWaitsMs: options.diskWaitsMs,
   };
   let search: BalanceSearch | undefined;

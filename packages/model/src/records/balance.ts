@@ -42,7 +42,11 @@ const recommendation = z.object({
   source: hostNameText,
   target: hostNameText,
   isTemporary: z.boolean().describe("A later migration of the plan takes the VM to its final host."),
-  gain: z.number().describe("Total change of all VMs' scores. Can be negative if a rule requires the migration."),
+  gain: z
+    .number()
+    .describe(
+      "Total change of all VMs' scores, including the risk of bursts. Can be negative if a rule requires the migration.",
+    ),
   cost: z
     .number()
     .describe(

@@ -39,6 +39,7 @@ export interface BalanceHost {
   readonly slowDisks: string | null;
   /** CPU demand that cannot move: the host's own processes, VMs that stay, and VMs on their way to this host. */
   readonly fixedThreads: number;
+  readonly fixedBurstThreads: number;
   readonly fixedMiB: number;
   readonly fixedDemandMiB: number;
   readonly roomMiB: MemoryLeft;
@@ -56,6 +57,8 @@ export interface BalanceVm {
   readonly others: readonly VmObservation[];
   readonly host: number;
   readonly threads: number;
+  /** Reserve for its bursts, see burst-risk.ts. */
+  readonly burstThreads: number;
   /** Assigned memory, which decides where the VM fits. */
   readonly memoryMiB: number;
   /** Memory that the VM needs, which decides the score. */
@@ -114,6 +117,8 @@ export interface ClusterInput {
    * plan and decides.
    */
   readonly automation?: BalanceAutomation;
+  /** See `LoadHistory.bursts`. Absent: VMs are assumed to be steady. */
+  readonly bursts?: ReadonlyMap<VmId, number>;
   /** Mean duration of the disk requests of the VMs on each host. */
   readonly diskWaitsMs?: ReadonlyMap<HostName, number>;
 }
@@ -126,7 +131,7 @@ export function clusterOf(input: ClusterInput): BalanceCluster {
   const hostIndexes = new Map(known.map(({ name }, index) => [name, index]));
   const running = snapshot.vms.filter((vm) => holdsMemory(vm) && hostIndexes.has(vm.host)).sort(byName);
   const { book } = freeMemory;
-  const demand = new Demand(known, running);
+  const demand = new Demand(known, running, input.bursts);
   const demandWeights = demandWeightsOf(
     snapshot.pools ?? [],
     running,
@@ -219,6 +224,7 @@ function vmsOf(
       others: noOthers,
       host,
       threads: demand.threadsOf(vm),
+      burstThreads: demand.burstThreadsOf(vm),
       memoryMiB: ordinaryMemoryMiB(vm),
       demandMiB: demand.memoryMiBOf(vm),
       freesMiB: freedBy(vm),
@@ -280,6 +286,7 @@ function hostOf(
     node: { threads: cpuThreads * nodeShare, memoryMiB: memoryMiB * nodeShare },
     slowDisks,
     fixedThreads: ownThreads + stayingThreads + sumOf(arriving, (arrival) => arrival.threads),
+    fixedBurstThreads: sumOf(staying, (vm) => demand.burstThreadsOf(vm)),
     fixedMiB: sumOf(staying, ordinaryMemoryMiB) + arrivingMiB,
     fixedDemandMiB: sumOf(staying, (vm) => demand.memoryMiBOf(vm)) + arrivingMiB,
     roomMiB: { capacityMiB: leftMiB.capacityMiB + ofMoved.memoryMiB, freeMiB: leftMiB.freeMiB + ofMoved.freesMiB },
@@ -293,9 +300,19 @@ function hostOf(
 
 export function totalOf(vms: readonly BalanceVm[]): Omit<BalanceVm, "vm" | "others" | "host" | "resting"> {
   const traffic = { txBps: 0, rxBps: 0 };
-  const total = { threads: 0, memoryMiB: 0, demandMiB: 0, freesMiB: 0, reservedThreads: 0, weight: 0, traffic };
+  const total = {
+    threads: 0,
+    burstThreads: 0,
+    memoryMiB: 0,
+    demandMiB: 0,
+    freesMiB: 0,
+    reservedThreads: 0,
+    weight: 0,
+    traffic,
+  };
   for (const vm of vms) {
     total.threads += vm.threads;
+    total.burstThreads += vm.burstThreads;
     total.memoryMiB += vm.memoryMiB;
     total.demandMiB += vm.demandMiB;
     total.freesMiB += vm.freesMiB;

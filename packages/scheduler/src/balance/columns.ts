@@ -4,6 +4,7 @@ import type { BalanceCluster } from "./cluster.ts";
 /** Figures of each VM, or their sums on each host. */
 export interface Loads {
   readonly threads: Float64Array;
+  readonly burstThreads: Float64Array;
   readonly demandMiB: Float64Array;
   readonly assignedMiB: Float64Array;
   readonly weight: Float64Array;
@@ -46,6 +47,7 @@ function newColumns({ hosts, vms, left }: BalanceCluster): Columns {
   const places = new Int32Array(vms.map(({ host }) => host).concat(left.map(({ host }) => host)));
   const ofVms = {
     threads: new Float64Array(vms.map(({ threads }) => threads)),
+    burstThreads: new Float64Array(vms.map(({ burstThreads }) => burstThreads)),
     demandMiB: new Float64Array(vms.map(({ demandMiB }) => demandMiB)),
     assignedMiB: new Float64Array(vms.map(({ memoryMiB }) => memoryMiB)),
     weight: new Float64Array(vms.map(({ weight }) => weight)),
@@ -63,6 +65,7 @@ function newColumns({ hosts, vms, left }: BalanceCluster): Columns {
   const column = (valueOf: (host: (typeof hosts)[number]) => number): readonly number[] => hosts.map(valueOf);
   const fixed = {
     threads: column(({ fixedThreads }) => fixedThreads),
+    burstThreads: column(({ fixedBurstThreads }) => fixedBurstThreads),
     demandMiB: column(({ fixedDemandMiB }) => fixedDemandMiB),
     assignedMiB: column(({ fixedMiB }) => fixedMiB),
     weight: column(({ fixedWeight }) => fixedWeight),
@@ -83,6 +86,7 @@ function newColumns({ hosts, vms, left }: BalanceCluster): Columns {
     },
     first: {
       threads: withVms(fixed.threads, ofVms.threads),
+      burstThreads: withVms(fixed.burstThreads, ofVms.burstThreads),
       demandMiB: withVms(fixed.demandMiB, ofVms.demandMiB),
       assignedMiB: withVms(fixed.assignedMiB, ofVms.assignedMiB),
       weight: withVms(fixed.weight, ofVms.weight),

@@ -86,3 +86,28 @@ describe("a host that has assigned more memory than it has", () => {
     ]);
   });
 });
+
+describe("VMs with large bursts", () => {
+  const vms = ["vm1 h1", "vm2 h1", "vm3 h2", "vm4 h2"].map((line) => ({
+    ...vm(`${line} 1024`),
+    vcpus: 12,
+    cpuUsedRatio: line.endsWith("h1") ? 0.55 : 0.45,
+  }));
+  const hosts = [hostWith("h1"), hostWith("h2"), hostWith("h3")];
+  const bursts = new Map(vms.slice(0, 2).map(({ id }) => [id, 0.45]));
+
+  it("are separated before their host is overloaded, although steady ones stay", () => {
+    const [steady, bursty] = [planOf(hosts, vms), planOf(hosts, vms, { bursts })];
+    expect(steady.moves).toEqual([]);
+    expect(bursty.moves).toMatchObject([
+      { source: "h1", target: "h3", reason: expect.stringContaining("its VMs have large bursts") as string },
+    ]);
+    expect(bursty.score.before).toBe(steady.score.before);
+  });
+
+  it("do not get their reserve by overloading another host", () => {
+    const full = [...vms.slice(0, 2), { ...vm("vm3 h2 1024"), vcpus: 16, cpuUsedRatio: 1 }];
+    const small = { ...vm("vm4 h1 1024"), vcpus: 2, cpuUsedRatio: 1 };
+    expect(planOf(hosts.slice(0, 2), [...full, small], { bursts, threshold: 5 }).moves).toEqual([]);
+  });
+});

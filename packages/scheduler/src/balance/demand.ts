@@ -1,6 +1,8 @@
 /** Processor time and memory that VMs need, in units that are comparable between hosts. Pure. */
 import { ordinaryMemoryMiB } from "@trunkline/model";
-import type { HostFigures, HostName, HostObservation, VmObservation } from "@trunkline/model";
+import type { HostFigures, HostName, HostObservation, VmId, VmObservation } from "@trunkline/model";
+import { sumOf } from "../sum-of.ts";
+import { reserveThreadsOf } from "./burst-risk.ts";
 
 /** Work of a core whose threads are all busy, relative to one busy thread. An estimate: it depends on the programs. */
 const sharedCoreYield = 1.25;
@@ -13,9 +15,14 @@ export class Demand {
   /** Speed of one thread of each host. Empty if all hosts are equal. */
   readonly #speeds: ReadonlyMap<HostName, number>;
   readonly #swapping = new Set<HostName>();
+  readonly #bursts: ReadonlyMap<VmId, number> | undefined;
+  readonly #meanHostThreads: number;
 
-  constructor(hosts: readonly HostObservation[], vms: readonly VmObservation[]) {
+  constructor(hosts: readonly HostObservation[], vms: readonly VmObservation[], bursts?: ReadonlyMap<VmId, number>) {
     this.#speeds = speedsOf(hosts, vms);
+    this.#bursts = bursts;
+    const threads = sumOf(hosts, ({ name, figures }) => Math.max(1, figures?.cpuThreads ?? 1) * this.speedOf(name));
+    this.#meanHostThreads = threads / hosts.length;
     for (const { name, figures } of hosts)
       if (figures !== null && figures.memoryFreeMiB < figures.memoryMiB * swappingFreeRatio) this.#swapping.add(name);
   }
@@ -26,6 +33,11 @@ export class Demand {
 
   threadsOf(vm: VmObservation): number {
     return hostThreadsOf(vm) * this.speedOf(vm.host);
+  }
+
+  burstThreadsOf({ id, vcpus, host }: VmObservation): number {
+    const ratio = this.#bursts?.get(id);
+    return ratio === undefined ? 0 : reserveThreadsOf(ratio * vcpus * this.speedOf(host), this.#meanHostThreads);
   }
 
   memoryMiBOf(vm: VmObservation): number {

@@ -22,7 +22,7 @@ export function scoresOf(
 ): BalancePlan["score"] {
   const scoreOf = (points: number): number => (vmCount === 0 ? fullScore : scoreWithout(points / vmCount));
   const bound = vmCount === 0 ? fullScore : scoreWithout(boundOf(cpuRatio, memoryDemandRatio, minDemandWeight));
-  return { before: scoreOf(before.pressure()), after: scoreOf(after.pressure()), bound };
+  return { before: scoreOf(before.lostPoints()), after: scoreOf(after.lostPoints()), bound };
 }
 
 export function termsOf(
@@ -76,7 +76,12 @@ export function pressureOf(table: PressureTable, host: number): Pressure {
 
 export function reasonText(
   source: HostName,
-  loadBefore: { readonly cpuRatio: number; readonly memoryRatio: number; readonly isForecast: boolean },
+  loadBefore: {
+    readonly cpuRatio: number;
+    readonly memoryRatio: number;
+    readonly isForecast: boolean;
+    readonly burstRatio: number;
+  },
   target: HostName,
   cpuRatios: { readonly source: number; readonly target: number },
 ): string {
@@ -84,9 +89,11 @@ export function reasonText(
   const after = `${percent(cpuRatios.source)} on ${source} and ${percent(cpuRatios.target)} on ${target}`;
   if (isMemory)
     return `memory demand on ${source} is ${percent(loadBefore.memoryRatio)}; afterwards CPU demand is ${after}`;
+  const bursts =
+    loadBefore.cpuRatio < 1 && loadBefore.burstRatio >= minNamedBurst ? ", and its VMs have large bursts" : "";
   return loadBefore.isForecast
     ? `CPU demand on ${source} will soon be ${percent(loadBefore.cpuRatio)}, as at the same time before; with this move it will be ${after}`
-    : `CPU demand on ${source} is ${percent(loadBefore.cpuRatio)}; afterwards it is ${after}`;
+    : `CPU demand on ${source} is ${percent(loadBefore.cpuRatio)}${bursts}; afterwards it is ${after}`;
 }
 
 /** Hosts whose VMs still lose a notable number of points, worst first, with the reason. */
@@ -158,4 +165,5 @@ const percent = (ratio: number): string => `${Math.round(ratio * 100)} %`;
 const fullScore = 100;
 const scoreWithout = (points: number): number => Math.max(0, fullScore - points);
 const terms = ["contention", "headroom"] as const satisfies readonly BalanceTerm[];
+const minNamedBurst = 0.1;
 const minExplainedLoss = 5;

@@ -1,3 +1,4 @@
+import type { Snapshot } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { vmNumber } from "../admission/cluster.fixture.ts";
 import { at, host, snapshot, vm } from "../evacuation/snapshot.fixture.ts";
@@ -21,6 +22,29 @@ describe("average loads", () => {
     expect(ratioOf(history, reading(660, 1))).toBeLessThan(0.3);
     for (let second = 720; second <= 2_400; second += 60) history.add(reading(second, 1));
     expect(ratioOf(history, reading(2_400, 1))).toBeGreaterThan(0.98);
+  });
+
+  it("remember a burst for days", () => {
+    const history = new LoadHistory(300_000);
+    const burstAt = (second: number, ratio: number): number => {
+      history.add(reading(second, ratio));
+      return history.bursts().get(vmNumber(1)) ?? 0;
+    };
+    expect(burstAt(0, 0.1)).toBe(0);
+    burstAt(60, 0.5);
+    expect(burstAt(3_600, 0.1)).toBeGreaterThan(0.4);
+    expect(burstAt(14 * 86_400, 0.1)).toBeCloseTo(0, 2);
+  });
+
+  it("expect the usual bursts of the cluster from a VM that had none", () => {
+    const history = new LoadHistory(300_000);
+    const withQuietVm = (snapshot: Snapshot): Snapshot => ({
+      ...snapshot,
+      vms: snapshot.vms.flatMap((vm) => [vm, { ...vm, id: vmNumber(2), cpuUsedRatio: 0.1 }]),
+    });
+    history.add(withQuietVm(reading(0, 0.1)));
+    history.add(withQuietVm(reading(60, 0.5)));
+    expect(history.bursts().get(vmNumber(2))).toBeCloseTo(0.26);
   });
 
   it("are weighted by time, not by the number of readings", () => {

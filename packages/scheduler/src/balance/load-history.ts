@@ -5,10 +5,13 @@
  */
 import { cpuDemandRatio } from "@trunkline/model";
 import type { HostName, HostObservation, Snapshot, VmId, VmObservation } from "@trunkline/model";
+import { sumOf } from "../sum-of.ts";
 
 interface Mean {
   readonly sinceMs: number;
   readonly value: number;
+  /** Largest rise of a reading above the average. It fades within days. */
+  readonly burst: number;
 }
 
 export class LoadHistory {
@@ -38,10 +41,12 @@ export class LoadHistory {
     if (nowMs <= this.#takenMs) return;
     const weightIn = (windowMs: number): number => 1 - Math.exp((this.#takenMs - nowMs) / windowMs);
     const [usual, urgent] = [weightIn(this.#windowMs), weightIn(this.#urgentMs)];
+    const remembered = 1 - weightIn(burstMemoryMs);
     const meanOf = (before: Mean | undefined, reading: number, isWaiting = false): Mean => {
-      if (before === undefined) return { sinceMs: nowMs, value: reading };
+      if (before === undefined) return { sinceMs: nowMs, value: reading, burst: 0 };
       const weight = isWaiting && reading > before.value ? urgent : usual;
-      return { sinceMs: before.sinceMs, value: before.value + weight * (reading - before.value) };
+      const burst = Math.max(reading - before.value, before.burst * remembered);
+      return { sinceMs: before.sinceMs, value: before.value + weight * (reading - before.value), burst };
     };
     const vms = snapshot.vms.flatMap((vm) => {
       const demand = cpuDemandRatio(vm);
@@ -76,6 +81,19 @@ export class LoadHistory {
     return { ...snapshot, vms, hosts };
   }
 
+  /**
+   * How far the demand of each VM may rise at once, as a share of its vCPUs. One VM has too few bursts to show its
+   * largest, so it counts at least with those that are usual in the cluster.
+   */
+  bursts(): ReadonlyMap<VmId, number> {
+    const means = this.#cpuRatios;
+    const usual = (usualBurstFactor * sumOf([...means.values()], ({ burst }) => burst)) / means.size;
+    const bursts = new Map<VmId, number>();
+    for (const [id, { value, burst }] of means)
+      bursts.set(id, Math.max(0, Math.min(Math.max(burst, usual), 1 - value)));
+    return bursts;
+  }
+
   young({ vms }: Snapshot, forMs: number): ReadonlyMap<VmId, string> {
     const seconds = (ms: number): number => Math.round(ms / 1_000);
     return new Map(
@@ -89,7 +107,9 @@ export class LoadHistory {
 }
 
 const urgentWindow = 0.2;
-const balanceWindow = 1.6;
+const balanceWindow = 1.8;
+const burstMemoryMs = 2 * 86_400_000;
+const usualBurstFactor = 1.3;
 const notableWait = 0.005;
 
 function ownThreads({ figures }: HostObservation, ofVms: number): number | undefined {

@@ -173,7 +173,11 @@ function recommendationsOf(
     if (members.length < sizeOf(cluster, vm) || moves.length + members.length > (maxMoves ?? Infinity)) break;
     const [scoreBefore, pressureBefore] = [table.score(), table.pressure()];
     const mends = table.mendedBy(vm, target).flatMap((rule) => cluster.rules[rule] ?? []);
-    const loadBefore = { cpuRatio: table.cpuRatioOf(source), memoryRatio: table.memoryDemandRatioOf(source) };
+    const loadBefore = {
+      cpuRatio: table.cpuRatioOf(source),
+      memoryRatio: table.memoryDemandRatioOf(source),
+      burstRatio: table.burstRatioOf(source),
+    };
     table.place(vm, target);
     const pressure = reasonText(from.name, { ...loadBefore, isForecast: rising?.has(from.name) === true }, to.name, {
       source: table.cpuRatioOf(source),

@@ -4,6 +4,7 @@
  */
 import { RuleCounts } from "../rules/rule-counts.ts";
 import type { ScoreTable } from "../search/score-table.ts";
+import { BurstRisk } from "./burst-risk.ts";
 import type { BalanceCluster } from "./cluster.ts";
 import { add, columnsOf } from "./columns.ts";
 import { pointsLost } from "./points-lost.ts";
@@ -25,6 +26,7 @@ export class PressureTable implements ScoreTable {
   readonly #rules: RuleCounts;
   readonly #constraints: MoveConstraints;
   readonly #vmThreads: Float64Array;
+  readonly #vmBursts: Float64Array;
   readonly #vmMemory: Float64Array;
   readonly #vmDemand: Float64Array;
   readonly #vmFrees: Float64Array;
@@ -33,6 +35,8 @@ export class PressureTable implements ScoreTable {
   readonly #threads: Float64Array;
   readonly #memory: Float64Array;
   readonly #usedThreads: Float64Array;
+  readonly #bursts: Float64Array;
+  readonly #risk: BurstRisk;
   readonly #usedMemory: Float64Array;
   readonly #assignedMemory: Float64Array;
   readonly #capacityLeft: Float64Array;
@@ -61,6 +65,7 @@ export class PressureTable implements ScoreTable {
     this.#rules = new RuleCounts(cluster.counted, places, this.hostCount);
     this.#isResting = vms.isResting;
     this.#vmThreads = vms.threads;
+    this.#vmBursts = vms.burstThreads;
     this.#vmMemory = vms.assignedMiB;
     this.#vmDemand = vms.demandMiB;
     this.#vmFrees = vms.freesMiB;
@@ -73,6 +78,9 @@ export class PressureTable implements ScoreTable {
     this.#memory = hosts.memoryMiB;
     this.#uplink = hosts.uplinkBps;
     this.#usedThreads = first.threads.slice();
+    this.#bursts = first.burstThreads.slice();
+    const openThreads = Math.max(1, sumOf(hosts.threads.filter((_, host) => hosts.isClosed[host] === 0)));
+    this.#risk = new BurstRisk(sumOf(first.threads) / openThreads, sumOf(first.burstThreads) / openThreads);
     this.#usedMemory = first.demandMiB.slice();
     this.#assignedMemory = first.assignedMiB.slice();
     this.#capacityLeft = first.capacityLeftMiB.slice();
@@ -93,8 +101,21 @@ export class PressureTable implements ScoreTable {
     return this.#pressure + this.#rules.points() + this.#costs;
   }
 
+  /** Points for load and for the risk of bursts. */
   pressure(): number {
     return this.#pressure;
+  }
+
+  /** Points for the present load alone. */
+  lostPoints(): number {
+    let points = 0;
+    for (let host = 0; host < this.hostCount; host += 1)
+      points += this.weightOf(host) * pointsLost(this.cpuRatioOf(host), this.memoryDemandRatioOf(host));
+    return points;
+  }
+
+  burstRatioOf(host: number): number {
+    return (this.#bursts[host] ?? 0) / (this.#threads[host] ?? 1);
   }
 
   breaches(rule: number): number {
@@ -192,8 +213,7 @@ export class PressureTable implements ScoreTable {
 
   appeal(host: number): number {
     if (this.#isClosed[host] === 1) return -Infinity;
-    const cpuRatio = this.cpuRatioOf(host);
-    return -pointsLost(cpuRatio, this.memoryDemandRatioOf(host)) * lossWeight - cpuRatio - this.memoryRatioOf(host);
+    return -this.#lossOn(host) * lossWeight - this.cpuRatioOf(host) - this.memoryRatioOf(host);
   }
 
   place(vm: number, host: number): void {
@@ -264,6 +284,7 @@ export class PressureTable implements ScoreTable {
 
   #addLoad(vm: number, host: number, sign: 1 | -1): void {
     add(this.#usedThreads, host, sign * (this.#vmThreads[vm] ?? 0));
+    add(this.#bursts, host, sign * (this.#vmBursts[vm] ?? 0));
     add(this.#usedMemory, host, sign * (this.#vmDemand[vm] ?? 0));
     add(this.#assignedMemory, host, sign * (this.#vmMemory[vm] ?? 0));
     add(this.#capacityLeft, host, -sign * (this.#vmMemory[vm] ?? 0));
@@ -275,21 +296,28 @@ export class PressureTable implements ScoreTable {
   }
 
   #updatePoints(host: number): void {
-    const points = this.weightOf(host) * pointsLost(this.cpuRatioOf(host), this.memoryDemandRatioOf(host));
+    const points = this.weightOf(host) * this.#lossOn(host);
     this.#pressure += points - (this.#points[host] ?? 0);
     this.#points[host] = points;
   }
 
   #pointsWith(vm: number, host: number, sign: 1 | -1, leaving = -1): number {
     let threads = (this.#usedThreads[host] ?? 0) + sign * (this.#vmThreads[vm] ?? 0);
+    let bursts = (this.#bursts[host] ?? 0) + sign * (this.#vmBursts[vm] ?? 0);
     let memory = (this.#usedMemory[host] ?? 0) + sign * (this.#vmDemand[vm] ?? 0);
     let weight = this.weightOf(host) + sign * (this.#vmWeight[vm] ?? 0);
     if (leaving >= 0) {
       threads -= this.#vmThreads[leaving] ?? 0;
+      bursts -= this.#vmBursts[leaving] ?? 0;
       memory -= this.#vmDemand[leaving] ?? 0;
       weight -= this.#vmWeight[leaving] ?? 0;
     }
-    return weight * pointsLost(threads / (this.#threads[host] ?? 1), memory / (this.#memory[host] ?? 1));
+    const capacity = this.#threads[host] ?? 1;
+    return weight * this.#risk.lossOf(threads / capacity, memory / (this.#memory[host] ?? 1), bursts / capacity);
+  }
+
+  #lossOn(host: number): number {
+    return this.#risk.lossOf(this.cpuRatioOf(host), this.memoryDemandRatioOf(host), this.burstRatioOf(host));
   }
 
   /** On its original host, a VM needs only the memory that it has used. Other hosts need room for all of its memory. */

@@ -37,7 +37,7 @@ export class WhatIf {
 
   score(): number {
     const { vmCount } = this.#cluster;
-    return vmCount === 0 ? fullScore : fullScore - this.#table.pressure() / vmCount;
+    return vmCount === 0 ? fullScore : fullScore - this.#table.lostPoints() / vmCount;
   }
 
   cpuRatioOf(host: number): number {

@@ -21,7 +21,7 @@ export interface CountedRule {
  * Cost of a breach in points of VMs' scores. A must rule outweighs all that the VMs of a host can lose by load. A
  * should rule equals one VM that gets no resources at all.
  */
-export const rulePoints: Readonly<Record<RuleLevel, number>> = { must: 10_000, should: 100 };
+export const rulePoints: Readonly<Record<RuleLevel, number>> = { must: 40_000, should: 100 };
 
 export class RuleCounts {
   readonly #rules: readonly CountedRule[];
