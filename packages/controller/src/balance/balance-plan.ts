@@ -27,7 +27,7 @@ export interface BalanceOptions {
   /** Assumed time for which a migration is beneficial. */
   readonly horizonMs: number;
   readonly rising?: ReadonlySet<HostName>;
-  readonly bursts?: ReadonlyMap<VmId, number>;
+  readonly bursts?: BalanceInput["bursts"];
   readonly diskWaitsMs?: ReadonlyMap<HostName, number>;
   readonly automation?: BalanceAutomation;
   readonly unfinished: UnfinishedMoves;

@@ -3,7 +3,22 @@
  * cluster with such VMs, the search mostly counts hosts that a burst would fill, and no longer evens out moderate loads.
  * The score that users see stays the same. The constants are tuned with `bench drs-day`. Pure.
  */
+import type { VmId } from "@trunkline/model";
 import { pointsLost } from "./points-lost.ts";
+
+export interface Bursts {
+  /** How far the demand of each VM may rise at once, as a share of its vCPUs. */
+  readonly ofVms: ReadonlyMap<VmId, number>;
+  /** Highest demand of all VMs together in the last days. */
+  readonly peakThreads: number;
+}
+
+/** Each ratio is relative to the threads of all hosts that accept VMs. */
+export interface ClusterLoad {
+  readonly cpuRatio: number;
+  readonly peakRatio: number;
+  readonly reserveRatio: number;
+}
 
 /** A burst of a quarter of a host reserves half of its size. Smaller bursts hardly count. */
 const reserveFactor = 8.5;
@@ -13,8 +28,8 @@ const maxReserveRatio = 0.3;
 const notableReserveRatio = 0.005;
 /** The rest is the usual score, so that the high thresholds still even out all loads. */
 const maxRiskShare = 0.8;
-/** Demand plus reserves from which a host is at risk. */
-const riskyRatio = 0.81;
+/** A host is at risk if its demand and reserves exceed the cluster's peak, within these limits. */
+const riskyRatios = { abovePeak: 0.01, min: 0.77, max: 0.85 } as const;
 const riskPoints = 320;
 /** So high that no host is overloaded to keep a reserve on another one. */
 const overloadPoints = 330;
@@ -30,9 +45,10 @@ export const reserveThreadsOf = (burstThreads: number, hostThreads: number): num
 export class BurstRisk {
   readonly #share: number;
   readonly #points: number;
+  readonly #riskyRatio: number;
 
-  /** Both ratios are relative to the threads of all hosts that accept VMs. */
-  constructor(cpuRatio: number, reserveRatio: number) {
+  constructor({ cpuRatio, peakRatio, reserveRatio }: ClusterLoad) {
+    this.#riskyRatio = Math.min(riskyRatios.max, Math.max(riskyRatios.min, peakRatio + riskyRatios.abovePeak));
     this.#share = maxRiskShare * Math.min(1, reserveRatio / notableReserveRatio);
     this.#points = riskPoints * Math.max(minCrowdedFactor, 1 / (1 + crowdedDamping * above(cpuRatio, crowdedRatio)));
   }
@@ -41,7 +57,7 @@ export class BurstRisk {
   lossOf(cpuRatio: number, memoryRatio: number, reserveRatio: number): number {
     const lost = pointsLost(cpuRatio, memoryRatio);
     if (this.#share === 0) return lost;
-    const risk = above(Math.min(1, cpuRatio) + Math.min(maxReserveRatio, reserveRatio), riskyRatio);
+    const risk = above(Math.min(1, cpuRatio) + Math.min(maxReserveRatio, reserveRatio), this.#riskyRatio);
     const ofCpu = this.#points * risk * risk + overloadPoints * above(cpuRatio, 1);
     return lost + this.#share * (Math.max(ofCpu, pointsLost(0, memoryRatio)) - lost);
   }

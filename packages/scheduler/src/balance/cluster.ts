@@ -23,6 +23,7 @@ import { countedRules } from "../rules/counted-rules.ts";
 import type { RuleBook } from "../rules/rule-book.ts";
 import type { CountedRule } from "../rules/rule-counts.ts";
 import { sumOf } from "../sum-of.ts";
+import type { Bursts } from "./burst-risk.ts";
 import { Demand } from "./demand.ts";
 import { slowDisksOf } from "./slow-disks.ts";
 import { linksByHost, trafficOf, uplinksOf, withOwnTraffic } from "./uplinks.ts";
@@ -105,6 +106,7 @@ export interface BalanceCluster {
   readonly cpuRatio: number;
   readonly memoryDemandRatio: number;
   readonly assignedMiB: number;
+  readonly peakThreads: number;
 }
 
 export interface ClusterInput {
@@ -117,8 +119,8 @@ export interface ClusterInput {
    * plan and decides.
    */
   readonly automation?: BalanceAutomation;
-  /** See `LoadHistory.bursts`. Absent: VMs are assumed to be steady. */
-  readonly bursts?: ReadonlyMap<VmId, number>;
+  /** Absent: VMs are assumed to be steady. */
+  readonly bursts?: Bursts;
   /** Mean duration of the disk requests of the VMs on each host. */
   readonly diskWaitsMs?: ReadonlyMap<HostName, number>;
 }
@@ -131,7 +133,7 @@ export function clusterOf(input: ClusterInput): BalanceCluster {
   const hostIndexes = new Map(known.map(({ name }, index) => [name, index]));
   const running = snapshot.vms.filter((vm) => holdsMemory(vm) && hostIndexes.has(vm.host)).sort(byName);
   const { book } = freeMemory;
-  const demand = new Demand(known, running, input.bursts);
+  const demand = new Demand(known, running, input.bursts?.ofVms);
   const demandWeights = demandWeightsOf(
     snapshot.pools ?? [],
     running,
@@ -175,6 +177,7 @@ export function clusterOf(input: ClusterInput): BalanceCluster {
     cpuRatio: totals.threads / Math.max(1, threads),
     memoryDemandRatio: totals.demandMiB / Math.max(1, memoryMiB),
     assignedMiB: totals.assignedMiB,
+    peakThreads: input.bursts?.peakThreads ?? totals.threads,
   };
 }
 

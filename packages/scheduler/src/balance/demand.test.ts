@@ -94,7 +94,7 @@ describe("VMs with large bursts", () => {
     cpuUsedRatio: line.endsWith("h1") ? 0.55 : 0.45,
   }));
   const hosts = [hostWith("h1"), hostWith("h2"), hostWith("h3")];
-  const bursts = new Map(vms.slice(0, 2).map(({ id }) => [id, 0.45]));
+  const bursts = { ofVms: new Map(vms.slice(0, 2).map(({ id }) => [id, 0.45])), peakThreads: 24 };
 
   it("are separated before their host is overloaded, although steady ones stay", () => {
     const [steady, bursty] = [planOf(hosts, vms), planOf(hosts, vms, { bursts })];

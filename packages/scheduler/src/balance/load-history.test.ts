@@ -28,7 +28,7 @@ describe("average loads", () => {
     const history = new LoadHistory(300_000);
     const burstAt = (second: number, ratio: number): number => {
       history.add(reading(second, ratio));
-      return history.bursts().get(vmNumber(1)) ?? 0;
+      return history.bursts().ofVms.get(vmNumber(1)) ?? 0;
     };
     expect(burstAt(0, 0.1)).toBe(0);
     burstAt(60, 0.5);
@@ -44,7 +44,14 @@ describe("average loads", () => {
     });
     history.add(withQuietVm(reading(0, 0.1)));
     history.add(withQuietVm(reading(60, 0.5)));
-    expect(history.bursts().get(vmNumber(2))).toBeCloseTo(0.26);
+    expect(history.bursts().ofVms.get(vmNumber(2))).toBeCloseTo(0.26);
+  });
+
+  it("remember the peak of the cluster during the night", () => {
+    const history = new LoadHistory(300_000);
+    history.add(reading(0, 1));
+    history.add(reading(43_200, 0));
+    expect(history.bursts().peakThreads).toBeCloseTo(3.5, 1);
   });
 
   it("are weighted by time, not by the number of readings", () => {

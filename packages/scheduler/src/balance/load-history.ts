@@ -6,6 +6,7 @@
 import { cpuDemandRatio } from "@trunkline/model";
 import type { HostName, HostObservation, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { sumOf } from "../sum-of.ts";
+import type { Bursts } from "./burst-risk.ts";
 
 interface Mean {
   readonly sinceMs: number;
@@ -20,6 +21,7 @@ export class LoadHistory {
   #takenMs = Number.NEGATIVE_INFINITY;
   #cpuRatios: ReadonlyMap<VmId, Mean> = new Map();
   #ownThreads: ReadonlyMap<HostName, Mean> = new Map();
+  #peakThreads = 0;
 
   /**
    * @param windowMs age at which a reading counts a third of a new one.
@@ -61,6 +63,8 @@ export class LoadHistory {
     });
     this.#cpuRatios = new Map(vms);
     this.#ownThreads = new Map(own);
+    const threads = sumOf(snapshot.vms, ({ id, vcpus }) => vcpus * (this.#cpuRatios.get(id)?.value ?? 0));
+    this.#peakThreads = threads + Math.max(0, this.#peakThreads - threads) * (1 - weightIn(peakMemoryMs));
     this.#takenMs = nowMs;
   }
 
@@ -81,17 +85,13 @@ export class LoadHistory {
     return { ...snapshot, vms, hosts };
   }
 
-  /**
-   * How far the demand of each VM may rise at once, as a share of its vCPUs. One VM has too few bursts to show its
-   * largest, so it counts at least with those that are usual in the cluster.
-   */
-  bursts(): ReadonlyMap<VmId, number> {
+  /** One VM has too few bursts to show its largest, so it counts at least with those that are usual in the cluster. */
+  bursts(): Bursts {
     const means = this.#cpuRatios;
     const usual = (usualBurstFactor * sumOf([...means.values()], ({ burst }) => burst)) / means.size;
-    const bursts = new Map<VmId, number>();
-    for (const [id, { value, burst }] of means)
-      bursts.set(id, Math.max(0, Math.min(Math.max(burst, usual), 1 - value)));
-    return bursts;
+    const ofVms = new Map<VmId, number>();
+    for (const [id, { value, burst }] of means) ofVms.set(id, Math.max(0, Math.min(Math.max(burst, usual), 1 - value)));
+    return { ofVms, peakThreads: this.#peakThreads };
   }
 
   young({ vms }: Snapshot, forMs: number): ReadonlyMap<VmId, string> {
@@ -109,6 +109,7 @@ export class LoadHistory {
 const urgentWindow = 0.2;
 const balanceWindow = 1.8;
 const burstMemoryMs = 2 * 86_400_000;
+const peakMemoryMs = 4 * 86_400_000;
 const usualBurstFactor = 1.3;
 const notableWait = 0.005;
 

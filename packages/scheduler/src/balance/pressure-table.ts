@@ -80,7 +80,11 @@ export class PressureTable implements ScoreTable {
     this.#usedThreads = first.threads.slice();
     this.#bursts = first.burstThreads.slice();
     const openThreads = Math.max(1, sumOf(hosts.threads.filter((_, host) => hosts.isClosed[host] === 0)));
-    this.#risk = new BurstRisk(sumOf(first.threads) / openThreads, sumOf(first.burstThreads) / openThreads);
+    this.#risk = new BurstRisk({
+      cpuRatio: sumOf(first.threads) / openThreads,
+      peakRatio: cluster.peakThreads / openThreads,
+      reserveRatio: sumOf(first.burstThreads) / openThreads,
+    });
     this.#usedMemory = first.demandMiB.slice();
     this.#assignedMemory = first.assignedMiB.slice();
     this.#capacityLeft = first.capacityLeftMiB.slice();
