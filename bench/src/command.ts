@@ -15,8 +15,8 @@ export async function runCommand(command: readonly string[], signal: AbortSignal
       signal,
       timeout: limits.commandMs,
       maxBuffer: limits.commandOutputBytes,
-      // Error messages are parsed and must be in English.
-      env: { ...process.env, LC_ALL: "C" },
+      // Error messages are parsed and must be in English. No command needs extra certificates, which Node reads at its start.
+      env: { ...process.env, LC_ALL: "C", NODE_EXTRA_CA_CERTS: undefined },
     };
     execFile(program, args, options, (error, out, err) => {
       if (error === null) resolve(out);
