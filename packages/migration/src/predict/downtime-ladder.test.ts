@@ -25,8 +25,8 @@ describe("a ladder of downtimes", () => {
       [0, 1],
       [100, 2],
       [200, 3],
-      [300, 4],
-      [400, 5],
+      [280, 4],
+      [360, 5],
     ] as const)
       ladder.look(atMs, round, 500);
     expect(ladder.limitMs).toBe(75);
