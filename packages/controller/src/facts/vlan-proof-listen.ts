@@ -61,7 +61,22 @@ async function hearAt(
   { direction, filter, seconds }: Omit<Listening, "devices">,
   signal: AbortSignal,
 ): Promise<Known<HeardFrame | undefined>> {
-  const listen = ["tcpdump", "-p", "-n", "-e", "-l", "-c", "1", "-Q", direction, "-i", device, ...filter];
+  // Without immediate mode, the kernel holds frames back for up to 0.1 s.
+  const listen = [
+    "tcpdump",
+    "--immediate-mode",
+    "-p",
+    "-n",
+    "-e",
+    "-l",
+    "-c",
+    "1",
+    "-Q",
+    direction,
+    "-i",
+    device,
+    ...filter,
+  ];
   const timeoutMs = seconds * 1000 + sharedLimits.shellMs;
   try {
     const { status, stdout, stderr } = await shell.run(inSystemPath(interruptedAfter(seconds, listen)), {
