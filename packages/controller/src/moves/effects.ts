@@ -21,6 +21,7 @@ export class EffectRunner {
   readonly #target: Hypervisor;
   readonly #before: DefinitionBefore | undefined;
   #transfer: Transfer | undefined;
+  #verifying: Promise<VerificationResult | undefined> | undefined;
   verified: VerificationResult | undefined;
   readonly volumes = new Map<string, "made" | "refused">();
   definition: readonly CheckResult[] = [];
@@ -76,6 +77,8 @@ export class EffectRunner {
       case "finish":
         return await this.#call("finish", { kind: "finished" }, async () => await this.#openedTransfer.finish(signal));
       case "confirm":
+        // The guest runs on the target. libvirt needs a fifth of a second to end the source's QEMU.
+        this.#verifying ??= this.#verify(signal);
         return await this.#call(
           "confirm",
           { kind: "confirmed" },
@@ -117,7 +120,7 @@ export class EffectRunner {
         });
       case "verify":
         [this.verified, this.definition] = await Promise.all([
-          this.#verify(signal),
+          this.#verifying ?? this.#verify(signal),
           carryDefinition(this.#journal, this.#target, this.#request, this.#before, signal),
         ]);
         return { kind: "verified", ...(await this.#domainStates(signal)) };

@@ -50,6 +50,24 @@ describe("a migration", () => {
     ]);
   });
 
+  it("is verified once, and already while the source is cleaned up", async () => {
+    const { world, journal, request, states } = scriptedWorld();
+    const phases: (string | undefined)[] = [];
+    const verification = Promise.resolve({
+      watchClosely: () => undefined,
+      guestResumed: () => undefined,
+      stop: async () => undefined,
+      result: async () => {
+        phases.push(states.at(-1)?.phase);
+        return { client: undefined, switchLearnedMs: undefined, reached: true, evidence: [] };
+      },
+    });
+    const cancel = new AbortController().signal;
+    const options = { world, journal, request, verification, handover: undefined, observer: silent, cancel };
+    expect((await runStateMachine(options)).verified?.reached).toBe(true);
+    expect(phases).toEqual(["switching"]);
+  });
+
   it.each(["begin", "prepare", "perform"])(
     "leaves the VM on the source if %s fails, and reports the error of the host",
     async (call) => {

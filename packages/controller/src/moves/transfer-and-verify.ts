@@ -1,11 +1,12 @@
 import type { CheckResult, MoveReport, MoveRequest, TransferFigures } from "@trunkline/model";
 import { lostSnapshots } from "@trunkline/migration";
 import type { MoveState } from "@trunkline/migration";
-import type { FrameHandover, Journal, World } from "@trunkline/ports";
+import type { FrameHandover, HandoverFigures, Journal, World } from "@trunkline/ports";
 import type { JudgedMove } from "./judged-move.ts";
 import { reportOf } from "./report.ts";
 import { startMeter } from "./verify/link-meter.ts";
 import { startVerification } from "./verify/verification.ts";
+import type { Verification } from "./verify/verification.ts";
 import { runStateMachine } from "./run-state-machine.ts";
 import type { MoveObserver } from "./move-observer.ts";
 import { restoreCarried } from "./carried-descriptions.ts";
@@ -41,14 +42,18 @@ export async function transferAndVerify(
   const handover = typeof opened === "string" ? undefined : opened;
   const metered = startMeter(world, judged.network.links, world.clock.deadline(moveLimits.meterMs));
   const ready = Promise.all([metered, addQueues(world, request, observer)]);
+  let removal: Promise<HandoverFigures> | undefined;
+  const removeHandover = async (): Promise<HandoverFigures | undefined> => await (removal ??= handover?.remove());
   // A guest that does not run answers no client.
   const verification = isIdle
     ? undefined
-    : Promise.all([startVerification(world, judged, never), ready] as const).then(([started]) => started);
+    : Promise.all([startVerification(world, judged, never), ready] as const).then(([started]) =>
+        followedBy(started, removeHandover),
+      );
   try {
     const run = await runStateMachine({ world, journal, request, verification, before, handover, observer, cancel });
     const [handedOver, figures, links, arrived, disks, descriptions] = await Promise.all([
-      typeof opened === "string" ? opened : opened?.remove(),
+      typeof opened === "string" ? opened : removeHandover(),
       run.figures ?? figuresFromTarget(world, request, run.state),
       metered.then(async (meter) => await meter(world.clock.deadline(moveLimits.meterMs))),
       run.copy === undefined ? {} : arrivedWith(world, request, run.state),
@@ -73,9 +78,19 @@ export async function transferAndVerify(
     return report;
   } finally {
     const started = await verification?.catch(() => undefined);
-    await Promise.all([started?.stop(), handover?.remove(), world.removeQueues(request.source, request.id)]);
+    await Promise.all([started?.stop(), removeHandover(), world.removeQueues(request.source, request.id)]);
   }
 }
+
+/** Starts `next` as soon as the result is known, without waiting for it. */
+const followedBy = (verification: Verification, next: () => Promise<unknown>): Verification => ({
+  ...verification,
+  result: async (signal) => {
+    const result = await verification.result(signal);
+    next().catch(() => undefined);
+    return result;
+  },
+});
 
 async function addQueues(world: World, { source, id }: MoveRequest, observer: MoveObserver): Promise<void> {
   const { ports, problems } = await world.addQueues(source, id, world.clock.deadline(limits.queuesMs));
