@@ -10,7 +10,6 @@ import type {
   Inventory,
   LinkTraffic,
   MoveRequest,
-  Snapshot,
   StreamSecurity,
   VmSummary,
 } from "@trunkline/model";
@@ -77,13 +76,15 @@ export async function judgeMove(
   const accepted = (found: readonly CheckResult[]): readonly CheckResult[] =>
     acceptBlocks(found, asked.accept, asked.asked.by);
   const isRefused = accepted(checkMove(facts, [])).some(({ severity }) => severity === "block");
+  const cpuRatio = context.snapshot.vms.find(({ id }) => id === vm.id)?.cpuUsedRatio ?? null;
   const guest = {
     facts,
     rateBps,
     dirtyRate: context.dirtyRate,
     firstLook: isRefused ? undefined : firstLook,
-    mayGoAhead:
-      context.begins === true && isWatched && mayHaveLowDirtyRate(context.snapshot, vm) && facts.driver === "client",
+    // Guests with idle CPUs write little memory. Guests without a CPU reading may be idle.
+    mayGoAhead: context.begins === true && isWatched && (cpuRatio ?? 0) <= lowCpuRatio && facts.driver === "client",
+    isQuiet: cpuRatio !== null && cpuRatio <= lowCpuRatio,
   };
   const [{ plan, predicted, predictWith, check, refined: expected }, counted] = await Promise.all([
     planTransfer(world, journal, request, guest, signal),
@@ -156,12 +157,6 @@ function withControllerVm({ ownMachine, inventory }: World, facts: MoveFacts): M
 }
 
 const noWrites: DirtySample = { overMs: 1_000, bytes: 0 };
-
-/** Guests with idle CPUs write little memory. Guests without a CPU reading may be idle. */
-function mayHaveLowDirtyRate({ vms }: Snapshot, { id }: VmSummary): boolean {
-  const used = vms.find((vm) => vm.id === id)?.cpuUsedRatio ?? null;
-  return used === null || used <= lowCpuRatio;
-}
 
 const lowCpuRatio = 0.5;
 

@@ -24,6 +24,8 @@ const limits = {
   historyRows: 100,
   historyMoves: 5,
   paceMoves: 20,
+  /** From this predicted duration on, the measurements of the dirty rate add less than a fifth. */
+  knownCopyMs: 45_000,
 } as const;
 
 export interface PlannedTransfer extends TransferChoice {
@@ -41,6 +43,7 @@ export async function planTransfer(
     dirtyRate,
     firstLook,
     mayGoAhead,
+    isQuiet,
   }: {
     readonly facts: MoveFacts;
     readonly rateBps: number | undefined;
@@ -49,6 +52,8 @@ export async function planTransfer(
     readonly firstLook: Promise<readonly DirtySample[]> | undefined;
     /** True if the guest seems to write little, so that the move need not wait for the measurement. */
     readonly mayGoAhead: boolean;
+    /** True if the guest is known to use little CPU time. */
+    readonly isQuiet: boolean;
   },
   signal: AbortSignal,
 ): Promise<PlannedTransfer> {
@@ -87,7 +92,8 @@ export async function planTransfer(
   };
   if (mayGoAhead && firstLook !== undefined) {
     const ahead = choose([]);
-    if (goesAhead(ahead)) return { ...ahead, refined: firstLook.then((first) => adviceOf(choose(first))) };
+    const isKnown = isQuiet && input.history.length > 0;
+    if (goesAhead(ahead, isKnown)) return { ...ahead, refined: firstLook.then((first) => adviceOf(choose(first))) };
   }
   const first = (await firstLook) ?? dirtyRate.samplesOf(request.vm);
   const dirtied = firstLook === undefined ? first : await dirtyRateOf(first, input, request, facts, dirtyRate, signal);
@@ -109,12 +115,15 @@ function copiedDisksOf(disks: readonly DiskCopy[], boundBps: number | undefined)
   return { disks: { ...size, boundBps } };
 }
 
-/** For a short copy one dirty-rate measurement is enough. Auto-converge covers guests that write more than expected. */
-const goesAhead = ({ plan, predicted }: TransferChoice): boolean =>
+/**
+ * For a short copy one dirty-rate measurement is enough. Auto-converge covers guests that write more than expected.
+ * @param isKnown the guest is quiet, and earlier migrations have shown how much it writes.
+ */
+const goesAhead = ({ plan, predicted }: TransferChoice, isKnown: boolean): boolean =>
   plan.mode === "precopy" &&
   plan.autoConverge !== undefined &&
   predicted.verdict === "converges" &&
-  longLookMs(predicted.totalMs) === undefined;
+  (longLookMs(predicted.totalMs) === undefined || (isKnown && predicted.totalMs < limits.knownCopyMs));
 
 /** Turns a block into a warning: the running move throttles the guest if necessary and is cancelled if it cannot converge. */
 const adviceOf = ({ predicted, check }: TransferChoice): Pick<TransferChoice, "predicted" | "check"> => ({

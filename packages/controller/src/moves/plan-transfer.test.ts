@@ -1,0 +1,54 @@
+/** When a move waits for the measurement of its dirty rate. The real service runs in virtual time. */
+import { expect, it } from "vitest";
+import { hostName } from "@trunkline/model";
+import { silentLog } from "@trunkline/ports";
+import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
+import { openStore } from "@trunkline/store";
+import { Service } from "../index.ts";
+import { plainHosts } from "../plain-hosts.fixture.ts";
+import { defaultMoveOptions } from "./planned-verdict.ts";
+
+const never = new AbortController().signal;
+const names = ["h1", "h2"];
+
+/** @returns the seconds from the request to the start, for a move to h2 and one back. 1 GiB takes about 9 s. */
+async function waitsOf(memoryMiB: number, cpuRatio: number): Promise<readonly number[]> {
+  const clock = new VirtualClock();
+  const vms = [
+    { name: "web", host: "h1", memoryMiB, dirtyRateBps: 1e6, workingSetMiB: 1, vcpus: 1, cpuDemand: cpuRatio },
+  ];
+  const cluster = new SimulatedCluster({ hosts: plainHosts(names), ...oneSwitch(names, 1e9), vms, seed: 1, clock });
+  const store = await openStore({ path: ":memory:", clock });
+  const { world } = cluster.connect("controller");
+  const service = new Service({ world, store, as: "service", observeIntervalMs: 2_000, maxMoves: 1, log: silentLog });
+  const waits: number[] = [];
+  const play = async (): Promise<void> => {
+    await service.start();
+    for (const target of names.toReversed()) {
+      await clock.sleep(120_000, never);
+      const spec = { ...defaultMoveOptions, vm: "web", target: hostName(target) };
+      const { request } = await service.moves.request(spec, "ann");
+      const askedMs = clock.nowMs();
+      for (let look = 0; look < 200 && (await service.moves.find(request.id)).state.phase === "queued"; look += 1)
+        await clock.sleep(100, never);
+      waits.push(Math.floor((clock.nowMs() - askedMs) / 1_000));
+    }
+    await service.stop(AbortSignal.abort());
+  };
+  await clock.run(play());
+  await store.close();
+  return waits;
+}
+
+it("a quiet guest does not wait for a measurement, once a move has shown how much it writes", async () => {
+  const [first, second] = await waitsOf(1_024, 0.1);
+  expect(first).toBeGreaterThan(2);
+  expect(second).toBe(0);
+});
+
+it.each([
+  ["a busy guest", 1_024, 0.9],
+  ["a long move", 6_144, 0.1],
+])("%s always waits for the measurement", async (_, memoryMiB, cpuRatio) => {
+  expect(Math.min(...(await waitsOf(memoryMiB, cpuRatio)))).toBeGreaterThan(2);
+});
