@@ -14,6 +14,7 @@ import type { Lab } from "@trunkline/lab";
 import { TrunklineError, hostName } from "@trunkline/model";
 import type { MoveId } from "@trunkline/model";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { userName } from "./access/user-name.ts";
 import { RunningCommand } from "./testing/command.fixture.ts";
 import { expectRunsOnceOn, hasSentAll, setTrap, stateOn, until } from "./testing/faults.fixture.ts";
 import {
@@ -92,7 +93,7 @@ describe.skipIf(!isRoot)("the service", () => {
         priority: draw(21) - 10,
       }));
       const ids = await Promise.all(
-        specs.map(async ({ vm, target, priority }) => await service.request(vm, target, { priority })),
+        specs.map(async ({ vm, target, priority }) => await service.request(vm, target, { priority, queue: true })),
       );
       for (let count = 0; count < cancelCount; count += 1) await cancelled(ids[draw(ids.length)]);
       const reasons = await reasonsUntilOver();
@@ -207,7 +208,7 @@ describe.skipIf(!isRoot)("the service", () => {
     const moved = await new RunningCommand(["migrate", "vm5", "--to", target, ...place]).ended;
     expect(moved).toMatchObject({ exitCode: 0, json: { outcome: "completed", runsOn: target } });
     const { moveId } = moved.json as { moveId: MoveId };
-    expect(await service.move(moveId)).toMatchObject({ request: { asked: { by: "local", outlivesProcess: true } } });
+    expect(await service.move(moveId)).toMatchObject({ request: { asked: { by: userName(), outlivesProcess: true } } });
   });
 
   test("does not start with the state folder of a running command", async () => {
@@ -325,7 +326,9 @@ describe.skipIf(!isRoot)("the service", () => {
       await expect(remove(first.name)).rejects.toMatchObject({ code: "host.declared" });
       await remove(second.name);
       expect(await names()).toEqual([first.name]);
-      expect(adding.events).toContainEqual({ kind: "host", host: second.name, change: "removed" });
+      expect(adding.events).toContainEqual(
+        expect.objectContaining({ kind: "host", host: second.name, change: "removed" }),
+      );
     } finally {
       await adding.stopped();
     }
@@ -384,8 +387,9 @@ describe.skipIf(!isRoot)("the service", () => {
     await until(async () => (await evacuationOf(host))?.state !== "running");
     const stuck = await evacuationOf(host);
     expect(stuck?.state).toBe("stuck");
-    const why = stuck?.vms.find((vm) => vm.name === "bound")?.why;
-    expect(why).toMatch(new RegExp(`${cd}.* \\(fix: .+\\)`));
+    const bound = stuck?.vms.find((vm) => vm.name === "bound");
+    expect(bound?.why).toContain(cd);
+    expect(bound?.options?.map(({ kind }) => kind)).toContain("fix");
     await maintain("exit", host);
   });
 
