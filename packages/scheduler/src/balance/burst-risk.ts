@@ -37,6 +37,8 @@ const overloadPoints = 330;
 const crowdedRatio = 0.82;
 const crowdedDamping = 100;
 const minCrowdedFactor = 0.2;
+/** Between these loads of the cluster, the usual score takes over, because no host has room for a reserve. */
+const fullRatios = { from: 0.91, to: 0.95 } as const;
 
 /** @param burstThreads how far the VM's demand may rise at once. */
 export const reserveThreadsOf = (burstThreads: number, hostThreads: number): number =>
@@ -49,7 +51,8 @@ export class BurstRisk {
 
   constructor({ cpuRatio, peakRatio, reserveRatio }: ClusterLoad) {
     this.#riskyRatio = Math.min(riskyRatios.max, Math.max(riskyRatios.min, peakRatio + riskyRatios.abovePeak));
-    this.#share = maxRiskShare * Math.min(1, reserveRatio / notableReserveRatio);
+    const room = Math.min(1, above(fullRatios.to, cpuRatio) / (fullRatios.to - fullRatios.from));
+    this.#share = maxRiskShare * room * Math.min(1, reserveRatio / notableReserveRatio);
     this.#points = riskPoints * Math.max(minCrowdedFactor, 1 / (1 + crowdedDamping * above(cpuRatio, crowdedRatio)));
   }
 

@@ -105,6 +105,14 @@ describe("VMs with large bursts", () => {
     expect(bursty.score.before).toBe(steady.score.before);
   });
 
+  it("get no reserve in a full cluster", () => {
+    const full = vms.map((one) => ({ ...one, cpuUsedRatio: one.host === "h1" ? 0.75 : 0.55 }));
+    const gainsOf = (more: Partial<BalanceInput>): readonly unknown[] =>
+      planOf(hosts.slice(0, 2), full, { threshold: 5, ...more }).moves.map(({ name, gain }) => [name, gain]);
+    expect(gainsOf({})).not.toEqual([]);
+    expect(gainsOf({ bursts })).toEqual(gainsOf({}));
+  });
+
   it("do not get their reserve by overloading another host", () => {
     const full = [...vms.slice(0, 2), { ...vm("vm3 h2 1024"), vcpus: 16, cpuUsedRatio: 1 }];
     const small = { ...vm("vm4 h1 1024"), vcpus: 2, cpuUsedRatio: 1 };

@@ -24,14 +24,14 @@ describe("average loads", () => {
     expect(ratioOf(history, reading(2_400, 1))).toBeGreaterThan(0.98);
   });
 
-  it("remember a burst for days", () => {
+  it("count a burst after the first hour, and remember it for days", () => {
     const history = new LoadHistory(300_000);
     const burstAt = (second: number, ratio: number): number => {
       history.add(reading(second, ratio));
       return history.bursts().ofVms.get(vmNumber(1)) ?? 0;
     };
     expect(burstAt(0, 0.1)).toBe(0);
-    burstAt(60, 0.5);
+    expect(burstAt(60, 0.5)).toBe(0);
     expect(burstAt(3_600, 0.1)).toBeGreaterThan(0.4);
     expect(burstAt(14 * 86_400, 0.1)).toBeCloseTo(0, 2);
   });
@@ -43,7 +43,7 @@ describe("average loads", () => {
       vms: snapshot.vms.flatMap((vm) => [vm, { ...vm, id: vmNumber(2), cpuUsedRatio: 0.1 }]),
     });
     history.add(withQuietVm(reading(0, 0.1)));
-    history.add(withQuietVm(reading(60, 0.5)));
+    history.add(withQuietVm(reading(3_600, 0.5)));
     expect(history.bursts().ofVms.get(vmNumber(2))).toBeCloseTo(0.26);
   });
 

@@ -90,7 +90,9 @@ export class LoadHistory {
     const means = this.#cpuRatios;
     const usual = (usualBurstFactor * sumOf([...means.values()], ({ burst }) => burst)) / means.size;
     const ofVms = new Map<VmId, number>();
-    for (const [id, { value, burst }] of means) ofVms.set(id, Math.max(0, Math.min(Math.max(burst, usual), 1 - value)));
+    for (const [id, { sinceMs, value, burst }] of means)
+      if (this.#takenMs - sinceMs >= burstLearningMs)
+        ofVms.set(id, Math.max(0, Math.min(Math.max(burst, usual), 1 - value)));
     return { ofVms, peakThreads: this.#peakThreads };
   }
 
@@ -109,6 +111,8 @@ export class LoadHistory {
 const urgentWindow = 0.2;
 const balanceWindow = 1.8;
 const burstMemoryMs = 2 * 86_400_000;
+/** Until then, a lasting rise cannot be told from a burst. */
+const burstLearningMs = 3_600_000;
 const peakMemoryMs = 4 * 86_400_000;
 const usualBurstFactor = 1.3;
 const notableWait = 0.005;
