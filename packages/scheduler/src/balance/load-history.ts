@@ -85,7 +85,7 @@ export class LoadHistory {
     return { ...snapshot, vms, hosts };
   }
 
-  /** One VM has too few bursts to show its largest, so it counts at least with those that are usual in the cluster. */
+  /** Each VM counts with at least the usual burst of the cluster, because its own history contains only a few bursts. */
   bursts(): Bursts {
     const means = this.#cpuRatios;
     const usual = (usualBurstFactor * sumOf([...means.values()], ({ burst }) => burst)) / means.size;
