@@ -8,7 +8,7 @@ import { factLimits } from "./limits.ts";
 const limits = {
   /** Time for the VM's own answer, shortest time for the listeners to start, and maximum number of announcements. */
   vlanPatienceMs: 700,
-  vlanReadyMs: 70,
+  vlanReadyMs: 25,
   vlanCalls: 40,
 } as const;
 

@@ -44,11 +44,13 @@ export async function transferAndVerify(
   const ready = Promise.all([metered, addQueues(world, request, observer)]);
   let removal: Promise<HandoverFigures> | undefined;
   const removeHandover = async (): Promise<HandoverFigures | undefined> => await (removal ??= handover?.remove());
+  let arrival: Promise<Arrival> | undefined;
+  const readArrival = async (): Promise<Arrival> => await (arrival ??= arrivedWith(world, request));
   // A guest that does not run answers no client.
   const verification = isIdle
     ? undefined
     : Promise.all([startVerification(world, judged, never), ready] as const).then(([started]) =>
-        followedBy(started, removeHandover),
+        followedBy(started, async () => await Promise.all([removeHandover(), readArrival()])),
       );
   try {
     const run = await runStateMachine({ world, journal, request, verification, before, handover, observer, cancel });
@@ -56,7 +58,7 @@ export async function transferAndVerify(
       typeof opened === "string" ? opened : removeHandover(),
       run.figures ?? figuresFromTarget(world, request, run.state),
       metered.then(async (meter) => await meter(world.clock.deadline(moveLimits.meterMs))),
-      run.copy === undefined ? {} : arrivedWith(world, request, run.state),
+      run.copy === undefined || run.state.phase !== "completed" ? {} : readArrival(),
       tidyDisks(world, request, run, observer.fileLeft),
       restoreOnSource(world, journal, request, run.state, before),
     ]);
@@ -159,12 +161,11 @@ async function figuresFromTarget(
     .catch(() => undefined);
 }
 
-async function arrivedWith(
-  world: World,
-  { vm, target }: MoveRequest,
-  state: MoveState,
-): Promise<{ readonly memoryInUseBytes?: number }> {
-  if (state.phase !== "completed") return {};
+interface Arrival {
+  readonly memoryInUseBytes?: number;
+}
+
+async function arrivedWith(world: World, { vm, target }: MoveRequest): Promise<Arrival> {
   try {
     const described = await world.hypervisor(target).describeVm(vm, world.clock.deadline(sharedLimits.questionMs));
     return described?.memoryInUseBytes === undefined ? {} : { memoryInUseBytes: described.memoryInUseBytes };
