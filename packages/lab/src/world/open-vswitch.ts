@@ -20,6 +20,11 @@ export const BRIDGE = "br0";
 const SCHEMA = "/usr/share/openvswitch/vswitch.ovsschema";
 /** The priority of ovs-ctl(8). A userspace switch loses frames if it waits for the CPU. */
 const PRIORITY = ["nice", "-n", "-10"];
+/**
+ * Frames that match a cached flow update the MAC table up to 0.5 s late, and the ARP table of tunnels not at all. By
+ * default a flow stays cached for 10 s (`max-idle` in ovs-vswitchd.conf.db(5)), but lab VMs return sooner.
+ */
+const SHORT_FLOW_CACHE = ["--", "set", "Open_vSwitch", ".", "other_config:max-idle=1000"];
 
 /** Tests whether the kernel can create a datapath. This loads the module if it is installed. */
 export async function probeDatapath(node: NodePlan, signal: AbortSignal | undefined): Promise<"system" | "netdev"> {
@@ -65,7 +70,7 @@ export async function ensureSwitch(context: LabContext, bridge: BridgePlan, data
   const underlays = bridge.underlays.flatMap(({ bridge: name }) =>
     `-- --may-exist add-br ${name} -- set bridge ${name} datapath_type=${datapath}`.split(" "),
   );
-  await run(vsctl(bridge, [...setUp, ...underlays]), { signal: context.signal });
+  await run(vsctl(bridge, [...setUp, ...underlays, ...SHORT_FLOW_CACHE]), { signal: context.signal });
 }
 
 /** Links the control socket to the name that ovs-appctl(8) expects, for use on hosts with their own system. */
