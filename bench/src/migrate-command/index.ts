@@ -27,7 +27,7 @@ interface Timed {
 
 export async function run(options: BenchOptions): Promise<BenchResult> {
   const { quick, args, log, signal } = options;
-  const pairCount = numberOf(args, "pairs") ?? (quick ? 2 : 10);
+  const pairCount = numberOf(args, "pairs") ?? (quick ? 2 : defaultPairs);
   return await withLab(options, async (lab) => {
     const stateFolder = join(lab.plan.folder, "bench-command");
     mkdirSync(stateFolder, { recursive: true });
@@ -80,4 +80,6 @@ export async function run(options: BenchOptions): Promise<BenchResult> {
 
 const vm = "vm1";
 
+/** Single pairs differ by a fifth. The median of ten still varies by 0.05. */
+const defaultPairs = 30;
 const ratioLimit = 1.2;
