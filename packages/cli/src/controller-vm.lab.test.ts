@@ -86,9 +86,11 @@ describe.runIf(process.getuid?.() === 0)("a controller in a VM evacuates its own
       expect(await trunkline("host", "remove", "h2")).toMatchObject({ exitCode: 0 });
       await add("h2", "--peer-uri", uriOf("h2"));
       const { state, vms } = await evacuate("h1");
-      expect({ state, vms }).toMatchObject({ state: "done", vms: [{ name: "control", state: "moved", target: "h2" }] });
+      // The list keeps web from the first evacuation, so that web returns after the maintenance.
+      const moved = ["web", "control"].map((vm) => ({ name: vm, state: "moved", target: "h2" }));
+      expect({ state, vms }).toMatchObject({ state: "done", vms: moved });
       await expectRunsOnceOn(lab, "h2", "control");
-      const { json } = await trunkline("move", "show", vms[0]?.move ?? "");
+      const { json } = await trunkline("move", "show", vms.at(-1)?.move ?? "");
       expect(json).toMatchObject({
         request: { driver: "peer-to-peer" },
         report: { outcome: "completed", source: "h1", runsOn: "h2" },
