@@ -32,15 +32,13 @@ export async function openTransfer(
   signal: AbortSignal,
   connections?: SshConnections,
 ): Promise<Transfer> {
-  const sourceConnection = await dial(source, signal, connections);
+  const dialling = [dial(source, signal, connections), dial(target, signal, connections)] as const;
+  const dialled = await Promise.allSettled(dialling);
   try {
-    return new LibvirtTransfer(
-      { host: source, connection: sourceConnection },
-      { host: target, connection: await dial(target, signal, connections) },
-      options,
-    );
+    const [from, to] = await Promise.all(dialling);
+    return new LibvirtTransfer({ host: source, connection: from }, { host: target, connection: to }, options);
   } catch (error) {
-    await sourceConnection.close();
+    for (const side of dialled) if (side.status === "fulfilled") await side.value.close();
     throw error;
   }
 }
