@@ -1,9 +1,11 @@
 /**
  * Plans a cluster in a separate process, to measure CPU time and memory. Started by `index.ts`. The first run includes
- * compilation by V8, the second run represents a controller that has been running for a while.
+ * compilation by V8, which still goes on in the second one. The median of the later runs represents a controller that has
+ * been running for a while.
  */
 import { SeededRandom } from "@trunkline/simulator";
 import { serveOneTask } from "../child-task.ts";
+import { quantile } from "../paired.ts";
 import { settledPlan } from "../settled-plan.ts";
 import { syntheticSnapshot } from "./synthetic-snapshot.ts";
 import type { Size } from "./synthetic-snapshot.ts";
@@ -42,13 +44,21 @@ function pass({ maxMoves, ...size }: Order): PassResult {
     const { user, system } = process.cpuUsage(before);
     return { ...settled, cpuS: (user + system) / 1_000_000, wallS: (performance.now() - began) / 1_000 };
   };
-  const { cpuS: firstCpuS } = timed();
-  const { plan, rounds, cpuS, wallS } = timed();
+  const { plan, rounds, cpuS: firstCpuS } = timed();
+  const later = Array.from({ length: laterRuns }, () => {
+    const { cpuS, wallS } = timed();
+    return { cpuS, wallS };
+  });
+  const medianOf = (figure: "cpuS" | "wallS"): number =>
+    quantile(
+      later.map((run) => run[figure]),
+      0.5,
+    );
   const breaches = (when: "before" | "after"): number =>
     plan.rules.reduce((sum, rule) => sum + (rule.level === "must" ? rule.breaches[when] : 0), 0);
   return {
-    cpuS,
-    wallS,
+    cpuS: medianOf("cpuS"),
+    wallS: medianOf("wallS"),
     firstCpuS,
     memoryMiB: process.resourceUsage().maxRSS / 1_024,
     moves: plan.moves.length,
@@ -62,3 +72,4 @@ function pass({ maxMoves, ...size }: Order): PassResult {
 }
 
 const seed = 1;
+const laterRuns = 3;
