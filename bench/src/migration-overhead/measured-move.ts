@@ -1,5 +1,3 @@
-import { rmSync } from "node:fs";
-import { join } from "node:path";
 import type { realWorld } from "@trunkline/adapters";
 import type { Lab } from "@trunkline/lab";
 import { systemClock } from "@trunkline/adapters";
@@ -120,34 +118,6 @@ export class MoveWatch {
     };
   }
 
-  /**
-   * Pauses and resumes the guest without migration, so that no switch has to learn its new port. The same QEMU process
-   * still has its translated code. A new process, restored from a file, has none, like after a migration.
-   * @returns time from the resume event to the first echo
-   */
-  async answersInPlaceMs(process: "same" | "new", signal: AbortSignal): Promise<number> {
-    const { source } = await this.sourceAndTarget();
-    const uri = this.#world.inventory.hosts.find(({ name }) => name === source)?.uri ?? "";
-    const virsh = async (...words: string[]): Promise<void> =>
-      void (await runCommand(["virsh", "-c", uri, ...words], signal));
-    const file = join(this.#lab.plan.folder, `${this.#vm}.saved`);
-    await systemClock.sleep(settleMs, signal);
-    if (process === "same") await virsh("suspend", this.#vm);
-    else {
-      await virsh("save", this.#vm, file);
-      await virsh("restore", file, "--paused");
-      rmSync(file);
-    }
-    await systemClock.sleep(resendMs, signal);
-    this.#switchOver.take();
-    await virsh("resume", this.#vm);
-    await this.#session.nextEcho(limits.echoMs);
-    await systemClock.sleep(settleMs, signal);
-    const { unpausedAtMs = Number.NaN } = this.#switchOver.take();
-    const echo = silenceAround(this.#capture.packets, unpausedAtMs, unpausedAtMs);
-    return (echo?.firstEchoAtMs ?? Number.NaN) - unpausedAtMs;
-  }
-
   async close(): Promise<{ readonly sessionSurvived: boolean; readonly bytesLost: number }> {
     const { sessionSurvived, bytesSent, bytesEchoed, bytesWrong } = await this.#session.stop();
     await Promise.all([this.#capture.stop(), this.#switchOver.close()]);
@@ -169,10 +139,5 @@ export class MoveWatch {
   }
 }
 
-/**
- * After an interruption of some seconds, the client retransmits within this time (RFC 6298: the timeout starts at 200
- * ms in Linux and doubles).
- */
-const resendMs = 7_000;
 /** Longer than the five announcements (550 ms) and the probe's report interval (100 ms). */
 const settleMs = 700;

@@ -23,6 +23,8 @@ import type { Pair } from "../paired.ts";
 import { noticedMove } from "./noticed-move.ts";
 import type { NoticedMove } from "./noticed-move.ts";
 import { pageOf } from "./page.ts";
+import { firstEchoes } from "./unmoved-guest.ts";
+import type { FirstEchoes } from "./unmoved-guest.ts";
 
 export const description = "interruption of a TCP session and lost pings during live migrations by virsh and Trunkline";
 
@@ -37,13 +39,11 @@ export async function run(options: BenchOptions): Promise<BenchResult> {
     const ours = await byTrunkline(inventory, args["state"] ?? join(lab.plan.folder, "bench-state"), choices);
     try {
       const watch = await MoveWatch.open(lab, world, vm, options.signal);
-      try {
-        const movers = { virsh: byVirsh(inventory), ours };
-        const { pairs, others } = await measure(lab, watch, movers, pairCount, options);
-        return resultOf(pairs, others, { quick, unmoved: await measureUnmovedGuest(watch, quick ? 1 : 5, options) });
-      } finally {
-        await watch.close();
-      }
+      const movers = { virsh: byVirsh(inventory), ours };
+      const { pairs, others } = await measure(lab, watch, movers, pairCount, options).finally(
+        async () => await watch.close(),
+      );
+      return resultOf(pairs, others, { quick, echoes: await firstEchoes(lab, vm, quick ? 1 : 15, options) });
     } finally {
       await Promise.all([ours.close(), world.close()]);
     }
@@ -69,31 +69,6 @@ async function measure(
   });
 }
 
-interface UnmovedAnswers {
-  readonly sameMs: number;
-  readonly newMs: number;
-}
-
-/**
- * Measures the part of the interruption that no migration can avoid: the guest's time from resume to first echo, in the
- * same and in a new QEMU process.
- */
-async function measureUnmovedGuest(
-  watch: MoveWatch,
-  times: number,
-  { log, signal }: BenchOptions,
-): Promise<UnmovedAnswers> {
-  const [same, fresh]: [number[], number[]] = [[], []];
-  for (let time = 1; time <= times; time += 1) {
-    same.push(await watch.answersInPlaceMs("same", signal));
-    fresh.push(await watch.answersInPlaceMs("new", signal));
-    log(
-      `not moved, ${time} of ${times}: first echo ${same.at(-1)?.toFixed(0)} ms after it goes on, ${fresh.at(-1)?.toFixed(0)} ms in a new process`,
-    );
-  }
-  return { sameMs: quantile(same, 0.5), newMs: quantile(fresh, 0.5) };
-}
-
 /** Repeats migrations by virsh that fail, because one failure would discard all results. Trunkline must not fail. */
 async function retryVirsh<T>(name: "virsh" | "ours", log: (line: string) => void, move: () => Promise<T>): Promise<T> {
   for (let failures = 0; ; failures += 1)
@@ -108,7 +83,7 @@ async function retryVirsh<T>(name: "virsh" | "ours", log: (line: string) => void
 function resultOf(
   pairs: readonly Pair<NoticedMove>[],
   others: readonly NoticedMove[],
-  { quick, unmoved }: { readonly quick: boolean; readonly unmoved: UnmovedAnswers },
+  { quick, echoes }: { readonly quick: boolean; readonly echoes: FirstEchoes },
 ): BenchResult {
   const [virsh, ours] = [pairs.map(({ a }) => a), pairs.map(({ b }) => b)];
   const of = (moves: readonly NoticedMove[], figure: keyof NoticedMove, share: number): number =>
@@ -122,6 +97,8 @@ function resultOf(
   const median = { virsh: of(virsh, "silenceMs", 0.5), ours: of(ours, "silenceMs", 0.5) };
   const p90 = { virsh: of(virsh, "silenceMs", 0.9), ours: of(ours, "silenceMs", 0.9) };
   const beyondDowntimeMs = median.ours - of(ours, "downtimeMs", 0.5);
+  const unmoved = { sameMs: quantile(echoes.same, 0.5), newMs: quantile(echoes.new, 0.5) };
+  const [least, most] = [0, 1].map((share) => quantile(echoes.new, share).toFixed(0));
   return {
     figures: { pairs, median, p90, lossless, beyondDowntimeMs, unmoved },
     bars: [
@@ -135,7 +112,7 @@ function resultOf(
       pageOf(virsh, ours),
       "",
       `not moved at all, from its resume to the first echo: ${unmoved.sameMs.toFixed(0)} ms in the same process, ` +
-        `${unmoved.newMs.toFixed(0)} ms in a new one`,
+        `${unmoved.newMs.toFixed(0)} ms (${least} to ${most}) in a new one`,
     ].join("\n"),
   };
 }
