@@ -73,6 +73,7 @@ it("writes the files of a host once, and restores every file", () => {
   expect(readFileSync(join(root, leaseFiles.options), "utf8")).toBe('# options\nsanlock_opts=""\n');
   expect(readFileSync(join(root, leaseFiles.names), "utf8")).toBe("our_host_name = kvm1\n");
   expect(readFileSync(join(root, leaseFiles.lease), "utf8")).toContain(`LOCKSPACE=trunkline:3:${leases()}:0`);
+  expect(readFileSync(join(root, leaseFiles.watchdogWait), "utf8")).toContain("until [ -e /dev/watchdog ]");
   expect(plan(survey()).files).toEqual([]);
 
   const changed = tree();
@@ -81,6 +82,7 @@ it("writes the files of a host once, and restores every file", () => {
   expect(run(undoCommand(root, false)).status).toBe(0);
   expect(tree().split("\n").toSorted()).toEqual(before.split("\n").toSorted());
   expect(existsSync(join(root, "etc/trunkline"))).toBe(false);
+  expect(existsSync(dirname(join(root, leaseFiles.watchdogWait)))).toBe(false);
 });
 
 it("restarts neither VMs nor libvirt", () => {

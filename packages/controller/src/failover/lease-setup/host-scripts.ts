@@ -12,6 +12,7 @@ export const leaseFiles = {
   lease: "/etc/trunkline/lease",
   script: "/etc/trunkline/lease.sh",
   unit: "/etc/systemd/system/trunkline-lease.service",
+  watchdogWait: "/etc/systemd/system/wdmd.service.d/trunkline.conf",
 } as const;
 
 /** Exists if the controller has reached the host since its boot. */

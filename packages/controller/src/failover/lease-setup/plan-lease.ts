@@ -70,6 +70,7 @@ export function planLease(survey: LeaseSurvey, wish: LeaseWish): LeasePlan {
     { file: leaseFiles.lease, text: leaseText(wish) },
     { file: leaseFiles.script, text: scriptText },
     { file: leaseFiles.unit, text: unitText(wish.path) },
+    { file: leaseFiles.watchdogWait, text: watchdogWaitText },
   ];
   const files = wanted.filter(({ file, text }) => survey.files.get(file) !== text);
   const missing = ["sanlock", "sanlk-reset"].filter((name) => !survey.programs.has(name));
@@ -182,4 +183,10 @@ ExecStop=/bin/sh ${leaseFiles.script} stop
 
 [Install]
 WantedBy=multi-user.target
+`;
+
+/** Restarting wdmd after a failure is no alternative, because that would stop a watchdog that is meant to fire. */
+const watchdogWaitText = `# At boot, udev may load the watchdog driver after wdmd has started. wdmd would then fail, and the host take no lease.
+[Service]
+ExecStartPre=-/usr/bin/timeout 60 /bin/sh -c 'until [ -e /dev/watchdog ]; do sleep 1; done'
 `;
