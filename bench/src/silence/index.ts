@@ -40,9 +40,13 @@ export async function run(options: BenchOptions): Promise<BenchResult> {
     try {
       const watch = await MoveWatch.open(lab, world, vm, options.signal);
       const movers = { virsh: byVirsh(inventory), ours };
-      const { pairs, others } = await measure(lab, watch, movers, pairCount, options).finally(
-        async () => await watch.close(),
-      );
+      let moves: InTurn<NoticedMove>;
+      try {
+        moves = await measure(lab, watch, movers, pairCount, options);
+      } finally {
+        await watch.close();
+      }
+      const { pairs, others } = moves;
       return resultOf(pairs, others, { quick, echoes: await firstEchoes(lab, vm, quick ? 1 : 15, options) });
     } finally {
       await Promise.all([ours.close(), world.close()]);
