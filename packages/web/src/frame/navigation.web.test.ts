@@ -23,9 +23,10 @@ test("a page whose data takes longer than a minute says so, offers a retry, and 
   await using open = await stage.openAsAdmin("/hosts");
   const { page, faults } = open;
   await page.clock.install();
-  let isSlow = true;
+  // Only requests after a click are answered. Otherwise the page's own retry could succeed first and remove the button.
+  const clicked = page.locator("body[data-clicked]");
   await page.route(/\/api\/v1\/rules$/, async (route) => {
-    if (isSlow) await new Promise(() => undefined);
+    if ((await clicked.count()) === 0) await new Promise(() => undefined);
     else await route.continue();
   });
   await page.goto("/rules");
@@ -38,7 +39,9 @@ test("a page whose data takes longer than a minute says so, offers a retry, and 
   // The message stays while the page tries again by itself.
   await page.clock.fastForward(20_000);
   await page.getByRole("heading", { name: "Could not load the rules" }).waitFor();
-  isSlow = false;
+  await page.evaluate(() =>
+    document.addEventListener("click", () => document.body.toggleAttribute("data-clicked", true), true),
+  );
   await page.getByRole("button", { name: "Retry" }).click();
   await page.getByRole("table", { name: "Rules" }).or(page.getByText("No rules")).waitFor();
   expect(faults).toEqual([]);
