@@ -44,8 +44,8 @@ export async function transferAndVerify(
   const ready = Promise.all([metered, addQueues(world, request, observer)]);
   let removal: Promise<HandoverFigures> | undefined;
   const removeHandover = async (): Promise<HandoverFigures | undefined> => await (removal ??= handover?.remove());
-  let arrival: Promise<Arrival> | undefined;
-  const readArrival = async (): Promise<Arrival> => await (arrival ??= arrivedWith(world, request));
+  let arrival: Promise<ArrivedMemory> | undefined;
+  const readArrival = async (): Promise<ArrivedMemory> => await (arrival ??= arrivedWith(world, request));
   // A guest that does not run answers no client.
   const verification = isIdle
     ? undefined
@@ -161,11 +161,11 @@ async function figuresFromTarget(
     .catch(() => undefined);
 }
 
-interface Arrival {
+interface ArrivedMemory {
   readonly memoryInUseBytes?: number;
 }
 
-async function arrivedWith(world: World, { vm, target }: MoveRequest): Promise<Arrival> {
+async function arrivedWith(world: World, { vm, target }: MoveRequest): Promise<ArrivedMemory> {
   try {
     const described = await world.hypervisor(target).describeVm(vm, world.clock.deadline(sharedLimits.questionMs));
     return described?.memoryInUseBytes === undefined ? {} : { memoryInUseBytes: described.memoryInUseBytes };

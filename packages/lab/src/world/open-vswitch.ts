@@ -1,7 +1,7 @@
 /**
  * Runs Open vSwitch for a host or switch: a database, a switch daemon and the bridge br0, in the node's namespace.
  *
- * Internal ports carry the node's own addresses: those of a host, or the SVIs of a layer-3 switch. Links between sites
+ * The IP addresses of a host, and the SVIs of a layer-3 switch, are on internal ports. Links between sites
  * are VXLAN ports over an underlay bridge.
  *
  * The userspace datapath is the fallback if the kernel module is missing. It does not fill in offloaded checksums, so

@@ -164,8 +164,8 @@ export const undoCommand = (root: string, dryRun: boolean): readonly string[] =>
   asRoot(root, undo, dryRun ? "dry-run" : "");
 
 /**
- * Prints each file with its content before and after, in base64. Files that somebody has changed since are kept beside the
- * restored ones.
+ * Prints each file with its content before and after, in base64. If an administrator has edited a file, the script
+ * keeps a copy with the suffix `.before-undo`.
  */
 const undo = String.raw`
 backup=$root${backup}
