@@ -26,7 +26,7 @@ export function printError(error: unknown, json: boolean): void {
   else note(`${pc.red("error")}: ${shown.message}\n  ${shown.hint}\n  ${pc.dim(`(${shown.code})`)}`);
 }
 
-function presentable(error: unknown): { code: string; message: string; hint: string; details: ErrorDetails } {
+export function presentable(error: unknown): { code: string; message: string; hint: string; details: ErrorDetails } {
   if (error instanceof LabError) return { code: error.code, message: error.message, hint: error.hint, details: {} };
   return asKnownError(error).toJSON();
 }

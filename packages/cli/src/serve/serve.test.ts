@@ -79,6 +79,13 @@ describe("a failed start with an invalid configuration", slowStart, () => {
     expect(await failure("listen: { prot: 1 }")).toMatchObject({ exitCode: 1 });
   });
 
+  it("is logged with the code and the hint of the lab if the lab does not exist", async () => {
+    const line = ["serve", "--lab", "absent", "--port", "0", "--state", folder];
+    const { stderr } = await new RunningCommand(line, { TRUNKLINE_LAB_ROOT: folder }).ended;
+    const hint = expect.stringContaining("lab up") as string;
+    expect(linesOf(stderr).at(-1)).toMatchObject({ level: "fatal", code: "lab.not-found", hint });
+  });
+
   it("is logged with the missing or invalid certificate file", async () => {
     const { lastLine } = await failure("listen: { tls: { certFile: none.pem, keyFile: none.key } }");
     expect(lastLine).toMatchObject({

@@ -6,7 +6,7 @@ import { systemClock } from "@trunkline/adapters";
 import { createLogger } from "@trunkline/config";
 import type { Logger, ServiceConfig } from "@trunkline/config";
 import type { TrunklineError } from "@trunkline/model";
-import { asKnownError, exitCode, printError } from "../output/print.ts";
+import { asKnownError, exitCode, presentable, printError } from "../output/print.ts";
 import { isWatchedBySystemd } from "./notify-systemd.ts";
 
 /**
@@ -56,9 +56,9 @@ export function reportFailure(thrown: unknown, json: boolean): number {
   // The configuration may be broken, so its log settings are not used.
   if (json || speaksToPerson({ pretty: false })) printError(thrown, json);
   else {
-    const { code, hint, details } = error;
+    const { code, message, hint, details } = presentable(thrown);
     const fields = { code, hint, details, ...(code === "internal.defect" ? { err: thrown } : {}) };
-    createLogger({ clock: systemClock }).fatal(fields, error.message);
+    createLogger({ clock: systemClock }).fatal(fields, message);
   }
   if (error.code === "usage.invalid") return exitCode.usage;
   return isWatchedBySystemd() && needsPerson(error) ? brokenConfiguration : exitCode.failed;
