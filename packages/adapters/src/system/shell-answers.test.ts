@@ -26,7 +26,7 @@ it("reports with BusyBox that no frame arrived", async () => {
 });
 
 it("reports with BusyBox that a port is closed", async () => {
-  expect(await isPortOpen(busyBox, undefined, "192.0.2.1", never)).toEqual({ known: true, value: false });
+  expect(await isPortOpen(busyBox, "192.0.2.1", 49_152, never)).toEqual({ known: true, value: false });
 });
 
 /** A user who has the sbin folders only if the command adds them to PATH. */

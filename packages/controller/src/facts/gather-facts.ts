@@ -24,7 +24,7 @@ import { fabricNow } from "../network/fabric-now.ts";
 import type { Placements } from "../network/fabric-now.ts";
 import { hostNeedsFound } from "./host-needs.ts";
 import { hostSettings } from "./host-settings.ts";
-import { isPortOpen } from "./migration-port.ts";
+import { firstPortOf, isPortOpen } from "./migration-port.ts";
 import { lookAtDisks } from "./local-disks.ts";
 import { chooseMigrationPath, overNetwork } from "./migration-path.ts";
 import { lookAtNics } from "./nic-look.ts";
@@ -209,10 +209,13 @@ async function migrationNetwork(
   { vm, target, alongside }: MoveQuestion,
   signal: AbortSignal,
 ): Promise<MigrationNetworkFacts> {
-  const path = await chooseMigrationPath(world, vm.host, target, alongside, signal);
+  const [path, port] = await Promise.all([
+    chooseMigrationPath(world, vm.host, target, alongside, signal),
+    tell(firstPortOf(world.shell(target), signal)),
+  ]);
   if (path.targetAddress === undefined || !path.reaches.known || !path.reaches.value) return path;
   return {
     ...path,
-    isPortOpen: await isPortOpen(world.shell(vm.host), world.shell(target), path.targetAddress, signal),
+    isPortOpen: port.known ? await isPortOpen(world.shell(vm.host), path.targetAddress, port.value, signal) : port,
   };
 }

@@ -14,10 +14,13 @@ export interface NetworkingReading extends HostNetworking {
   readonly links: Known<readonly HostLink[]>;
 }
 
+/** Hosts are asked while the switches are still being read. */
+export type StartedReading = FabricReading | Promise<FabricReading>;
+
 export async function networkingOf(
   world: World,
   host: HostName,
-  reading: FabricReading,
+  reading: StartedReading,
   signal: AbortSignal,
 ): Promise<NetworkingReading> {
   const seen = looked.get(reading) ?? new Map<HostName, Promise<NetworkingReading>>();
@@ -27,12 +30,12 @@ export async function networkingOf(
   return await asked;
 }
 
-const looked = new WeakMap<FabricReading, Map<HostName, Promise<NetworkingReading>>>();
+const looked = new WeakMap<StartedReading, Map<HostName, Promise<NetworkingReading>>>();
 
 async function readNetworking(
   world: World,
   host: HostName,
-  reading: FabricReading,
+  reading: StartedReading,
   signal: AbortSignal,
 ): Promise<NetworkingReading> {
   const shell = world.shell(host);
@@ -45,11 +48,12 @@ async function readNetworking(
 }
 
 async function switchedBridges(
-  { bridges, silent }: FabricReading,
+  reading: StartedReading,
   host: HostName,
   shell: HostShell | undefined,
   signal: AbortSignal,
 ): Promise<Known<readonly SwitchBridge[]>> {
+  const { bridges, silent } = await reading;
   const read = bridges.get(host);
   if (read !== undefined) return known(read);
   const why = silent.get(host);

@@ -10,15 +10,15 @@ const defaultPort = 49_152;
 /** Before a move nothing listens on this port: an open port refuses the connection, a filtered port does not answer or reports an error. */
 export async function isPortOpen(
   shell: HostShell | undefined,
-  target: HostShell | undefined,
   address: string,
+  port: number,
   signal: AbortSignal,
 ): Promise<Known<boolean>> {
   if (shell === undefined) return unknown(noShell);
   const options = { timeoutMs: sharedLimits.shellMs, signal };
   let why = "";
   try {
-    for (const program of dialers(address, await firstPortOf(target, signal))) {
+    for (const program of dialers(address, port)) {
       const dial = async (seconds: number): Promise<ShellResult> =>
         await shell.run(["env", "LC_ALL=C", "timeout", String(seconds), ...program], options);
       let result = await dial(answerS);
@@ -40,7 +40,7 @@ const dialers = (address: string, port: number): readonly (readonly string[])[] 
   ["nc", "-v", "-w", String(silenceS), address, String(port)],
 ];
 
-async function firstPortOf(target: HostShell | undefined, signal: AbortSignal): Promise<number> {
+export async function firstPortOf(target: HostShell | undefined, signal: AbortSignal): Promise<number> {
   const command = ["grep", "-E", "^ *migration_port_min *=", "/etc/libvirt/qemu.conf"];
   const answer = await target?.run(command, { timeoutMs: sharedLimits.shellMs, signal });
   return Number(/= *(\d+)/.exec(answer?.stdout ?? "")?.[1] ?? defaultPort);

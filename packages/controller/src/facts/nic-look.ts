@@ -3,8 +3,7 @@ import type { MoveFacts } from "@trunkline/migration";
 import type { HostName, VmDescription } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { networkingOf } from "./host-bridges.ts";
-import type { NetworkingReading } from "./host-bridges.ts";
-import type { FabricReading } from "../network/read-fabric.ts";
+import type { NetworkingReading, StartedReading } from "./host-bridges.ts";
 import type { VlanProofBook } from "./vlan-proof-book.ts";
 
 export type NicFacts = Pick<MoveFacts, "sourceNetworking" | "targetNetworking" | "vlanProofs">;
@@ -13,7 +12,7 @@ export interface NicQuestion {
   readonly vm: VmDescription;
   readonly source: HostName;
   readonly target: HostName;
-  readonly reading: FabricReading | Promise<FabricReading>;
+  readonly reading: StartedReading;
   readonly vlanProofs?: VlanProofBook;
   /** Plans use recent results. Migrations always send packets. */
   readonly isPlanned?: boolean;
@@ -21,14 +20,13 @@ export interface NicQuestion {
 }
 
 export async function lookAtNics(world: World, question: NicQuestion, signal: AbortSignal): Promise<NicFacts> {
-  const { source, target, sourceIsSilent } = question;
-  const reading = await question.reading;
+  const { source, target, reading, sourceIsSilent } = question;
   const [sourceNetworking, targetNetworking] = await Promise.all([
     sourceIsSilent === undefined ? networkingOf(world, source, reading, signal) : unreadNetworking(sourceIsSilent),
     networkingOf(world, target, reading, signal),
   ]);
   const both = { sourceNetworking, targetNetworking };
-  const asked = { ...question, ...both, reading };
+  const asked = { ...question, ...both, reading: await reading };
   const { vlanProofs: book, isPlanned } = question;
   if (book === undefined) return { ...both, vlanProofs: [] };
   if (sourceIsSilent !== undefined) return { ...both, vlanProofs: book.provenAt(asked) };

@@ -6,8 +6,8 @@ import {
   DowntimeLadder,
   StallWatch,
   heldDowntimeMs,
+  holdLeftMs,
   isEndless,
-  nearsSwitchOver,
   usualDowntimeMs,
 } from "@trunkline/migration";
 import type { CopyCurve, CopyTracer } from "@trunkline/migration";
@@ -20,7 +20,7 @@ import { moveLimits } from "./limits.ts";
 
 const limits = {
   progressMs: 250,
-  endLookMs: 50,
+  shortestPauseMs: 5,
   /** Maximum delay of the switch-over while switches install the frame rules. This normally takes milliseconds. */
   shareFramesMs: 2_000,
 } as const;
@@ -49,7 +49,7 @@ export interface SteeredCopy {
 export async function steerCopy(copy: SteeredCopy, watch: CopyWatch, signal: AbortSignal): Promise<void> {
   const { world, request, observer } = copy;
   const source = world.hypervisor(request.source);
-  const steer = new Steering(source, copy);
+  const steer = new Steering(source, copy, watch.nearEnd);
   const stall = new StallWatch();
   while (!signal.aborted) {
     const roundBegan = new AbortController();
@@ -62,16 +62,12 @@ export async function steerCopy(copy: SteeredCopy, watch: CopyWatch, signal: Abo
       watch.tracer.look(progress);
       watch.curve.look(progress);
       observer.progress(progress);
-      if (steer.isNearEnd(progress)) watch.nearEnd();
       await steer.look(progress, bounded);
       if (isEndless(progress, watch.tracer.firstRoundBytes)) copy.endCopy("endless");
       if (stall.look({ elapsedMs: progress.elapsedMs, sentBytes: sentBytes(progress) })) copy.endCopy("stalled");
     }
     try {
-      // The last rounds of a copy take about 0.1 s each.
-      const isEnding = steer.isHeld && (progress?.round ?? 0) > 1;
-      const pauseMs = isEnding ? limits.endLookMs : limits.progressMs;
-      await world.clock.sleep(pauseMs, AbortSignal.any([signal, roundBegan.signal]));
+      await world.clock.sleep(steer.takePauseMs(), AbortSignal.any([signal, roundBegan.signal]));
     } catch {
       // The wait was aborted because the move is over or a new round began.
     }
@@ -99,38 +95,48 @@ class Steering {
   readonly #handover: FrameHandover | undefined;
   readonly #ladder: DowntimeLadder | undefined;
   /** True until frames go to both hosts. QEMU must not pause the guest earlier. */
-  isHeld: boolean;
+  #isHeld: boolean;
+  #pauseMs: number = limits.progressMs;
+  #round = { number: 0, beganMs: 0 };
+  readonly #nearEnd: () => void;
   /** Downtime limit that was set last. Undefined while QEMU uses its own limit. */
   #appliedMs: number | undefined;
   readonly #askForPostCopy: (() => void) | undefined;
 
-  constructor(source: Hypervisor, { world, request, handover, askForPostCopy }: SteeredCopy) {
+  constructor(source: Hypervisor, { world, request, handover, askForPostCopy }: SteeredCopy, nearEnd: () => void) {
+    this.#nearEnd = nearEnd;
     this.#source = source;
     this.#clock = world.clock;
     this.#request = request;
     this.#handover = handover;
     const { plan } = request;
     if (plan?.downtimeRises === true) this.#ladder = new DowntimeLadder(plan.maxDowntimeMs, plan.firstDowntimeMs);
-    this.isHeld = handover !== undefined && plan !== undefined;
+    this.#isHeld = handover !== undefined && plan !== undefined;
     if (plan?.postCopy === "after-first-round") this.#askForPostCopy = askForPostCopy;
   }
 
   async look(progress: TransferProgress, signal: AbortSignal): Promise<void> {
     const { elapsedMs, round, memoryRemainingBytes } = progress;
     this.#ladder?.look(elapsedMs, round, memoryRemainingBytes);
+    if (round !== this.#round.number) this.#round = { number: round, beganMs: elapsedMs };
+    const leftMs = holdLeftMs(progress, elapsedMs - this.#round.beganMs, this.#limitMs ?? usualDowntimeMs());
     const isTime = this.#askForPostCopy !== undefined && round > 1;
-    if (this.isHeld && (isTime || nearsSwitchOver(progress, this.#limitMs ?? heldDowntimeMs))) {
+    // Without the hold, QEMU may pause the guest before the next poll.
+    if (isTime || leftMs <= (this.#isHeld ? 0 : limits.progressMs)) this.#nearEnd();
+    if (this.#isHeld && (isTime || leftMs === 0)) {
       if (this.#handover !== undefined) await sendToBothInTime(this.#handover, this.#clock, signal);
-      this.isHeld = false;
+      this.#isHeld = false;
     }
+    if (this.#isHeld) this.#pauseMs = Math.min(limits.progressMs, Math.max(limits.shortestPauseMs, Math.ceil(leftMs)));
     if (isTime) this.#askForPostCopy?.();
-    await this.#apply(this.isHeld ? heldDowntimeMs : this.#limitMs, signal);
+    await this.#apply(this.#isHeld ? heldDowntimeMs : this.#limitMs, signal);
   }
 
-  isNearEnd(progress: TransferProgress): boolean {
-    if (this.#askForPostCopy !== undefined) return progress.round > 1;
-    const pollMs = this.isHeld ? 0 : limits.progressMs;
-    return nearsSwitchOver(progress, (this.#limitMs ?? usualDowntimeMs()) + pollMs);
+  /** Time until the next poll. It is shorter than usual if the last poll expects the end of the hold. */
+  takePauseMs(): number {
+    const pauseMs = this.#pauseMs;
+    this.#pauseMs = limits.progressMs;
+    return pauseMs;
   }
 
   get #limitMs(): number | undefined {

@@ -6,6 +6,7 @@ import type { World } from "@trunkline/ports";
 const limits = {
   learnMs: 3_000,
   learnPauseMs: 10,
+  latePauseMs: 50,
   physicalLearnPauseMs: 1_000,
 } as const;
 
@@ -114,7 +115,9 @@ async function learn(
       const message = `${device.name} forwards ${mac} in VLAN ${vlan} to ${port}, ${learnedMs} ms after the guest resumed`;
       return { learnedMs, check: { rule, severity: "pass", subject, message } };
     }
-    await world.clock.sleep(device.pauseMs, caller);
+    const waitedMs = world.clock.nowMs() - startedMs;
+    // Each look reads the whole table, so a switch that is late is asked less often.
+    await world.clock.sleep(Math.max(device.pauseMs, Math.min(limits.latePauseMs, waitedMs)), caller);
   }
   const message = `${device.name} forwards ${mac} in VLAN ${vlan} to ${seen[0] ?? "no port"} instead of ${port}`;
   const fix = `make the VM announce its address again: virsh qemu-monitor-command --hmp VM announce_self`;
