@@ -13,6 +13,11 @@ export interface ShellOptions {
   readonly signal: AbortSignal;
   /** Standard input, for secrets: other users of the host can read the arguments of a command. */
   readonly input?: string;
+  /**
+   * The caller needs only the first line of the output, and the command then ends by itself. The shell may return this
+   * line with status 0 before the command has ended.
+   */
+  readonly needsFirstLineOnly?: boolean;
 }
 
 export interface ShellResult {

@@ -61,12 +61,27 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
   const silence = `${sourceName} does not answer`;
   const sourceShell = kept === undefined ? world.shell(sourceName) : undefined;
   const seen = kept === undefined ? spec.look?.described.get(spec.vm.id) : undefined;
-  const vm = kept?.description ?? seen ?? (await source?.describeVm(spec.vm.id, signal));
-  if (vm === undefined)
-    throw new TrunklineError("vm.unknown", `${spec.vm.name} left ${sourceName} while its data was being read`);
+  const switches = spec.look?.reading ?? readFabric(world, signal);
+  const described = descriptionOf(spec.vm, kept?.description ?? seen, source, signal);
+  // The test of the VLANs takes longest, so it starts first.
+  const nicFacts = lookAtNics(
+    world,
+    {
+      vm: described,
+      source: sourceName,
+      target: spec.target,
+      reading: switches,
+      vlanProofs: spec.vlanProofs,
+      isPlanned: spec.look !== undefined,
+      ...(kept === undefined ? {} : { sourceIsSilent: silence }),
+    },
+    signal,
+  );
+  // If the VM has left, nobody waits for this result.
+  nicFacts.catch(() => undefined);
+  const vm = await described;
 
   const shell = world.shell(spec.target);
-  const switches = spec.look?.reading ?? readFabric(world, signal);
   const [
     sourceState,
     targetState,
@@ -95,19 +110,7 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
     kept?.disks ?? Promise.all(vm.disks.map(async (disk) => await tryDisk(sourceShell, shell, disk, signal))),
     hostNeedsFound(sourceShell, shell, vm, signal),
     kept === undefined ? migrationNetwork(world, spec, signal) : noMigrationNetwork(silence),
-    lookAtNics(
-      world,
-      {
-        vm,
-        source: sourceName,
-        target: spec.target,
-        reading: switches,
-        vlanProofs: spec.vlanProofs,
-        isPlanned: spec.look !== undefined,
-        ...(kept === undefined ? {} : { sourceIsSilent: silence }),
-      },
-      signal,
-    ),
+    nicFacts,
     tell(target.equipment(vm, signal)),
     hostSettings([sourceShell, shell], vm, spec.stream, signal),
     source === undefined || vm.snapshotCount === 0
@@ -166,6 +169,17 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
     migrationNetwork: wayThere,
     ...nics,
   };
+}
+
+async function descriptionOf(
+  { id, name, host }: VmSummary,
+  stored: VmDescription | undefined,
+  source: Hypervisor | undefined,
+  signal: AbortSignal,
+): Promise<VmDescription> {
+  const vm = stored ?? (await source?.describeVm(id, signal));
+  if (vm === undefined) throw new TrunklineError("vm.unknown", `${name} left ${host} while its data was being read`);
+  return vm;
 }
 
 /** Retries while the host answers other queries, because a busy VM delays only its own queries. */

@@ -9,7 +9,7 @@ import type { VlanProofBook } from "./vlan-proof-book.ts";
 export type NicFacts = Pick<MoveFacts, "sourceNetworking" | "targetNetworking" | "vlanProofs">;
 
 export interface NicQuestion {
-  readonly vm: VmDescription;
+  readonly vm: VmDescription | Promise<VmDescription>;
   readonly source: HostName;
   readonly target: HostName;
   readonly reading: StartedReading;
@@ -26,7 +26,7 @@ export async function lookAtNics(world: World, question: NicQuestion, signal: Ab
     networkingOf(world, target, reading, signal),
   ]);
   const both = { sourceNetworking, targetNetworking };
-  const asked = { ...question, ...both, reading: await reading };
+  const asked = { ...question, ...both, vm: await question.vm, reading: await reading };
   const { vlanProofs: book, isPlanned } = question;
   if (book === undefined) return { ...both, vlanProofs: [] };
   if (sourceIsSilent !== undefined) return { ...both, vlanProofs: book.provenAt(asked) };

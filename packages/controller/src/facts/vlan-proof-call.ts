@@ -10,6 +10,8 @@ const limits = {
   vlanPatienceMs: 700,
   vlanReadyMs: 25,
   vlanCalls: 40,
+  /** First interval between announcements. It doubles with each of them. */
+  vlanRepeatMs: 12,
 } as const;
 
 export interface CalledVm {
@@ -56,7 +58,7 @@ async function callVm(
   for (let call = 0; call < limits.vlanCalls && !until.aborted; call += 1) {
     // Waits for a running announcement, so that none is sent after the VM's migration.
     await hypervisor.announce(vm.id, world.clock.deadline(sharedLimits.questionMs), "once");
-    await world.clock.sleep(Math.min(factLimits.vlanCallMs, limits.vlanReadyMs * 2 ** call), until);
+    await world.clock.sleep(Math.min(factLimits.vlanCallMs, limits.vlanRepeatMs * 2 ** call), until);
   }
 }
 

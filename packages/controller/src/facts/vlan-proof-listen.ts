@@ -82,6 +82,8 @@ async function hearAt(
     const { status, stdout, stderr } = await shell.run(inSystemPath(interruptedAfter(seconds, listen)), {
       timeoutMs,
       signal,
+      // The kernel needs up to 40 ms to close a capture.
+      needsFirstLineOnly: true,
     });
     const [line = ""] = stdout.split("\n");
     if (line !== "") return known({ device, vlan: vlanOf(line) });
