@@ -12,7 +12,7 @@ import { atMost } from "../bench-result.ts";
 import type { BenchOptions, BenchResult } from "../bench-result.ts";
 import { inTurn } from "../migration-overhead/in-turn.ts";
 import { byCommand, byVirsh } from "../migration-overhead/movers.ts";
-import type { MoveTask } from "../migration-overhead/movers.ts";
+import type { Moved, MoveTask } from "../migration-overhead/movers.ts";
 import { numberOf } from "../number-of.ts";
 import { ratios, spreadOf } from "../paired.ts";
 import { ServiceProcess } from "../service-process.ts";
@@ -23,6 +23,7 @@ export const description = "duration of trunkline migrate with a running control
 interface Timed {
   readonly wallMs: number;
   readonly moveMs?: number;
+  readonly phases?: Moved["phases"];
 }
 
 export async function run(options: BenchOptions): Promise<BenchResult> {
@@ -47,7 +48,8 @@ export async function run(options: BenchOptions): Promise<BenchResult> {
           name === "virsh"
             ? { wallMs: (await virsh.move(task, signal)).totalMs }
             : await byCommand(["--state", stateFolder], task, signal);
-        log(`${title}: ${name}, ${task.source} to ${task.target}: ${Math.round(timed.wallMs)} ms`);
+        const phases = Object.entries(timed.phases ?? {}).map(([phase, ms]) => `, ${phase} ${Math.round(ms)}`);
+        log(`${title}: ${name}, ${task.source} to ${task.target}: ${Math.round(timed.wallMs)} ms${phases.join("")}`);
         return timed;
       });
       const ratio = ratios(pairs, ({ wallMs }) => wallMs);

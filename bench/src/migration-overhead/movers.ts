@@ -135,13 +135,13 @@ export async function byCommand(
   cluster: readonly string[],
   task: MoveTask,
   signal: AbortSignal,
-): Promise<{ readonly wallMs: number; readonly moveMs: number }> {
+): Promise<{ readonly wallMs: number; readonly moveMs: number; readonly phases: Moved["phases"] }> {
   const program = new URL("../../../trunkline", import.meta.url).pathname;
   const where = [...cluster, "--json"];
   const { stdout, wallMs } = await runCommand([program, "migrate", task.vm, "--to", task.target, ...where], signal);
-  const report = JSON.parse(stdout) as { outcome: string; measured: { moveMs: number } | null };
+  const report = JSON.parse(stdout) as Pick<MoveReport, "outcome" | "measured">;
   if (report.outcome !== "completed" || report.measured === null) throw notCompleted(report.outcome, task);
-  return { wallMs, moveMs: report.measured.moveMs };
+  return { wallMs, moveMs: report.measured.moveMs, phases: report.measured.phases };
 }
 
 async function timeToConnect(inventory: Inventory, task: MoveTask, signal: AbortSignal): Promise<number> {
