@@ -77,7 +77,7 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
     },
     signal,
   );
-  // If the VM has left, nobody waits for this result.
+  // Prevents an unhandled rejection if `described` fails first.
   nicFacts.catch(() => undefined);
   const vm = await described;
 

@@ -107,8 +107,8 @@ function whyNot(stderr: string): string {
 export const fromMac = (mac: string): readonly string[] => ["ether", "src", mac];
 
 /**
- * Selects frames with one of these tags (0: untagged). After the keyword `vlan`, even in `not vlan`, all tests apply behind a tag (pcap-filter(7)). So `vlan`
- * comes first and `not vlan` last.
+ * Limits a filter to one VLAN (0: untagged). With several tags, the filter stays unchanged. The keyword `vlan` shifts the
+ * offsets of all later tests by one tag, even in `not vlan` (pcap-filter(7)). So `vlan` comes first and `not vlan` last.
  */
 export function inVlans(tags: readonly number[], filter: readonly string[]): readonly string[] {
   const [tag, ...others] = tags;

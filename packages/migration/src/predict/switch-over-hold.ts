@@ -26,8 +26,8 @@ const leadMs = 25;
 const forecastShare = 0.8;
 
 /**
- * Time until the hold should end; 0 if it should end now. The hold ends as late as possible, because the guest
- * receives every frame twice that is shared before its pause, and answers its clients only after these duplicates.
+ * Returns the time until the hold should end, or 0 if it should end now. The hold ends as late as possible, because
+ * frames that are shared before the pause reach the guest twice.
  *
  * QEMU pauses the guest when all dirty memory fits into the limit. It reports only the rest of the current round, so
  * this function adds what the guest has dirtied since the round began. The first round has no dirty rate yet.
