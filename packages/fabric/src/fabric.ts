@@ -102,6 +102,8 @@ export interface Port {
   readonly isBlocked?: boolean;
   /** Ports of one device or MLAG domain with the same value form one link aggregation group. */
   readonly lag?: string;
+  /** The host's bridge or virtual switch that has this port as an uplink. Default: any bridge of the host may use it. */
+  readonly bridge?: string;
   /**
    * A routed port: frames end at it. It has the VLANs of its subinterfaces. An untagged VLAN only names the segment of
    * the link. Default false.
@@ -155,10 +157,16 @@ export interface DiscardRoute {
   readonly vrf?: string;
 }
 
+/** Values of `NamedNetwork.vlan` that are no VLAN. vSphere uses the same numbers. */
+export const networkVlan = { untagged: 0, all: 4095 } as const;
+
 export interface NamedNetwork {
   readonly name: string;
+  /** The tag of the NIC's frames, or a value of `networkVlan`. */
   readonly vlan: number;
   readonly bridge?: string;
+  /** Ports through which the network's NICs leave the host. Default: all ports of `bridge`, each of them active. */
+  readonly uplinks?: { readonly active: readonly string[]; readonly standby?: readonly string[] };
   /** Other settings that must be equal on both hosts, such as promiscuous mode or a port-security profile. */
   readonly policy?: Readonly<Record<string, string>>;
 }

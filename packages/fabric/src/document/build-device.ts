@@ -29,7 +29,11 @@ export function buildDevice(part: DevicePart, mtu: number | undefined, resolver:
     vtep: vtep && defined(vtep),
     migration,
     networks: part.networks?.map((network): NamedNetwork =>
-      defined({ ...network, vlan: only(network.vlan, part.site, resolver) }),
+      defined({
+        ...network,
+        vlan: only(network.vlan, part.site, resolver),
+        uplinks: network.uplinks && defined(network.uplinks),
+      }),
     ),
     announces: part.announces,
     shaping: part.shaping?.map((traffic) =>
@@ -51,6 +55,7 @@ function buildPort(part: PortPart, site: string | undefined, mtu: number | undef
     mtu: own === "unknown" ? undefined : own,
     isEnabled: part.enabled,
     lag: part.lag,
+    bridge: part.bridge,
     isRouted: part.routed,
     hasUnknownCable: part.cable === "unknown" ? (true as const) : undefined,
     knowledge: part.knowledge,

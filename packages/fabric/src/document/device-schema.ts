@@ -1,6 +1,6 @@
 /** Schema of a device and its ports. fabric.ts documents the fields. */
 import { z } from "zod";
-import { entry, list, orUnknown, table } from "./entry.ts";
+import { entry, list, oneOrMany, orUnknown, table } from "./entry.ts";
 import { notA } from "./lesson.ts";
 import {
   address,
@@ -16,7 +16,7 @@ import {
   tri,
   whole,
 } from "./scalars.ts";
-import { vlanItem, vlanItems } from "./vlan-list.ts";
+import { networkVlanItem, vlanItem, vlanItems } from "./vlan-list.ts";
 
 /** Valid MTU: from the minimum of IPv4 (RFC 791) to the maximum of its 16-bit length field. */
 export const mtu = whole("MTU in bytes", 68, 65_535);
@@ -35,6 +35,7 @@ const port = entry("port", {
   mtu: orUnknown("MTU in bytes", mtu).optional(),
   enabled: flag.optional(),
   lag: name.optional(),
+  bridge: text.optional(),
   routed: flag.optional(),
   cable: oneOf("state of a cable", ["unknown"]).optional(),
   knowledge: oneOf("source of a setting", ["config", "observed", "assumed"]).optional(),
@@ -104,8 +105,12 @@ export const device = entry("device", {
     "networks",
     entry("network", {
       name,
-      vlan: vlanItem,
+      vlan: networkVlanItem,
       bridge: text.optional(),
+      uplinks: entry("choice of uplinks", {
+        active: oneOrMany("ports", portName),
+        standby: oneOrMany("ports", portName).optional(),
+      }).optional(),
       policy: table("settings", policyValue).optional(),
     }),
   ).optional(),

@@ -3,6 +3,7 @@
  * device's site.
  */
 import { z } from "zod";
+import { networkVlan } from "../fabric.ts";
 import { rangesOf, vlanMax, vlanMin } from "../fix/vlan-sets.ts";
 import { notA } from "./lesson.ts";
 
@@ -18,19 +19,34 @@ export const vlanItems = z.union([z.array(item(true)), item(true).transform((one
   error: ({ input }) => notA(input, "list of VLANs", `${bounds}; a list is [10, 100-199, web].`),
 });
 
+/** The VLAN of a host's network, which may also be untagged or pass all tags. */
+export const networkVlanItem = parsedBy(
+  (written) => {
+    const special = Object.values(networkVlan).find((number) => String(number) === String(written));
+    return special === undefined ? parseItem(written, false) : { kind: "numbers", first: special, last: special };
+  },
+  `${bounds}, or the name of a segment. Write 0 for untagged frames and 4095 for all VLANs.`,
+  "VLAN number or segment; 0: untagged; 4095: all VLANs",
+);
+
 function item(mayBeRange: boolean) {
   const hint = mayBeRange
     ? `${bounds}; write a range as 100-199, or use the name of a segment.`
     : `${bounds}, or the name of a segment.`;
+  const description = mayBeRange ? "VLAN number, range or segment" : "VLAN number or segment";
+  return parsedBy((written) => parseItem(written, mayBeRange), hint, description);
+}
+
+function parsedBy(parse: (written: number | string) => VlanItem | undefined, hint: string, description: string) {
   return z
     .union([z.number(), z.string()], { error: ({ input }) => notA(input, "VLAN", hint) })
     .transform((written, context): VlanItem => {
-      const read = parseItem(written, mayBeRange);
+      const read = parse(written);
       if (read !== undefined) return read;
       context.addIssue({ code: "custom", message: notA(written, "VLAN", hint) });
       return z.NEVER;
     })
-    .meta({ description: mayBeRange ? "VLAN number, range or segment" : "VLAN number or segment" });
+    .meta({ description });
 }
 
 export function parseVlanKey(key: string): VlanItem | undefined {

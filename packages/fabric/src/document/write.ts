@@ -160,14 +160,28 @@ function documentDevice(device: Device): PlainMap {
 }
 
 function documentPort(port: Port): PlainMap {
-  const { name, vlans, mtu, isEnabled, lag, isRouted, hasUnknownCable, knowledge } = port;
+  const { name, vlans, mtu, isEnabled, lag, bridge, isRouted, hasUnknownCable, knowledge } = port;
   const access = vlans.kind === "access" ? vlans.tag : undefined;
   const trunk = vlans.kind === "trunk" ? (vlans.trunks === "all" ? "all" : contracted(vlans.trunks)) : undefined;
   const { native, isNativeTagged } = vlans.kind === "trunk" ? vlans : {};
   const unread = vlans.kind === "unknown" && vlans.why !== unsaid ? vlans.why : undefined;
   const [enabled, routed, nativeTagged] = [isEnabled, isRouted, isNativeTagged].map(yesOrNo);
   const cable = hasUnknownCable === true ? "unknown" : undefined;
-  return defined({ name, access, trunk, native, nativeTagged, unread, mtu, enabled, lag, routed, cable, knowledge });
+  return defined({
+    name,
+    access,
+    trunk,
+    native,
+    nativeTagged,
+    unread,
+    mtu,
+    enabled,
+    lag,
+    bridge,
+    routed,
+    cable,
+    knowledge,
+  });
 }
 
 function documentSpanningTree({ mode, priority, priorityByVlan, instances, mac, costMethod }: SpanningTree): Plain {
@@ -184,8 +198,8 @@ function documentSpanningTree({ mode, priority, priorityByVlan, instances, mac, 
   return Object.keys(tree).length === 1 ? mode : tree;
 }
 
-function documentNetwork({ name, vlan, bridge, policy }: NamedNetwork): PlainMap {
-  return defined({ name, vlan, bridge, policy });
+function documentNetwork({ name, vlan, bridge, uplinks, policy }: NamedNetwork): PlainMap {
+  return defined({ name, vlan, bridge, uplinks: uplinks && defined({ ...uplinks }), policy });
 }
 
 function documentTrafficClass({ name, reservationBps, shares, limitBps }: TrafficClass): PlainMap {

@@ -32,8 +32,7 @@ export function checkDevices(scope: Scope): void {
       "network",
       claims([...path, "networks"], device.networks, "name", ({ name }) => name),
     );
-    for (const [at, { vlan }] of (device.networks ?? []).entries())
-      resolvedOne(scope, [...path, "networks", at, "vlan"], vlan, device);
+    checkNetworks(scope, [...path, "networks"], device);
     unique(
       scope,
       "traffic class",
@@ -70,6 +69,27 @@ function checkPort(scope: Scope, path: DocumentPath, port: PortPart, device: Dev
   resolvedOne(scope, [...path, "access"], access, device);
   resolvedOne(scope, [...path, "native"], native, device);
   if (trunk !== "all") resolved(scope, [...path, "trunk"], trunk ?? [], device);
+}
+
+function checkNetworks(scope: Scope, path: DocumentPath, device: DevicePart): void {
+  if (device.networks === undefined) return;
+  const ports = new Map((device.ports ?? []).map((port) => [port.name, port]));
+  for (const [index, { name, vlan, bridge, uplinks }] of device.networks.entries()) {
+    resolvedOne(scope, [...path, index, "vlan"], vlan, device);
+    const listed = (["active", "standby"] as const).flatMap((role) =>
+      (uplinks?.[role] ?? []).map((value, at) => ({ path: [...path, index, "uplinks", role, at], value })),
+    );
+    unique(scope, "uplink", listed);
+    for (const uplink of listed) {
+      const other = refer(scope, uplink.path, uplink.value, ports, "port")?.bridge;
+      if (bridge !== undefined && other !== undefined && other !== bridge)
+        scope.complain(
+          uplink.path,
+          `network ${name} is on ${bridge}, but its uplink ${uplink.value} belongs to ${other}`,
+          "A network can only use the uplinks of its own bridge.",
+        );
+    }
+  }
 }
 
 function checkSpanningTree(scope: Scope, path: DocumentPath, device: DevicePart): void {
