@@ -1,8 +1,9 @@
 /**
- * Root folders of Debian releases for hosts with a `release`. debootstrap creates them once for all labs of this
- * machine (host/release.sh). Hosts do not change them (host/system.sh).
+ * Root folders of Debian releases, for hosts with a `release` and for complete hosts. debootstrap creates them once for
+ * all labs of this machine (host/release.sh). Hosts do not change them (host/system.sh).
  */
 import { spawn } from "node:child_process";
+import { createHash } from "node:crypto";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -37,9 +38,36 @@ const PACKAGES = [
   "kmod",
 ];
 
+/** A server as administrators install it, without a kernel. */
+const COMPLETE_PACKAGES = [
+  "systemd-sysv libpam-systemd udev dbus polkitd kmod procps sudo apparmor zstd e2fsprogs dmidecode",
+  "iproute2 iputils-ping iputils-arping tcpdump ethtool netcat-openbsd openssh-server",
+  "ifupdown ifenslave bridge-utils lldpd nftables nfs-common nfs-kernel-server",
+  "libvirt-daemon-system libvirt-clients qemu-system-x86 qemu-utils ipxe ipxe-qemu",
+  "initramfs-tools grub-pc",
+].flatMap((line) => line.split(" "));
+
+export type BuildOptions = {
+  readonly log?: ((line: string) => void) | undefined;
+  readonly signal?: AbortSignal | undefined;
+};
+
+export type CachedFolder = {
+  /** Names the folder in messages. */
+  readonly title: string;
+  readonly folder: string;
+  /** Returns the command that fills the given folder. It runs in new PID and mount namespaces. */
+  readonly command: (unfinished: string) => Promise<readonly string[]> | readonly string[];
+};
+
+/** With `contents`, the name ends in their digest, so that a changed recipe gets a new folder. */
+export function cachePath(name: string, ...contents: readonly string[]): string {
+  const digest = createHash("sha256").update(contents.join("\n")).digest("hex").slice(0, 8);
+  return join(process.env["TRUNKLINE_RELEASES"] ?? DEFAULT_FOLDER, contents.length === 0 ? name : `${name}-${digest}`);
+}
+
 export function releaseRoot(release: string | undefined): string {
-  const folder = process.env["TRUNKLINE_RELEASES"] ?? DEFAULT_FOLDER;
-  return release === undefined || release === ownRelease() ? "/" : join(folder, release);
+  return release === undefined || release === ownRelease() ? "/" : cachePath(release);
 }
 
 /** Builds missing releases. Each needs some minutes and 700 MB of disk space. */
@@ -49,34 +77,55 @@ export async function ensureReleases(context: LabContext): Promise<void> {
       [system?.release, system?.upgrade].filter((release) => release !== undefined),
     ),
   );
-  for (const release of releases) {
-    const folder = releaseRoot(release);
-    if (!existsSync(folder)) await withLock(folder, async () => build(context, release, folder));
-  }
+  for (const release of releases) await ensureRoot(release, releaseRoot(release), PACKAGES, context);
 }
 
-async function build({ log, signal }: LabContext, release: string, folder: string): Promise<void> {
+/**
+ * Returns the root folder of complete hosts: Debian 13 with systemd, ifupdown, apt and libvirt. Use it read-only. Its
+ * /usr/sbin/policy-rc.d keeps packages from starting services.
+ */
+export async function ensureCompleteRoot(options: BuildOptions = {}): Promise<string> {
+  return ensureRoot("trixie", cachePath("complete", ...COMPLETE_PACKAGES), COMPLETE_PACKAGES, options);
+}
+
+async function ensureRoot(
+  release: string,
+  folder: string,
+  packages: readonly string[],
+  options: BuildOptions,
+): Promise<string> {
+  const command = async (into: string) => ["sh", SCRIPT, release, into, await mirror(options.signal), ...packages];
+  return ensureCached({ title: `Debian ${release}`, folder, command }, options);
+}
+
+/** Builds the folder if it is missing, and returns its path. */
+export async function ensureCached(cached: CachedFolder, options: BuildOptions): Promise<string> {
+  if (!existsSync(cached.folder)) await withLock(cached.folder, async () => build(cached, options));
+  return cached.folder;
+}
+
+async function build({ title, folder, command }: CachedFolder, { log, signal }: BuildOptions): Promise<void> {
   if (existsSync(folder)) return;
   const [unfinished, logFile] = [`${folder}.new`, `${folder}.log`];
   rmSync(unfinished, { recursive: true, force: true });
   mkdirSync(dirname(folder), { recursive: true });
-  log(`building Debian ${release} in ${folder}, once for all labs. This takes some minutes (log: ${logFile})`);
+  log?.(`building ${title} in ${folder}, once for all labs. This takes some minutes (log: ${logFile})`);
   const namespaces = ["--mount", "--pid", "--fork", "--kill-child", "--mount-proc"];
-  const words = ["unshare", ...namespaces, "sh", SCRIPT, release, unfinished, await mirror(signal), ...PACKAGES];
+  const words = ["unshare", ...namespaces, ...(await command(unfinished))];
   const started = performance.now();
   const progress = setInterval(() => {
     const minutes = ((performance.now() - started) / 60_000).toFixed(1);
-    log(`${release}, ${minutes} min: ${tailOf(logFile).split("\n").at(-1)?.slice(0, 100) ?? ""}`);
+    log?.(`${title}, ${minutes} min: ${tailOf(logFile).split("\n").at(-1)?.slice(0, 100) ?? ""}`);
   }, RELEASE_PROGRESS_MS);
   try {
     const exitCode = await runInto(logFile, words, signal);
     throwIfCancelled(signal);
-    if (exitCode !== 0) throw failure(release, logFile, exitCode);
+    if (exitCode !== 0) throw failure(title, logFile, exitCode);
   } finally {
     clearInterval(progress);
   }
   renameSync(unfinished, folder);
-  log(`Debian ${release} is ready`);
+  log?.(`${title} is ready`);
 }
 
 async function runInto(logFile: string, words: readonly string[], signal: AbortSignal | undefined): Promise<number> {
@@ -98,11 +147,11 @@ async function runInto(logFile: string, words: readonly string[], signal: AbortS
   }
 }
 
-function failure(release: string, logFile: string, exitCode: number): LabError {
+function failure(title: string, logFile: string, exitCode: number): LabError {
   const end = tailOf(logFile);
-  return new LabError("lab.command", `Debian ${release} could not be built (exit code ${exitCode}):\n${end}`, {
+  return new LabError("lab.command", `${title} could not be built (exit code ${exitCode}):\n${end}`, {
     hint: `Read ${logFile}. Hosts without \`release\` use the system of this machine.`,
-    details: { release, logFile },
+    details: { logFile },
   });
 }
 
