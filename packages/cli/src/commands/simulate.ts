@@ -1,6 +1,6 @@
 /**
  * `trunkline simulate SCENARIO`: runs the whole controller in virtual time. Seeded runs must satisfy the invariants. A
- * written scenario must produce its expected log.
+ * written scenario must also meet its expectations.
  */
 import { Option } from "commander";
 import type { Command } from "commander";
@@ -85,20 +85,23 @@ interface Replay {
 async function replay(folder: string, { seed, faults, policy }: Replay, options: GlobalOptions): Promise<void> {
   const written = readScenario(folder);
   const scenario = { ...varyScenario(written, { seed, faults }), config: withPolicy(written.config, policy) };
-  const { log, violations } = await playScenario(scenario, { seed });
   const isAsWritten = seed === 1 && faults === "none" && policy === "";
+  const expected = isAsWritten ? written.expected : undefined;
+  const { log, violations, unmet } = await playScenario(scenario, { seed, expected });
   const difference = isAsWritten ? firstDifference(log, expectedLog(folder)) : null;
   const { about } = scenario.cluster;
-  if (options.json === true) printJson({ scenario: scenario.name, about, log, violations, difference });
+  if (options.json === true) printJson({ scenario: scenario.name, about, log, violations, unmet, difference });
   else {
     note(about);
     for (const line of log) printText(line);
     const unclear = scenario.cluster.hosts.filter(({ serves }) => serves === undefined).map(({ name }) => name);
     if (unclear.length > 0 && scenario.config.power.automation === "automatic") note(mayServe(unclear));
     for (const violation of violations) note(`violation: ${violation}`);
+    for (const text of unmet) note(`not as expected: ${text}`);
     if (difference !== null) note(difference);
   }
-  process.exitCode = violations.length === 0 && difference === null ? exitCode.success : exitCode.failed;
+  const isPassed = violations.length === 0 && unmet.length === 0 && difference === null;
+  process.exitCode = isPassed ? exitCode.success : exitCode.failed;
 }
 
 const mayServe = (hosts: readonly string[]): string =>

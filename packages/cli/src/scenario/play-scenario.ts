@@ -14,6 +14,8 @@ import { firstPlaceOf } from "@trunkline/scheduler";
 import type { Arrival } from "@trunkline/scheduler";
 import { limits } from "../limits.ts";
 import { provenRecord, paths } from "../simulate/power-stage.ts";
+import { forbiddenMoves, stateDifferences } from "./expectations.ts";
+import type { Expectations, ObservedState } from "./expectations.ts";
 import type { Scenario } from "./read-scenario.ts";
 import type { ScenarioCluster, ScenarioEvent } from "./scenario-schema.ts";
 import { minutesOf } from "./time-of-day.ts";
@@ -65,6 +67,8 @@ export interface PlayedScenario {
   readonly log: readonly string[];
   readonly moves: readonly PlayedMove[];
   readonly violations: readonly string[];
+  /** Differences from the expectations in the options. */
+  readonly unmet: readonly string[];
 }
 
 export interface PlayedMove {
@@ -80,6 +84,7 @@ export interface Stage {
 
 export interface PlayOptions {
   readonly seed?: number;
+  readonly expected?: Expectations | undefined;
   readonly watch?: (stage: Stage) => void;
 }
 
@@ -89,7 +94,7 @@ export async function playScenario(scenario: Scenario, options: PlayOptions = {}
   try {
     const play = new Play(scenario, clock, store, options.seed ?? 1);
     options.watch?.(play);
-    return await clock.run(play.toEnd());
+    return await clock.run(play.toEnd(options.expected));
   } finally {
     await store.close();
   }
@@ -105,6 +110,7 @@ class Play implements Stage {
   readonly #service: Service;
   readonly #log: string[] = [];
   readonly #moves: PlayedMove[] = [];
+  readonly #unmet: string[] = [];
   /** Hosts that stopped responding. The first answer of a host is not logged. */
   readonly #silent = new Set<string>();
   /** Hosts that lost power, unlike sleeping hosts. */
@@ -136,15 +142,19 @@ class Play implements Stage {
     });
   }
 
-  async toEnd(): Promise<PlayedScenario> {
+  async toEnd(expected: Expectations | undefined): Promise<PlayedScenario> {
     const { cluster, events, config } = this.#scenario;
     // Only hosts with a successful wake test are put to sleep, so all hosts get one in the past.
     for (const { name } of cluster.hosts) await this.#store.intents.putHostRecord(provenRecord(name, longAgo));
     await this.#service.start();
     for (const rule of cluster.rules) await this.#addRule(rule);
-    for (const event of events) {
-      await this.#sleepUntil(event.at);
-      await this.#befall(event);
+    const states = expected?.states ?? [];
+    const times = new Set([...events, ...states].map(({ at = cluster.ends }) => at));
+    for (const time of [...times].toSorted()) {
+      await this.#sleepUntil(time);
+      for (const state of states.filter(({ at = cluster.ends }) => at === time))
+        this.#unmet.push(...stateDifferences(state, await this.#state()).map((text) => `${time} ${text}`));
+      for (const event of events.filter(({ at }) => at === time)) await this.#befall(event);
     }
     await this.#sleepUntil(cluster.ends);
     const { threshold, maxMoves } = config.balance;
@@ -153,13 +163,32 @@ class Play implements Stage {
     this.#log.push(...endText(cluster.ends, { plan, placed }));
     await this.#service.stop(AbortSignal.abort());
     const broken = plan.rules.filter(({ level, breaches }) => level === "must" && breaches.before > 0);
+    const moves = this.#moves.map(({ atMs, report: { vm, source, target } }) => ({ atMs, vm, source, target }));
     return {
       log: this.#log,
       moves: this.#moves,
+      unmet: [...this.#unmet, ...(expected === undefined ? [] : forbiddenMoves(expected, moves))],
       violations: [
         ...this.cluster.violations().map(({ law, message }) => `${law}: ${message}`),
         ...broken.map(({ name }) => `rule ${name} is broken in the end`),
       ],
+    };
+  }
+
+  /** Takes the places of VMs and the power of hosts from the simulator, and holds and rules from the controller. */
+  async #state(): Promise<ObservedState> {
+    const rules = await this.#service.rules.list(never);
+    const { hosts } = this.#service.cluster.snapshot();
+    return {
+      vms: new Map(this.#scenario.cluster.vms.map(({ name }) => [name, this.cluster.runningOn(name)])),
+      hosts: new Map(
+        hosts.map(({ name, holds }) => [
+          name,
+          this.cluster.host(name).power === "on" ? (holds?.[0]?.kind ?? "open") : "off",
+        ]),
+      ),
+      rules: new Map(rules.map(({ rule, state }) => [rule.name, state])),
+      migrations: this.#moves.length,
     };
   }
 

@@ -1,7 +1,7 @@
 /**
  * Reads a scenario folder. `cluster.yaml` is required. Optional files are `events.yaml`, `fabric.yaml` (a fabric
- * document), `config.yaml` (of `trunkline serve`) and `expected.log` (the expected result). Everything is checked
- * before the run, and all errors of a file are reported together.
+ * document), `config.yaml` (of `trunkline serve`), `expected.yaml` (the expected placements) and `expected.log` (the
+ * exact log). Everything is checked before the run, and all errors of a file are reported together.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
@@ -13,6 +13,8 @@ import type { ServiceConfig } from "@trunkline/config";
 import type { Fabric } from "@trunkline/fabric";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import { readFabricFile } from "../fabric/open-fabric.ts";
+import { expectationsSchema } from "./expectations.ts";
+import type { Expectations } from "./expectations.ts";
 import { clusterSchema, eventsSchema } from "./scenario-schema.ts";
 import type { ScenarioCluster, ScenarioEvent } from "./scenario-schema.ts";
 import { adapterLimits } from "@trunkline/adapters";
@@ -23,6 +25,7 @@ export interface Scenario {
   readonly events: readonly ScenarioEvent[];
   readonly fabric: Fabric | undefined;
   readonly config: ServiceConfig;
+  readonly expected: Expectations | undefined;
 }
 
 export const isScenarioFolder = (path: string): boolean => existsSync(join(path, clusterFile));
@@ -39,7 +42,13 @@ export function readScenario(folder: string): Scenario {
   const cluster = readPart(join(folder, clusterFile), clusterSchema);
   const eventsPath = join(folder, "events.yaml");
   const events = existsSync(eventsPath) ? readPart(eventsPath, eventsSchema) : [];
-  const problems = [...clusterProblems(cluster), ...events.flatMap((event) => eventProblems(event, cluster))];
+  const expectedPath = join(folder, "expected.yaml");
+  const expected = existsSync(expectedPath) ? readPart(expectedPath, expectationsSchema) : undefined;
+  const problems = [
+    ...clusterProblems(cluster),
+    ...events.flatMap((event) => eventProblems(event, cluster)),
+    ...(expected === undefined ? [] : expectationProblems(expected, cluster)),
+  ];
   if (problems.length > 0) throw invalid(folder, problems);
   const fabricPath = join(folder, "fabric.yaml");
   const configPath = join(folder, "config.yaml");
@@ -49,15 +58,14 @@ export function readScenario(folder: string): Scenario {
     events: events.toSorted((one, other) => (one.at < other.at ? -1 : Number(one.at > other.at))),
     fabric: existsSync(fabricPath) ? readFabricFile(fabricPath) : undefined,
     config: existsSync(configPath) ? readConfig(configPath) : balancesItself(readConfig()),
+    expected,
   };
 }
 
 export function expectedLog(folder: string): string | undefined {
-  const path = expectedPath(folder);
+  const path = join(folder, "expected.log");
   return existsSync(path) ? readFileSync(path, "utf8") : undefined;
 }
-
-export const expectedPath = (folder: string): string => join(folder, "expected.log");
 
 const clusterFile = "cluster.yaml";
 
@@ -103,6 +111,24 @@ function eventProblems(event: ScenarioEvent, cluster: ScenarioCluster): readonly
     ...("vm" in event ? unknownOf(vms, [event.vm], what) : []),
     ...(event.kind === "load" ? unknownOf(vms, Object.keys(event.cpuDemand), what) : []),
     ...(event.kind === "rule-added" ? ruleProblems(event.rule, cluster) : []),
+  ];
+}
+
+function expectationProblems(expected: Expectations, cluster: ScenarioCluster): readonly string[] {
+  const { hosts, vms, begins, ends } = cluster;
+  const { states, neverMoved, neverTargets } = expected;
+  const where = "expected.yaml";
+  const hostNames = states.flatMap((state) => [
+    ...Object.values(state.vms).filter((host) => host !== null),
+    ...Object.keys(state.vmCounts),
+    ...Object.keys(state.hosts),
+  ]);
+  return [
+    ...states
+      .filter(({ at = ends }) => at <= begins || at > ends)
+      .map(({ at }) => `${where}: the state at ${at} must be after ${begins}, and at ${ends} at the latest`),
+    ...unknownOf(vms, [...neverMoved, ...states.flatMap((state) => Object.keys(state.vms))], where),
+    ...unknownOf(hosts, [...neverTargets, ...hostNames], where),
   ];
 }
 

@@ -5,8 +5,8 @@
 import { ruleKinds } from "@trunkline/model";
 import { z } from "zod";
 
-const name = z.string().regex(/^[\w.-]{1,63}$/, "letters, digits, dot, dash and underscore");
-const time = z.string().regex(/^([01]\d|2[0-3]):[0-5]\d$/, "a time of the day, HH:MM");
+export const name = z.string().regex(/^[\w.-]{1,63}$/, "letters, digits, dot, dash and underscore");
+export const time = z.string().regex(/^([01]\d|2[0-3]):[0-5]\d$/, "a time of the day, HH:MM");
 const vlan = z.int().min(1).max(4094);
 const threads = z.number().min(0).max(1_024);
 

@@ -1,21 +1,47 @@
-/** Every scenario in the repository must produce its expected log. UPDATE_SCENARIOS=1 writes the expected logs. */
+/** Every scenario in the repository must keep the invariants and meet its `expected.yaml`. */
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { expectationsSchema, forbiddenMoves } from "./expectations.ts";
 import { firstDifference } from "./first-difference.ts";
 import { playScenario } from "./play-scenario.ts";
-import { expectedLog, expectedPath, readScenario } from "./read-scenario.ts";
+import { readScenario } from "./read-scenario.ts";
 
 const root = join(import.meta.dirname, "../../../../scenarios");
 
 describe("scenarios", () => {
   it.each(readdirSync(root))("%s", async (name) => {
-    const folder = join(root, name);
-    const { log, violations } = await playScenario(readScenario(folder));
-    if (process.env["UPDATE_SCENARIOS"] === "1") writeFileSync(expectedPath(folder), `${log.join("\n")}\n`);
-    expect(`${log.join("\n")}\n`).toBe(expectedLog(folder));
-    expect(violations).toEqual([]);
+    const scenario = readScenario(join(root, name));
+    expect(scenario.expected?.states.length).toBeGreaterThan(0);
+    const { log, violations, unmet } = await playScenario(scenario, { expected: scenario.expected });
+    expect({ violations, unmet }, log.join("\n")).toEqual({ violations: [], unmet: [] });
+  });
+
+  it("report each expectation that is not met, with its time", async () => {
+    const expected = expectationsSchema.parse({
+      states: [
+        { at: "09:20", vms: { "db-1": "ada", "db-2": null }, rules: { "licence-of-ada": "kept", missing: "kept" } },
+        { vmCounts: { grace: 1 }, hosts: { ada: "off" }, migrations: 1 },
+      ],
+      neverMoved: ["db-2"],
+      neverTargets: ["grace"],
+      noReturnMinutes: 30,
+    });
+    const { unmet } = await playScenario(readScenario(join(root, "conflicting-rules")), { expected });
+    expect(unmet).toEqual([
+      "09:20 host of db-1: expected ada, found grace",
+      "09:20 host of db-2: expected nowhere, found ada",
+      "09:20 rule licence-of-ada: expected kept, found suspended",
+      "09:20 rule missing: expected kept, found none",
+      "09:40 VMs on grace: expected 1, found 0",
+      "09:40 host ada: expected off, found open",
+      "09:40 migrations: expected 1, found 2",
+      "grace must never be a target, but db-1 was migrated there",
+      "db-1 returned to ada within 30 minutes",
+    ]);
+    const move = { atMs: 0, vm: "db-2", source: "grace", target: "ada" };
+    expect(forbiddenMoves(expected, [move])).toEqual(["db-2 must never move, but was migrated to ada"]);
   });
 
   it("keep hosts on if it is unknown whether these serve other machines", async () => {
@@ -44,9 +70,11 @@ describe("scenarios", () => {
     try {
       writeFileSync(join(folder, "cluster.yaml"), JSON.stringify(cluster));
       writeFileSync(join(folder, "events.yaml"), JSON.stringify([{ at: "12:00", kind: "host-fails", host: "eve" }]));
+      writeFileSync(join(folder, "expected.yaml"), JSON.stringify({ states: [{ at: "13:00" }], neverMoved: ["db"] }));
       expect(() => readScenario(folder)).toThrow(
         /ends at 09:00[^]*the host of web: there is no grace[^]*12:00 host-fails: the scenario lasts[^]*there is no eve/,
       );
+      expect(() => readScenario(folder)).toThrow(/expected.yaml: the state at 13:00[^]*expected.yaml: there is no db/);
       writeFileSync(join(folder, "cluster.yaml"), JSON.stringify({ ...cluster, begins: "ten", hosts: [] }));
       expect(() => readScenario(folder)).toThrow(/begins: a time of the day[^]*hosts: /);
     } finally {

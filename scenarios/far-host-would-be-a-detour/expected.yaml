@@ -1,0 +1,4 @@
+states:
+  - vms: { web: edsger }
+    migrations: 1
+neverTargets: [grace]

@@ -1,0 +1,4 @@
+states:
+  - vmCounts: { ada: 2, grace: 1 }
+    migrations: 1
+neverMoved: [erp]

@@ -1,0 +1,3 @@
+states:
+  - vms: { shop: grace, shop-cache: grace, shop-db: grace, batch: ada }
+    migrations: 3

@@ -1,0 +1,3 @@
+states:
+  - rules: { shop-on-one-host: broken }
+    migrations: 0
