@@ -212,6 +212,7 @@ export interface Interconnect {
 export interface LinkFilters {
   readonly hello?: Tri;
   readonly virtualMac?: Tri;
+  /** Default "no". */
   readonly gatewayArp?: Tri;
   /** Gateways that the filters apply to. Default: all. */
   readonly gateways?: readonly string[];

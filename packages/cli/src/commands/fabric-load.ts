@@ -53,7 +53,7 @@ async function load(options: LoadOptions): Promise<void> {
   printText(
     [
       links.length === 0
-        ? "the load of all links is unknown: there are no measurements, no flows in the fabric document and no --moves"
+        ? `the load of all links is unknown: there are no measurements, no flows in the fabric document and ${moves.length === 0 ? "no --moves" : "no move with a known path"}`
         : loadTable(links),
       ...report.moves.map((move) =>
         move.kind === "unknown"

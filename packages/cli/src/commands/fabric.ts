@@ -15,7 +15,7 @@ import { demandKnown, movesOf, openFabric } from "../fabric/open-fabric.ts";
 import type { FabricOptions } from "../fabric/open-fabric.ts";
 import { effectsWithout } from "../fabric/without.ts";
 import { exitCode, printJson, printText, note } from "../output/print.ts";
-import { effectLines, findingLines, pathText, pathView, sprawlText } from "../output/fabric-text.ts";
+import { effectLines, findingLines, moveFindingLines, pathText, pathView, sprawlText } from "../output/fabric-text.ts";
 import { table } from "../output/table.ts";
 import { addFabricLoadCommand } from "./fabric-load.ts";
 import { addFabricSourceCommands } from "./fabric-sources.ts";
@@ -53,7 +53,7 @@ export function addFabricCommands(program: Command): void {
   fabric
     .command("check")
     .option(...fileOption)
-    .option("--move <vm=host,…>", "include problems that these moves would cause")
+    .option("--move <vm=host,…>", "first show the problems that these moves would cause")
     .option(
       "--without <device[/port]>",
       "show only the effects of a failure of this device, or of the link at this port",
@@ -148,7 +148,7 @@ async function check(options: CheckOptions): Promise<void> {
   }
   const findings = findingsOf(fabric, movesOf(options.move, fabric));
   if (options.json === true) printJson({ findings });
-  else printText(findingLines(findings));
+  else printText(options.move === undefined ? findingLines(findings) : moveFindingLines(findings));
   process.exitCode = findings.some(({ severity }) => severity === "block") ? exitCode.failed : exitCode.success;
 }
 

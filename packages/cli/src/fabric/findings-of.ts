@@ -1,14 +1,21 @@
-import { checkAll, indexFabric, renderChanges } from "@trunkline/fabric";
+import { checkAll, checkFabric, indexFabric, renderChanges } from "@trunkline/fabric";
 import type { ConfigChange, Fabric, Finding, PlannedMove } from "@trunkline/fabric";
 
 export interface ShownFinding extends Omit<Finding, "fix"> {
   readonly subject: string;
   readonly fix: string | null;
   readonly changes: readonly ConfigChange[];
+  /** Only with moves: true if the moves cause the finding, or the finding obstructs them. */
+  readonly isAboutMove?: boolean;
 }
 
 export function findingsOf(fabric: Fabric, moves: readonly PlannedMove[]): readonly ShownFinding[] {
-  return checkAll(indexFabric(fabric), moves).map((finding) => shown(fabric, finding));
+  const index = indexFabric(fabric);
+  const current = new Set(checkFabric(index));
+  return checkAll(index, moves).map((finding) => ({
+    ...shown(fabric, finding),
+    ...(moves.length > 0 && { isAboutMove: !current.has(finding) }),
+  }));
 }
 
 function shown(fabric: Fabric, { fix: changes = [], ...finding }: Finding): ShownFinding {

@@ -1,7 +1,7 @@
 import { flowPath, indexFabric, parseFabricDocument, placementOf } from "@trunkline/fabric";
 import { expect, it } from "vitest";
 import { findingsOf } from "../fabric/findings-of.ts";
-import { findingLines, pathView } from "./fabric-text.ts";
+import { findingLines, moveFindingLines, pathView } from "./fabric-text.ts";
 
 const fabric = parseFabricDocument(
   `
@@ -54,4 +54,13 @@ endpoints:
   expect(found.filter(({ fix }) => fix?.includes("allowed vlan add 10") === true).length).toBeGreaterThan(1);
   expect(text.split("allowed vlan add 10")).toHaveLength(2);
   expect(text).toContain("fix: as above");
+});
+
+it("the findings of a move come first, and the findings of the current network follow under a heading", () => {
+  const findings = findingsOf(fabric, [{ endpoint: "vm1", target: "h2" }]);
+  expect(findings.map(({ rule, isAboutMove }) => [rule, isAboutMove])).toContainEqual(["single-point", false]);
+  const [caused, others] = moveFindingLines(findings).split("problems that also exist without the move:");
+  expect(caused).toContain("move-network");
+  expect(caused).not.toContain("single-point");
+  expect(others).toContain("single-point");
 });

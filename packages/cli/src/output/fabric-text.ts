@@ -29,6 +29,15 @@ export function findingLines(findings: readonly ShownFinding[]): string {
     .join("\n");
 }
 
+export function moveFindingLines(findings: readonly ShownFinding[]): string {
+  const caused = findings.filter(({ isAboutMove }) => isAboutMove === true);
+  const others = findings.filter(({ isAboutMove }) => isAboutMove !== true);
+  return [
+    caused.length === 0 ? "the move causes no problems in the known part of the fabric" : findingLines(caused),
+    ...(others.length === 0 ? [] : ["", "problems that also exist without the move:", findingLines(others)]),
+  ].join("\n");
+}
+
 /** Omits settings that the fix of an earlier finding contains, so that they are not entered twice. */
 function fixLines({ fix, changes }: ShownFinding, earlier: readonly ShownFinding[]): readonly string[] {
   if (fix === null) return [];

@@ -6,8 +6,10 @@
 import { memoTable } from "../fabric-index.ts";
 import type { FabricIndex } from "../fabric-index.ts";
 import type { PlannedMove } from "../path/path.ts";
+import { addressing } from "./addressing.ts";
 import { announceMoves, announceState } from "./announce.ts";
 import { batchOrder } from "./batch-order.ts";
+import { cableLoops } from "./cable-loop.ts";
 import { chattyPeers } from "./chatty-peers.ts";
 import { duplicates } from "./duplicate.ts";
 import { fhrpElection } from "./fhrp-election.ts";
@@ -58,6 +60,8 @@ const stateRules: readonly StateRule[] = [
   singlePointState,
   interconnectLoss,
   duplicates,
+  addressing,
+  cableLoops,
   lagMembersState,
   linkErrors,
   peerLinkState,
@@ -100,14 +104,15 @@ export function checkMoves(
   return inOrder(moveRules.flatMap((rule) => rule(index, situation)).map((finding) => withProvenFix(index, finding)));
 }
 
+/** Returns the findings of the moves, and then the other findings of the current fabric. */
 export function checkAll(
   index: FabricIndex,
   moves: readonly PlannedMove[],
   options: FindingOptions = {},
 ): readonly Finding[] {
-  const state = checkFabric(index);
-  const reportedMessages = new Set(state.map(({ message }) => message));
-  return [...state, ...checkMoves(index, moves, options).filter(({ message }) => !reportedMessages.has(message))];
+  const ofMoves = checkMoves(index, moves, options);
+  const reportedMessages = new Set(ofMoves.map(({ message }) => message));
+  return [...ofMoves, ...checkFabric(index).filter(({ message }) => !reportedMessages.has(message))];
 }
 
 /** Moves with unknown endpoints or targets are reported, because no finding would look like approval. */

@@ -14,7 +14,7 @@ import { ordered } from "./ordered.ts";
 import { endName } from "../path/text.ts";
 
 export function duplicates(index: FabricIndex): readonly Finding[] {
-  return [...addresses(index), ...macs(index), ...numbers(index)];
+  return [...addresses(index), ...memberAddresses(index), ...macs(index), ...numbers(index)];
 }
 
 type Users = ReadonlyMap<string, { readonly text: string; readonly users: Set<string> }>;
@@ -65,6 +65,16 @@ function addresses(index: FabricIndex): readonly Finding[] {
   for (const { name, segment, address } of ordered(index).gateways)
     noteAddress(segment, address, `${gatewayPrefix}${name}`);
   return duplicateFindings(table, "IP address", "give one of them another address");
+}
+
+/** Members of an anycast gateway may share their address. Members that send hellos need their own. */
+function memberAddresses(index: FabricIndex): readonly Finding[] {
+  const table = new Map<string, { text: string; users: Set<string> }>();
+  for (const { segment, kind, members } of ordered(index).gateways)
+    if (kind !== "anycast" && kind !== "proxy")
+      for (const { device, address } of members)
+        if (address !== undefined) note(table, `${segment} ${address}`, address, device);
+  return duplicateFindings(table, "IP address", "give one of the routers another address");
 }
 
 function macs(index: FabricIndex): readonly Finding[] {

@@ -34,14 +34,22 @@ function electionFindings(index: FabricIndex, gateway: Gateway): readonly Findin
   const vlan = index.segment(gateway.segment)?.vlan;
   const findings: Finding[] = [];
   const { barriers } = frameReach(index, gateway, "hello");
+  const group = `${groupText(gateway)} in VLAN ${vlan ?? gateway.segment}`;
+  const open = components.find((component) => component.certainty !== "yes");
   if (second !== undefined && barriers.length === 0)
     findings.push({
       ...base,
       severity: "warn",
-      certainty: components.some((component) => component.certainty !== "yes") ? "unknown" : "yes",
-      message: `${listText(actives)} are ${bothText(actives.length)} active for ${groupText(gateway)}: hellos in VLAN ${vlan ?? gateway.segment} do not get from one to the other, and no described filter drops them`,
+      certainty: open === undefined ? "yes" : "unknown",
+      message:
+        open === undefined
+          ? `${listText(actives)} are ${bothText(actives.length)} active for ${groupText(gateway)}: hellos in VLAN ${vlan ?? gateway.segment} do not get from one to the other, and no described filter drops them`
+          : `it is unknown whether ${listText(actives)} receive each other's hellos for ${group}: ${open.why ?? "a link is unknown"}`,
       evidence,
-      advice: "allow the VLAN on all links between them; if each site needs its own active router, filter the hellos",
+      advice:
+        open === undefined
+          ? "allow the VLAN on all links between them; if each site needs its own active router, filter the hellos"
+          : "add the links between them and their settings",
     });
   const { intendedActive } = gateway;
   if (intendedActive !== undefined && !actives.includes(intendedActive))
@@ -59,7 +67,7 @@ function electionFindings(index: FabricIndex, gateway: Gateway): readonly Findin
       ...base,
       severity: "info",
       certainty: "unknown",
-      message: `${first.active} is probably the active router of ${groupText(gateway)}: ${doubts[0] ?? ""}`,
+      message: `${first.active} is probably the active router of ${group}: ${doubts[0] ?? ""}`,
       evidence,
       advice: "add the active router to the fabric document (incumbent), or let Trunkline read it from the routers",
     });
@@ -80,7 +88,7 @@ function peerGatewayFinding(index: FabricIndex, gateway: Gateway): readonly Find
       severity: "info",
       certainty: "yes",
       subjects: [gateway.name, ...members],
-      message: `peer-gateway is off on ${listText(members)}: frames to the peer's own MAC address cross the peer link and are dropped if they have to leave through an MLAG port`,
+      message: `peer-gateway is off on ${listText(members)} in VLAN ${index.segment(gateway.segment)?.vlan ?? gateway.segment}: frames to the peer's own MAC address cross the peer link and are dropped if they have to leave through an MLAG port`,
       evidence: [`${gateway.name} in ${index.segment(gateway.segment)?.name ?? gateway.segment}`],
       advice:
         "enable peer-gateway: some storage systems and load balancers send replies to the MAC address of the router instead of the virtual one",

@@ -28,6 +28,8 @@ export type FindingRule =
   | "single-point"
   | "interconnect-loss"
   | "duplicate"
+  | "addressing"
+  | "cable-loop"
   | "storage-traffic"
   | "lag-members"
   | "link-errors"

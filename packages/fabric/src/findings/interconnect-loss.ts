@@ -16,7 +16,9 @@ import { linkId } from "../migration-path.ts";
 import type { CarryEdge } from "./carry-graph.ts";
 import { bridgeName, carryGraph, otherEnd, overlayHub } from "./carry-graph.ts";
 import type { Finding } from "./finding.ts";
+import { hiddenBypass } from "./hidden-bypass.ts";
 import { gatewayOfNic } from "./nic-gateway.ts";
+import { areJoined } from "./segment-parts.ts";
 import { bothText, countText, listText } from "./words.ts";
 import { ordered } from "./ordered.ts";
 
@@ -95,9 +97,9 @@ interface Consequence {
 function lossFinding(index: FabricIndex, pair: SitePair): readonly Finding[] {
   const parts = partsWithout(index, pair);
   const found = [
-    ...twoActives(index, parts),
+    ...twoActives(index, pair, parts),
     ...splitClusters(index, pair),
-    ...withoutGateway(index, parts),
+    ...withoutGateway(index, pair, parts),
     ...behindTheOtherEntry(index, pair),
   ];
   if (found.length === 0) return [];
@@ -115,7 +117,7 @@ function lossFinding(index: FabricIndex, pair: SitePair): readonly Finding[] {
   ];
 }
 
-function twoActives(index: FabricIndex, parts: Parts): readonly Consequence[] {
+function twoActives(index: FabricIndex, { links }: SitePair, parts: Parts): readonly Consequence[] {
   const split = ordered(index).gateways.flatMap((gateway) => {
     const before = electGateway(index, gateway)?.components ?? [];
     if (before.length === 0) return [];
@@ -129,8 +131,10 @@ function twoActives(index: FabricIndex, parts: Parts): readonly Consequence[] {
       ),
     );
     const actives = activesIn(gateway, domains);
-    const isCertain = before.every(({ certainty }) => certainty === "yes");
-    return actives.length <= before.length ? [] : [{ name: gateway.name, actives, isCertain }];
+    if (actives.length <= before.length) return [];
+    const isCertain =
+      before.every(({ certainty }) => certainty === "yes") && hiddenBypass(index, gateway.segment, links) === undefined;
+    return [{ name: gateway.name, actives, isCertain }];
   });
   if (split.length === 0) return [];
   const actives = [...new Set(split.flatMap((gateway) => gateway.actives))].sort();
@@ -162,7 +166,7 @@ function splitClusters(index: FabricIndex, { sites: [siteA, siteB] }: SitePair):
   ];
 }
 
-function withoutGateway(index: FabricIndex, parts: Parts): readonly Consequence[] {
+function withoutGateway(index: FabricIndex, { links }: SitePair, parts: Parts): readonly Consequence[] {
   const lost = new Map<string, number>();
   for (const gateway of ordered(index).gateways) {
     const { segment } = gateway;
@@ -174,7 +178,10 @@ function withoutGateway(index: FabricIndex, parts: Parts): readonly Consequence[
     for (const { device, nics, kind } of index.endpointsIn(segment)) {
       if (kind === "external" || [...parts(segment, device)].some((part) => served.has(part))) continue;
       const nic = nics.find((candidate) => gatewayOfNic(index, candidate) === gateway);
-      if (nic === undefined || gatewayChoice(index, gateway, device, nic).kind === "none") continue;
+      // An endpoint loses only a gateway that described links connect it to now.
+      if (nic === undefined || !gateway.members.some((member) => areJoined(index, segment, device, member.device)))
+        continue;
+      if (gatewayChoice(index, gateway, device, nic).kind === "none") continue;
       lost.set(gateway.name, (lost.get(gateway.name) ?? 0) + 1);
     }
   }
@@ -184,7 +191,9 @@ function withoutGateway(index: FabricIndex, parts: Parts): readonly Consequence[
     {
       text: `${countText(count, "endpoint")} ${count === 1 ? "has" : "have"} no gateway`,
       subjects: [...lost.keys()].sort(),
-      isCertain: true,
+      isCertain: [...lost.keys()].some(
+        (name) => hiddenBypass(index, index.gateway(name)?.segment ?? "", links) === undefined,
+      ),
     },
   ];
 }

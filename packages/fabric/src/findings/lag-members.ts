@@ -5,7 +5,7 @@
  */
 import { append } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
-import type { Device, Port } from "../fabric.ts";
+import type { Port } from "../fabric.ts";
 import type { ConfigChange } from "../fix/config-change.ts";
 import { rangeText } from "../fix/vlan-sets.ts";
 import { nativeText } from "../observed/vlan-text.ts";
@@ -16,52 +16,93 @@ import type { Finding } from "./finding.ts";
 import { ordered } from "./ordered.ts";
 import { listText } from "./words.ts";
 
+interface Member extends Port {
+  readonly device: string;
+  /** `device/port`. */
+  readonly text: string;
+  /** Device or MLAG domain at the other end of the cable. */
+  readonly neighbour: string | undefined;
+}
+
 export function lagMembersState(index: FabricIndex): readonly Finding[] {
-  return ordered(index).devices.flatMap((device) =>
-    groupsOf(device).flatMap(([lag, ports]) => [...vlanFinding(device, lag, ports), ...mtuFinding(device, lag, ports)]),
-  );
+  return groupsOf(index).flatMap((members) => {
+    const lag = members[0]?.lag ?? "";
+    const split = neighbourFinding(lag, members);
+    return split.length > 0 ? split : [...vlanFinding(lag, members), ...mtuFinding(lag, members)];
+  });
 }
 
-type Group = readonly [string, readonly Port[]];
-
-function groupsOf({ ports }: Device): readonly Group[] {
-  const groups = new Map<string, Port[]>();
-  for (const port of ports) if (port.lag !== undefined && port.isEnabled !== false) append(groups, port.lag, port);
-  return [...groups].filter(([, members]) => members.length > 1).toSorted(([left], [right]) => (left < right ? -1 : 1));
+/** A group spans both switches of an MLAG domain. Each end of their peer link is a group of its own. */
+function groupsOf(index: FabricIndex): readonly (readonly Member[])[] {
+  const domainOf = (device: string): string => index.device(device)?.mlag ?? device;
+  const groups = new Map<string, Member[]>();
+  for (const { name: device, ports } of ordered(index).devices) {
+    const neighbours = new Map(index.linksOf(device).map(({ near, far }) => [near.port, domainOf(far.device)]));
+    const peerLags = new Set(
+      ports.filter(({ name }) => neighbours.get(name) === domainOf(device)).map(({ lag }) => lag),
+    );
+    for (const port of ports.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
+      if (port.lag === undefined || port.isEnabled === false) continue;
+      const owner = peerLags.has(port.lag) ? device : domainOf(device);
+      const text = endName({ device, port: port.name });
+      append(groups, `${owner}\u0000${port.lag}`, { ...port, device, text, neighbour: neighbours.get(port.name) });
+    }
+  }
+  return [...groups.values()].filter((members) => members.length > 1);
 }
 
-function vlanFinding(device: Device, lag: string, ports: readonly Port[]): readonly Finding[] {
-  const read = ports.filter(({ vlans }) => vlans.kind !== "unknown").toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  const votes = (port: Port): number => read.filter(({ vlans }) => isSamePortVlans(vlans, port.vlans)).length;
-  const [meant] = read.toSorted((a, b) => votes(b) - votes(a) || widthOf(b.vlans) - widthOf(a.vlans));
-  const others = read.filter(({ vlans }) => meant !== undefined && !isSamePortVlans(vlans, meant.vlans));
-  if (meant === undefined || others.length === 0) return [];
-  const changes = others.map((port) => changesTo(device.name, port, meant.vlans));
-  const isFixed = changes.every((each) => each.length > 0);
+function neighbourFinding(lag: string, members: readonly Member[]): readonly Finding[] {
+  const cabled = members.filter(({ neighbour }) => neighbour !== undefined);
+  const neighbours = [...new Set(cabled.flatMap(({ neighbour }) => neighbour ?? []))];
+  if (neighbours.length < 2) return [];
   return [
     {
-      ...baseOf(device, lag, others, meant),
-      message: `${namesOf(device, others)} of ${lag} ${others.length === 1 ? "carries" : "carry"} other VLANs than ${endName({ device: device.name, port: meant.name })}: connections that the hash assigns to ${others.length === 1 ? "this port" : "these ports"} fail`,
-      evidence: [meant, ...others].map(({ name, vlans }) => `${name}: ${vlansText(vlans)}`),
-      ...(isFixed ? { fix: changes.flat() } : { advice: `configure all ports of ${lag} on ${device.name} the same` }),
+      ...baseOf(lag, cabled),
+      message: `${namesOf(cabled)} of ${lag} lead to different devices, ${listText(neighbours)}: a link group works only with one device or one MLAG pair`,
+      evidence: cabled.map(({ text, neighbour }) => `${text}: ${neighbour}`),
+      advice:
+        "correct the cable or the group of the port; if the neighbours are an MLAG pair, give them the same mlag value",
     },
   ];
 }
 
-function mtuFinding(device: Device, lag: string, ports: readonly Port[]): readonly Finding[] {
-  const sizes = ports.flatMap(({ mtu }) => mtu ?? []);
+function vlanFinding(lag: string, members: readonly Member[]): readonly Finding[] {
+  const read = members.filter(({ vlans }) => vlans.kind !== "unknown");
+  const [first] = read;
+  if (first === undefined || read.every(({ vlans }) => isSamePortVlans(vlans, first.vlans))) return [];
+  const votes = (port: Port): number => read.filter(({ vlans }) => isSamePortVlans(vlans, port.vlans)).length;
+  const [meant = first] = read.toSorted((a, b) => votes(b) - votes(a) || widthOf(b.vlans) - widthOf(a.vlans));
+  const others = read.filter(({ vlans }) => !isSamePortVlans(vlans, meant.vlans));
+  const changes = others.map((port) => changesTo(port.device, port, meant.vlans));
+  const isFixed = changes.every((each) => each.length > 0);
+  return [
+    {
+      ...baseOf(lag, [...others, meant]),
+      message: `${namesOf(others)} of ${lag} ${others.length === 1 ? "carries" : "carry"} other VLANs than ${meant.text}: connections that the hash assigns to ${others.length === 1 ? "this port" : "these ports"} fail`,
+      evidence: [meant, ...others].map(({ text, vlans }) => `${text}: ${vlansText(vlans)}`),
+      ...(isFixed
+        ? { fix: changes.flat() }
+        : {
+            advice: `configure all ports of ${lag} on ${listText([...new Set(members.map(({ device }) => device))])} the same`,
+          }),
+    },
+  ];
+}
+
+function mtuFinding(lag: string, members: readonly Member[]): readonly Finding[] {
+  const sizes = members.flatMap(({ mtu }) => mtu ?? []);
   const most = Math.max(...sizes);
-  const meant = ports.find(({ mtu }) => mtu === most);
-  const others = ports.filter(({ mtu }) => mtu !== undefined && mtu < most);
+  const meant = members.find(({ mtu }) => mtu === most);
+  const others = members.filter(({ mtu }) => mtu !== undefined && mtu < most);
   if (meant === undefined || others.length === 0) return [];
   return [
     {
-      ...baseOf(device, lag, others, meant),
-      message: `${namesOf(device, others)} of ${lag} ${others.length === 1 ? "accepts" : "accept"} packets up to ${Math.min(...sizes)} bytes, ${endName({ device: device.name, port: meant.name })} up to ${most}: larger packets that the hash assigns to ${others.length === 1 ? "this port" : "these ports"} are lost`,
-      evidence: [meant, ...others].map(({ name, mtu }) => `${name}: MTU ${mtu ?? "unknown"}`),
-      fix: others.map(({ name, mtu }) => ({
+      ...baseOf(lag, [...others, meant]),
+      message: `${namesOf(others)} of ${lag} ${others.length === 1 ? "accepts" : "accept"} packets up to ${Math.min(...sizes)} bytes, ${meant.text} up to ${most}: larger packets that the hash assigns to ${others.length === 1 ? "this port" : "these ports"} are lost`,
+      evidence: [meant, ...others].map(({ text, mtu }) => `${text}: MTU ${mtu ?? "unknown"}`),
+      fix: others.map(({ device, name, mtu }) => ({
         kind: "set-mtu",
-        port: { device: device.name, port: name },
+        port: { device, port: name },
         mtu: most,
         ...(mtu !== undefined && { before: mtu }),
       })),
@@ -69,16 +110,15 @@ function mtuFinding(device: Device, lag: string, ports: readonly Port[]): readon
   ];
 }
 
-const baseOf = (device: Device, lag: string, others: readonly Port[], meant: Port) =>
+const baseOf = (lag: string, members: readonly Member[]) =>
   ({
     rule: "lag-members",
     severity: "warn",
-    certainty: [meant, ...others].some(({ knowledge }) => knowledge === "assumed") ? "unknown" : "yes",
-    subjects: [...[...others, meant].map(({ name }) => endName({ device: device.name, port: name })), lag],
+    certainty: members.some(({ knowledge }) => knowledge === "assumed") ? "unknown" : "yes",
+    subjects: [...members.map(({ text }) => text), lag],
   }) as const;
 
-const namesOf = (device: Device, ports: readonly Port[]): string =>
-  listText(ports.map(({ name }) => endName({ device: device.name, port: name })));
+const namesOf = (members: readonly Member[]): string => listText(members.map(({ text }) => text));
 
 function changesTo(device: string, { name, vlans }: Port, meant: PortVlans): readonly ConfigChange[] {
   if (

@@ -27,6 +27,8 @@ export const ruleNumbers: Readonly<Record<FindingRule, number>> = {
   "lag-members": 26,
   "link-errors": 27,
   "peer-link": 28,
+  addressing: 40,
+  "cable-loop": 41,
 };
 
 const severityRanks: Readonly<Record<FindingSeverity, number>> = { block: 0, warn: 1, info: 2 };

@@ -5,6 +5,7 @@
 import type { FabricIndex } from "../fabric-index.ts";
 import { bridgeName, carryGraph } from "./carry-graph.ts";
 import type { Finding } from "./finding.ts";
+import { hiddenBypass } from "./hidden-bypass.ts";
 import type { MoveSituation } from "./situation.ts";
 import { soleLinksOf, solePaths } from "./sole-paths.ts";
 import { countText, listText } from "./words.ts";
@@ -65,16 +66,23 @@ function hostOf(index: FabricIndex, id: string): string | undefined {
   );
 }
 
+/** Defined only if every segment on the link may have a second path over unknown cables. */
+function bypassOf(index: FabricIndex, { link, segments }: Omit<SoleLink, "endpoints">): string | undefined {
+  const isOpen = segments.every((segment) => hiddenBypass(index, segment, [link]) !== undefined);
+  return isOpen ? hiddenBypass(index, segments[0] ?? "", [link]) : undefined;
+}
+
 function linkFinding(index: FabricIndex, { link, segments, endpoints }: SoleLink): Finding {
   const vlans = segments.map((segment) => index.segment(segment)?.vlan ?? segment).join(", ");
+  const bypass = bypassOf(index, { link, segments });
   return {
     rule: "single-point",
     severity: "warn",
-    certainty: "yes",
+    certainty: bypass === undefined ? "yes" : "unknown",
     subjects: [link, ...segments.toSorted()],
     message: `${segments.length === 1 ? "VLAN" : "VLANs"} ${vlans} ${segments.length === 1 ? "depends" : "depend"} on the single link ${link}: its failure isolates ${countText(endpoints.size, "endpoint")}`,
     figures: [{ name: "endpoints behind one link", before: endpoints.size, unit: "count" }],
-    evidence: [`endpoints: ${listText([...endpoints].sort())}`],
+    evidence: [`endpoints: ${listText([...endpoints].sort())}`, ...(bypass === undefined ? [] : [bypass])],
     advice: "carry these VLANs over a second link too",
   };
 }
@@ -87,7 +95,7 @@ function uplinkFinding(index: FabricIndex, uplinks: readonly SoleLink[]): readon
     {
       rule: "single-point",
       severity: "info",
-      certainty: "yes",
+      certainty: uplinks.some((uplink) => bypassOf(index, uplink) !== undefined) ? "unknown" : "yes",
       subjects: hosts,
       message:
         hosts.length === 1
@@ -126,12 +134,15 @@ export function singlePointMoves(index: FabricIndex, { moves }: MoveSituation): 
     const [first] = worse;
     if (first === undefined) return [];
     const links = [...new Set(worse.flatMap((each) => each.links))].sort();
+    const isProven = worse.some(({ segment, links: own }) =>
+      own.some((link) => hiddenBypass(index, segment, [link]) === undefined),
+    );
     const vlans = worse.map(({ segment }) => index.vlanOf(segment, target) ?? segment).join(", ");
     return [
       {
         rule: "single-point",
         severity: "warn",
-        certainty: "yes",
+        certainty: isProven ? "yes" : "unknown",
         subjects: [endpoint.name, target, ...links],
         message: `VLAN ${vlans} has only one path from ${target}: if ${listText(links, "or")} fails, ${endpoint.name} is isolated; on ${source} it ${first.before.length === 0 ? "has two paths" : "depends on fewer links"}`,
         figures: [

@@ -35,3 +35,8 @@ test("the sprawl report proposes to remove VLANs only if all devices behind the 
     proposal: { kind: "remove-vlans", vlans: [20] },
   });
 });
+
+test("a trunk that allows all VLANs counts only the VLANs that its switch defines", () => {
+  const open = { ...spec, ports: { ...spec.ports, "a/peer": "trunk all" }, devices: { a: { vlans: [10, 20, 30] } } };
+  expect(reportOf(open, "a", "peer")).toMatchObject({ allowed: 3, inUse: [10], removable: 2 });
+});

@@ -119,7 +119,10 @@ function keepOnPeerLinks(
 
 function trunkReport(index: FabricIndex, device: Device, port: Port, needs: Needs): readonly SprawlPort[] {
   const { vlans } = port;
-  if (vlans.kind !== "trunk" || index.linksOf(device.name).every(({ near }) => near.port !== port.name)) return [];
+  const isCabled = index
+    .linksOf(device.name)
+    .some(({ near, far }) => near.port === port.name && far.device !== device.name);
+  if (vlans.kind !== "trunk" || !isCabled) return [];
   const end: FabricEnd = { device: device.name, port: port.name };
   const isAllowed = (vlan: number): boolean =>
     vlans.trunks === "all" || vlans.native === vlan || vlans.trunks.includes(vlan);
@@ -130,7 +133,9 @@ function trunkReport(index: FabricIndex, device: Device, port: Port, needs: Need
   // The native VLAN costs nothing, and the link itself may depend on it.
   if (vlans.native !== undefined) kept.add(vlans.native);
   const listed = vlans.trunks === "all" ? undefined : new Set([...vlans.trunks, ...nativeOf(vlans)]);
-  const allowed = listed?.size ?? allVlans;
+  // A trunk without a list carries only the VLANs that its switch defines.
+  const carried = listed ?? (device.vlans === undefined ? undefined : new Set([...device.vlans, ...kept]));
+  const allowed = carried?.size ?? allVlans;
   const gone = listed === undefined ? undefined : sorted(listed).filter((vlan) => !kept.has(vlan));
   const removable = isPeerLinkEnd(index, end) ? 0 : (gone?.length ?? allowed - kept.size);
   const defined = definedVlans(index, device);

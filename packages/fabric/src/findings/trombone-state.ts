@@ -5,9 +5,9 @@
  */
 import { append } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
-import type { Endpoint, Gateway, HostRoutePolicy, Nic } from "../fabric.ts";
-import { gatewayChoice } from "../gateway/choice.ts";
+import type { Endpoint, Gateway, HostRoutePolicy } from "../fabric.ts";
 import type { Finding } from "./finding.ts";
+import { gatewayDetour } from "./gateway-detour.ts";
 import { gatewayOfNic, gatewayText, siteText } from "./nic-gateway.ts";
 import { countText, listText } from "./words.ts";
 import { ordered } from "./ordered.ts";
@@ -21,26 +21,16 @@ export function tromboneState(index: FabricIndex): readonly Finding[] {
 
 function egress(index: FabricIndex, gateway: Gateway): readonly Finding[] {
   const detoursBySite = new Map<string, { readonly by: Set<string>; readonly endpoints: string[] }>();
-  const forwarders = new Map<string, string | undefined>();
-  /** Cached per device. Ignores uncertain forwarders, which rule fhrp-election reports. */
-  function forwarderOf(device: string, { forwarder }: Nic): string | undefined {
-    const key = `${device}\u0000${forwarder ?? ""}`;
-    if (!forwarders.has(key)) {
-      const choice = gatewayChoice(index, gateway, device, forwarder === undefined ? {} : { forwarder });
-      forwarders.set(key, choice.kind === "known" ? choice.device : undefined);
-    }
-    return forwarders.get(key);
-  }
   for (const endpoint of insiders(index, gateway.segment)) {
     const site = index.siteOf(endpoint.device);
     const nic = endpoint.nics.find((candidate) => gatewayOfNic(index, candidate) === gateway);
     if (site === undefined || nic === undefined) continue;
-    const by = forwarderOf(endpoint.device, nic);
-    const bySite = by === undefined ? undefined : index.siteOf(by);
-    if (by === undefined || bySite === undefined || bySite === site) continue;
+    const detour = gatewayDetour(index, gateway, endpoint.device, nic);
+    // Rule fhrp-election reports uncertain routers.
+    if (detour === undefined || detour.doubt !== undefined) continue;
     const group = detoursBySite.get(site) ?? { by: new Set<string>(), endpoints: [] };
     detoursBySite.set(site, group);
-    group.by.add(by);
+    for (const router of detour.routers) group.by.add(router);
     group.endpoints.push(endpoint.name);
   }
   return [...detoursBySite]

@@ -3,7 +3,7 @@
  * Existing sessions keep their old path after a move: out through the gateway of the old site, in through its entry
  * point. A direction of a flow is reported if it crosses between sites more often than before and more often than
  * necessary. One crossing is necessary if the ends are in two sites, none if they are in the same site or one end is
- * external.
+ * external. If no flow of the VM uses its gateway, the site of the gateway's router before and after the move decides.
  */
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Flow, Gateway } from "../fabric.ts";
@@ -13,9 +13,10 @@ import type { Path, Waypoint } from "../path/path.ts";
 import { interconnectsOf } from "./announce.ts";
 import { filterChanges } from "./fhrp-half-filtered.ts";
 import type { Finding, FindingFigure } from "./finding.ts";
+import { gatewayDetour } from "./gateway-detour.ts";
 import { gatewayOfNic, gatewayText, siteText } from "./nic-gateway.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
-import { figureText, latencyText, rateText } from "./words.ts";
+import { figureText, latencyText, listText, rateText } from "./words.ts";
 import { ordered } from "./ordered.ts";
 
 interface Detour {
@@ -35,7 +36,46 @@ export function tromboneMoves(index: FabricIndex, situation: MoveSituation): rea
     const detours = situation.flowsOf(move.endpoint.name).flatMap((flow) => detoursOf(index, situation, move, flow));
     const leaving = detours.filter(({ flow, direction }) => isOutward(move, flow, direction));
     const entering = detours.filter(({ flow, direction }) => !isOutward(move, flow, direction));
-    return [...finding(index, move, "trombone-egress", leaving), ...finding(index, move, "trombone-ingress", entering)];
+    return [
+      ...finding(index, move, "trombone-egress", leaving),
+      ...gatewayFindings(index, situation, move),
+      ...finding(index, move, "trombone-ingress", entering),
+    ];
+  });
+}
+
+function gatewayFindings(index: FabricIndex, situation: MoveSituation, move: JudgedMove): readonly Finding[] {
+  const { endpoint, source, target } = move;
+  if (index.siteOf(source) === index.siteOf(target)) return [];
+  const judgedByFlows = new Set(
+    situation.flowsOf(endpoint.name).flatMap((flow) => {
+      const { after } = situation.impactOf(flow);
+      const outward = waypointsOf(flow.from === endpoint.name ? after.forward : after.reverse);
+      return outward.flatMap(({ role, name }) => (role === "gateway" ? [name] : []));
+    }),
+  );
+  const nics = new Map(endpoint.nics.map((nic) => [gatewayOfNic(index, nic), nic]));
+  return [...nics].flatMap(([gateway, nic]): readonly Finding[] => {
+    if (gateway === undefined || judgedByFlows.has(gateway.name)) return [];
+    const after = gatewayDetour(index, gateway, target, nic);
+    if (after === undefined) return [];
+    const before = gatewayDetour(index, gateway, source, nic);
+    if (before !== undefined && before.doubt === undefined) return [];
+    const routers = gatewayText(gateway, listText(after.routers.map((router) => siteText(index, router))));
+    return [
+      {
+        rule: "trombone-egress",
+        severity: "warn",
+        certainty: after.doubt === undefined ? "yes" : "unknown",
+        subjects: [endpoint.name, ...after.routers, gateway.name],
+        message: `after the migration to ${siteText(index, target)}, ${endpoint.name} would reach its gateway ${gateway.address} in another site (${routers}): routed traffic crosses between sites, and twice if it returns to ${index.siteOf(target) ?? target}`,
+        evidence: [
+          `no described flow of ${endpoint.name} uses gateway ${gateway.name}, so the amount of traffic is unknown`,
+          ...(after.doubt === undefined ? [] : [after.doubt]),
+        ],
+        ...localGatewayRepair(index, gateway, target, endpoint.name),
+      },
+    ];
   });
 }
 
@@ -204,10 +244,20 @@ function egressRepair(
           ? "a service on the path exists only in the other site: move it, or add one in the VM's new site"
           : "check the routes of the gateway in the VM's new site",
     };
+  return localGatewayRepair(index, gateway, target, endpoint.name);
+}
+
+/** @param vms names the VMs that would move to the target. */
+export function localGatewayRepair(
+  index: FabricIndex,
+  gateway: Gateway,
+  target: string,
+  vms: string,
+): Pick<Finding, "fix" | "advice"> {
   const isLocalised = frameReach(index, gateway, "hello").barriers.length > 0;
   if (!hasMemberIn(index, gateway, target) || isLocalised || (gateway.kind !== "hsrp" && gateway.kind !== "vrrp"))
     return {
-      advice: `add a member of gateway ${gateway.name} in ${index.siteOf(target) ?? "that site"}, or leave ${endpoint.name} where it is`,
+      advice: `add a member of gateway ${gateway.name} in ${index.siteOf(target) ?? "that site"}, or leave ${vms} where it is`,
     };
   const links = interconnectsOf(index, gateway.segment).map(linkId);
   if (links.length === 0) return { advice: `keep the traffic of gateway ${gateway.name} within each site` };

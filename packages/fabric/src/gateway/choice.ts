@@ -14,6 +14,7 @@ import type { Gateway, GatewayMember, Nic } from "../fabric.ts";
 import { activesIn, isMemberUp } from "./election.ts";
 import type { Domains } from "./frame-reach.ts";
 import { areTogether, frameDoubts, frameReach } from "./frame-reach.ts";
+import { hiddenWayToMember } from "./hidden-member.ts";
 import { nearestOf } from "./nearest.ts";
 
 export type GatewayChoice =
@@ -52,24 +53,32 @@ export function gatewayChoice(
   const forwarder = gateway.kind === "glbp" ? nic?.forwarder : undefined;
   return index.remember(choices, `${gateway.name}\u0000${fromDevice}\u0000${forwarder ?? ""}`, () => {
     if (!gateway.members.some(isMemberUp)) return { kind: "none", why: `no member of ${gateway.name} is up` };
-    switch (gateway.kind) {
-      case "hsrp":
-      case "vrrp":
-        return elected(index, gateway, fromDevice);
-      case "glbp": {
-        const { doubts } = frameReach(index, gateway, "virtualMac");
-        return certain(doubts, (guess) => forwarderOf(index, gateway, fromDevice, forwarder, guess));
-      }
-      case "anycast":
-      case "proxy":
-      case "mlag":
-      case "central":
-      case "static":
-        return certain(frameDoubts(index, gateway, "virtualMac"), (guess) =>
-          nearest(index, gateway, fromDevice, guess),
-        );
-    }
+    const choice = describedChoice(index, gateway, fromDevice, forwarder);
+    // A member behind an unknown cable may be the only gateway, or may win the election.
+    const isOpen = choice.kind === "none" || (choice.kind !== "unknown" && isElected(gateway));
+    const why = isOpen ? hiddenWayToMember(index, gateway, fromDevice, upMembers(gateway)) : undefined;
+    return why === undefined ? choice : { kind: "unknown", why };
   });
+}
+
+const isElected = ({ kind }: Gateway): boolean => kind === "hsrp" || kind === "vrrp";
+
+function describedChoice(index: FabricIndex, gateway: Gateway, from: string, forwarder?: string): GatewayChoice {
+  switch (gateway.kind) {
+    case "hsrp":
+    case "vrrp":
+      return elected(index, gateway, from);
+    case "glbp": {
+      const { doubts } = frameReach(index, gateway, "virtualMac");
+      return certain(doubts, (guess) => forwarderOf(index, gateway, from, forwarder, guess));
+    }
+    case "anycast":
+    case "proxy":
+    case "mlag":
+    case "central":
+    case "static":
+      return certain(frameDoubts(index, gateway, "virtualMac"), (guess) => nearest(index, gateway, from, guess));
+  }
 }
 
 function elected(index: FabricIndex, gateway: Gateway, from: string): GatewayChoice {

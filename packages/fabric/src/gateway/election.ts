@@ -1,7 +1,8 @@
 /**
  * Predicts the active router of an HSRP or VRRP group. Members that receive each other's hellos elect one active
  * router. If a filter blocks hellos on a link, each side elects its own. With an `ElectionChange`, predicts the result
- * of a failover or a changed filter. A group of members is certain if unknown ports and filters cannot change it.
+ * of a failover or a changed filter. A group of members is certain if unknown ports, cables and filters
+ * cannot change it.
  */
 import { grouped } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
@@ -10,6 +11,7 @@ import type { Gateway, GatewayMember, Tri } from "../fabric.ts";
 import { disjointSets } from "../layer-two/cycles.ts";
 import type { Domains, FilterChange } from "./frame-reach.ts";
 import { areTogether, frameReach } from "./frame-reach.ts";
+import { hiddenWayToMember } from "./hidden-member.ts";
 import { electActive } from "./priority.ts";
 import type { Elected } from "./priority.ts";
 
@@ -58,13 +60,17 @@ function elect(index: FabricIndex, gateway: Gateway, kind: "hsrp" | "vrrp", chan
   const components = membersByDomain(gateway, hellos.sure, change).flatMap((members): readonly ElectionComponent[] => {
     const elected = electActive(gateway, members, incumbents);
     if (elected === undefined) return [];
-    const isCertain = possible.has(namesOf(members));
+    const others = gateway.members
+      .filter((member) => isMemberUp(member) && change.down?.includes(member.device) !== true)
+      .map(({ device }) => device);
+    const hidden = hiddenWayToMember(index, gateway, elected.active, others);
+    const isCertain = hidden === undefined && possible.has(namesOf(members));
     return [
       {
         ...elected,
         members: members.map(({ device }) => device).toSorted(),
         certainty: isCertain ? "yes" : "unknown",
-        ...(isCertain ? {} : { why: hellos.doubts.join("; ") }),
+        ...(isCertain ? {} : { why: hidden ?? hellos.doubts.join("; ") }),
       },
     ];
   });

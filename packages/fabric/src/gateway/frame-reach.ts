@@ -2,7 +2,8 @@
  * Calculates how far the frames of a gateway travel within its segment: hellos, frames of the virtual MAC, and ARP for
  * the gateway address. A link may filter each type separately. `sure` treats links with unknown ports or filters as
  * closed, `possible` treats them as open. If the two results differ, `doubts` names the missing information. A link
- * without `filters` filters nothing. In existing `filters`, omitted fields are unknown.
+ * without `filters` filters nothing. In existing `filters`, an omitted `gatewayArp` is "no", because few designs
+ * filter ARP, and other omitted fields are unknown.
  */
 import { remembered } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
@@ -68,7 +69,7 @@ export function dropsFrame(
     edge.links.map((id) => {
       const filters = change?.links.includes(id) === true ? change.filters : index.link(id)?.filters;
       if (filters === undefined || filters.gateways?.includes(gateway.name) === false) return "no";
-      return filters[frame] ?? "unknown";
+      return filters[frame] ?? (frame === "gatewayArp" ? "no" : "unknown");
     }),
   );
   const [verdict = "no", other] = verdicts;

@@ -1,9 +1,7 @@
-import { append } from "@trunkline/model";
-import { parseAddress, parsePrefix, prefixContains } from "../../address/ip.ts";
 import type { DevicePart, PortPart } from "../device-schema.ts";
 import type { DocumentPath } from "../problem.ts";
 import { parseVlanKey } from "../vlan-list.ts";
-import { belongs, claims, refer, resolved, resolvedOne, unique } from "./scope.ts";
+import { claims, refer, resolved, resolvedOne, unique } from "./scope.ts";
 import type { Scope } from "./scope.ts";
 
 export function checkDevices(scope: Scope): void {
@@ -13,7 +11,6 @@ export function checkDevices(scope: Scope): void {
     "device",
     claims(["devices"], devices, "name", ({ name }) => name),
   );
-  const memberships = segmentsOfMembers(scope);
   for (const [index, device] of devices.entries()) {
     const path = ["devices", index];
     refer(scope, [...path, "site"], device.site, scope.sites, "site");
@@ -26,7 +23,6 @@ export function checkDevices(scope: Scope): void {
     for (const [at, port] of (device.ports ?? []).entries()) checkPort(scope, [...path, "ports", at], port, device);
     checkSpanningTree(scope, [...path, "spanningTree"], device);
     checkAddresses(scope, path, device);
-    checkRoutes(scope, path, device, memberships.get(device.name) ?? []);
     unique(
       scope,
       "network",
@@ -125,38 +121,8 @@ function checkSpanningTree(scope: Scope, path: DocumentPath, device: DevicePart)
 }
 
 function checkAddresses(scope: Scope, path: DocumentPath, device: DevicePart): void {
-  for (const [at, { segment, address }] of (device.interfaces ?? []).entries()) {
-    const place = [...path, "interfaces", at];
-    refer(scope, [...place, "segment"], segment, scope.segments, "segment");
-    belongs(scope, [...place, "address"], address, segment);
-  }
+  for (const [at, { segment }] of (device.interfaces ?? []).entries())
+    refer(scope, [...path, "interfaces", at, "segment"], segment, scope.segments, "segment");
   if (device.migration === undefined) return;
   refer(scope, [...path, "migration", "segment"], device.migration.segment, scope.segments, "segment");
-  belongs(scope, [...path, "migration", "address"], device.migration.address, device.migration.segment);
-}
-
-/**
- * Each next hop must be in a network where the device has an address, either on an interface or as a gateway member.
- */
-function checkRoutes(scope: Scope, path: DocumentPath, device: DevicePart, memberships: readonly string[]): void {
-  if (device.routes === undefined) return;
-  const segments = [...(device.interfaces ?? []).map(({ segment }) => segment), ...memberships];
-  const written = (device.interfaces ?? []).flatMap(({ address }) => parsePrefix(address) ?? []);
-  const networks = [...written, ...segments.flatMap((segment) => scope.subnets.get(segment) ?? [])];
-  for (const [at, { via }] of device.routes.entries()) {
-    const hop = parseAddress(via);
-    if (hop === undefined || networks.some((network) => prefixContains(network, hop))) continue;
-    scope.complain(
-      [...path, "routes", at, "via"],
-      `${device.name} has no interface in the subnet of next hop ${via}`,
-      "Add the interface with its address and prefix length, or correct the next hop.",
-    );
-  }
-}
-
-function segmentsOfMembers(scope: Scope): ReadonlyMap<string, readonly string[]> {
-  const table = new Map<string, string[]>();
-  for (const { segment, members } of scope.document.gateways ?? [])
-    for (const { device } of members) append(table, device, segment);
-  return table;
 }

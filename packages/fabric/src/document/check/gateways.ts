@@ -1,7 +1,7 @@
 import type { GatewayKind } from "../../fabric.ts";
 import type { DocumentPath } from "../problem.ts";
 import type { GatewayPart } from "../schema.ts";
-import { belongs, claims, refer, unique } from "./scope.ts";
+import { claims, refer, unique } from "./scope.ts";
 import type { Scope } from "./scope.ts";
 
 /**
@@ -25,7 +25,6 @@ export function checkGateways(scope: Scope): void {
   for (const [index, gateway] of gateways.entries()) {
     const path = ["gateways", index];
     refer(scope, [...path, "segment"], gateway.segment, scope.segments, "segment");
-    belongs(scope, [...path, "address"], gateway.address, gateway.segment);
     checkGroup(scope, path, gateway);
     checkMembers(scope, path, gateway);
     const members = new Map(gateway.members.map(({ device }) => [device, device]));
@@ -58,13 +57,8 @@ function checkMembers(scope: Scope, path: DocumentPath, gateway: GatewayPart): v
     "member",
     claims(at, members, "device", ({ device }) => device),
   );
-  const own = members.flatMap(({ address }, index) =>
-    address === undefined ? [] : [{ path: [...at, index, "address"], value: address }],
-  );
-  unique(scope, "member's own address", own);
   for (const [index, member] of members.entries()) {
     const device = refer(scope, [...at, index, "device"], member.device, scope.devices, "device");
-    belongs(scope, [...at, index, "address"], member.address, segment);
     const addresses = (device?.interfaces ?? [])
       .filter((interfaceOf) => interfaceOf.segment === segment)
       .map(({ address }) => address.split("/")[0] ?? address);

@@ -61,10 +61,6 @@ function plug(scope: Scope, path: DocumentPath, end: LinkPart["a"], plugged: Map
 
 function checkKind(scope: Scope, path: DocumentPath, link: LinkPart): void {
   const [a, b] = [scope.devices.get(link.a.device), scope.devices.get(link.b.device)];
-  if (link.a.device === link.b.device) {
-    const message = `the link connects ${link.a.device} to itself`;
-    scope.complain(path, message, "Use another device at one end.");
-  }
   const isInterconnect = link.kind === "dci" || link.dci !== undefined;
   if (link.dci !== undefined && link.kind !== undefined && link.kind !== "dci") {
     const message = `the link has kind ${link.kind} but also dci`;

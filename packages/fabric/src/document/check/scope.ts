@@ -1,6 +1,3 @@
-import { formatPrefix } from "../../address/format.ts";
-import { parseAddress, parsePrefix, prefixContains } from "../../address/ip.ts";
-import type { IpAddress, IpPrefix } from "../../address/ip.ts";
 import type { DevicePart } from "../device-schema.ts";
 import { didYouMean } from "../nearest.ts";
 import { showPath } from "../problem.ts";
@@ -19,7 +16,6 @@ export interface Scope {
   readonly gateways: ReadonlyMap<string, GatewayPart>;
   readonly services: ReadonlyMap<string, ServicePart>;
   readonly endpoints: ReadonlyMap<string, EndpointPart>;
-  readonly subnets: ReadonlyMap<string, readonly IpPrefix[]>;
 }
 
 export function openScope(document: FabricDocument, resolver: VlanResolver, complain: Complain): Scope {
@@ -34,17 +30,11 @@ export function openScope(document: FabricDocument, resolver: VlanResolver, comp
     gateways: byName(document.gateways ?? []),
     services: byName(document.services ?? []),
     endpoints: byName(document.endpoints ?? []),
-    subnets: new Map(segments.map(({ name, subnets }) => [name, (subnets ?? []).flatMap((text) => prefixOf(text))])),
   };
 }
 
 function byName<Part extends { readonly name: string }>(parts: readonly Part[]): ReadonlyMap<string, Part> {
   return new Map(parts.map((part) => [part.name, part]));
-}
-
-function prefixOf(text: string): readonly IpPrefix[] {
-  const prefix = parsePrefix(text);
-  return prefix === undefined ? [] : [prefix];
 }
 
 export function refer<Part>(
@@ -87,23 +77,6 @@ export function claims<Part>(
   valueOf: (part: Part) => string,
 ): readonly Claim[] {
   return (parts ?? []).map((part, index) => ({ path: [...path, index, key], value: valueOf(part) }));
-}
-
-export function belongs(scope: Scope, path: DocumentPath, address: string | undefined, segment: string): void {
-  const subnets = scope.subnets.get(segment) ?? [];
-  const parsed = address === undefined ? undefined : parseAddress(address.split("/")[0] ?? "");
-  if (parsed === undefined || subnets.length === 0 || isLinkLocal(parsed)) return;
-  if (subnets.some((subnet) => prefixContains(subnet, parsed))) return;
-  scope.complain(
-    path,
-    `${address} is not in a subnet of segment ${segment}`,
-    () => `Subnets of the segment: ${subnets.map(formatPrefix).join(", ")}.`,
-  );
-}
-
-/** fe80::/10 is valid in every segment (RFC 4291, 2.5.6). */
-function isLinkLocal({ version, words }: IpAddress): boolean {
-  return version === 6 && ((words[0] ?? 0) & 0xffc0) === 0xfe80;
 }
 
 export function resolved(

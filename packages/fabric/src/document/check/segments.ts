@@ -1,7 +1,3 @@
-import { formatPrefix } from "../../address/format.ts";
-import { compareAddresses, prefixContains } from "../../address/ip.ts";
-import type { IpPrefix } from "../../address/ip.ts";
-import type { DocumentPath } from "../problem.ts";
 import type { SegmentPart } from "../schema.ts";
 import { claims, refer, unique } from "./scope.ts";
 import type { Scope } from "./scope.ts";
@@ -28,7 +24,6 @@ export function checkSegments(scope: Scope): void {
     for (const site of Object.keys(segment.vlanBySite ?? {})) checkSiteNumber(scope, index, segment, site);
   }
   checkNumbers(scope, segments);
-  checkOverlaps(scope, segments);
 }
 
 function checkSiteNumber(scope: Scope, index: number, segment: SegmentPart, site: string): void {
@@ -66,49 +61,4 @@ function checkNumbers(scope: Scope, segments: readonly SegmentPart[]): void {
       }
     }
   }
-}
-
-interface Claimed {
-  readonly path: DocumentPath;
-  readonly segment: string;
-  readonly prefix: IpPrefix;
-}
-
-function checkOverlaps(scope: Scope, segments: readonly SegmentPart[]): void {
-  const byVrf = new Map<string, Claimed[]>();
-  for (const [index, { name, vrf = "" }] of segments.entries()) {
-    const claimed = byVrf.get(vrf) ?? [];
-    byVrf.set(vrf, claimed);
-    for (const [at, prefix] of (scope.subnets.get(name) ?? []).entries())
-      claimed.push({
-        path: ["segments", index, "subnets", at],
-        segment: name,
-        prefix,
-      });
-  }
-  for (const claimed of byVrf.values()) {
-    let outer: Claimed | undefined;
-    for (const inner of claimed.toSorted((one, other) => comparePrefixes(one.prefix, other.prefix))) {
-      if (outer === undefined || !prefixContains(outer.prefix, inner.prefix.network)) outer = inner;
-      else reportOverlap(scope, outer, inner);
-    }
-  }
-}
-
-/** Sorts each subnet directly before the subnets that it contains. */
-function comparePrefixes(one: IpPrefix, other: IpPrefix): number {
-  return compareAddresses(one.network, other.network) || one.length - other.length;
-}
-
-function reportOverlap(scope: Scope, outer: Claimed, inner: Claimed): void {
-  const [reported, other] = comparePaths(outer.path, inner.path) < 0 ? [inner, outer] : [outer, inner];
-  scope.complain(
-    reported.path,
-    `${formatPrefix(reported.prefix)} overlaps ${formatPrefix(other.prefix)} of segment ${other.segment}`,
-    "Subnets in the same VRF must not overlap: correct one, or use different vrf values for the segments.",
-  );
-}
-
-function comparePaths(one: DocumentPath, other: DocumentPath): number {
-  return Number(one[1]) - Number(other[1]) || Number(one[3]) - Number(other[3]);
 }

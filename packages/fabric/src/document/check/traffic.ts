@@ -3,7 +3,7 @@ import { flowName } from "../build.ts";
 import { didYouMean } from "../nearest.ts";
 import type { DocumentPath } from "../problem.ts";
 import type { EndpointPart, GatewayPart } from "../schema.ts";
-import { belongs, claims, refer, unique } from "./scope.ts";
+import { claims, refer, unique } from "./scope.ts";
 import type { Scope } from "./scope.ts";
 
 export function checkTraffic(scope: Scope): void {
@@ -66,8 +66,6 @@ function checkEndpoints(scope: Scope): void {
     for (const [at, nic] of (endpoint.nics ?? []).entries()) {
       const place = [...path, "nics", at];
       refer(scope, [...place, "segment"], nic.segment, scope.segments, "segment");
-      for (const [number, address] of (nic.addresses ?? []).entries())
-        belongs(scope, [...place, "addresses", number], address, nic.segment);
       checkGateway(scope, place, nic, gateways.get(nic.segment) ?? []);
     }
   }
@@ -118,7 +116,7 @@ function checkFlows(scope: Scope): void {
     const path = ["flows", index];
     refer(scope, [...path, "from"], from, scope.endpoints, "endpoint");
     refer(scope, [...path, "to"], to, scope.endpoints, "endpoint");
-    if (from === to) scope.complain([...path, "to"], "Use another endpoint.", "Name another endpoint.");
+    if (from === to) scope.complain([...path, "to"], `the flow leads from ${from} to itself`, "Name another endpoint.");
     for (const [at, service] of (via ?? []).entries()) refer(scope, [...path, "via", at], service, services, "service");
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Ensures that addresses are in a subnet of their segment. A missing subnet is added if an interface address shows it.
  * Other addresses without a matching subnet are removed with a note. Gateways keep only unique members and valid
- * settings.
+ * settings. Their mistakes stay for the findings: a virtual address outside the subnets, or one address on two members.
  */
 import { parseAddress } from "../../address/ip.ts";
 import type { Device, Endpoint, Fabric, Gateway, GatewayMember } from "../../fabric.ts";
@@ -65,14 +65,14 @@ export function withAddressesInPlace(fabric: Fabric, notes: NoteList): Fabric {
   }
 
   function gatewayInPlace(gateway: Gateway): Gateway | undefined {
-    const { name, segment, kind } = gateway;
-    if (!belongs(gateway.address, segment)) {
-      notes.add(`gateway ${name}`, `has ${gateway.address}, which is in no subnet of ${segment}; left out`);
+    const { name, kind } = gateway;
+    if (parseAddress(bareAddress(gateway.address)) === undefined) {
+      notes.add(`gateway ${name}`, `has ${gateway.address}, which is not an address; left out`);
       return undefined;
     }
     const members = membersInPlace(gateway);
     if (members.length === 0) {
-      notes.add("has no known member; left out", "has no member that is known; left out");
+      notes.add(`gateway ${name}`, "has no known member; left out");
       return undefined;
     }
     const { group, helloMs, holdMs, intendedActive, ...rest } = gateway;
@@ -94,7 +94,6 @@ export function withAddressesInPlace(fabric: Fabric, notes: NoteList): Fabric {
 
   function membersInPlace({ name, segment, kind, members }: Gateway): readonly GatewayMember[] {
     const known = new Map<string, GatewayMember>();
-    const taken: string[] = [];
     for (const member of members) {
       if (known.has(member.device) || (kind === "static" && known.size > 0)) {
         notes.add(
@@ -108,17 +107,12 @@ export function withAddressesInPlace(fabric: Fabric, notes: NoteList): Fabric {
         (one) => one.segment === segment,
       );
       const isOwn = own.length === 0 || own.some((one) => address !== undefined && isSameAddress(one.address, address));
-      const isFit =
-        address !== undefined &&
-        isOwn &&
-        belongs(address, segment) &&
-        !taken.some((other) => isSameAddress(other, address));
+      const isFit = address !== undefined && isOwn && belongs(address, segment);
       if (address !== undefined && !isFit)
         notes.add(
           `gateway ${name}`,
           `has ${member.device} with ${address}, which is not its address in ${segment}; left out`,
         );
-      if (isFit) taken.push(address);
       const isPriority =
         priority !== undefined && Number.isInteger(priority) && priority >= 0 && priority <= priorityMax;
       known.set(member.device, { ...rest, ...(isFit ? { address } : {}), ...(isPriority ? { priority } : {}) });

@@ -1,12 +1,11 @@
 /**
- * Ensures that each port has one cable and valid VLANs, and that all ports of a link group carry the same VLANs and
- * lead to one neighbour. Two switches connected to the same link group are marked as an MLAG pair, because no other
+ * Ensures that each port has one cable and valid VLANs, and that all ports of a link group lead to
+ * one neighbour. Two switches connected to the same link group are marked as an MLAG pair, because no other
  * switches accept such a group.
  */
 import { append } from "@trunkline/model";
 import type { Device, Fabric, Link, Port } from "../../fabric.ts";
 import { linkId } from "../../migration-path.ts";
-import { isSamePortVlans } from "../../ports.ts";
 import type { FabricEnd, PortVlans } from "../../ports.ts";
 import { isVlan } from "../addresses.ts";
 import { sortedBy } from "../import-result.ts";
@@ -156,20 +155,13 @@ function withSoundGroups(fabric: Fabric, notes: NoteList): Fabric {
       ? (port, device) => ({ ...port, lag: `${device}:${group.name}` })
       : undefined;
   });
-  const joined = withPorts(apart, (group) => {
+  return withPorts(apart, (group) => {
     if (neighbours(group) < 2) return undefined;
     notes.add(
       titleOf(group),
       "is connected to several devices that are not an MLAG pair; its ports are imported separately",
     );
     return ({ lag: _none, ...port }) => port;
-  });
-  return withPorts(joined, (group) => {
-    const [first, ...others] = group.ports.map(({ port }) => port.vlans).filter(({ kind }) => kind !== "unknown");
-    if (first === undefined || others.every((vlans) => isSamePortVlans(vlans, first))) return undefined;
-    notes.add(titleOf(group), "has ports with different VLANs, and it is unknown which of them are right");
-    const vlans: PortVlans = { kind: "unknown", why: `the ports of ${titleOf(group)} carry different VLANs` };
-    return (port) => ({ ...port, vlans });
   });
 }
 

@@ -183,7 +183,7 @@ describe("soundFabric: addresses", () => {
     expect(notes).toEqual(["r1: has 10.0.1.2/24 in web, but the subnet belongs to db; left out"]);
   });
 
-  it("removes addresses of gateways, members and NICs outside the subnets of their segment", () => {
+  it("removes addresses of members and NICs outside the subnets of their segment, and keeps such a gateway", () => {
     const { fabric, notes } = cleaned({
       segments: [web],
       devices: [
@@ -205,14 +205,15 @@ describe("soundFabric: addresses", () => {
       ],
     });
     expect(fabric.gateways).toEqual([
+      expect.objectContaining({ name: "far", address: "192.0.2.1" }),
       { name: "g", segment: "web", kind: "hsrp", address: "10.0.0.1", members: [{ device: "r1" }] },
     ]);
-    expect(fabric.endpoints[0]?.nics).toEqual([{ segment: "web", addresses: ["10.0.0.7"] }]);
+    expect(fabric.endpoints[0]?.nics).toEqual([{ segment: "web", addresses: ["10.0.0.7"], gateway: "far" }]);
     expect(notes).toEqual([
       "endpoint vm1: has 192.0.2.7, which is in no subnet of web; left out",
-      "gateway far: has 192.0.2.1, which is in no subnet of web; left out",
+      "gateway far: has r1 with 10.0.0.2, which is not its address in web; left out",
       "gateway g: has r1 with 10.0.0.2, which is not its address in web; left out",
-      "has no known member; left out: has no member that is known; left out",
+      "gateway nobody: has no known member; left out",
     ]);
   });
 
@@ -306,9 +307,9 @@ describe("soundFabric: aggregation groups", () => {
     ]);
   });
 
-  it("sets the VLANs of a group to unknown if its ports have different VLANs", () => {
+  it("keeps different VLANs on the ports of a group, for rule lag-members", () => {
     const { fabric } = cleaned({ devices: [device("a", [grouped("1", "po1", [10]), grouped("2", "po1", [20])])] });
-    expect(fabric.devices[0]?.ports.map(({ vlans }) => vlans.kind)).toEqual(["unknown", "unknown"]);
+    expect(fabric.devices[0]?.ports.map(({ vlans }) => vlans.kind)).toEqual(["trunk", "trunk"]);
   });
 
   it("removes an MLAG domain with only one device", () => {
