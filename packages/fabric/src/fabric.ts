@@ -91,7 +91,17 @@ export interface Device {
   readonly unread?: string;
 }
 
-export type Platform = "open-vswitch" | "linux-bridge" | "ios" | "nx-os" | "eos" | "junos";
+/** Cumulus Linux has two command sets: "cumulus" is NCLU (`net add`), "nvue" is its successor (`nv set`). */
+export type Platform =
+  | "open-vswitch"
+  | "linux-bridge"
+  | "ios"
+  | "nx-os"
+  | "eos"
+  | "junos"
+  | "aos-cx"
+  | "cumulus"
+  | "nvue";
 
 export interface Port {
   readonly name: string;
@@ -102,6 +112,8 @@ export interface Port {
   readonly isBlocked?: boolean;
   /** Ports of one device or MLAG domain with the same value form one link aggregation group. */
   readonly lag?: string;
+  /** Name of the group's interface on the device, for commands. The switches of a pair may differ. Default: `lag`. */
+  readonly lagInterface?: string;
   /** The host's bridge or virtual switch that has this port as an uplink. Default: any bridge of the host may use it. */
   readonly bridge?: string;
   /**
@@ -195,9 +207,15 @@ export interface Link {
   readonly moveBudget?: { readonly moves?: number; readonly rateBps?: number };
   /** Source of the link. Default: the document. */
   readonly origin?: LinkOrigin;
+  /** The evidence from which an import took the link. */
+  readonly source?: LinkSource;
+  /** "assumed": the evidence does not name both ends, so a port or device was inferred. */
+  readonly knowledge?: "assumed";
   /** Load from the port counters. If it is missing, only described flows count as load. */
   readonly measured?: MeasuredLoad;
 }
+
+export type LinkSource = "cdp" | "lldp" | "csv" | "description" | "address" | "peer-link" | "mac-table" | "overlay";
 
 export interface Interconnect {
   readonly technology: "dark-fibre" | "vpls" | "otv" | "vxlan" | "evpn";

@@ -21,6 +21,7 @@ export * from "./gateway/barriers.ts";
 export * from "./gateway/choice.ts";
 export * from "./gateway/election.ts";
 export * from "./gateway/virtual-mac.ts";
+export type * from "./imports/config/config-import.ts";
 export { importContainerlab } from "./imports/containerlab/import-containerlab.ts";
 export { withVariableDefaults } from "./imports/containerlab/variables.ts";
 export type { ImportResult } from "./imports/import-result.ts";

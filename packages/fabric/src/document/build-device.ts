@@ -55,6 +55,7 @@ function buildPort(part: PortPart, site: string | undefined, mtu: number | undef
     mtu: own === "unknown" ? undefined : own,
     isEnabled: part.enabled,
     lag: part.lag,
+    lagInterface: part.lagInterface,
     bridge: part.bridge,
     isRouted: part.routed,
     hasUnknownCable: part.cable === "unknown" ? (true as const) : undefined,

@@ -60,6 +60,8 @@ function buildLink(part: LinkPart, defaults: Defaults): Link {
     latencyUs: latency.forward,
     latencyBackUs: latency.back,
     isUp: part.up,
+    source: part.source,
+    knowledge: part.knowledge,
     dci: part.dci && defined(part.dci),
     filters: part.filters && defined(part.filters),
     moveBudget: part.moveBudget && defined({ moves: part.moveBudget.moves, rateBps: part.moveBudget.rate }),

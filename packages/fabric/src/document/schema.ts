@@ -69,6 +69,17 @@ const link = entry("link", {
   capacity: eachWay("capacity", rate, "10G").optional(),
   latency: eachWay("latency", timeUs, "50us").optional(),
   up: flag.optional(),
+  source: oneOf("source of a link", [
+    "cdp",
+    "lldp",
+    "csv",
+    "description",
+    "address",
+    "peer-link",
+    "mac-table",
+    "overlay",
+  ]).optional(),
+  knowledge: oneOf("certainty of a link", ["assumed"]).optional(),
   dci: entry("interconnect", {
     technology: oneOf("type of interconnect", ["dark-fibre", "vpls", "otv", "vxlan", "evpn"]),
     overheadBytes: whole("number of bytes", 0, 1000).optional(),

@@ -58,6 +58,8 @@ function documentLink(link: Link): PlainMap {
     capacity: eachWay(link.capacityBps, link.capacityBackBps, formatRate),
     latency: eachWay(link.latencyUs, link.latencyBackUs, formatTimeUs),
     up: yesOrNo(link.isUp),
+    source: link.source,
+    knowledge: link.knowledge,
     dci: dci && defined({ ...dci }),
     filters: filters && defined({ ...filters }),
     moveBudget: moveBudget && defined({ moves: moveBudget.moves, rate: writtenRate(moveBudget.rateBps) }),
@@ -160,7 +162,7 @@ function documentDevice(device: Device): PlainMap {
 }
 
 function documentPort(port: Port): PlainMap {
-  const { name, vlans, mtu, isEnabled, lag, bridge, isRouted, hasUnknownCable, knowledge } = port;
+  const { name, vlans, mtu, isEnabled, lag, lagInterface, bridge, isRouted, hasUnknownCable, knowledge } = port;
   const access = vlans.kind === "access" ? vlans.tag : undefined;
   const trunk = vlans.kind === "trunk" ? (vlans.trunks === "all" ? "all" : contracted(vlans.trunks)) : undefined;
   const { native, isNativeTagged } = vlans.kind === "trunk" ? vlans : {};
@@ -177,6 +179,7 @@ function documentPort(port: Port): PlainMap {
     mtu,
     enabled,
     lag,
+    lagInterface,
     bridge,
     routed,
     cable,

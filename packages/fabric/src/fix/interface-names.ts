@@ -34,6 +34,9 @@ const ios = startsLike(
 const ethernetOrGroup = startsLike("ethernet", "portchannel");
 const junos: Recognizer = (name) =>
   /^(?:(?:fe|ge|mge|xe|et)-\d+\/\d+\/\d+(?::\d+)?|(?:ae|reth)\d+)(?:\.\d+)?$/.test(name);
+const aosCx: Recognizer = (name) => /^(?:\d+\/\d+\/\d+(?::\d+)?|lag ?\d+(?: multi-chassis)?)$/.test(name);
+/** Bonds of Cumulus Linux can have any name that Linux accepts for an interface. */
+const cumulus: Recognizer = (name) => /^[a-z][\w-]{0,14}$/i.test(name);
 /** Linux and Open vSwitch allow any name for a link group, so undiscovered groups must have a conventional name. */
 const linuxGroup: Recognizer = (name) => /^(?:bond|team)[\w.-]{0,11}$/.test(name);
 
@@ -53,6 +56,11 @@ function named(name: string, platform: Platform): string | undefined {
       return ethernetOrGroup(name) ? name : undefined;
     case "junos":
       return junos(name) ? name : undefined;
+    case "aos-cx":
+      return aosCx(name) ? name : undefined;
+    case "cumulus":
+    case "nvue":
+      return cumulus(name) ? name : undefined;
     case "linux-bridge":
     case "open-vswitch":
       return name;

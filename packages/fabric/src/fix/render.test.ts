@@ -20,6 +20,9 @@ const interfaceNames: Readonly<Partial<Record<Platform, Readonly<Record<string, 
     "nx-os": named("Ethernet1/", "port-channel1"),
     eos: named("Ethernet", "Port-Channel1"),
     junos: named("xe-0/0/", "ae1"),
+    "aos-cx": named("1/1/", "lag1"),
+    cumulus: named("swp", "bond1"),
+    nvue: named("swp", "bond1"),
   };
 })();
 
@@ -29,7 +32,17 @@ function withInterfaceNames<Data>(platform: Platform, data: Data): Data {
   return JSON.parse(text) as Data;
 }
 
-const platforms: readonly Platform[] = ["open-vswitch", "linux-bridge", "ios", "nx-os", "eos", "junos"];
+const platforms: readonly Platform[] = [
+  "open-vswitch",
+  "linux-bridge",
+  "ios",
+  "nx-os",
+  "eos",
+  "junos",
+  "aos-cx",
+  "cumulus",
+  "nvue",
+];
 const kinds: Readonly<Record<ConfigChange["kind"], true>> = {
   "allow-vlan": true,
   "remove-vlans": true,

@@ -6,7 +6,9 @@
 import type { Fabric, Platform } from "../fabric.ts";
 import { listText } from "../findings/words.ts";
 import type { FabricEnd } from "../ports.ts";
+import { aosCxLines } from "./aos-cx.ts";
 import type { ConfigChange } from "./config-change.ts";
+import { ncluLines, nvueLines } from "./cumulus.ts";
 import { describeChange, settingText } from "./describe.ts";
 import { eosLines } from "./eos.ts";
 import { vlanInterfaceOf } from "./interface-names.ts";
@@ -25,6 +27,9 @@ const dialects: Readonly<Record<Platform, Dialect>> = {
   "nx-os": nxosLines,
   eos: eosLines,
   junos: junosLines,
+  "aos-cx": aosCxLines,
+  cumulus: ncluLines,
+  nvue: nvueLines,
 };
 
 export function renderChange(fabric: Fabric, change: ConfigChange, platform?: Platform): readonly string[] {
@@ -55,7 +60,7 @@ const isLinux = (language: Platform): boolean => language === "linux-bridge" || 
 /** Adds the device name, because commands for two devices may be identical. */
 function withDeviceName(device: string, language: Platform, lines: readonly string[]): readonly string[] {
   if (lines.length === 0) return [];
-  if (language === "junos") return [`# on ${device}`, ...lines];
+  if (language === "junos" || language === "cumulus" || language === "nvue") return [`# on ${device}`, ...lines];
   if (!isLinux(language)) return [`! on ${device}`, ...lines];
   // Shell commands get the prefix `on HOST:`, except commands that name the device's database.
   let isThere = false;

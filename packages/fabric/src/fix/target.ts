@@ -16,7 +16,8 @@ export const portOf = (fabric: Fabric, end: FabricEnd): Port | undefined =>
  * of an MLAG pair have the device name as prefix, which the device itself does not use.
  */
 export function vlanPortOf(fabric: Fabric, end: FabricEnd): string {
-  const group = portOf(fabric, end)?.lag;
+  const { lag: group, lagInterface } = portOf(fabric, end) ?? {};
+  if (lagInterface !== undefined) return lagInterface;
   const prefix = `${end.device}:`;
   if (group === undefined) return end.port;
   return group.startsWith(prefix) ? group.slice(prefix.length) : group;

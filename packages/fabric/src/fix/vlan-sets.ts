@@ -60,6 +60,17 @@ export function passing(vlans: PortVlans): readonly number[] | "all" {
   }
 }
 
+export function listChange(
+  before: readonly number[] | "all",
+  after: readonly number[] | "all",
+): { readonly added: readonly number[]; readonly removed: readonly number[] } {
+  const [former, wanted] = [new Set(listed(before)), new Set(listed(after))];
+  return {
+    added: [...wanted].filter((vlan) => !former.has(vlan)),
+    removed: [...former].filter((vlan) => !wanted.has(vlan)),
+  };
+}
+
 /** Formats VLANs as `1`, `10-12`, `20`. Three or more consecutive VLANs become a range. */
 export function rangesOf(vlans: readonly number[]): readonly string[] {
   const ranges: string[] = [];

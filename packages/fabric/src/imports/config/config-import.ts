@@ -1,0 +1,66 @@
+/** Input and result of an import of saved switch configurations. */
+import type { ImportResult } from "../import-result.ts";
+
+export interface SavedFile {
+  /** The path as messages show it. */
+  readonly name: string;
+  readonly text: string;
+}
+
+export interface FilePlace {
+  readonly file: string;
+  /** Counts from 1. */
+  readonly line: number;
+}
+
+export interface ConfigImport extends ImportResult {
+  /** By device name. */
+  readonly places: ReadonlyMap<string, DevicePlaces>;
+  readonly portHints: readonly PortHint[];
+  readonly openTrunks: readonly OpenTrunk[];
+  readonly files: readonly FileUse[];
+}
+
+export interface DevicePlaces {
+  /** The line with the host name. */
+  readonly device: FilePlace;
+  readonly vlans: ReadonlyMap<number, FilePlace>;
+  readonly ports: ReadonlyMap<string, PortPlaces>;
+  /** By gateway name. */
+  readonly gateways: ReadonlyMap<string, FilePlace>;
+}
+
+export interface PortPlaces {
+  readonly port: FilePlace;
+  /** The VLAN list of the port or of its link group. For a port with unknown VLANs, the line that was not understood. */
+  readonly vlans: FilePlace;
+  readonly mtu?: FilePlace;
+}
+
+/** Evidence about the device at a port without a link, such as a host. */
+export interface PortHint {
+  readonly device: string;
+  readonly port: string;
+  readonly description?: string;
+  readonly lagDescription?: string;
+  /** A neighbour without a configuration among the files. */
+  readonly neighbour?: { readonly device: string; readonly port?: string; readonly source: "cdp" | "lldp" | "csv" };
+  /** Addresses that the port or its link group has learned, as `02:00:ca:fe:00:ff`. */
+  readonly macs?: readonly string[];
+}
+
+/** An enabled trunk whose cable is unknown. */
+export interface OpenTrunk {
+  readonly device: string;
+  readonly port: string;
+  readonly description?: string;
+  readonly place: FilePlace;
+}
+
+export interface FileUse {
+  readonly name: string;
+  readonly kind: "configuration" | "neighbours" | "mac-table" | "cables" | "unused";
+  readonly device?: string;
+  /** The reason why an unused file was not read. */
+  readonly why?: string;
+}
