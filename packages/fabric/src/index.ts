@@ -22,6 +22,8 @@ export * from "./gateway/choice.ts";
 export * from "./gateway/election.ts";
 export * from "./gateway/virtual-mac.ts";
 export type * from "./imports/config/config-import.ts";
+export { importConfigs } from "./imports/config/import-configs.ts";
+export { openTrunksCsv } from "./imports/config/tables/csv-tables.ts";
 export { importContainerlab } from "./imports/containerlab/import-containerlab.ts";
 export { withVariableDefaults } from "./imports/containerlab/variables.ts";
 export type { ImportResult } from "./imports/import-result.ts";

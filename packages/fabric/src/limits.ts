@@ -19,6 +19,10 @@ export const limits = {
   documentJsonCharacters: 128 * 1024 * 1024,
   /** Size of an imported YAML file. Reading it takes a few seconds. The largest public topology has 300 KB. */
   importYamlCharacters: 2 * 1024 * 1024,
+  /** Interfaces in one switch configuration: a large chassis with an SVI for each VLAN has a quarter of this. */
+  configInterfaces: 20_000,
+  /** Interfaces in all configurations of one import: 2,000 switches with 100 each. */
+  importedInterfaces: 200_000,
   /** Larger documents that begin with a brace are parsed as JSON, which is fast but gives no line numbers. */
   documentLocatedCharacters: 256 * 1024,
   documentProblems: 100,

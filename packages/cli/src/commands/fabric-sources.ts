@@ -5,6 +5,7 @@ import { TrunklineError } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
+import { importConfigFiles, printOpenTrunks } from "../fabric/import-configs.ts";
 import { importFile, observationsIn } from "../fabric/import-file.ts";
 import { readFabricFile } from "../fabric/open-fabric.ts";
 import { writeDocument } from "../fabric/write-document.ts";
@@ -37,8 +38,8 @@ export function addFabricSourceCommands(fabric: Command): void {
     });
   fabric
     .command("import")
-    .argument("<netlab|containerlab|netbox|pcap|lldpcli>", "format")
-    .argument("<files...>", "file of that format: YAML, JSON or a packet capture")
+    .argument("<config|netlab|containerlab|netbox|pcap|lldpcli>", "format")
+    .argument("<files...>", "files of that format; for config also folders")
     .option("--at <device/port>", "device and port where the capture was taken; for lldpcli only the device")
     .option("--into <document>", "merge into this document")
     .option("--out <document>", "output file")
@@ -93,18 +94,25 @@ const differenceLines = (differences: readonly Difference[]): string =>
 
 async function importFrom(format: string, files: readonly string[], options: ImportOptions): Promise<void> {
   const into = options.into === undefined ? undefined : readFabricFile(options.into);
-  const results = await Promise.all(files.map(async (file) => await importFile(format, file, options.at, into)));
+  const configs = format === "config" ? importConfigFiles(files) : undefined;
+  const results =
+    configs === undefined
+      ? await Promise.all(files.map(async (file) => await importFile(format, file, options.at, into)))
+      : [configs];
   const base = into === undefined ? [] : [{ fabric: into, notes: [] }];
   const { fabric, notes } = [...base, ...results].reduce(joined);
   const document = writeFabricDocument(fabric);
   for (const { path, message } of notes) note(`${path === "" ? "note" : path}: ${message}`);
   if (options.out !== undefined) writeDocument(options.out, document, options.force);
-  if (options.json === true) printJson({ document, notes });
+  if (options.json === true)
+    printJson({ document, notes, ...(configs && { files: configs.files, openTrunks: configs.openTrunks }) });
   else if (options.out === undefined) process.stdout.write(document);
   else
     note(
       `${fabric.devices.length} devices, ${fabric.links.length} links and ${fabric.segments.length} segments written to ${options.out}`,
     );
+  if (configs !== undefined && options.json !== true)
+    printOpenTrunks(configs.openTrunks, fabric, options.out !== undefined);
 }
 
 function joined(left: ImportResult, right: ImportResult): ImportResult {

@@ -60,7 +60,7 @@ function unreadOf(name: string, tables: readonly ReadonlyMap<string, Device>[]):
 }
 
 /** A port with an unknown cable in one document may have a link in the other. */
-function withKnownCables(fabric: Fabric): Fabric {
+export function withKnownCables(fabric: Fabric): Fabric {
   const linked = new Set(fabric.links.flatMap(({ a, b }) => [a, b].map(({ device, port }) => `${device}/${port}`)));
   const known = (device: string, { hasUnknownCable, ...port }: Port): Port =>
     hasUnknownCable === true && !linked.has(`${device}/${port.name}`) ? { ...port, hasUnknownCable } : port;

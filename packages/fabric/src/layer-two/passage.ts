@@ -61,7 +61,10 @@ export function passage(index: FabricIndex, domain: VlanDomain, view: LinkView):
 
 export function lacksVlan(index: FabricIndex, domain: VlanDomain, device: string): boolean {
   const vlan = domain.vlanAt(device);
-  return vlan !== undefined && index.device(device)?.vlans?.includes(vlan) === false;
+  const { vlans, ports = [] } = index.device(device) ?? {};
+  if (vlan === undefined || vlans?.includes(vlan) !== false) return false;
+  // A routed port needs no entry in the VLAN database.
+  return !ports.some((port) => port.isRouted === true && carries(port.vlans, vlan) === "yes");
 }
 
 export interface Joint {

@@ -59,7 +59,7 @@ export interface OpenTrunk {
 
 export interface FileUse {
   readonly name: string;
-  readonly kind: "configuration" | "neighbours" | "mac-table" | "cables" | "unused";
+  readonly kind: "configuration" | "neighbours" | "mac-table" | "cables" | "sites" | "unused";
   readonly device?: string;
   /** The reason why an unused file was not read. */
   readonly why?: string;

@@ -42,7 +42,7 @@ export function withCleanNames(fabric: Fabric, notes: NoteList): Fabric {
   return renamed(fabric, {
     sites: table("site", named(fabric.sites), (name) => printable(name, "-")),
     segments: table("segment", named(fabric.segments), segmentName),
-    devices: table("device", named(fabric.devices), (name) => printable(name, "-")),
+    devices: table("device", named(fabric.devices), deviceName),
     gateways: table("gateway", named(fabric.gateways), (name) => printable(name, "-")),
     endpoints: table("endpoint", named(fabric.endpoints), (name) => printable(name, "-")),
     clusters: table("cluster", named(fabric.clusters), (name) => printable(name, "-")),
@@ -61,6 +61,8 @@ function printable(name: string, slash: "/" | "-"): string {
     .trim();
   return plain === "" ? "unnamed" : plain;
 }
+
+export const deviceName = (name: string): string => printable(name, "-");
 
 export function segmentName(name: string): string {
   const plain = printable(name, "-");

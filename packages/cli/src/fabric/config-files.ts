@@ -1,0 +1,80 @@
+/** Reads the files and folders of an import of switch configurations. */
+import { readFileSync, readdirSync, realpathSync, statSync } from "node:fs";
+import { join } from "node:path";
+import type { SavedFile } from "@trunkline/fabric";
+import { TrunklineError, decodeText, messageOf } from "@trunkline/model";
+
+export interface SavedFiles {
+  readonly files: readonly SavedFile[];
+  readonly skipped: readonly { readonly name: string; readonly why: string }[];
+}
+
+const mebibyte = 1024 * 1024;
+/** The configuration of a large chassis has about 1 MiB. */
+const fileBytesMax = 16 * mebibyte;
+const totalBytesMax = 128 * mebibyte;
+const entriesMax = 20_000;
+
+/**
+ * Searches folders with their subfolders, except hidden ones such as `.git`, and `CVS` of RANCID.
+ * @throws fabric.missing if a path does not exist, fabric.import if the files exceed the limits.
+ */
+export function readSavedFiles(paths: readonly string[]): SavedFiles {
+  const skipped: { name: string; why: string }[] = [];
+  const found: string[] = [];
+  const visited = new Set<string>();
+  const queue = [...paths];
+  let totalBytes = 0;
+  for (const [at, name] of queue.entries()) {
+    if (queue.length > entriesMax) throw tooLarge(`more than ${entriesMax} files`);
+    try {
+      const [real, stats] = [realpathSync(name), statSync(name)];
+      if (visited.has(real)) continue;
+      visited.add(real);
+      if (stats.isDirectory()) {
+        for (const entry of readdirSync(name).toSorted())
+          if (!/^(?:\.|~\$|CVS$)/.test(entry)) queue.push(join(name, entry));
+      } else if (!stats.isFile()) skipped.push({ name, why: "it is not a regular file" });
+      else if (stats.size > fileBytesMax)
+        skipped.push({ name, why: `it is larger than ${fileBytesMax / mebibyte} MiB` });
+      else {
+        found.push(name);
+        totalBytes += stats.size;
+      }
+    } catch (cause) {
+      if (at < paths.length)
+        throw new TrunklineError("fabric.missing", `${name} could not be read: ${messageOf(cause)}`, {
+          hint: "Check the path and its permissions.",
+          cause,
+        });
+      skipped.push({ name, why: messageOf(cause) });
+    }
+  }
+  if (totalBytes > totalBytesMax) throw tooLarge(`more than ${totalBytesMax / mebibyte} MiB`);
+  const files = found.flatMap((name) => {
+    try {
+      return [{ name, text: textOf(readFileSync(name)) }];
+    } catch (cause) {
+      skipped.push({ name, why: messageOf(cause) });
+      return [];
+    }
+  });
+  return { files, skipped };
+}
+
+const tooLarge = (amount: string): TrunklineError =>
+  new TrunklineError("fabric.import", `the input has ${amount}`, {
+    hint: "Name only the folder with the current configurations, or import the network in parts.",
+  });
+
+/**
+ * Keeps single carriage returns, with which pagers erase their prompt. Switches pass on the bytes of descriptions and
+ * banners in any encoding, so text that is not Unicode is read as Latin-1.
+ */
+function textOf(bytes: Buffer): string {
+  const head = bytes.subarray(0, 1024);
+  const isNarrow = !head.includes(0) && head[0] !== 0xff && head[0] !== 0xfe;
+  if (!isNarrow) return decodeText(bytes);
+  const text = bytes.toString("utf8");
+  return text.includes("\uFFFD") ? bytes.toString("latin1") : text;
+}

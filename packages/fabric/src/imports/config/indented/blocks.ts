@@ -1,0 +1,50 @@
+/**
+ * Groups the lines of IOS, NX-OS, EOS and AOS-CX under their top-level line. Pasted configurations can lack their
+ * indentation, so the first words of a line also count.
+ */
+import type { Line } from "../text/saved-lines.ts";
+
+export interface Block extends Line {
+  readonly children: readonly Line[];
+}
+
+export function blocksOf(lines: readonly Line[]): readonly Block[] {
+  const blocks: (Line & { children: Line[] })[] = [];
+  const margin =
+    lines.find(({ text, indent }) => indent !== undefined && /^(?:hostname|interface) /.test(text))?.indent ?? 0;
+  let isAfterSeparator = true;
+  for (const written of lines) {
+    const line = { ...written, text: written.text.replaceAll(/ {2,}/g, " ") };
+    if (line.text === "" || /^[!#]/.test(line.text)) {
+      if (line.text !== "" && (line.indent ?? 0) <= margin) isAfterSeparator = true;
+      continue;
+    }
+    const block = blocks.at(-1);
+    if (block !== undefined && isChild(block, line, margin, isAfterSeparator)) block.children.push(line);
+    else blocks.push({ ...line, children: [] });
+    isAfterSeparator = false;
+  }
+  return blocks;
+}
+
+function isChild(block: Line, { indent, text }: Line, margin: number, isAfterSeparator: boolean): boolean {
+  if (indent !== undefined && indent > margin) return true;
+  if (settings.some(([header, setting]) => header.test(block.text) && setting.test(text))) return true;
+  return indent === undefined && !isAfterSeparator && !topLevel.test(text);
+}
+
+const topLevel =
+  /^(?:no )?(?:hostname|switchname|interface|vlan (?:\d|dot1q|filter|access-map)|vtp|vpc domain|mlag conf|vsx$|router|route-map|feature|system|line|port-profile|template|snmp-server|vrf (?:context|definition|instance)|ip rout(?:e|ing)(?: |$)|ip virtual-router mac|ip arp inspection filter|(?:ip|mac|arp) access-list|fabric forwarding anycast|otv site|switch virtual domain|switchport default|policy-map|class-map|spanning-tree(?:$| mode| mst conf| mst \S+ priority| vlan\S* \S+ (?:priority|root)| priority| pathcost))/;
+
+/** Lines that belong to a block, and that the top level does not have. */
+const settings: readonly (readonly [RegExp, RegExp])[] = [
+  [
+    /^interface /,
+    /^(?:no )?(?:switchport(?! default)|description|shut(?:down)?$|mtu|speed|duplex|channel-group|lacp (?:mode|rate)|lag \d|routing$|vlan (?:trunk|access)|vpc (?:\d|peer-link)|mlag \d|ip address(?! virtual source)|ip \d|ip (?:ospf|router|pim sparse|redirects|helper|mtu|virtual-router address)|vrf (?:member|forwarding|attach)|standby|hsrp|vrrp|glbp|priority|preempt|address|timers|active-gateway|encapsulation|vxlan|spanning-tree (?:port|bpdu|guard|link-type)|storm-control|load-interval|otv (?:join|extend|control|data)|fabric forwarding mode)/,
+  ],
+  [/^vlan \d/, /^(?:name|vn-segment|trunk group|state) /],
+  [
+    /^(?:vpc domain|mlag conf|vsx$)/,
+    /^(?:peer-|role |domain-id|local-interface|keepalive|inter-switch-link|system-|auto-recovery|delay|reload-delay)/,
+  ],
+];
