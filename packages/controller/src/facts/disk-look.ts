@@ -2,6 +2,7 @@
 import { messageOf } from "@trunkline/model";
 import type { DeviceIds, ImageMount, ImageObservation, ImagePlace } from "@trunkline/model";
 import type { HostShell, ShellResult } from "@trunkline/ports";
+import { asQemuUser, asRoot, isDenied } from "./denied-access.ts";
 import { mountOf } from "./disk-place.ts";
 import { lastLine, neverRan, noShell, sharedLimits } from "@trunkline/ports";
 
@@ -26,7 +27,10 @@ export async function lookAt(
 
 export const folderOf = (path: string): string => path.slice(0, Math.max(1, path.lastIndexOf("/")));
 
-/** Runs a command as the login user. If permission is denied, retries with sudo, provided that sudo needs no password. */
+/**
+ * Runs a command as the login user. If permission is denied, retries as root and then as the user of QEMU, provided that
+ * sudo needs no password.
+ */
 export async function runAllowed(
   shell: HostShell,
   command: readonly string[],
@@ -37,10 +41,20 @@ export async function runAllowed(
   const words = ["env", "LC_ALL=C", ...command];
   const options = { timeoutMs, signal, input };
   const plain = await shell.run(words, options);
-  if (plain.status === 0 || !/permission denied/i.test(plain.stderr)) return plain;
-  const asRoot = await shell.run(["sudo", "-n", ...words], options);
-  return asRoot.status === 0 || isAbsent(asRoot) ? asRoot : plain;
+  if (plain.status === 0 || !isDenied(plain.stderr)) return plain;
+  const root = await shell.run(asRoot(words), options);
+  if (isAnswer(root)) return root;
+  if (!isDenied(root.stderr) && !neverRan.includes(root.status)) return plain;
+  const qemu = await shell.run(asQemuUser(words, root.status), options);
+  if (isAnswer(qemu)) return qemu;
+  return isDenied(root.stderr) ? { ...plain, stderr: `${plain.stderr.trimEnd()}, ${deniedToRoot}` } : plain;
 }
+
+const deniedToRoot = "also for root, as on NFS with root_squash. The user of QEMU needs access to the folder";
+
+/** A missing sudo is reported with the same words as a missing file. */
+const isAnswer = (result: ShellResult): boolean =>
+  result.status === 0 || (isAbsent(result) && !neverRan.includes(result.status));
 
 export const isAbsent = ({ stderr }: ShellResult): boolean =>
   /: (?:No such file or directory|Not a directory)$/.test(lastLine(stderr));

@@ -4,6 +4,7 @@ import type { Known } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { HostShell, ShellResult } from "@trunkline/ports";
 import { complaintOf, neverRan, noShell, sharedLimits } from "@trunkline/ports";
+import { asQemuUser, asRoot, isDenied } from "./denied-access.ts";
 
 /**
  * An absolute path returns the size of the file or folder, `virtiofsd:PATH` the version and capabilities of that program, `listening` the TCP and UDP sockets,
@@ -58,11 +59,19 @@ export async function askHost(
   try {
     const result = await shell.run([...questionCommand, ...questions], options);
     if (neverRan.includes(result.status)) return all(unknown(complaintOf(result)));
-    const answers = answersIn(result);
-    const denied = questions.filter((question) => isDenied(answers.get(question)));
-    const asRoot =
-      denied.length === 0 ? undefined : await shell.run(["sudo", "-n", ...questionCommand, ...denied], options);
-    const merged = new Map([...answers, ...(asRoot?.status === 0 ? answersIn(asRoot) : [])]);
+    const merged = new Map(answersIn(result));
+    const denied = (): readonly string[] => questions.filter((question) => isDenied(merged.get(question)?.text ?? ""));
+    const retry = async (command: readonly string[]): Promise<number> => {
+      const again = await shell.run(command, options);
+      if (again.status === 0) for (const [question, answer] of answersIn(again)) merged.set(question, answer);
+      return again.status;
+    };
+    if (denied().length > 0) {
+      const status = await retry(asRoot([...questionCommand, ...denied()]));
+      const paths = denied().filter((question) => question.startsWith("/"));
+      if (paths.length > 0 && (status === 0 || neverRan.includes(status)))
+        await retry(asQemuUser([...questionCommand, ...paths], status));
+    }
     return new Map(
       questions.map((question) => {
         const answer = merged.get(question);
@@ -73,8 +82,6 @@ export async function askHost(
     return all(unknown(messageOf(error)));
   }
 }
-
-const isDenied = (answer: HostAnswer | undefined): boolean => /permission denied/i.test(answer?.text ?? "");
 
 function answersIn({ stdout }: ShellResult): ReadonlyMap<HostQuestion, HostAnswer> {
   const blocks = stdout.matchAll(/^\? (.*)\n([^]*?)\n= (\d+)$/gm);
