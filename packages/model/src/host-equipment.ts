@@ -6,6 +6,8 @@ export interface HostEquipment {
   readonly numaNodes?: readonly HostNumaNode[];
   readonly secrets?: readonly HostSecret[];
   readonly networkFilters?: readonly string[];
+  /** libvirt's active security drivers, such as `apparmor`. */
+  readonly securityModels?: readonly string[];
   readonly unanswered?: Readonly<Partial<Record<"secrets" | "networkFilters", string>>>;
 }
 

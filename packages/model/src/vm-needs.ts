@@ -20,6 +20,11 @@ export interface VmNeeds {
   /** USB devices of the host. They stay there, and the guest gets the target's device if it has the same one. */
   readonly replaceable: readonly string[];
   readonly manager?: string;
+  /**
+   * Labels that need a security driver of libvirt, such as "apparmor". libvirt generates a label at each start, whether
+   * or not the stored definition names the driver. Absent: none.
+   */
+  readonly securityLabels?: readonly { readonly model: string; readonly isGenerated: boolean }[];
 }
 
 export interface VmSharedFolder {

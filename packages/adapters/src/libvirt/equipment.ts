@@ -17,11 +17,12 @@ export async function equipmentFor(
   const isTied = (needs?.hostCpus.length ?? 0) > 0 || (needs?.hostNumaNodes.length ?? 0) > 0;
   const hasFilters = needs?.references?.some(({ kind }) => kind === "network-filter") === true;
   const nothing: Partial<HostEquipment> = {};
-  const [tpmBackends, topology, secrets, filters] = await Promise.all([
+  const [tpmBackends, topology, secrets, filters, security] = await Promise.all([
     needs?.tpmBackend === undefined ? [] : tpmBackendsFor(connection, vm, signal),
     isTied || needs?.hugePageKiB !== undefined ? topologyOf(connection, signal) : {},
     needs === undefined || needs.secrets.length === 0 ? nothing : orWhy("secrets", secretsOf(connection, signal)),
     hasFilters ? orWhy("networkFilters", filtersOf(connection, signal)) : nothing,
+    needs?.securityLabels === undefined ? nothing : securityModelsOf(connection, signal),
   ]);
   const unanswered = { ...secrets.unanswered, ...filters.unanswered };
   return {
@@ -29,6 +30,7 @@ export async function equipmentFor(
     ...topology,
     ...secrets,
     ...filters,
+    ...security,
     ...(Object.keys(unanswered).length === 0 ? {} : { unanswered }),
   };
 }
@@ -41,6 +43,11 @@ async function tpmBackendsFor(
   const args = { emulator: emulator === "" ? null : emulator, arch, machine, virtType: accelerator, flags: 0 };
   const { xml } = await connection.call("connectGetDomainCapabilities", args, { signal });
   return parseDomainCapabilities(xml).tpmBackends;
+}
+
+async function securityModelsOf(connection: Connection, signal: AbortSignal): Promise<Partial<HostEquipment>> {
+  const { xml } = await connection.call("connectGetCapabilities", undefined, { signal });
+  return { securityModels: parseCapabilities(xml).securityModels };
 }
 
 async function topologyOf(

@@ -15,6 +15,8 @@ export interface HostCapabilities {
   readonly numaCells: readonly NumaCell[];
   readonly guests: readonly GuestCapabilities[];
   readonly migrationTransports: readonly string[];
+  /** The active security drivers, such as "apparmor", "selinux" and "dac". */
+  readonly securityModels: readonly string[];
 }
 
 export interface NumaCell {
@@ -58,6 +60,7 @@ export function parseCapabilities(xml: string): HostCapabilities {
     migrationTransports: findAll(host, "migration_features", "uri_transports", "uri_transport").flatMap(
       (transport) => textOf(transport) ?? [],
     ),
+    securityModels: findAll(host, "secmodel", "model").flatMap((model) => textOf(model) ?? []),
   };
 }
 

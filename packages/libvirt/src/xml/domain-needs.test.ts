@@ -11,6 +11,16 @@ describe("the requirements of a domain", () => {
     expect(needs("<vcpu>2</vcpu><devices/>")).toEqual(none);
   });
 
+  it("contain the labels of the domain and its devices that need a security driver", () => {
+    const labels = `<devices><disk><source file="/a"><seclabel model="selinux" relabel="no"/></source></disk></devices>
+      <seclabel type="dynamic" model="apparmor"><label>libvirt-1</label></seclabel>
+      <seclabel type="dynamic" model="dac"><label>+1:+1</label></seclabel><seclabel type="none" model="none"/>`;
+    expect(needs(labels).securityLabels).toEqual([
+      { model: "apparmor", isGenerated: true },
+      { model: "selinux", isGenerated: false },
+    ]);
+  });
+
   it("contain pinned processors without excluded ones", () => {
     const pinned = `<vcpu cpuset="0-3,^2">2</vcpu><cputune><shares>9</shares><vcpupin vcpu="0" cpuset="8"/>
       <emulatorpin cpuset="1,3"/></cputune>`;

@@ -12,6 +12,14 @@ export interface DomainNeeds {
   readonly blockJobs: readonly string[];
   readonly blockers: readonly string[];
   readonly manager?: string;
+  /** Labels that need a security driver such as AppArmor or SELinux. Undefined if there are none. */
+  readonly securityLabels?: readonly DomainSecurityLabel[];
+}
+
+export interface DomainSecurityLabel {
+  readonly model: string;
+  /** True if libvirt generated the label at the start. The stored definition then usually names no driver. */
+  readonly isGenerated: boolean;
 }
 
 export interface DomainSecret {
@@ -37,8 +45,25 @@ export function readNeeds(domain: XmlElement): DomainNeeds {
       .flatMap((disk) => attribute(find(disk, "target"), "dev") ?? []),
     blockers: blockersOf(domain),
     ...present("manager", managerOf(domain)),
+    ...present("securityLabels", securityLabelsOf(domain)),
   };
 }
+
+/**
+ * libvirt refuses a domain if a label of the domain or of a device names an inactive driver
+ * (virSecurityManagerCheckAllLabel). "none" needs no driver, and every system daemon has "dac".
+ */
+function securityLabelsOf(domain: XmlElement): readonly DomainSecurityLabel[] | undefined {
+  const labels = [...findAll(domain, "seclabel"), ...labelsIn(find(domain, "devices"))].flatMap((label) => {
+    const model = attribute(label, "model") ?? "none";
+    const isGenerated = attribute(label, "type") === "dynamic" && find(label, "label") !== undefined;
+    return model === "none" || model === "dac" ? [] : [{ model, isGenerated }];
+  });
+  return labels.length === 0 ? undefined : labels;
+}
+
+const labelsIn = (parent: XmlElement | undefined): readonly XmlElement[] =>
+  elementsOf(parent).flatMap((child) => (child.name === "seclabel" ? [child] : labelsIn(child)));
 
 /**
  * Parses libvirt's set notation, for example "0-3,^2,8" (virBitmapParse). Exclusions apply to the numbers before them.

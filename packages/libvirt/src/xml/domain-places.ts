@@ -114,7 +114,7 @@ const places: readonly (readonly [RegExp, Kind | Decide])[] = [
   [/^sysinfo/, "local"],
   [/^os\/cmdline$/, "local"],
   [/^(?:cpu|clock|features|vcpus?|on_\w+|type)[/@:]/, "local"],
-  // libvirt sets new security labels on each host.
+  // libvirt sets new security labels on each host. `DomainNeeds.securityLabels` lists the drivers that they need.
   [/(?:^|\/)seclabel/, "local"],
   // Device aliases, and addresses on the guest's own buses (PCI, USB, drive, CCW).
   [/\/alias@/, "local"],

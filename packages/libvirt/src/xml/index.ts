@@ -11,7 +11,7 @@ export type { CustomModel, DomainCapabilities, HostModel } from "./domain-capabi
 export type { CharacterDevice, DomainFilesystem, DomainGraphics, DomainTpm, HostDevice } from "./domain-devices.ts";
 export type { DiskHost, DiskMirror, DiskSource, DomainDisk } from "./domain-disks.ts";
 export { domainManagerOf, domainManagers } from "./domain-needs.ts";
-export type { DomainNeeds, DomainSecret } from "./domain-needs.ts";
+export type { DomainNeeds, DomainSecret, DomainSecurityLabel } from "./domain-needs.ts";
 export type { DomainReferenceKind } from "./domain-places.ts";
 export { readReferences } from "./domain-references.ts";
 export type { DomainReference } from "./domain-references.ts";

@@ -159,6 +159,15 @@ describe("a start", () => {
     };
     expect([verdictWith("optional"), verdictWith("requisite")]).toEqual(["warn", "block"]);
   });
+
+  it("need the security driver only if the definition names it", () => {
+    const verdictWith = (isGenerated: boolean) => {
+      const needs = { ...noNeeds, securityLabels: [{ model: "apparmor", isGenerated }] };
+      const equipment = known({ tpmBackends: [], securityModels: ["none", "dac"] });
+      return worstOf(checkStart(facts({ vm: vm({ needs }), equipment })), "security-driver");
+    };
+    expect([verdictWith(true), verdictWith(false)]).toEqual(["warn", "block"]);
+  });
 });
 
 describe("findings of the fabric", () => {

@@ -96,10 +96,14 @@ const rulesOfTransfers: ReadonlySet<string> = new Set([
 
 /**
  * A start cannot be undone, and nothing else protects the disks, so a disk that may be the wrong one blocks. A guest
- * that starts again gets the CPU of its definition, which may have fewer features than the current one.
+ * that starts again gets the CPU of its definition, which may have fewer features than the current one. It also
+ * gets new security labels.
  */
 function atStart({ vm, target }: MoveFacts, check: CheckResult): CheckResult {
   if (check.rule === "cpu-compatible" && check.severity === "block") return { ...check, severity: "unknown" };
+  const hasGeneratedLabels = vm.needs?.securityLabels?.every(({ isGenerated }) => isGenerated) === true;
+  if (check.rule === "security-driver" && check.severity === "block" && hasGeneratedLabels)
+    return { ...check, severity: "warn", message: `${check.message}; the VM would start without this protection` };
   if (check.rule !== "disk-reachable") return check;
   const disk = vm.disks.find((one) => check.subject === `${vm.name}/${one.target}`);
   const policy = vm.needs?.optionalMedia?.find((medium) => medium.target === disk?.target)?.policy;

@@ -27,7 +27,7 @@ const harmless = new Set(
   [
     "domblkerror domblkinfo domblklist domcapabilities domjobinfo domstate dumpxml hypervisor-cpu-baseline iface-dumpxml list net-dumpxml",
     "net-info net-list nodedev-list nwfilter-dumpxml nwfilter-list pool-info pool-list secret-dumpxml secret-list snapshot-list vol-info",
-    "vol-list nwfilter-define",
+    "vol-list capabilities nwfilter-define",
     "domrename edit net-autostart net-define net-edit net-start pool-define-as pool-start secret-define secret-set-value",
     "allocpages numatune vcpupin",
   ].flatMap((line) => line.split(" ")),

@@ -30,6 +30,7 @@ interface Question {
 
 const questionsOf = (needs: VmNeeds): readonly Question[] => [
   ...(needs.tpmBackend === undefined ? [] : [{ rule: "tpm", judge: tpmOffered }]),
+  ...(needs.securityLabels === undefined ? [] : [{ rule: "security-driver", judge: securityDriversActive }]),
   ...(needs.hostCpus.length === 0 ? [] : [{ rule: "cpu-pinning", judge: cpusThere }]),
   ...(needs.hostNumaNodes.length === 0 ? [] : [{ rule: "numa-nodes", judge: numaNodesThere }]),
   ...(needs.hugePageKiB === undefined ? [] : [{ rule: "huge-pages", judge: hugePagesFree }]),
@@ -48,6 +49,24 @@ function tpmOffered({ target }: MoveFacts, { tpmBackend = "" }: VmNeeds, { tpmBa
     severity: "block",
     message: `${target} cannot provide the TPM of the VM: libvirt there does not support the backend ${tpmBackend}`,
     fix: `install swtpm and swtpm-tools on ${target}, then restart libvirt there`,
+  };
+}
+
+function securityDriversActive({ target }: MoveFacts, needs: VmNeeds, { securityModels }: HostEquipment): Verdict {
+  const models = [...new Set(needs.securityLabels?.map(({ model }) => model))];
+  if (securityModels === undefined)
+    return {
+      severity: "unknown",
+      message: `it is unknown whether libvirt on ${target} uses the security driver ${models.join(", ")}`,
+      fix: `on ${target}: virsh capabilities lists it as <secmodel>`,
+    };
+  const missing = models.filter((model) => !securityModels.includes(model));
+  if (missing.length === 0)
+    return { severity: "pass", message: `libvirt on ${target} uses the security driver ${models.join(", ")}` };
+  return {
+    severity: "block",
+    message: `the VM has a label of the security driver ${missing.join(", ")}, which libvirt on ${target} does not use`,
+    fix: `enable ${missing.join(", ")} on ${target}, check security_driver in /etc/libvirt/qemu.conf, and restart libvirt there; or shut the VM down and move it without a <seclabel>`,
   };
 }
 

@@ -5,11 +5,19 @@ import { host, networking, noNeeds, vm } from "../facts.fixture.ts";
 import { known, unknown } from "../known.ts";
 import type { CheckCase } from "./check-case.fixture.ts";
 
+const confined = { securityLabels: [{ model: "apparmor", isGenerated: true }] };
+
 export const hostEquipmentCases = (): readonly CheckCase[] => [
   ["tpm", "none", {}, "silent"],
   ["tpm", "offered", needing({ tpmBackend: "emulator" }), "pass"],
   ["tpm", "swtpm is missing", needing({ tpmBackend: "emulator" }, { tpmBackends: [] }), "block"],
   ["tpm", "the target does not answer", { ...needing({ tpmBackend: "emulator" }), equipment: silent }, "unknown"],
+
+  ["security-driver", "a VM without labels", needing({}, { securityModels: ["apparmor", "dac"] }), "silent"],
+  ["security-driver", "the same driver", needing(confined, { securityModels: ["apparmor", "dac"] }), "pass"],
+  ["security-driver", "another driver", needing(confined, { securityModels: ["selinux", "dac"] }), "block"],
+  ["security-driver", "no driver", needing(confined, { securityModels: ["none", "dac"] }), "block"],
+  ["security-driver", "the drivers were not read", needing(confined), "unknown"],
 
   ["cpu-pinning", "any processor", needing({}), "silent"],
   ["cpu-pinning", "processors that exist", needing({ hostCpus: [0, 3] }, { cpus: [0, 1, 2, 3] }), "pass"],
