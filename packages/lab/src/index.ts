@@ -2,6 +2,10 @@
  * Builds and removes virtual hosts on one machine from a YAML topology: network namespaces, Open vSwitch, libvirt, an
  * iSCSI SAN, and guests that detect damage by migrations. See docs/lab.md.
  */
+export { openCompleteLab } from "./complete/complete-lab.ts";
+export type { CompleteLab } from "./complete/complete-lab.ts";
+export { addressOf, interfaceXml } from "./complete/machines.ts";
+export type { CompleteNic, CompleteVm } from "./complete/machines.ts";
 export { labDown } from "./down.ts";
 export type { LabDownOptions } from "./down.ts";
 export type { DiskRecords } from "./guest/disk-records.ts";
@@ -11,7 +15,7 @@ export type { GuestKernel } from "./guest-image/kernel-modules.ts";
 export { labFabric } from "./fabric.ts";
 export type { GatewayEnd } from "./gateway/gateways.ts";
 export type { Traffic, TrafficCount } from "./guest/traffic.ts";
-export { labInventory, labMachines, openLab } from "./lab.ts";
+export { labInventory, labMachineCommand, labMachines, openLab } from "./lab.ts";
 export type { Lab } from "./lab.ts";
 export { LabError } from "./lab-error.ts";
 export type { LabErrorCode } from "./lab-error.ts";
@@ -22,7 +26,7 @@ export { serveRedfish } from "./power/redfish/server.ts";
 export type { RedfishServer } from "./power/redfish/server.ts";
 export { listLabs } from "./state/list-labs.ts";
 export { labStatus } from "./status.ts";
-export type { LabOptions, LabStatus } from "./status.ts";
+export type { LabOptions, LabStatus } from "./lab-status.ts";
 export { labUp } from "./up.ts";
 export type { LabUpOptions } from "./up.ts";
 export type { FilterKind, FilterPlan, LabPlan } from "./topology/lab-plan.ts";

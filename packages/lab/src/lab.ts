@@ -1,5 +1,6 @@
 import { statSync, readFileSync } from "node:fs";
 import type { Inventory } from "@trunkline/model";
+import { openCompleteLab } from "./complete/complete-lab.ts";
 import type { LabContext } from "./context.ts";
 import { ZEBRA } from "./evpn/routing-daemons.ts";
 import { imageOf } from "./guest-image/build.ts";
@@ -22,7 +23,7 @@ import { commandLine, identify, isAlive, signalProcess } from "./process/identit
 import { run } from "./process/run.ts";
 import { waitFor } from "./process/wait.ts";
 import { labStatus } from "./status.ts";
-import type { LabOptions, LabStatus } from "./status.ts";
+import type { LabOptions, LabStatus } from "./lab-status.ts";
 import type { HostPlan, LabPlan, SanTargetPlan, VmPlan } from "./topology/lab-plan.ts";
 import { domainXmlOf } from "./world/domain-xml.ts";
 import { chosenEmulator } from "./world/emulator.ts";
@@ -169,7 +170,12 @@ export function openLab(name: string, options: LabOptions = {}): Lab {
 }
 
 export function labMachines(name: string, options: LabOptions = {}): readonly string[] {
-  return openPlan(name, options.root).plan.nodes.map((node) => node.name);
+  return openCompleteLab(name, options)?.machines ?? openPlan(name, options.root).plan.nodes.map((node) => node.name);
+}
+
+/** Returns the prefix that runs a command on a machine of a lab of any kind. */
+export function labMachineCommand(name: string, machine: string): readonly string[] {
+  return (openCompleteLab(name) ?? openLab(name)).machineCommand(machine);
 }
 
 function machineCommand(context: LabContext, name: string): readonly string[] {

@@ -14,6 +14,9 @@ export const TOOL_OUTPUT_BYTES = 4 * 1024 * 1024;
 /** From the start of a daemon to its first answer. libvirtd first probes every emulator. */
 export const DAEMON_START_TIMEOUT_MS = 60_000;
 
+/** For the boot of a complete host, or a command on it. These hosts are emulated. */
+export const COMPLETE_TIMEOUT_MS = 15 * 60_000;
+
 /** HSRP with default times needs 20 s: two hold times (RFC 2281, 5.1). */
 export const GATEWAY_START_TIMEOUT_MS = 120_000;
 

@@ -1,3 +1,4 @@
+import { completeTopologies } from "./complete/machines.ts";
 import { LabError } from "./lab-error.ts";
 import { labFolder } from "./state/lab-folder.ts";
 import { StateFile } from "./state/state-file.ts";
@@ -17,5 +18,10 @@ export function openPlan(
     });
   }
   const { topology, topologyText } = state.state;
+  if (completeTopologies.has(topologyText)) {
+    throw new LabError("lab.not-found", `The lab ${name} has no inventory, because its hosts are added by name`, {
+      hint: `Work on its administrator's machine: trunkline --lab ${name} lab run adm trunkline --help`,
+    });
+  }
   return { plan: compileTopology(readTopology(topologyText, topology, `${folder}/state.json`), name, folder), state };
 }

@@ -35,6 +35,18 @@ const UNPACKERS = { xz: "xz-utils", zstd: "zstd" };
 
 const SSH_TOOLS = { sshd: "openssh-server", ssh: "openssh-client", "ssh-keygen": "openssh-client" };
 
+const COMPLETE_TOOLS = {
+  "qemu-system-x86_64": "qemu-system-x86",
+  "qemu-img": "qemu-utils",
+  debootstrap: "debootstrap",
+  busybox: "busybox-static",
+  cpio: "cpio",
+  xz: "xz-utils",
+  mke2fs: "e2fsprogs",
+  ip: "iproute2",
+  ssh: "openssh-client",
+};
+
 const ROUTING_TOOLS = { vtysh: "frr", iptables: "iptables" };
 
 const LISP_TOOLS = { arping: "iputils-arping" };
@@ -73,17 +85,25 @@ function unpackers(): Readonly<Record<string, string>> {
 }
 
 export function checkRequirements(plan: LabPlan, hasAgents: boolean): void {
+  checkTools(toolsOf(plan, hasAgents), plan.san !== undefined);
+}
+
+export function checkCompleteRequirements(): void {
+  checkTools(COMPLETE_TOOLS, false);
+}
+
+function checkTools(needed: Readonly<Record<string, string>>, needsIscsi: boolean): void {
   if (process.getuid?.() !== 0) {
     throw new LabError("lab.not-root", "A lab needs root privileges to create network namespaces", {
       hint: "Run the same command with sudo.",
     });
   }
   const folders = (toolEnvironment()["PATH"] ?? "").split(":");
-  const tools = Object.entries(toolsOf(plan, hasAgents));
+  const tools = Object.entries(needed);
   const missing = tools.filter(([tool]) => !folders.some((folder) => existsSync(`${folder}/${tool}`)));
   const packages = new Set(missing.flatMap(([, names]) => names.split(" ")));
   const names = missing.map(([tool]) => tool);
-  if (plan.san !== undefined && !ISCSI_MODULES.some((module) => existsSync(module))) {
+  if (needsIscsi && !ISCSI_MODULES.some((module) => existsSync(module))) {
     packages.add("qemu-block-extra");
     names.push("QEMU's iSCSI driver");
   }

@@ -1,39 +1,19 @@
+import { openCompleteLab } from "./complete/complete-lab.ts";
+import type { LabOptions, LabStatus } from "./lab-status.ts";
 import { runUnchecked } from "./process/run.ts";
 import { powerOf } from "./power/controller-files.ts";
 import { openPlan } from "./plan.ts";
 import { switchAgents } from "./switch-agent/agents.ts";
-import type { SwitchAgent } from "./switch-agent/agents.ts";
 import type { HostPlan, LabPlan } from "./topology/lab-plan.ts";
 import { listDomains } from "./world/domains.ts";
-import type { DomainState, ShownDomain } from "./world/domains.ts";
+import type { ShownDomain } from "./world/domains.ts";
 import { livingLibvirtd, libvirtUri } from "./world/hypervisor.ts";
 import { bridgeExists } from "./world/linux-bridges.ts";
 import { vsctl } from "./world/open-vswitch.ts";
 
-export type LabStatus = {
-  readonly topology: string;
-  readonly hosts: readonly {
-    readonly name: string;
-    readonly libvirtUri: string;
-    readonly state: "up" | "down";
-    readonly power: "on" | "off";
-  }[];
-  readonly switches: readonly { readonly name: string; readonly state: "up" | "down" }[];
-  readonly snmp: readonly SwitchAgent[];
-  /** `ssh` marks administrator machines with SSH keys for the hosts. */
-  readonly clients: readonly { readonly name: string; readonly address: string; readonly ssh: boolean }[];
-  /** During a migration a VM appears once per host. A VM on no host is "absent". */
-  readonly vms: readonly {
-    readonly name: string;
-    readonly host: string | null;
-    readonly state: DomainState | "absent";
-    readonly ip: string | null;
-  }[];
-};
-
-export type LabOptions = { readonly root?: string | undefined; readonly signal?: AbortSignal };
-
 export async function labStatus(name: string, options: LabOptions = {}): Promise<LabStatus> {
+  const complete = openCompleteLab(name, options);
+  if (complete !== undefined) return complete.status();
   const { plan } = openPlan(name, options.root);
   const hosts = await Promise.all(
     plan.hosts.map(async (host) => ({ host, domains: await domainsOf(host, options.signal) })),

@@ -6,6 +6,9 @@
  */
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { CompleteLab, completeNamespace } from "./complete/complete-lab.ts";
+import { completeTopologies } from "./complete/machines.ts";
+import type { CompleteTopology } from "./complete/machines.ts";
 import type { LabContext } from "./context.ts";
 import { labFabric, writeFabric } from "./fabric.ts";
 import { awaitGateways, gatewayNodes, startGateways } from "./gateway/gateways.ts";
@@ -21,7 +24,7 @@ import { ensureLispSpeaker } from "./lisp/daemons.ts";
 import { throwIfCancelled, run } from "./process/run.ts";
 import { forEachInParallel, awaitAll } from "./process/wait.ts";
 import { ensureController } from "./power/controller.ts";
-import { checkRequirements } from "./requirements.ts";
+import { checkCompleteRequirements, checkRequirements } from "./requirements.ts";
 import { labFolder } from "./state/lab-folder.ts";
 import { withLock } from "./state/lock.ts";
 import { StateFile } from "./state/state-file.ts";
@@ -69,6 +72,11 @@ export type LabUpOptions = {
  */
 export async function labUp(options: LabUpOptions): Promise<void> {
   const folder = labFolder(options.root, options.name);
+  const complete = completeTopologies.get(options.topology);
+  if (complete !== undefined) {
+    await completeUp(complete, folder, options);
+    return;
+  }
   const { file, name } = findTopology(options.topology);
   const topologyText = readFileSync(file, "utf8");
   const plan = compileTopology(readTopology(topologyText, name, file), options.name, folder);
@@ -92,7 +100,26 @@ export async function labUp(options: LabUpOptions): Promise<void> {
   throwIfCancelled(options.signal);
 }
 
-function openState(plan: LabPlan, topology: string, topologyText: string): StateFile {
+/** These topologies have no file, so their name is stored as their text. */
+async function completeUp(complete: CompleteTopology, folder: string, options: LabUpOptions): Promise<void> {
+  const { name, topology, log = () => undefined, signal } = options;
+  if (options.hasAgents === true) {
+    throw new LabError("lab.topology", `The switch of ${topology} has no SNMP agent`, {
+      hint: "Leave out --snmp. Trunkline reads this switch by ssh.",
+    });
+  }
+  checkCompleteRequirements();
+  await withLock(folder, async () => {
+    const state = openState({ lab: name, folder, nodes: [{ namespace: completeNamespace(name) }] }, topology, topology);
+    await new CompleteLab(complete, { state, log, signal }).up();
+  });
+}
+
+function openState(
+  plan: Pick<LabPlan, "lab" | "folder"> & { readonly nodes: readonly { readonly namespace: string }[] },
+  topology: string,
+  topologyText: string,
+): StateFile {
   const existing = StateFile.open(plan.folder);
   if (existing !== undefined) {
     if (existing.state.topologyText === topologyText) return existing;

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
-import { LabError, labMachines, listLabs, openLab } from "@trunkline/lab";
+import { LabError, labMachineCommand, labMachines, listLabs } from "@trunkline/lab";
 import { TrunklineError } from "@trunkline/model";
 
 /**
@@ -18,7 +18,7 @@ export async function runOnMachine(
     throw new TrunklineError("usage.invalid", `the command for ${machine} is missing`, {
       hint: `For example: trunkline lab run ${machine} hostname`,
     });
-  const [file = "", ...argv] = [...openLab(labOf(lab, machine)).machineCommand(machine), ...words];
+  const [file = "", ...argv] = [...labMachineCommand(labOf(lab, machine), machine), ...words];
   const child = spawn(file, argv, { stdio: [0, stdout, 2] });
   // The terminal also interrupts the command. Ignore the signal here and wait for the exit code.
   const stay = (): void => undefined;

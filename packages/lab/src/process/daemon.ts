@@ -18,28 +18,30 @@ export type DaemonSpec = {
   readonly logFile: string;
   readonly ownLogFile?: string;
   readonly environment?: Readonly<Record<string, string>>;
+  readonly timeoutMs?: number;
   readonly isReady: () => Promise<boolean>;
 };
 
 /** Starts the daemon if it is not running, and waits until it answers. Returns true if it was started. */
-export async function ensureDaemon(context: LabContext, spec: DaemonSpec): Promise<boolean> {
+export async function ensureDaemon(context: Omit<LabContext, "plan">, spec: DaemonSpec): Promise<boolean> {
   const known = context.state.process(spec.node, spec.role);
   const wasAlive = known !== undefined && isAlive(known);
   if (!wasAlive) {
     context.log(`${spec.node}: starting ${spec.role}`);
     startDaemon(context, spec);
   }
+  const timeoutMs = spec.timeoutMs ?? DAEMON_START_TIMEOUT_MS;
   const ready = await waitFor(
     async () => {
       if (await spec.isReady()) return "ready" as const;
       const started = context.state.process(spec.node, spec.role);
       return started !== undefined && isAlive(started) ? undefined : ("dead" as const);
     },
-    { timeoutMs: DAEMON_START_TIMEOUT_MS, signal: context.signal },
+    { timeoutMs, signal: context.signal },
   );
   if (ready === "ready") return !wasAlive;
   const logs = [spec.logFile, spec.ownLogFile].filter((file) => file !== undefined);
-  const what = ready === "dead" ? "ended immediately" : `did not answer within ${DAEMON_START_TIMEOUT_MS} ms`;
+  const what = ready === "dead" ? "ended immediately" : `did not answer within ${timeoutMs} ms`;
   const tail = logs.map(tailOf).join("\n").trim();
   throw new LabError("lab.daemon", `${spec.role} of ${spec.node} ${what}. The end of its log:\n${tail}`, {
     hint: `Read ${logs.join(" and ")}, then remove the incomplete lab with \`trunkline lab down\`.`,
@@ -47,7 +49,7 @@ export async function ensureDaemon(context: LabContext, spec: DaemonSpec): Promi
   });
 }
 
-function startDaemon(context: LabContext, spec: DaemonSpec): void {
+function startDaemon(context: Omit<LabContext, "plan">, spec: DaemonSpec): void {
   const [file = "", ...argv] = spec.command;
   const log = openSync(spec.logFile, "a", 0o600);
   try {
