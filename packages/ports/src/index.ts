@@ -50,8 +50,10 @@ export {
   hasTimedOut,
   inSystemPath,
   interruptedAfter,
+  lacksPermission,
   lastLine,
   neverRan,
   noShell,
+  runWithRawSocket,
 } from "./shell-answers.ts";
 export { sharedLimits } from "./limits.ts";

@@ -1,7 +1,7 @@
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
-import type { HostShell, ShellResult } from "./host-shell.ts";
+import type { HostShell, ShellOptions, ShellResult } from "./host-shell.ts";
 import { sharedLimits } from "./limits.ts";
 
 /**
@@ -63,4 +63,26 @@ export async function askShell<Found>(
   } catch (error) {
     return unknown(messageOf(error));
   }
+}
+
+/** Matches the messages of ping, tcpdump and other programs that may not open a raw socket. */
+export const lacksPermission = (stderr: string): boolean => /not permitted|permission/i.test(stderr);
+
+/**
+ * Runs a program that needs a raw socket, such as ping or tcpdump. If the login user may not open one, tries `sudo -n`. If
+ * sudo refuses, returns the first result, whose message names the cause.
+ */
+export async function runWithRawSocket(
+  shell: HostShell,
+  command: readonly string[],
+  options: ShellOptions,
+): Promise<ShellResult> {
+  const words = ["env", "LC_ALL=C", ...command];
+  const plain = await shell.run(words, options);
+  if (!lacksPermission(plain.stderr)) return plain;
+  const asRoot = await shell.run(["sudo", "-n", ...words], options);
+  const isRefused =
+    neverRan.includes(asRoot.status) ||
+    (asRoot.status === 1 && asRoot.stdout === "" && /\bsudo|^Sorry/m.test(asRoot.stderr));
+  return isRefused ? plain : asRoot;
 }

@@ -60,3 +60,11 @@ it("reports no answer if ping cannot be started", async () => {
   expect(await ping.nextAnswer(50)).toBe(false);
   await ping.stop();
 });
+
+it("uses sudo if the login user may not open the socket of ping", async () => {
+  const denied = 'echo "ping: socket: Operation not permitted" >&2; exit 2';
+  const prefix = ["sh", "-c", `[ "$0" = sudo ] || { ${denied}; }; while echo "${answer}"; do sleep 0.02; done`];
+  const ping = new PingProcess(prefix, "10.0.30.60", async () => true);
+  expect(await ping.nextAnswer(60_000)).toBe(true);
+  await ping.stop();
+});

@@ -1,5 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import { performance } from "node:perf_hooks";
+import { lacksPermission } from "@trunkline/ports";
 import type { AddressFigures, AddressWatch } from "@trunkline/ports";
 import { linesOf, spawnWith } from "../system/spawn-with.ts";
 
@@ -30,7 +31,7 @@ export class PingProcess implements AddressWatch {
     this.#prefix = prefix;
     this.#address = address;
     this.#isOurs = isOurs;
-    this.#start();
+    this.#start([]);
   }
 
   figures(): AddressFigures {
@@ -60,6 +61,7 @@ export class PingProcess implements AddressWatch {
     this.#child?.kill("SIGTERM");
     // Closing the pipe ends `ping` even if only the prefix command was killed.
     this.#child?.stdout?.destroy();
+    this.#child?.stderr?.destroy();
     await this.#ended;
   }
 
@@ -67,22 +69,29 @@ export class PingProcess implements AddressWatch {
    * -O prints a line for each packet, so `ping` ends by SIGPIPE when its reader is gone, even on a remote host. -w
    * limits the duration in any case.
    */
-  #start(): void {
+  #start(sudo: readonly string[]): void {
     const startedMs = performance.now();
     const pace = ["-i", String(intervalMs / 1_000), "-w", String(limits.pingS)];
-    const command = ["ping", "-n", "-O", ...pace, this.#address];
-    const child = spawnWith(this.#prefix, command, { stdio: ["ignore", "pipe", "ignore"] });
+    const command = [...sudo, "env", "LC_ALL=C", "ping", "-n", "-O", ...pace, this.#address];
+    const child = spawnWith(this.#prefix, command, { stdio: ["ignore", "pipe", "pipe"] });
     this.#child = child;
+    let isDenied = false;
+    linesOf(child.stderr).on("line", (line) => {
+      isDenied ||= lacksPermission(line);
+    });
+    child.once("close", () => {
+      const isEarly = performance.now() - startedMs <= limits.pingRestartMs;
+      if (this.#isStopped) return;
+      if (isDenied && sudo.length === 0) this.#start(["sudo", "-n"]);
+      // Restarts `ping` after its normal end or a lost connection, but not if it failed immediately.
+      else if (!isEarly) this.#start(sudo);
+    });
     linesOf(child.stdout).on("line", (line) => {
       if (/^\d+ bytes from .*icmp_seq=/.test(line)) this.#hear();
     });
     this.#ended = new Promise((resolve) => {
       child.once("error", () => resolve());
       child.once("exit", () => resolve());
-    });
-    void this.#ended.then(() => {
-      // Restarts `ping` after its normal end or a lost connection, but not if it failed immediately.
-      if (!this.#isStopped && performance.now() - startedMs > limits.pingRestartMs) this.#start();
     });
   }
 

@@ -28,10 +28,14 @@ function findingsText(findings: readonly Finding[]): string {
     return lines.length === 0 ? [] : [[area, ...lines].join("\n")];
   });
   const lacking = findings.filter(({ state, isNeeded }) => state === "missing" && isNeeded).map(({ name }) => name);
-  const verdict =
-    lacking.length === 0
+  const unchecked = findings
+    .filter(({ area, state }) => area === "hosts" && state === "unknown")
+    .map(({ name }) => name);
+  const met =
+    unchecked.length === 0
       ? "all requirements for moves are met"
-      : `moves will not work until this is fixed: ${lacking.join(", ")}`;
+      : `no requirement for moves is known to be missing; not checked: ${unchecked.join(", ")}`;
+  const verdict = lacking.length === 0 ? met : `moves will not work until this is fixed: ${lacking.join(", ")}`;
   return [...blocks, verdict].join("\n\n");
 }
 

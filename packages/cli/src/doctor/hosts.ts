@@ -1,5 +1,6 @@
 import { countText, isOlder, messageOf, versionText } from "@trunkline/model";
 import type { HostFacts, InventoryHost } from "@trunkline/model";
+import { lacksPermission, runWithRawSocket } from "@trunkline/ports";
 import type { HostShell, ShellResult, World } from "@trunkline/ports";
 import { limits } from "../limits.ts";
 import type { Finding, Question } from "./finding.ts";
@@ -11,6 +12,11 @@ export function hostQuestions(world: World, observed: HostFacts[]): readonly Que
       area: "hosts",
       name: `${host.name} migration`,
       ask: async (signal) => [await migrationFinding(host, world.shell(host.name), signal)],
+    },
+    {
+      area: "hosts",
+      name: `${host.name} ping`,
+      ask: async (signal) => await pingFindings(host.name, world.shell(host.name), signal),
     },
     {
       area: "hosts",
@@ -126,6 +132,35 @@ async function migrationFinding(
     consequence: "moves to this host fail, because QEMU cannot listen on the address",
     fix: `add ${address} to an interface of the host, or correct the inventory`,
   };
+}
+
+/** Reports only a ping that cannot run. The other findings report a shell that does not work. */
+export async function pingFindings(
+  host: string,
+  shell: HostShell | undefined,
+  signal: AbortSignal,
+): Promise<readonly Finding[]> {
+  if (shell === undefined) return [];
+  const options = { timeoutMs: limits.doctorQuestionMs, signal };
+  const answer = await runWithRawSocket(shell, ["ping", "-n", "-q", "-c", "1", "-W", "1", "127.0.0.1"], options).catch(
+    () => undefined,
+  );
+  const isMissing = answer?.status === 127;
+  if (answer === undefined || !(isMissing || lacksPermission(answer.stderr))) return [];
+  return [
+    {
+      area: "hosts",
+      name: `${host} ping`,
+      isNeeded: false,
+      state: "degraded",
+      message: isMissing ? "ping is not installed" : `the login user may not use ping, nor sudo: ${whyOf(answer)}`,
+      consequence:
+        "the migration network is tested only by TCP, and this host cannot test whether VMs and hosts answer",
+      fix: isMissing
+        ? `on ${host}: install iputils-ping (Debian, Ubuntu) or iputils`
+        : `on ${host}: sysctl -w net.ipv4.ping_group_range="0 2147483647", and add this setting to /etc/sysctl.d`,
+    },
+  ];
 }
 
 async function clockFinding(host: InventoryHost, shell: HostShell | undefined, signal: AbortSignal): Promise<Finding> {

@@ -217,7 +217,7 @@ const noMigrationNetwork = (why: string): MigrationNetworkFacts => ({
   reaches: unknown(why),
 });
 
-/** Tests the port only if packets reach the target. Otherwise the network must be fixed first. */
+/** Tests the port if the target answers ping. Otherwise the choice of the path has tested it. */
 async function migrationNetwork(
   world: World,
   { vm, target, alongside }: MoveQuestion,
@@ -228,6 +228,7 @@ async function migrationNetwork(
     tell(firstPortOf(world.shell(target), signal)),
   ]);
   if (path.targetAddress === undefined || !path.reaches.known || !path.reaches.value) return path;
+  if (path.isPortOpen !== undefined) return path;
   return {
     ...path,
     isPortOpen: port.known ? await isPortOpen(world.shell(vm.host), path.targetAddress, port.value, signal) : port,

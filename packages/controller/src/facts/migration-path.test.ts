@@ -23,12 +23,15 @@ const worldOf = (declared: Inventory, runOn: (host: string) => Run): World =>
   ({
     inventory: declared,
     clock: { nowMs: () => 0 },
-    shell: (host: string) => ({ run: runOn(host) }),
+    shell: (host: string) => ({
+      run: async (command: readonly string[]) => await runOn(host)(command[0] === "env" ? command.slice(2) : command),
+    }),
   }) as unknown as World;
 
 /** A world in which these addresses answer a ping, each with its round-trip time in milliseconds. */
 const worldWith = (reached: Readonly<Record<string, number>>): World => {
   const run = async ([command, ...args]: readonly string[]) => {
+    if (command === "timeout") return { status: 124, stdout: "", stderr: "" };
     const ms = reached[args.at(-1) ?? ""];
     const stdout = command === "cat" ? "4096 131072 6291456" : `rtt min/avg/max/mdev = ${ms}/300.2/900.3/0.0 ms`;
     return await Promise.resolve({ status: command === "ping" && ms === undefined ? 1 : 0, stdout, stderr: "" });
@@ -80,6 +83,7 @@ describe("without migration addresses in the inventory", () => {
     const run =
       (host: string): Run =>
       async (command) => {
+        if (command[0] === "timeout") return { status: 124, stdout: "", stderr: "" };
         const text = command.join(" ");
         const last = host === "h1" ? 1 : 2;
         const devices = [device("eno1", `192.0.2.${last}`), device("eno2", `198.51.100.${last}`, mtu)];
@@ -115,6 +119,60 @@ describe("without migration addresses in the inventory", () => {
     expect(await choosePlain({ "198.51.100.2": 1500 }, 9000)).toMatchObject({ lostBytes: 9000 });
     expect(await choosePlain({ "198.51.100.2": 9000 }, 9000)).not.toHaveProperty("lostBytes");
   });
+});
+
+describe("if ping fails", () => {
+  const answer = (status: number, stderr = "", stdout = "") => ({ status, stdout, stderr });
+  type Answer = ReturnType<typeof answer>;
+  const denied = answer(
+    2,
+    "ping: socket: Operation not permitted\nping: => missing cap_net_raw+p capability or setuid?",
+  );
+  const lost = answer(1, "", "3 packets transmitted, 0 received, 100% packet loss");
+  const needsPassword = answer(1, "sudo: a password is required");
+  const refused = answer(1, "bash: connect: Connection refused");
+  const missing = answer(127, "timeout: failed to run command");
+  const chooseWith = async (ping: Answer, sudo: Answer, timeout: Answer) => {
+    const answers: Readonly<Record<string, Answer>> = { ping, sudo, timeout };
+    const run: Run = async ([program = ""]) => answers[program] ?? answer(1);
+    return await chooseMigrationPath(
+      worldOf(inventory, () => run),
+      h1,
+      h2,
+      [],
+      new AbortController().signal,
+    );
+  };
+
+  test.each([
+    ["sudo runs ping", denied, answer(0), answer(124), true, undefined],
+    ["TCP decides without sudo", denied, needsPassword, refused, true, expect.stringContaining("cap_net_raw")],
+    ["TCP decides if ICMP is dropped", lost, needsPassword, refused, true, "ping gets no answer"],
+    ["TCP confirms that the network is down", lost, needsPassword, answer(124), false, "ping gets no answer"],
+    ["nothing is known if no test can run", denied, needsPassword, missing, undefined, undefined],
+  ])("%s", async (_name, ping, sudo, tcp, isReached, failure) => {
+    const { reaches, pingFailure } = await chooseWith(ping, sudo, tcp);
+    expect([reaches.known ? reaches.value : undefined, pingFailure]).toEqual([isReached, failure]);
+  });
+});
+
+test.each([
+  ["15.0/15.2/15.9", { roundTripMs: 15, longestRoundTripMs: undefined }],
+  ["12.0/40.0/95.0", { roundTripMs: 12, longestRoundTripMs: 95 }],
+])("further pings of %s ms distinguish distance from load", async (times, expected) => {
+  const run: Run = async (command) => {
+    const stdout = `rtt min/avg/max/mdev = ${command.includes("10") ? times : "15.0/16.0/17.0"}/0.1 ms`;
+    return { status: 0, stdout, stderr: "" };
+  };
+  const world = worldOf(inventory, () => run);
+  const { roundTripMs, longestRoundTripMs } = await chooseMigrationPath(
+    world,
+    h1,
+    h2,
+    [],
+    new AbortController().signal,
+  );
+  expect({ roundTripMs, longestRoundTripMs }).toEqual(expected);
 });
 
 test.each([

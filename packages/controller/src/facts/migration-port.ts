@@ -7,12 +7,16 @@ import { hasTimedOut, lastLine, noShell, sharedLimits } from "@trunkline/ports";
 /** libvirt's first migration port by default (qemu.conf, migration_port_min). */
 const defaultPort = 49_152;
 
-/** Before a move nothing listens on this port: an open port refuses the connection, a filtered port does not answer or reports an error. */
+/**
+ * Before a move nothing listens on this port: an open port refuses the connection, a filtered port does not answer or reports an error.
+ * @param isQuick skips the confirmation of a timeout.
+ */
 export async function isPortOpen(
   shell: HostShell | undefined,
   address: string,
   port: number,
   signal: AbortSignal,
+  isQuick = false,
 ): Promise<Known<boolean>> {
   if (shell === undefined) return unknown(noShell);
   const options = { timeoutMs: sharedLimits.shellMs, signal };
@@ -23,7 +27,7 @@ export async function isPortOpen(
         await shell.run(["env", "LC_ALL=C", "timeout", String(seconds), ...program], options);
       let result = await dial(answerS);
       // A busy host may need this long to start the program, so a timeout is confirmed with a longer one.
-      if (hasTimedOut(result.status)) result = await dial(silenceS);
+      if (hasTimedOut(result.status) && !isQuick) result = await dial(silenceS);
       const isOpen = verdictOf(result);
       if (isOpen !== undefined) return known(isOpen);
       why = lastLine(result.stderr);

@@ -8,7 +8,7 @@ import type { World } from "@trunkline/ports";
 import { cardsBelow, cardsOf } from "./discovery/cards.ts";
 import { lastNetworkOf, networkOfHost } from "./discovery/known-networks.ts";
 import { sharedNetworks } from "./discovery/shared-networks.ts";
-import { lastLine, noShell, sharedLimits } from "@trunkline/ports";
+import { lastLine, noShell, runWithRawSocket, sharedLimits } from "@trunkline/ports";
 import { controllerLimits } from "../limits.ts";
 
 export interface LookFromOthers {
@@ -92,10 +92,11 @@ async function ping(
   bind: readonly string[],
   signal: AbortSignal,
 ): Promise<Look> {
-  const words = ["env", "LC_ALL=C", "ping", "-n", "-q", "-c", "3", "-i", "0.2", "-W", "1", ...bind, address];
+  const words = ["ping", "-n", "-q", "-c", "3", "-i", "0.2", "-W", "1", ...bind, address];
   try {
-    const answer = await world.shell(from)?.run(words, { timeoutMs: sharedLimits.hostAnswerMs, signal });
-    if (answer === undefined) return { from, address, isSeen: noShell };
+    const shell = world.shell(from);
+    if (shell === undefined) return { from, address, isSeen: noShell };
+    const answer = await runWithRawSocket(shell, words, { timeoutMs: sharedLimits.hostAnswerMs, signal });
     if (answer.status === 0) return { from, address, isSeen: true };
     // ping also fails if it could not send.
     const isUnseen = /\b0 (packets )?received/.test(answer.stdout);

@@ -7,9 +7,13 @@ import type { MoveFacts } from "./facts.ts";
 import { firstWith } from "./version-rules.ts";
 
 export function distance(facts: MoveFacts): readonly CheckResult[] {
-  const { roundTripMs } = facts.migrationNetwork;
+  const { roundTripMs, longestRoundTripMs } = facts.migrationNetwork;
   if (roundTripMs === undefined || roundTripMs < limits.farMs) return [];
   const base = { rule: "distance", subject: `${facts.source} to ${facts.target}` };
+  if (longestRoundTripMs !== undefined) {
+    const message = `the round-trip time to ${facts.target} varies from ${text(roundTripMs)} to ${text(longestRoundTripMs)}, so a host or link is probably busy: this can extend the pause of the guest during the switchover`;
+    return [{ ...base, severity: "warn", message }];
+  }
   const findings = [tooFar, farDisks, farCopies, narrowWindow].map((judge) => judge(facts, roundTripMs));
   const found = findings.flatMap((one): readonly CheckResult[] => (one === undefined ? [] : [{ ...base, ...one }]));
   if (found.length > 0) return found;
@@ -43,7 +47,7 @@ function farDisks(facts: MoveFacts, roundTripMs: number): Finding | undefined {
   return {
     severity: "warn",
     message: `${names} of ${facts.vm.name} is not copied: if its storage is near ${facts.source}, each read and write takes ${text(roundTripMs)} longer on ${facts.target}`,
-    fix: `provide the storage in the site of ${facts.target} too, or use --copy-storage full to copy disks that the hosts do not share`,
+    fix: `if the hosts are far apart, provide the storage near ${facts.target} too, or use --copy-storage full to copy disks that the hosts do not share`,
   };
 }
 

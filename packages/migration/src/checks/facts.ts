@@ -111,6 +111,10 @@ export interface MigrationNetworkFacts {
   readonly targetAddress: string | undefined;
   readonly vlan: number | undefined;
   readonly reaches: Known<boolean>;
+  /** Set if ping failed, so that a TCP connection decided `reaches`. */
+  readonly pingFailure?: string;
+  /** The source's MTU, if it exceeds 1500 bytes and ping could not test it. */
+  readonly untestedBytes?: number;
   /** Size of packets that were lost without an error, although small ones arrived. */
   readonly lostBytes?: number;
   /**
@@ -124,6 +128,8 @@ export interface MigrationNetworkFacts {
   /** Whether the firewall lets connections through to the first of libvirt's migration ports. Absent: not tested. */
   readonly isPortOpen?: Known<boolean>;
   readonly roundTripMs?: number;
+  /** Set if the round-trip times vary so much that load explains them better than distance. */
+  readonly longestRoundTripMs?: number;
   /** How much one TCP connection may send without an acknowledgement, by the settings of both hosts. */
   readonly windowBytes?: number;
 }

@@ -8,6 +8,7 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
   const { source, target } = facts;
   const { sourceAddress, targetAddress, vlan, reaches, isPortOpen, lostBytes, isFound, avoided } =
     facts.migrationNetwork;
+  const { pingFailure, untestedBytes } = facts.migrationNetwork;
   const subject = `${source} to ${target}`;
   if (targetAddress === undefined && !facts.targetHost.known)
     return [{ rule, severity: "unknown", subject, message: `${target} did not report its migration address` }];
@@ -44,6 +45,14 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
       message: `it could not be tested whether ${sourceAddress ?? source} reaches ${targetAddress}: ${reaches.why}`,
       fix: `on ${source}: ping -c 3 ${targetAddress}`,
     });
+  else if (reaches.value && pingFailure !== undefined && untestedBytes !== undefined)
+    results.push({
+      rule,
+      severity: "unknown",
+      subject,
+      message: `${source} reaches ${targetAddress} by TCP, but packets of ${untestedBytes} bytes could not be tested: ${pingFailure}`,
+      fix: `allow ping from ${source} to ${targetAddress}, or check the MTU of every switch between them`,
+    });
   else if (reaches.value && isPortOpen?.known === true && !isPortOpen.value)
     results.push({
       rule,
@@ -73,10 +82,15 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
       rule,
       severity: "pass",
       subject,
-      message:
-        isFound === true
-          ? `${source} reaches ${targetAddress}, in the fastest network that both hosts use`
-          : `${source} reaches ${targetAddress} over the migration network`,
+      message: `${source} reaches ${targetAddress}${isFound === true ? ", in the fastest network that both hosts use" : " over the migration network"}${pingFailure === undefined ? "" : `; tested by TCP, because ${pingFailure}`}`,
+    });
+  else if (pingFailure !== undefined)
+    results.push({
+      rule,
+      severity: "block",
+      subject,
+      message: `${source} does not reach ${targetAddress} over the migration network: a TCP connection to libvirt's migration port fails, and ${pingFailure}`,
+      fix: `check the address, the VLAN and the links between them, and that the firewall of ${target} allows TCP ports 49152 to 49215`,
     });
   else
     results.push({
@@ -84,7 +98,7 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
       severity: "block",
       subject,
       message: `${source} does not reach ${targetAddress} over the migration network`,
-      fix: `check the address, the VLAN and the links between them; on ${source}: ping -c 3 ${targetAddress}`,
+      fix: `check the address, the VLAN and the links between them, and that ping is allowed; on ${source}: ping -c 3 ${targetAddress}`,
     });
   return results;
 }

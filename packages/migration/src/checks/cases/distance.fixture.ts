@@ -9,6 +9,12 @@ export const distanceCases = (): readonly CheckCase[] => [
   ["distance", "not measured", {}, "silent"],
   ["distance", "in one site", far(0.4), "silent"],
   ["distance", "a VM without disks, 50 ms away", { ...far(50), ...diskless }, "pass"],
+  [
+    "distance",
+    "round trips vary on a busy host",
+    { migrationNetwork: { ...facts().migrationNetwork, roundTripMs: 15, longestRoundTripMs: 90 }, ...diskless },
+    "warn",
+  ],
   ["distance", "its disks stay 50 ms away", far(50), "warn"],
   ["distance", "a read-only medium does not count as a disk", { ...far(50), vm: vm({ disks: [medium] }) }, "pass"],
   [

@@ -14,6 +14,14 @@ export const migrationNetworkCases = (): readonly CheckCase[] => [
     "block",
   ],
   ["migration-network", "the port is open", { migrationNetwork: { ...net, isPortOpen: known(true) } }, "pass"],
+  ["migration-network", "only TCP gets through", { migrationNetwork: { ...net, ...byTcp(true) } }, "pass"],
+  ["migration-network", "neither ping nor TCP get through", { migrationNetwork: { ...net, ...byTcp(false) } }, "block"],
+  [
+    "migration-network",
+    "only TCP gets through, so large packets are not tested",
+    { migrationNetwork: { ...net, ...byTcp(true), untestedBytes: 9000 } },
+    "unknown",
+  ],
   ["migration-network", "large packets are lost", { migrationNetwork: { ...net, lostBytes: 9000 } }, "block"],
   [
     "migration-network",
@@ -37,5 +45,10 @@ export const migrationNetworkCases = (): readonly CheckCase[] => [
   ],
 ];
 
+const byTcp = (isOpen: boolean) => ({
+  reaches: known(isOpen),
+  isPortOpen: known(isOpen),
+  pingFailure: "ping gets no answer",
+});
 const silent = unknown("connection refused");
 const net = facts().migrationNetwork;
