@@ -121,7 +121,7 @@ export class VlanProofBook {
 }
 
 /** A missing broadcast proves a problem only if it left the source. */
-const isConclusive = ({ isHeard, hasLeft, strayVlan }: VlanProof): boolean =>
+export const isConclusive = ({ isHeard, hasLeft, strayVlan }: VlanProof): boolean =>
   isHeard.known && (isHeard.value || strayVlan !== undefined || (hasLeft?.known === true && hasLeft.value));
 
 const networkOf = ({ source, target }: ProofQuestion, { here, there }: TriedNic): string =>

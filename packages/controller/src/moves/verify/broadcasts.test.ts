@@ -5,6 +5,7 @@ import type { HostName, VmDescription } from "@trunkline/model";
 import type { HostShell, World } from "@trunkline/ports";
 import { scriptedWorld } from "../scripted-world.fixture.ts";
 import { broadcastsHeard } from "./broadcasts.ts";
+import { judgeBroadcasts } from "./reach.ts";
 
 const mac = "52:54:00:81:6d:98";
 const { world: hosts, request } = scriptedWorld();
@@ -45,15 +46,23 @@ async function resultAfter(before: VlanProof["isHeard"], isCarried: boolean) {
   };
   const facts: Pick<MoveFacts, "vlanProofs"> = { vlanProofs: [{ mac, bridge: "br-vm", isHeard: before }] };
   const results = await broadcastsHeard(world, request, facts, never);
-  return results.map(({ by, answeredBefore, answeredAfter }) => [by, answeredBefore, answeredAfter]);
+  return results.map(({ hasArrived }) => hasArrived);
 }
 
 it("after a migration, the uplink of the source shows whether broadcasts of the VM arrive from the target", async () => {
-  expect(await resultAfter(known(true), true)).toEqual([["h1 (through the VM's broadcasts)", true, true]]);
-  expect(await resultAfter(known(true), false)).toEqual([["h1 (through the VM's broadcasts)", true, false]]);
+  expect(await resultAfter(known(true), true)).toEqual([true]);
+  expect(await resultAfter(known(true), false)).toEqual([false]);
 });
 
 it("broadcasts are not used to verify a network that was not proven before the migration", async () => {
   expect(await resultAfter(unknown("nobody could listen"), false)).toEqual([]);
   expect(await resultAfter(known(false), false)).toEqual([]);
+});
+
+it("a broadcast that arrives is reported as one direction, and a lost one as a VM that is cut off", () => {
+  expect(judgeBroadcasts(request, [{ nic: mac, hasArrived: true }])).toMatchObject({
+    reached: null,
+    check: { severity: "unknown", message: expect.stringContaining("only one direction") },
+  });
+  expect(judgeBroadcasts(request, [{ nic: mac, hasArrived: false }]).reached).toBe(false);
 });

@@ -1,14 +1,14 @@
 /**
  * Checks whether the broadcasts of a migrated VM reach its old host. Used for VMs that answer no requests, for example because of a firewall. This is the VLAN
- * test from before the move in the opposite direction.
+ * test from before the move in the opposite direction. It can show that the VM is cut off, but never that the VM is reachable.
  */
-import type { HostName, MoveRequest } from "@trunkline/model";
+import type { MoveRequest } from "@trunkline/model";
 import type { MoveFacts } from "@trunkline/migration";
 import type { World } from "@trunkline/ports";
 import { lookAtNics } from "../../facts/nic-look.ts";
 import { readFabric } from "../../network/read-fabric.ts";
-import { VlanProofBook } from "../../facts/vlan-proof-book.ts";
-import type { Heard } from "./reach.ts";
+import { VlanProofBook, isConclusive } from "../../facts/vlan-proof-book.ts";
+import type { Broadcast } from "./reach.ts";
 
 /** Never rejects. */
 export async function broadcastsHeard(
@@ -16,7 +16,7 @@ export async function broadcastsHeard(
   { vm, source, target }: MoveRequest,
   { vlanProofs }: Pick<MoveFacts, "vlanProofs">,
   signal: AbortSignal,
-): Promise<readonly Heard[]> {
+): Promise<readonly Broadcast[]> {
   const carried = new Set(vlanProofs.flatMap(({ mac, isHeard }) => (isHeard.known && isHeard.value ? [mac] : [])));
   if (carried.size === 0) return [];
   try {
@@ -27,19 +27,11 @@ export async function broadcastsHeard(
     const book = new VlanProofBook(world);
     const question = { vm: { ...arrived, nics }, ...ends, reading: readFabric(world, signal), vlanProofs: book };
     const { vlanProofs: proofs } = await lookAtNics(world, question, signal);
-    return proofs.flatMap(({ mac, isHeard }) => (isHeard.known ? [heardAt(source, mac, isHeard.value)] : []));
+    return proofs.flatMap((proof) => {
+      const { mac: nic, isHeard } = proof;
+      return isHeard.known && isConclusive(proof) ? [{ nic, hasArrived: isHeard.value }] : [];
+    });
   } catch {
     return [];
   }
 }
-
-const heardAt = (source: HostName, nic: string, answeredAfter: boolean): Heard => ({
-  by: `${source} (through the VM's broadcasts)`,
-  // These frames crossed the network both before and after the move.
-  from: "elsewhere",
-  nic,
-  answeredBefore: true,
-  answeredAfter,
-  silenceMs: null,
-  lastAnswerAt: null,
-});

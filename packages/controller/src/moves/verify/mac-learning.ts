@@ -1,5 +1,6 @@
 import { carries, indexFabric, vlanReach } from "@trunkline/fabric";
 import type { Fabric, PortVlans } from "@trunkline/fabric";
+import { messageOf } from "@trunkline/model";
 import type { CheckResult, VmDescription } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 
@@ -108,7 +109,10 @@ async function learn(
     try {
       seen = await device.portsOf(mac, vlan, signal);
     } catch (error) {
-      return { learnedMs: undefined, check: { rule, severity: "unknown", subject, message: String(error) } };
+      const isLate = signal.aborted && !caller.aborted;
+      const why = isLate ? `it did not answer within ${limits.learnMs / 1000} s` : messageOf(error);
+      const message = `it is unknown whether ${device.name} has learned the new port of ${mac}: ${why}`;
+      return { learnedMs: undefined, check: { rule, severity: "unknown", subject, message } };
     }
     if (seen.includes(port)) {
       const learnedMs = Math.round(world.clock.nowMs() - startedMs);

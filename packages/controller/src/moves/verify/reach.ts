@@ -19,6 +19,13 @@ export interface Heard {
   readonly lastAnswerAt: string | null;
 }
 
+export interface Broadcast {
+  /** MAC address. */
+  readonly nic: string;
+  /** Whether a broadcast that the VM sent on the target arrived at the source. */
+  readonly hasArrived: boolean;
+}
+
 export interface Reach {
   readonly reached: boolean | null;
   readonly check: CheckResult;
@@ -41,11 +48,28 @@ export function judgeReach(move: Moved, heard: readonly Heard[], missing: string
     const silences = reaching.flatMap(({ silenceMs }) => silenceMs ?? []);
     const silence =
       silences.length === 0 ? "" : `; longest outage during the migration ${Math.round(Math.min(...silences))} ms`;
-    const message = `${move.vmName} is reachable from ${namesOf(reaching)}${silence}`;
+    const open = nics.filter((nic) => isReached(nic) === null).map(([first]) => first?.nic);
+    const untested = open.length === 0 ? "" : `; its NIC ${open.join(", ")} could not be checked`;
+    const message = `${move.vmName} is reachable from ${namesOf(reaching)}${silence}${untested}`;
     return { reached: true, check: { ...known, severity: "pass", message } };
   }
   const message = `could not check whether ${move.vmName} is reachable on ${move.target}: ${whyUnknown(move, heard, missing)}`;
   return { reached: null, check: { ...known, severity: "unknown", message } };
+}
+
+/** For a VM that answers nobody. A broadcast that arrives proves one direction, so the VM's reachability stays unknown. */
+export function judgeBroadcasts(move: Moved, broadcasts: readonly Broadcast[]): Reach {
+  const { vmName, source, target } = move;
+  const about = { rule: "reached", subject: vmName } as const;
+  const lost = broadcasts.filter(({ hasArrived }) => !hasArrived).map(({ nic }) => nic);
+  if (lost.length > 0) {
+    const which = broadcasts.length === 1 ? "" : ` on its NIC ${lost.join(", ")}`;
+    const message = `${vmName} runs on ${target}, but is cut off${which}: its broadcasts do not arrive at ${source}`;
+    return { reached: false, check: { ...about, severity: "warn", message, fix: wayBack(move) } };
+  }
+  const message = `only one direction is verified: broadcasts of ${vmName} on ${target} arrive at ${source}, but no answer of the VM shows that packets reach it`;
+  const fix = `ping ${vmName} from another machine in its network`;
+  return { reached: null, check: { ...about, severity: "unknown", message, fix } };
 }
 
 /**

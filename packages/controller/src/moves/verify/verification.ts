@@ -8,7 +8,7 @@ import { watchEvpn } from "./evpn-watch.ts";
 import { watchLearning } from "./mac-learning.ts";
 import type { Learning } from "./mac-learning.ts";
 import { NetworkWatch } from "./network-watch.ts";
-import { judgeReach } from "./reach.ts";
+import { judgeBroadcasts, judgeReach } from "./reach.ts";
 
 const limits = {
   /** Timeout for an answer after the move. The target then announces the VM again. */
@@ -81,7 +81,7 @@ export async function startVerification(
       const missing = "no host or client could monitor the VM";
       const seen = judgeReach(request, heard, missing);
       const broadcasts = seen.reached === null ? await broadcastsHeard(world, request, facts, askSignal) : [];
-      const { reached, check } = broadcasts.length === 0 ? seen : judgeReach(request, broadcasts, missing);
+      const { reached, check } = broadcasts.length === 0 ? seen : judgeBroadcasts(request, broadcasts);
       return {
         client,
         switchLearnedMs: learned.learnedMs,
