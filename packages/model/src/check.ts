@@ -1,4 +1,76 @@
-import type { CheckResult } from "./records/check.ts";
+import { countText } from "./count-text.ts";
+import type { CheckResult, Unknown } from "./records/check.ts";
 
 export const isBlocked = (checks: readonly CheckResult[]): boolean =>
   checks.some((check) => check.severity === "block");
+
+const networkRules: ReadonlySet<string> = new Set([
+  "bridge-mtu",
+  "bridge-present",
+  "gateway-at-target",
+  "mtu-path",
+  "network-filter",
+  "network-present",
+  "nic-device",
+  "port-group",
+  "reached",
+  "same-network",
+  "snapshot-only",
+  "vlan-heard",
+  "vlan-path",
+  "vlan-trunked",
+]);
+
+const dataRules: ReadonlySet<string> = new Set([
+  "disk-copy",
+  "disk-place",
+  "disk-reachable",
+  "disk-shared",
+  "drbd",
+  "host-file",
+  "shared-folder",
+  "snapshot-only",
+  "snapshots",
+  "storage-unrecognised",
+]);
+
+/** Groups the unknown checks of VMs by their topic. Every summary that allows a move shows the result. */
+export function unknownsOf(
+  judged: readonly { readonly vm: string; readonly checks: readonly Pick<CheckResult, "rule" | "severity">[] }[],
+): readonly Unknown[] {
+  const found = judged.flatMap(({ vm, checks }) =>
+    checks.filter(({ severity }) => severity === "unknown").map(({ rule }) => ({ vm, rule })),
+  );
+  const topics = [
+    ["network", found.filter(({ rule }) => networkRules.has(rule))],
+    ["data", found.filter(({ rule }) => dataRules.has(rule))],
+    ["other", found.filter(({ rule }) => !networkRules.has(rule) && !dataRules.has(rule))],
+  ] as const;
+  return topics
+    .filter(([, members]) => members.length > 0)
+    .map(([topic, members]) => ({
+      topic,
+      rules: [...new Set(members.map(({ rule }) => rule))],
+      vms: [...new Set(members.map(({ vm }) => vm))],
+    }));
+}
+
+/** Returns a clause such as "it is unknown whether the network reaches web1 on the target (vlan-heard)", or "" for none. */
+export function unknownsText(unknowns: readonly Unknown[]): string {
+  const clauses = unknowns.map(({ topic, rules, vms }) => {
+    const more = vms.length - namedVms;
+    const names = `${vms.slice(0, namedVms).join(", ")}${more > 0 ? ` and ${countText(more, "more VM")}` : ""}`;
+    const list = rules.join(", ");
+    if (topic === "other") return `the result of ${list} is unknown`;
+    return topic === "network"
+      ? `it is unknown whether the network reaches ${names} on the target (${list})`
+      : `it is unknown whether the target has the data of ${names} (${list})`;
+  });
+  return clauses.join("; ");
+}
+
+/** Like `unknownsText`, for the checks of one VM. */
+export const unknownChecksText = (checks: readonly CheckResult[], vm = "the VM"): string =>
+  unknownsText(unknownsOf([{ vm, checks }]));
+
+const namedVms = 5;

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import type { AnswerOf, Client } from "@trunkline/api";
-import { TrunklineError, hostName, hostNamed, messageOf, versionText, countText } from "@trunkline/model";
+import { TrunklineError, hostName, hostNamed, messageOf, versionText, countText, unknownsText } from "@trunkline/model";
 import type {
   Evacuation,
   EvacuationPlan,
@@ -29,7 +29,7 @@ import { addStandbyCommands } from "./standby.ts";
 import { evacuationOfSnapshot } from "../plan/evacuation-of-snapshot.ts";
 import { savedSnapshot } from "../plan/saved-snapshot.ts";
 import { evacuationText, maintenanceText, planText } from "../output/evacuation-text.ts";
-import { hostProfileLines } from "../output/host-profile-text.ts";
+import { hostFieldLines, hostProfileLines } from "../output/host-profile-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { ago, findingLines } from "../output/text.ts";
 import { table } from "../output/table.ts";
@@ -193,7 +193,7 @@ async function show(name: string, options: GlobalOptions): Promise<void> {
     printJson({ host: { ...rowOf(host, states), figures: host.figures }, vms, profile });
     return;
   }
-  for (const [key, value] of Object.entries(rowOf(host, states))) printText(`${key.padEnd(14)} ${value ?? "–"}`);
+  printText(hostFieldLines(rowOf(host, states)).join("\n"));
   for (const vm of vms)
     printText(`  ${vm.name} is ${vm.isLastSeen ? "last seen " : ""}${vm.power}, ${vm.memoryMiB} MiB (${vm.id})`);
   if (profile !== null) printText(["", "detected:", ...hostProfileLines(profile)].join("\n"));
@@ -316,13 +316,14 @@ function othersOf(name: string, { hosts }: Snapshot): readonly string[] {
   return hosts.filter((host) => host !== meant && host.reach.kind === "up").map((host) => host.name);
 }
 
-function textOf({ other, vms, movable, obstacles }: HostCompatibility): string {
+function textOf({ other, vms, movable, obstacles, unknowns = [] }: HostCompatibility): string {
   const lines = obstacles.flatMap((obstacle) => {
     const others = obstacle.vms.length - 1;
     const message = `${obstacle.message}${others === 0 ? "" : ` (the same for ${countText(others, "more VM")})`}`;
     return findingLines({ ...obstacle, message });
   });
-  return [`${other} can take ${movable} of ${countText(vms, "VM")}`, ...lines].join("\n");
+  const doubt = unknowns.length === 0 ? "" : `, but ${unknownsText(unknowns)}`;
+  return [`${other} can take ${movable} of ${countText(vms, "VM")}${doubt}`, ...lines].join("\n");
 }
 
 interface EnterOptions extends GlobalOptions {

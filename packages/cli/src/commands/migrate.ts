@@ -12,7 +12,7 @@ import type { MoveSpec } from "../follow/follow-move.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { progressPrinter } from "../output/progress.ts";
 import { choiceText } from "../output/choice-text.ts";
-import { cheaperLine, checkLines, predictedLine, reportText } from "../output/text.ts";
+import { cheaperLine, checkLines, predictedLine, readyText, reportText } from "../output/text.ts";
 import { addMoveOptions, moveOptionsOf } from "./move-options.ts";
 import type { MoveOptionTexts } from "./move-options.ts";
 
@@ -111,9 +111,6 @@ function show(report: MovePreview | Started, input: MoveSpec, options: MigrateOp
   const isDone = outcome === "ready" || (outcome === "completed" && report.reached !== false);
   process.exitCode = isDone ? exitCode.success : exitCode.failed;
 }
-
-const readyText = ({ vm, source, target }: MovePreview): string =>
-  source === target ? `${vm} already runs on ${target}` : `${vm} can move to ${target}; nothing was changed`;
 
 function inputOf(vm: string, options: MigrateOptions): MoveSpec {
   const target = options.to === undefined ? {} : { target: hostName(options.to) };

@@ -1,10 +1,10 @@
 import pc from "picocolors";
 import { countText } from "@trunkline/model";
 import type { Batch, BatchPlan, BatchStep, PlannedStep } from "@trunkline/model";
-import { checkLines, roughly } from "./text.ts";
+import { checkLines, roughly, unknownLines } from "./text.ts";
 
 /** Lists blockers first, because they need action. */
-export function batchPlanText({ blocked, steps, waves, stays, predictedMs, network }: BatchPlan): string {
+export function batchPlanText({ blocked, steps, waves, stays, predictedMs, network, unknowns }: BatchPlan): string {
   const lines = blocked.flatMap(({ name, why, candidates }) => [
     `  ${pc.red("BLOCKED")}  ${name}: ${why}`,
     ...candidates.map(({ checks }) => indented(checkLines(checks, true))),
@@ -18,6 +18,7 @@ export function batchPlanText({ blocked, steps, waves, stays, predictedMs, netwo
   }
   for (const vm of stays) lines.push(`  stays    ${vm.name}: ${vm.why}`);
   if (network.length > 0) lines.push("  network:", indented(checkLines(network, true)));
+  lines.push(...unknownLines(unknowns));
   const stopped = blocked.length === 0 ? "" : `, ${countText(blocked.length, "VM")} blocked`;
   return [...lines, `  ${countText(steps.length, "move")}, ${roughly(predictedMs)} predicted${stopped}`].join("\n");
 }

@@ -2,10 +2,10 @@ import pc from "picocolors";
 import type { AnswerOf } from "@trunkline/api";
 import { countText } from "@trunkline/model";
 import type { EvacuatedVm, Evacuation, EvacuationPlan, PlannedMove } from "@trunkline/model";
-import { checkLines, mib, ms, roughly } from "./text.ts";
+import { checkLines, mib, ms, roughly, unknownLines } from "./text.ts";
 
 /** Lists blockers first, because they need action. */
-export function planText({ host, blocked, waves, stays, predictedMs, network }: EvacuationPlan): string {
+export function planText({ host, blocked, waves, stays, predictedMs, network, unknowns }: EvacuationPlan): string {
   const lines = [`evacuation of ${host}`];
   for (const vm of blocked) {
     lines.push(`  ${pc.red("BLOCKED")}  ${vm.name}: ${vm.why}`, ...optionLines(vm));
@@ -17,6 +17,7 @@ export function planText({ host, blocked, waves, stays, predictedMs, network }: 
   }
   for (const vm of stays) lines.push(`  stays    ${vm.name}: ${vm.why}`, ...optionLines(vm));
   if (network.length > 0) lines.push("  network:", indented(checkLines(network, true)));
+  lines.push(...unknownLines(unknowns));
   const count = waves.reduce((sum, wave) => sum + wave.length, 0);
   lines.push(
     `  ${countText(count, "move")}, ${ms(predictedMs)} predicted${blocked.length === 0 ? "" : `, ${countText(blocked.length, "VM")} blocked`}`,

@@ -1,5 +1,24 @@
+import { countText } from "@trunkline/model";
 import type { Found, HostNetwork, HostProfile, NetworkBridge } from "@trunkline/model";
 import { mbit } from "./text.ts";
+
+const fieldTitles: Readonly<Record<string, string>> = {
+  observedAt: "last answer",
+  takesNoVm: "takes no VM",
+  memoryMiB: "memory",
+  memoryFreeMiB: "free memory",
+  cpuUsedRatio: "CPU used",
+  vms: "VMs",
+};
+
+export const hostFieldLines = (fields: Readonly<Record<string, string | number | null>>): readonly string[] =>
+  Object.entries(fields).map(([key, value]) => `${(fieldTitles[key] ?? key).padEnd(14)} ${fieldText(key, value)}`);
+
+function fieldText(key: string, value: string | number | null): string {
+  if (typeof value !== "number") return value ?? "–";
+  if (key.endsWith("Ratio")) return `${Math.round(value * 100)} %`;
+  return key.endsWith("MiB") ? `${Math.round(value)} MiB` : String(value);
+}
 
 export function hostProfileLines(profile: HostProfile): readonly string[] {
   return [
@@ -33,7 +52,7 @@ function bridgeText({ name, mtu, isVlanAware, uplinks, ports }: NetworkBridge, {
   const speedBps = devices.find((device) => device.name === name)?.speedBps;
   const out = uplinks.length === 0 ? "no uplink" : `uplink ${listOf(uplinks)}`;
   const speed = speedBps === undefined ? "" : ` at ${mbit(speedBps)}`;
-  return `${name}: Linux bridge${isVlanAware ? " with VLANs" : ""}, ${out}${speed}, MTU ${mtu}, ${ports.length} ports`;
+  return `${name}: Linux bridge${isVlanAware ? " with VLANs" : ""}, ${out}${speed}, MTU ${mtu}, ${countText(ports.length, "port")}`;
 }
 
 const addressTexts = ({ devices }: HostNetwork): readonly string[] =>

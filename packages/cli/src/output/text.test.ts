@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { hostName, moveId } from "@trunkline/model";
 import type { MoveReport } from "@trunkline/model";
-import { checkLines, reportText, roughly } from "./text.ts";
+import { checkLines, readyText, reportText, roughly } from "./text.ts";
 
 const report: MoveReport = {
   moveId: moveId("m1"),
@@ -73,6 +73,15 @@ describe("the text of checks", () => {
     expect(text.match(/silent/g)).toHaveLength(1);
     expect(text).toContain("fix: wake it");
     expect(text).toContain("2 more checks could not run, because h2 does not answer");
+  });
+
+  it("names in each summary what is unknown about the network and the data", () => {
+    const checks = [unasked("vlan-heard"), unasked("disk-reachable"), unasked("cpu-compatible")];
+    expect(readyText({ ...report, checks })).toBe(
+      "vm1 can move to h2, but it is unknown whether the network reaches vm1 on the target (vlan-heard); it is unknown whether the target has the data of vm1 (disk-reachable); the result of cpu-compatible is unknown; nothing was changed",
+    );
+    expect(readyText({ ...report, checks: [] })).toBe("vm1 can move to h2; nothing was changed");
+    expect(checkLines(checks, false)).toContain("0 of 3 checks pass; it is unknown whether the network reaches the VM");
   });
 
   it("lists all checks separately if the target answers", () => {

@@ -1,6 +1,6 @@
 /** Formats values for people. Unknown values are a dash, never zero. */
 import pc from "picocolors";
-import { countText } from "@trunkline/model";
+import { countText, isBlocked, unknownChecksText, unknownsText } from "@trunkline/model";
 import type {
   Accuracy,
   CheaperTime,
@@ -10,6 +10,7 @@ import type {
   Prediction,
   Range,
   Severity,
+  Unknown,
 } from "@trunkline/model";
 
 export const ms = (value: number | undefined): string => (value === undefined ? "–" : `${Math.round(value)} ms`);
@@ -70,7 +71,24 @@ export function checkLines(checks: readonly CheckResult[], all: boolean): string
   const shown = all ? checks : checks.filter((check) => check.severity !== "pass");
   const lines = withoutEchoes(shown).flatMap(findingLines);
   const passed = checks.filter((check) => check.severity === "pass").length;
-  return [...lines, ...(all ? [] : [`  ${passed} of ${checks.length} checks pass`])].join("\n");
+  const unknowns = isBlocked(checks) ? "" : unknownChecksText(checks);
+  const summary = `  ${passed} of ${checks.length} checks pass${unknowns === "" ? "" : `; ${unknowns}`}`;
+  return [...lines, ...(all ? [] : [summary])].join("\n");
+}
+
+export const unknownLines = (unknowns: readonly Unknown[] = []): readonly string[] =>
+  unknowns.map((unknown) => `  ${marks.unknown}  ${unknownsText([unknown])}`);
+
+/** The last line of a dry run that no check blocks. */
+export function readyText({
+  vm,
+  source,
+  target,
+  checks,
+}: Pick<MoveReport, "vm" | "source" | "target" | "checks">): string {
+  if (source === target) return `${vm} already runs on ${target}`;
+  const unknowns = unknownChecksText(checks, vm);
+  return `${vm} can move to ${target}${unknowns === "" ? "" : `, but ${unknowns}`}; nothing was changed`;
 }
 
 /** Combines all unknown checks into one line if the target does not respond. */
@@ -145,9 +163,10 @@ function wasRecorded(report: MoveReport): boolean {
 }
 
 /**
- * Reports a VM that runs but is unreachable, with the command that undoes the move. These lines precede all figures.
+ * Reports a VM that runs but may be unreachable, with the command that undoes the move. These lines precede all figures.
  */
 function cutOffLines({ reached, evidence }: MoveReport): readonly string[] {
+  if (reached === null) return [`  ${pc.cyan("it is unknown")} whether the network reaches the VM there`];
   const finding = reached === false ? evidence.find(({ rule }) => rule === "reached") : undefined;
   if (finding === undefined) return [];
   return [`  ${finding.message}`, ...(finding.fix === undefined ? [] : [`  to undo: ${finding.fix}`])];

@@ -5,7 +5,7 @@
 import { predict, usualDowntimeMs } from "@trunkline/migration";
 import { planEvacuation } from "@trunkline/scheduler";
 import type { MoveVerdict } from "@trunkline/scheduler";
-import { TrunklineError, hostNamed } from "@trunkline/model";
+import { TrunklineError, hostNamed, unknownsOf } from "@trunkline/model";
 import type { EvacuationPlan, HostName, Snapshot, VmId, VmObservation } from "@trunkline/model";
 
 export function evacuationOfSnapshot(snapshot: Snapshot, name: string): EvacuationPlan {
@@ -14,12 +14,14 @@ export function evacuationOfSnapshot(snapshot: Snapshot, name: string): Evacuati
     throw new TrunklineError("host.unknown", `the snapshot has no host "${name}"`, {
       details: { host: name, known: snapshot.hosts.map((known) => known.name) },
     });
-  return planEvacuation({
+  const plan = planEvacuation({
     host: host.name,
     snapshot,
     arrivals: [],
     verdictOf: (id, target) => unaskedVerdict(snapshot, id, target, host.name),
   });
+  const judged = plan.waves.flat().map(({ name: vm, target }) => ({ vm, checks: [notAsked(target)] }));
+  return { ...plan, unknowns: unknownsOf(judged) };
 }
 
 function unaskedVerdict(snapshot: Snapshot, id: VmId, target: HostName, on: HostName): MoveVerdict | undefined {

@@ -1,5 +1,5 @@
 import type { MoveVerdict } from "@trunkline/scheduler";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, unknownsOf } from "@trunkline/model";
 import type { CheckResult, HostCompatibility, HostName, Obstacle, VmObservation } from "@trunkline/model";
 import { defaultMoveOptions, moveVerdicts } from "../moves/planned-verdict.ts";
 import type { VerdictOptions } from "../moves/planned-verdict.ts";
@@ -22,8 +22,9 @@ export async function compatibilityOf(
   const unanswered = () => vms.filter(({ id }) => verdicts.of(id, other) === undefined);
   await verdicts.answer(() => unanswered().map((vm) => ({ vm, target: other })), signal);
   const judged = vms.map((vm): JudgedVm => [vm, verdicts.of(vm.id, other)?.checks ?? []]);
-  const movable = judged.filter(([, checks]) => checks.every(({ severity }) => severity !== "block")).length;
-  return { host, other, vms: vms.length, movable, obstacles: obstaclesOf(judged) };
+  const movable = judged.filter(([, checks]) => checks.every(({ severity }) => severity !== "block"));
+  const unknowns = unknownsOf(movable.map(([{ name }, checks]) => ({ vm: name, checks })));
+  return { host, other, vms: vms.length, movable: movable.length, obstacles: obstaclesOf(judged), unknowns };
 }
 
 type JudgedVm = readonly [vm: Pick<VmObservation, "name">, checks: MoveVerdict["checks"]];

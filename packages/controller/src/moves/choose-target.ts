@@ -4,7 +4,7 @@
  */
 import { candidatesFor, withoutRoom } from "@trunkline/scheduler";
 import type { Arrival, Candidate } from "@trunkline/scheduler";
-import { TrunklineError, isBlocked, memoryText } from "@trunkline/model";
+import { TrunklineError, isBlocked, unknownsOf, unknownsText, memoryText } from "@trunkline/model";
 import type {
   CheckResult,
   HostName,
@@ -150,9 +150,11 @@ function openOther(other: Judged, best: Judged): OtherTarget {
   const rules = new Set(doubtsOf(best).map(({ rule }) => rule));
   const doubts = doubtsOf(other).filter(({ rule }) => !rules.has(rule));
   const hasLessRoom = doubts.length === 0 || fullness(other) > fullness(best);
+  const shared = unknownsOf([{ vm: "the VM", checks: other.checks.filter(({ rule }) => rules.has(rule)) }]);
   const why = [
     ...(hasLessRoom ? [`less free capacity: ${roomOf(other)}`] : []),
     ...doubts.map(({ message }) => message),
+    ...shared.filter(({ topic }) => topic !== "other").map((unknown) => unknownsText([unknown])),
   ];
   return { host: other.candidate.host, canTake: true, why };
 }

@@ -1,6 +1,6 @@
 import { accuracyOf, isCancellable } from "@trunkline/migration";
 import type { Foretold } from "@trunkline/migration";
-import { TrunklineError, defined, isBlocked } from "@trunkline/model";
+import { TrunklineError, defined, isBlocked, unknownsOf } from "@trunkline/model";
 import type { Accuracy, ErrorCode, MoveId, MovePreview, MoveReport, MoveRequest, VmId } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { JournalMove, MovePage, Transition } from "@trunkline/ports";
@@ -56,7 +56,8 @@ export class MoveRequests implements MovePlane {
     const judged = await judgeMove(world, store.journal, asked, vm, context, signal);
     const report = reportOf({ ...judged, outcome: "refused", runsOn: vm.host });
     const cheaper = await cheaperTimeOf(store.loads, vm, judged, Date.parse(world.clock.timestamp()));
-    return { ...report, ...defined({ cheaper }), outcome: isBlocked(report.checks) ? "refused" : "ready" };
+    const unknowns = unknownsOf([report]);
+    return { ...report, ...defined({ cheaper }), unknowns, outcome: isBlocked(report.checks) ? "refused" : "ready" };
   }
 
   async cancel(id: MoveId, actor: string): Promise<MoveView> {

@@ -1,5 +1,6 @@
 import { batchImpact } from "@trunkline/migration";
-import type { CheckResult, MoveOptions, MoveOrigin, PlannedMove, Snapshot } from "@trunkline/model";
+import { unknownsOf } from "@trunkline/model";
+import type { CheckResult, MoveOptions, MoveOrigin, PlannedMove, Snapshot, Unknown } from "@trunkline/model";
 import type { Arrival, PlacementQuestion, VerdictOf } from "@trunkline/scheduler";
 import { askFabric } from "../network/fabric-view.ts";
 import { moveVerdicts } from "./planned-verdict.ts";
@@ -23,12 +24,14 @@ export async function planMoves<Plan>(
   { options, origin }: { readonly options: MoveOptions; readonly origin: MoveOrigin },
   { questions, plan: planOf, movesOf }: Planner<Plan>,
   signal: AbortSignal,
-): Promise<Plan & { readonly network: readonly CheckResult[] }> {
+): Promise<Plan & { readonly network: readonly CheckResult[]; readonly unknowns: readonly Unknown[] }> {
   const { world, snapshot, arrivals } = context;
   const verdicts = moveVerdicts(context, options, origin);
   const input = { snapshot, arrivals, verdictOf: verdicts.of };
   await verdicts.answer(() => questions(input), signal);
   const plan = planOf(input);
   const { fabric } = await askFabric(world, snapshot, signal);
-  return { ...plan, network: batchImpact(fabric, movesOf(plan)) };
+  const moves = movesOf(plan);
+  const judged = moves.map(({ vm, name, target }) => ({ vm: name, checks: verdicts.of(vm, target)?.checks ?? [] }));
+  return { ...plan, network: batchImpact(fabric, moves), unknowns: unknownsOf(judged) };
 }

@@ -15,6 +15,20 @@ export const checkSchema = record("Check", {
 });
 export interface CheckResult extends RecordOf<typeof checkSchema> {}
 
+const unknown = z.object({
+  topic: z
+    .enum(["network", "data", "other"])
+    .describe("`network`: whether the VMs are reachable on their target. `data`: whether the target has their data."),
+  rules: z.array(z.string()).describe("Names of the checks."),
+  vms: z.array(z.string()).describe("Names of the affected VMs."),
+});
+export interface Unknown extends RecordOf<typeof unknown> {}
+
+export const unknownsField = z
+  .array(unknown)
+  .optional()
+  .describe("Checks of the migrations whose result is unknown. They block nothing, and they prove nothing.");
+
 const obstacle = z.object({
   rule: z.string().describe("Name of the check."),
   severity: severity.exclude(["pass"]),
@@ -30,5 +44,6 @@ export const compatibilitySchema = record("HostCompatibility", {
   vms: z.number().describe("Running VMs of `host`."),
   movable: z.number().describe("VMs that `other` can take. Each VM is checked as if it moved alone."),
   obstacles: z.array(obstacle).describe("Checks that block, warn or are unknown. One entry per check, worst first."),
+  unknowns: unknownsField,
 });
 export interface HostCompatibility extends RecordOf<typeof compatibilitySchema> {}

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { checkSchema } from "./check.ts";
+import { checkSchema, unknownsField } from "./check.ts";
 import { predictionSchema } from "./prediction.ts";
 import { hostNameText, moveIdText, record, timestamp, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
@@ -114,6 +114,7 @@ export const planFields = {
   blocked: z.array(blockedVm),
   stays: z.array(z.object({ ...vm, why: z.string(), options: optionsField })),
   network: z.array(checkSchema).describe("Effects of all migrations together on the network."),
+  unknowns: unknownsField,
 };
 
 export const evacuationPlanSchema = record("EvacuationPlan", {

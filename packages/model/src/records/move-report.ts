@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { checkSchema } from "./check.ts";
+import { checkSchema, unknownsField } from "./check.ts";
 import { cheaperTimeSchema, predictionSchema } from "./prediction.ts";
 import { errorDetailsSchema, hostNameText, moveIdText, record } from "./record.ts";
 import type { RecordOf } from "./record.ts";
@@ -147,6 +147,7 @@ export const movePreviewSchema = record(
     outcome: z
       .enum([...outcome.options, "ready"])
       .describe("`ready`: no check blocks the migration. `completed`: the VM runs on the target. Otherwise `refused`."),
+    unknowns: unknownsField,
     cheaper: cheaperTimeSchema
       .optional()
       .describe("Time within a day at which the VM is usually quiet, if the migration would be much shorter then."),

@@ -31,6 +31,13 @@ const statuses: Partial<Readonly<Record<MovePhase, Status>>> = {
 };
 
 export function OutcomeLabel({ state: { phase }, report }: OutcomeProps) {
+  if (report?.reached === null)
+    return (
+      <span>
+        <StateLabel status="info">{phaseTexts[phase]}</StateLabel>{" "}
+        <span className="tl-subtle">reachability unknown</span>
+      </span>
+    );
   if (report?.reached === false) return <StateLabel status="danger">Completed, VM unreachable</StateLabel>;
   return <StateLabel status={statuses[phase] ?? "info"}>{phaseTexts[phase]}</StateLabel>;
 }

@@ -89,7 +89,7 @@ export const usePreviewTo = ({ vm, options, host, isFrozen = false }: AskedHost)
 
 function Verdict({ report }: { readonly report: MovePreview }) {
   const obstacles = report.checks.filter(({ severity }) => severity === "block");
-  const warnings = report.checks.filter(({ severity }) => severity === "warn");
+  const warnings = report.checks.filter(({ severity }) => severity === "warn" || severity === "unknown");
   const [obstacle] = obstacles;
   if (obstacle === undefined && (warnings.length === 0 || obstacleOf(report) !== undefined)) return verdictOf(report);
   return (

@@ -23,3 +23,8 @@ it("an incompatible host shows the reason, and can be selected only if the check
   expect(isOutOfReach(report(rule))).toBe(false);
   expect(isOutOfReach(report(rule, check("block", "it may run twice", "vm-location")))).toBe(true);
 });
+
+it("a compatible host names what is unknown about the network and the data", () => {
+  const unknowns = ["vlan-heard", "disk-reachable", "cpu-compatible"].map((rule) => check("unknown", "no shell", rule));
+  expect(verdictOf(report(...unknowns))).toBe("Compatible, network unknown, data unknown");
+});

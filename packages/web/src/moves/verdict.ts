@@ -1,5 +1,6 @@
 import { canBeAccepted } from "@trunkline/migration";
-import type { MovePreview } from "@trunkline/model";
+import { unknownsOf } from "@trunkline/model";
+import type { MovePreview, Unknown } from "@trunkline/model";
 import { plural } from "../show/units.ts";
 
 export const obstacleOf = ({ checks, failure }: MovePreview): string | undefined =>
@@ -15,5 +16,10 @@ export function verdictOf(report: MovePreview): string {
   const obstacle = obstacleOf(report);
   if (obstacle !== undefined) return obstacle;
   const warnings = report.checks.filter(({ severity }) => severity === "warn").length;
-  return warnings === 0 ? "Compatible" : `Compatible, ${plural(warnings, "warning")}`;
+  const counted = warnings === 0 ? [] : [plural(warnings, "warning")];
+  return ["Compatible", ...counted, ...unknownLabels(unknownsOf([report]))].join(", ");
 }
+
+/** Names what is unknown about reachability and data, short enough for a table cell. */
+export const unknownLabels = (unknowns: readonly Unknown[] = []): readonly string[] =>
+  unknowns.flatMap(({ topic }) => (topic === "other" ? [] : [`${topic} unknown`]));

@@ -1,5 +1,5 @@
 import { actionTitle } from "@trunkline/api";
-import { changeText, severityOfEvent } from "@trunkline/model";
+import { changeText, severityOfEvent, unknownChecksText } from "@trunkline/model";
 import type { ClusterEvent } from "@trunkline/model";
 import { bulkActionTexts } from "./bulk-action-text.ts";
 import { evacuated } from "./evacuated.ts";
@@ -31,7 +31,8 @@ export function eventText(event: ClusterEvent): EventText {
     }
     case "move-checked": {
       const blocks = event.checks.filter(({ severity }) => severity === "block").length;
-      const text = `${event.vmName} to ${event.target}: ${plural(event.checks.length, "check")}, ${blocks} failed`;
+      const unknowns = blocks > 0 ? "" : unknownChecksText(event.checks);
+      const text = `${event.vmName} to ${event.target}: ${plural(event.checks.length, "check")}, ${blocks} failed${unknowns === "" ? "" : `; ${unknowns}`}`;
       return { text, tone: blocks > 0 ? "bad" : "plain", page: `/moves/${event.move}` };
     }
     case "move-remark":

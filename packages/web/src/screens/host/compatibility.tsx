@@ -11,6 +11,7 @@ import { useAnswer } from "../../data/use-answer.ts";
 import { byFreeMemory } from "../../hosts/by-free-memory.ts";
 import { limits } from "../../limits.ts";
 import { shellWord } from "../../show/shell-word.ts";
+import { unknownLabels } from "../../moves/verdict.ts";
 import { shortCheck } from "../../show/short-text.ts";
 import { plural, unknown } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
@@ -82,9 +83,12 @@ function CompatibilityCell({ host, other, show }: CompatibilityCellProps) {
   return <span title={error?.message}>{error === null ? "…" : unknown}</span>;
 }
 
-function compatibleVms({ vms, movable }: HostCompatibility) {
-  const status: Status = movable === vms ? "success" : movable === 0 ? "danger" : "warning";
-  return <StateLabel status={status}>{vms === 0 ? "No VMs" : `${movable} of ${plural(vms, "VM")}`}</StateLabel>;
+function compatibleVms({ vms, movable, unknowns }: HostCompatibility) {
+  const doubts = unknownLabels(unknowns);
+  const allMovable = doubts.length === 0 ? "success" : "info";
+  const status: Status = movable === vms ? allMovable : movable === 0 ? "danger" : "warning";
+  const text = vms === 0 ? "No VMs" : [`${movable} of ${plural(vms, "VM")}`, ...doubts].join(", ");
+  return <StateLabel status={status}>{text}</StateLabel>;
 }
 
 function obstacleList({ obstacles }: HostCompatibility) {

@@ -10,6 +10,7 @@ import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
 import type { Column } from "../../table/data-table.tsx";
+import { PlanUnknowns } from "../../moves/plan-unknowns.tsx";
 import { NetworkWarnings } from "./network-warnings.tsx";
 import { StayReason } from "./stay-reason.tsx";
 
@@ -36,7 +37,7 @@ export function EvacuationPreview({ host }: { readonly host: HostName }) {
   );
 }
 
-function Plan({ plan: { blocked, waves, stays, predictedMs, network } }: { readonly plan: EvacuationPlan }) {
+function Plan({ plan: { blocked, waves, stays, predictedMs, network, unknowns } }: { readonly plan: EvacuationPlan }) {
   const rows = waves.flatMap((moves, index) => moves.map((move) => ({ ...move, wave: index + 1 })));
   if (rows.length === 0 && blocked.length === 0) {
     return <StateView kind="all-good" title="No running VMs" what="The host can enter maintenance mode immediately." />;
@@ -63,6 +64,7 @@ function Plan({ plan: { blocked, waves, stays, predictedMs, network } }: { reado
       <Panel title={`${plural(rows.length, "VM")} will be migrated`} beside={`about ${duration(predictedMs)}`} isWide>
         <DataTable caption="Planned migrations" columns={columns} rows={rows} keyOf={({ vm }) => vm} />
       </Panel>
+      <PlanUnknowns unknowns={unknowns} />
       {network.length > 0 && (
         <Panel title="Network impact" isWide>
           <NetworkWarnings checks={network} />

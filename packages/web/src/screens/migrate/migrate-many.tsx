@@ -17,6 +17,7 @@ import { useAnswer } from "../../data/use-answer.ts";
 import { usePreview } from "../../data/use-preview.ts";
 import { limits } from "../../limits.ts";
 import { FoldedChecks } from "../../moves/folded-checks.tsx";
+import { PlanUnknowns } from "../../moves/plan-unknowns.tsx";
 import type { Options } from "../../moves/options.ts";
 import { useMay } from "../../session/session.ts";
 import { curlOf } from "../../show/curl.ts";
@@ -65,7 +66,7 @@ function Checked({ vms }: ManyProps) {
       begin={() => create.mutate({ body }, { onSuccess: showMigrations })}
     >
       <AnswerView answer={plan} name="plan">
-        {({ steps, blocked, stays, network, predictedMs }) => (
+        {({ steps, blocked, stays, network, unknowns, predictedMs }) => (
           <>
             <Panel title="Plan" beside={`about ${duration(predictedMs)}`}>
               <DataTable
@@ -86,6 +87,7 @@ function Checked({ vms }: ManyProps) {
                 </ul>
               </Panel>
             )}
+            <PlanUnknowns unknowns={unknowns} />
             {network.length > 0 && (
               <Panel title="Network">
                 <FoldedChecks checks={network} />

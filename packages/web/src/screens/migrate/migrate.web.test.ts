@@ -129,7 +129,7 @@ test("before the hosts answer, the page has the VM's name and offers only other 
 test("warnings are counted in the table and shown on request; only commands can be copied", async () => {
   await using open = await stage.openAsAdmin("/migrate?vm=web-02");
   const { page } = open;
-  const warnings = page.getByText(/^Compatible, \d+ warnings?$/);
+  const warnings = page.getByText(/^Compatible, \d+ warnings?/);
   const cell = page.getByRole("table", { name: "Targets" }).getByRole("cell").filter({ has: warnings }).first();
   await cell.waitFor({ timeout: timeoutMs });
   expect(await cell.getByRole("listitem").count()).toBe(0);
