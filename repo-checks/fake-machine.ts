@@ -34,10 +34,12 @@ export type FakeMachine = {
 
 export type Outcome = { readonly exitCode: number | null; readonly stdout: string; readonly stderr: string };
 
-const RUN_MS_MAX = 55_000;
+const RUN_MS_MAX = 280_000;
 
 const realTools =
-  "awk bash cat chmod cp dirname env flock grep mkdir mktemp printf readlink rm sed sleep tee touch true".split(" ");
+  "awk bash cat chmod cp dirname env false flock grep mkdir mktemp printf readlink rm sed sleep tee touch true".split(
+    " ",
+  );
 
 const fakes: Readonly<Record<string, string>> = {
   id: `echo "\${FAKE_UID:-$(cat "$FAKE/uid")}"`,

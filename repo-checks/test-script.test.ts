@@ -129,19 +129,33 @@ test("runs long tests only on request", () => {
     expect.stringContaining(" --exclude=packages/cli/src/faults.lab.test.ts"),
     expect.stringContaining(" --exclude=packages/cli/src/faults.lab.test.ts"),
   ]);
-  machine.set("log");
-  expect(runTest("long")).toMatchObject({ exitCode: 0, lastLine: "tests: 20 passed, 0 failed, 0 skipped" });
-  expect(words()).toEqual([
-    expect.stringContaining(" packages/web/src/browser/states.web.test.ts"),
-    expect.stringContaining(" packages/cli/src/faults.lab.test.ts"),
-    expect.stringMatching(/ packages\/cli\/src\/snapshots.lab.test.ts$/),
-  ]);
 });
 
-test("the list of long tests contains existing files", () => {
-  const lines = readFileSync(join(repositoryRoot, "repo-checks/long-tests.list"), "utf8").trimEnd().split("\n");
-  const files = lines.filter((line) => !line.startsWith("#")).map((line) => line.split(" ", 1)[0] ?? "");
-  expect(files.filter((file) => !existsSync(join(repositoryRoot, file)))).toEqual([]);
+const longList = readFileSync(join(repositoryRoot, "repo-checks/long-tests.list"), "utf8").split("\n");
+const longFiles = longList.flatMap((line) => /^(?:testing )?(\S+\.test\.ts)/.exec(line)?.[1] ?? []);
+
+test("lists the long parts without installing anything, and runs only the named ones", () => {
+  const { exitCode, stdout } = runTest("long", "--list");
+  expect({ exitCode, log: machine.lines("log") }).toEqual({ exitCode: 0, log: [] });
+  expect(stdout).toMatch(/^faults +failures during a migration$/m);
+  expect(runTest("long", "faults", "sleep-anywhere")).toMatchObject({
+    exitCode: 0,
+    lastLine: "tests: 2 passed, 0 failed, 0 skipped",
+  });
+  expect(machine.lines("log").filter((line) => /vitest run|simulates/.test(line))).toEqual([
+    expect.stringMatching(/--project lab .*json packages\/cli\/src\/faults.lab.test.ts$/),
+    "simulates sleep-anywhere",
+  ]);
+  expect(runTest("long", "everything")).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("long --list") });
+});
+
+test("all long parts together run each listed file, and each file exists", () => {
+  expect(runTest("long").exitCode).toBe(0);
+  const runs = machine.lines("log").filter((line) => line.includes("vitest run"));
+  expect(runs.flatMap((line) => line.split(" ").filter((word) => word.endsWith(".test.ts"))).toSorted()).toEqual(
+    longFiles.toSorted(),
+  );
+  expect(longFiles.filter((file) => !existsSync(join(repositoryRoot, file)))).toEqual([]);
 });
 
 test("without root, skips, counts and explains only the lab tests", () => {
