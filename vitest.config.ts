@@ -5,6 +5,8 @@ import { defineConfig } from "vitest/config";
  * the packages of install/packages.list.
  */
 const resolve = { conditions: ["source"] };
+/** The limits only stop hanging tests: they are far longer than a test or a wait takes on a busy machine. */
+const timeLimits = { testTimeout: 300_000, hookTimeout: 300_000, expect: { poll: { timeout: 60_000 } } };
 export default defineConfig({
   resolve,
   ssr: { resolve },
@@ -29,9 +31,7 @@ export default defineConfig({
             "release/*.test.ts",
           ],
           exclude: ["**/*.lab.test.ts", "**/*.web.test.ts", "**/dist/**", "**/node_modules/**"],
-          // Only stops hanging tests: far longer than any test takes on a busy machine.
-          testTimeout: 60_000,
-          hookTimeout: 60_000,
+          ...timeLimits,
           allowOnly: false,
         },
       },
@@ -45,8 +45,7 @@ export default defineConfig({
           // Each file mostly waits for its own service and browser.
           maxWorkers: 2,
           allowOnly: false,
-          testTimeout: 300_000,
-          hookTimeout: 120_000,
+          ...timeLimits,
         },
       },
       {
@@ -58,8 +57,7 @@ export default defineConfig({
           // Each file builds its own hosts. On two processors, two files at the same time can cause timeouts.
           maxWorkers: 1,
           allowOnly: false,
-          testTimeout: 300_000,
-          hookTimeout: 300_000,
+          ...timeLimits,
         },
       },
     ],

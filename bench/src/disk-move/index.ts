@@ -132,6 +132,7 @@ function resultOf(all: readonly Round[], lost: number): BenchResult {
     bars: [
       atMost("trunkline disk move less 2 s, to virsh blockcopy, median", ratio.median, "", 1.15),
       atMost("flushes of the guest during the move, to flushes before, median", slower.median, "", 3),
+      atMost("pause of the guest, median", figures.pauseMs.median, "ms", 500),
       atMost("error of the predicted duration, median", figures.predictionError.median, "", 0.1),
       atMost("lost or damaged records of the guest", lost, "", 0),
     ],

@@ -18,8 +18,6 @@ afterEach(async () => {
 
 /** Polling interval longer than any test. All updates in these tests come from events or refreshes. */
 const neverMs = 1_000_000;
-/** Unreachable hosts are polled again after one or two seconds, or later on a busy machine. */
-const polling = { timeout: 20_000 };
 const questionMs = 200;
 
 interface Observed {
@@ -97,11 +95,11 @@ test("observes changes made by other tools through libvirt events, and reports e
   expect(events).toMatchObject([{ kind: "host-reach", reach: { kind: "up" } }]);
   events.length = 0;
   libvirt.put(smallVm(1, { power: "paused" }), lifecycle.suspended);
-  await expect.poll(() => vmsOn("h1").find((vm) => vm.name === "vm1")?.power, polling).toBe("paused");
+  await expect.poll(() => vmsOn("h1").find((vm) => vm.name === "vm1")?.power).toBe("paused");
   libvirt.put(smallVm(3, { power: "shutoff" }), lifecycle.defined);
-  await expect.poll(() => vmsOn("h1").map((vm) => vm.name), polling).toContain("vm3");
+  await expect.poll(() => vmsOn("h1").map((vm) => vm.name)).toContain("vm3");
   libvirt.drop(smallVm(2), lifecycle.undefined);
-  await expect.poll(() => vmsOn("h1").map((vm) => vm.name), polling).toEqual(["vm1", "vm3"]);
+  await expect.poll(() => vmsOn("h1").map((vm) => vm.name)).toEqual(["vm1", "vm3"]);
   expect(events).toMatchObject([
     { vmName: "vm1", change: "power", power: "paused" },
     { vmName: "vm3", change: "appeared", power: "shutoff" },
@@ -116,7 +114,7 @@ test("describes only the changed VM again, and combines many events into one que
   libvirt.calls.length = 0;
   const nics = [{ mac: "52:54:00:aa:00:07", rxBytes: 0, txBytes: 0 }];
   for (let time = 0; time < 20; time += 1) libvirt.put(smallVm(1, { nics }), lifecycle.defined);
-  await expect.poll(() => vmsOn("h1")[0]?.macs, polling).toEqual(["52:54:00:aa:00:07"]);
+  await expect.poll(() => vmsOn("h1")[0]?.macs).toEqual(["52:54:00:aa:00:07"]);
   expect(libvirt.calls.filter((name) => name === "domainGetXmlDesc")).toHaveLength(1);
   expect(libvirt.calls.filter((name) => name === "connectGetAllDomainStats").length).toBeLessThan(4);
 });
@@ -128,7 +126,7 @@ test("keeps the last observed VMs of an unreachable libvirt, and watches it agai
   const seenAt = host("h1")?.observedAt;
   events.length = 0;
   await restarted.kill();
-  await expect.poll(() => host("h1")?.reach.kind, polling).toBe("unreachable");
+  await expect.poll(() => host("h1")?.reach.kind).toBe("unreachable");
   const reach = host("h1")?.reach;
   expect(host("h1")).toMatchObject({ observedAt: seenAt, figures: { hostname: "h1" } });
   expect(vmsOn("h1")).toMatchObject([{ id: uuidOf(1), power: "running", isLastSeen: true, observedAt: seenAt }]);
@@ -136,14 +134,14 @@ test("keeps the last observed VMs of an unreachable libvirt, and watches it agai
   expect(host("h1")?.reach).toEqual(reach);
   expect(host("h2")?.reach.kind).toBe("up");
   await restarted.start();
-  await expect.poll(() => host("h1")?.reach.kind, polling).toBe("up");
+  await expect.poll(() => host("h1")?.reach.kind).toBe("up");
   expect(vmsOn("h1")).toMatchObject([{ isLastSeen: false }]);
   expect(events.map((event) => (event.kind === "host-reach" ? event.reach.kind : event.kind))).toEqual([
     "unreachable",
     "up",
   ]);
   restarted.put(smallVm(1, { power: "paused" }), lifecycle.suspended);
-  await expect.poll(() => vmsOn("h1")[0]?.power, polling).toBe("paused");
+  await expect.poll(() => vmsOn("h1")[0]?.power).toBe("paused");
 });
 
 test("hanging libvirts neither delay other hosts nor accumulate connections", async () => {
@@ -176,20 +174,20 @@ test("hanging libvirts neither delay other hosts nor accumulate connections", as
     await collector.refresh(never);
     return collector.current().hosts.every(({ reach }) => reach.kind === "up");
   };
-  await expect.poll(areAllUp, polling).toBe(true);
+  await expect.poll(areAllUp).toBe(true);
 });
 
 test("adds, replaces and removes hosts while running", async () => {
   const [first, second] = [new SmallLibvirt("h1", [smallVm(1)]), new SmallLibvirt("h2", [smallVm(2)])];
   const { world, collector, host, vmsOn, events } = await observe([first], 20);
   collector.start();
-  await expect.poll(() => host("h1")?.reach.kind, polling).toBe("up");
+  await expect.poll(() => host("h1")?.reach.kind).toBe("up");
   await second.start();
   undo.push(async () => await second.remove());
   await world.attach(second.host);
-  await expect.poll(() => vmsOn("h2"), polling).toHaveLength(1);
+  await expect.poll(() => vmsOn("h2")).toHaveLength(1);
   await world.attach({ ...second.host, name: first.host.name });
-  await expect.poll(() => vmsOn("h1").map((vm) => vm.name), polling).toEqual(["vm2"]);
+  await expect.poll(() => vmsOn("h1").map((vm) => vm.name)).toEqual(["vm2"]);
   await world.detach(hostName("h2"));
   expect(collector.current().hosts.map(({ name }) => name)).toEqual(["h1"]);
   expect(vmsOn("h2")).toEqual([]);
@@ -200,7 +198,7 @@ test("stops during a query, and sends no further queries", async () => {
   const libvirt = new SmallLibvirt("h1", [smallVm(1)]);
   const { collector } = await observe([libvirt], 10);
   collector.start();
-  await expect.poll(() => collector.current().vms, polling).toHaveLength(1);
+  await expect.poll(() => collector.current().vms).toHaveLength(1);
   libvirt.isSilent = true;
   const refreshed = collector.refresh(never);
   await collector.stop();

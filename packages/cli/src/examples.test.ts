@@ -58,7 +58,7 @@ describe.skipIf(!isInstalled("python3"))(`events (python3 is ${isInstalled("pyth
     }
     // The script saves its position after it has printed the event.
     await expect
-      .poll(() => Number(readFileSync(join(folder, "last"), "utf8")), { timeout: 30_000 })
+      .poll(() => Number(readFileSync(join(folder, "last"), "utf8")))
       .toBeGreaterThanOrEqual(sequences.at(-1) ?? 0);
     script.kill();
     await once(script, "close");
@@ -67,7 +67,7 @@ describe.skipIf(!isInstalled("python3"))(`events (python3 is ${isInstalled("pyth
 
   it("are printed once each, including those from a time when the script did not run", async () => {
     const isFollowing = async (): Promise<void> => {
-      await expect.poll(() => readFileSync(join(folder, "last"), "utf8"), { timeout: 30_000 }).toMatch(/^\d+$/);
+      await expect.poll(() => readFileSync(join(folder, "last"), "utf8")).toMatch(/^\d+$/);
       await pause("first");
     };
     const before = await followedUntil("first", isFollowing);

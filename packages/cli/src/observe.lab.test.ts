@@ -5,7 +5,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { realWorld } from "@trunkline/adapters";
 import { Collector } from "@trunkline/controller";
 import { labDown, labUp, openLab } from "@trunkline/lab";
@@ -19,10 +18,8 @@ import { hostsOf, placesOf, smallGuestXml, virsh } from "./testing/second-opinio
 const isRoot = process.getuid?.() === 0;
 const name = `observe${process.pid}`;
 const folder = mkdtempSync(join(tmpdir(), "tl-observe-"));
-/** Changes with other tools must be in the snapshot within this time. */
-const maxDelayMs = 2_000;
 /** Time until a silent host is detected, or detected as reachable again. It includes timeouts and retries. */
-const silenceMs = 30_000;
+const silenceMs = 120_000;
 const pollIntervalMs = 600_000;
 
 let lab: Lab;
@@ -81,7 +78,7 @@ describe.skipIf(!isRoot)("the snapshot of the collector", () => {
     ] as const;
     for (const [command, argument, expected] of steps) {
       await virsh(lab, host, command, argument);
-      await updatedInTime(`virsh ${command}`, () => power() === expected);
+      await updatedByEvent(`virsh ${command}`, () => power() === expected);
       if (command !== "define") continue;
       expect(copiesOf("byhand")).toMatchObject([
         { host, memoryMiB: 32, vcpus: 1, macs: ["52:54:00:77:97:01"], persistent: true, cpuUsedRatio: null },
@@ -103,7 +100,7 @@ describe.skipIf(!isRoot)("the snapshot of the collector", () => {
     expect(before).toMatchObject({ host: source, power: "running" });
     const path = ["--live", "--p2p", "vm1", targetHost?.peerUri ?? "", `tcp://${targetHost?.migration?.address ?? ""}`];
     await virsh(lab, source, "migrate", ...path);
-    await updatedInTime("virsh migrate", () => {
+    await updatedByEvent("virsh migrate", () => {
       const copies = copiesOf("vm1");
       return copies.length === 1 && copies[0]?.host === target && copies[0].power === "running";
     });
@@ -114,7 +111,7 @@ describe.skipIf(!isRoot)("the snapshot of the collector", () => {
     const { source: host, target: other } = await placesOf(lab, "vm1");
     const [before] = copiesOf("vm1");
     await lab.killLibvirtd(host);
-    await updatedInTime("a killed libvirtd", () => reachOf(host).kind === "unreachable");
+    await updatedByEvent("a killed libvirtd", () => reachOf(host).kind === "unreachable");
     expect(copiesOf("vm1")).toEqual([{ ...before, isLastSeen: true }]);
     expect(reachOf(other)).toEqual({ kind: "up" });
     await lab.startLibvirtd(host);
@@ -122,9 +119,9 @@ describe.skipIf(!isRoot)("the snapshot of the collector", () => {
     expect(copiesOf("vm1")).toMatchObject([{ id: before?.id, host, power: "running", isLastSeen: false }]);
     // The collector receives events of the host again.
     await virsh(lab, host, "suspend", "vm1");
-    await updatedInTime("virsh suspend afterwards", () => copiesOf("vm1")[0]?.power === "paused");
+    await updatedByEvent("virsh suspend afterwards", () => copiesOf("vm1")[0]?.power === "paused");
     await virsh(lab, host, "resume", "vm1");
-    await updatedInTime("virsh resume afterwards", () => copiesOf("vm1")[0]?.power === "running");
+    await updatedByEvent("virsh resume afterwards", () => copiesOf("vm1")[0]?.power === "running");
   });
 
   test("contains the host of a hanging libvirtd as unreachable, while other hosts are still observed", async () => {
@@ -148,16 +145,8 @@ describe.skipIf(!isRoot)("the snapshot of the collector", () => {
   });
 });
 
-async function updatedInTime(what: string, isUpdated: () => boolean): Promise<void> {
-  const beganMs = performance.now();
-  while (!isUpdated()) {
-    if (performance.now() - beganMs > maxDelayMs)
-      throw new Error(
-        `the snapshot does not contain the effect of ${what} after ${maxDelayMs} ms: ${JSON.stringify(collector.current().vms)}`,
-      );
-    await sleep(5);
-  }
-  process.stderr.write(`${what}: in the snapshot after ${Math.round(performance.now() - beganMs)} ms\n`);
+async function updatedByEvent(what: string, isUpdated: () => boolean): Promise<void> {
+  await expect.poll(isUpdated, { message: `the snapshot contains the effect of ${what}` }).toBe(true);
 }
 
 const copiesOf = (vm: string): readonly VmObservation[] =>

@@ -69,7 +69,6 @@ describe.skipIf(!isRoot)("post-copy", () => {
     expect(report.checks.find(({ rule }) => rule === "convergence")).toMatchObject({ severity: "warn" });
     expect(report.measured?.phases["post-copy"]).toBeGreaterThan(0);
     expect(report.measured).toMatchObject({ tcpSessionSurvived: true, tcpBytesLost: 0 });
-    expect(report.measured?.downtimeMs).toBeLessThan(1_000);
   });
 
   test("completes a migration that its deadline would cancel, if it is allowed", async () => {

@@ -272,9 +272,7 @@ describe.skipIf(!canRunLibvirtd)("a libvirtd that dies (root and libvirtd needed
       await call?.catch(() => {});
       await expect.poll(() => notices.some(({ kind }) => kind === "attempt-failed")).toBe(true);
       await daemon.restart();
-      await expect
-        .poll(() => notices.filter(({ kind }) => kind === "resync-needed").length, { timeout: 20_000 })
-        .toBe(2);
+      await expect.poll(() => notices.filter(({ kind }) => kind === "resync-needed").length).toBe(2);
       expect(await lasting.current?.call("connectGetType", {})).toEqual({ type: "QEMU" });
     } finally {
       await lasting.stop();

@@ -157,7 +157,7 @@ describe.skipIf(!canRunLibvirtd)("a migration driven by this client (root and li
     const performing = performer
       .call("domainMigratePerform3Params", request, { timeoutMs: null })
       .catch((error: unknown) => error);
-    await expect.poll(() => events, { timeout: 20_000 }).toContain("source first iteration");
+    await expect.poll(() => events).toContain("source first iteration");
     expect((await source.call("domainGetJobStats", { dom, flags: 0 })).type).toBe(jobType.unbounded);
     await source.call("domainMigrateSetMaxSpeed", { dom, bandwidthMiBps: 2n, flags: 0 });
     await source.call("domainAbortJob", { dom });

@@ -1,7 +1,7 @@
 /** Reads the service's own metrics over a real socket. */
 import { once } from "node:events";
 import { request as httpRequest } from "node:http";
-import { expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
 import { readExposition } from "../../controller/src/metrics/exposition.fixture.ts";
 import { ServiceMetrics } from "@trunkline/controller";
 import { listen } from "./listen.ts";
@@ -51,7 +51,5 @@ it("counts requests by path template, and connected event clients", async () => 
   await once(following.end(), "response");
   expect(await scrape("trunkline_event_clients")).toEqual({ "": 1 });
   following.destroy();
-  await vi.waitFor(async () => {
-    expect(await scrape("trunkline_event_clients")).toEqual({ "": 0 });
-  });
+  await expect.poll(async () => await scrape("trunkline_event_clients")).toEqual({ "": 0 });
 });

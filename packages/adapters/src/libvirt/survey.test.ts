@@ -164,10 +164,10 @@ test("VMs that never answer do not delay the host or other VMs", async () => {
   const { libvirt, hypervisor } = await hostWith(Array.from({ length: 12 }, (_, number) => smallVm(number)));
   const isStuck = (uuid: string): boolean => Number(uuid.slice(-2)) < 3;
   libvirt.stuck = isStuck;
-  const first = await hypervisor.survey(noKnownVms, AbortSignal.timeout(3_000));
+  const first = await hypervisor.survey(noKnownVms, never);
   expect(first.vms.map((vm) => vm.macs.length)).toEqual(first.vms.map(({ id }) => (isStuck(id) ? 0 : 1)));
   libvirt.calls.length = 0;
-  const second = await hypervisor.survey(new Map(first.vms.map((vm) => [vm.id, vm])), AbortSignal.timeout(500));
+  const second = await hypervisor.survey(new Map(first.vms.map((vm) => [vm.id, vm])), never);
   expect(second).toEqual(first);
   // libvirt handles at most five queries per connection at a time. Queries without an answer are not repeated, because
   // they would block the connection.

@@ -5,8 +5,7 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { switchContract } from "@trunkline/ports";
 import { openVSwitchReader } from "./open-vswitch-reader.ts";
 
@@ -27,7 +26,7 @@ describe.skipIf(!hasDatabase)(`an Open vSwitch${hasDatabase ? "" : ", skipped: i
     server = spawn("ovsdb-server", [file, `--remote=punix:${socket}`, `--unixctl=${join(folder, "ctl")}`], {
       stdio: "ignore",
     });
-    for (let attempt = 0; attempt < 100 && !existsSync(socket); attempt += 1) await sleep(50);
+    await vi.waitUntil(() => existsSync(socket), 60_000);
   };
   const stop = async (): Promise<void> => {
     if (server === undefined) return;

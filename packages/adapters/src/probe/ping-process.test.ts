@@ -1,7 +1,6 @@
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { PingProcess } from "./ping-process.ts";
 
@@ -40,8 +39,7 @@ it("counts answers, and stops the ping process completely", async () => {
   await ping.stop();
   expect(ping.figures().answers).toBeGreaterThan(0);
   const pid = Number(readFileSync(join(folder, "pid"), "utf8"));
-  for (let tries = 0; tries < 100 && isAlive(pid); tries += 1) await sleep(20);
-  expect(isAlive(pid)).toBe(false);
+  await expect.poll(() => isAlive(pid)).toBe(false);
 });
 
 it.each([

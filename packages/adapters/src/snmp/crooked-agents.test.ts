@@ -55,7 +55,7 @@ it("agents with wrong order, endless tables or hidden LLDP report their problem 
       Object.fromEntries(
         Object.entries(await readAll()).map(([name, { why, answer }]) => [name, why ?? answer?.reading.ports.length]),
       );
-    await expect.poll(results, { timeout: 50_000 }).toEqual({
+    await expect.poll(results).toEqual({
       correct: 1,
       backwards: expect.stringMatching(/objects in the wrong order: after .* came 1\.3\.6\.1\.2\.1\.1\.1\.0/),
       endless: expect.stringMatching(/sent too much data: ifType has more than 20000 rows/),

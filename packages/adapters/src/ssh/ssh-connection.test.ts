@@ -25,7 +25,7 @@ function connectionWith(ssh: StandInSsh, uri = "qemu+ssh://root@kvm1/system"): S
 }
 
 const run = async (connection: SshConnection, command: readonly string[]) =>
-  await sshShell("kvm1", connection).run(command, { timeoutMs: 10_000, signal: never });
+  await sshShell("kvm1", connection).run(command, { timeoutMs: 120_000, signal: never });
 
 const logins = (ssh: StandInSsh): number => ssh.calls().filter((call) => call.includes("-M ")).length;
 

@@ -74,7 +74,7 @@ describe("programs", () => {
     const pid = Number(readFileSync(join(folder, "pid"), "utf8"));
     await vi.waitFor(() => {
       expect(() => process.kill(pid, 0)).toThrow("ESRCH");
-    });
+    }, 60_000);
   });
 });
 

@@ -2,19 +2,12 @@
 import { hostName } from "@trunkline/model";
 import { openHost } from "@trunkline/scheduler";
 import type { HostName, InventoryHost } from "@trunkline/model";
-import type { Clock, HostSurvey, Hypervisor } from "@trunkline/ports";
+import type { HostSurvey, Hypervisor } from "@trunkline/ports";
 import { expect, it } from "vitest";
 import { scriptedWorld } from "../moves/scripted-world.fixture.ts";
-import { systemClock } from "@trunkline/adapters";
+import { VirtualClock } from "@trunkline/simulator";
 import { Collector } from "../hosts/collector.ts";
 
-/** A clock that runs ten times as fast as real time. */
-const clock: Clock = {
-  timestamp: () => systemClock.timestamp(),
-  nowMs: () => systemClock.nowMs() * 10,
-  sleep: async (ms, signal) => await systemClock.sleep(ms / 10, signal),
-  deadline: (ms) => systemClock.deadline(ms / 10),
-};
 const answerMs = 60;
 
 it("the collector does not query more hosts at once because all are slow, so that each answers before its timeout", async () => {
@@ -23,6 +16,7 @@ it("the collector does not query more hosts at once because all are slow, so tha
     uri: `qemu+tcp://h${index}/system`,
   }));
   const { world } = scriptedWorld();
+  const clock = new VirtualClock();
   let busyUntilMs = 0;
   const survey = async (_known: unknown, signal: AbortSignal): Promise<HostSurvey> => {
     busyUntilMs = Math.max(busyUntilMs, clock.nowMs()) + answerMs;
@@ -43,9 +37,9 @@ it("the collector does not query more hosts at once because all are slow, so tha
       pools: { all: () => none },
     },
   });
-  await collector.refresh(new AbortController().signal);
+  await clock.run(collector.refresh(new AbortController().signal));
   const { questions, failures } = collector.stats();
-  await collector.stop();
+  await clock.run(collector.stop());
   expect({ questions, failures }).toEqual({ questions: hosts.length, failures: 0 });
 });
 

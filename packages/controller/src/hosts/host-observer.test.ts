@@ -3,7 +3,7 @@ import type { HostReach } from "@trunkline/model";
 import type { HostSurvey, Hypervisor } from "@trunkline/ports";
 import { expect, it } from "vitest";
 import { scriptedWorld } from "../moves/scripted-world.fixture.ts";
-import { systemClock } from "@trunkline/adapters";
+import { VirtualClock } from "@trunkline/simulator";
 import { Deadlines } from "@trunkline/ports";
 import { Slots } from "@trunkline/ports";
 import { HostObserver } from "./host-observer.ts";
@@ -25,8 +25,9 @@ const timeoutMs = 40;
 /** The first survey of the host takes several times as long as its timeout. */
 async function reachOf(isStartingUp: boolean): Promise<HostReach["kind"]> {
   const { world } = scriptedWorld();
+  const clock = new VirtualClock();
   const slow = async (_known: unknown, signal: AbortSignal): Promise<HostSurvey> => {
-    await systemClock.sleep(6 * timeoutMs, signal);
+    await clock.sleep(6 * timeoutMs, signal);
     return survey;
   };
   const hypervisor = (): Hypervisor => ({
@@ -37,16 +38,16 @@ async function reachOf(isStartingUp: boolean): Promise<HostReach["kind"]> {
   const observer = new HostObserver(
     { name: hostName("h1"), uri: "qemu:///system" },
     {
-      world: { ...world, clock: systemClock, hypervisor },
+      world: { ...world, clock, hypervisor },
       intervalMs: 1_000_000,
-      deadlines: new Deadlines(systemClock, { afterMs: timeoutMs, momentMs: 1 }),
+      deadlines: new Deadlines(clock, { afterMs: timeoutMs, momentMs: 1 }),
       slots: new Slots(1),
       onReading: () => undefined,
     },
   );
-  await observer.ask();
+  await clock.run(observer.ask());
   const { kind } = observer.reading.observation.reach;
-  await observer.stop();
+  await clock.run(observer.stop());
   return kind;
 }
 

@@ -20,11 +20,7 @@ it("every state change of a migration and each of its libvirt calls is logged wi
       { vm: "web-01", target: host.name, driver: "client", mode: "auto", handover: false, priority: 0 },
       "test",
     );
-    await expect
-      .poll(() => service.moves.unfinished.admitted().length + service.moves.unfinished.waiting.size, {
-        timeout: 30_000,
-      })
-      .toBe(0);
+    await expect.poll(() => service.moves.unfinished.admitted().length + service.moves.unfinished.waiting.size).toBe(0);
     expect(lines.every(([, details]) => details["move"] === request.id)).toBe(true);
     const phases = lines.flatMap(([, { phase }]) => (typeof phase === "string" ? [phase] : []));
     expect([...new Set(phases)]).toEqual(["preparing", "copying", "switching", "announcing", "completed"]);

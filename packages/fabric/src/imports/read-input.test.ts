@@ -19,16 +19,12 @@ test.each<readonly [string, string, unknown]>([
   expect(readImportInput(text, "file")).toEqual(data);
 });
 
-test("an import reads long JSON quickly, and immediately rejects input that is too long for YAML", () => {
+test("an import reads long JSON, and rejects input that is too long for YAML", () => {
   const items = `"${"x".repeat(1000)}",`.repeat(limits.importYamlCharacters / 1000);
-  const startedMs = performance.now();
   expect(readImportInput(`[${items}1]`, "long.json")).toHaveLength(items.split(",").length);
-  for (const text of [`a: [${items}1]`, `{ a: [${items}1] }`])
-    expect(() => readImportInput(text, "long.yml")).toThrow(
-      expect.objectContaining({ code: "fabric.import" }) as Error,
-    );
-  // The YAML parser would need half a minute.
-  expect(performance.now() - startedMs).toBeLessThan(5_000);
+  // Both texts are valid YAML, so the errors show that the slow YAML parser did not run.
+  expect(() => readImportInput(`a: [${items}1]`, "long.yml")).toThrow("the maximum for YAML");
+  expect(() => readImportInput(`{ a: [${items}1] }`, "long.yml")).toThrow("is not JSON");
 });
 
 test("an import reports that a file is empty", () => {

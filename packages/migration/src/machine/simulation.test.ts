@@ -346,13 +346,13 @@ describe("a move between two hosts with random faults", () => {
     ];
     expect(rarest.filter((what) => (outcomes.get(what) ?? 0) < 20)).toEqual([]);
     expect(outcomes.has("split")).toBe(false);
-  }, 60_000);
+  });
 
   it("peer-to-peer: only libvirt itself runs the VM twice, and the move ends with the real result", () => {
     const outcomes = simulate("peer-to-peer", 10_000);
     const rarest = ["completed", "cancelled", "failed on source", "failed on nowhere", "split"];
     expect(rarest.filter((what) => (outcomes.get(what) ?? 0) < 20)).toEqual([]);
-  }, 60_000);
+  });
 
   it("completes without faults", () => {
     for (const driver of ["client", "peer-to-peer"] as const) {

@@ -146,7 +146,7 @@ describe("a server that violates the protocol", () => {
     await expect(client.listDatabases()).rejects.toMatchObject({ code: "ovsdb.closed" });
   });
 
-  it("that sends echo requests but never reads the replies is disconnected", { timeout: 60_000 }, async () => {
+  it("that sends echo requests but never reads the replies is disconnected", async () => {
     const request = `{"id":1,"method":"echo","params":["${"x".repeat(1_000_000)}"]}`;
     const { client } = await connected({
       onConnect: (socket) => {

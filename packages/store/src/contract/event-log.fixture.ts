@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { ClusterEvent } from "@trunkline/model";
 import { frozenClock } from "../sqlite/store.fixture.ts";
@@ -69,9 +69,7 @@ export function eventLogSuite(create: NewDatabase): void {
       });
       events.onAppend(({ sequence }) => received.push(`second ${sequence}`));
       await events.append(added("a"));
-      await vi.waitFor(() => {
-        expect(received).toEqual(["first 1", "second 1", "first 2", "second 2"]);
-      });
+      await expect.poll(() => received).toEqual(["first 1", "second 1", "first 2", "second 2"]);
       unsubscribe();
       await events.append(added("c"));
       expect(received.slice(4)).toEqual(["second 3"]);

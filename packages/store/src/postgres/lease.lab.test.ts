@@ -2,7 +2,7 @@
  * The lease for writing: exactly one of several processes holds it, also if a former leader hangs or the server
  * restarts.
  */
-import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { initialState } from "@trunkline/migration";
 import { sql } from "kysely";
 import type { ClientConfig } from "pg";
@@ -66,13 +66,11 @@ it("reports the address of the leader even if the database was locked at first",
   await leader.announce("https://10.0.0.1:8440");
   expect(await leader.leader()).toMatchObject({ url: null });
   await other.query("rollback");
-  await vi.waitFor(async () => {
-    expect(await leader.leader()).toMatchObject({ url: "https://10.0.0.1:8440" });
-  }, postgresLimits.leaseMs);
+  await expect.poll(async () => await leader.leader()).toMatchObject({ url: "https://10.0.0.1:8440" });
   other.release();
   await connections.close();
   await leader.close();
-}, 20_000);
+});
 
 it("reports the leader without waiting for its pending writes", async () => {
   const address = await server.schema();
@@ -99,9 +97,7 @@ it("refuses all writes of a replaced leader, and notifies it", async () => {
     former.intents.putAutomation({ paused: false }),
   ];
   for (const write of writes) await expect(write).rejects.toMatchObject({ code: "store.failed" });
-  await vi.waitFor(() => {
-    expect(former.lost.aborted).toBe(true);
-  });
+  await expect.poll(() => former.lost.aborted).toBe(true);
   await former.close();
   // The former leader must not release the lease of the new one.
   expect(leader.lost.aborted).toBe(false);
@@ -121,7 +117,7 @@ it("keeps the lease during a write that lasts longer than the lease", async () =
   });
   expect(leader.lost.aborted).toBe(false);
   await leader.close();
-}, 30_000);
+});
 
 it("refuses a write that had to wait for a takeover", async () => {
   const address = await server.schema();
@@ -162,10 +158,12 @@ it("sends a reader the events of other processes in order and without gaps", asy
   reader.events.onAppend(({ sequence }) => received.push(sequence));
   const stop = new AbortController();
   const listening = reader.listen(stop.signal);
-  await vi.waitFor(async () => {
-    await store.events.append({ kind: "automation", automation: { paused: false } });
-    expect(received.length).toBeGreaterThan(0);
-  });
+  await expect
+    .poll(async () => {
+      await store.events.append({ kind: "automation", automation: { paused: false } });
+      return received.length;
+    })
+    .toBeGreaterThan(0);
   await Promise.all(
     Array.from(
       { length: 50 },
@@ -173,9 +171,7 @@ it("sends a reader the events of other processes in order and without gaps", asy
     ),
   );
   const { newest } = await store.events.range();
-  await vi.waitFor(() => {
-    expect(received.at(-1)).toBe(newest);
-  });
+  await expect.poll(() => received.at(-1)).toBe(newest);
   expect(received).toEqual(received.map((_, index) => (received[0] ?? 0) + index));
   stop.abort();
   await listening;
