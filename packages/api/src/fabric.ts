@@ -25,6 +25,7 @@ const portVlansOf = (object: ObjectOf) =>
         trunks: z.union([z.array(vlan).max(limits.trunkVlans), z.literal("all")]),
         native: vlan.optional(),
         isNativeTagged: z.literal(true).optional(),
+        untagged: z.array(vlan).max(limits.trunkVlans).optional(),
       }),
       object({ kind: z.literal("unknown"), why: z.string().max(limits.reasonChars) }),
     ]),

@@ -70,6 +70,8 @@ export interface Device {
   readonly vtep?: { readonly address: string; readonly irb?: "asymmetric" | "symmetric" };
   readonly migration?: { readonly segment: string; readonly address: string };
   readonly networks?: readonly NamedNetwork[];
+  /** The Linux bridges that were read from a host. */
+  readonly bridges?: readonly ObservedBridge[];
   /**
    * Whether the host sends a reverse-ARP frame for an arriving VM, so that switches learn its new port. Default "yes",
    * as QEMU does.
@@ -116,6 +118,10 @@ export interface Port {
   readonly lagInterface?: string;
   /** The host's bridge or virtual switch that has this port as an uplink. Default: any bridge of the host may use it. */
   readonly bridge?: string;
+  /** VLANs whose tagged frames go to a VLAN device of the host, and never to the port's `bridge`. */
+  readonly subinterfaces?: readonly number[];
+  /** VLANs that are seen in use: the switch has learned addresses at the port, or the host itself is a member. */
+  readonly vlansInUse?: readonly number[];
   /**
    * A routed port: frames end at it. It has the VLANs of its subinterfaces. An untagged VLAN only names the segment of
    * the link. Default false.
@@ -181,6 +187,17 @@ export interface NamedNetwork {
   readonly uplinks?: { readonly active: readonly string[]; readonly standby?: readonly string[] };
   /** Other settings that must be equal on both hosts, such as promiscuous mode or a port-security profile. */
   readonly policy?: Readonly<Record<string, string>>;
+}
+
+/**
+ * A Linux bridge as a network. `vlan` is that of the VLAN device below the bridge, "all" for a VLAN-aware bridge, and
+ * otherwise "untagged". `bridge` is the bridge that has the cards as its ports, if one has.
+ */
+export interface ObservedBridge extends NamedNetwork {
+  /** VLAN of NICs without a tag on a VLAN-aware bridge (`vlan_default_pvid`). */
+  readonly defaultVlan?: number;
+  /** The libvirt networks that lead to the bridge. */
+  readonly labels?: readonly string[];
 }
 
 export interface TrafficClass {
@@ -324,6 +341,11 @@ export interface Nic {
   readonly mac?: string;
   readonly addresses: readonly string[];
   readonly network?: string;
+  /**
+   * The NIC's bridge and its own VLAN there, as read from the hypervisor. An untagged link may lead this VLAN into a
+   * segment with another number.
+   */
+  readonly attachment?: { readonly bridge: string; readonly vlan?: number };
   /** Name of the gateway that the NIC uses. Default: the segment's gateway, if it has only one. */
   readonly gateway?: string;
   readonly forwarder?: string;

@@ -9,6 +9,11 @@ export type PortVlans =
       readonly trunks: readonly number[] | "all";
       readonly native?: number;
       readonly isNativeTagged?: true;
+      /**
+       * VLANs of `trunks` that are sent without a tag although they are not the native VLAN. On a Linux bridge, "PVID"
+       * and "Egress Untagged" are independent flags (bridge(8)).
+       */
+      readonly untagged?: readonly number[];
     }
   | { readonly kind: "unknown"; readonly why: string };
 
@@ -51,6 +56,35 @@ export function pvidOf(vlans: PortVlans): number | undefined {
 export const untaggedVlan = (vlans: PortVlans): number | undefined =>
   vlans.kind === "trunk" && vlans.isNativeTagged === true ? undefined : pvidOf(vlans);
 
+/** Converts the settings of a port of a Linux bridge: all its VLANs, those that it sends untagged, and its PVID. */
+export function bridgePortVlans(
+  members: readonly number[],
+  sentUntagged: readonly number[],
+  pvid: number | undefined,
+): PortVlans {
+  const isNativeUntagged = pvid !== undefined && sentUntagged.includes(pvid);
+  const untagged = sentUntagged.filter((vlan) => vlan !== pvid);
+  return {
+    kind: "trunk",
+    trunks: members.filter((vlan) => vlan !== pvid || !isNativeUntagged).toSorted((left, right) => left - right),
+    ...(pvid !== undefined && { native: pvid }),
+    ...(pvid !== undefined && !isNativeUntagged && { isNativeTagged: true }),
+    ...(untagged.length > 0 && { untagged }),
+  };
+}
+
+/** Returns the tag with which the port sends frames of the VLAN: 0 for none. Undefined if the port drops them. */
+export function tagSent(vlans: PortVlans, vlan: number): number | undefined {
+  if (carries(vlans, vlan) !== "yes") return undefined;
+  return untaggedVlan(vlans) === vlan || (vlans.kind === "trunk" && vlans.untagged?.includes(vlan) === true) ? 0 : vlan;
+}
+
+/** Returns the tags of incoming frames that the port assigns to the VLAN: 0 for frames without a tag. */
+export function tagsAccepted(vlans: PortVlans, vlan: number): readonly number[] {
+  const tagged = vlans.kind === "trunk" && carries(vlans, vlan) === "yes" ? [vlan] : [];
+  return pvidOf(vlans) === vlan ? [...tagged, 0] : tagged;
+}
+
 export function isSamePortVlans(left: PortVlans, right: PortVlans): boolean {
   return canonical(left) === canonical(right);
 }
@@ -61,7 +95,7 @@ function canonical(vlans: PortVlans): string {
       return `access ${vlans.tag}`;
     case "trunk": {
       const list = vlans.trunks === "all" ? "all" : [...new Set(vlans.trunks)].sort((a, b) => a - b).join(",");
-      return `trunk ${list} native ${vlans.native ?? "none"} ${vlans.isNativeTagged === true}`;
+      return `trunk ${list} native ${vlans.native ?? "none"} ${vlans.isNativeTagged === true} ${vlans.untagged?.join(",") ?? ""}`;
     }
     case "unknown":
       return "unknown";

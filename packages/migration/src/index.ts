@@ -6,6 +6,7 @@ export { needsSynchronousWrites } from "./checks/distance.ts";
 export * from "./checks/facts.ts";
 export * from "./checks/known.ts";
 export type * from "./checks/nic-facts.ts";
+export * from "./checks/nic-uplinks.ts";
 export * from "./checks/storage-facts.ts";
 export { lostSnapshots } from "./checks/snapshots.ts";
 export { olderQemu } from "./checks/version-checks.ts";

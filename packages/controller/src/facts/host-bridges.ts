@@ -1,9 +1,11 @@
+import { pvidOf } from "@trunkline/fabric";
 import { known, unknown } from "@trunkline/migration";
-import type { HostBridge, HostNetworking, HostUplink, Known } from "@trunkline/migration";
+import type { HostBridge, HostCable, HostNetworking, HostUplink, Known } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
 import type { HostName, InventoryLink } from "@trunkline/model";
 import type { HostShell, SwitchBridge, World } from "@trunkline/ports";
-import { listLinks, parseLinks, uplinksAmong } from "./nic-links.ts";
+import { cardsBelow, subinterfacesOf } from "./link-stack.ts";
+import { listLinks, listPortVlans, parseLinks, parsePortVlans, uplinksAmong, withPortVlans } from "./nic-links.ts";
 import type { HostLink } from "./nic-links.ts";
 import { listSwitched } from "./nic-switched.ts";
 import type { FabricReading } from "../network/read-fabric.ts";
@@ -73,7 +75,9 @@ export async function readLinks(shell: HostShell, signal: AbortSignal): Promise<
   const links = parseLinks(stdout);
   if (links === undefined)
     throw new TrunklineError("host.failed", "the host's ip command does not support JSON output");
-  return links;
+  if (!links.some(({ isVlanAware }) => isVlanAware)) return links;
+  const vlans = await shell.run(inSystemPath(listPortVlans), { timeoutMs: sharedLimits.shellMs, signal });
+  return withPortVlans(links, vlans.status === 0 ? parsePortVlans(vlans.stdout) : undefined);
 }
 
 export function bridgesOf(
@@ -97,10 +101,24 @@ export function bridgesOf(
   };
 }
 
-function linuxBridge({ name, mtu }: HostLink, links: readonly HostLink[]): HostBridge {
+function linuxBridge({ name, mtu, defaultVlan }: HostLink, links: readonly HostLink[]): HostBridge {
   const ports = links.filter(({ master }) => master === name);
-  return { name, make: "linux", mtu, uplinks: uplinksAmong(ports).map(uplinkOf) };
+  const uplinks = uplinksAmong(ports).map((port): HostUplink => ({
+    ...uplinkOf(port),
+    ...(port.portVlans !== undefined && { vlans: port.portVlans }),
+    cables: cablesOf(port, links),
+    subinterfaces: subinterfacesOf(port, links),
+  }));
+  if (defaultVlan === undefined) return { name, make: "linux", mtu, uplinks };
+  const pvids = ports.flatMap(({ name: port, kind, portVlans }) => {
+    const pvid = kind === "tun" && portVlans !== undefined ? pvidOf(portVlans) : undefined;
+    return pvid === undefined ? [] : [[port, pvid] as const];
+  });
+  return { name, make: "linux", mtu, uplinks, defaultVlan, nicVlans: Object.fromEntries(pvids) };
 }
+
+const cablesOf = (port: HostLink, links: readonly HostLink[]): readonly HostCable[] =>
+  cardsBelow(port, links).map(({ name, isUp, isStandby = false }) => ({ name, isUp, isStandby }));
 
 function openVSwitchBridge(
   { name, mtu: ownMtu, datapathType, ports, interfaces = ports.map((port) => port.name) }: SwitchBridge,
@@ -110,8 +128,12 @@ function openVSwitchBridge(
   const devices = links.known ? links.value.filter((link) => interfaces.includes(link.name)) : [];
   const described = devices.filter((device) => ends.has(device.name));
   const found = (described.length === 0 ? uplinksAmong(devices) : described).map(uplinkOf);
-  const uplinks =
+  const named: readonly HostUplink[] =
     found.length === 0 ? ports.filter((port) => ends.has(port.name)).map(({ name: port }) => ({ name: port })) : found;
+  const uplinks = named.map((uplink): HostUplink => {
+    const vlans = ports.find((port) => port.name === uplink.name)?.vlans;
+    return vlans === undefined ? uplink : { ...uplink, vlans };
+  });
   const mtu = ownMtu ?? (links.known ? links.value.find((link) => link.name === name)?.mtu : undefined);
   return {
     name,

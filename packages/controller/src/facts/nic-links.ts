@@ -1,5 +1,8 @@
 /** Parses the network devices in `ip -j -d link show` (iproute2 4.14 and later). */
 import { z } from "zod";
+import { bridgePortVlans } from "@trunkline/fabric";
+import type { PortVlans } from "@trunkline/fabric";
+import { defined } from "@trunkline/model";
 import { jsonList } from "./json-list.ts";
 
 export interface HostLink {
@@ -15,9 +18,18 @@ export interface HostLink {
   readonly lower?: string;
   readonly vlan?: number;
   readonly isVlanAware: boolean;
+  /** Of a VLAN-aware bridge: the VLAN of new ports (`vlan_default_pvid`); 0 if they get none. */
+  readonly defaultVlan?: number;
+  /** VLANs of a VLAN-aware bridge's own device, or of one of its ports. */
+  readonly portVlans?: PortVlans;
+  /** A member of a bond that carries no traffic while another member works. */
+  readonly isStandby?: true;
+  /** The device uses service tags (IEEE 802.1ad) instead of ordinary VLAN tags. */
+  readonly hasServiceTags?: true;
 }
 
 export const listLinks = ["ip", "-j", "-d", "link", "show"] as const;
+export const listPortVlans = ["bridge", "-j", "vlan", "show"] as const;
 
 const linkSchema = z.object({
   ifname: z.string().min(1),
@@ -29,7 +41,17 @@ const linkSchema = z.object({
   linkinfo: z
     .object({
       info_kind: z.string().optional(),
-      info_data: z.object({ id: z.unknown(), protocol: z.unknown(), vlan_filtering: z.unknown() }).partial().optional(),
+      info_data: z
+        .object({
+          id: z.unknown(),
+          protocol: z.unknown(),
+          vlan_protocol: z.unknown(),
+          vlan_filtering: z.unknown(),
+          vlan_default_pvid: z.unknown(),
+        })
+        .partial()
+        .optional(),
+      info_slave_data: z.object({ state: z.unknown() }).partial().optional(),
     })
     .optional(),
 });
@@ -40,17 +62,61 @@ function linkOf({ ifname, mtu, address, flags, master, link, linkinfo }: z.infer
   const kind = linkinfo?.info_kind;
   const data = linkinfo?.info_data;
   const vlan = kind === "vlan" && typeof data?.id === "number" ? data.id : undefined;
+  const isVlanAware = kind === "bridge" && data?.vlan_filtering === 1;
+  const defaultVlan = typeof data?.vlan_default_pvid === "number" ? data.vlan_default_pvid : 1;
+  const protocol = isVlanAware ? data.vlan_protocol : data?.protocol;
   return {
     name: ifname,
     mtu,
     isUp: flags.includes("UP") && !flags.includes("NO-CARRIER"),
-    isVlanAware: kind === "bridge" && data?.vlan_filtering === 1,
+    isVlanAware,
     mac: address,
     kind,
     master,
     lower: link,
     vlan,
+    ...defined({
+      defaultVlan: isVlanAware ? defaultVlan : undefined,
+      isStandby: linkinfo?.info_slave_data?.state === "BACKUP" ? (true as const) : undefined,
+      hasServiceTags: protocol === "802.1ad" ? (true as const) : undefined,
+    }),
   };
+}
+
+const portVlansSchema = z.object({
+  ifname: z.string(),
+  vlans: z.array(
+    z.object({ vlan: z.number().int(), vlanEnd: z.number().int().optional(), flags: z.array(z.string()).default([]) }),
+  ),
+});
+
+/** Parses `bridge -j vlan show`, which omits ports without any VLAN. */
+export function parsePortVlans(text: string): ReadonlyMap<string, PortVlans> | undefined {
+  const ports = jsonList(text, portVlansSchema);
+  return ports && new Map(ports.map(({ ifname, vlans }) => [ifname, portVlansOf(vlans)]));
+}
+
+function portVlansOf(entries: z.infer<typeof portVlansSchema>["vlans"]): PortVlans {
+  const numbers = ({ vlan, vlanEnd = vlan }: (typeof entries)[number]): readonly number[] =>
+    Array.from({ length: vlanEnd - vlan + 1 }, (_, at) => vlan + at);
+  const native = entries.find(({ flags }) => flags.includes("PVID"))?.vlan;
+  const untagged = entries.filter(({ flags }) => flags.includes("Egress Untagged")).flatMap(numbers);
+  return bridgePortVlans(entries.flatMap(numbers), untagged, native);
+}
+
+/** Adds the VLANs to VLAN-aware bridges and their ports. @param lists undefined if they could not be read. */
+export function withPortVlans(
+  links: readonly HostLink[],
+  lists: ReadonlyMap<string, PortVlans> | undefined,
+): readonly HostLink[] {
+  const aware = new Set(links.filter(({ isVlanAware }) => isVlanAware).map(({ name }) => name));
+  const vlansOf = (name: string): PortVlans =>
+    lists === undefined
+      ? { kind: "unknown", why: `${listPortVlans.join(" ")} failed on the host` }
+      : (lists.get(name) ?? { kind: "trunk", trunks: [] });
+  return links.map((link) =>
+    link.isVlanAware || aware.has(link.master ?? "") ? { ...link, portVlans: vlansOf(link.name) } : link,
+  );
 }
 
 /**

@@ -51,7 +51,9 @@ interface Membership {
 }
 
 function vlanLines(port: string, before: PortVlans, after: PortVlans, change: ConfigChange): readonly string[] {
-  if (before.kind === "unknown" && change.kind === "allow-vlan")
+  // `bridge vlan add` also clears the flag "Egress Untagged" of a VLAN that the port has.
+  const isUntagged = (vlan: number): boolean => before.kind === "trunk" && before.untagged?.includes(vlan) === true;
+  if (change.kind === "allow-vlan" && (before.kind === "unknown" || isUntagged(change.vlan)))
     return [`bridge vlan add dev ${port} vid ${change.vlan}`];
   if (after.kind === "unknown") return [];
   const was = membership(before);

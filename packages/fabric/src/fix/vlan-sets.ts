@@ -31,6 +31,8 @@ export function vlansAfter(change: VlanChange): PortVlans {
 function allowed(before: Exclude<PortVlans, { readonly kind: "unknown" }>, vlan: number): PortVlans {
   if (before.kind === "access")
     return before.tag === vlan ? before : { kind: "trunk", trunks: [vlan], native: before.tag };
+  if (before.untagged?.includes(vlan) === true)
+    return { ...before, untagged: before.untagged.filter((other) => other !== vlan) };
   if (before.trunks === "all" || before.native === vlan || before.trunks.includes(vlan)) return before;
   return { ...before, trunks: sorted([...before.trunks, vlan]) };
 }

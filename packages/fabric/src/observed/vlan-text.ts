@@ -7,7 +7,8 @@ export function vlansText(vlans: PortVlans): string {
       return `access ${vlans.tag}`;
     case "trunk": {
       const list = vlans.trunks === "all" ? "all" : vlans.trunks.length === 0 ? "none" : rangeText(vlans.trunks);
-      return `trunk ${list}${nativeText(vlans)}`;
+      const { untagged = [] } = vlans;
+      return `trunk ${list}${nativeText(vlans)}${untagged.length === 0 ? "" : `, sends ${rangeText(untagged)} untagged`}`;
     }
     case "unknown":
       return `unknown (${vlans.why})`;

@@ -1,3 +1,4 @@
+import type { PortVlans } from "@trunkline/fabric";
 import type { VirtualNetwork } from "@trunkline/model";
 import type { Known } from "./known.ts";
 
@@ -37,12 +38,29 @@ export interface HostBridge {
   /** For Open vSwitch: "netdev" if it forwards in user space instead of the kernel. */
   readonly datapathType?: string;
   readonly uplinks?: readonly HostUplink[];
+  /** Set for a VLAN-aware Linux bridge: the VLAN of NICs without a tag; 0 if they get none. */
+  readonly defaultVlan?: number;
+  /** For a VLAN-aware Linux bridge: the PVID of each VM's port. */
+  readonly nicVlans?: Readonly<Record<string, number>>;
 }
 
 export interface HostUplink {
   readonly name: string;
   readonly mtu?: number;
+  /** The tag that the uplink adds because it is a VLAN device. */
   readonly vlan?: number;
+  /** Its VLANs as a port of a VLAN-aware bridge or of Open vSwitch. */
+  readonly vlans?: PortVlans;
+  /** VLANs whose tagged frames go to a VLAN device on the uplink, and never to the bridge. */
+  readonly subinterfaces?: readonly number[];
+  readonly cables?: readonly HostCable[];
+}
+
+export interface HostCable {
+  readonly name: string;
+  readonly isUp: boolean;
+  /** A member of a bond that carries no traffic while another member works. */
+  readonly isStandby: boolean;
 }
 
 export function pathMtuOf({ mtu, uplinks = [] }: HostBridge): number | undefined {

@@ -1,9 +1,11 @@
 import { z } from "zod";
+import { listed } from "@trunkline/fabric";
+import type { PortVlans } from "@trunkline/fabric";
 import { TrunklineError } from "@trunkline/model";
 import type { BridgePort, HostAddress, HostNetwork, NetworkBridge, NetworkDevice } from "@trunkline/model";
 import type { HostShell } from "@trunkline/ports";
 import { jsonList } from "../../facts/json-list.ts";
-import { parseLinks, uplinksAmong } from "../../facts/nic-links.ts";
+import { listPortVlans, parseLinks, parsePortVlans, uplinksAmong } from "../../facts/nic-links.ts";
 import type { HostLink } from "../../facts/nic-links.ts";
 import { inSystemPath, lastLine, sharedLimits } from "@trunkline/ports";
 
@@ -24,7 +26,7 @@ export async function readHostNetwork(shell: HostShell, signal: AbortSignal): Pr
     ask("ip", "-j", "-d", "address", "show"),
     // Reading the speed of a device without a carrier is an error, hence `true`.
     ask("sh", "-c", "grep -H . /sys/class/net/*/speed 2>/dev/null; true"),
-    ask(...inSystemPath(["bridge", "-j", "vlan", "show"])),
+    ask(...inSystemPath(listPortVlans)),
     ask("ip", "-j", "route", "show", "default"),
   ]);
   const network = parseHostNetwork({
@@ -43,14 +45,15 @@ export function parseHostNetwork({ addresses, speeds, vlans, routes }: NetworkAn
   if (links === undefined) return undefined;
   const lasting = addressesIn(addresses);
   const speedOf = speedsOf(links, speeds);
+  const portVlans = parsePortVlans(vlans);
   const [path] = listIn(routes, z.object({ dev: z.string() }));
   return {
     devices: links.map((link): NetworkDevice => {
-      const { isVlanAware: _ofBridges, ...rest } = link;
-      const speedBps = speedOf(link.name);
-      return { ...rest, speedBps, addresses: lasting.get(link.name) ?? [] };
+      const { name, kind, mtu, isUp, mac, master, lower, vlan } = link;
+      const addresses = lasting.get(name) ?? [];
+      return { name, mtu, isUp, mac, kind, master, lower, vlan, speedBps: speedOf(name), addresses };
     }),
-    bridges: links.filter(({ kind }) => kind === "bridge").map((bridge) => bridgeOf(bridge, links, vlansIn(vlans))),
+    bridges: links.filter(({ kind }) => kind === "bridge").map((bridge) => bridgeOf(bridge, links, portVlans)),
     defaultDevice: path?.dev,
   };
 }
@@ -58,7 +61,7 @@ export function parseHostNetwork({ addresses, speeds, vlans, routes }: NetworkAn
 function bridgeOf(
   { name, mtu, isVlanAware }: HostLink,
   links: readonly HostLink[],
-  vlans: ReadonlyMap<string, Omit<BridgePort, "name">>,
+  vlans: ReadonlyMap<string, PortVlans> | undefined,
 ): NetworkBridge {
   const ports = links.filter(({ master }) => master === name);
   return {
@@ -66,7 +69,7 @@ function bridgeOf(
     kind: "linux",
     mtu,
     isVlanAware,
-    ports: ports.map((port) => ({ name: port.name, ...(isVlanAware ? vlans.get(port.name) : {}) })),
+    ports: ports.map((port) => bridgePortOf(port.name, isVlanAware ? vlans?.get(port.name) : undefined)),
     uplinks: uplinksAmong(ports).map((port) => port.name),
   };
 }
@@ -129,23 +132,10 @@ function speedsOf(links: readonly HostLink[], text: string): (name: string) => n
 /** Maximum depth of stacked devices. The deepest usual stack is bridge, VLAN, bridge, VLAN, bond, card. */
 const deepest = 8;
 
-const vlanSchema = z.object({
-  ifname: z.string(),
-  vlans: z.array(
-    z.object({ vlan: z.number().int(), vlanEnd: z.number().int().optional(), flags: z.array(z.string()).default([]) }),
-  ),
-});
-
-function vlansIn(text: string): ReadonlyMap<string, Omit<BridgePort, "name">> {
-  return new Map(
-    listIn(text, vlanSchema).map(({ ifname, vlans }) => {
-      const untagged = vlans.find(({ flags }) => flags.includes("PVID"))?.vlan;
-      const tagged = vlans
-        .filter(({ flags }) => !flags.includes("Egress Untagged"))
-        .flatMap(({ vlan, vlanEnd = vlan }) => Array.from({ length: vlanEnd - vlan + 1 }, (_, at) => vlan + at));
-      return [ifname, { untagged, tagged }];
-    }),
-  );
+function bridgePortOf(name: string, vlans: PortVlans | undefined): BridgePort {
+  if (vlans?.kind !== "trunk") return { name };
+  const untagged = new Set(vlans.untagged);
+  return { name, untagged: vlans.native, tagged: listed(vlans.trunks).filter((vlan) => !untagged.has(vlan)) };
 }
 
 const listIn = <T>(text: string, schema: z.ZodType<T>): readonly T[] => jsonList(text, schema) ?? [];
