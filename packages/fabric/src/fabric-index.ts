@@ -104,9 +104,10 @@ function newIndex(fabric: Fabric): FabricIndex {
   const siteOf = (device: string): string | undefined => devices.get(device)?.site;
   const portAt = (end: FabricEnd): Port | undefined => ports.get(end.device)?.get(end.port);
   const { links, views, viewsByDevice } = linkTables(fabric.links, siteOf, portAt);
-  const endpointsByDevice = grouped(sorted(fabric.endpoints), ({ device }) => device);
+  const sortedEndpoints = sorted(fabric.endpoints);
+  const endpointsByDevice = grouped(sortedEndpoints, ({ device }) => device);
   const endpointsBySegment = new Map<string, Endpoint[]>();
-  for (const endpoint of sorted(fabric.endpoints))
+  for (const endpoint of sortedEndpoints)
     for (const segment of new Set(endpoint.nics.map((nic) => nic.segment)))
       append(endpointsBySegment, segment, endpoint);
   const gatewaysBySegment = grouped(sorted(fabric.gateways), ({ segment }) => segment);

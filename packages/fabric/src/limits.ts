@@ -7,6 +7,13 @@ export const limits = {
   pairsHeld: 800,
   /** The same limit for larger fabrics, which also compare whole segments. */
   pairsSampled: 100,
+  /** Segments that these pairs use, besides the segments that the repair changes. */
+  segmentsSampled: 2,
+  /**
+   * Ports and endpoints that the proofs of fixes may visit together. Each proof indexes the whole fabric again. This
+   * allows about 20 proofs with 500 switches and 20,000 VMs, and thousands in a small network.
+   */
+  provenObjects: 1_000_000,
   /** Migrations in a batch that is reordered. The effort is quadratic. */
   movesOrdered: 64,
   /** Pairs of sites whose separation is simulated. Each pair checks every endpoint. */

@@ -38,6 +38,9 @@ import { tromboneMoves } from "./trombone.ts";
 import { trunkSymmetry } from "./trunk-symmetry.ts";
 import { vlanPathMoves, vlanPathState } from "./vlan-path.ts";
 import { vlanSprawl } from "./vlan-sprawl.ts";
+import { listText } from "./words.ts";
+import { describeChange } from "../fix/describe.ts";
+import { limits } from "../limits.ts";
 import { objectionsTo } from "../repair/judge-repair.ts";
 import { objectionText } from "../repair/objection.ts";
 
@@ -89,9 +92,7 @@ const moveRules: readonly MoveRule[] = [
 const checks = memoTable<readonly Finding[]>("findings about the fabric");
 
 export function checkFabric(index: FabricIndex): readonly Finding[] {
-  return index.remember(checks, "", () =>
-    inOrder(stateRules.flatMap((rule) => rule(index)).map((finding) => withProvenFix(index, finding))),
-  );
+  return index.remember(checks, "", () => withProvenFixes(index, inOrder(stateRules.flatMap((rule) => rule(index)))));
 }
 
 /** Returns what gets worse because of the moves, and what obstructs them. A batch is checked in its order. */
@@ -101,7 +102,7 @@ export function checkMoves(
   options: FindingOptions = {},
 ): readonly Finding[] {
   const situation = situationOf(index, moves, options);
-  return inOrder(moveRules.flatMap((rule) => rule(index, situation)).map((finding) => withProvenFix(index, finding)));
+  return withProvenFixes(index, inOrder(moveRules.flatMap((rule) => rule(index, situation))));
 }
 
 /** Returns the findings of the moves, and then the other findings of the current fabric. */
@@ -133,15 +134,39 @@ function unknownMoves(index: FabricIndex, { unknown }: MoveSituation): readonly 
 
 /**
  * Keeps the fix of a finding only if it is proven to be harmless. Otherwise replaces the fix with advice. All findings
- * for output pass through this function.
+ * for output pass through this function, the most serious first, because the number of proofs is limited.
  */
-function withProvenFix(index: FabricIndex, finding: Finding): Finding {
-  const { fix = [], advice, ...rest } = finding;
-  if (fix.length === 0) return finding;
-  const objections =
-    finding.certainty === "yes"
-      ? objectionsTo(index, fix)
-      : [{ at: finding.subjects[0] ?? finding.rule, why: "its current setting is uncertain" }];
-  if (objections.length === 0) return finding;
-  return { ...rest, advice: [objectionText(objections), ...(advice === undefined ? [] : [advice])].join("; ") };
+function withProvenFixes(index: FabricIndex, findings: readonly Finding[]): readonly Finding[] {
+  const { devices, endpoints } = index.fabric;
+  const proofs = limits.provenObjects / devices.reduce((sum, { ports }) => sum + ports.length, endpoints.length);
+  const isScarce = findings.filter(({ fix }) => fix !== undefined).length > proofs;
+  const proven = new Set<string>();
+  const harmless: ReadonlySet<string>[] = [];
+  return findings.map((finding) => {
+    const { fix = [], advice, ...rest } = finding;
+    if (fix.length === 0) return finding;
+    const instead = (text: string): Finding => ({
+      ...rest,
+      advice: advice === undefined ? text : `${text}; ${advice}`,
+    });
+    if (finding.certainty !== "yes")
+      return instead(
+        objectionText([{ at: finding.subjects[0] ?? finding.rule, why: "its current setting is uncertain" }]),
+      );
+    const changes = fix.map((change) => JSON.stringify(change));
+    // Several rules find one missing VLAN. A part of a harmless addition closes no loop and needs no proof of its own.
+    const isAddition = fix.every(({ kind }) => kind === "allow-vlan" || kind === "define-vlan");
+    if (isScarce && isAddition && harmless.some((whole) => changes.every((change) => whole.has(change))))
+      return finding;
+    const key = changes.join();
+    if (!proven.has(key) && proven.size >= proofs)
+      return instead(
+        `${listText(fix.map(describeChange))}; the side effects were not checked, because this large network has too many findings: fix the first ones and check again`,
+      );
+    proven.add(key);
+    const objections = objectionsTo(index, fix);
+    if (objections.length > 0) return instead(objectionText(objections));
+    harmless.push(new Set(changes));
+    return finding;
+  });
 }

@@ -142,7 +142,7 @@ function trunkReport(index: FabricIndex, device: Device, port: Port, needs: Need
   const counted = (carried: Iterable<number>): number => [...carried].filter((vlan) => defined.has(vlan)).length;
   const isCounted = device.spanningTree?.mode === "rpvst";
   const proposal = proposalFor(end, vlans, gone, kept);
-  const isProven = removable > 0 && objectionsTo(index, [proposal]).length === 0;
+  const isProven = removable > 0 && hasCompleteSide(index, end) && objectionsTo(index, [proposal]).length === 0;
   return [
     {
       end,
@@ -156,6 +156,11 @@ function trunkReport(index: FabricIndex, device: Device, port: Port, needs: Need
     },
   ];
 }
+
+/** No removal can be proven otherwise, and the proof is too slow for every trunk of a large fabric. */
+const hasCompleteSide = (index: FabricIndex, { device, port }: FabricEnd): boolean =>
+  index.device(device)?.isComplete === true ||
+  index.linksOf(device).some(({ near, far }) => near.port === port && index.device(far.device)?.isComplete === true);
 
 function proposalFor(
   end: FabricEnd,

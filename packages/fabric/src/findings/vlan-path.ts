@@ -63,7 +63,7 @@ function landingPlaces(index: FabricIndex, segment: string): readonly Finding[] 
  * Returns a device in the main part of the segment: the largest part with a gateway, or with a router if no gateway is
  * described. A host attached to two parts reaches both and would hide the gap, so other devices take precedence.
  */
-function mainDevice(index: FabricIndex, segment: string): string | undefined {
+export function mainDevice(index: FabricIndex, segment: string): string | undefined {
   const { endpoints } = segmentMembers(index, segment);
   const weights = new Map<number, number>();
   const present = [...memberDevices(index, segment)].sort();
@@ -110,7 +110,10 @@ function groupsOf(index: FabricIndex, segment: string, devices: readonly string[
   for (const device of devices.toSorted()) {
     const reach = reachBetween(index, segment, device, main);
     if (reach.kind === "reached") continue;
-    remembered(groups, reachKey(reach), () => ({ reach, devices: [] })).devices.push(device);
+    // Devices whose cables are all unknown share one finding. An import can have thousands of them.
+    const key =
+      reach.kind !== "missing" && index.linksOf(device).length === 0 ? `no links ${reach.kind}` : reachKey(reach);
+    remembered(groups, key, () => ({ reach, devices: [] })).devices.push(device);
   }
   return [...groups.values()];
 }

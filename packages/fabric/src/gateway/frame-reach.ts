@@ -44,7 +44,17 @@ export function frameReach(
   change?: FilterChange,
 ): FrameReach {
   if (change !== undefined) return findReach(index, gateway, frame, change);
-  return index.remember(reaches, `${gateway.name}\u0000${frame}`, () => findReach(index, gateway, frame));
+  return index.remember(reaches, keyOf(index, gateway, frame), () => findReach(index, gateway, frame));
+}
+
+const filterFlags = memoTable<boolean>("whether a link has filters");
+
+/** Without filters, all frames of all gateways in a segment get equally far. */
+function keyOf(index: FabricIndex, { name, segment }: Gateway, frame: GatewayFrame): string {
+  const hasFilters = index.remember(filterFlags, "", () =>
+    index.fabric.links.some(({ filters }) => filters !== undefined),
+  );
+  return hasFilters ? `${name}\u0000${frame}` : segment;
 }
 
 export function areTogether(domains: Domains, left: string, right: string): boolean {
@@ -65,6 +75,7 @@ export function dropsFrame(
   edge: TopologyEdge,
   change?: FilterChange,
 ): Tri {
+  if (change === undefined && edge.links.every((id) => index.link(id)?.filters === undefined)) return "no";
   const verdicts = new Set(
     edge.links.map((id) => {
       const filters = change?.links.includes(id) === true ? change.filters : index.link(id)?.filters;
@@ -77,7 +88,7 @@ export function dropsFrame(
 }
 
 export function frameDoubts(index: FabricIndex, gateway: Gateway, frame: GatewayFrame): readonly string[] {
-  return index.remember(doubtTable, `${gateway.name}\u0000${frame}`, () => sortEdges(index, gateway, frame).doubts);
+  return index.remember(doubtTable, keyOf(index, gateway, frame), () => sortEdges(index, gateway, frame).doubts);
 }
 
 function findReach(index: FabricIndex, gateway: Gateway, frame: GatewayFrame, change?: FilterChange): FrameReach {
@@ -110,7 +121,10 @@ function sortEdges(
       continue;
     }
     perhapsOpen.push(edge);
-    if (drops === "no" && edge.carries === "yes") surelyOpen.push(edge);
+    if (drops === "no" && edge.carries === "yes") {
+      surelyOpen.push(edge);
+      continue;
+    }
     const links = edge.links.join(", ");
     if (drops === "unknown") doubts.push(`it is unknown whether ${links} drops ${frameNames[frame]}`);
     if (edge.carries === "unknown") doubts.push(`it is unknown whether ${links} carries ${gateway.segment}`);

@@ -2,12 +2,13 @@
  * Checks whether a bundle carries a VLAN. All member links must carry the VLAN: a group with one faulty member loses
  * the flows that are hashed to this member.
  */
+import { remembered } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { Bridge, BundleView } from "./bridges.ts";
 import { bridgeTable } from "./bridges.ts";
 import type { Gap, Joint, Passage } from "./passage.ts";
-import { jointOf, lacksVlan, passage } from "./passage.ts";
+import { freePassage, jointOf, lacksVlan, passage } from "./passage.ts";
 import type { VlanDomain } from "./vlan-domain.ts";
 
 export function bundlePassage(index: FabricIndex, domain: VlanDomain, view: BundleView): Passage | undefined {
@@ -20,12 +21,13 @@ export function bundlePassage(index: FabricIndex, domain: VlanDomain, view: Bund
   return gaps.length === 0 ? own : { ...own, gaps: [...own.gaps, ...gaps] };
 }
 
-const suspensions = memoTable<readonly Gap[]>("VLANs that a vPC peer link suspends");
+const suspensions = memoTable<Map<Bridge, readonly Gap[]>>("VLANs that a vPC peer link suspends");
 
 /** NX-OS suspends a VLAN on all vPC member ports if the peer link does not carry the VLAN. */
 function suspendingGaps(index: FabricIndex, domain: VlanDomain, bridge: Bridge): readonly Gap[] {
   if (bridge.devices.some((device) => index.device(device)?.platform !== "nx-os")) return [];
-  return index.remember(suspensions, `${domain.key}\n${bridge.key}`, () => peerLinkGaps(index, domain, bridge));
+  const known = index.remember(suspensions, domain, () => new Map());
+  return remembered(known, bridge, () => peerLinkGaps(index, domain, bridge));
 }
 
 /**
@@ -39,25 +41,26 @@ export function peerLinkGaps(index: FabricIndex, domain: VlanDomain, bridge: Bri
 }
 
 export function membersPassage(index: FabricIndex, domain: VlanDomain, view: BundleView): Passage | undefined {
-  const [first, ...others] = view.members;
-  const whole = first === undefined ? undefined : passage(index, domain, first);
-  if (whole === undefined) return undefined;
-  const [gaps, unread, assumed] = [[...whole.gaps], [...whole.unread], [...whole.assumed]];
-  for (const member of others) {
+  let whole = freePassage;
+  for (const member of view.members) {
     const found = passage(index, domain, member);
     if (found === undefined) return undefined;
-    gaps.push(...found.gaps);
-    unread.push(...found.unread);
-    assumed.push(...found.assumed);
+    if (whole === freePassage) whole = found;
+    else if (found !== freePassage)
+      whole = {
+        gaps: [...whole.gaps, ...found.gaps],
+        unread: [...whole.unread, ...found.unread],
+        assumed: [...whole.assumed, ...found.assumed],
+      };
   }
-  return { gaps, unread, assumed };
+  return whole;
 }
 
 export function passesBundle(index: FabricIndex, domain: VlanDomain, view: BundleView): "yes" | "no" | "unknown" {
-  const found = bundlePassage(index, domain, view);
-  if (found === undefined || found.gaps.length > 0) return "no";
   const isLacking = (device: string): boolean => lacksVlan(index, domain, device);
   if (view.nearDevices.some(isLacking) || view.farDevices.some(isLacking)) return "no";
+  const found = bundlePassage(index, domain, view);
+  if (found === undefined || found.gaps.length > 0) return "no";
   return found.unread.length > 0 ? "unknown" : "yes";
 }
 

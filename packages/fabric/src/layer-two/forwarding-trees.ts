@@ -18,6 +18,7 @@ import { cyclicGroups, disjointSets } from "./cycles.ts";
 import { passesBundle } from "./bundle-passage.ts";
 import type { CostMethod, SpanningTreeOutcome, TreeBridge } from "./spanning-tree.ts";
 import { defaultBridgePriority, pathCost, spanningTree } from "./spanning-tree.ts";
+import { bundlesOfVlan } from "./vlan-bundles.ts";
 import type { VlanDomain } from "./vlan-domain.ts";
 
 export interface ForwardingTrees {
@@ -84,7 +85,10 @@ function makeTrees(index: FabricIndex, domain: VlanDomain): ForwardingTrees {
     perVlan: new Set<Bundle>(),
     rootOf: new Map<Bridge, Bridge>(),
   };
-  const members = bridgeTable(index).bundles.filter((view) => takesPart(index, domain, view));
+  const candidates = new Set(bundlesOfVlan(index, domain));
+  const members = bridgeTable(index).bundles.filter(
+    (view) => (candidates.has(view) || !isPerVlan(index, view)) && takesPart(index, domain, view),
+  );
   for (const view of members) if (isPerVlan(index, view)) found.perVlan.add(view.bundle);
   for (const region of regionsOf(members)) addRegion(index, domain, region, found);
   for (const { bundle, near, far, members: links } of bridgeTable(index).bundles) {

@@ -82,6 +82,8 @@ function cableTable(index: FabricIndex): ReadonlyMap<string, readonly FabricEnd[
   );
 }
 
+const reachedCables = memoTable<readonly FabricEnd[]>("unknown cables that a VLAN reaches from a device");
+
 export function unknownCables(
   index: FabricIndex,
   domain: VlanDomain,
@@ -89,10 +91,14 @@ export function unknownCables(
   other: string = from,
 ): readonly FabricEnd[] {
   if (cableTable(index).size === 0) return [];
-  return [...devicesReached(index, domain, from, other)]
-    .flatMap((device) => unknownCablesOf(index, device))
-    .filter((end) => mayCarry(index, domain, end))
-    .toSorted((left, right) => (endName(left) < endName(right) ? -1 : 1));
+  // A device without links cannot change the search, so all such devices share one result.
+  const end = index.linksOf(other).length === 0 && index.device(other)?.mlag === undefined ? from : other;
+  return index.remember(reachedCables, [domain.key, from, end].join("\u0000"), () =>
+    [...devicesReached(index, domain, from, end)]
+      .flatMap((device) => unknownCablesOf(index, device))
+      .filter((port) => mayCarry(index, domain, port))
+      .toSorted((left, right) => (endName(left) < endName(right) ? -1 : 1)),
+  );
 }
 
 function devicesReached(index: FabricIndex, domain: VlanDomain, from: string, other: string): ReadonlySet<string> {

@@ -29,6 +29,9 @@ export interface Passage {
   readonly assumed: readonly FabricEnd[];
 }
 
+/** The usual result. It is shared, because large fabrics ask for millions of passages. */
+export const freePassage: Passage = { gaps: [], unread: [], assumed: [] };
+
 type Form = "none" | "tagged" | "untagged" | "unread";
 
 export function passage(index: FabricIndex, domain: VlanDomain, view: LinkView): Passage | undefined {
@@ -36,6 +39,8 @@ export function passage(index: FabricIndex, domain: VlanDomain, view: LinkView):
   const [vlan, farVlan] = [domain.vlanAt(near.device), domain.vlanAt(far.device)];
   if (vlan === undefined || farVlan === undefined) return undefined;
   const [form, farForm] = [formAt(nearPort, vlan), formAt(farPort, farVlan)];
+  const isRead = nearPort?.knowledge !== "assumed" && farPort?.knowledge !== "assumed";
+  if (isRead && form === "tagged" && farForm === "tagged" && vlan === farVlan) return freePassage;
   const assumed = [
     ...(nearPort?.knowledge === "assumed" ? [near] : []),
     ...(farPort?.knowledge === "assumed" ? [far] : []),

@@ -3,8 +3,9 @@
  * this avoids checking all bundles.
  */
 import { remembered } from "@trunkline/model";
-import type { FabricIndex } from "../fabric-index.ts";
+import type { FabricIndex, LinkView } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
+import { pvidOf } from "../ports.ts";
 import type { PortVlans } from "../ports.ts";
 import type { BundleView } from "./bridges.ts";
 import { bridgeTable } from "./bridges.ts";
@@ -32,14 +33,22 @@ function makeTable(index: FabricIndex): BundlesByVlan {
   const listed = new Map<number, Set<number>>();
   const always = new Set<number>();
   for (const [place, { members }] of bridgeTable(index).bundles.entries())
-    for (const { nearPort, farPort } of members)
-      for (const port of [nearPort, farPort]) {
-        const vlans = port === undefined ? undefined : numbersOf(port.vlans);
-        if (vlans === undefined) always.add(place);
-        for (const vlan of vlans ?? []) remembered(listed, vlan, () => new Set()).add(place);
-      }
+    for (const member of members) {
+      const vlans = numbersOn(index, member);
+      if (vlans === undefined) always.add(place);
+      for (const vlan of vlans ?? []) remembered(listed, vlan, () => new Set()).add(place);
+    }
   const bySite = new Map(index.fabric.devices.map(({ name, site }) => [site, name]));
   return { listed, always, examples: [...bySite.values()] };
+}
+
+/** An end that allows all VLANs is limited by the list of the other end, or by the VLANs that a device defines. */
+function numbersOn(index: FabricIndex, { near, far, nearPort, farPort }: LinkView): readonly number[] | undefined {
+  const ports = [nearPort, farPort].filter((port) => port !== undefined);
+  const allowed = ports.map(({ vlans }) => numbersOf(vlans)).filter((list) => list !== undefined);
+  const defined = [near, far].map(({ device }) => index.device(device)?.vlans).filter((list) => list !== undefined);
+  const lists = allowed.length > 0 ? allowed : defined.sort((left, right) => left.length - right.length).slice(0, 1);
+  return lists.length === 0 ? undefined : [...lists.flat(), ...ports.flatMap(({ vlans }) => pvidOf(vlans) ?? [])];
 }
 
 function numbersOf(vlans: PortVlans): readonly number[] | undefined {

@@ -6,6 +6,7 @@
  * for all pairs, large fabrics for a sample.
  */
 import type { FabricIndex } from "../fabric-index.ts";
+import { memoTable } from "../fabric-index.ts";
 import type { Endpoint } from "../fabric.ts";
 import { gatewayChoice } from "../gateway/choice.ts";
 import type { Finding } from "../findings/finding.ts";
@@ -102,19 +103,33 @@ function lostPairs(before: FabricIndex, after: FabricIndex, touched: ReadonlySet
 const arrives = (path: Path): boolean =>
   path.kind === "known" || (path.kind === "open" && path.paths.every((one) => arrives(one.path)));
 
+const representativeTables = memoTable<readonly Endpoint[]>("endpoints that stand for others");
+
 /** Endpoints with the same location and segments are checked only once. */
-function pairsOf(index: FabricIndex, touched: ReadonlySet<string>): readonly (readonly [string, string])[] {
+function representativesOf(index: FabricIndex): readonly Endpoint[] {
   const representatives = new Map<string, Endpoint>();
   for (const endpoint of index.fabric.endpoints.toSorted((left, right) => (left.name < right.name ? -1 : 1))) {
     const nics = endpoint.nics.map(({ segment, gateway, forwarder }) => [segment, gateway, forwarder].join(" "));
     const key = [endpoint.device, endpoint.port ?? "", ...nics].join("\n");
     if (!representatives.has(key)) representatives.set(key, endpoint);
   }
-  const all = [...representatives.values()];
+  return [...representatives.values()];
+}
+
+function pairsOf(index: FabricIndex, touched: ReadonlySet<string>): readonly (readonly [string, string])[] {
+  const all = index.remember(representativeTables, "", () => representativesOf(index));
   const isNear = ({ nics }: Endpoint): boolean => nics.some(({ segment }) => touched.has(segment));
+  // A sample is spent on endpoints in the largest part of their segment, because they have the most paths to lose.
+  const isConnected = ({ device, nics }: Endpoint): boolean =>
+    nics.some(({ segment }) => partOf(index, segment, device) === 0);
   const isSmall = all.length ** 2 <= 2 * limits.pairsHeld;
-  const near = isSmall ? all : sample(all.filter(isNear), Math.sqrt(limits.pairsSampled));
-  const others = isSmall ? all : sample(all, Math.sqrt(limits.pairsSampled));
+  const near = isSmall ? all : sample(all.filter(isNear).filter(isConnected), Math.sqrt(limits.pairsSampled));
+  // Each further segment needs its own topology after the repair, which is the largest cost in a large fabric.
+  const further = new Set(
+    sample([...new Set(all.flatMap(({ nics }) => nics[0]?.segment ?? []))], limits.segmentsSampled),
+  );
+  const partners = all.filter((endpoint) => isNear(endpoint) || further.has(endpoint.nics[0]?.segment ?? ""));
+  const others = isSmall ? all : sample(partners.filter(isConnected), Math.sqrt(limits.pairsSampled));
   return near.flatMap(({ name: from }, at) =>
     others.flatMap(({ name: to }, other) => (from === to || (isSmall && other < at) ? [] : [[from, to] as const])),
   );
