@@ -49,10 +49,10 @@ cp -a %{tree}/. %{buildroot}
 %attr(0640, root, root) %config(noreplace) %verify(not group) /etc/trunkline/trunkline.yaml
 
 # The scripts use Lua, which is built into rpm, so that the package can be installed in a root folder without a shell.
-# arg[2] is the number of installed versions after this step.
+# arg[2] is the number of installed versions after this step. Before 4.17, rpm passes it as a floating-point number.
 
 %post -p <lua>
-if os.execute() then os.execute("PATH=$PATH:/usr/sbin; set -- " .. arg[2] .. [==[
+if os.execute() then os.execute("PATH=$PATH:/usr/sbin; set -- " .. math.floor(tonumber(arg[2])) .. [==[
 
 # @STEPS@
 add_account
@@ -62,7 +62,7 @@ if [ "$1" = 1 ]; then echo "trunkline: start the service with: systemctl enable 
 ]==]) end
 
 %preun -p <lua>
-if os.execute() then os.execute("PATH=$PATH:/usr/sbin; set -- " .. arg[2] .. [==[
+if os.execute() then os.execute("PATH=$PATH:/usr/sbin; set -- " .. math.floor(tonumber(arg[2])) .. [==[
 
 # @STEPS@
 if [ "$1" = 0 ]; then remove_service; fi
