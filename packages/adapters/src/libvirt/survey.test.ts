@@ -238,7 +238,15 @@ test("excludes memory reserved for huge pages, and reports the VMs that use it",
   const survey = await hypervisor.survey(noKnownVms, never);
   expect(survey.memoryMiB).toBe(8_192 - 2_048);
   expect(survey.vms.map(({ hasHugePages }) => hasHugePages)).toEqual([true, undefined]);
+  expect(survey.vms.map(({ memoryInUseMiB }) => memoryInUseMiB)).toEqual([1_024, 512]);
   // Known VMs are not described again.
   const known = new Map(survey.vms.map((one) => [one.id, one]));
   expect((await hypervisor.survey(known, never)).vms[0]?.hasHugePages).toBe(true);
+});
+
+test("describes a VM with huge pages as using all its memory, which its resident size leaves out", async () => {
+  const metadata = "<memoryBacking><hugepages/></memoryBacking>";
+  const { libvirt, hypervisor } = await hostWith([smallVm(1, { metadata })]);
+  libvirt.changes = { domainListAllSnapshots: () => encodeAnswer("domainListAllSnapshots", { snapshots: [], ret: 0 }) };
+  expect((await hypervisor.describeVm(vmId(uuidOf(1)), never))?.memoryInUseBytes).toBe(2 ** 30);
 });

@@ -126,7 +126,10 @@ export class Surveyor {
         rxBytes: figures.rxBytes,
         txBytes: figures.txBytes,
       };
-      return [answer === undefined ? vm : { ...vm, ...defined(answer) }];
+      const whole = answer === undefined ? vm : { ...vm, ...defined(answer) };
+      // The resident size leaves out huge pages.
+      const isUncounted = whole.hasHugePages === true && whole.memoryInUseMiB !== undefined;
+      return [isUncounted ? { ...whole, memoryInUseMiB: whole.memoryMiB } : whole];
     });
   }
 }

@@ -65,6 +65,7 @@ export async function planTransfer(
   const declared = (other ?? migrationInterface)?.rateBps ?? facts.migrationNetwork.rateBps;
   const input: PredictionInput = {
     memoryInUseBytes: facts.vm.memoryInUseBytes,
+    ...(facts.vm.needs?.hugePageKiB === undefined ? {} : { hasHugePages: true }),
     memoryMiB: facts.vm.memoryMiB,
     history: ofVm.flatMap((move) => finished(move, request.source)).slice(0, limits.historyMoves),
     pace: paceOf(

@@ -203,3 +203,10 @@ describe("for all inputs, a prediction", () => {
     );
   });
 });
+
+it("ignores the resident size of a VM with huge pages", () => {
+  for (const history of [[], [move()]])
+    expect(predict(input({ history, memoryInUseBytes: 39 * MiB, hasHugePages: true }))).toEqual(
+      predict(input({ history })),
+    );
+});

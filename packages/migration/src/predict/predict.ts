@@ -18,6 +18,8 @@ import type { PreCopyRun } from "./pre-copy.ts";
 
 export interface PredictionInput {
   readonly memoryInUseBytes: number | undefined;
+  /** The resident size then does not show how much memory the guest has filled. */
+  readonly hasHugePages?: boolean;
   readonly memoryMiB: number;
   readonly dirtied?: readonly DirtySample[];
   readonly history: readonly FinishedMove[];
@@ -135,7 +137,9 @@ interface Known {
   readonly basis: string;
 }
 
-function memoryOf({ history, memoryInUseBytes, memoryMiB }: PredictionInput): Known & { readonly bytes: number } {
+function memoryOf(input: PredictionInput): Known & { readonly bytes: number } {
+  const { history, memoryMiB, hasHugePages = false } = input;
+  const memoryInUseBytes = hasHugePages ? undefined : input.memoryInUseBytes;
   const [last] = history;
   const total = memoryMiB * bytesPerMiB;
   if (last?.copy !== undefined) {
