@@ -78,6 +78,7 @@ import {
   switchDisk,
   usesImage,
 } from "./disk-jobs.ts";
+import { withDriverLinks } from "./driver-links.ts";
 import { equipmentFor } from "./equipment.ts";
 import { hostError, ifPresent, remoteCodeOf } from "./errors.ts";
 import { figuresOf, mibPerS, progressOf } from "./figures.ts";
@@ -118,7 +119,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     this.uri = host.uri;
     const open = libvirtOf(host, connections);
     this.#consoleHost = { host, ssh: connections?.of(host), openLibvirt: open };
-    this.#control = new ConnectionHolder(open);
+    this.#control = new ConnectionHolder(withDriverLinks(open));
     this.#observation = new ConnectionHolder(open);
     this.#surveyor = new Surveyor(host.name, layouts);
     this.#facts = new Surveyor(host.name, layouts, this.#surveyor);
@@ -190,11 +191,14 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
       domain.type === "qemu" ? this.#ramBlockBytes(dom, signal) : undefined,
     ]);
     const rssKiB = numberParam(stats.records[0]?.params ?? [], "balloon.rss");
+    const assignedBytes = domain.memoryMiB * 1024 * 1024;
+    // The resident size leaves out huge pages.
+    const residentBytes = rssKiB === undefined ? undefined : domain.hasHugePages ? assignedBytes : rssKiB * 1024;
     return describe(domain, readReferences(document), {
       snapshotCount: snapshots.ret,
       ...(checkpointCount > 0 ? { hasCheckpoints: true } : {}),
       job,
-      memoryInUseBytes: rssKiB === undefined ? undefined : Math.min(rssKiB * 1024, domain.memoryMiB * 1024 * 1024),
+      memoryInUseBytes: residentBytes === undefined ? undefined : Math.min(residentBytes, assignedBytes),
       ramBlockBytes,
     });
   }

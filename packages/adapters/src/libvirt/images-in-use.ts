@@ -77,8 +77,16 @@ export async function resolveSource(
     const { path } = await connection.call("storageVolGetPath", { volume }, { signal });
     return { kind: "file", path };
   } catch (error) {
-    // The pool is not active or has no such volume, so the image is not in use.
-    if (remoteCodeOf(error) === undefined) throw error;
+    // The pool is not active or has no such volume, so the image is not in use. Other errors prove nothing.
+    if (!withoutVolume.has(remoteCodeOf(error))) throw error;
     return backingOf(source);
   }
 }
+
+const withoutVolume: ReadonlySet<number | undefined> = new Set([
+  remoteErrorCode.noStoragePool,
+  remoteErrorCode.noStorageVolume,
+  remoteErrorCode.operationInvalid,
+  // The host has no storage driver.
+  remoteErrorCode.noSupport,
+]);
