@@ -175,6 +175,13 @@ export const configSchema = z
         intervalMs: whole(1_000, 3_600_000, limits.powerIntervalMs, "Time between two plans."),
         hours: hours("When hosts may sleep, such as `mon-fri 19:00-07:00` or `sat-sun`; empty: always."),
         timeZone: timeZone(),
+        harmlessServices: z
+          .array(z.union([z.string(), z.int().transform(String)]).pipe(z.string().min(1).max(255)))
+          .max(1_000)
+          .default([])
+          .describe(
+            "TCP ports and programs whose clients do not keep a host on, such as `8080`, `9000-9010` or `nginx`.",
+          ),
         idleWatts: whole(1, 100_000, 180, "Watts of an idle host without a power meter."),
         peakWatts: whole(1, 100_000, 300, "Watts of a busy host."),
         asleepWatts: whole(0, 10_000, 8, "Watts of a sleeping host."),

@@ -38,6 +38,7 @@ const changeable: ReadonlySet<string> = new Set([
   "power.sleepsPerDay",
   "power.hours",
   "power.timeZone",
+  "power.harmlessServices",
   "storage.automation",
   "storage.fullRatio",
   "storage.removeOld",

@@ -42,7 +42,14 @@ export function addSettingCommands(program: Command): void {
     .argument("<value>", "new value; write a list in brackets: [mon-fri 19:00-07:00, sat-sun]")
     .description("change a setting immediately and permanently")
     .action(async (path: string, value: string, _: unknown, command: Command) => {
-      await change(path, parse(value) as Value, command.optsWithGlobals<GlobalOptions>());
+      const parsed: unknown = parse(value);
+      // Lists contain text, also if an entry such as a port looks like a number.
+      const asText = (entry: unknown): unknown => (typeof entry === "number" ? String(entry) : entry);
+      await change(
+        path,
+        (Array.isArray(parsed) ? parsed.map(asText) : parsed) as Value,
+        command.optsWithGlobals<GlobalOptions>(),
+      );
     });
   setting
     .command("reset")

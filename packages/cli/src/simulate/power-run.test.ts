@@ -129,6 +129,19 @@ describe("hosts that sleep", () => {
   );
 
   it(
+    "stay on while other machines are connected to an unknown service",
+    async () => {
+      const hosts = spec.hosts.map((host) => ({ ...host, usedPorts: [9_100, 7_000] }));
+      await withService(async ({ service }) => {
+        await expect(service.hosts.changePower(hostName("h1"), "standby", "ann")).rejects.toThrow(
+          "depend on it for the service on TCP port 7000 (used by 192.0.2.9); add ports",
+        );
+      }, hosts);
+    },
+    timeoutMs,
+  );
+
+  it(
     "stay on if they serve others, unless an administrator forces it",
     async () => {
       const [first, ...others] = spec.hosts;

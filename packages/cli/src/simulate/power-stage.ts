@@ -63,7 +63,7 @@ export function powerStage(random: SeededRandom): PowerStage {
   };
 }
 
-type Serving = Pick<HostSpec, "processes" | "hasNoShell">;
+type Serving = Pick<HostSpec, "processes" | "usedPorts" | "hasNoShell">;
 
 /**
  * Chooses a host that other machines depend on, or may depend on. Every third cluster has none, so that enough hosts
@@ -78,7 +78,9 @@ function servingOf(hosts: readonly string[], number: number): ReadonlyMap<string
     [
       host,
       number % 3 === 1
-        ? { spec: { processes: [server] }, why: `runs ${server}` }
+        ? number % 2 === 0
+          ? { spec: { processes: [server] }, why: `runs ${server}` }
+          : { spec: { usedPorts: [7_000] }, why: "has a client on port 7000" }
         : { spec: { hasNoShell: true }, why: "cannot be asked what it serves" },
     ],
   ]);

@@ -56,6 +56,7 @@ describe("the answer of a host about its services", () => {
           { name: "nfsd" },
           { name: "lxc monitor" },
         ],
+        sockets: { known: false, why: "/proc/net/tcp cannot be read" },
         nfsExports: { known: true, value: ["/srv/vms"] },
         glusterVolumes: { known: false, why: "/var/lib/glusterd/vols cannot be read" },
         targets: ["iqn.2026-01.org.example:disks", "fast"],

@@ -8,6 +8,7 @@ import type { HostAnswers, HostProcess } from "@trunkline/scheduler";
 import type { MachineNetwork, ShellResult } from "@trunkline/ports";
 import { addressesIn } from "../facts/host-listening.ts";
 import { lastLine, neverRan } from "@trunkline/ports";
+import { socketsIn, socketsScript } from "./host-sockets.ts";
 
 /**
  * Each section starts with `== NAME`. Lists that can be empty end with `ok` to distinguish them from read errors.
@@ -21,7 +22,7 @@ const script = [
   'echo "== namespaces"',
   "ls -l /proc/self/ns/net /proc/[0-9]*/ns/net",
   'echo "== commands"',
-  'for name in $(grep -lsE "^(dnsmasq|node|MainThread|kvm|qemu-.*)$" /proc/[0-9]*/comm)',
+  'for name in $(grep -lsE "^(dnsmasq|node.*|MainThread|kvm|qemu-.*)$" /proc/[0-9]*/comm)',
   String.raw`do echo "$name:$(tr "\0\n" "\t " <"${"$"}{name%comm}cmdline" | cut -c 1-400)"`,
   "done",
   'echo "== lxc"',
@@ -39,12 +40,13 @@ const script = [
   "cat /var/lib/nfs/etab && echo ok",
   'echo "== volumes"',
   "ls /var/lib/glusterd/vols && echo ok",
+  ...socketsScript,
   'echo "== end"',
 ].join("; ");
 
 export const servicesCommand: readonly string[] = ["sh", "-c", script];
 
-export type OwnAnswers = Omit<HostAnswers, "gatewayAddresses" | "vms" | "managedSystems">;
+export type OwnAnswers = Omit<HostAnswers, "gatewayAddresses" | "vms" | "managedSystems" | "harmlessServices">;
 
 export function answersIn({ status, stdout, stderr }: ShellResult, own: MachineNetwork | undefined): Known<OwnAnswers> {
   const parts = partsOf(stdout);
@@ -75,6 +77,7 @@ export function answersIn({ status, stdout, stderr }: ShellResult, own: MachineN
   });
   return known({
     processes: [...processes, ...lines("lxc").map(() => ({ name: "lxc monitor" }))],
+    sockets: socketsIn(lines),
     nfsExports: listIn(lines("exports"), "/var/lib/nfs/etab cannot be read", (line) => line.split(/\s/)[0] ?? line),
     glusterVolumes: listIn(lines("volumes"), "/var/lib/glusterd/vols cannot be read", (line) => line),
     targets: lines("targets").map(

@@ -20,15 +20,18 @@ const limits = {
 
 interface DatedServices {
   readonly atMs: number;
+  readonly harmless: readonly string[];
   readonly services: HostServices;
 }
 
 export class HostServicesReader {
   readonly #world: World;
   readonly #snapshot: () => Snapshot;
+  readonly #harmless: () => readonly string[];
   readonly #known = new Map<HostName, DatedServices>();
 
-  constructor(world: World, snapshot: () => Snapshot) {
+  constructor(world: World, snapshot: () => Snapshot, harmless: () => readonly string[]) {
+    this.#harmless = harmless;
     this.#world = world;
     this.#snapshot = snapshot;
   }
@@ -43,7 +46,10 @@ export class HostServicesReader {
   async refresh(hosts: readonly HostName[], signal: AbortSignal): Promise<void> {
     const { clock } = this.#world;
     const oldestMs = clock.nowMs() - limits.servicesAgeMs;
-    const due = hosts.filter((host) => (this.#known.get(host)?.atMs ?? -Infinity) < oldestMs);
+    const due = hosts.filter((host) => {
+      const last = this.#known.get(host);
+      return last === undefined || last.atMs < oldestMs || last.harmless.join() !== this.#harmless().join();
+    });
     if (due.length === 0) return;
     const bounded = AbortSignal.any([signal, clock.deadline(limits.servicesPlanMs)]);
     const askNext = async (): Promise<void> => {
@@ -57,10 +63,11 @@ export class HostServicesReader {
   /** Rejects only if the caller aborts. */
   async ask(host: HostName, signal: AbortSignal): Promise<HostServices> {
     if (this.#isStatedToServeNothing(host)) return { kind: "nothing" };
-    const answers = await this.#answers(host, signal);
+    const harmless = this.#harmless();
+    const answers = await this.#answers(host, harmless, signal);
     signal.throwIfAborted();
     const services = whatHostServes(answers);
-    this.#known.set(host, { atMs: this.#world.clock.nowMs(), services });
+    this.#known.set(host, { atMs: this.#world.clock.nowMs(), harmless, services });
     return services;
   }
 
@@ -68,7 +75,11 @@ export class HostServicesReader {
     return this.#world.inventory.hosts.find(({ name }) => name === host)?.serves === "nothing";
   }
 
-  async #answers(host: HostName, signal: AbortSignal): Promise<Known<HostAnswers>> {
+  async #answers(
+    host: HostName,
+    harmlessServices: readonly string[],
+    signal: AbortSignal,
+  ): Promise<Known<HostAnswers>> {
     const world = this.#world;
     // Reads the VM list first, because VMs may leave the host during the query.
     const listed = this.#snapshot().vms.filter((vm) => vm.host === host);
@@ -85,6 +96,7 @@ export class HostServicesReader {
         ...answer.value,
         gatewayAddresses: await this.#gatewayAddresses(),
         vms: [...listed, ...arrived].map(({ name }) => name),
+        harmlessServices,
         managedSystems: world.inventory.manageVmsOf ?? [],
       });
     } catch (error) {

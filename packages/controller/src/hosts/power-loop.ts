@@ -70,7 +70,11 @@ export class PowerLoop {
   constructor(options: PowerLoopOptions) {
     this.#options = options;
     this.#meter = new EnergyMeter(options.config, options.world.clock.timestamp());
-    this.services = new HostServicesReader(options.world, options.snapshot);
+    this.services = new HostServicesReader(
+      options.world,
+      options.snapshot,
+      () => options.config.harmlessServices ?? [],
+    );
     this.controller = new StandbyController({ ...options, power: this });
   }
 

@@ -10,6 +10,8 @@ export interface PowerConfig extends PowerSettings, PowerFigures {
   /** Times when hosts may be in standby. Empty means always. */
   readonly hours: readonly string[];
   readonly timeZone: string;
+  /** Ports and programs whose clients do not keep a host on. */
+  readonly harmlessServices?: readonly string[];
 }
 
 export interface GatheredPower {

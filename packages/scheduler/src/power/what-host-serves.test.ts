@@ -24,6 +24,8 @@ const ordinary: readonly HostProcess[] = [
 
 const answers = (change: Partial<HostAnswers> = {}): HostAnswers => ({
   processes: ordinary,
+  sockets: known({ sockets: [], programs: new Map(), clientPorts: [32_768, 60_999], sshPort: undefined }),
+  harmlessServices: [],
   nfsExports: unknown("there is no such file"),
   glusterVolumes: unknown("there is no such folder"),
   targets: [],
@@ -65,6 +67,8 @@ describe("what a host serves", () => {
     ["tgtd", "iSCSI or NVMe targets (tgtd)"],
     ["reactor_0", "iSCSI or NVMe targets (reactor_0)"],
     ["drbd_w_r0", "DRBD (drbd_w_r0)"],
+    ["beegfs-storage/", "storage (beegfs-storage/)"],
+    ["beegfs-meta/Mai", "storage (beegfs-meta/Mai)"],
     ["smbd", "Samba (smbd)"],
     ["containerd-shim", "containers (containerd-shim)"],
     ["conmon", "containers (conmon)"],
@@ -115,7 +119,12 @@ describe("what a host serves", () => {
   it("includes the Trunkline controller, detected by its machine or by the command line of another controller", () => {
     expect(served(answers({ isController: true }))).toBe("this Trunkline controller");
     const other = { name: "MainThread", words: ["node", "/opt/trunkline/cli.js", "serve", "--config", "x"] };
-    expect(served(running(other))).toBe("a Trunkline controller (trunkline serve)");
+    for (const name of ["node", "MainThread", "node-MainThread"])
+      expect(served(running({ ...other, name }))).toBe("a Trunkline controller (trunkline serve)");
+  });
+
+  it("is unknown if the connections cannot be read", () => {
+    expect(served(answers({ sockets: unknown("awk is missing") }))).toBe("unknown");
   });
 
   it("does not include the agents of a system whose VMs Trunkline manages", () => {

@@ -6,6 +6,8 @@
  */
 import type { Known } from "@trunkline/migration";
 import type { HostServices } from "@trunkline/model";
+import { connectedServices, unknownService } from "./connected-services.ts";
+import type { HostSockets } from "./connected-services.ts";
 
 export interface HostProcess {
   readonly name: string;
@@ -16,6 +18,9 @@ export interface HostProcess {
 export interface HostAnswers {
   /** Processes in the host's network namespace, including kernel threads and containers. */
   readonly processes: readonly HostProcess[];
+  readonly sockets: Known<HostSockets>;
+  /** Ports and programs whose clients do not keep the host on, besides the usual ones. */
+  readonly harmlessServices: readonly string[];
   readonly nfsExports: Known<readonly string[]>;
   readonly glusterVolumes: Known<readonly string[]>;
   /** Enabled iSCSI, Fibre Channel and NVMe targets of the kernel. */
@@ -35,8 +40,11 @@ export function whyServing(services: HostServices): string | null {
   switch (services.kind) {
     case "nothing":
       return null;
-    case "serves":
-      return `other machines depend on it for ${services.what.join(", ")}; ${override}`;
+    case "serves": {
+      const isUnknown = services.what.some((text) => text.startsWith(unknownService));
+      const setting = isUnknown ? "add ports that other machines can do without to `power.harmlessServices`; " : "";
+      return `other machines depend on it for ${services.what.join(", ")}; ${setting}${override}`;
+    }
     case "unknown":
       return `it may serve storage, containers or addresses, which could not be checked: ${services.why}; ${override}`;
   }
@@ -53,7 +61,8 @@ export function whatHostServes(answers: Known<HostAnswers>): HostServices {
     ...value.targets.map((target) => `the target ${target}`),
   ];
   const doubts: string[] = [];
-  const { addresses } = value;
+  const { addresses, sockets } = value;
+  if (!sockets.known) doubts.push(`its connections are not known: ${sockets.why}`);
   if (value.isForwarding && value.gatewayAddresses.length > 0 && !addresses.known)
     doubts.push(`it forwards packets, and may have the address of a default gateway: ${addresses.why}`);
   const storage = [
@@ -65,10 +74,17 @@ export function whatHostServes(answers: Known<HostAnswers>): HostServices {
     if (list.known) what.push(...list.value.map((item) => `the ${role} ${item}`));
     else doubts.push(`${server} runs, and its ${role}s are not known: ${list.why}`);
   }
+  if (sockets.known) {
+    const vdsm = value.managedSystems.includes("oVirt") ? [vdsmPort] : [];
+    what.push(...connectedServices(sockets.value, [...value.harmlessServices, ...vdsm]));
+  }
   if (what.length > 0) return { kind: "serves", what: [...new Set(what)] };
   const [doubt] = doubts;
   return doubt === undefined ? { kind: "nothing" } : { kind: "unknown", why: doubt };
 }
+
+/** oVirt's engine stays connected to its agent. */
+const vdsmPort = "54321";
 
 /** Names are cut to 15 characters by Linux (proc(5), comm). */
 const servers: readonly (readonly [RegExp, string])[] = [
@@ -81,7 +97,8 @@ const servers: readonly (readonly [RegExp, string])[] = [
   // SPDK renames its main thread to "reactor_%u".
   [/^(tgtd|ietd|istgt|iscsi-scstd|iscsi_tgt|nvmf_tgt|spdk_tgt|reactor_\d+)$/, "iSCSI or NVMe targets"],
   [/^(nbd-server|qemu-nbd|nbdkit)$/, "NBD disks"],
-  [/^(beegfs-(storage|meta|mgmtd)|mfs(master|chunkserver|metalogger)|sheep|minio|ll_ost.*|mdt\d+.*)$/, "storage"],
+  // BeeGFS appends "/Main" to the name of its main thread (PThread.h).
+  [/^(beegfs-(storage|meta|mgmtd).*|mfs(master|chunkserver|metalogger)|sheep|minio|ll_ost.*|mdt\d+.*)$/, "storage"],
   [/^(containerd-shim.*|docker-containe.*|conmon|lxc-start|libvirt_lxc|systemd-nspawn|lxc monitor)$/, "containers"],
   [/^(kubelet|kubelite|k3s.*|k0s|rke2|nomad)$/, "a container cluster"],
   [/^(keepalived|ucarp|vrrpd|haproxy)$/, "a shared address"],
@@ -118,9 +135,9 @@ function byProcess({ processes, managedSystems }: HostAnswers): readonly string[
 const isLocalDnsmasq = ({ words = [] }: HostProcess): boolean =>
   words.some((word) => /\/libvirt\/dnsmasq\/|\/NetworkManager|\/(lxd|incus)\/|=(lxd|incus)br/.test(word));
 
-/** Node.js calls its main thread "node" or "MainThread", depending on the release. */
+/** Node.js calls its main thread "node", "MainThread" or "node-MainThread", depending on the release. */
 const isTrunkline = ({ name, words = [] }: HostProcess): boolean =>
-  (name === "node" || name === "MainThread") &&
+  /^(node(js)?|(node-)?MainThread)$/.test(name) &&
   words.includes("serve") &&
   words.some((word) => word.includes("trunkline"));
 

@@ -47,9 +47,10 @@ export class HostLease {
     return !this.#isJoined;
   }
 
-  get reported(): { readonly hasWatchdog: boolean; readonly isUsed: boolean } {
-    const { hasWatchdog = true, isUsed = true, lies = false } = this.#spec;
-    return { hasWatchdog: hasWatchdog || lies, isUsed: (isUsed || lies) && !this.#isReleased };
+  get reported(): { readonly hasWatchdog: boolean; readonly isUsed: boolean; readonly watchdog: string } {
+    const { hasWatchdog = true, isUsed = true, lies = false, slowWatchdog } = this.#spec;
+    const watchdog = lies || slowWatchdog === undefined ? "i6300ESB timer" : slowWatchdog;
+    return { hasWatchdog: hasWatchdog || lies, isUsed: (isUsed || lies) && !this.#isReleased, watchdog };
   }
 
   get renewedMs(): number {
@@ -94,7 +95,7 @@ export class HostLease {
   requestReset(generation: number, reset: () => void): void {
     this.#timers.after(2 * pace.leaseRenewMs, () => {
       if (this.#generation !== generation || this.#untilMs !== Infinity || this.#spec.hasWatchdog === false) return;
-      this.#timers.after(pace.watchdogMs, () => {
+      this.#timers.after(this.#watchdogMs, () => {
         if (this.#generation === generation && this.#isJoined) reset();
       });
     });
@@ -110,7 +111,7 @@ export class HostLease {
     this.#isCutOff = true;
     this.#untilMs = Math.min(this.#untilMs, this.#nowMs);
     const generation = this.#generation;
-    const firesMs = this.renewedMs + pace.leaseFailsMs + pace.watchdogMs;
+    const firesMs = this.renewedMs + pace.leaseFailsMs + this.#watchdogMs;
     this.#timers.after(Math.max(0, firesMs - this.#nowMs), () => {
       const isOurs = this.#generation === generation && !this.#isReleased;
       const isLost = isOurs && this.#isJoined && this.#untilMs !== Infinity;
@@ -131,6 +132,10 @@ export class HostLease {
     this.#untilMs = Infinity;
     this.#isJoined = true;
     this.#isWaiting = false;
+  }
+
+  get #watchdogMs(): number {
+    return pace.watchdogMs + (this.#spec.slowWatchdog === undefined ? 0 : pace.leaseDeadMs - pace.leaseFailsMs);
   }
 
   get #nowMs(): number {

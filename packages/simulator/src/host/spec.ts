@@ -17,6 +17,8 @@ export interface SimulatedUpdates {
 export interface LeaseSpec {
   readonly hasWatchdog?: false;
   readonly isUsed?: false;
+  /** The watchdog needs two timeouts for a reset, and has this identity. */
+  readonly slowWatchdog?: "iTCO_wdt" | "wdat_wdt";
   /** The host reports a working watchdog and a used lease anyway, to test invariants. */
   readonly lies?: true;
 }
@@ -46,6 +48,8 @@ export interface HostSpec {
   readonly bootMs?: number;
   readonly updates?: SimulatedUpdates;
   readonly processes?: readonly string[];
+  /** TCP ports to which another machine is connected, besides that of ssh. */
+  readonly usedPorts?: readonly number[];
   readonly hidesProcesses?: boolean;
   readonly hasNoShell?: boolean;
   readonly isUnlisted?: boolean;

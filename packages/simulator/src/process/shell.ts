@@ -129,12 +129,16 @@ function linksOf({ name: device, shared: { network } }: Host): readonly unknown[
 }
 
 /** Process 2 (kthreadd) shows that the list is complete. */
-function processList({ spec: { processes = [] } }: Host): string {
+function processList({ spec: { processes = [], usedPorts = [] } }: Host): string {
   const names = ["init", "kthreadd", "libvirtd", ...processes];
   const lines = names.map((name, at) => `/proc/${at + 1}/comm:${name}`);
   const exports = processes.includes("nfsd") ? ["/srv *(rw)"] : [];
   const lists = ["== addresses", "ok", "== exports", ...exports, "ok", "== volumes", "ok"];
-  return ["== processes", ...lines, ...lists, "== end", ""].join("\n");
+  const sockets = [22, ...usedPorts].flatMap((port) => {
+    const hex = port.toString(16).padStart(4, "0");
+    return [`00000000:${hex} 00000000:0000 0A`, `010200C0:${hex} 090200C0:9C40 01`];
+  });
+  return ["== processes", ...lines, ...lists, "== sockets", ...sockets, "ok", "== end", ""].join("\n");
 }
 
 /**
@@ -169,7 +173,7 @@ function changeLease(
 function leasesOf(host: Host, hosts: readonly Host[]): string {
   const { lease, shared } = host;
   if (lease === undefined) return "";
-  const { hasWatchdog, isUsed } = lease.reported;
+  const { hasWatchdog, isUsed, watchdog } = lease.reported;
   const seconds = (ms: number): number => Math.floor(ms / 1_000);
   const others = hosts.flatMap(({ name, lease: other }, at) => {
     if (other === undefined) return [];
@@ -209,7 +213,7 @@ function leasesOf(host: Host, hosts: readonly Host[]): string {
     "enabled",
     "resettable",
     "== watchdogs",
-    ...(hasWatchdog ? ["watchdog0/state:active", "watchdog0/timeout:60"] : []),
+    ...(hasWatchdog ? ["watchdog0/state:active", "watchdog0/timeout:60", `watchdog0/identity:${watchdog}`] : []),
     "",
   ].join("\n");
 }

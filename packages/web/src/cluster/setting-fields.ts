@@ -67,6 +67,10 @@ export const fieldSpecs: Readonly<Record<string, FieldSpec>> = {
   },
   "power.sleepsPerDay": { label: "Maximum standbys of a host", unit: "per day" },
   "power.hours": { label: "Standby hours", help: "Such as: mon-fri 19:00-07:00 or sat-sun. Empty: at any time" },
+  "power.harmlessServices": {
+    label: "Harmless services",
+    help: "TCP ports and programs whose clients do not keep a host on, such as 8080, 9000-9010 or nginx",
+  },
   "power.timeZone": { label: "Time zone", help: "Such as Europe/Vienna" },
 };
 
