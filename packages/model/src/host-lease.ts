@@ -11,6 +11,7 @@ export interface HostLease {
   readonly generation: number;
   readonly owner: string;
   readonly renewS: number;
+  /** Time from the last renewal until the watchdog has reset the host. It can be longer than sanlock assumes. */
   readonly deadAfterS: number;
   readonly problem: string | null;
   readonly path?: string;

@@ -11,7 +11,7 @@ import type { Access } from "../access/open-client.ts";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { limits } from "../limits.ts";
 import { leaseChangesText } from "../output/lease-text.ts";
-import { note, printJson, printText } from "../output/print.ts";
+import { exitCode, note, printJson, printText } from "../output/print.ts";
 
 interface PrepareOptions extends ConfirmOptions {
   readonly path?: string;
@@ -46,8 +46,11 @@ async function prepare(hosts: readonly HostName[], options: PrepareOptions): Pro
     const planned: LeaseSetup[] = [];
     for (const host of hosts) planned.push(await call(access, host, { ...change, dryRun: true }));
     if (dryRun || options.json !== true) show(planned, dryRun ? options : {});
-    if (dryRun) return;
     const blocked = planned.find(({ obstacles }) => obstacles.length > 0);
+    if (dryRun) {
+      if (blocked !== undefined) process.exitCode = exitCode.failed;
+      return;
+    }
     if (blocked !== undefined)
       throw new TrunklineError("lease.refused", `nothing was changed, because of ${blocked.host}`);
     await confirm(options, questions[action](countText(hosts.length, "host")));

@@ -1,11 +1,14 @@
 import type { LeaseFileChange, LeaseSetup } from "@trunkline/model";
 
-export function leaseChangesText({ host, state, packages, changes, obstacles, warnings }: LeaseSetup): string {
-  const isDone = state === "ready" && changes.length === 0 && packages.length === 0;
+export function leaseChangesText(setup: LeaseSetup): string {
+  const { host, path, state, packages, changes, createsLeases = false, obstacles, warnings } = setup;
+  const isDone = state === "ready" && changes.length + packages.length + obstacles.length === 0 && !createsLeases;
   return [
     `${host}:${isDone ? " nothing to change" : ""}`,
     ...packages.map((name) => `  install  ${name}`),
     ...changes.flatMap(changeLines),
+    ...(createsLeases ? [`  write    new leases to ${path}`] : []),
+    ...(path !== null && state !== "ready" ? [`  take     a lease in ${path}`] : []),
     ...warnings.map((text) => `  warn     ${text}`),
     ...obstacles.map((text) => `  block    ${text}`),
   ].join("\n");

@@ -1,4 +1,5 @@
 /** Hosts fail in virtual time, and the real service restarts their VMs. */
+import type { HostSpec } from "@trunkline/simulator";
 import { expect, it } from "vitest";
 import { crashRuns } from "./crash-runs.ts";
 import type { CrashRun } from "./run-story.ts";
@@ -103,6 +104,21 @@ it(
     const faults = [dies, noStorage, { ...isolatedFor(400_000), atMs: failsMs + 115_000 }];
     const { violations, outcomes } = await failoverRun(1, { ...withLeases, faults });
     expect([violations, outcomes["fenced"]]).toEqual([[], undefined]);
+  },
+  timeoutMs,
+);
+
+it(
+  "VMs of a host whose watchdog needs two timeouts restart only after the reset, and never if the driver is unknown",
+  async () => {
+    const isolated = async (leases: NonNullable<HostSpec["lease"]>) =>
+      await failing("isolated", ["h4"], { leases, losesLease: true, isUnattended: true });
+    const intel = await isolated({ slowWatchdog: "iTCO_wdt" });
+    expect([intel.violations, intel.outcomes]).toEqual([[], expect.objectContaining({ "vm starting": 1 })]);
+    const unknown = await isolated({ slowWatchdog: "wdat_wdt" });
+    expect([unknown.violations, unknown.outcomes["fenced"]]).toEqual([[], undefined]);
+    const wrong = await isolated({ slowWatchdog: "iTCO_wdt", lies: true });
+    expect(wrong.violations.map(({ law }) => law)).toContain("unproven");
   },
   timeoutMs,
 );

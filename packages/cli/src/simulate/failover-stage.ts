@@ -109,7 +109,8 @@ const apartLeases = 11_000_027;
 /** Some leases prove nothing. Half of the hosts have no power control. */
 function leaseOf(random: SeededRandom): Pick<HostSpec, "lease" | "power"> {
   const kind = random.next();
-  const lease = kind < 0.7 ? {} : kind < 0.85 ? ({ hasWatchdog: false } as const) : ({ isUsed: false } as const);
+  const working = kind < 0.4 ? {} : ({ slowWatchdog: kind < 0.65 ? "iTCO_wdt" : "wdat_wdt" } as const);
+  const lease = kind < 0.7 ? working : kind < 0.85 ? ({ hasWatchdog: false } as const) : ({ isUsed: false } as const);
   return random.next() < 0.5 ? { lease, power: [] } : { lease };
 }
 

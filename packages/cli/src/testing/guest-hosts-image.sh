@@ -1,20 +1,21 @@
 #!/bin/bash
 # guest-hosts-image.sh ROOT IMAGE: builds the folder IMAGE with disk, kernel, initramfs and ssh keys of a Debian 12 host
-# that runs as a QEMU guest. ROOT keeps the installed packages for the next build. sanlock is not installed: it is in a
-# package repository on the disk, so that `trunkline ha prepare` can install it without a network.
+# that runs as a QEMU guest. A folder that starts with ROOT keeps the installed packages for the next build. `disk` has
+# sanlock only in a package repository, so that `trunkline ha prepare` can install it without a network. `disk-sanlock` has it
+# installed, which saves minutes.
 #
 # Run this in new PID and mount namespaces, so that no processes and mounts remain if it is killed.
 set -euo pipefail
-packages=$1 image=$2
+names='systemd-sysv udev dbus kmod procps iproute2 iputils-ping openssh-server netcat-openbsd nfs-kernel-server
+  libvirt-daemon-system libvirt-daemon-driver-qemu libvirt-clients qemu-system-x86 qemu-utils'
+packages=$1-packages-$(sha256sum <<<"$names" | cut -c-8) image=$2
 work=$image.new root=$image.new/root
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C
 inside() { chroot "$root" "$@"; }
 
 if [[ ! -e $packages ]]; then
   rm -rf "$packages.new"
-  sh "$(dirname "$0")/../../../lab/host/release.sh" bookworm "$packages.new" http://deb.debian.org/debian \
-    systemd-sysv udev dbus kmod procps iproute2 iputils-ping openssh-server netcat-openbsd \
-    libvirt-daemon-system libvirt-daemon-driver-qemu libvirt-clients qemu-system-x86 qemu-utils
+  sh "$(dirname "$0")/../../../lab/host/release.sh" bookworm "$packages.new" http://deb.debian.org/debian $names
   mv "$packages.new" "$packages"
 fi
 rm -rf "$work"
@@ -34,7 +35,7 @@ depmod --basedir "$work/kernel" "$version"
 modules() {
   modprobe --dirname "$work/kernel" --set-version "$version" --show-depends --all "$@" | awk '$1 == "insmod" && !seen[$2]++ { print $2 }'
 }
-for module in $(modules virtio_pci virtio_net virtio_scsi sd_mod i6300esb tun); do
+for module in $(modules virtio_pci virtio_net virtio_scsi sd_mod i6300esb lpc_ich iTCO_wdt tun nfsd nfsv4); do
   install -D -m 644 "$module" "$root/usr${module#"$work/kernel"}"
 done
 cp "$work/kernel/lib/modules/$version"/modules.{order,builtin,builtin.modinfo} "$root/usr/lib/modules/$version"
@@ -77,10 +78,17 @@ rm -f "$root/etc/hostname" "$root/var/lib/dbus/machine-id"
 systemctl --root="$root" --quiet enable systemd-networkd
 # Emulated hosts are slow, so they run only what the tests need.
 systemctl --root="$root" --quiet mask systemd-networkd-wait-online.service getty.target e2scrub_reap.service timers.target \
-  systemd-logind.service
+  systemd-logind.service ldconfig.service systemd-journal-catalog-update.service systemd-sysusers.service apparmor.service
+systemctl --root="$root" --quiet disable nfs-server nfs-client.target nfs-blkmap rpcbind.service rpcbind.socket
+# As on Ubuntu, the drivers of the watchdogs load only by name.
+printf 'blacklist %s\n' i6300esb iTCO_wdt >"$root/etc/modprobe.d/watchdogs.conf"
 echo 'UsePAM no' >"$root/etc/ssh/sshd_config.d/emulated.conf"
 
+rm "$root/usr/bin/qemu-system-i386"
+
 mke2fs -q -t ext4 -d "$root" "$work/disk" 2G
+inside sh -c 'dpkg --install /srv/packages/*.deb'
+mke2fs -q -t ext4 -d "$root" "$work/disk-sanlock" 2G
 umount "$root"
 rm -r "$root" "$work"/{changes,overlay,kernel,first}
 mv "$work" "$image"

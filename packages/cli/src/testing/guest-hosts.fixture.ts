@@ -6,7 +6,18 @@ import { execFile, spawn } from "node:child_process";
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  readSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -17,6 +28,19 @@ export const guestHosts = ["h1", "h2"] as const;
 export type GuestHost = (typeof guestHosts)[number];
 export const guestVms = ["vm1", "vm2"] as const;
 export type GuestVm = (typeof guestVms)[number];
+
+export interface GuestHardware {
+  readonly watchdog: keyof typeof machines;
+  /** Sector size of the disk for the leases. */
+  readonly sectorBytes: 512 | 4_096;
+  /** sanlock is not installed yet. */
+  readonly lacksSanlock?: true;
+}
+
+const machines = {
+  i6300esb: ["-machine", "pc", "-device", "i6300esb"],
+  iTCO_wdt: ["-machine", "q35", "-global", "ICH9-LPC.noreboot=false"],
+} as const;
 
 const disks = ["leases", ...guestVms] as const;
 const wwnOf = (disk: (typeof disks)[number]): string => `0x500000000000830${disks.indexOf(disk)}`;
@@ -33,15 +57,17 @@ export class GuestHosts {
   /** Times of `performance.now()` at which watchdogs have reset their hosts. */
   readonly resets: { readonly host: GuestHost; readonly atMs: number }[] = [];
   readonly #image: string;
+  readonly #hardware: GuestHardware;
   readonly #namespace = `tl-guests${process.pid}`;
   readonly #machines = new Map<GuestHost, ChildProcessWithoutNullStreams>();
 
-  private constructor(image: string) {
+  private constructor(image: string, hardware: GuestHardware) {
+    this.#hardware = hardware;
     this.#image = image;
   }
 
   /** Builds the image of the hosts if it is not cached, which takes some minutes. */
-  static async create(): Promise<GuestHosts> {
+  static async create(hardware: GuestHardware): Promise<GuestHosts> {
     const script = fileURLToPath(new URL("./guest-hosts-image.sh", import.meta.url));
     const cache = process.env["TRUNKLINE_RELEASES"] ?? "/var/cache/trunkline/releases";
     const image = join(
@@ -52,7 +78,7 @@ export class GuestHosts {
     const alone = ["--mount", "--pid", "--fork", "--kill-child", "--mount-proc"];
     if (!existsSync(image))
       await run("unshare", [...alone, "bash", script, join(cache, "guest-hosts"), image], { maxBuffer: 2 ** 26 });
-    return new GuestHosts(image);
+    return new GuestHosts(image, hardware);
   }
 
   async up(): Promise<void> {
@@ -61,7 +87,7 @@ export class GuestHosts {
     await this.#ip("address add 10.83.0.254/24 dev lan");
     for (const disk of disks) {
       writeFileSync(this.#file(disk), disk === "leases" ? "" : startCounter());
-      truncateSync(this.#file(disk), 2 ** 21);
+      truncateSync(this.#file(disk), disk === "leases" ? 2 ** 24 : 2 ** 21);
     }
     const login = `Host *
   User root
@@ -74,10 +100,11 @@ ${guestHosts.map((host) => `Host ${host}\n  HostName ${addressOf(host)}\n`).join
     writeFileSync(this.#file("ssh"), `#!/bin/sh\nexec /usr/bin/ssh -F ${this.#file("ssh_config")} "$@"\n`, {
       mode: 0o700,
     });
+    const system = join(this.#image, this.#hardware.lacksSanlock === true ? "disk" : "disk-sanlock");
     for (const host of guestHosts) {
       await this.#ip(`tuntap add ${host} mode tap`);
       await this.#ip(`link set ${host} master lan up`);
-      await run("qemu-img", ["create", "-f", "qcow2", "-F", "raw", "-b", join(this.#image, "disk"), this.#file(host)]);
+      await run("qemu-img", ["create", "-f", "qcow2", "-F", "raw", "-b", system, this.#file(host)]);
       this.turnOn(host);
     }
   }
@@ -101,6 +128,8 @@ ${guestHosts.map((host) => `Host ${host}\n  HostName ${addressOf(host)}\n`).join
   turnOn(host: GuestHost): void {
     const number = guestHosts.indexOf(host) + 1;
     const id = `${"0".repeat(28)}830${number}`;
+    const { sectorBytes } = this.#hardware;
+    const sectors = `,logical_block_size=${sectorBytes},physical_block_size=${sectorBytes}`;
     const options = [
       ["-nodefaults", "-display", "none", "-qmp", "stdio", "-serial", `file:${this.#file(`${host}.console`)}`],
       ["-accel", "tcg", "-m", "768", "-uuid", `83000000-0000-4000-8000-00000000000${number}`],
@@ -108,12 +137,12 @@ ${guestHosts.map((host) => `Host ${host}\n  HostName ${addressOf(host)}\n`).join
       ["-append", `console=ttyS0 quiet mitigations=off systemd.hostname=${host} systemd.machine_id=${id}`],
       ["-drive", `file=${this.#file(host)},if=virtio,cache=unsafe`],
       ["-nic", `tap,ifname=${host},script=no,downscript=no,model=virtio-net-pci,mac=52:54:00:83:00:0${number}`],
-      ["-device", "i6300esb", "-action", "watchdog=reset", "-device", "virtio-scsi-pci"],
+      [...machines[this.#hardware.watchdog], "-action", "watchdog=reset", "-device", "virtio-scsi-pci"],
       ...disks.map((disk) => [
         "-drive",
         `file=${this.#file(disk)},id=${disk},format=raw,if=none,file.locking=off`,
         "-device",
-        `scsi-hd,drive=${disk},wwn=${wwnOf(disk)}`,
+        `scsi-hd,drive=${disk},wwn=${wwnOf(disk)}${disk === "leases" ? sectors : ""}`,
       ]),
     ];
     // Linux gives each session its share of a busy processor, and the hosts must answer within seconds.
@@ -122,13 +151,13 @@ ${guestHosts.map((host) => `Host ${host}\n  HostName ${addressOf(host)}\n`).join
     machine.stderr.pipe(process.stderr);
     machine.stdin.on("error", () => undefined);
     this.#machines.set(host, machine);
-    this.#tell(host, "qmp_capabilities");
+    this.#sendQmp(host, "qmp_capabilities");
     createInterface(machine.stdout).on("line", (line) => {
       if (line.includes('"error"')) process.stderr.write(`QEMU of ${host}: ${line}\n`);
       if (!line.includes('"event": "WATCHDOG"')) return;
       this.resets.push({ host, atMs: performance.now() });
-      this.#tell(host, "stop");
-      setTimeout(() => this.#tell(host, "cont"), firmwareMs).unref();
+      this.#sendQmp(host, "stop");
+      setTimeout(() => this.#sendQmp(host, "cont"), firmwareMs).unref();
     });
   }
 
@@ -142,7 +171,7 @@ ${guestHosts.map((host) => `Host ${host}\n  HostName ${addressOf(host)}\n`).join
   setStorage(host: GuestHost, isThere: boolean): void {
     const unlimited = { bps_rd: 0, bps_wr: 0, iops: 0, iops_rd: 0, iops_wr: 0 };
     for (const device of disks)
-      this.#tell(host, "block_set_io_throttle", { device, bps: isThere ? 0 : 1, ...unlimited });
+      this.#sendQmp(host, "block_set_io_throttle", { device, bps: isThere ? 0 : 1, ...unlimited });
   }
 
   async setNetwork(host: GuestHost, isThere: boolean): Promise<void> {
@@ -168,7 +197,16 @@ ${guestHosts.map((host) => `Host ${host}\n  HostName ${addressOf(host)}\n`).join
     return readFileSync(this.#file(vm)).readUInt16LE(512);
   }
 
-  #tell(host: GuestHost, execute: string, given: object = {}): void {
+  /** The sector that the host writes when it renews its lease. */
+  leaseRecordOf(host: GuestHost): Buffer {
+    const record = Buffer.alloc(512);
+    const disk = openSync(this.#file("leases"), "r");
+    readSync(disk, record, { position: guestHosts.indexOf(host) * this.#hardware.sectorBytes });
+    closeSync(disk);
+    return record;
+  }
+
+  #sendQmp(host: GuestHost, execute: string, given: object = {}): void {
     this.#machines.get(host)?.stdin.write(`${JSON.stringify({ execute, arguments: given })}\n`);
   }
 

@@ -59,7 +59,7 @@ wanted
 enabled
 resettable
 == watchdogs
-watchdog0/identity:iTCO_wdt
+watchdog0/identity:i6300ESB timer
 watchdog0/state:active
 watchdog0/timeout:60
 watchdog1/state:inactive
@@ -108,7 +108,7 @@ it("does not use what a host reports that cannot renew its own lease, or has non
 });
 
 it.each([
-  ["iTCO_wdt", "Software Watchdog", "software watchdog"],
+  ["i6300ESB timer", "Software Watchdog", "software watchdog"],
   ["write_ms=5", "write_ms=1001", "took over 1 s"],
   ["enabled\n", "", "after its next boot"],
   ["resettable\n", "", "sanlk-resetd"],
@@ -121,4 +121,39 @@ it("finds a prepared host that has not taken its lease, and whether it waits for
   const own = { number: 1, generation: 0, problem: expect.stringContaining("has not taken") as string };
   expect(leaseReadingIn(host, joining)).toMatchObject({ state: "missing", own });
   expect(leaseReadingIn(host, joining.replace("wanted\n", ""))).toMatchObject({ state: "waiting", own });
+});
+
+const device = (identity: string, timeoutS = 60, name = "watchdog0"): string =>
+  `${name}/state:active\n${name}/timeout:${timeoutS}\n${name}/identity:${identity}\n`;
+const trialOf = (devices: string, ...lines: readonly string[]): string =>
+  `== trial\nboot:old\n${devices}${lines.join("\n")}\n== boot\nnew\n`;
+const [intel, acpi, amd] = [device("iTCO_wdt"), device("wdat_wdt"), device("SP5100 TCO timer")];
+
+// The lease is lost 16 s after the last renewal.
+it.each([
+  ["Intel's watchdog with sanlock 3.8", intel, "", 136],
+  ["Intel's watchdog with the half timeout of sanlock 3.9", device("iTCO_wdt", 30), "", 76],
+  ["AMD's watchdog", amd, "", 76],
+  ["two active watchdogs", amd + device("iTCO_wdt", 60, "watchdog1"), "", 136],
+  ["an unknown watchdog", acpi, "", "--try-watchdog kvm1"],
+  ["a watchdog without a name", device(""), "", "not known when"],
+  ["an unknown watchdog beside a known one", amd + device("wdat_wdt", 60, "watchdog1"), "", "not known when"],
+  ["an unknown watchdog that was measured", acpi, trialOf(acpi, "alive:118", "alive:119", "alive:1"), 140],
+  ["a trial with another timeout", acpi, trialOf(device("wdat_wdt", 30), "alive:59"), "not known when"],
+  ["a trial of another watchdog", acpi, trialOf(amd, "alive:59"), "not known when"],
+  ["a trial that a power cut has ended", acpi, trialOf(acpi, "alive:9"), "not known when"],
+  ["a trial that still runs", acpi, trialOf(acpi, "alive:59").replace("new", "old"), "being tried"],
+  ["a known watchdog that was as fast as expected", amd, trialOf(amd, "alive:61"), 76],
+  ["a known watchdog that was slower than expected", amd, trialOf(amd, "alive:90"), 111],
+  ["a known watchdog that did not fire", amd, trialOf(amd, "alive:199", "failed"), "did not reset it"],
+  [
+    "softdog without reboots",
+    device("Software Watchdog"),
+    "== softdog\noptions softdog soft_noboot=1\n",
+    "soft_noboot",
+  ],
+])("finds the time until the reset with %s, or no proof", (_, devices, more, expected) => {
+  const own = leaseReadingIn(host, `${answer.split("== watchdogs")[0]}${more}== watchdogs\n${devices}`)?.own;
+  if (typeof expected === "number") expect(own).toMatchObject({ deadAfterS: expected, problem: null });
+  else expect(own?.problem).toContain(expected);
 });

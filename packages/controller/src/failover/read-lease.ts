@@ -4,8 +4,10 @@ import type { HostShell } from "@trunkline/ports";
 import { isOverdue } from "@trunkline/scheduler";
 import type { LeaseSight } from "@trunkline/scheduler";
 import { complaintOf, sharedLimits } from "@trunkline/ports";
-import { leaseFiles, wantedFile } from "./lease-setup/host-scripts.ts";
+import { leaseFiles, listWatchdogs, trialFile, wantedFile } from "./lease-setup/host-scripts.ts";
 import { softwareWatchdog } from "./lease-setup/plan-lease.ts";
+import { activeWatchdogsIn, resetTimeOf, softdog, trialIn } from "./watchdog-time.ts";
+import type { Watchdog } from "./watchdog-time.ts";
 
 export interface LeaseReading {
   readonly own: HostLease;
@@ -40,7 +42,10 @@ echo "== renewals"; ask renewal -s trunkline | tail -n 30
 echo "== setup"; root grep -s . ${leaseFiles.lease}; [ -e ${wantedFile} ] && echo wanted
 [ -e /etc/systemd/system/multi-user.target.wants/trunkline-lease.service ] && echo enabled
 pidof sanlk-resetd >/dev/null && echo resettable
-echo "== watchdogs"; cd /sys/class/watchdog 2>/dev/null && grep -s . */state */timeout */identity; exit 0`,
+echo "== trial"; grep -as . ${trialFile}
+echo "== boot"; cat /proc/sys/kernel/random/boot_id
+echo "== softdog"; grep -rhs "^[^#]*soft_noboot=[^0]" /etc/modprobe.d /proc/cmdline
+echo "== watchdogs"; cd /sys/class/watchdog 2>/dev/null && ${listWatchdogs}; exit 0`,
   "trunkline-lease",
 ];
 
@@ -104,15 +109,16 @@ export function leaseReadingIn(host: HostName, text: string): LeaseReading | und
   const [name, own] = space;
   const [, digits, path] = lockspace.exec(name) ?? [];
   const renewS = 2 * numberIn(own, "io_timeout");
-  const watchdogs = watchdogsIn(parts.get("watchdogs") ?? []);
+  const watchdogs = activeWatchdogsIn(parts.get("watchdogs") ?? []);
+  const reset = watchdogTimeIn(host, parts, watchdogs, fireS);
   const lease: HostLease = {
     host,
     number: Number(digits),
     generation: numberIn(own, "host_generation"),
     owner,
     renewS,
-    deadAfterS: 4 * renewS + fireS,
-    problem: whyNoProof(daemon, own, watchdogs, fireS),
+    deadAfterS: 4 * renewS + Math.max(fireS, typeof reset === "number" ? reset : 0),
+    problem: whyNoProof(daemon, own) ?? (typeof reset === "string" ? reset : null),
     ...(path === undefined ? {} : { path }),
     acceptsReset: setup.includes("resettable"),
     warnings: warningsOf(setup, watchdogs, parts.get("renewals") ?? [], renewS),
@@ -146,13 +152,12 @@ function notHeld(
 
 function warningsOf(
   setup: readonly string[],
-  watchdogs: readonly Fields[],
+  watchdogs: readonly Watchdog[],
   renewals: readonly string[],
   renewS: number,
 ): readonly string[] {
   const found: string[] = [];
-  if (watchdogs.some((one) => one.get("state") === "active" && /soft/i.test(one.get("identity") ?? "")))
-    found.push(softwareWatchdog);
+  if (watchdogs.some(({ identity }) => identity === softdog)) found.push(softwareWatchdog);
   if (!setup.includes("enabled"))
     found.push("the host will not take its lease after its next boot. Run there: systemctl enable trunkline-lease");
   if (!setup.includes("resettable"))
@@ -168,14 +173,28 @@ const lockspace = /^s trunkline:(\d+):(.*):\d+\s*$/;
 /** Before sanlock 3.9 the time is fixed. */
 const usualFireS = 60;
 
-function whyNoProof(daemon: Fields, own: Fields, watchdogs: readonly Fields[], fireS: number): string | null {
+function whyNoProof(daemon: Fields, own: Fields): string | null {
   if (daemon.get("use_watchdog") !== "1") return "sanlock runs without a watchdog (option -w 0)";
   if (own.get("external_used") !== "1") return "the lease is not marked as used, so its end does not reset the host";
-  const active = watchdogs.filter((watchdog) => watchdog.get("state") === "active");
-  if (active.length === 0) return "no watchdog device is active";
-  if (!active.some((watchdog) => numberIn(watchdog, "timeout") <= fireS))
-    return `it is not known that its watchdog fires within ${fireS} s`;
   return null;
+}
+
+/** Returns the seconds until the watchdog resets the host, or why the watchdog proves nothing. */
+function watchdogTimeIn(
+  host: HostName,
+  parts: ReadonlyMap<string, readonly string[]>,
+  active: readonly Watchdog[],
+  fireS: number,
+): number | string {
+  if (active.length === 0) return "no watchdog device is active";
+  if (!active.every(({ timeoutS }) => timeoutS <= fireS))
+    return `it is not known that its watchdog fires within ${fireS} s`;
+  if (active.some(({ identity }) => identity === softdog) && parts.get("softdog")?.some((line) => line !== "") === true)
+    return "its software watchdog has the option soft_noboot, so it does not reset the host";
+  const trial = trialIn(parts.get("trial") ?? [], parts.get("boot")?.[0]);
+  const reset = resetTimeOf(active, trial);
+  if (typeof reset === "number" || trial?.outcome === "running") return reset;
+  return `${reset}. To measure it, run in maintenance: trunkline ha prepare --try-watchdog ${host}`;
 }
 
 /** Lines without indentation start a block. The others are `key=value`. */
@@ -221,15 +240,6 @@ function linesAfter(lines: readonly string[], start: RegExp, anyStart: RegExp): 
   const rest = lines.slice(from + 1);
   const end = rest.findIndex((line) => anyStart.test(line));
   return end === -1 ? rest : rest.slice(0, end);
-}
-
-function watchdogsIn(lines: readonly string[]): readonly Fields[] {
-  const devices = new Map<string, Map<string, string>>();
-  for (const line of lines) {
-    const [, device = "", key = "", value = ""] = /^([^/]+)\/(\w+):(.*)$/.exec(line) ?? [];
-    devices.set(device, (devices.get(device) ?? new Map<string, string>()).set(key, value));
-  }
-  return [...devices.values()];
 }
 
 const isState = (text: string | undefined): text is LeaseSight["state"] =>

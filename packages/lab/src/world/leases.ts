@@ -50,6 +50,7 @@ export class LabLeases {
       this.#write(host, "used", "1");
       this.#write(host, "etc/systemd/system/multi-user.target.wants/trunkline-lease.service", "");
       this.#write(host, "class/watchdog/watchdog0/timeout", "60");
+      this.#write(host, "class/watchdog/watchdog0/identity", "i6300ESB timer");
     }
     this.#publish();
   }

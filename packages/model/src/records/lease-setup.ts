@@ -21,6 +21,7 @@ export const leaseSetupSchema = record("LeaseSetup", {
   seenBy: z.array(hostNameText).describe("Hosts that see that this host renews its lease."),
   packages: z.array(z.string()).describe("Packages to install."),
   changes: z.array(leaseFileChange).describe("Files to write."),
+  createsLeases: z.boolean().optional().describe("The storage has no leases yet, so this host writes them."),
   obstacles: z.array(z.string()).describe("Reasons to change nothing."),
   warnings: z.array(z.string()),
 });

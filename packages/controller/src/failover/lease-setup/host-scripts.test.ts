@@ -7,11 +7,11 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wr
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { joinCommand, leaseFiles, surveyCommand, undoCommand, writeCommand } from "./host-scripts.ts";
+import { installCommand, joinCommand, leaseFiles, surveyCommand, undoCommand, writeCommand } from "./host-scripts.ts";
 import { leaseSurveyIn, planLease } from "./plan-lease.ts";
 import type { LeaseSurvey } from "./plan-lease.ts";
 
-const dangerous = "sanlock sanlk-reset systemctl modprobe sudo pidof apt-get dnf zypper chown".split(" ");
+const dangerous = "sanlock sanlk-reset systemctl modprobe sudo pidof apt-get dnf zypper chown systemd-run".split(" ");
 
 let folder: string;
 let root: string;
@@ -24,6 +24,8 @@ beforeEach(() => {
   program("uname", "echo kvm1");
   program("readlink", "echo same");
   program("findmnt", "echo nfs4");
+  program("getent", "echo sanlock:x:179:179");
+  program("setpriv", 'shift 5; exec "$@"');
   program("systemctl", `echo "systemctl $*" >>${folder}/calls; [ "$2" != is-active ]`);
   file("etc/os-release", "ID=debian\n");
   file("etc/default/sanlock", '# options\nsanlock_opts="-w 0"\n');
@@ -88,10 +90,11 @@ it("writes the files of a host once, and restores every file", () => {
 it("restarts neither VMs nor libvirt", () => {
   program("sanlock", `echo "sanlock $*" >>${folder}/calls`);
   program("chown", "exit 0");
+  program("dd", "exit 0");
   run(writeCommand(root, plan(survey()).files));
   expect(run(joinCommand(root, leases(), "10", true)).status).toBe(0);
   const calls = readFileSync(join(folder, "calls"), "utf8");
-  expect(calls).toContain(`sanlock client init -s trunkline:0:${leases()}:0 -o 10`);
+  expect(calls).toContain(`sanlock client init -s trunkline:0:${leases()}:0 -o 10 -Z 512 -A 1M`);
   expect(calls).toContain("systemctl restart trunkline-lease");
   expect(calls).not.toMatch(/libvirt|virt/);
 });
@@ -128,4 +131,75 @@ it("changes nothing on a lab host, which shares the watchdog of this machine", (
   }
   expect(tree()).toBe(before);
   expect(existsSync(join(folder, "calls"))).toBe(false);
+});
+
+it("loads the present watchdog driver by name before wdmd starts", () => {
+  program("readlink", "case $1 in */module) echo ../../module/iTCO_wdt ;; *) echo same ;; esac");
+  const texts = new Map(plan(survey()).files.map(({ file: name, text }) => [name, text]));
+  expect(texts.get(leaseFiles.modules)).toBe("iTCO_wdt\n");
+  expect(texts.get(leaseFiles.watchdogWait)).toContain(`modprobe -a <${leaseFiles.modules}`);
+});
+
+it.each([
+  ["ID=rocky\nID_LIKE=rhel", "dnf"],
+  ["ID=opensuse-leap", "zypper"],
+  ["ID=debian", "apt-get"],
+])("tries to install sanlk-reset, but needs only sanlock: %j", (release, manager) => {
+  file("etc/os-release", `${release}\n`);
+  const install = installCommand(root, ["sanlock", "sanlk-reset"]);
+  program(manager, `echo "$*" >>${folder}/calls; case "$*" in *sanlk-reset*) exit 1 ;; esac`);
+  expect(run(install).status).toBe(0);
+  expect(readFileSync(join(folder, "calls"), "utf8")).toMatch(/install sanlock\n.*install sanlk-reset\n/);
+  program(manager, "exit 1");
+  expect(run(install).status).toBe(1);
+});
+
+it("stops promising sanlk-reset when a prepared host could not get it", () => {
+  const without = () => plan({ ...survey(), programs: new Set(["sanlock"]) });
+  expect(without().packages).toEqual(["sanlk-reset"]);
+  run(writeCommand(root, without().files));
+  expect(without()).toMatchObject({
+    packages: [],
+    warnings: [expect.stringContaining("sanlk-reset is not installed")],
+  });
+});
+
+it("still has work if all files are written but the leases are missing", () => {
+  run(writeCommand(root, plan(survey()).files));
+  expect(plan(survey())).toMatchObject({ files: [], createsLeases: true });
+});
+
+it.each([
+  ["nfs4", "sanlock_use_nfs"],
+  ["fuse.glusterfs", "sanlock_use_fusefs"],
+])("names the boolean of SELinux that forbids leases on %s", (fileSystem, name) => {
+  program("findmnt", `echo ${fileSystem}`);
+  const obstacles = (enforce: string, value: string): readonly string[] => {
+    file("sys/fs/selinux/enforce", enforce);
+    file(`sys/fs/selinux/booleans/${name}`, value);
+    return plan(survey()).obstacles;
+  };
+  expect(obstacles("1", "0 0")).toEqual([expect.stringContaining(`setsebool -P ${name} on`)]);
+  expect([obstacles("1", "1 1"), obstacles("0", "0 0")]).toEqual([[], []]);
+});
+
+it("does not take storage that it cannot read for empty", () => {
+  writeFileSync(leases(), "data");
+  program("dd", "exit 1");
+  expect(plan(survey())).toMatchObject({
+    createsLeases: false,
+    obstacles: [expect.stringContaining("cannot be read")],
+  });
+});
+
+it.each([
+  [{ canSanlockWrite: false, canRootWrite: false }, "root_squash"],
+  [{ canSanlockWrite: false, owner: "65534:65534" }, "root_squash"],
+  [{ canSanlockWrite: false, kind: "file" }, "needs the owner 179:179"],
+  [{ kind: "block", bytes: 2 ** 19 }, "smaller than 1 MiB"],
+])("refuses storage with %j", (change, why) => {
+  const found = survey();
+  expect(plan({ ...found, storage: { ...found.storage, ...change } }).obstacles).toEqual([
+    expect.stringContaining(why),
+  ]);
 });

@@ -18,6 +18,14 @@ export const leaseFiles = {
 /** Exists if the controller has reached the host since its boot. */
 export const wantedFile = "/run/trunkline-lease";
 
+/** The watchdogs and the boot ID at the start of the last trial, then a line for each second that the host was alive. */
+export const trialFile = "/etc/trunkline/watchdog-trial";
+/** Longer than three timeouts of a watchdog. */
+export const trialS = 200;
+
+/** Runs in /sys/class/watchdog. */
+export const listWatchdogs = "grep -s . */state */timeout */identity";
+
 const backup = "/etc/trunkline/before-lease";
 
 const asRoot = (root: string, script: string, ...words: readonly string[]): readonly string[] => [
@@ -40,8 +48,13 @@ done`;
 export const surveyCommand = (root: string, path: string): readonly string[] =>
   asRoot(root, `${survey}\n`, path, Object.values(leaseFiles).join(" "));
 
+/** sanlock's daemon opens the storage as its own user. On NFS with root_squash, root may have fewer rights than this user. */
+const storageFunctions = `
+as_sanlock() { setpriv --reuid sanlock --regid sanlock --init-groups "$@"; }
+as_either() { as_sanlock "$@" 2>/dev/null || env "$@" 2>/dev/null; }`;
+
 /** \`dd\` reads past the page cache, which may have outdated data of another host's disk. */
-const survey = String.raw`
+const survey = String.raw`${storageFunctions}
 path=$1
 echo "== system"; . "$root/etc/os-release"; echo "$ID"; uname -n
 echo "== programs"; for name in sanlock wdmd sanlk-reset; do command -v "$name" >/dev/null && echo "$name"; done
@@ -50,41 +63,61 @@ for file in $2; do [ -e "$root$file" ] && echo "$file $(base64 <"$root$file" | t
 echo "== running"; for name in wdmd sanlock; do pidof "$name" >/dev/null && echo "$name"; done
 echo "== watchdogs"
 for device in "$root"/sys/class/watchdog/*; do
-  [ -e "$device" ] && echo "$(cat "$device/state" 2>/dev/null || echo unknown) $(cat "$device/identity" 2>/dev/null)"
+  [ -e "$device" ] || continue
+  module=$(readlink "$device/device/driver/module")
+  echo "$(cat "$device/state" 2>/dev/null || echo unknown) $(basename "$module") $(cat "$device/identity" 2>/dev/null)"
 done
 echo "== lockspaces"; sanlock client status 2>/dev/null | grep "^s "
 echo "== vms"; grep -lsF -e "'$path'" "$root"/etc/libvirt/qemu/*.xml "$root"/run/libvirt/qemu/*.xml
+echo "== forbidden"
+if grep -qs 1 "$root/sys/fs/selinux/enforce"; then
+  for name in sanlock_use_nfs sanlock_use_fusefs; do grep -qs "^0" "$root/sys/fs/selinux/booleans/$name" && echo "$name"; done
+fi
 echo "== storage"
 if [ -n "$path" ]; then
+  folder=$(dirname "$path")
   kind=absent
-  [ -f "$path" ] && kind=file
-  [ -b "$path" ] && kind=block
-  [ -d "$path" ] && kind=folder
-  [ $kind != absent ] || [ -d "$(dirname "$path")" ] || kind=no-folder
-  echo "$kind"
-  at=$path; [ -e "$at" ] || at=$(dirname "$path")
-  findmnt -n -o FSTYPE -T "$at" || echo unknown
-  start() { dd if="$path" bs=1M count=1 iflag=direct 2>/dev/null || dd if="$path" bs=1M count=1 2>/dev/null; }
+  as_either test -f "$path" && kind=file
+  as_either test -b "$path" && kind=block
+  as_either test -d "$path" && kind=folder
+  [ $kind != absent ] || as_either test -d "$folder" || kind=no-folder
+  at=$path; [ $kind != absent ] || at=$folder
+  echo "kind $kind"
+  echo "fileSystem $(as_either findmnt -n -o FSTYPE -T "$at" | tail -n 1)"
+  echo "user $(getent passwd sanlock | cut -d: -f3,4)"
+  as_either stat -L --printf 'owner %u:%g\nmode %a\n' "$at"
+  as_sanlock test -r "$at" -a -w "$at" 2>/dev/null && echo "writer sanlock"
+  env test -w "$at" && echo "rootWrites yes"
+  [ $kind != block ] || echo "bytes $(blockdev --getsize64 "$path")"
+  start() { as_either dd if="$path" bs=1M count=1 iflag=direct || as_either dd if="$path" bs=1M count=1; }
   if [ $kind = file ] || [ $kind = block ]; then
-    if [ "$(start | od -An -tx4 -N4 | tr -d ' ')" = 12212010 ] && start | head -c 512 | grep -aq trunkline; then echo lease
-    elif [ "$(start | tr -d '\0' | head -c 1 | wc -c)" = 0 ]; then echo empty
-    else echo data; fi
+    if ! start >/dev/null; then echo "content unreadable"
+    elif [ "$(start | od -An -tx4 -N4 | tr -d ' ')" = 12212010 ] && start | head -c 512 | grep -aq trunkline; then echo "content lease"
+    elif [ "$(start | tr -d '\0' | head -c 1 | wc -c)" = 0 ]; then echo "content empty"
+    else echo "content data"; fi
   fi
 fi
 echo "== end"`;
 
-export const installCommand = (root: string): readonly string[] => asRoot(root, install);
+export const installCommand = (root: string, packages: readonly string[]): readonly string[] =>
+  asRoot(root, install, ...packages);
 
-/** needrestart would restart other services. */
+/**
+ * Installs each package alone, because dnf installs nothing if one name is unknown, and only sanlock is required.
+ * needrestart would restart other services.
+ */
 const install = `
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
 . "$root/etc/os-release"
 case " $ID $ID_LIKE " in
-  *" debian "*) apt-get -q update >&2; apt-get -y -o DPkg::Lock::Timeout=120 --no-remove --no-install-recommends install sanlock sanlk-reset >&2 ;;
-  *" fedora "* | *" rhel "*) dnf -y install sanlock sanlk-reset >&2 ;;
-  *suse*) zypper -n install sanlock >&2 ;;
-  *) refuse "install sanlock on $ID first" ;;
-esac`;
+  *" debian "*)
+    apt-get -q update >&2
+    add() { apt-get -y -o DPkg::Lock::Timeout=120 --no-remove --no-install-recommends install "$1"; } ;;
+  *" fedora "* | *" rhel "*) add() { dnf -y install "$1"; } ;;
+  *suse*) add() { zypper -n install "$1"; } ;;
+  *) add() { echo "install $1 on $ID first"; return 3; } ;;
+esac
+for name; do add "$name" >&2 || [ "$name" != sanlock ] || exit; done`;
 
 export interface WrittenFile {
   readonly file: string;
@@ -124,7 +157,7 @@ done`;
 export const joinCommand = (root: string, path: string, renewal: string, isFirst: boolean): readonly string[] =>
   asRoot(root, join, path, renewal, isFirst ? "first" : "");
 
-const join = String.raw`
+const join = String.raw`${storageFunctions}
 path=$1
 if ! ls "$root"/sys/class/watchdog/watchdog* >/dev/null 2>&1; then
   for driver in iTCO_wdt sp5100_tco i6300esb softdog; do
@@ -133,8 +166,8 @@ if ! ls "$root"/sys/class/watchdog/watchdog* >/dev/null 2>&1; then
     modprobe -r "$driver" 2>/dev/null
   done
   ls "$root"/sys/class/watchdog/watchdog* >/dev/null 2>&1 || refuse "no watchdog driver works on this host"
+  [ -e "$root${leaseFiles.modules}" ] || echo "${leaseFiles.modules}" >>"$root${backup}/created"
   echo "$driver" >"$root${leaseFiles.modules}"
-  echo "${leaseFiles.modules}" >>"$root${backup}/created"
   mkdir -p "$root${backup}/written/etc/modules-load.d"
   cp "$root${leaseFiles.modules}" "$root${backup}/written${leaseFiles.modules}"
 fi
@@ -144,12 +177,18 @@ if ! sanlock client status -D 2>/dev/null | grep -q -e "^s " -e "use_watchdog=1"
   systemctl restart sanlock || refuse "sanlock did not start: journalctl -u sanlock"
   for second in 1 2 3 4 5 6 7 8 9 10; do sanlock client status >/dev/null 2>&1 && break; sleep 1; done
 fi
-if [ ! -e "$path" ]; then
-  (umask 117; head -c 1048576 /dev/zero >"$path.trunkline-new" && chown sanlock:sanlock "$path.trunkline-new" && ln "$path.trunkline-new" "$path")
-  rm -f "$path.trunkline-new"
+if ! as_either test -e "$path"; then
+  create='umask 117; new=$1.trunkline-new
+    head -c 1048576 /dev/zero >"$new" && chown sanlock:sanlock "$new" && ln "$new" "$1"; status=$?; rm -f "$new"; exit $status'
+  as_either sh -c "$create" sh "$path" ||
+    refuse "neither root nor the user sanlock can create $path with the owner sanlock. On NFS with root_squash, create it on the server"
 fi
 if [ "$3" = first ]; then
-  sanlock client init -s "trunkline:0:$path:0" -o "$2" >&2 || refuse "sanlock cannot write $path"
+  # Without both sizes, sanlock writes 8 MiB to storage with sectors of 4096 bytes. Such storage refuses smaller direct reads.
+  sector=512
+  as_either dd if="$path" of=/dev/null bs=512 count=1 iflag=direct || sector=4096
+  sanlock client init -s "trunkline:0:$path:0" -o "$2" -Z $sector -A 1M >&2 ||
+    refuse "sanlock cannot write $path: $(sanlock client log_dump | tr -d '\0' | grep -aF -e "$path" | tail -n 1)"
 fi
 touch "$root${wantedFile}"
 systemctl enable -q trunkline-lease
@@ -184,7 +223,7 @@ if [ -n "$space" ]; then
   timeout 60 sanlock client rem_lockspace -s "$space" >&2 || refuse "sanlock did not give the lease back"
 fi
 systemctl disable -q trunkline-lease 2>/dev/null
-rm -f "$root${wantedFile}"
+rm -f "$root${wantedFile}" "$root${trialFile}"
 for file in $(cat "$backup/created" 2>/dev/null) $restored; do
   [ ! -e "$root$file" ] || cmp -s "$root$file" "$backup/written$file" || cp -a "$root$file" "$root$file.before-undo"
   if [ -e "$backup/files$file" ]; then cp -a "$backup/files$file" "$root$file" || exit 1; else rm -f "$root$file"; fi
@@ -201,8 +240,24 @@ exit 0`;
 
 export const tryWatchdogCommand = (root: string): readonly string[] => asRoot(root, tryWatchdog);
 
-const tryWatchdog = `
+/**
+ * The host measures the time itself, because a host that does not answer may be only slow. A trial that ends in any other
+ * way than by a reset has failed.
+ */
+const tryWatchdog = String.raw`
 for file in "$root"/run/libvirt/qemu/*.xml; do [ ! -e "$file" ] || refuse "a VM runs on the host"; done
 pidof wdmd >/dev/null || refuse "wdmd does not run"
+cat >"$root/run/trunkline-watchdog-trial.sh" <<'END'
+trial=$1${trialFile}
+now() { cut -d. -f1 /proc/uptime; }
+trap 'echo failed >>"$trial"; sync "$trial"' EXIT
+trap exit TERM
+{ echo "boot:$(cat /proc/sys/kernel/random/boot_id)"; cd "$1/sys/class/watchdog" && ${listWatchdogs}; } >"$trial"
 sync
-kill -KILL $(pidof wdmd)`;
+began=$(now)
+kill -KILL $(pidof wdmd)
+while sleep 1 && alive=$(($(now) - began)) && [ $alive -lt ${trialS} ] && ! pidof wdmd >/dev/null; do
+  echo "alive:$alive" >>"$trial" && sync "$trial" || exit
+done
+END
+systemd-run --quiet --collect --unit trunkline-watchdog-trial /bin/sh "$root/run/trunkline-watchdog-trial.sh" "$root"`;

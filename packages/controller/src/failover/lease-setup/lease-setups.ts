@@ -1,7 +1,7 @@
 /** Configures the leases of hosts: `trunkline ha prepare`. */
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { HostLease, HostName, LeaseSetup, Snapshot } from "@trunkline/model";
-import { complaintOf, noShell } from "@trunkline/ports";
+import { complaintOf, noShell, sharedLimits } from "@trunkline/ports";
 import type { HostShell, World } from "@trunkline/ports";
 import type { LeaseChange } from "../../control-plane.ts";
 import type { HostLeases } from "../host-leases.ts";
@@ -9,28 +9,31 @@ import {
   installCommand,
   joinCommand,
   surveyCommand,
+  trialS,
   tryWatchdogCommand,
   undoCommand,
   writeCommand,
 } from "./host-scripts.ts";
 import { keptNumber, leaseSurveyIn, planLease } from "./plan-lease.ts";
-import type { LeasePlan, LeaseSurvey } from "./plan-lease.ts";
+import type { LeasePlan } from "./plan-lease.ts";
 
 const limits = {
   /** Shorter than the time limit of requests. */
   answerMs: 15_000,
   resultMs: 60_000,
-  installMs: 240_000,
-  joinMs: 60_000,
+  /** Each package may wait two minutes for the lock of the package manager. */
+  installMs: 600_000,
+  /** wdmd may wait a minute for its watchdog. */
+  joinMs: 180_000,
   undoMs: 120_000,
   /** The default of sanlock. A shorter time would reset hosts while a disk array fails over. */
   ioTimeoutS: 10,
   watchdogLookMs: 2_000,
   /** A busy host may miss one question. */
-  silentLooks: 4,
-  /** Time after the watchdog's own within which a reset host is silent. */
-  watchdogExtraMs: 10_000,
+  silentLooks: 3,
 } as const;
+
+const bootIdCommand = ["cat", "/proc/sys/kernel/random/boot_id"];
 
 export interface LeaseSetupsOptions {
   readonly world: Pick<World, "shell" | "clock" | "inventory">;
@@ -42,10 +45,8 @@ export interface LeaseSetupsOptions {
 }
 
 interface Planned {
-  readonly survey: LeaseSurvey;
   readonly plan: LeasePlan;
   readonly path: string;
-  readonly others: readonly HostName[];
 }
 
 interface Task {
@@ -105,15 +106,14 @@ export class LeaseSetups {
     let planned = await this.#planned(host, path, signal);
     refuseIf(host, planned.plan.obstacles);
     if (planned.plan.packages.length > 0) {
-      await this.#run(host, installCommand(this.#root), limits.installMs, signal);
+      await this.#run(host, installCommand(this.#root, planned.plan.packages), limits.installMs, signal);
       // The packages bring configuration files that need changes.
       planned = await this.#planned(host, path, signal);
       refuseIf(host, planned.plan.obstacles);
     }
-    const { plan, survey, others } = planned;
+    const { plan } = planned;
     await this.#run(host, writeCommand(this.#root, plan.files), limits.joinMs, signal);
-    const isFirst = others.length === 0 && survey.storage?.content !== "lease";
-    const join = joinCommand(this.#root, planned.path, String(limits.ioTimeoutS), isFirst);
+    const join = joinCommand(this.#root, planned.path, String(limits.ioTimeoutS), plan.createsLeases);
     await this.#run(host, join, limits.joinMs, signal);
     return await this.#setupOf(host, planned, signal);
   }
@@ -147,32 +147,28 @@ export class LeaseSetups {
     if (lease === undefined) throw refused(host, ["the host has no lease"]);
     const setup: LeaseSetup = { ...nothing(host), state: "ready", why: lease.problem };
     if (dryRun) return setup;
+    const bootId = await this.#run(host, bootIdCommand, limits.joinMs, signal);
     await this.#run(host, tryWatchdogCommand(this.#root), limits.joinMs, signal);
     const beganMs = world.clock.nowMs();
-    const untilMs = beganMs + (lease.deadAfterS - 4 * lease.renewS) * 1_000 + limits.watchdogExtraMs;
+    const untilMs = beganMs + trialS * 1_000;
     let answeredMs = beganMs;
     let missed = 0;
     while (answeredMs < untilMs) {
-      const isSilent = await this.#shell(host)
-        .run(["true"], {
-          timeoutMs: limits.watchdogLookMs,
-          signal: AbortSignal.any([signal, world.clock.deadline(limits.watchdogLookMs)]),
-        })
-        .then(
-          ({ status }) => status !== 0,
-          () => true,
-        );
+      const bounded = AbortSignal.any([signal, world.clock.deadline(sharedLimits.shellMs)]);
+      const answer = await this.#run(host, bootIdCommand, sharedLimits.shellMs, bounded).catch(() => undefined);
       signal.throwIfAborted();
-      missed = isSilent ? missed + 1 : 0;
-      if (!isSilent) answeredMs = world.clock.nowMs();
-      if (missed >= limits.silentLooks) {
+      missed = answer === undefined ? missed + 1 : 0;
+      if (answer === bootId) answeredMs = world.clock.nowMs();
+      if (missed >= limits.silentLooks || (answer !== undefined && answer !== bootId)) {
         await leases.keep({ ...(leases.get(host) ?? lease), watchdogTriedAt: world.clock.timestamp() });
         const seconds = Math.round((answeredMs - beganMs) / 1_000);
-        return { ...setup, state: "none", warnings: [`its watchdog reset ${host} after ${seconds} s`] };
+        return { ...setup, state: "none", warnings: [`its watchdog reset ${host} after about ${seconds} s`] };
       }
       await world.clock.sleep(limits.watchdogLookMs, signal);
     }
-    throw refused(host, ["its watchdog did not reset it. Start wdmd again: systemctl start wdmd"]);
+    throw refused(host, [
+      `its watchdog did not reset it within ${trialS} s, so its lease is no proof. Reboot the host to start wdmd and sanlock again`,
+    ]);
   }
 
   async #planned(host: HostName, given: string | undefined, signal: AbortSignal): Promise<Planned> {
@@ -184,7 +180,7 @@ export class LeaseSetups {
     const survey = leaseSurveyIn(await this.#run(host, surveyCommand(this.#root, path), limits.joinMs, signal));
     if (survey === undefined) throw refused(host, ["the answer of the host is incomplete"]);
     const number = this.#numberOf(host, keptNumber(survey));
-    return { survey, path, others, plan: planLease(survey, { number, path, ioTimeoutS: limits.ioTimeoutS, others }) };
+    return { path, plan: planLease(survey, { number, path, ioTimeoutS: limits.ioTimeoutS, others }) };
   }
 
   /** Two hosts with the same number could not both join. */
@@ -204,11 +200,12 @@ export class LeaseSetups {
     return {
       host,
       path,
-      state: own === undefined ? (plan.files.length === 0 ? "joining" : "none") : "ready",
+      state: own === undefined ? (plan.files.length === 0 && !plan.createsLeases ? "joining" : "none") : "ready",
       why: own?.problem ?? null,
       seenBy,
       packages: plan.packages,
       changes: plan.changes,
+      createsLeases: plan.createsLeases,
       obstacles: plan.obstacles,
       warnings: plan.warnings,
     };

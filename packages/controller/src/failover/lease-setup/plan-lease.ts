@@ -1,7 +1,10 @@
 /** Plans which files of a host change, so that the host renews a lease on shared storage. Pure. */
 import type { LeaseFileChange } from "@trunkline/model";
+import { isKnownWatchdog, softdog } from "../watchdog-time.ts";
 import { leaseFiles, wantedFile } from "./host-scripts.ts";
 import type { WrittenFile } from "./host-scripts.ts";
+import { storageIn, storageObstacle } from "./lease-storage.ts";
+import type { LeaseStorage } from "./lease-storage.ts";
 
 export interface LeaseSurvey {
   readonly distribution: string;
@@ -9,10 +12,10 @@ export interface LeaseSurvey {
   readonly programs: ReadonlySet<string>;
   readonly files: ReadonlyMap<string, string>;
   readonly running: ReadonlySet<string>;
-  readonly watchdogs: readonly { readonly state: string; readonly identity: string }[];
+  readonly watchdogs: readonly { readonly state: string; readonly module: string; readonly identity: string }[];
   readonly lockspaces: readonly string[];
   readonly vms: readonly string[];
-  readonly storage: { readonly kind: string; readonly fileSystem: string; readonly content: string } | null;
+  readonly storage: LeaseStorage;
 }
 
 export function leaseSurveyIn(text: string): LeaseSurvey | undefined {
@@ -25,7 +28,6 @@ export function leaseSurveyIn(text: string): LeaseSurvey | undefined {
   if (!parts.has("end")) return undefined;
   const lines = (name: string): readonly string[] => parts.get(name) ?? [];
   const [distribution = "", hostname = ""] = lines("system");
-  const [kind, fileSystem = "unknown", content = "empty"] = lines("storage");
   return {
     distribution,
     hostname,
@@ -38,12 +40,12 @@ export function leaseSurveyIn(text: string): LeaseSurvey | undefined {
     ),
     running: new Set(lines("running")),
     watchdogs: lines("watchdogs").map((line) => {
-      const [state = "", ...identity] = line.split(" ");
-      return { state, identity: identity.join(" ") };
+      const [state = "", module = "", ...identity] = line.split(" ");
+      return { state, module, identity: identity.join(" ") };
     }),
     lockspaces: lines("lockspaces").map((line) => /^s ([^:]*):/.exec(line)?.[1] ?? ""),
     vms: lines("vms"),
-    storage: kind === undefined ? null : { kind, fileSystem, content },
+    storage: storageIn(lines("storage"), lines("forbidden")),
   };
 }
 
@@ -59,6 +61,7 @@ export interface LeasePlan {
   readonly files: readonly WrittenFile[];
   readonly changes: readonly LeaseFileChange[];
   readonly packages: readonly string[];
+  readonly createsLeases: boolean;
   readonly obstacles: readonly string[];
   readonly warnings: readonly string[];
 }
@@ -67,6 +70,7 @@ export function planLease(survey: LeaseSurvey, wish: LeaseWish): LeasePlan {
   const wanted: readonly WrittenFile[] = [
     { file: leaseFiles.names, text: namesText(survey) },
     ...optionsText(survey),
+    ...modulesText(survey),
     { file: leaseFiles.lease, text: leaseText(wish) },
     { file: leaseFiles.script, text: scriptText },
     { file: leaseFiles.unit, text: unitText(wish.path) },
@@ -74,27 +78,26 @@ export function planLease(survey: LeaseSurvey, wish: LeaseWish): LeasePlan {
   ];
   const files = wanted.filter(({ file, text }) => survey.files.get(file) !== text);
   const missing = ["sanlock", "sanlk-reset"].filter((name) => !survey.programs.has(name));
+  // A prepared host without sanlk-reset has a distribution without it.
+  const packages = missing.includes("sanlock") || files.length > 0 ? missing : [];
   return {
     files,
     changes: files.map(({ file, text }) => ({ file, before: survey.files.get(file) ?? null, after: text })),
-    packages: missing,
+    packages,
+    createsLeases: wish.others.length === 0 && survey.storage.content === "empty",
     obstacles: obstaclesOf(survey, wish),
-    warnings: warningsOf(survey),
+    warnings: warningsOf(survey, packages),
   };
 }
 
-function obstaclesOf(survey: LeaseSurvey, { path, others }: LeaseWish): readonly string[] {
+function obstaclesOf(survey: LeaseSurvey, { path, others, number }: LeaseWish): readonly string[] {
   const { storage, vms, lockspaces, running, watchdogs, files } = survey;
   const found: string[] = [];
   if (!/^\/[\w./+@-]+$/.test(path)) found.push(`${path} is not an absolute path without special characters`);
-  if (storage === null || storage.kind === "no-folder") found.push(`the folder of ${path} does not exist`);
-  else if (storage.kind === "folder") found.push(`${path} is a folder; name a file in it`);
-  else if (storage.kind !== "block" && !sharedFileSystems.test(storage.fileSystem))
-    found.push(`${path} is on ${storage.fileSystem}, which other hosts do not share`);
-  else if (storage.kind === "absent" && path.startsWith("/dev/")) found.push(`${path} does not exist`);
-  else if (storage.content === "data") found.push(`${path} contains other data`);
-  else if (others.length > 0 && storage.content !== "lease")
-    found.push(`${path} has no leases, so it is not the storage that ${others.join(", ")} use`);
+  const ofStorage = storageObstacle(storage, path, others);
+  if (ofStorage !== undefined) found.push(ofStorage);
+  if (number > mostHosts)
+    found.push(`the host would get the number ${number}, but the leases have room for ${mostHosts}`);
   if (vms.length > 0) found.push(`a VM uses ${path}: ${vms.join(", ")}`);
   const others_ = lockspaces.filter((name) => name !== "trunkline");
   if (others_.length > 0 && isWithoutWatchdog(files.get(leaseFiles.options)))
@@ -109,15 +112,25 @@ function obstaclesOf(survey: LeaseSurvey, { path, others }: LeaseWish): readonly
   return found;
 }
 
-function warningsOf({ watchdogs }: LeaseSurvey): readonly string[] {
-  if (watchdogs.length === 0) return ["no watchdog driver is loaded; the first that works is used"];
-  if (watchdogs.every(({ identity }) => /soft/i.test(identity))) return [softwareWatchdog];
-  return [];
+/** 1 MiB with sectors of 4096 bytes (sanlock, `size_to_max_hosts`). */
+const mostHosts = 250;
+
+function warningsOf({ watchdogs, programs, storage }: LeaseSurvey, packages: readonly string[]): readonly string[] {
+  const found: string[] = [];
+  if (watchdogs.length === 0) found.push("no watchdog driver is loaded; the first that works is used");
+  else if (watchdogs.every(({ identity }) => identity === softdog)) found.push(softwareWatchdog);
+  for (const { identity } of watchdogs.filter((watchdog) => !isKnownWatchdog(watchdog.identity)))
+    found.push(`with the watchdog ${identity}, the lease is a proof only after --try-watchdog has measured the reset`);
+  const withoutReset = "the host cannot be reset through the storage if its network fails";
+  if (packages.includes("sanlk-reset"))
+    found.push(`sanlk-reset is left out if the distribution lacks it, as RHEL 9 does. Then ${withoutReset}`);
+  else if (!programs.has("sanlk-reset")) found.push(`sanlk-reset is not installed, so ${withoutReset}`);
+  if (storage.user === undefined && storage.kind === "file")
+    found.push("the access of the user sanlock to the file is checked after sanlock is installed");
+  return found;
 }
 
 export const softwareWatchdog = "the host has only a software watchdog, which does not fire when the kernel hangs";
-
-const sharedFileSystems = /^(?:nfs4?|ceph|gfs2|ocfs2|fuse\.(?:glusterfs|ceph).*)$/;
 
 /** Without a fixed name, sanlock takes a new one at each start, and then waits for its own old lease to end. */
 function namesText({ files, hostname }: LeaseSurvey): string {
@@ -131,6 +144,13 @@ function optionsText({ files }: LeaseSurvey): readonly WrittenFile[] {
   if (before === undefined) return [];
   const text = before.replaceAll(/^(\s*sanlock_opts=.*?)\s*-w\s*0\b/gm, "$1");
   return [{ file: leaseFiles.options, text }];
+}
+
+/** A driver that was loaded by hand would be missing after the next boot. */
+function modulesText({ watchdogs }: LeaseSurvey): readonly WrittenFile[] {
+  const modules = new Set(watchdogs.map(({ module, identity }) => (identity === softdog ? "softdog" : module)));
+  modules.delete("");
+  return modules.size === 0 ? [] : [{ file: leaseFiles.modules, text: `${[...modules].join("\n")}\n` }];
 }
 
 const isWithoutWatchdog = (options = ""): boolean => /^\s*sanlock_opts=.*-w\s*0\b/m.test(options);
@@ -186,7 +206,9 @@ WantedBy=multi-user.target
 `;
 
 /** Restarting wdmd after a failure is no alternative, because that would stop a watchdog that is meant to fire. */
-const watchdogWaitText = `# At boot, udev may load the watchdog driver after wdmd has started. wdmd would then fail, and the host take no lease.
-[Service]
+const watchdogWaitText = `[Service]
+# Ubuntu's kernels deny-list the watchdog drivers. systemd-modules-load obeys this list, and modprobe does not.
+ExecStartPre=-/bin/sh -c '[ ! -e ${leaseFiles.modules} ] || xargs -r modprobe -a <${leaseFiles.modules}'
+# At boot, udev may load the watchdog driver after wdmd has started. wdmd would then fail, and the host take no lease.
 ExecStartPre=-/usr/bin/timeout 60 /bin/sh -c 'until [ -e /dev/watchdog ]; do sleep 1; done'
 `;
