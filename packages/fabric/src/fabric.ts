@@ -129,8 +129,19 @@ export interface Port {
   readonly isRouted?: boolean;
   /** A cable is plugged in, but its other end is not described. Missing devices may be behind it. */
   readonly hasUnknownCable?: true;
+  readonly hints?: PortHints;
   /** Source of the port's VLANs. Default "config". */
   readonly knowledge?: "config" | "observed" | "assumed";
+}
+
+/** Evidence about the device at a port without a link, such as a host. */
+export interface PortHints {
+  readonly description?: string;
+  readonly lagDescription?: string;
+  /** A neighbour that is not described. */
+  readonly neighbour?: { readonly device: string; readonly port?: string; readonly source: "cdp" | "lldp" | "csv" };
+  /** Addresses that the port or its link group has learned, as `02:00:ca:fe:00:ff`. */
+  readonly macs?: readonly string[];
 }
 
 export interface SpanningTree {

@@ -28,8 +28,10 @@ export { importContainerlab } from "./imports/containerlab/import-containerlab.t
 export { withVariableDefaults } from "./imports/containerlab/variables.ts";
 export type { ImportResult } from "./imports/import-result.ts";
 export { soundFabricOf } from "./imports/sound/sound-fabric.ts";
-export { segmentName } from "./imports/sound/clean-names.ts";
+export { macText } from "./imports/addresses.ts";
+export { deviceName, segmentName } from "./imports/sound/clean-names.ts";
 export { mergeFabrics } from "./imports/merge-fabrics.ts";
+export { portHintsOf, withPortHints } from "./imports/port-hints.ts";
 export { importNetbox } from "./imports/netbox/import-netbox.ts";
 export { importNetlab } from "./imports/netlab/import-netlab.ts";
 export { readImportInput } from "./imports/read-input.ts";

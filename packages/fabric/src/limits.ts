@@ -20,6 +20,8 @@ export const limits = {
   sitePairsLost: 16,
   /** Length of a VLAN list in one command. Cisco command lines end at 254 characters. */
   vlanListCharacters: 200,
+  /** Learned MAC addresses that the document keeps for a port. A port with more leads to a switch, not to a host. */
+  hintedMacs: 1_000,
   /** Size of a fabric document in YAML. Reading it takes about a minute and 1 GB of memory. */
   documentYamlCharacters: 8 * 1024 * 1024,
   /** Size of a fabric document in JSON: ten times a fabric with 1,000 hosts, 20,000 endpoints and 100,000 flows. */

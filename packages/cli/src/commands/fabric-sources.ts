@@ -1,6 +1,6 @@
 import type { Command } from "commander";
-import { diffFabric, mergeFabrics, writeFabricDocument } from "@trunkline/fabric";
-import type { Difference, Fabric, ImportResult, Observation } from "@trunkline/fabric";
+import { diffFabric, mergeFabrics, withPortHints, writeFabricDocument } from "@trunkline/fabric";
+import type { ConfigImport, Difference, Fabric, ImportResult, Observation } from "@trunkline/fabric";
 import { TrunklineError } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -20,6 +20,7 @@ interface DiffOptions extends FabricOptions {
 
 interface ImportOptions extends GlobalOptions {
   readonly at?: string;
+  readonly vmotion?: string;
   readonly into?: string;
   readonly out?: string;
   readonly force?: boolean;
@@ -38,9 +39,10 @@ export function addFabricSourceCommands(fabric: Command): void {
     });
   fabric
     .command("import")
-    .argument("<config|netlab|containerlab|netbox|pcap|lldpcli>", "format")
-    .argument("<files...>", "files of that format; for config also folders")
+    .argument("<config|rvtools|netlab|containerlab|netbox|pcap|lldpcli>", "format")
+    .argument("<files...>", "files of that format; for config and rvtools also folders")
     .option("--at <device/port>", "device and port where the capture was taken; for lldpcli only the device")
+    .option("--vmotion <port-group>", "for rvtools: the port group of vMotion; default: guessed from the names")
     .option("--into <document>", "merge into this document")
     .option("--out <document>", "output file")
     .option("--force", "overwrite an existing file")
@@ -95,12 +97,7 @@ const differenceLines = (differences: readonly Difference[]): string =>
 async function importFrom(format: string, files: readonly string[], options: ImportOptions): Promise<void> {
   const into = options.into === undefined ? undefined : readFabricFile(options.into);
   const configs = format === "config" ? importConfigFiles(files) : undefined;
-  const results =
-    configs === undefined
-      ? await Promise.all(files.map(async (file) => await importFile(format, file, options.at, into)))
-      : [configs];
-  const base = into === undefined ? [] : [{ fabric: into, notes: [] }];
-  const { fabric, notes } = [...base, ...results].reduce(joined);
+  const { fabric, notes } = await imported(format, files, options, into, configs);
   const document = writeFabricDocument(fabric);
   for (const { path, message } of notes) note(`${path === "" ? "note" : path}: ${message}`);
   if (options.out !== undefined) writeDocument(options.out, document, options.force);
@@ -113,6 +110,27 @@ async function importFrom(format: string, files: readonly string[], options: Imp
     );
   if (configs !== undefined && options.json !== true)
     printOpenTrunks(configs.openTrunks, fabric, options.out !== undefined);
+}
+
+async function imported(
+  format: string,
+  files: readonly string[],
+  { at, vmotion }: ImportOptions,
+  into: Fabric | undefined,
+  configs: ConfigImport | undefined,
+): Promise<ImportResult> {
+  if (format === "rvtools") {
+    const { importRvtools } = await import("../imports/rvtools/import-rvtools.ts");
+    return importRvtools(files, { into, vmotion });
+  }
+  if (vmotion !== undefined) throw new TrunklineError("usage.invalid", "--vmotion is only for the format rvtools");
+  const results =
+    configs === undefined
+      ? await Promise.all(files.map(async (file) => await importFile(format, file, at, into)))
+      : [configs];
+  const base = into === undefined ? [] : [{ fabric: into, notes: [] }];
+  const { fabric, notes } = [...base, ...results].reduce(joined);
+  return { fabric: withPortHints(fabric, configs?.portHints ?? []), notes };
 }
 
 function joined(left: ImportResult, right: ImportResult): ImportResult {

@@ -29,21 +29,18 @@ export function addPlanCommand(program: Command): void {
 
 function plan(files: readonly string[], options: PlanCommandOptions): void {
   const newHosts = newHostsOf(options);
-  const { estate, rules } = readEstate(files);
-  if (estate.hosts.length === 0 && newHosts === undefined)
-    throw new TrunklineError("plan.import", "the files contain no hosts", {
-      hint: "Add the list of hosts, or plan for new ones with --hosts COUNT --cores COUNT --memory GIB.",
-    });
-  const clusters = newHosts === undefined ? clustersOf(estate, rules) : [onNewHosts(estate, rules, newHosts)];
+  const read = readEstate(files, { needsHosts: newHosts === undefined });
+  const { estate, rules } = read;
+  const divided = newHosts === undefined ? clustersOf(estate, rules) : onNewHosts(estate, rules, newHosts);
   const planned = { threshold: 3, nightRatio, takenAt: new Date().toISOString() } as const;
-  const plans = clusters.map((cluster) => planCluster(cluster, estate.networks, planned));
-  const { system, notes } = estate;
+  const plans = divided.clusters.map((cluster) => planCluster(cluster, planned));
+  const [system, notes] = [estate.system, [...read.notes, ...divided.notes]];
   if (options.json === true) {
     printJson({ system, notes, clusters: plans });
     return;
   }
   for (const text of notes) note(text);
-  printText(plans.map((each) => clusterPlanText(each, nightRatio)).join("\n\n"));
+  printText(plans.map((each) => clusterPlanText(each, nightRatio, newHosts !== undefined)).join("\n\n"));
 }
 
 function newHostsOf({ hosts, cores, memory }: PlanCommandOptions): NewHosts | undefined {

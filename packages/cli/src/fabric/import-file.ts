@@ -35,7 +35,7 @@ export async function importFile(
       );
     default:
       throw new TrunklineError("usage.invalid", `the format "${format}" is not supported`, {
-        hint: "Supported formats: config, netlab, containerlab, netbox, pcap and lldpcli.",
+        hint: "Supported formats: config, rvtools, netlab, containerlab, netbox, pcap and lldpcli.",
       });
   }
 }

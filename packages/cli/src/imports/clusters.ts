@@ -1,5 +1,7 @@
 /** Divides hosts and VMs into the clusters that are planned separately. Pure. */
+import { grouped } from "@trunkline/model";
 import type { Estate, EstateHost, EstateVm } from "./estate.ts";
+import { HostIndex } from "./match-hosts.ts";
 import type { ImportedRule } from "./rules/imported-rule.ts";
 
 export interface Cluster {
@@ -15,36 +17,62 @@ export interface NewHosts {
   readonly memoryMiB: number;
 }
 
-export function clustersOf({ hosts, vms }: Estate, rules: readonly ImportedRule[]): readonly Cluster[] {
-  const clusters = new Map<string, string>(hosts.map(({ name, cluster }) => [name, cluster]));
-  const clusterOf = (vm: EstateVm): string => clusters.get(vm.host) ?? vm.cluster;
-  const names = [...new Set([...clusters.values(), ...vms.map(clusterOf)])].toSorted();
-  return names.map((name) => {
-    const members = vms.filter((vm) => clusterOf(vm) === name);
-    const keys = new Set(members.map(({ key }) => key));
-    return {
-      name,
-      hosts: hosts.filter(({ cluster }) => cluster === name),
-      vms: members,
-      rules: rules.filter((rule) => rule.vms.some(({ key }) => keys.has(key))),
-    };
-  });
+export interface Clusters {
+  readonly clusters: readonly Cluster[];
+  /** Rules that have no effect on the plan, or only in part. */
+  readonly notes: readonly string[];
 }
 
-/** Rules about hosts that no longer exist have no effect. */
+export function clustersOf(estate: Estate, rules: readonly ImportedRule[]): Clusters {
+  const hosts = grouped(estate.hosts, ({ cluster }) => cluster);
+  const vms = grouped(estate.vms, ({ cluster }) => cluster);
+  const clusterOf = new Map(estate.vms.map(({ key, cluster }) => [key, cluster]));
+  const parts = rules.flatMap((rule) =>
+    [...grouped(rule.vms, ({ key }) => clusterOf.get(key))].map(([cluster, own]) => ({
+      cluster,
+      rule: { ...rule, vms: own },
+    })),
+  );
+  const rulesOf = grouped(parts, ({ cluster }) => cluster);
+  const notes = unknownVmNotes(estate, rules);
+  const clusters = [...new Set([...hosts.keys(), ...vms.keys()])].toSorted().map((name) => {
+    const index = new HostIndex(hosts.get(name));
+    const own = (rulesOf.get(name) ?? []).map(({ rule }) => {
+      const unknown = rule.hosts.filter((host) => index.only(host) === undefined);
+      if (unknown.length > 0)
+        notes.push(`rule ${rule.name} names hosts that are not in the plan: ${unknown.join(", ")}`);
+      return { ...rule, hosts: rule.hosts.map((host) => index.only(host)?.name ?? host) };
+    });
+    return { name, hosts: hosts.get(name) ?? [], vms: vms.get(name) ?? [], rules: own };
+  });
+  return { clusters, notes };
+}
+
 export function onNewHosts(
-  { vms }: Pick<Estate, "vms">,
+  estate: Estate,
   rules: readonly ImportedRule[],
   { count, threads, memoryMiB }: NewHosts,
-): Cluster {
+): Clusters {
   const hosts = Array.from({ length: count }, (_, index) => {
     const name = `new-${String(index + 1).padStart(String(count).length, "0")}`;
     return { name, cluster: "new", threads, memoryMiB, isInMaintenance: false };
   });
+  const vms = estate.vms.map((vm) => ({ ...vm, cluster: "new", host: "" }));
   return {
-    name: "new",
-    hosts,
-    vms: vms.map((vm) => ({ ...vm, cluster: "new", host: "" })),
-    rules: rules.filter(({ kind }) => kind !== "on" && kind !== "off"),
+    clusters: [{ name: "new", hosts, vms, rules: rules.filter((rule) => rule.hosts.length === 0) }],
+    notes: [
+      ...unknownVmNotes(estate, rules),
+      ...rules.flatMap((rule) =>
+        rule.hosts.length === 0 ? [] : [`rule ${rule.name} left out: it names the old hosts`],
+      ),
+    ],
   };
+}
+
+function unknownVmNotes({ vms }: Estate, rules: readonly ImportedRule[]): string[] {
+  const keys = new Set(vms.map(({ key }) => key));
+  return rules.flatMap((rule) => {
+    const unknown = rule.vms.flatMap(({ key, name }) => (keys.has(key) ? [] : [name]));
+    return unknown.length === 0 ? [] : [`rule ${rule.name} names VMs that are not in the plan: ${unknown.join(", ")}`];
+  });
 }

@@ -4,20 +4,21 @@ export interface Estate {
   readonly system: "vSphere" | "Proxmox VE" | "OpenStack";
   readonly hosts: readonly EstateHost[];
   readonly vms: readonly EstateVm[];
-  readonly networks: readonly EstateNetwork[];
-  readonly notes: readonly string[];
 }
 
 export interface EstateHost {
   readonly name: string;
-  /** VMs move only between hosts of the same cluster. */
+  /** Unique in the estate. VMs move only between hosts of the same cluster. */
   readonly cluster: string;
+  /** The host is in no cluster, so `cluster` is its own name. */
+  readonly isSingleHost?: true;
   readonly threads: number;
   readonly memoryMiB: number;
   readonly isInMaintenance: boolean;
 }
 
 export interface EstateVm {
+  /** Unique in the estate. The UUID if the list has it. */
   readonly key: string;
   /** The ID to which rules of the system refer, such as `100` or `vm-12`. */
   readonly id: string;
@@ -30,12 +31,22 @@ export interface EstateVm {
   readonly memoryMiB: number;
   readonly memoryInUseMiB: number | null;
   readonly cpuUsedRatio: number | null;
-  readonly networks: readonly string[];
+  readonly networks: readonly EstateNetwork[];
   readonly tags: readonly string[];
+  readonly rules?: readonly ClusterRule[];
+}
+
+/** A rule of vSphere of which the VM is a member. */
+export interface ClusterRule {
+  readonly name: string;
+  readonly kind: string;
 }
 
 export interface EstateNetwork {
   readonly name: string;
-  /** One number, or several separated by commas and hyphens. 0: without a tag. Empty: unknown. */
+  /** A number, ranges such as `10-19,30`, or `all`. 0: without a tag. Empty: unknown. */
   readonly vlan: string;
 }
+
+export const holdsMemory = ({ power }: { readonly power: PowerState }): boolean =>
+  power === "running" || power === "paused";

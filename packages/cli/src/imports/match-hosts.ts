@@ -1,22 +1,33 @@
 /** Lists may write the same host with and without its domain, or in other case. Pure. */
-import { countText, hostName, hostNamed } from "@trunkline/model";
-import type { Estate } from "./estate.ts";
+import { append } from "@trunkline/model";
 
-/** VMs on hosts that are not in the list lose their host. */
-export function withMatchedHosts(estate: Estate): Estate {
-  const hosts = estate.hosts.map((host) => ({ ...host, name: hostName(host.name) }));
-  if (hosts.length === 0) return estate;
-  const names = new Map(
-    [...new Set(estate.vms.map(({ host }) => host))].map((name) => [name, hostNamed(hosts, name)?.name ?? ""]),
-  );
-  const vms = estate.vms.map((vm) => ({ ...vm, host: names.get(vm.host) ?? "" }));
-  const lost = estate.vms.filter(({ host, power }) => power === "running" && names.get(host) === "");
-  if (lost.length === 0) return { ...estate, vms };
-  const missing = [...new Set(lost.map(({ host }) => (host === "" ? "no host" : host)))]
-    .slice(0, namedHosts)
-    .join(", ");
-  const text = `${countText(lost.length, "running VM")} on hosts that are not in the list (${missing}): placed where there is room`;
-  return { ...estate, vms, notes: [...estate.notes, text] };
+export class HostIndex<Host extends { readonly name: string }> {
+  readonly #byLabel = new Map<string, Host[]>();
+
+  constructor(hosts: readonly Host[] = []) {
+    for (const host of hosts) this.add(host);
+  }
+
+  add(host: Host): void {
+    append(this.#byLabel, firstLabel(host.name), host);
+  }
+
+  /** Hosts with exactly this name if there are any. Otherwise those that differ only by a missing domain. */
+  named(name: string, isPossible: (host: Host) => boolean = () => true): readonly Host[] {
+    const [wanted, label] = [plainName(name), firstLabel(name)];
+    const hosts = (this.#byLabel.get(label) ?? []).filter(isPossible);
+    const exact = hosts.filter((host) => plainName(host.name) === wanted);
+    return exact.length > 0 ? exact : hosts.filter((host) => wanted === label || plainName(host.name) === label);
+  }
+
+  /** @returns undefined if no host or several hosts have the name. */
+  only(name: string): Host | undefined {
+    const [host, other] = this.named(name);
+    return other === undefined ? host : undefined;
+  }
 }
 
-const namedHosts = 5;
+export const plainName = (name: string): string => name.toLowerCase().replace(/\.$/, "");
+
+const firstLabel = (name: string): string =>
+  /^[\d.]+$|:/.test(name) ? name : (plainName(name).split(".", 1)[0] ?? "");

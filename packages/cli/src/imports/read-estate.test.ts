@@ -22,7 +22,10 @@ const file = (name: string, content: string | Uint8Array): string => {
   return path;
 };
 
-const estateOf = (...paths: readonly string[]): Estate => readEstate(paths).estate;
+function estateOf(...paths: readonly string[]): Estate & { readonly notes: readonly string[] } {
+  const { estate, notes } = readEstate(paths, { needsHosts: true });
+  return { ...estate, notes };
+}
 
 function csvOf(rows: readonly (readonly Cell[])[], separator = ","): string {
   const text = (cell: Cell): string => (cell === true ? "WAHR" : cell === false ? "FALSCH" : String(cell ?? ""));
@@ -41,7 +44,12 @@ describe("an RVTools export", () => {
       memoryMiB: 262_144,
       isInMaintenance: false,
     });
-    expect(original.vms[0]).toMatchObject({ name: "web-01", host: "esx1", cpuUsedRatio: 0.5, networks: ["web"] });
+    expect(original.vms[0]).toMatchObject({
+      name: "web-01",
+      host: "esx1",
+      cpuUsedRatio: 0.5,
+      networks: [{ name: "web", vlan: "10" }],
+    });
     expect(original.notes).toEqual(["1 template left out"]);
   });
 
@@ -95,7 +103,14 @@ it("reads the lists of OpenStack, without loads, as JSON or CSV", () => {
   expect(estate).toMatchObject({
     hosts: [{ name: "cmp1.example.org", threads: 16, memoryMiB: 65_536 }],
     vms: [
-      { name: "s1", host: "cmp1.example.org", vcpus: 4, memoryMiB: 8_192, cpuUsedRatio: null, networks: ["private"] },
+      {
+        name: "s1",
+        host: "cmp1.example.org",
+        vcpus: 4,
+        memoryMiB: 8_192,
+        cpuUsedRatio: null,
+        networks: [{ name: "private" }],
+      },
     ],
   });
   const [server] = servers;

@@ -1,19 +1,21 @@
 /** Makes a snapshot of a cluster, as if Trunkline had observed the hosts and VMs of another system. Pure. */
 import { createHash } from "node:crypto";
-import { hostName, vmId } from "@trunkline/model";
+import { grouped, hostName, vmId } from "@trunkline/model";
 import type { HostObservation, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { noHosts } from "../context.ts";
 import type { Cluster } from "./clusters.ts";
+import { holdsMemory } from "./estate.ts";
 import type { EstateHost, EstateVm } from "./estate.ts";
 
 export function snapshotOf({ hosts, vms, rules }: Cluster, takenAt: string): Snapshot {
   const names = new Set(hosts.map(({ name }) => name));
-  const placed = vms.filter(({ host, power }) => power !== "running" || names.has(host));
+  const placed = vms.filter((vm) => !holdsMemory(vm) || names.has(vm.host));
+  const byHost = grouped(placed.filter(holdsMemory), ({ host }) => host);
   return {
     version: 1,
     sequence: 1,
     takenAt,
-    hosts: hosts.map((host) => hostOf(host, placed, takenAt)),
+    hosts: hosts.map((host) => hostOf(host, byHost.get(host.name) ?? [], takenAt)),
     vms: placed.map((vm) => observationOf(vm, takenAt)),
     inventory: { ...noHosts, hosts: hosts.map(({ name }) => ({ name: hostName(name), uri: "" })) },
     automation: { paused: false },
@@ -30,10 +32,7 @@ export function snapshotOf({ hosts, vms, rules }: Cluster, takenAt: string): Sna
 
 function hostOf(host: EstateHost, vms: readonly EstateVm[], takenAt: string): HostObservation {
   const { name, threads, memoryMiB, isInMaintenance } = host;
-  const usedMiB = vms.reduce(
-    (sum, vm) => sum + (vm.host === name && vm.power === "running" ? (vm.memoryInUseMiB ?? 0) : 0),
-    0,
-  );
+  const usedMiB = vms.reduce((sum, vm) => sum + (vm.memoryInUseMiB ?? 0), 0);
   return {
     name: hostName(name),
     uri: "",
@@ -68,7 +67,7 @@ export function observationOf(vm: EstateVm, takenAt: string): VmObservation {
     persistent: true,
     vcpus,
     cpuUsedRatio: power === "running" ? cpuUsedRatio : null,
-    memoryInUseMiB: power === "running" ? memoryInUseMiB : null,
+    memoryInUseMiB: holdsMemory(vm) ? memoryInUseMiB : null,
     rxBps: null,
     txBps: null,
     observedAt: takenAt,

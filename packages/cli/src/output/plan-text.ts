@@ -1,19 +1,24 @@
 import { countText, memoryText } from "@trunkline/model";
 import type { EstateNetwork } from "../imports/estate.ts";
-import type { ClusterPlan, HostNetworks, UnplacedVm } from "../plan/estate-plan.ts";
+import type { ClusterPlan, HostNetworks, PlacedVm, UnplacedVm } from "../plan/estate-plan.ts";
 import { balanceText } from "./balance-text.ts";
 import { table } from "./table.ts";
 
-export function clusterPlanText(plan: ClusterPlan, nightRatio: number): string {
+export function clusterPlanText(plan: ClusterPlan, nightRatio: number, showsPlacement: boolean): string {
   const { name, vms, balance, unplaced, standby, networks } = plan;
   const load =
     vms.unknownLoad === 0 ? "" : `; the load of ${vms.unknownLoad} is unknown, so all their vCPUs count as busy`;
   const sleepers = (hosts: readonly string[]): string => (hosts.length === 0 ? "none" : hosts.join(", "));
+  const title =
+    plan.isSingleHost === true
+      ? `host ${name}, which is in no cluster:`
+      : `${name === "" ? "hosts without a cluster" : `cluster ${name}`}: ${countText(balance.hosts.length, "host")},`;
   return [
-    `${name === "" ? "hosts without a cluster" : `cluster ${name}`}: ${countText(balance.hosts.length, "host")}, ${countText(vms.running, "running VM")}, ${vms.off} off${load}`,
+    `${title} ${countText(vms.running, "running VM")}, ${vms.paused === 0 ? "" : `${vms.paused} paused, `}${vms.off} off${load}`,
     "",
     balanceText(balance),
     "",
+    ...(showsPlacement && plan.placement.length > 0 ? [placementText(plan.placement), ""] : []),
     ...unplacedText(unplaced),
     "hosts that could sleep:",
     `  always                    ${sleepers(standby.always)}`,
@@ -21,6 +26,15 @@ export function clusterPlanText(plan: ClusterPlan, nightRatio: number): string {
     "",
     networksText(networks),
   ].join("\n");
+}
+
+function placementText(vms: readonly PlacedVm[]): string {
+  return table(vms, [
+    { title: "NEW HOST", value: ({ host }) => host },
+    { title: "VM", value: ({ name }) => name },
+    { title: "VCPUS", value: ({ vcpus }) => String(vcpus), isNumber: true },
+    { title: "MEMORY", value: ({ memoryMiB }) => memoryText(memoryMiB), isNumber: true },
+  ]);
 }
 
 function unplacedText(vms: readonly UnplacedVm[]): readonly string[] {
@@ -42,12 +56,13 @@ function networksText(hosts: readonly HostNetworks[]): string {
   const found = new Map<string, { readonly network: EstateNetwork; readonly hosts: string[] }>();
   for (const { host, networks } of hosts)
     for (const network of networks) {
-      const known = found.get(network.name);
-      if (known === undefined) found.set(network.name, { network, hosts: [host] });
+      const key = `${network.name}\n${network.vlan}`;
+      const known = found.get(key);
+      if (known === undefined) found.set(key, { network, hosts: [host] });
       else known.hosts.push(host);
     }
   if (found.size === 0) return "the networks of the VMs are unknown";
-  const rows = [...found.values()].toSorted((one, other) => (one.network.name < other.network.name ? -1 : 1));
+  const rows = [...found.keys()].toSorted().flatMap((key) => found.get(key) ?? []);
   return table(rows, [
     { title: "NETWORK", value: ({ network }) => network.name },
     {

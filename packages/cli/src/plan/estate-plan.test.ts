@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { clustersOf, onNewHosts } from "../imports/clusters.ts";
+import { Notes } from "../imports/notes.ts";
 import { readRvtools } from "../imports/rvtools/read-rvtools.ts";
 import { rvtoolsSheets, sampleVms } from "../imports/rvtools/rvtools.fixture.ts";
 import type { Estate } from "../imports/estate.ts";
@@ -8,7 +9,7 @@ import type { ClusterPlan } from "./estate-plan.ts";
 
 function estateOf(vms = sampleVms): Estate {
   const sheets = Object.entries(rvtoolsSheets(vms)).map(([name, rows]) => ({ file: "a.xlsx", name, rows }));
-  const estate = readRvtools(sheets);
+  const estate = readRvtools(sheets, new Notes());
   if (estate === undefined) throw new Error("no VMs");
   return estate;
 }
@@ -17,15 +18,15 @@ const options = { threshold: 5, nightRatio: 0.5, takenAt: "2026-01-01T12:00:00.0
 
 function planOf(vms = sampleVms): ClusterPlan {
   const estate = estateOf(vms);
-  const [cluster, ...others] = clustersOf(estate, []);
+  const [cluster, ...others] = clustersOf(estate, []).clusters;
   expect(others).toEqual([]);
   if (cluster === undefined) throw new Error("no cluster");
-  return planCluster(cluster, estate.networks, options);
+  return planCluster(cluster, options);
 }
 
 it("balances the running VMs of an export, without templates and VMs that are off", () => {
   const { vms, balance, unplaced } = planOf();
-  expect(vms).toEqual({ running: 7, off: 1, unknownLoad: 0 });
+  expect(vms).toEqual({ running: 7, paused: 0, off: 1, unknownLoad: 0 });
   expect(balance.hosts.map(({ before }) => Math.round(100 * before.cpuRatio))).toEqual([75, 3, 0]);
   expect(balance.moves.length).toBeGreaterThan(0);
   expect(balance.moves.every(({ source }) => source === "esx1")).toBe(true);
@@ -61,8 +62,11 @@ it("lists VMs without room if a host has more assigned memory than it has", () =
 
 it("places all running VMs on new hosts", () => {
   const estate = estateOf();
-  const cluster = onNewHosts(estate, [], { count: 2, threads: 32, memoryMiB: 49_152 });
-  const { balance, unplaced } = planCluster(cluster, estate.networks, options);
+  const [cluster] = onNewHosts(estate, [], { count: 2, threads: 32, memoryMiB: 49_152 }).clusters;
+  if (cluster === undefined) throw new Error("no cluster");
+  const { balance, unplaced, placement } = planCluster(cluster, options);
   expect(balance.hosts.map(({ vms }) => vms.before)).toEqual([2, 3]);
+  expect(placement.map(({ host }) => host)).toEqual(["new-1", "new-1", "new-2", "new-2", "new-2"]);
+  expect(placement[0]).toMatchObject({ name: "db-01", memoryMiB: 32_768 });
   expect(unplaced.map(({ memoryMiB }) => memoryMiB)).toEqual([16_384, 16_384]);
 });

@@ -5,18 +5,36 @@
 import { readConfig } from "@trunkline/config";
 import { FreeMemory, neverSlept, noPrediction, placeVms, planPower } from "@trunkline/scheduler";
 import type { Outlook } from "@trunkline/scheduler";
-import { hostName } from "@trunkline/model";
-import type { BalancePlan, BalanceThreshold, BlockedVm, HostName, Snapshot, VmObservation } from "@trunkline/model";
+import { grouped, hostName } from "@trunkline/model";
+import type {
+  BalancePlan,
+  BalanceThreshold,
+  BlockedVm,
+  HostName,
+  Snapshot,
+  VmId,
+  VmObservation,
+} from "@trunkline/model";
 import type { Cluster } from "../imports/clusters.ts";
-import type { EstateNetwork } from "../imports/estate.ts";
+import { holdsMemory } from "../imports/estate.ts";
+import type { EstateNetwork, EstateVm } from "../imports/estate.ts";
 import { idOf, observationOf, snapshotOf } from "../imports/snapshot-of.ts";
 import { balanceOfSnapshot } from "./balance-of-snapshot.ts";
 
 export interface ClusterPlan {
   /** Empty: the hosts are in no cluster. */
   readonly name: string;
-  readonly vms: { readonly running: number; readonly off: number; readonly unknownLoad: number };
+  /** The plan is for one host that is in no cluster. `name` is that of the host. */
+  readonly isSingleHost?: true;
+  readonly vms: {
+    readonly running: number;
+    readonly paused: number;
+    readonly off: number;
+    readonly unknownLoad: number;
+  };
   readonly balance: BalancePlan;
+  /** Running and paused VMs, with their hosts after all moves. */
+  readonly placement: readonly PlacedVm[];
   readonly unplaced: readonly UnplacedVm[];
   readonly standby: { readonly always: readonly HostName[]; readonly night: readonly HostName[] };
   readonly networks: readonly HostNetworks[];
@@ -25,6 +43,14 @@ export interface ClusterPlan {
 export interface HostNetworks {
   readonly host: HostName;
   readonly networks: readonly EstateNetwork[];
+}
+
+export interface PlacedVm {
+  readonly vm: VmId;
+  readonly name: string;
+  readonly host: HostName;
+  readonly vcpus: number;
+  readonly memoryMiB: number;
 }
 
 export interface UnplacedVm {
@@ -40,7 +66,7 @@ export interface PlanOptions {
   readonly takenAt: string;
 }
 
-export function planCluster(cluster: Cluster, vlans: readonly EstateNetwork[], options: PlanOptions): ClusterPlan {
+export function planCluster(cluster: Cluster, options: PlanOptions): ClusterPlan {
   const { threshold, nightRatio, takenAt } = options;
   const known = snapshotOf(cluster, takenAt);
   const present = new Set(known.vms.map(({ id }) => id));
@@ -50,17 +76,29 @@ export function planCluster(cluster: Cluster, vlans: readonly EstateNetwork[], o
   const after = moved(first.snapshot, balance);
   const second = withoutOverflow(after);
   const running = cluster.vms.filter(({ power }) => power === "running");
+  const paused = cluster.vms.filter(({ power }) => power === "paused").length;
+  const byHost = grouped(second.snapshot.vms.filter(holdsMemory), ({ host }) => host);
+  const listed = new Map(cluster.vms.map((vm) => [idOf(vm), vm]));
+  const hosts = known.hosts.map(({ name }) => ({ host: name, vms: byHost.get(name) ?? [] }));
   return {
     name: cluster.name,
+    ...(cluster.hosts[0]?.isSingleHost === true && { isSingleHost: true }),
     vms: {
       running: running.length,
-      off: cluster.vms.length - running.length,
+      paused,
+      off: cluster.vms.length - running.length - paused,
       unknownLoad: running.filter(({ cpuUsedRatio }) => cpuUsedRatio === null).length,
     },
     balance,
+    placement: hosts.flatMap(({ host, vms }) =>
+      vms.map(({ id, name, vcpus, memoryMiB }) => ({ vm: id, name, host, vcpus, memoryMiB })),
+    ),
     unplaced: [...first.unplaced, ...second.unplaced],
     standby: { always: sleepersOf(second.snapshot, 1), night: sleepersOf(second.snapshot, nightRatio) },
-    networks: networksOf(second.snapshot, cluster, vlans),
+    networks: hosts.map(({ host, vms }) => ({
+      host,
+      networks: networksOf(vms.flatMap(({ id }) => listed.get(id) ?? [])),
+    })),
   };
 }
 
@@ -101,8 +139,9 @@ function moved(snapshot: Snapshot, { moves }: BalancePlan): Snapshot {
 /** Other systems may assign more memory than a host has. Takes VMs off such hosts, and looks for room elsewhere. */
 function withoutOverflow(snapshot: Snapshot): Placed {
   const excess = new Set<VmObservation>();
+  const byHost = grouped(snapshot.vms.filter(holdsMemory), ({ host }) => host);
   for (const { name, figures } of snapshot.hosts) {
-    const vms = snapshot.vms.filter(({ host, power }) => host === name && power === "running");
+    const vms = byHost.get(name) ?? [];
     let missingMiB = vms.reduce((sum, vm) => sum + vm.memoryMiB, 0) - (figures?.memoryMiB ?? 0);
     for (const vm of vms.toSorted((one, other) => other.memoryMiB - one.memoryMiB)) {
       if (missingMiB <= 0) break;
@@ -117,21 +156,10 @@ function withoutOverflow(snapshot: Snapshot): Placed {
   );
 }
 
-function networksOf(
-  { hosts, vms }: Snapshot,
-  cluster: Cluster,
-  vlans: readonly EstateNetwork[],
-): readonly HostNetworks[] {
-  const used = new Map(cluster.vms.map((vm) => [idOf(vm), vm.networks]));
-  return hosts.map(({ name }) => {
-    const present = vms.filter(({ host, power }) => host === name && power === "running");
-    const names = new Set(present.flatMap(({ id }) => used.get(id) ?? []));
-    const networks = [...names].toSorted().map((network) => {
-      const known = new Set(vlans.flatMap((one) => (one.name === network ? [one.vlan] : [])));
-      return { name: network, vlan: [...known].join(",") };
-    });
-    return { host: name, networks };
-  });
+/** A VM keeps the VLAN that its network has on its present host, so one name may appear with several VLANs. */
+function networksOf(vms: readonly EstateVm[]): readonly EstateNetwork[] {
+  const networks = new Map(vms.flatMap((vm) => vm.networks).map((one) => [`${one.name}\n${one.vlan}`, one]));
+  return [...networks.keys()].toSorted().flatMap((key) => networks.get(key) ?? []);
 }
 
 /** Assumes that every host can be turned off and woken. */

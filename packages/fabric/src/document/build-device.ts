@@ -59,6 +59,7 @@ function buildPort(part: PortPart, site: string | undefined, mtu: number | undef
     bridge: part.bridge,
     isRouted: part.routed,
     hasUnknownCable: part.cable === "unknown" ? (true as const) : undefined,
+    hints: part.hints && defined({ ...part.hints, neighbour: part.hints.neighbour && defined(part.hints.neighbour) }),
     knowledge: part.knowledge,
   });
 }

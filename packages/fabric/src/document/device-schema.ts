@@ -39,6 +39,16 @@ const port = entry("port", {
   bridge: text.optional(),
   routed: flag.optional(),
   cable: oneOf("state of a cable", ["unknown"]).optional(),
+  hints: entry("set of hints", {
+    description: text.optional(),
+    lagDescription: text.optional(),
+    neighbour: entry("neighbour", {
+      device: text,
+      port: text.optional(),
+      source: oneOf("source of a neighbour", ["cdp", "lldp", "csv"]),
+    }).optional(),
+    macs: list("MAC addresses", mac).optional(),
+  }).optional(),
   knowledge: oneOf("source of a setting", ["config", "observed", "assumed"]).optional(),
 });
 

@@ -183,6 +183,8 @@ function documentPort(port: Port): PlainMap {
     bridge,
     routed,
     cable,
+    hints:
+      port.hints && defined({ ...port.hints, neighbour: port.hints.neighbour && defined({ ...port.hints.neighbour }) }),
     knowledge,
   });
 }

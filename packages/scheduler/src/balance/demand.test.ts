@@ -82,7 +82,7 @@ describe("a host that has assigned more memory than it has", () => {
 
   it("is relieved if its free memory runs out, because the VMs may be swapped out", () => {
     expect(planWith(1_000).moves.map(({ reason }) => reason)).toEqual([
-      expect.stringContaining("memory demand on h1 is 150 %"),
+      expect.stringMatching(/memory demand on h1 is 150 %; afterwards it is \d+ % on h1 and \d+ % on h2/),
     ]);
   });
 });

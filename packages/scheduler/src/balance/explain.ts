@@ -83,12 +83,12 @@ export function reasonText(
     readonly burstRatio: number;
   },
   target: HostName,
-  cpuRatios: { readonly source: number; readonly target: number },
+  ratiosAfter: Readonly<Record<"cpu" | "memory", { readonly source: number; readonly target: number }>>,
 ): string {
   const isMemory = pointsLost(0, loadBefore.memoryRatio) > pointsLost(loadBefore.cpuRatio, 0);
-  const after = `${percent(cpuRatios.source)} on ${source} and ${percent(cpuRatios.target)} on ${target}`;
-  if (isMemory)
-    return `memory demand on ${source} is ${percent(loadBefore.memoryRatio)}; afterwards CPU demand is ${after}`;
+  const ratios = isMemory ? ratiosAfter.memory : ratiosAfter.cpu;
+  const after = `${percent(ratios.source)} on ${source} and ${percent(ratios.target)} on ${target}`;
+  if (isMemory) return `memory demand on ${source} is ${percent(loadBefore.memoryRatio)}; afterwards it is ${after}`;
   const bursts =
     loadBefore.cpuRatio < 1 && loadBefore.burstRatio >= minNamedBurst ? ", and its VMs have large bursts" : "";
   return loadBefore.isForecast

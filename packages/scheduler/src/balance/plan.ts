@@ -180,8 +180,8 @@ function recommendationsOf(
     };
     table.place(vm, target);
     const pressure = reasonText(from.name, { ...loadBefore, isForecast: rising?.has(from.name) === true }, to.name, {
-      source: table.cpuRatioOf(source),
-      target: table.cpuRatioOf(target),
+      cpu: { source: table.cpuRatioOf(source), target: table.cpuRatioOf(target) },
+      memory: { source: table.memoryDemandRatioOf(source), target: table.memoryDemandRatioOf(target) },
     });
     const why = mends.length === 0 ? pressure : `${fixText(mends)}; ${pressure}`;
     const reason = isTemporary ? `temporary, until its final target has room; ${pressure}` : why;

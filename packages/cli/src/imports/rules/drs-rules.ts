@@ -2,29 +2,44 @@
  * Reads the rules that PowerCLI exports: `Get-DrsRule` with its VMs, and `Get-DrsVMHostRule` with its VMs and hosts, or
  * with the groups of `Get-DrsClusterGroup`.
  */
+import { append } from "@trunkline/model";
 import type { EstateVm } from "../estate.ts";
+import type { Notes } from "../notes.ts";
 import type { Sheet } from "../tables/sheet.ts";
-import { tablesIn } from "../tables/table.ts";
+import { rowsIn } from "../tables/table.ts";
 import type { Row } from "../tables/table.ts";
 import type { FoundRule, RuleMember } from "./imported-rule.ts";
 import { namesIn } from "./names-in.ts";
 
-const vmRuleTitles = {
-  name: ["name"],
-  enabled: ["enabled"],
-  together: ["keeptogether"],
-  vms: ["vms", "vm", "vmnames", "vmids"],
+const vmRuleList = {
+  titles: {
+    name: ["name"],
+    cluster: ["cluster"],
+    enabled: ["enabled"],
+    together: ["keeptogether"],
+    vms: ["vms", "vm", "vmnames", "vmids"],
+  },
+  required: ["name", "together", "vms"],
 } as const;
 
-const hostRuleTitles = {
-  name: ["name"],
-  enabled: ["enabled"],
-  type: ["type"],
-  vms: ["vms", "vm", "vmgroup"],
-  hosts: ["hosts", "vmhosts", "vmhostgroup"],
+const hostRuleList = {
+  titles: {
+    name: ["name"],
+    cluster: ["cluster"],
+    enabled: ["enabled"],
+    type: ["type"],
+    vms: ["vms", "vm", "vmgroup"],
+    hosts: ["hosts", "vmhosts", "vmhostgroup"],
+  },
+  required: ["name", "type", "vms", "hosts"],
 } as const;
 
-const groupTitles = { name: ["name"], type: ["grouptype"], members: ["member", "members"] } as const;
+const groupList = {
+  titles: { name: ["name"], cluster: ["cluster"], type: ["grouptype"], members: ["member", "members"] },
+  required: ["name", "type", "members"],
+} as const;
+
+export const drsKinds = [vmRuleList, hostRuleList, groupList] as const;
 
 const hostRules = {
   mustrunon: { kind: "on", level: "must" },
@@ -33,26 +48,44 @@ const hostRules = {
   shouldnotrunon: { kind: "off", level: "should" },
 } as const;
 
-export function drsRules(sheets: readonly Sheet[], vms: readonly EstateVm[]): readonly FoundRule[] {
-  const known = new Map(vms.flatMap((vm) => [[vm.name, vm] as const, [vm.id, vm] as const]));
-  const memberOf = (row: Row<"vms">, text: string): RuleMember => {
-    const id = /(?:^|-)(vm-\d+)$/.exec(text)?.[1] ?? text;
-    const vm = known.get(text) ?? known.get(id);
-    if (vm !== undefined || id === text) return vm ?? { key: text, name: text };
-    throw row.wrong("vms", `the VM ${id} is in none of the files; add the RVTools export`);
+export function drsRules(sheets: readonly Sheet[], vms: readonly EstateVm[], notes: Notes): readonly FoundRule[] {
+  const known = new Map<string, EstateVm[]>();
+  for (const vm of vms) for (const name of new Set([vm.name, vm.id])) append(known, name, vm);
+  const membersOf = (row: Row<"vms" | "cluster">, texts: readonly string[]): readonly RuleMember[] => {
+    const candidates = texts.map((text) => known.get(text) ?? known.get(idIn(text)) ?? []);
+    // All VMs of a rule are in one cluster, so members with a unique name show which cluster is meant.
+    const cluster = candidates.find((found) => found.length === 1)?.[0]?.cluster ?? row.text("cluster");
+    return texts.map((text, at) => {
+      const found = candidates[at] ?? [];
+      const [vm, other] = found.length > 1 ? found.filter((one) => one.cluster === cluster) : found;
+      if (found.length > 1 && (vm === undefined || other !== undefined))
+        throw row.wrong("vms", `several VMs are called ${text}; export the rule with its Cluster or VMIds`);
+      if (vms.length === 0 && idIn(text) !== text)
+        throw row.wrong("vms", `the VM ${idIn(text)} is in none of the files; add the RVTools export`);
+      return vm ?? { key: text, name: text };
+    });
   };
   const groups = new Map(
-    tablesIn(sheets, groupTitles, ["name", "type", "members"])
-      .flatMap(({ rows }) => rows)
-      .map((row) => [row.text("name"), namesIn(row, "members")] as const),
+    notes
+      .each(
+        rowsIn(sheets, groupList),
+        "rule",
+        (row) => [row.text("name"), row.text("cluster"), namesIn(row, "members")] as const,
+      )
+      .flatMap(
+        ([name, cluster, members]) =>
+          [
+            [name, members],
+            [`${cluster}\n${name}`, members],
+          ] as const,
+      ),
   );
-  const expanded = (names: readonly string[]): readonly string[] => names.flatMap((name) => groups.get(name) ?? [name]);
-  const vmRules = tablesIn(sheets, vmRuleTitles, ["name", "together", "vms"]).flatMap(({ rows }) => rows);
-  const placeRules = tablesIn(sheets, hostRuleTitles, ["name", "type", "vms", "hosts"]).flatMap(({ rows }) => rows);
+  const expanded = (row: Row<"vms" | "hosts" | "cluster">, column: "vms" | "hosts"): readonly string[] =>
+    namesIn(row, column).flatMap((name) => groups.get(`${row.text("cluster")}\n${name}`) ?? groups.get(name) ?? [name]);
   return [
-    ...vmRules.map((row): FoundRule => {
+    ...notes.each(rowsIn(sheets, vmRuleList), "rule", (row): FoundRule => {
       const kind = row.flag("together") === true ? "together" : "apart";
-      const members = namesIn(row, "vms").map((text) => memberOf(row, text));
+      const members = membersOf(row, namesIn(row, "vms"));
       return {
         name: row.text("name"),
         kind,
@@ -62,15 +95,15 @@ export function drsRules(sheets: readonly Sheet[], vms: readonly EstateVm[]): re
         isEnabled: row.flag("enabled") !== false,
       };
     }),
-    ...placeRules.map((row): FoundRule => {
+    ...notes.each(rowsIn(sheets, hostRuleList), "rule", (row): FoundRule => {
       const type = row.text("type").toLowerCase();
       if (!isHostRule(type))
         throw row.wrong(
           "type",
           `"${row.text("type")}" is none of MustRunOn, ShouldRunOn, MustNotRunOn and ShouldNotRunOn`,
         );
-      const members = expanded(namesIn(row, "vms")).map((text) => memberOf(row, text));
-      const hosts = expanded(namesIn(row, "hosts"));
+      const members = membersOf(row, expanded(row, "vms"));
+      const hosts = expanded(row, "hosts");
       return {
         name: row.text("name"),
         ...hostRules[type],
@@ -81,5 +114,8 @@ export function drsRules(sheets: readonly Sheet[], vms: readonly EstateVm[]): re
     }),
   ];
 }
+
+/** PowerCLI writes the ID `vm-12` as `VirtualMachine-vm-12`. */
+const idIn = (text: string): string => /(?:^|-)(vm-\d+)$/.exec(text)?.[1] ?? text;
 
 const isHostRule = (type: string): type is keyof typeof hostRules => Object.hasOwn(hostRules, type);

@@ -5,7 +5,13 @@ export function namesIn<Name extends string>(row: Row<Name>, column: Name): read
   const text = row.text(column);
   if (/^System\.\S+$/.test(text))
     throw row.wrong(column, "PowerShell wrote the type instead of the list; export as JSON");
-  if (/^[[{]\s*["{\]]/.test(text)) return [JSON.parse(text) as unknown].flat().flatMap(nameOf);
+  if (/^[[{]\s*["{\]]/.test(text)) {
+    try {
+      return [JSON.parse(text) as unknown].flat().flatMap(nameOf);
+    } catch {
+      throw row.wrong(column, "the list is not valid JSON");
+    }
+  }
   return text
     .replaceAll(/^[{[]|[\]}]$/g, "")
     .split(/[,;|\n]/)

@@ -8,8 +8,9 @@ import type { FoundRule } from "./imported-rule.ts";
 export function proxlbRules(vms: readonly EstateVm[]): readonly FoundRule[] {
   const groups = new Map<string, { readonly rule: Omit<FoundRule, "vms">; readonly vms: EstateVm[] }>();
   const add = (vm: EstateVm, rule: Omit<FoundRule, "vms" | "isEnabled">): void => {
-    const known = groups.get(rule.name);
-    if (known === undefined) groups.set(rule.name, { rule: { ...rule, isEnabled: true }, vms: [vm] });
+    const key = JSON.stringify([vm.cluster, rule.name]);
+    const known = groups.get(key);
+    if (known === undefined) groups.set(key, { rule: { ...rule, isEnabled: true }, vms: [vm] });
     else known.vms.push(vm);
   };
   for (const vm of vms) {

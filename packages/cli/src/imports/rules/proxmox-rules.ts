@@ -1,29 +1,36 @@
 /** Reads `pvesh get /cluster/ha/rules --output-format json` (PVE::HA::Rules in pve-ha-manager). */
+import { grouped } from "@trunkline/model";
 import type { EstateVm } from "../estate.ts";
+import type { Notes } from "../notes.ts";
 import type { Sheet } from "../tables/sheet.ts";
-import { tablesIn } from "../tables/table.ts";
-import type { FoundRule } from "./imported-rule.ts";
+import { rowsIn } from "../tables/table.ts";
+import type { FoundRule, RuleMember } from "./imported-rule.ts";
 
-const titles = {
-  name: ["rule"],
-  type: ["type"],
-  resources: ["resources"],
-  affinity: ["affinity"],
-  nodes: ["nodes"],
-  strict: ["strict"],
-  disable: ["disable"],
+export const proxmoxRuleList = {
+  titles: {
+    name: ["rule"],
+    type: ["type"],
+    resources: ["resources"],
+    affinity: ["affinity"],
+    nodes: ["nodes"],
+    strict: ["strict"],
+    disable: ["disable"],
+  },
+  required: ["name", "type", "resources"],
 } as const;
 
-export function proxmoxRules(sheets: readonly Sheet[], vms: readonly EstateVm[]): readonly FoundRule[] {
-  const known = new Map(vms.map((vm) => [vm.id, vm]));
-  const rows = tablesIn(sheets, titles, ["name", "type", "resources"]).flatMap((table) => table.rows);
-  return rows.map((row): FoundRule => {
-    const members = partsOf(row.text("resources")).flatMap((resource) => {
+export function proxmoxRules(sheets: readonly Sheet[], vms: readonly EstateVm[], notes: Notes): readonly FoundRule[] {
+  const known = grouped(vms, ({ id }) => id);
+  return notes.each(rowsIn(sheets, proxmoxRuleList), "rule", (row): FoundRule => {
+    const members = partsOf(row.text("resources")).flatMap((resource): readonly RuleMember[] => {
       const [kind, id = ""] = resource.split(":");
       if (kind === "ct") return [];
-      const vm = known.get(id);
-      if (vm !== undefined) return [vm];
-      throw row.wrong("resources", `the VM ${id} is in none of the files; add the list of resources`);
+      if (vms.length === 0)
+        throw row.wrong("resources", `the VM ${id} is in none of the files; add the list of resources`);
+      const found = known.get(id) ?? [{ key: resource, name: resource }];
+      if (found.length > 1)
+        throw row.wrong("resources", `several clusters have a VM ${id}; use the files of one at a time`);
+      return found;
     });
     const rule = { name: row.text("name"), vms: members, isEnabled: row.flag("disable") !== true };
     if (row.text("type") === "resource-affinity")

@@ -1,20 +1,31 @@
 import { describe, expect, it } from "vitest";
+import type { EstateVm } from "../estate.ts";
 import { proxmoxResources } from "../lists.fixture.ts";
+import { Notes } from "../notes.ts";
 import { readProxmox } from "../proxmox/read-proxmox.ts";
 import { readRvtools } from "../rvtools/read-rvtools.ts";
 import { rvtoolsSheets } from "../rvtools/rvtools.fixture.ts";
 import type { Sheet } from "../tables/sheet.ts";
 import { readList } from "../tables/read-list.ts";
+import type { ImportedRules } from "./imported-rule.ts";
 import { readRules } from "./read-rules.ts";
 
-const listOf = (items: unknown): Sheet => ({ file: "a.json", rows: readList(items) ?? [], isList: true });
+const listOf = (items: unknown): Sheet => ({ file: "a.json", rows: [...readList(items)], isList: true });
+
+function rulesOf(sheets: readonly Sheet[], vms: readonly EstateVm[]): ImportedRules {
+  const notes = new Notes();
+  const rules = readRules(sheets, vms, notes);
+  const error = notes.firstError("rule");
+  if (error !== undefined) throw error;
+  return { rules, notes: notes.all() };
+}
 
 interface Shown {
   readonly rules: readonly string[];
   readonly notes: readonly string[];
 }
 
-function shown({ rules, notes }: ReturnType<typeof readRules>): Shown {
+function shown({ rules, notes }: ImportedRules): Shown {
   const lines = rules.map(({ name, kind, level, vms, hosts }) =>
     [name, level, kind, ...vms.map((vm) => vm.name), ...hosts].join(" "),
   );
@@ -26,11 +37,11 @@ describe("rules of Proxmox VE", () => {
     proxmoxResources.map((resource) =>
       "vmid" in resource ? { ...resource, tags: tags[Number(resource.vmid) - 100] } : resource,
     );
-  const vmsOf = (tags: readonly string[]) => readProxmox([listOf(tagged(tags))])?.vms ?? [];
+  const vmsOf = (tags: readonly string[]) => readProxmox([listOf(tagged(tags))], new Notes())?.vms ?? [];
 
   it("are read from the tags of ProxLB", () => {
     const first = "prod;plb_affinity_app;plb_anti_affinity_x;plb_pin_pve2;plb_pin_pve1";
-    expect(shown(readRules([], vmsOf([first, "plb_affinity_app;plb_ignore_dev"])))).toEqual({
+    expect(shown(rulesOf([], vmsOf([first, "plb_affinity_app;plb_ignore_dev"])))).toEqual({
       rules: [
         "plb_affinity_app should together web off",
         "plb_pin_pve1_pve2 must on web pve1 pve2",
@@ -46,28 +57,28 @@ describe("rules of Proxmox VE", () => {
       { rule: "ha-2", type: "node-affinity", nodes: "pve1:2,pve2", resources: "vm:100,ct:103", strict: 1 },
       { rule: "ha-3", type: "resource-affinity", affinity: "positive", resources: "vm:100,vm:101", disable: 1 },
     ];
-    expect(shown(readRules([listOf(rules)], vmsOf([])))).toEqual({
+    expect(shown(rulesOf([listOf(rules)], vmsOf([])))).toEqual({
       rules: ["ha-1 must apart web off", "ha-2 must on web pve1 pve2"],
       notes: ["rule ha-3 left out: it is disabled"],
     });
-    expect(() => readRules([listOf(rules)], [])).toThrow("a.json, entry 1, field resources: the VM 100 is in none");
+    expect(() => rulesOf([listOf(rules)], [])).toThrow("a.json, entry 1, field resources: the VM 100 is in none");
   });
 });
 
 describe("rules of vSphere", () => {
   const sheets = Object.entries(rvtoolsSheets()).map(([name, rows]) => ({ file: "a.xlsx", name, rows }));
-  const vms = readRvtools(sheets)?.vms ?? [];
+  const vms = readRvtools(sheets, new Notes())?.vms ?? [];
 
   it("are read from PowerCLI, with VM names or the IDs of RVTools", () => {
     const rules = [
       { Name: "Keep apart", Enabled: true, KeepTogether: false, VMIds: ["VirtualMachine-vm-1", "VirtualMachine-vm-2"] },
       { Name: "pair", Enabled: true, KeepTogether: true, VMIds: ["web-03", "web-04"] },
     ];
-    expect(shown(readRules([listOf(rules)], vms)).rules).toEqual([
+    expect(shown(rulesOf([listOf(rules)], vms)).rules).toEqual([
       "Keep-apart must apart web-01 web-02",
       "pair must together web-03 web-04",
     ]);
-    expect(() => readRules([listOf(rules)], [])).toThrow("the VM vm-1 is in none of the files");
+    expect(() => rulesOf([listOf(rules)], [])).toThrow("the VM vm-1 is in none of the files");
   });
 
   it("are read with groups of VMs and hosts", () => {
@@ -82,7 +93,7 @@ describe("rules of vSphere", () => {
         ["erp", "True", "ShouldNotRunOn", "licensed", "large"],
       ],
     };
-    expect(shown(readRules([listOf(groups), csv], vms)).rules).toEqual(["erp should off db-01 esx1 esx2"]);
+    expect(shown(rulesOf([listOf(groups), csv], vms)).rules).toEqual(["erp should off db-01 esx1 esx2"]);
   });
 
   it("are refused if PowerShell left out the VMs", () => {
@@ -90,7 +101,7 @@ describe("rules of vSphere", () => {
       ["Name", "KeepTogether", "VMIds"],
       ["pair", "True", "System.String[]"],
     ];
-    expect(() => readRules([{ file: "rules.csv", rows }], vms)).toThrow(
+    expect(() => rulesOf([{ file: "rules.csv", rows }], vms)).toThrow(
       "rules.csv, row 2, column C (VMIds): PowerShell wrote",
     );
   });
@@ -102,6 +113,6 @@ it("reads the server groups of OpenStack", () => {
     { ID: "a", Name: "web", Policy: "soft-anti-affinity", Members: [one, other] },
     { ID: "b", Name: "old", Policies: ["affinity"], Members: `${one}, ${other}` },
   ];
-  expect(shown(readRules([listOf(groups.slice(0, 1))], [])).rules).toEqual([`web should apart ${one} ${other}`]);
-  expect(shown(readRules([listOf(groups.slice(1))], [])).rules).toEqual([`old must together ${one} ${other}`]);
+  expect(shown(rulesOf([listOf(groups.slice(0, 1))], [])).rules).toEqual([`web should apart ${one} ${other}`]);
+  expect(shown(rulesOf([listOf(groups.slice(1))], [])).rules).toEqual([`old must together ${one} ${other}`]);
 });

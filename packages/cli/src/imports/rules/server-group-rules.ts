@@ -1,10 +1,14 @@
 import type { EstateVm } from "../estate.ts";
+import type { Notes } from "../notes.ts";
 import type { Sheet } from "../tables/sheet.ts";
-import { tablesIn } from "../tables/table.ts";
+import { rowsIn } from "../tables/table.ts";
 import { namesIn } from "./names-in.ts";
 import type { FoundRule } from "./imported-rule.ts";
 
-const titles = { name: ["name"], policy: ["policy", "policies"], members: ["members"] } as const;
+export const serverGroupList = {
+  titles: { name: ["name"], policy: ["policy", "policies"], members: ["members"] },
+  required: ["name", "policy", "members"],
+} as const;
 
 const policies = {
   affinity: { kind: "together", level: "must" },
@@ -13,10 +17,13 @@ const policies = {
   "soft-anti-affinity": { kind: "apart", level: "should" },
 } as const;
 
-export function serverGroupRules(sheets: readonly Sheet[], vms: readonly EstateVm[]): readonly FoundRule[] {
+export function serverGroupRules(
+  sheets: readonly Sheet[],
+  vms: readonly EstateVm[],
+  notes: Notes,
+): readonly FoundRule[] {
   const known = new Map(vms.map((vm) => [vm.id, vm]));
-  const rows = tablesIn(sheets, titles, ["name", "policy", "members"]).flatMap((table) => table.rows);
-  return rows.map((row): FoundRule => {
+  return notes.each(rowsIn(sheets, serverGroupList), "rule", (row): FoundRule => {
     const [policy = ""] = namesIn(row, "policy");
     if (!isPolicy(policy)) throw row.wrong("policy", `"${policy}" is not a policy of server groups`);
     const members = namesIn(row, "members").map((id) => known.get(id) ?? { key: id, name: id });

@@ -1,177 +1,168 @@
-/**
- * Reads an RVTools export. Column titles differ between versions: 3.x has MB instead of MiB, and some exports have
- * titles such as vInfoCPUs.
- */
-import { countText } from "@trunkline/model";
-import type { PowerState } from "@trunkline/model";
+/** Reads the hosts and VMs of an RVTools export for planning, with their loads, networks and rules. Pure. */
+import { grouped, remembered } from "@trunkline/model";
 import { limits } from "../../limits.ts";
-import type { Estate, EstateHost, EstateVm } from "../estate.ts";
+import type { ClusterRule, Estate, EstateHost, EstateVm } from "../estate.ts";
+import { someNames } from "../notes.ts";
+import type { Notes } from "../notes.ts";
 import type { Sheet } from "../tables/sheet.ts";
-import { tablesIn } from "../tables/table.ts";
-import type { Row } from "../tables/table.ts";
+import { hasTable, rowsIn } from "../tables/table.ts";
+import type { EsxCluster, EsxHost } from "./hosts.ts";
+import { listIn } from "./port-groups.ts";
+import { readExport } from "./read-export.ts";
+import type { EsxVm, RvtoolsExport, VmAdapter } from "./read-export.ts";
+import { vCpu, vInfo, vMemory } from "./sheets.ts";
+import type { HostRow, VmRow } from "./sheets.ts";
 
-const place = {
-  cluster: ["cluster", "vinfocluster", "vhostcluster"],
-  datacenter: ["datacenter", "vinfodatacenter", "vhostdatacenter"],
-} as const;
-
-export const vmTitles = {
-  name: ["vm", "vinfovmname", "vmname", "name"],
-  power: ["powerstate", "vinfopowerstate"],
-  template: ["template", "vinfotemplate"],
-  placeholder: ["srmplaceholder", "vinfosrmplaceholder"],
-  vcpus: ["cpus", "vinfocpus", "numcpus", "numcpu", "vcpus", "vcpu"],
-  memory: ["memory", "vinfomemory", "memorysize", "ram"],
-  host: ["host", "vinfohost"],
-  uuid: ["vmuuid", "vinfouuid", "uuid"],
-  id: ["vmid", "vinfovmid"],
-  ...place,
-} as const;
-
-const hostTitles = {
-  name: ["host", "vhostname"],
-  speed: ["speed", "vhostcpumhz"],
-  cores: ["cores", "vhostnumcpucores"],
-  hyperThreading: ["htactive"],
-  memory: ["memory", "vhostmemorysize"],
-  maintenance: ["inmaintenancemode", "maintenancemode"],
-  ...place,
-} as const;
-
-const cpuTitles = {
-  name: ["vm", "vcpuvmname"],
-  uuid: ["vmuuid", "vcpuuuid", "vcpuvmuuid"],
-  sockets: ["sockets", "vcpusockets"],
-  used: ["overall", "vcpuoverall"],
-} as const;
-
-const memoryTitles = {
-  name: ["vm", "vmemoryvmname"],
-  uuid: ["vmuuid", "vmemoryuuid", "vmemoryvmuuid"],
-  used: ["consumed", "vmemoryconsumed"],
-  ballooned: ["ballooned", "vmemoryballooned"],
-} as const;
-
-const networkTitles = {
-  name: ["vm", "vnetworkvmname"],
-  uuid: ["vmuuid", "vnetworkuuid", "vnetworkvmuuid"],
-  network: ["network", "vnetworkname", "vnetworknetwork"],
-  adapter: ["adapter", "vnetworkadapter"],
-} as const;
-
-const portTitles = {
-  name: ["portgroup", "vportportgroup", "port", "dvportport", "dvportname"],
-  switch: ["switch", "vportswitch", "dvportswitch"],
-  vlan: ["vlan", "vportvlan", "dvportvlan"],
-} as const;
-
-/** Sheets that planning does not use. They are often the largest ones. */
-const unusedSheets =
-  /^(?:RVTools_)?(?:tab)?(?:v(?:Disk|Partition|CD|USB|Floppy|Snapshot|Tools|Source|RP|HBA|NIC|Switch|SC_VMK|Datastore|MultiPath|License|FileInfo|Health|MetaData)|dvSwitch)(?:\.csv)?$/i;
-export const isRvtoolsSheet = (name: string): boolean => !unusedSheets.test(name.trim());
-
-export function readRvtools(sheets: readonly Sheet[]): Estate | undefined {
-  const vms = tablesIn(sheets, vmTitles, ["name", "power", "vcpus", "memory"]);
-  if (vms.length === 0) return undefined;
-  const hosts = tablesIn(sheets, hostTitles, ["name", "cores", "memory"]).flatMap(({ rows }) => rows);
-  const speeds = new Map(hosts.map((host) => [host.text("name").toLowerCase(), host.speedMHz("speed")]));
-  const usedMHz = byVm(tablesIn(sheets, cpuTitles, ["name", "sockets", "used"]), (row) => row.speedMHz("used"));
-  const usedMiB = byVm(tablesIn(sheets, memoryTitles, ["name", "ballooned", "used"]), (row) => row.memoryMiB("used"));
-  const networks = byVm(tablesIn(sheets, networkTitles, ["name", "network", "adapter"]), (row) => row.text("network"));
+export function readRvtools(sheets: readonly Sheet[], notes: Notes): Estate | undefined {
+  if (!sheets.some((sheet) => hasTable(sheet, vInfo))) return undefined;
+  const found = readExport(sheets, notes);
+  const clusters = new Map(found.clusters.flatMap((cluster) => cluster.hosts.map((host) => [host, cluster] as const)));
+  const hosts = new Map<EsxHost, EstateHost>();
+  const speeds = new Map<EsxHost, number | undefined>();
+  for (const [host, cluster] of clusters) {
+    const { name, row } = host;
+    const sized = row && notes.attempt("host", name, () => hostOf(row, cluster));
+    if (sized !== undefined) hosts.set(host, sized);
+    speeds.set(host, row && notes.attempt("CPU speed of host", name, () => row.speedMHz("speed")));
+  }
+  const usedMHz = valuesOf(found.details.of(rowsIn(sheets, vCpu)), "CPU load of", (row) => row.speedMHz("used"), notes);
+  const usedMiB = valuesOf(
+    found.details.of(rowsIn(sheets, vMemory)),
+    "memory use of",
+    (row) => row.memoryMiB("used"),
+    notes,
+  );
   // vCenter reports 0 MHz for all VMs if it has no statistics.
-  const hasLoads = [...usedMHz.values()].some(([mhz]) => (mhz ?? 0) > 0);
-  let [templates, placeholders] = [0, 0];
-  const found = vms
-    .flatMap(({ rows }) => rows)
-    .flatMap((row): readonly EstateVm[] => {
-      if (row.flag("template") === true) templates += 1;
-      else if (row.flag("placeholder") === true) placeholders += 1;
-      else {
-        const key = keyOf(row);
-        if (row.text("name") === "") throw row.wrong("name", "the name of the VM is missing");
-        const vcpus = row.count("vcpus", { least: 1, most: limits.vcpus });
-        const memoryMiB = row.memoryMiB("memory");
-        if (vcpus === undefined) throw row.wrong("vcpus", "the number of vCPUs is missing");
-        if (memoryMiB === undefined) throw row.wrong("memory", "the memory is missing");
-        const host = row.text("host");
-        const mhz = hasLoads ? usedMHz.get(key)?.[0] : undefined;
-        const speed = speeds.get(host.toLowerCase());
-        return [
-          {
-            key,
-            id: row.text("id"),
-            name: row.text("name"),
-            cluster: clusterOf(row),
-            host,
-            power: powerOf(row),
-            vcpus,
-            memoryMiB,
-            memoryInUseMiB: usedMiB.get(key)?.[0] ?? null,
-            cpuUsedRatio:
-              mhz === undefined || speed === undefined || speed === 0 ? null : Math.min(1, mhz / speed / vcpus),
-            networks: [...new Set(networks.get(key))].filter((name): name is string => (name ?? "") !== ""),
-            tags: [],
-          },
-        ];
-      }
-      return [];
-    });
-  return {
-    system: "vSphere",
-    hosts: hosts.map(hostOf),
-    vms: found,
-    networks: tablesIn(sheets, portTitles, ["name", "switch", "vlan"]).flatMap(({ rows }) =>
-      rows.flatMap((row) => (row.text("vlan") === "" ? [] : [{ name: row.text("name"), vlan: row.text("vlan") }])),
-    ),
-    notes: [
-      ...(templates === 0 ? [] : [`${countText(templates, "template")} left out`]),
-      ...(placeholders === 0 ? [] : [`${countText(placeholders, "placeholder")} of Site Recovery Manager left out`]),
-    ],
+  const hasLoads = [...usedMHz.values()].some((mhz) => mhz > 0);
+  const uuids = grouped(found.vms, ({ row }) => row.text("uuid").toLowerCase());
+  const vmOf = ({ name, row, host, power, adapters }: EsxVm, at: number): EstateVm => {
+    const { vcpus, memoryMiB } = sizeOf(row);
+    const [uuid, cluster] = [row.text("uuid"), clusters.get(host)];
+    const [mhz, speed = 0] = [hasLoads ? usedMHz.get(row) : undefined, speeds.get(host)];
+    const networks = adapters.map((adapter) => ({
+      name: adapter.network,
+      vlan: vlanOf(found, host, cluster, adapter),
+    }));
+    return {
+      key: uuid !== "" && uuids.get(uuid.toLowerCase())?.length === 1 ? uuid : `${name}#${at}`,
+      id: row.text("id"),
+      name,
+      cluster: cluster?.name ?? "",
+      host: host.name,
+      power,
+      vcpus,
+      memoryMiB,
+      memoryInUseMiB: usedMiB.get(row) ?? null,
+      cpuUsedRatio: mhz === undefined || speed === 0 ? null : Math.min(1, mhz / speed / vcpus),
+      networks,
+      tags: [],
+      rules: notes.attempt("rules of", name, () => rulesOf(row)) ?? [],
+    };
   };
+  const vms = found.vms.flatMap((vm, at) => notes.attempt("VM", vm.name, () => vmOf(vm, at)) ?? []);
+  for (const [cluster, members] of grouped(found.vms, ({ host }) => clusters.get(host)))
+    if (cluster !== undefined) noteDifferentVlans(found, cluster, members, notes);
+  return { system: "vSphere", hosts: [...hosts.values()], vms };
 }
 
-function byVm<Found extends Row<"name" | "uuid">, Value>(
-  tables: readonly { readonly rows: readonly Found[] }[],
-  valueOf: (row: Found) => Value,
-): ReadonlyMap<string, readonly Value[]> {
-  const values = new Map<string, Value[]>();
-  for (const { rows } of tables)
-    for (const row of rows) {
-      const key = keyOf(row);
-      const known = values.get(key);
-      if (known === undefined) values.set(key, [valueOf(row)]);
-      else known.push(valueOf(row));
-    }
+/** A VM with different values in several rows has no value. */
+function valuesOf<Detail>(
+  details: ReadonlyMap<VmRow, readonly Detail[]>,
+  noun: string,
+  valueOf: (row: Detail) => number | undefined,
+  notes: Notes,
+): ReadonlyMap<VmRow, number> {
+  const values = new Map<VmRow, number>();
+  for (const [vm, rows] of details) {
+    const [value, other] = notes.attempt(noun, vm.text("name"), () => new Set(rows.map(valueOf))) ?? [];
+    if (other !== undefined)
+      notes.addOf(`${noun} left out`, `${noun} ${vm.text("name")} left out: several rows have that name`);
+    else if (value !== undefined) values.set(vm, value);
+  }
   return values;
 }
 
-const keyOf = (row: Row<"name" | "uuid">): string => row.text("uuid") || row.text("name");
+function sizeOf(row: VmRow): Pick<EstateVm, "vcpus" | "memoryMiB"> {
+  const [vcpus = 0, memoryMiB = 0] = [row.count("vcpus", { least: 0, most: limits.vcpus }), row.memoryMiB("memory")];
+  if (vcpus > 0 && memoryMiB > 0) return { vcpus, memoryMiB };
+  const state = row.text("connection");
+  const why = ["", "connected"].includes(state) ? "" : `, because the VM is ${state}`;
+  throw vcpus === 0
+    ? row.wrong("vcpus", `the number of vCPUs is missing${why}`)
+    : row.wrong("memory", `the memory is missing${why}`);
+}
 
-const clusterOf = (row: Row<"cluster" | "datacenter">): string => row.text("cluster") || row.text("datacenter");
+/** If the row names no host, the hosts of the cluster show the VLAN, provided that they agree. */
+function vlanOf(
+  { portGroups }: RvtoolsExport,
+  host: EsxHost,
+  cluster: EsxCluster | undefined,
+  adapter: VmAdapter,
+): string {
+  const own = portGroups.find(host, adapter.network, adapter.switch);
+  if (own !== undefined || host.name !== "") return own?.vlan ?? "";
+  const vlans = new Set(
+    cluster?.hosts.flatMap((other) => portGroups.find(other, adapter.network, adapter.switch)?.vlan ?? []),
+  );
+  return vlans.size === 1 ? [...vlans].join("") : "";
+}
 
-function powerOf(row: Row<"power">): PowerState {
-  switch (row.text("power").toLowerCase().replaceAll(/\s/g, "")) {
-    case "poweredon":
-      return "running";
-    // Suspended VMs keep their memory on disk.
-    case "poweredoff":
-    case "suspended":
-      return "shutoff";
-    default:
-      throw row.wrong("power", `"${row.text("power")}" is none of poweredOn, poweredOff and suspended`);
+function noteDifferentVlans(
+  { portGroups }: RvtoolsExport,
+  cluster: EsxCluster,
+  vms: readonly EsxVm[],
+  notes: Notes,
+): void {
+  const switches = new Map<string, Set<string>>();
+  for (const { adapters } of vms)
+    for (const adapter of adapters) remembered(switches, adapter.network, () => new Set()).add(adapter.switch);
+  for (const [network, names] of switches) {
+    const hosts = new Map<string, Set<string>>();
+    for (const host of cluster.hosts)
+      for (const switchName of names) {
+        const vlan = portGroups.find(host, network, switchName)?.vlan ?? "";
+        if (vlan !== "" && host.name !== "") remembered(hosts, vlan, () => new Set()).add(host.name);
+      }
+    if (hosts.size < 2) continue;
+    const parts = [...hosts].map(
+      ([vlan, own]) => `${vlan === "0" ? "no VLAN" : `VLAN ${vlan}`} on ${someNames([...own], 3)}`,
+    );
+    notes.addOf(
+      "port groups that differ",
+      `port group ${network} differs between the hosts of cluster ${cluster.name}: ${parts.join("; ")}`,
+    );
   }
 }
 
-function hostOf(row: Row<keyof typeof hostTitles>): EstateHost {
+/** The two columns are parallel lists. */
+function rulesOf(row: VmRow): readonly ClusterRule[] {
+  const kinds = listIn(row.text("ruleKinds"));
+  const names = kinds.length === 1 ? [row.text("ruleNames")] : listIn(row.text("ruleNames"));
+  if (names.length === kinds.length && !names.includes(""))
+    return names.map((name, at) => ({ name, kind: kinds[at] ?? "" }));
+  throw row.wrong(
+    "ruleNames",
+    `"${row.text("ruleNames")}" does not give one name for each of "${row.text("ruleKinds")}"`,
+  );
+}
+
+function hostOf(row: HostRow, { name, isSingleHost }: EsxCluster): EstateHost {
   const cores = row.count("cores", { least: 1, most: limits.vcpus });
-  const memoryMiB = row.memoryMiB("memory");
+  const memoryMiB = row.memoryMiB("memory") ?? 0;
   if (cores === undefined) throw row.wrong("cores", "the number of cores is missing");
-  if (memoryMiB === undefined) throw row.wrong("memory", "the memory is missing");
+  if (memoryMiB === 0) throw row.wrong("memory", "the memory is missing");
   return {
-    name: row.text("name"),
-    cluster: clusterOf(row),
-    threads: row.flag("hyperThreading") === true ? 2 * cores : cores,
+    name: row.text("host"),
+    cluster: name,
+    ...(isSingleHost && { isSingleHost }),
+    threads: row.flag("hyperThreading") === true ? hyperThreadedCore * cores : cores,
     memoryMiB,
     isInMaintenance: row.flag("maintenance") === true,
   };
 }
+
+/**
+ * Work that a core with two threads does, in cores. vSphere measures loads in MHz of whole cores, so counting both
+ * threads would halve the CPU share of a host.
+ */
+const hyperThreadedCore = 1.25;

@@ -18,6 +18,23 @@ export function quantitiesIn(typed: string): readonly Quantity[] {
   return values.map((value) => ({ value: factor * value, ...(unit === "" ? {} : { unit: unit.toLowerCase() }) }));
 }
 
+/**
+ * Returns the separator of thousands that a number proves. Decimals prove that the other sign separates thousands.
+ *
+ * @param isWhole the column has no fractions, so that `16,384` has only one meaning.
+ */
+export function thousandsIn(text: string, isWhole: boolean): "," | "." | undefined {
+  const last = /([.,])\d+\D*$/.exec(text)?.[1];
+  if (last !== "," && last !== ".") return undefined;
+  const [first, second] = quantitiesIn(text);
+  if (first === undefined || /\dE/i.test(text)) return undefined;
+  if (second !== undefined)
+    return isWhole && first.unit === undefined && !Number.isInteger(second.value) && second.value >= 1
+      ? last
+      : undefined;
+  return text.indexOf(last) < text.lastIndexOf(last) ? last : last === "," ? "." : ",";
+}
+
 function valuesOf(digits: string): readonly number[] {
   const isGrouped = (text: string, separator: string): boolean =>
     text.split(separator).every((group, index) => (index === 0 ? /^\d{1,3}$/.test(group) : /^\d{3}$/.test(group)));

@@ -1,11 +1,20 @@
 /** Makes a table of a JSON list of objects, as command lines and APIs return it. Lists in fields stay JSON. */
+import { limits } from "../../limits.ts";
 import type { Cell } from "./sheet.ts";
 
-export function readList(document: unknown): readonly (readonly Cell[])[] | undefined {
+export function* readList(document: unknown): Generator<readonly Cell[]> {
   const items = listIn(document);
-  if (items === undefined) return undefined;
-  const names = [...new Set(items.flatMap((item) => Object.keys(item)))];
-  return [names, ...items.map((item) => names.map((name) => cellOf(item[name])))];
+  if (items === undefined) throw new Error("it contains no list");
+  const columns = new Map<string, number>();
+  for (const item of items)
+    for (const name of Object.keys(item))
+      if (!columns.has(name) && columns.size < limits.sheetColumns) columns.set(name, columns.size);
+  yield [...columns.keys()];
+  for (const item of items) {
+    const cells: Cell[] = [];
+    for (const [name, value] of Object.entries(item)) cells[columns.get(name) ?? columns.size] = cellOf(value);
+    yield cells;
+  }
 }
 
 type Item = Readonly<Record<string, unknown>>;

@@ -2,54 +2,46 @@
  * Reads the sheets of an .xlsx file (ISO/IEC 29500-1, chapter 18). Merged cells have their value in each row, and cells
  * with a formula the result that was saved.
  */
-import { unzipSync } from "fflate";
 import { Parser } from "saxen";
 import { TrunklineError, messageOf, sizeText } from "@trunkline/model";
 import { limits } from "../../limits.ts";
+import { SheetBuilder } from "./sheet-builder.ts";
+import type { CellStore } from "./sheet-builder.ts";
 import type { Cell, Sheet } from "./sheet.ts";
+import type { TableKind } from "./table.ts";
+import { checkUnpackedSize } from "./zip.ts";
+import type { PackedFile } from "./zip.ts";
 
-/** @param isWanted by the name of the sheet. Other sheets are not read, which saves most of the time. */
-export function readWorkbook(bytes: Uint8Array, file: string, isWanted: (name: string) => boolean): readonly Sheet[] {
-  try {
-    const isIndex = (path: string): boolean => /(?:^|\/)(?:workbook[^/]*\.xml|[^/]*\.rels)$/.test(path);
-    const index = unpack(bytes, isIndex);
-    const book = relationsOf(index, "").find(({ type }) => type.endsWith("/officeDocument"))?.target;
-    if (book === undefined || index[book] === undefined) throw new Error("it contains no workbook");
-    const parts = relationsOf(index, book);
-    const strings = parts.find(({ type }) => type.endsWith("/sharedStrings"))?.target;
-    const sheets = sheetsOf(textOf(index[book])).flatMap(({ name, id }) => {
-      const path = parts.find((part) => part.id === id && part.type.endsWith("/worksheet"))?.target;
-      return path === undefined || !isWanted(name) ? [] : [{ name, path }];
-    });
-    const wanted = new Set([strings, ...sheets.map(({ path }) => path)]);
-    const found = unpack(bytes, (path) => wanted.has(path));
-    const shared = strings === undefined ? [] : stringsOf(textOf(found[strings]));
-    return sheets.map(({ name, path }) => ({ file, name, rows: rowsOf(textOf(found[path]), shared) }));
-  } catch (cause) {
-    if (cause instanceof TrunklineError) throw cause;
-    throw new TrunklineError("plan.import", `${file} is not a readable .xlsx file: ${messageOf(cause)}`, {
-      hint: "Open it in a spreadsheet program, and save it as .xlsx without a password.",
-      cause,
-    });
-  }
+export interface Wanted {
+  readonly kinds: readonly TableKind[];
+  /** By the name of the sheet or file. Other tables are not read. */
+  readonly isWanted: (name: string) => boolean;
 }
 
-/** @throws an error before the first file that would exceed the limit is unpacked. */
-export function unpack(
-  bytes: Uint8Array,
-  isWanted: (path: string) => boolean,
-  limitBytes: number = limits.unpackedBytes,
-): Readonly<Record<string, Uint8Array>> {
-  let size = 0;
-  return unzipSync(bytes, {
-    filter: ({ name, originalSize }) => {
-      if (!isWanted(name)) return false;
-      size += originalSize;
-      if (size > limitBytes) throw new Error(`unpacked, its tables have more than ${sizeText(limitBytes)}`);
-      return true;
-    },
+export function readWorkbook(
+  packed: readonly PackedFile[],
+  file: string,
+  { kinds, isWanted }: Wanted,
+  store: CellStore,
+): readonly Sheet[] {
+  const files = new Map(packed.map((part) => [part.path, part]));
+  const book = files.get(relationsOf(files, "").find(({ type }) => type.endsWith("/officeDocument"))?.target ?? "");
+  if (book === undefined) throw notReadable(file, "it contains no workbook");
+  const parts = relationsOf(files, book.path);
+  const strings = files.get(parts.find(({ type }) => type.endsWith("/sharedStrings"))?.target ?? "");
+  const sheets = sheetsOf(book).flatMap(({ name, id }) => {
+    const part = files.get(parts.find((one) => one.id === id && one.type.endsWith("/worksheet"))?.target ?? "");
+    return part === undefined || !isWanted(name) ? [] : [{ name, part }];
   });
+  checkUnpackedSize([...(strings === undefined ? [] : [strings]), ...sheets.map(({ part }) => part)]);
+  const shared = stringsOf(strings, store);
+  return sheets.map(({ name, part }) => sheetOf(part, shared, new SheetBuilder({ file, name }, kinds, store)));
 }
+
+const notReadable = (file: string, why: string): TrunklineError =>
+  new TrunklineError("plan.import", `${file} is not a readable .xlsx file: ${why}`, {
+    hint: "Open it in a spreadsheet program, and save it as .xlsx without a password.",
+  });
 
 interface Relation {
   readonly id: string;
@@ -57,7 +49,7 @@ interface Relation {
   readonly target: string;
 }
 
-function relationsOf(files: Readonly<Record<string, Uint8Array>>, path: string): readonly Relation[] {
+function relationsOf(files: ReadonlyMap<string, PackedFile>, path: string): readonly Relation[] {
   const folder = path.slice(0, path.lastIndexOf("/") + 1);
   const relations: Relation[] = [];
   const open = (name: string, attributes: () => Attributes): void => {
@@ -65,11 +57,16 @@ function relationsOf(files: Readonly<Record<string, Uint8Array>>, path: string):
     const { Id: id = "", Type: type = "", Target: target = "" } = attributes();
     relations.push({ id, type, target: target.startsWith("/") ? target.slice(1) : `${folder}${target}` });
   };
-  parse(textOf(files[`${folder}_rels/${path.slice(folder.length)}.rels`]), { open });
+  parse(small(files.get(`${folder}_rels/${path.slice(folder.length)}.rels`)), { open });
   return relations;
 }
 
-function sheetsOf(xml: string): readonly { readonly name: string; readonly id: string }[] {
+function small(index: PackedFile | undefined): PackedFile | undefined {
+  if (index === undefined || index.sizeBytes <= limits.wholeTextBytes) return index;
+  throw new Error(`its part ${index.path} has more than ${sizeText(limits.wholeTextBytes)}`);
+}
+
+function sheetsOf(book: PackedFile): readonly { readonly name: string; readonly id: string }[] {
   const sheets: { name: string; id: string }[] = [];
   const open = (tag: string, attributes: () => Attributes, decode: (text: string) => string): void => {
     if (tag !== "sheet") return;
@@ -77,11 +74,11 @@ function sheetsOf(xml: string): readonly { readonly name: string; readonly id: s
     const id = Object.entries(fields).find(([key]) => key.endsWith(":id"))?.[1] ?? "";
     sheets.push({ name: decode(fields["name"] ?? ""), id });
   };
-  parse(xml, { open });
+  parse(small(book), { open });
   return sheets;
 }
 
-function stringsOf(xml: string): readonly string[] {
+function stringsOf(xml: PackedFile | undefined, store: CellStore): readonly string[] {
   const strings: string[] = [];
   let text = "";
   let isText = false;
@@ -94,22 +91,22 @@ function stringsOf(xml: string): readonly string[] {
       else if (name === "t") isText = !isReading;
     },
     close: (name) => {
-      if (name === "si") strings.push(text);
-      else if (name === "rPh") isReading = false;
+      if (name === "si") {
+        store.reserve(referenceBytes);
+        strings.push(store.text(withoutEscapes(text)));
+      } else if (name === "rPh") isReading = false;
       else if (name === "t") isText = false;
     },
     text: (part) => {
-      if (isText) text += part;
+      if (isText) text = joined(text, part);
     },
   });
-  return strings.map(withoutEscapes);
+  return strings;
 }
 
-function rowsOf(xml: string, shared: readonly string[]): readonly (readonly Cell[])[] {
-  const rows: Cell[][] = [];
-  const merges: string[] = [];
-  let row: Cell[] = [];
-  let [column, kind, value, isValue] = [-1, "n", "", false];
+function sheetOf(xml: PackedFile, shared: readonly string[], builder: SheetBuilder): Sheet {
+  let cells: Cell[] = [];
+  let [row, column, kind, value, isValue, isNeeded] = [-1, -1, "n", "", false, true];
   parse(xml, {
     open: (name, attributes) => {
       if (name === "v" || name === "t") isValue = true;
@@ -117,24 +114,36 @@ function rowsOf(xml: string, shared: readonly string[]): readonly (readonly Cell
         const { r: address, t: type = "n" } = attributes();
         column = address === undefined ? column + 1 : placeOf(address).column;
         [kind, value] = [type, ""];
-      } else if (name === "row") {
-        const number = Number(attributes()["r"] ?? rows.length + 1);
-        while (rows.length < Math.min(number, limits.sheetRows)) rows.push([]);
-        row = rows[number - 1] ?? [];
-        column = -1;
-      } else if (name === "mergeCell") merges.push(attributes()["ref"] ?? "");
+      } else if (name === "row") [row, column, cells] = [Number(attributes()["r"] ?? row + 2) - 1, -1, []];
+      else if (name === "mergeCell") {
+        const [first = "", last = first] = (attributes()["ref"] ?? "").split(":");
+        // Only down: a title that spans several columns is not a value of each column.
+        builder.repeatDown(placeOf(first).column, placeOf(first).row, placeOf(last).row);
+      }
     },
     close: (name) => {
       if (name === "v" || name === "t") isValue = false;
-      else if (name === "c" && value !== "" && column < limits.sheetColumns) row[column] = cellOf(kind, value, shared);
+      else if (name === "c" && value !== "" && column < limits.sheetColumns)
+        cells[column] = cellOf(kind, value, shared);
+      else if (name === "row" && cells.length > 0 && row >= 0) isNeeded &&= builder.add(row, cells);
     },
     text: (part) => {
-      if (isValue) value += part;
+      if (isValue) value = joined(value, part);
     },
+    isDone: () => !isNeeded,
   });
-  for (const range of merges) repeatDown(rows, range);
-  return rows.map((cells) => Array.from(cells));
+  return builder.sheet();
 }
+
+function joined(text: string, part: string): string {
+  if (text.length + part.length > limits.rowChars) throw tooLong();
+  return text + part;
+}
+
+const tooLong = (): Error => new Error(`it has a value of more than ${sizeText(limits.rowChars)}`);
+
+/** Memory of an entry in a list that grows. */
+const referenceBytes = 16;
 
 function cellOf(kind: string, value: string, shared: readonly string[]): Cell {
   switch (kind) {
@@ -146,17 +155,6 @@ function cellOf(kind: string, value: string, shared: readonly string[]): Cell {
       return Number(value);
     default:
       return withoutEscapes(value);
-  }
-}
-
-/** Only down: a title that spans several columns is not a value of each column. */
-function repeatDown(rows: Cell[][], range: string): void {
-  const [first = "", last = first] = range.split(":");
-  const [from, to] = [placeOf(first), placeOf(last)];
-  const value = rows[from.row]?.[from.column];
-  for (let row = from.row + 1; row <= Math.min(to.row, rows.length - 1); row += 1) {
-    const cells = rows[row];
-    if (cells !== undefined) cells[from.column] ??= value;
   }
 }
 
@@ -172,28 +170,47 @@ const withoutEscapes = (text: string): string =>
     ? text.replaceAll(/_x([0-9A-Fa-f]{4})_/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)))
     : text;
 
-const textOf = (bytes: Uint8Array | undefined): string => new TextDecoder().decode(bytes);
-
 type Attributes = Readonly<Record<string, string | undefined>>;
 
 interface Listeners {
   readonly open?: (name: string, attributes: () => Attributes, decode: (text: string) => string) => void;
   readonly close?: (name: string) => void;
   readonly text?: (text: string) => void;
+  readonly isDone?: () => boolean;
 }
 
-function parse(xml: string, { open, close, text }: Listeners): void {
-  if (xml === "") return;
+function parse(xml: PackedFile | undefined, { open, close, text, isDone }: Listeners): void {
+  if (xml === undefined || xml.sizeBytes === 0) return;
   const parser = new Parser();
   const local = (name: string): string => name.slice(name.indexOf(":") + 1);
-  if (open !== undefined) parser.on("openTag", (name, attributes, decode) => open(local(name), attributes, decode));
-  if (close !== undefined) parser.on("closeTag", (name) => close(local(name)));
+  // The parser keeps the text since the last tag, and the names of all open elements.
+  let [pendingBytes, depth] = [0, 0];
+  parser.on("openTag", (name, attributes, decode) => {
+    pendingBytes = 0;
+    depth += 1;
+    if (depth > maxDepth) throw new Error(`its part ${xml.path} is nested too deeply`);
+    open?.(local(name), attributes, decode);
+  });
+  parser.on("closeTag", (name) => {
+    depth -= 1;
+    close?.(local(name));
+  });
   if (text !== undefined) {
     parser.on("text", (part, decode) => text(decode(part)));
     parser.on("cdata", text);
   }
   parser.on("error", (error) => {
-    throw error;
+    throw new Error(`its part ${xml.path} is not valid XML: ${messageOf(error)}`);
   });
-  parser.parse(xml);
+  const decoder = new TextDecoder();
+  for (const chunk of xml.chunks()) {
+    if (pendingBytes > limits.wholeTextBytes * 2) throw tooLong();
+    pendingBytes += chunk.length;
+    parser.write(decoder.decode(chunk, { stream: true }));
+    if (isDone?.() === true) return;
+  }
+  parser.end();
 }
+
+/** Sheets nest about ten elements. */
+const maxDepth = 100;

@@ -10,6 +10,7 @@ declare module "saxen" {
     on(event: "text", listener: (text: string, decode: (text: string) => string) => void): this;
     on(event: "cdata", listener: (text: string) => void): this;
     on(event: "error", listener: (error: Error) => void): this;
-    parse(xml: string): this;
+    write(xml: string): this;
+    end(): unknown;
   }
 }

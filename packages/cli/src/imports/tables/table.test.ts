@@ -1,16 +1,17 @@
 import { expect, it } from "vitest";
 import type { Cell } from "./sheet.ts";
-import { tableIn } from "./table.ts";
-import type { Row, Table } from "./table.ts";
+import { rowsIn } from "./table.ts";
+import type { Row } from "./table.ts";
+import { withThousands } from "./thousands.ts";
 
 const titles = { name: ["vm", "name"], vcpus: ["cpus"], memory: ["memory"], isOff: ["off"], speed: ["speed"] } as const;
 type Name = keyof typeof titles;
 
-function tableOf(rows: readonly (readonly Cell[])[]): Table<Name> {
-  const table = tableIn({ file: "a.xlsx", name: "vInfo", rows }, titles, ["name"]);
-  if (table === undefined) throw new Error("no header");
-  return table;
-}
+const kind = { titles, required: ["name"], numbers: ["memory", "speed"] } as const;
+
+const tableOf = (rows: readonly (readonly Cell[])[]): { readonly rows: readonly Row<Name>[] } => ({
+  rows: rowsIn<Name>(withThousands([{ file: "a.xlsx", name: "vInfo", rows }], [kind]), kind),
+});
 
 function rowOf(title: string, cell: Cell): Row<Name> {
   const [row] = tableOf([
@@ -95,4 +96,28 @@ it("takes units from a row below the header, and reads full-width digits", () =>
   expect(rows.map((row) => [row.count("vcpus", range), row.memoryMiB("memory"), row.speedMHz("speed")])).toEqual([
     [8, 16_384, 2_500],
   ]);
+});
+
+it.each([
+  ["16,384", "8,000", 8_000],
+  ["16.384", "8.000", 8_000],
+  ["1,048,576", "8,000", 8_000],
+  ["1024,5", "8,000", 8],
+] as const)("after %j in the same file, %j means %j MiB", (other, cell, memoryMiB) => {
+  const { rows } = tableOf([
+    ["VM", "Memory"],
+    ["a", cell],
+    ["b", other],
+  ]);
+  expect(rows[0]?.memoryMiB("memory")).toBe(memoryMiB);
+});
+
+it("does not guess if a file separates thousands in two ways", () => {
+  const { rows } = tableOf([
+    ["VM", "Memory"],
+    ["a", "8,000"],
+    ["b", "16,384"],
+    ["c", "16.384"],
+  ]);
+  expect(() => rows[0]?.memoryMiB("memory")).toThrow("can mean 8000 or 8");
 });

@@ -4,40 +4,41 @@
  */
 import type { TrunklineError } from "@trunkline/model";
 import { limits } from "../../limits.ts";
-import { quantitiesIn } from "./number-text.ts";
-import { wrongCell } from "./sheet.ts";
-import type { Cell, Place, Sheet } from "./sheet.ts";
+import { quantitiesIn, thousandsIn } from "./number-text.ts";
+import { placeOfRow, wrongCell } from "./sheet.ts";
+import type { Cell, Place, Sheet, SheetPlace } from "./sheet.ts";
 
-/** Possible titles of each column, without spaces, signs and units. The first one is the usual title. */
-export type Titles<Name extends string> = Readonly<Record<Name, readonly string[]>>;
+export interface TableKind<Name extends string = string> {
+  /** Possible titles of each column, without spaces, signs and units. The first one is the usual title. */
+  readonly titles: Readonly<Record<Name, readonly string[]>>;
+  readonly required: readonly NoInfer<Name>[];
+  /** Columns with sizes and speeds. Their values show how the file separates thousands. */
+  readonly numbers?: readonly NoInfer<Name>[];
+}
+
+export type RowOf<Kind extends TableKind> = Row<keyof Kind["titles"] & string>;
 
 export interface Range {
   readonly least: number;
   readonly most: number;
 }
 
-export class Table<Name extends string> {
-  readonly rows: readonly Row<Name>[];
-  readonly sheet: Sheet;
-  readonly #columns: ReadonlyMap<string, Column>;
-
-  constructor(sheet: Sheet, header: number, columns: ReadonlyMap<string, Column>, firstRow = header + 1) {
-    this.sheet = sheet;
-    this.#columns = columns;
-    const places = [...columns.values()].map(({ index }) => index);
-    const titles = JSON.stringify(sheet.rows[header]);
-    this.rows = sheet.rows.flatMap((cells, row) => {
-      // A single value is the title of a group of rows, and a header may be repeated on each page.
-      const filled = places.filter((index) => !isEmpty(cells[index])).length;
-      const isTotal = 2 * filled <= places.length && places.some((index) => totals.test(String(cells[index]).trim()));
-      const isData = row >= firstRow && filled > Math.min(1, places.length - 1) && JSON.stringify(cells) !== titles;
-      return isData && !isTotal ? [new Row(sheet, row, columns)] : [];
-    });
-  }
-
-  has(name: Name): boolean {
-    return this.#columns.has(name);
-  }
+function dataRows<Name extends string>(
+  sheet: Sheet,
+  header: number,
+  columns: ReadonlyMap<string, Column>,
+  firstRow: number,
+): readonly Row<Name>[] {
+  const places = [...columns.values()].map(({ index }) => index);
+  const titles = sheet.rows[header] ?? [];
+  return sheet.rows.flatMap((cells, row) => {
+    const filled = places.flatMap((index) => (isEmpty(cells[index]) ? [] : [String(cells[index]).trim()]));
+    // A single value is the title of a group of rows, and a header may be repeated on each page.
+    if (row < firstRow || filled.length <= Math.min(1, places.length - 1)) return [];
+    const isTotal =
+      filled.some((text) => totals.test(text)) && filled.every((text) => totals.test(text) || /^\d/.test(text));
+    return isTotal || places.every((index) => cells[index] === titles[index]) ? [] : [new Row(sheet, row, columns)];
+  });
 }
 
 interface Column {
@@ -46,16 +47,26 @@ interface Column {
   readonly unit: string | undefined;
 }
 
-export function tableIn<Name extends string>(
-  sheet: Sheet,
-  titles: Titles<Name>,
-  required: readonly NoInfer<Name>[],
-): Table<Name> | undefined {
-  for (const [row, cells] of sheet.rows.slice(0, limits.rowsAboveHeader).entries()) {
+function rowsOfSheet<Name extends string>(sheet: Sheet, kind: TableKind<Name>): readonly Row<Name>[] {
+  const header = headerIn(sheet.rows, kind);
+  if (header === undefined) return [];
+  const { row, columns } = header;
+  const withUnits = withUnitsOf(sheet.rows[row + 1] ?? [], columns);
+  return dataRows(sheet, row, withUnits ?? columns, row + (withUnits === undefined ? 1 : 2));
+}
+
+/** Positions of the table's columns. Empty if the rows do not contain the table. */
+export function columnsIn(rows: Sheet["rows"], kind: TableKind): readonly number[] {
+  return [...(headerIn(rows, kind)?.columns.values() ?? [])].map(({ index }) => index);
+}
+
+function headerIn(
+  rows: Sheet["rows"],
+  { titles, required }: TableKind,
+): { readonly row: number; readonly columns: ReadonlyMap<string, Column> } | undefined {
+  for (const [row, cells] of rows.slice(0, limits.rowsAboveHeader).entries()) {
     const columns = columnsOf(cells, titles);
-    if (!required.every((name) => columns.has(name))) continue;
-    const withUnits = withUnitsOf(sheet.rows[row + 1] ?? [], columns);
-    return withUnits === undefined ? new Table(sheet, row, columns) : new Table(sheet, row, withUnits, row + 2);
+    if (required.every((name) => columns.has(name))) return { row, columns };
   }
   return undefined;
 }
@@ -76,44 +87,37 @@ function withUnitsOf(
 
 const unitCell = /^[[(]?(?:([kmgt]i?b|bytes|[mg]hz)|[-–%#]|count)?[\])]?$/i;
 
-export function tablesIn<Name extends string>(
-  sheets: readonly Sheet[],
-  titles: Titles<Name>,
-  required: readonly NoInfer<Name>[],
-): readonly Table<Name>[] {
-  return sheets.flatMap((sheet) => {
-    const table = tableIn(sheet, titles, required);
-    return table === undefined ? [] : [table];
-  });
+export function rowsIn<Name extends string>(sheets: readonly Sheet[], kind: TableKind<Name>): readonly Row<Name>[] {
+  return sheets.flatMap((sheet) => rowsOfSheet(sheet, kind));
 }
 
-/** @returns a sentence if more than half of the required titles are in one row. */
-export function missingTitles<Name extends string>(
-  { file, name, rows }: Sheet,
-  titles: Titles<Name>,
-  required: readonly NoInfer<Name>[],
-): readonly string[] {
+export const hasTable = (sheet: Sheet, kind: TableKind): boolean => headerIn(sheet.rows, kind) !== undefined;
+
+/** Usual titles of the required columns that are missing in the row that has the most. */
+export function missingColumns({ rows }: Sheet, { titles, required }: TableKind): readonly string[] {
   const missing = rows.slice(0, limits.rowsAboveHeader).map((cells) => {
     const columns = columnsOf(cells, titles);
     return required.filter((each) => !columns.has(each));
   });
-  const [least] = missing.toSorted((one, other) => one.length - other.length);
-  if (least === undefined || least.length === 0 || 2 * least.length >= required.length) return [];
-  const place = name === undefined ? file : `${file}, sheet ${name}`;
-  return [`${place}: the column ${least.map((each) => titles[each][0]).join(" and ")} is missing`];
+  const [least = []] = missing.toSorted((one, other) => one.length - other.length);
+  return least.map((each) => titles[each]?.[0] ?? each);
 }
 
-function columnsOf<Name extends string>(cells: readonly Cell[], titles: Titles<Name>): ReadonlyMap<string, Column> {
-  const found = cells.flatMap((cell, index) => (typeof cell === "string" ? [{ index, ...titleOf(cell) }] : []));
+function columnsOf(cells: readonly Cell[], titles: TableKind["titles"]): ReadonlyMap<string, Column> {
+  const found = titlesIn(cells);
   const columns = new Map<string, Column>();
-  for (const name of Object.keys(titles) as Name[])
-    for (const wanted of titles[name]) {
-      const column = found.find(({ plain }) => plain === wanted) ?? found.find(({ bare }) => bare === wanted);
-      if (column === undefined) continue;
-      columns.set(name, { index: column.index, title: column.title, unit: column.unit });
-      break;
-    }
+  for (const [name, possible] of Object.entries(titles)) {
+    const column = possible.map((title) => found.get(title)).find((one) => one !== undefined);
+    if (column !== undefined) columns.set(name, column);
+  }
   return columns;
+}
+
+/** The first column of each title. A title that matches only without its unit comes second. */
+function titlesIn(cells: readonly Cell[]): ReadonlyMap<string, Column> {
+  const found = cells.flatMap((cell, index) => (typeof cell === "string" ? [{ index, ...titleOf(cell) }] : []));
+  found.reverse();
+  return new Map([...found.map((one) => [one.bare, one] as const), ...found.map((one) => [one.plain, one] as const)]);
 }
 
 function titleOf(cell: string): { title: string; plain: string; bare: string; unit: string | undefined } {
@@ -124,19 +128,37 @@ function titleOf(cell: string): { title: string; plain: string; bare: string; un
 }
 
 export class Row<Name extends string> {
-  readonly #sheet: Sheet;
+  readonly sheet: Sheet;
   readonly #row: number;
   readonly #columns: ReadonlyMap<string, Column>;
 
   constructor(sheet: Sheet, row: number, columns: ReadonlyMap<string, Column>) {
-    this.#sheet = sheet;
+    this.sheet = sheet;
     this.#row = row;
     this.#columns = columns;
   }
 
+  get place(): SheetPlace {
+    return placeOfRow(this.sheet, this.#row);
+  }
+
+  has(name: Name): boolean {
+    return this.#columns.has(name);
+  }
+
+  /** No-break spaces become spaces, so that names from different sheets are equal. */
   text(name: Name): string {
     const cell = this.#cell(name);
-    return isEmpty(cell) ? "" : String(cell).trim();
+    if (isEmpty(cell)) return "";
+    const text = String(cell).trim();
+    return /^[ -~]*$/.test(text) ? text : text.normalize("NFC").replaceAll(/\p{Zs}/gu, " ");
+  }
+
+  /** The separator of thousands that this value proves. */
+  thousands(name: Name): Sheet["thousands"] {
+    const cell = this.#cell(name);
+    const isWhole = ["mib", "mb", "mhz", "bytes"].includes(this.#columns.get(name)?.unit ?? "mib");
+    return typeof cell === "string" ? thousandsIn(cell, isWhole) : undefined;
   }
 
   count(name: Name, range: Range): number | undefined {
@@ -171,7 +193,7 @@ export class Row<Name extends string> {
   }
 
   wrong(name: Name, what: string): TrunklineError {
-    return wrongCell(this.#sheet, this.#place(name), what);
+    return wrongCell(this.sheet, this.#place(name), what);
   }
 
   #number(name: Name, range: Range, factorOf: (unit: string | undefined) => number | undefined): number | undefined {
@@ -190,13 +212,16 @@ export class Row<Name extends string> {
     // 16.384 MiB are 16,384 MiB, because nobody assigns fractions. 1.500 GB can be both.
     const likely = possible.filter(({ value, factor }) => factor === 1 && Number.isInteger(value));
     if (possible.length === 1 || likely.length === 1) return (likely[0] ?? first).value;
+    // The meaning with thousands comes first.
+    if (this.sheet.thousands !== undefined)
+      return (String(cell).includes(this.sheet.thousands) ? first : (possible[1] ?? first)).value;
     const meanings = possible.map(({ value }) => value).join(" or ");
     throw this.wrong(name, `"${String(cell)}" can mean ${meanings}; write it without a separator of thousands`);
   }
 
   #cell(name: Name): Cell {
     const column = this.#columns.get(name);
-    return column === undefined ? undefined : this.#sheet.rows[this.#row]?.[column.index];
+    return column === undefined ? undefined : this.sheet.rows[this.#row]?.[column.index];
   }
 
   #place(name: Name): Place {

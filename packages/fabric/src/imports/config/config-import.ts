@@ -1,4 +1,5 @@
 /** Input and result of an import of saved switch configurations. */
+import type { PortHints } from "../../fabric.ts";
 import type { ImportResult } from "../import-result.ts";
 
 export interface SavedFile {
@@ -37,16 +38,9 @@ export interface PortPlaces {
   readonly mtu?: FilePlace;
 }
 
-/** Evidence about the device at a port without a link, such as a host. */
-export interface PortHint {
+export interface PortHint extends PortHints {
   readonly device: string;
   readonly port: string;
-  readonly description?: string;
-  readonly lagDescription?: string;
-  /** A neighbour without a configuration among the files. */
-  readonly neighbour?: { readonly device: string; readonly port?: string; readonly source: "cdp" | "lldp" | "csv" };
-  /** Addresses that the port or its link group has learned, as `02:00:ca:fe:00:ff`. */
-  readonly macs?: readonly string[];
 }
 
 /** An enabled trunk whose cable is unknown. */
