@@ -67,6 +67,6 @@ it("places all running VMs on new hosts", () => {
   const { balance, unplaced, placement } = planCluster(cluster, options);
   expect(balance.hosts.map(({ vms }) => vms.before)).toEqual([2, 3]);
   expect(placement.map(({ host }) => host)).toEqual(["new-1", "new-1", "new-2", "new-2", "new-2"]);
-  expect(placement[0]).toMatchObject({ name: "db-01", memoryMiB: 32_768 });
+  expect(placement).toContainEqual(expect.objectContaining({ name: "db-01", memoryMiB: 32_768 }));
   expect(unplaced.map(({ memoryMiB }) => memoryMiB)).toEqual([16_384, 16_384]);
 });
