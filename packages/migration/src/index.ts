@@ -5,6 +5,7 @@ export { otherManager, otherManagerText, vmManagers } from "./checks/ownership.t
 export { needsSynchronousWrites } from "./checks/distance.ts";
 export * from "./checks/facts.ts";
 export * from "./checks/known.ts";
+export { bridgeOfNic } from "./checks/nic-facts.ts";
 export type * from "./checks/nic-facts.ts";
 export * from "./checks/nic-uplinks.ts";
 export * from "./checks/storage-facts.ts";

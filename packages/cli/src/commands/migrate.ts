@@ -63,7 +63,7 @@ export function addMigrateCommand(program: Command): void {
 }
 
 async function preview(client: Client, input: MoveSpec): Promise<MovePreview> {
-  const answer = await client.call("moves.create", { body: input }, { signal: requestTimeout() });
+  const answer = await client.call("moves.create", { body: input }, { signal: requestTimeout("long") });
   if ("request" in answer) throw new TypeError("the controller started a move instead of a dry run");
   return answer;
 }

@@ -16,6 +16,7 @@ export interface NicQuestion {
   readonly vlanProofs?: VlanProofBook;
   /** Plans use recent results. Migrations always send packets. */
   readonly isPlanned?: boolean;
+  readonly isOneWay?: boolean;
   readonly sourceIsSilent?: string;
 }
 
@@ -26,7 +27,7 @@ export async function lookAtNics(world: World, question: NicQuestion, signal: Ab
     networkingOf(world, target, reading, signal),
   ]);
   const both = { sourceNetworking, targetNetworking };
-  const asked = { ...question, ...both, vm: await question.vm, reading: await reading };
+  const asked = { ...question, ...both, vm: await question.vm };
   const { vlanProofs: book, isPlanned } = question;
   if (book === undefined) return { ...both, vlanProofs: [] };
   if (sourceIsSilent !== undefined) return { ...both, vlanProofs: book.provenAt(asked) };

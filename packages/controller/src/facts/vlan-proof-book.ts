@@ -4,7 +4,7 @@
  */
 import type { VlanProof } from "@trunkline/migration";
 import type { ProofWorld } from "./vlan-proof-hear.ts";
-import { placeOf } from "./vlan-proof-place.ts";
+import { forwardingUplinks, placeOf } from "./vlan-proof-place.ts";
 import type { TriedNic, UplinkPlace } from "./vlan-proof-place.ts";
 import { nicsToTry, tryNics } from "./vlan-proof.ts";
 import type { ProofQuestion } from "./vlan-proof.ts";
@@ -64,9 +64,9 @@ export class VlanProofBook {
    * arrived in another VLAN, or if the target received no packets at all from the network. Otherwise, another device may
    * have caused the failure.
    */
-  provenAt({ vm, target, targetNetworking, reading }: ProofQuestion): readonly VlanProof[] {
+  provenAt({ vm, target, targetNetworking }: ProofQuestion): readonly VlanProof[] {
     return vm.nics.flatMap((nic) => {
-      const there = placeOf(nic, { host: target, networking: targetNetworking, reading });
+      const there = placeOf(nic, target, targetNetworking);
       if (there?.known !== true) return [];
       const ending = placeText(target, there.value);
       const found = [...this.#remembered]
@@ -115,7 +115,8 @@ export class VlanProofBook {
     const { proof, atMs, silentVms } = found;
     if (silentVms > 0 && silentVms < limits.vlanSpeakers) return undefined;
     const isHeard = proof.isHeard.known && proof.isHeard.value;
-    const freshMs = isHeard ? limits.vlanHeardFreshMs : limits.vlanUnheardFreshMs;
+    const isLost = proof.returns?.some(({ hasArrived }) => hasArrived.known && !hasArrived.value) === true;
+    const freshMs = isHeard && !isLost ? limits.vlanHeardFreshMs : limits.vlanUnheardFreshMs;
     return this.#world.clock.nowMs() - atMs <= freshMs ? { ...proof, mac: one.nic.mac } : undefined;
   }
 }
@@ -125,6 +126,8 @@ export const isConclusive = ({ isHeard, hasLeft, strayVlan }: VlanProof): boolea
   isHeard.known && (isHeard.value || strayVlan !== undefined || (hasLeft?.known === true && hasLeft.value));
 
 const networkOf = ({ source, target }: ProofQuestion, { here, there }: TriedNic): string =>
-  `${source} ${here?.name ?? ""} ${here?.tags.join() ?? ""}${placeText(target, there)}`;
+  `${here === undefined ? source : placeText(source, here)}${placeText(target, there)}`;
 
-const placeText = (host: string, { name, tags }: UplinkPlace): string => ` to ${host} ${name} ${tags.join()}`;
+/** Contains the tags and cables, so that a result is not used after the host's network has changed. */
+const placeText = (host: string, place: UplinkPlace): string =>
+  ` at ${host} ${place.name} ${JSON.stringify(forwardingUplinks(place))}`;

@@ -1,7 +1,7 @@
 import type { HostName, VmDescription } from "@trunkline/model";
-import { inSystemPath, sharedLimits } from "@trunkline/ports";
+import { inSystemPath, runWithRawSocket, sharedLimits } from "@trunkline/ports";
 import { tell } from "./tell.ts";
-import type { ProofWorld } from "./vlan-proof-hear.ts";
+import type { ProofWorld, SendTimes } from "./vlan-proof-hear.ts";
 import type { TriedNic } from "./vlan-proof-place.ts";
 import { factLimits } from "./limits.ts";
 
@@ -9,7 +9,7 @@ const limits = {
   /** Time for the VM's own answer, shortest time for the listeners to start, and maximum number of announcements. */
   vlanPatienceMs: 700,
   vlanReadyMs: 25,
-  vlanCalls: 40,
+  vlanCalls: 200,
   /** First interval between announcements. It doubles with each of them. */
   vlanRepeatMs: 12,
 } as const;
@@ -29,7 +29,7 @@ export async function whileCalling<T>(
   world: ProofWorld,
   called: CalledVm,
   signal: AbortSignal,
-  listen: () => Promise<T>,
+  listen: (sendTimes: SendTimes) => Promise<T>,
 ): Promise<T> {
   const done = new AbortController();
   const until = AbortSignal.any([signal, done.signal]);
@@ -37,9 +37,10 @@ export async function whileCalling<T>(
   const asking = tell(probeFrom(world, called, until)).finally(() => {
     isAsked = false;
   });
-  const calling = tell(callVm(world, called, until, () => isAsked));
+  const sendTimes: number[] = [];
+  const calling = tell(callVm(world, called, until, { isAsked: () => isAsked, sendTimes }));
   try {
-    return await listen();
+    return await listen(sendTimes);
   } finally {
     done.abort();
     await Promise.all([calling, asking]);
@@ -50,14 +51,16 @@ async function callVm(
   world: ProofWorld,
   { vm, source }: CalledVm,
   until: AbortSignal,
-  isAsked: () => boolean,
+  { isAsked, sendTimes }: { readonly isAsked: () => boolean; readonly sendTimes: number[] },
 ): Promise<void> {
   const hypervisor = world.hypervisor(source);
   await world.clock.sleep(limits.vlanReadyMs, until);
   if (isAsked()) await world.clock.sleep(limits.vlanPatienceMs - limits.vlanReadyMs, until);
   for (let call = 0; call < limits.vlanCalls && !until.aborted; call += 1) {
+    const startMs = world.clock.nowMs();
     // Waits for a running announcement, so that none is sent after the VM's migration.
     await hypervisor.announce(vm.id, world.clock.deadline(sharedLimits.questionMs), "once");
+    sendTimes.push(startMs);
     await world.clock.sleep(Math.min(factLimits.vlanCallMs, limits.vlanRepeatMs * 2 ** call), until);
   }
 }
@@ -79,7 +82,11 @@ async function probeFrom(
     bridges.flatMap((bridge) =>
       addresses.map(
         async (address) =>
-          await shell.run(inSystemPath(["arping", "-D", "-c", "2", "-w", "2", "-I", bridge, address]), options),
+          await runWithRawSocket(
+            shell,
+            inSystemPath(["arping", "-D", "-c", "2", "-w", "2", "-I", bridge, address]),
+            options,
+          ),
       ),
     ),
   );

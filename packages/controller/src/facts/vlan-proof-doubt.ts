@@ -2,40 +2,43 @@
 import { known, unknown } from "@trunkline/migration";
 import type { Known, VlanProof } from "@trunkline/migration";
 import type { HostName } from "@trunkline/model";
-import type { NetworkingReading } from "./host-bridges.ts";
-import { hearAtUplink } from "./vlan-proof-hear.ts";
-import type { ProofWorld } from "./vlan-proof-hear.ts";
-import type { HeardFrame } from "./vlan-proof-listen.ts";
+import { hearAtUplink, hearWhileSent } from "./vlan-proof-hear.ts";
+import type { ProofWorld, SendTimes, UplinkFrame } from "./vlan-proof-hear.ts";
 import { tell } from "./tell.ts";
 import { switchPortOf } from "./vlan-proof-neighbour.ts";
+import { forwardingUplinks } from "./vlan-proof-place.ts";
 import type { TriedNic, UplinkPlace } from "./vlan-proof-place.ts";
-import { sharedLimits } from "@trunkline/ports";
+import { runWithRawSocket, sharedLimits } from "@trunkline/ports";
 
 const limits = {
   vlanDoubtS: 4,
   vlanWitnesses: 4,
 } as const;
 
-type Doubt = Partial<Pick<VlanProof, "isHeard" | "strayVlan" | "hasLeft" | "hearsOthers" | "switchPort">>;
+type Doubt = Pick<VlanProof, "isHeard" | "strayVlan" | "hasLeft" | "hearsOthers" | "switchPort">;
 
 export interface DoubtfulMove {
   readonly source: HostName;
   readonly target: HostName;
-  readonly targetNetworking: Pick<NetworkingReading, "links">;
+  readonly sendTimes: SendTimes;
 }
 
-/** Call this while the VM sends packets. Otherwise its silence proves nothing. */
+/**
+ * Call this while the VM sends packets. Otherwise its silence proves nothing.
+ * @returns the VM's frame if it arrives now, so that only the first packets were lost.
+ */
 export async function whyUnheard(
   world: ProofWorld,
-  { source, target, targetNetworking }: DoubtfulMove,
+  { source, target, sendTimes }: DoubtfulMove,
   { nic, here, there }: TriedNic,
   signal: AbortSignal,
-): Promise<Doubt> {
-  const about = { mac: nic.mac, seconds: limits.vlanDoubtS, port: nic.port };
+): Promise<{ readonly frame: UplinkFrame } | Doubt> {
+  const about = { mac: nic.mac, port: nic.port };
+  const seconds = limits.vlanDoubtS;
   const members = await membersOf(world, [source, target], there, signal);
   const hearsMembers = async (host: HostName, place: UplinkPlace): Promise<Known<boolean>> => {
     if (members.length === 0) return unknown("no other host is known in this network");
-    const wanted = { ...about, kind: "others", members } as const;
+    const wanted = { ...about, seconds, kind: "others", members } as const;
     const [frame] = await Promise.all([
       hearAtUplink(world, host, place, wanted, signal),
       greet(world, host, place, signal),
@@ -43,23 +46,24 @@ export async function whyUnheard(
     return isFrame(frame);
   };
   const hearsAnybody = async (place: UplinkPlace): Promise<Known<boolean>> => {
-    const anybody = hearAtUplink(world, source, place, { ...about, kind: "others" }, signal);
+    const anybody = hearAtUplink(world, source, place, { ...about, seconds, kind: "others" }, signal);
     const [others, peers] = await Promise.all([anybody.then(isFrame), hearsMembers(source, place)]);
     return peers.known && peers.value ? peers : others;
   };
   const nowhere = unknown(`the uplink of the VM's network on ${source} is unknown`);
   const [arrived, left, heardHere, heardThere, switchPort] = await Promise.all([
-    hearAtUplink(world, target, there, { ...about, kind: "arriving", inAnyVlan: true }, signal),
-    here === undefined ? nowhere : hearAtUplink(world, source, here, { ...about, kind: "leaving" }, signal),
+    hearWhileSent(world, target, there, { ...about, sendTimes, kind: "arriving", inAnyVlan: true }, signal),
+    here === undefined ? nowhere : hearWhileSent(world, source, here, { ...about, sendTimes, kind: "leaving" }, signal),
     here === undefined ? nowhere : hearsAnybody(here),
     hearsMembers(target, there),
-    switchPortOf(world, target, there.uplinks, targetNetworking.links, signal),
+    switchPortOf(world, target, forwardingUplinks(there), signal),
   ]);
-  const vlan = arrived.known ? arrived.value?.vlan : undefined;
-  // A packet arrived in this second test, so the network works and only the first packets were lost.
-  if (vlan !== undefined && there.tags.includes(vlan)) return { isHeard: known(true) };
+  if (!arrived.known) return { isHeard: arrived };
+  const frame = arrived.value;
+  if (frame?.uplink !== undefined) return { frame };
   return {
-    strayVlan: vlan,
+    isHeard: known(false),
+    strayVlan: frame?.vlan,
     hasLeft: isFrame(left),
     hearsOthers: { source: heardHere, target: heardThere },
     switchPort,
@@ -88,7 +92,7 @@ async function membersOf(
 
 const macShape = /^(?:[0-9a-f]{2}:){5}[0-9a-f]{2}$/;
 
-const isFrame = (frame: Known<HeardFrame | undefined>): Known<boolean> =>
+const isFrame = (frame: Known<UplinkFrame | undefined>): Known<boolean> =>
   frame.known ? known(frame.value !== undefined) : frame;
 
 /** Pings all IPv6 nodes, so that a quiet network has traffic (RFC 4291, section 2.7.1). */
@@ -98,10 +102,11 @@ async function greet(
   { name, hasDevice }: UplinkPlace,
   signal: AbortSignal,
 ): Promise<void> {
-  if (!hasDevice) return;
+  const shell = world.shell(host);
+  if (!hasDevice || shell === undefined) return;
   const ping = ["ping", "-6", "-n", "-q", "-c", "3", "-i", "1", "-W", "1", `ff02::1%${name}`];
   try {
-    await world.shell(host)?.run(ping, { timeoutMs: sharedLimits.shellMs, signal });
+    await runWithRawSocket(shell, ping, { timeoutMs: sharedLimits.shellMs, signal });
   } catch {
     // Ignore a failed ping: its only purpose is to create traffic.
   }

@@ -6,10 +6,12 @@ import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { HostShell } from "@trunkline/ports";
-import { hasTimedOut, inSystemPath, interruptedAfter, lastLine, sharedLimits } from "@trunkline/ports";
+import { complaintOf, runWithRawSocket, sharedLimits } from "@trunkline/ports";
 
 const limits = {
   vlanUplinks: 8,
+  /** Time that tcpdump may need to start on a busy host. */
+  captureStartS: 30,
 } as const;
 
 export interface Listening {
@@ -22,8 +24,8 @@ export interface Listening {
 
 export interface HeardFrame {
   readonly device: string;
-  /** 0: untagged. */
-  readonly vlan: number;
+  /** 0: untagged, or with a tag that carries only a priority. */
+  readonly tag: number;
 }
 
 /** @returns the first frame on any device; undefined if none arrived in time. Unknown only if no device could be captured. */
@@ -77,30 +79,43 @@ async function hearAt(
     device,
     ...filter,
   ];
-  const timeoutMs = seconds * 1000 + sharedLimits.shellMs;
+  const longestS = seconds + limits.captureStartS;
+  const command = ["sh", "-c", script, "trunkline-listen", String(seconds), String(longestS), ...listen];
   try {
-    const { status, stdout, stderr } = await shell.run(inSystemPath(interruptedAfter(seconds, listen)), {
-      timeoutMs,
+    const { status, stdout, stderr } = await runWithRawSocket(shell, command, {
+      timeoutMs: longestS * 1000 + sharedLimits.shellMs,
       signal,
       // The kernel needs up to 40 ms to close a capture.
       needsFirstLineOnly: true,
     });
     const [line = ""] = stdout.split("\n");
-    if (line !== "") return known({ device, vlan: vlanOf(line) });
-    if (status === 0 || hasTimedOut(status)) return known(undefined);
-    return unknown(whyNot(stderr));
+    if (line !== "") return known({ device, tag: tagOf(line) });
+    // tcpdump prints an empty line when it is stopped.
+    if (stdout !== "" || stderr.includes("listening on")) return known(undefined);
+    return unknown(whyNot(status, stderr));
   } catch (error) {
     return unknown(messageOf(error));
   }
 }
 
+/**
+ * Starts the time limit when tcpdump reports that it listens, so that a slow start does not look like a silent network.
+ * `cat` ends early if tcpdump has captured its frame.
+ */
+const script = [
+  'PATH="$PATH:/usr/sbin:/sbin"; seconds=$1; shift; exec 3>&1;',
+  '{ timeout "$@" 2>&1 >&3 & echo "pid $!"; } | while read -r line; do',
+  'case $line in "pid "*) pid=${line#pid };; *) echo "$line" >&2;; esac;',
+  'case $line in *"listening on"*) timeout "$seconds" cat >&2 || kill "$pid";; esac; done',
+].join(" ");
+
 /** Format with -e: "… ethertype 802.1Q (0x8100), length 64: vlan 30, p 0, …". The first tag is the outermost. */
-const vlanOf = (line: string): number => Number(/: vlan (\d+), p \d/.exec(line)?.[1] ?? 0);
+const tagOf = (line: string): number => Number(/: vlan (\d+), p \d/.exec(line)?.[1] ?? 0);
 
 /** Finds messages such as "tcpdump: eno3: You don't have permission to capture on that device". */
-function whyNot(stderr: string): string {
+function whyNot(status: number, stderr: string): string {
   const said = stderr.split("\n").find((line) => /^tcpdump: (?!verbose|listening)/.test(line));
-  return (said ?? lastLine(stderr)).replace(/^tcpdump: /, "tcpdump says: ");
+  return (said ?? complaintOf({ status, stderr })).replace(/^tcpdump: /, "tcpdump says: ");
 }
 
 /** The source address precedes all tags, so the expression also matches tagged frames. */

@@ -1,8 +1,9 @@
-import type { Known } from "@trunkline/migration";
 import type { HostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import type { HostLink } from "./nic-links.ts";
 import { tell } from "./tell.ts";
+import { activeCablesOf } from "./vlan-proof-place.ts";
+import type { UplinkVlan } from "./vlan-proof-place.ts";
 
 /**
  * Time to listen for LLDP. It is long enough only for data that lldpd has stored, because switches send LLDP frames
@@ -10,14 +11,15 @@ import { tell } from "./tell.ts";
  */
 const listenMs = 1_000;
 
+/** Names the switch ports of the uplinks' active cables. VLANs of a bond that uses several cables are set on the LAG. */
 export async function switchPortOf(
   world: Pick<World, "neighbours">,
   host: HostName,
-  uplinks: readonly string[],
-  links: Known<readonly HostLink[]>,
+  uplinks: readonly UplinkVlan[],
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const cables = cablesBelow(uplinks, links.known ? links.value : []);
+  const groups = uplinks.map((uplink) => (uplink.cables.length === 0 ? [uplink.port] : activeCablesOf(uplink)));
+  const cables = [...new Set(groups.flat())].toSorted();
   const heard = await tell(world.neighbours(host, cables, listenMs, signal));
   if (!heard.known) return undefined;
   const ports = heard.value.flatMap((seen) =>
@@ -25,7 +27,9 @@ export async function switchPortOf(
       ? [`port ${seen.ports[0] ?? "of unknown name"} of switch ${seen.names[0] ?? seen.mac ?? "without a name"}`]
       : [],
   );
-  return ports.length === 0 ? undefined : [...new Set(ports)].join(" and ");
+  if (ports.length === 0) return undefined;
+  const names = [...new Set(ports)].join(" and ");
+  return groups.some((group) => group.length > 1) ? `the LAG that contains ${names}` : names;
 }
 
 /** Finds the network cards below VLANs and bonds, because LLDP works per cable. */

@@ -3,12 +3,10 @@ import { known, unknown } from "@trunkline/migration";
 import { hostName } from "@trunkline/model";
 import type { VmNic } from "@trunkline/model";
 import { bridgesOf } from "./host-bridges.ts";
+import type { NetworkingReading } from "./host-bridges.ts";
 import type { HostLink } from "./nic-links.ts";
-import { emptyReading } from "../network/read-fabric.ts";
-import type { FabricReading } from "../network/read-fabric.ts";
 import { cablesBelow } from "./vlan-proof-neighbour.ts";
 import { placeOf } from "./vlan-proof-place.ts";
-import type { HostSide } from "./vlan-proof-place.ts";
 import { parseLearned } from "./vlan-proof-table.ts";
 
 const link = (name: string, more: Partial<HostLink> = {}): HostLink => ({
@@ -22,8 +20,8 @@ const host = hostName("h1");
 const devices: readonly HostLink[] = [
   link("br30", { kind: "bridge" }),
   link("bond0.30", { kind: "vlan", vlan: 30, lower: "bond0", master: "br30" }),
-  link("all", { kind: "bridge", isVlanAware: true }),
-  link("eno9", { master: "all" }),
+  link("all", { kind: "bridge", isVlanAware: true, defaultVlan: 1 }),
+  link("eno9", { master: "all", portVlans: { kind: "trunk", trunks: [1, 7], native: 1 } }),
   link("bond0", { kind: "bond" }),
   link("eno1", { master: "bond0" }),
   link("eno2", { master: "bond0" }),
@@ -35,35 +33,30 @@ const port = (name: string, native?: number): { name: string; vlans: { kind: "tr
   vlans: { kind: "trunk", trunks: "all", ...(native === undefined ? {} : { native }) },
 });
 
-function sideWith(native?: number): HostSide {
+function networkingWith(native?: number): NetworkingReading {
   const switched = [{ name: "br0", ports: [port("uplink", native), port("vnet0")] }];
-  const reading: FabricReading = {
-    ...emptyReading,
-    bridges: new Map([["h1", switched]]),
-  };
   const found = bridgesOf(host, known(switched), links, []);
-  return {
-    host,
-    reading,
-    networking: { ...found, links, networks: unknown("none"), devices: known([{ name: "eno5" }]) },
-  };
+  return { ...found, links, networks: unknown("none"), devices: known([{ name: "eno5" }]) };
 }
 
 const nic = (change: Partial<VmNic>): VmNic => ({ mac: "m", kind: "bridge", vlans: [], isTrunk: false, ...change });
 
 describe("placeOf", () => {
-  it("returns the VLAN tags that frames of a NIC have on the uplink", () => {
+  it("returns the VLAN tags with which frames at the uplink reach a NIC", () => {
     const tags = (change: Partial<VmNic>, native?: number): unknown => {
-      const place = placeOf(nic(change), sideWith(native));
-      return place?.known === true ? [place.value.uplinks, place.value.tags] : place;
+      const place = placeOf(nic(change), host, networkingWith(native));
+      return place?.known === true
+        ? place.value.uplinks.flatMap(({ port: name, accepts }) => [name, ...accepts.toSorted((a, b) => a - b)])
+        : place;
     };
     // The VLAN device removes the tag before a capture sees the frame.
-    expect(tags({ bridge: "br30" })).toEqual([["bond0.30"], [0]]);
-    expect(tags({ bridge: "all", vlans: [7] })).toEqual([["eno9"], [7, 0]]);
-    expect(tags({ bridge: "br0", vlans: [10] })).toEqual([["uplink"], [10]]);
-    expect(tags({ bridge: "br0", vlans: [10] }, 10)).toEqual([["uplink"], [10, 0]]);
-    expect(tags({ bridge: "br0" })).toEqual([["uplink"], [0]]);
-    expect(tags({ kind: "direct", device: "eno5" })).toEqual([["eno5"], [0]]);
+    expect(tags({ bridge: "br30" })).toEqual(["bond0.30", 0]);
+    expect(tags({ bridge: "all", vlans: [7] })).toEqual(["eno9", 7]);
+    expect(tags({ bridge: "all", vlans: [8] })).toEqual(["eno9"]);
+    expect(tags({ bridge: "br0", vlans: [10] })).toEqual(["uplink", 10]);
+    expect(tags({ bridge: "br0", vlans: [10] }, 10)).toEqual(["uplink", 0, 10]);
+    expect(tags({ bridge: "br0" })).toEqual(["uplink", 0]);
+    expect(tags({ kind: "direct", device: "eno5" })).toEqual(["eno5", 0]);
     expect(tags({ bridge: "br-missing" })).toBeUndefined();
   });
 });

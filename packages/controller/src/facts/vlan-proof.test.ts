@@ -1,251 +1,205 @@
-import fc from "fast-check";
-import { describe, expect, it } from "vitest";
-import { known } from "@trunkline/migration";
-import type { VlanProof } from "@trunkline/migration";
-import { hostName, vmId } from "@trunkline/model";
-import type { HostName, VmDescription, VmNic } from "@trunkline/model";
-import type { Clock, HostShell, ShellResult } from "@trunkline/ports";
-import { bridgesOf } from "./host-bridges.ts";
-import type { NetworkingReading } from "./host-bridges.ts";
-import type { HostLink } from "./nic-links.ts";
-import { emptyReading } from "../network/read-fabric.ts";
-import type { ProofWorld } from "./vlan-proof-hear.ts";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { emptyFabric } from "@trunkline/fabric";
+import { checkStart, known, unknown } from "@trunkline/migration";
+import type { MoveFacts, VlanProof } from "@trunkline/migration";
+import { vmId } from "@trunkline/model";
+import type { CheckResult, VmDescription, VmNic } from "@trunkline/model";
+import { VlanNetwork, cableWorks, source, target } from "./vlan-network.fixture.ts";
+import type { PortMode, Wiring } from "./vlan-network.fixture.ts";
 import { VlanProofBook } from "./vlan-proof-book.ts";
 import type { ProofQuestion } from "./vlan-proof.ts";
 
-/** Two hosts with a Linux bridge on eno3. The switches between them cannot be read. */
-interface Truth {
-  /** Whether the switch port of each host carries the VM's VLAN. */
-  readonly isCarriedOnSource: boolean;
-  readonly isCarriedOnTarget: boolean;
-  /** Whether other machines in the VLAN send IPv4 packets by themselves. */
-  readonly hasPeers: boolean;
-  /** The VLAN tag of the VM's frames when they arrive; 0: untagged. */
-  readonly tag: number;
-  readonly canListen: boolean;
-  /** Whether the VM is announced when the controller requests this. */
-  readonly isAnnounced: boolean;
-}
+beforeEach(() => {
+  vi.useFakeTimers();
+});
 
-const mac = "52:54:00:00:00:01";
-const [h1, h2, h3] = [hostName("h1"), hostName("h2"), hostName("h3")];
-/** The MAC address of the bridge of h3, which is known to be in the VLAN. */
-const member = "02:00:00:00:00:03";
+afterEach(() => {
+  vi.useRealTimers();
+});
+
 const never = new AbortController().signal;
+const working: Wiring = { host: "tagged", ports: ["tagged"], hasTcpdump: true, login: "sudo" };
 
-/** A clock on which each sleep takes one turn of the event loop. */
-function quickClock(): Clock {
-  let nowMs = 0;
-  return {
-    nowMs: () => nowMs,
-    timestamp: () => "2026-01-01T00:00:00Z",
-    sleep: async (ms, signal) => {
-      await new Promise((resolve) => {
-        setImmediate(resolve);
-      });
-      signal.throwIfAborted();
-      nowMs += ms;
-    },
-    deadline: () => never,
-  };
+async function finished<T>(work: Promise<T>): Promise<T> {
+  await vi.runAllTimersAsync();
+  return await work;
 }
 
-/** Answers like `timeout tcpdump` on a host: with a frame if the switches carry it, and otherwise with a timeout. */
-function listenerOf(host: HostName, truth: Truth, announcements: () => number, onCapture: () => void): HostShell {
-  const captured = (tag: number): ShellResult => ({
-    status: 0,
-    stdout: `12:00:00.0 ${mac} > ff:ff:ff:ff:ff:ff, ethertype ${tag === 0 ? "" : `802.1Q (0x8100), length 64: vlan ${tag}, p 0, ethertype `}Reverse ARP\n`,
-    stderr: "",
+function questionOf(network: VlanNetwork, change: Partial<VmNic> = {}): ProofQuestion {
+  const id = vmId("6f1d9d1e-1111-4222-8333-abcdefabcdef");
+  const nics = [{ ...network.nic, ...change }];
+  const vm = { id, name: "web1", nics, disks: [], hostDevices: [], hostFiles: [] } as unknown as VmDescription;
+  const [sourceNetworking, targetNetworking] = [network.networking(source), network.networking(target)];
+  return { vm, source, target, sourceNetworking, targetNetworking };
+}
+
+const prove = async (network: VlanNetwork, change?: Partial<VmNic>): Promise<readonly VlanProof[]> =>
+  await finished(new VlanProofBook(network.world).prove(questionOf(network, change), never));
+
+/** Runs the packet test and the checks, and returns the results about VLANs, worst first. */
+async function vlanChecks(wiring: Wiring): Promise<readonly CheckResult[]> {
+  const network = new VlanNetwork(wiring);
+  const unread = unknown("not part of this test");
+  const facts: MoveFacts = {
+    ...questionOf(network),
+    driver: "client",
+    sourceState: { kind: "absent" },
+    targetState: { kind: "absent" },
+    sourceHost: unread,
+    targetHost: unread,
+    targetMachines: unread,
+    cpu: unread,
+    targetMemoryMiB: unread,
+    targetListening: unread,
+    targetAvailableMiB: unread,
+    equipment: unread,
+    inFlight: [],
+    disks: [],
+    hostFiles: [],
+    fabric: emptyFabric,
+    migrationNetwork: { sourceAddress: undefined, targetAddress: undefined, vlan: undefined, reaches: unread },
+    vlanProofs: await prove(network),
+  };
+  const order = ["block", "unknown", "warn", "pass"];
+  return checkStart(facts)
+    .filter(({ rule }) => rule.startsWith("vlan-"))
+    .toSorted((one, other) => order.indexOf(one.severity) - order.indexOf(other.severity));
+}
+
+const modes: readonly PortMode[] = ["tagged", "untagged", "native", "tagged with PVID", "missing"];
+const hosts: readonly Wiring["host"][] = [...modes, "sub-interface", "card"];
+const cablings: readonly Pick<Wiring, "ports" | "hasStandby">[] = modes.flatMap((mode) => [
+  { ports: [mode] },
+  { ports: [mode, mode] },
+  { ports: [mode, "missing"] },
+  { ports: [mode, "missing"], hasStandby: true },
+  { ports: ["missing", mode], hasStandby: true },
+]);
+
+function truthOf({ host, ports, hasStandby = false }: Wiring): "block" | "warn" | "pass" {
+  const works = ports.map((port) => cableWorks(host, port));
+  if (works.every(Boolean)) return "pass";
+  return hasStandby && works[0] === true ? "warn" : "block";
+}
+
+/** Returns each configuration whose worst result is not allowed. */
+async function mismatches(
+  setting: Omit<Wiring, "host" | "ports">,
+  isAllowed: (severity: string | undefined, wiring: Wiring) => boolean,
+): Promise<readonly string[]> {
+  const found: string[] = [];
+  const hasBonds = setting.hasPriorityTags !== true && setting.isVmSilent !== true && setting.delayMs === undefined;
+  for (const host of hosts)
+    for (const cabling of cablings.filter(({ ports }) => hasBonds || ports.length === 1)) {
+      const wiring = { ...setting, host, ...cabling };
+      const [worst] = await vlanChecks(wiring);
+      if (!isAllowed(worst?.severity, wiring))
+        found.push(`${host} to ${JSON.stringify(cabling)}: ${worst?.severity}, ${worst?.message}`);
+    }
+  return found;
+}
+
+describe("without a readable switch", () => {
+  it.each<[string, Omit<Wiring, "host" | "ports">]>([
+    ["with tcpdump", { hasTcpdump: true, login: "sudo" }],
+    ["without tcpdump", { hasTcpdump: false, login: "sudo" }],
+    ["with priority tags", { hasTcpdump: true, login: "root", hasPriorityTags: true }],
+    ["on hosts that need 2 s for each command", { hasTcpdump: true, login: "sudo", delayMs: 2_000 }],
+  ])("every configuration gets its true result %s", async (_name, setting) => {
+    // The MAC table of a bridge without VLAN filtering does not show tags.
+    const isOpen = ({ host, hasTcpdump }: Wiring): boolean => host === "card" && !hasTcpdump;
+    const isAllowed = (severity: string | undefined, wiring: Wiring): boolean =>
+      severity === truthOf(wiring) || (severity === "unknown" && isOpen(wiring));
+    expect(await mismatches(setting, isAllowed)).toEqual([]);
   });
-  const noFrame: ShellResult = { status: 124, stdout: "", stderr: "" };
-  return {
-    run: async (command) => {
-      const words = command.join(" ");
-      if (words === "cat /sys/class/net/br-vm/address") return { status: 0, stdout: `${member}\n`, stderr: "" };
-      if (host === h2 && words.includes("-Q in") && !words.includes("not ether src")) onCapture();
-      if (!command.includes("tcpdump")) return { status: 1, stdout: "", stderr: "not here" };
-      if (!truth.canListen) return { status: 1, stdout: "", stderr: "tcpdump: eno3: You don't have permission" };
-      for (let turn = 0; turn < 20; turn += 1)
-        await new Promise((resolve) => {
-          setImmediate(resolve);
-        });
-      const isJoined = host === h1 ? truth.isCarriedOnSource : truth.isCarriedOnTarget;
-      if (words.includes(member)) return isJoined ? captured(0) : noFrame;
-      if (words.includes("not ether src")) return isJoined && truth.hasPeers ? captured(0) : noFrame;
-      if (announcements() === 0) return noFrame;
-      if (words.includes("-Q out")) return host === h1 ? captured(0) : noFrame;
-      const arrives = host === h2 && truth.isCarriedOnSource && truth.isCarriedOnTarget;
-      if (!arrives || (words.includes("not vlan") && truth.tag !== 0)) return noFrame;
-      return captured(truth.tag);
-    },
-  };
-}
 
-interface Tried {
-  readonly world: ProofWorld;
-  /** Number of announcements of the VM. */
-  readonly announcements: () => number;
-  /** Number of captures for the VM on the target. */
-  readonly captures: () => number;
-}
+  it.each<[string, Omit<Wiring, "host" | "ports">]>([
+    ["for a user without sudo", { hasTcpdump: true, login: "user" }],
+    ["on hosts that need 9 s for each command", { hasTcpdump: false, login: "sudo", delayMs: 9_000 }],
+    ["for a VM that sends nothing", { hasTcpdump: true, login: "sudo", isVmSilent: true }],
+  ])("every result is true or unknown %s", async (_name, setting) => {
+    expect(
+      await mismatches(setting, (severity, wiring) => [truthOf(wiring), "unknown"].includes(severity ?? "")),
+    ).toEqual([]);
+  });
 
-function worldOf(truth: Truth): Tried {
-  let announcements = 0;
-  let captures = 0;
-  const onCapture = (): void => {
-    captures += 1;
-  };
-  const world: ProofWorld = {
-    inventory: {
-      hosts: [h1, h2, h3].map((name) => ({ name, uri: "" })),
-      switches: [],
-      links: [],
-      probes: [],
-      services: [],
-    },
-    clock: quickClock(),
-    shell: (host) => listenerOf(host, truth, () => announcements, onCapture),
-    neighbours: async () => [
-      {
-        kind: "neighbor",
-        protocol: "lldp",
-        atMs: 0,
-        where: { device: h2, port: "eno3" },
-        names: ["tor-2"],
-        ports: ["Ethernet1/7"],
-        addresses: [],
-        roles: [],
-        vlanNames: [],
-      },
-    ],
-    hypervisor: () => ({
-      announce: async () => {
-        if (truth.isAnnounced) announcements += 1;
-      },
-      guestAddresses: async () => [],
-    }),
-  };
-  return { world, announcements: () => announcements, captures: () => captures };
-}
-
-const link = (name: string, more: Partial<HostLink> = {}): HostLink => ({
-  name,
-  mtu: 1500,
-  isUp: true,
-  isVlanAware: false,
-  ...more,
-});
-const links = known([link("br-vm", { kind: "bridge" }), link("eno3", { master: "br-vm" })]);
-const networking: NetworkingReading = {
-  ...bridgesOf("h1", known([]), links, []),
-  links,
-  networks: known([{ name: "default", isActive: true, forward: "nat", bridge: "virbr0" }]),
-  devices: known([]),
-};
-
-const card: VmNic = { mac, kind: "bridge", bridge: "br-vm", port: "vnet0", vlans: [], isTrunk: false };
-const vmWith = (nic: VmNic): VmDescription =>
-  ({ id: vmId("6f1d9d1e-1111-4222-8333-abcdefabcdef"), name: "web1", nics: [nic] }) as unknown as VmDescription;
-const question = (nic: VmNic = card): ProofQuestion => {
-  const both = { sourceNetworking: networking, targetNetworking: networking };
-  return { vm: vmWith(nic), source: h1, target: h2, reading: emptyReading, ...both };
-};
-const prove = async (world: ProofWorld, nic?: VmNic): Promise<readonly VlanProof[]> =>
-  await new VlanProofBook(world).prove(question(nic), never);
-
-const truths = fc.record<Truth>({
-  isCarriedOnSource: fc.boolean(),
-  isCarriedOnTarget: fc.boolean(),
-  hasPeers: fc.boolean(),
-  tag: fc.constantFrom(0, 40),
-  canListen: fc.constant(true),
-  isAnnounced: fc.boolean(),
+  it.each<[string, Partial<Wiring>, string]>([
+    ["the switch port", { ports: ["missing"] }, "allow VLAN 110 of br0 on port swp0 of switch sw"],
+    ["the LAG", { ports: ["missing", "missing"] }, "on the LAG that contains port swp0 of switch sw and port swp1"],
+    ["the active member", { ports: ["missing", "tagged"], hasStandby: true }, "on port swp0 of switch sw"],
+    ["the target's bridge", { host: "missing" }, "bridge vlan add dev eth0 vid 110"],
+  ])("the fix names %s", async (_name, change, fix) => {
+    const blocks = (await vlanChecks({ ...working, ...change })).filter(({ severity }) => severity === "block");
+    expect(blocks.map((block) => block.fix)).toEqual([expect.stringContaining(fix)]);
+  });
 });
 
-describe("a proof with packets", () => {
-  it("receives packets of the VM exactly if all switches carry its VLAN", async () => {
-    await fc.assert(
-      fc.asyncProperty(truths, async (truth) => {
-        const { world } = worldOf(truth);
-        const [proof] = await prove(world);
-        const isCarried = truth.isCarriedOnSource && truth.isCarriedOnTarget && truth.isAnnounced;
-        expect(proof?.isHeard).toEqual(known(isCarried && truth.tag === 0));
-        expect(proof?.strayVlan).toBe(isCarried && truth.tag !== 0 ? truth.tag : undefined);
-        const isOpen = !(isCarried && truth.tag === 0);
-        expect(proof?.hasLeft).toEqual(isOpen ? known(truth.isAnnounced) : undefined);
-        const hearsOthers = { source: known(truth.isCarriedOnSource), target: known(truth.isCarriedOnTarget) };
-        expect(proof?.hearsOthers).toEqual(isOpen ? hearsOthers : undefined);
-        expect(proof?.switchPort).toBe(isOpen ? "port Ethernet1/7 of switch tor-2" : undefined);
-      }),
-      { seed: 1, numRuns: 60 },
-    );
-  });
-
-  it("announces no VM if the hosts cannot run tcpdump, and returns the reason", async () => {
-    const { world, announcements } = worldOf({ ...truthful, canListen: false });
-    const [proof] = await prove(world);
-    expect(proof?.isHeard).toEqual({ known: false, why: "tcpdump says: eno3: You don't have permission" });
-    expect(announcements()).toBe(0);
-  });
-
+describe("a test with packets", () => {
   it("is not made for networks that end at their host, nor for VMs that do not run", async () => {
-    const { world, announcements } = worldOf(truthful);
-    const { port: _port, ...off } = card;
-    expect(await prove(world, { ...card, kind: "network", network: "default" })).toEqual([]);
-    expect(await prove(world, { ...card, kind: "user" })).toEqual([]);
-    expect(await prove(world, off)).toEqual([]);
-    expect(announcements()).toBe(0);
+    const network = new VlanNetwork(working);
+    expect(await prove(network, { kind: "network", network: "default" })).toEqual([]);
+    expect(await prove(network, { kind: "user" })).toEqual([]);
+    expect(await prove(network, { port: undefined })).toEqual([]);
+    expect(network.announcements).toBe(0);
+  });
+
+  it("proves only the VLAN of the frame on a NIC with a trunk", async () => {
+    const [proof] = await prove(new VlanNetwork(working), { vlans: [10, 110], isTrunk: true });
+    expect(proof).toMatchObject({ isHeard: known(true), vlan: 110, untested: ["VLAN 10"] });
   });
 });
 
-describe("stored proofs with packets", () => {
-  const other: VmNic = { ...card, mac: "52:54:00:00:00:02" };
+describe("stored results of packet tests", () => {
+  const other = { mac: "52:54:00:00:00:02" };
+  const broken: Wiring = { ...working, ports: ["missing"] };
 
   it("apply to other VMs in the same network without new packets", async () => {
-    const { world, announcements } = worldOf({ ...truthful, isCarriedOnTarget: false });
-    const book = new VlanProofBook(world);
-    const [proven] = await book.prove(question(), never);
-    const before = announcements();
-    expect(await book.recall(question(other), never)).toEqual([{ ...proven, mac: other.mac, speaker: "web1" }]);
-    expect(announcements()).toBe(before);
+    const network = new VlanNetwork(broken);
+    const book = new VlanProofBook(network.world);
+    const [proven] = await finished(book.prove(questionOf(network), never));
+    const before = network.announcements;
+    const recalled = await finished(book.recall(questionOf(network, other), never));
+    expect(recalled).toEqual([{ ...proven, ...other, speaker: "web1" }]);
+    expect(network.announcements).toBe(before);
   });
 
   it("are made once, however many VMs need them at the same time", async () => {
-    const { world, captures } = worldOf(truthful);
-    const book = new VlanProofBook(world);
-    const answers = await Promise.all([card, other, card].map(async (nic) => await book.recall(question(nic), never)));
+    const network = new VlanNetwork(working);
+    const book = new VlanProofBook(network.world);
+    const asked = [{}, other, {}].map(async (change) => await book.recall(questionOf(network, change), never));
+    const answers = await finished(Promise.all(asked));
     expect(answers.flat().map(({ isHeard }) => isHeard)).toEqual([known(true), known(true), known(true)]);
-    expect(captures()).toBe(1);
+    expect(network.captures).toBe(1);
   });
 
   it("need more than one silent VM, but not a test of every VM", async () => {
-    const { world, captures } = worldOf({ ...truthful, isAnnounced: false });
-    const book = new VlanProofBook(world);
-    for (let vm = 0; vm < 5; vm += 1) await book.recall(question(other), never);
-    const tried = captures();
-    expect(tried).toBeGreaterThan(1);
-    await book.recall(question(other), never);
-    expect(captures()).toBe(tried);
+    const network = new VlanNetwork({ ...working, isVmSilent: true });
+    const book = new VlanProofBook(network.world);
+    const captures: number[] = [];
+    for (let vm = 0; vm < 4; vm += 1) {
+      await finished(book.recall(questionOf(network), never));
+      captures.push(network.captures);
+    }
+    expect(captures).toEqual([2, 4, 6, 6]);
   });
 
   it("are made again after a minute, because a person may have corrected the switch port", async () => {
-    const truth = { ...truthful, isCarriedOnTarget: false };
-    const { world } = worldOf(truth);
-    const book = new VlanProofBook(world);
-    await book.recall(question(), never);
-    Object.assign(truth, { isCarriedOnTarget: true });
-    const captured = async (): Promise<unknown> => (await book.recall(question(), never))[0]?.isHeard;
-    expect(await captured()).toEqual(known(false));
-    await world.clock.sleep(61_000, never);
-    expect(await captured()).toEqual(known(true));
+    const network = new VlanNetwork(broken);
+    const book = new VlanProofBook(network.world);
+    const isHeard = async (): Promise<unknown> => (await finished(book.recall(questionOf(network), never)))[0]?.isHeard;
+    await isHeard();
+    network.wiring = working;
+    expect(await isHeard()).toEqual(known(false));
+    vi.advanceTimersByTime(61_000);
+    expect(await isHeard()).toEqual(known(true));
+  });
+
+  it("are not used after the tags of the target's uplink have changed", async () => {
+    const network = new VlanNetwork(working);
+    const book = new VlanProofBook(network.world);
+    await finished(book.recall(questionOf(network), never));
+    network.wiring = { ...working, host: "native" };
+    const [proof] = await finished(book.recall(questionOf(network), never));
+    expect(proof?.returns).toEqual([{ device: "eth0", isStandby: false, hasArrived: known(false) }]);
   });
 });
-
-const truthful: Truth = {
-  isCarriedOnSource: true,
-  isCarriedOnTarget: true,
-  hasPeers: true,
-  tag: 0,
-  canListen: true,
-  isAnnounced: true,
-};

@@ -4,21 +4,24 @@
  *
  * INVARIANTS
  * - Only the VM's own QEMU sends frames with the VM's address, so no MAC table learns a wrong port.
- * - The target sends only ARP probes (RFC 5227, section 2.1.1: no sender address), which change no ARP cache.
+ * - A frame counts only if the bridge would pass it to the NIC.
+ * - The target sends only ARP probes (RFC 5227, section 2.1.1: no sender address) and reverse ARP, which change no ARP cache.
  * - The test ends within seconds and configures nothing. The last announcement is sent before the promise resolves, so none follows the VM's migration.
  */
 import { known, unknown } from "@trunkline/migration";
 import type { VlanProof } from "@trunkline/migration";
-import type { HostName, VmDescription } from "@trunkline/model";
+import { assert } from "@trunkline/model";
+import type { HostName, VmDescription, VmNic } from "@trunkline/model";
 import type { NetworkingReading } from "./host-bridges.ts";
-import type { FabricReading } from "../network/read-fabric.ts";
 import { noShell } from "@trunkline/ports";
 import { whileCalling } from "./vlan-proof-call.ts";
 import { whyUnheard } from "./vlan-proof-doubt.ts";
 import { hearAtUplink } from "./vlan-proof-hear.ts";
-import type { ProofWorld } from "./vlan-proof-hear.ts";
-import { placeOf } from "./vlan-proof-place.ts";
-import type { TriedNic } from "./vlan-proof-place.ts";
+import type { ProofWorld, UplinkFrame } from "./vlan-proof-hear.ts";
+import { switchPortOf } from "./vlan-proof-neighbour.ts";
+import { activeCablesOf, forwardingUplinks, placeOf, portsOf } from "./vlan-proof-place.ts";
+import type { TriedNic, UplinkPlace, UplinkVlan } from "./vlan-proof-place.ts";
+import { testReturn } from "./vlan-proof-return.ts";
 
 const limits = {
   /** Listening time in seconds. Most broadcasts arrive within 0.4 s, some later. */
@@ -31,7 +34,8 @@ export interface ProofQuestion {
   readonly target: HostName;
   readonly sourceNetworking: NetworkingReading;
   readonly targetNetworking: NetworkingReading;
-  readonly reading: FabricReading;
+  /** Skips the direction from the target to the source. */
+  readonly isOneWay?: boolean;
 }
 
 export interface NicsToTry {
@@ -39,22 +43,22 @@ export interface NicsToTry {
   readonly settled: readonly VlanProof[];
 }
 
-export function nicsToTry({
-  vm,
-  source,
-  target,
-  sourceNetworking,
-  targetNetworking,
-  reading,
-}: ProofQuestion): NicsToTry {
+export function nicsToTry({ vm, source, target, sourceNetworking, targetNetworking }: ProofQuestion): NicsToTry {
   const settled: VlanProof[] = [];
   const tried: TriedNic[] = [];
   for (const nic of vm.nics.filter(({ port }) => port !== undefined)) {
-    const there = placeOf(nic, { host: target, networking: targetNetworking, reading });
-    const here = placeOf(nic, { host: source, networking: sourceNetworking, reading });
-    if (there?.known === true)
-      tried.push({ nic, there: there.value, here: here?.known === true ? here.value : undefined });
-    else if (there !== undefined) settled.push({ mac: nic.mac, bridge: nic.bridge ?? nic.mac, isHeard: there });
+    const there = placeOf(nic, target, targetNetworking);
+    const here = placeOf(nic, source, sourceNetworking);
+    if (there === undefined) continue;
+    if (!there.known) {
+      settled.push({ mac: nic.mac, bridge: nic.bridge ?? nic.mac, isHeard: there });
+      continue;
+    }
+    // A capture sees frames that the bridge drops, so only uplinks that forward the VLAN listen.
+    const uplinks = forwardingUplinks(there.value);
+    const isHeard = unknown(`no uplink of ${there.value.name} on ${target} forwards it in both directions`);
+    if (uplinks.length === 0) settled.push({ ...aboutOf(nic, there.value), isHeard });
+    else tried.push({ nic, there: { ...there.value, uplinks }, here: here?.known === true ? here.value : undefined });
   }
   return { tried, settled };
 }
@@ -67,30 +71,67 @@ export async function tryNics(
 ): Promise<readonly VlanProof[]> {
   const { target } = question;
   if (tried.length === 0) return [];
-  if (world.shell(target) === undefined) return tried.map((one) => ({ ...aboutOf(one), isHeard: unknown(noShell) }));
-  const heard = await whileCalling(world, { ...question, tried }, signal, async () =>
-    Promise.all(tried.map(async (one) => await listenFor(world, target, one, signal))),
+  if (world.shell(target) === undefined)
+    return tried.map(({ nic, there }) => ({ ...aboutOf(nic, there), isHeard: unknown(noShell) }));
+  const arrivals = await whileCalling(world, { ...question, tried }, signal, async (sendTimes) =>
+    Promise.all(
+      tried.map(async (one) => {
+        const wanted = { kind: "arriving", mac: one.nic.mac, seconds: limits.vlanListenS } as const;
+        const frame = await hearAtUplink(world, target, one.there, wanted, signal);
+        if (!frame.known) return { one, result: { isHeard: frame } };
+        if (frame.value?.uplink !== undefined) return { one, result: { frame: frame.value } };
+        return { one, result: await whyUnheard(world, { ...question, sendTimes }, one, signal) };
+      }),
+    ),
   );
-  const unheard = tried.filter((_, at) => isNo(heard[at]));
-  if (unheard.length === 0) return heard;
-  const doubts = await whileCalling(world, { ...question, tried: unheard }, signal, async () =>
-    Promise.all(unheard.map(async (one) => await whyUnheard(world, question, one, signal))),
+  return await Promise.all(
+    arrivals.map(async ({ one, result }) =>
+      "frame" in result
+        ? await proofOfArrival(world, question, one, result.frame, signal)
+        : { ...aboutOf(one.nic, one.there), ...result },
+    ),
   );
-  const settled = new Map(unheard.map((one, at) => [one.nic.mac, doubts[at]]));
-  return heard.map((proof) => ({ ...proof, ...settled.get(proof.mac) }));
 }
 
-const isNo = (proof: VlanProof | undefined): boolean => proof?.isHeard.known === true && !proof.isHeard.value;
-
-function aboutOf({ nic, there }: TriedNic): Pick<VlanProof, "mac" | "bridge" | "vlan" | "uplink"> {
-  const vlan = there.tags.find((tag) => tag !== 0);
-  const uplink = there.uplinks.join(", ");
-  return { mac: nic.mac, bridge: there.name, uplink, vlan };
+async function proofOfArrival(
+  world: ProofWorld,
+  question: ProofQuestion,
+  { nic, here, there }: TriedNic,
+  frame: UplinkFrame,
+  signal: AbortSignal,
+): Promise<VlanProof> {
+  const { uplink } = frame;
+  assert(uplink !== undefined, "the bridge accepts the frame");
+  const returns =
+    question.isOneWay === true ? undefined : await testReturn(world, question, here, { ...frame, uplink }, signal);
+  const isLost = returns?.some(({ hasArrived }) => hasArrived.known && !hasArrived.value) === true;
+  const hasLink = ({ cables }: UplinkVlan): boolean => cables.length === 0 || cables.some(({ isUp }) => isUp);
+  const isTagOpen = frame.tag === undefined && uplink.vlan === undefined;
+  const untested = [
+    ...(isTagOpen ? [`its tag, because ${question.target} cannot run tcpdump`] : []),
+    ...nic.vlans
+      .filter((vlan) => nic.vlans.length > 1 && uplink.vlan !== undefined && vlan !== uplink.vlan)
+      .map((vlan) => `VLAN ${vlan}`),
+    ...portsOf(there.uplinks.filter((other) => other.port !== uplink.port && hasLink(other))),
+  ];
+  return {
+    ...aboutOf(nic, { ...there, uplinks: [uplink] }),
+    isHeard: known(true),
+    returns,
+    untested: untested.length === 0 ? undefined : untested,
+    switchPort: isLost ? await switchPortOf(world, question.target, [uplink], signal) : undefined,
+  };
 }
 
-async function listenFor(world: ProofWorld, target: HostName, one: TriedNic, signal: AbortSignal): Promise<VlanProof> {
-  const wanted = { kind: "arriving", mac: one.nic.mac, seconds: limits.vlanListenS } as const;
-  const frame = await hearAtUplink(world, target, one.there, wanted, signal);
-  const vlan = frame.known ? frame.value?.vlan : undefined;
-  return { ...aboutOf(one), isHeard: frame.known ? known(vlan !== undefined && one.there.tags.includes(vlan)) : frame };
+function aboutOf({ mac, vlans }: VmNic, { name, uplinks, whyUnread }: UplinkPlace): Omit<VlanProof, "isHeard"> {
+  const [first] = uplinks;
+  const isTagged = vlans.length > 0 || first?.sends !== 0;
+  return {
+    mac,
+    bridge: name,
+    uplink: portsOf(uplinks).join(", "),
+    vlan: first?.outerVlan ?? (isTagged ? first?.vlan : undefined),
+    cables: [...new Set(uplinks.flatMap(activeCablesOf))],
+    whyUnread,
+  };
 }

@@ -8,7 +8,16 @@ export interface VlanProof {
   /** VLAN on the switches. Absent: the host sends untagged frames. */
   readonly vlan?: number;
   readonly uplink?: string;
+  /** The cards below the uplink that carry traffic now. */
+  readonly cables?: readonly string[];
+  /** Set if the VLANs of the target's own uplink could not be read. */
+  readonly whyUnread?: string;
+  /** Whether a frame of the VM arrived at the target, with a tag that its bridge passes to the NIC. */
   readonly isHeard: Known<boolean>;
+  /** The other direction, for each member of a bond. Absent if no frame arrived, or if the frame proves both directions. */
+  readonly returns?: readonly ReturnFrame[];
+  /** Names what the frame does not prove: further VLANs of the NIC, further uplinks of the bridge, or the frame's own tag. */
+  readonly untested?: readonly string[];
   /** Set if the broadcast arrived in a VLAN that the target's bridge does not use; 0: untagged. */
   readonly strayVlan?: number;
   readonly hasLeft?: Known<boolean>;
@@ -19,6 +28,13 @@ export interface VlanProof {
   readonly hearsOthers?: { readonly source: Known<boolean>; readonly target: Known<boolean> };
   readonly speaker?: string;
   readonly switchPort?: string;
+}
+
+/** A test frame that the target sent through one device to the source. */
+export interface ReturnFrame {
+  readonly device: string;
+  readonly isStandby: boolean;
+  readonly hasArrived: Known<boolean>;
 }
 
 export interface HostNetworking {

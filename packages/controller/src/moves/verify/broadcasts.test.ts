@@ -24,7 +24,7 @@ const links = [
 /** A host with a bridge on eno3. @param isCarried whether broadcasts of the VM arrive there. */
 const shellOf = (isCarried: boolean): HostShell => ({
   run: async (command) => {
-    const silence = { status: 124, stdout: "", stderr: "" };
+    const silence = { status: 0, stdout: "\n", stderr: "listening on eno3" };
     if (command.includes("ip")) return { status: 0, stdout: JSON.stringify(links), stderr: "" };
     if (!command.includes("tcpdump")) return { status: 1, stdout: "", stderr: "not here" };
     const isOut = command.includes("out");

@@ -23,7 +23,7 @@ export async function broadcastsHeard(
     const arrived = await world.hypervisor(target).describeVm(vm, signal);
     if (arrived === undefined) return [];
     const nics = arrived.nics.filter(({ mac }) => carried.has(mac));
-    const ends = { source: target, target: source };
+    const ends = { source: target, target: source, isOneWay: true };
     const book = new VlanProofBook(world);
     const question = { vm: { ...arrived, nics }, ...ends, reading: readFabric(world, signal), vlanProofs: book };
     const { vlanProofs: proofs } = await lookAtNics(world, question, signal);

@@ -1,0 +1,155 @@
+/**
+ * Tests the direction from the target to the source. A frame that arrives at the target does not prove it if the target sends without
+ * a tag, because a switch port may send a VLAN untagged and put untagged frames into another one. It also proves only one member of a bond.
+ */
+import { createHash } from "node:crypto";
+import { known, unknown } from "@trunkline/migration";
+import type { Known, ReturnFrame } from "@trunkline/migration";
+import type { HostName } from "@trunkline/model";
+import { complaintOf, noShell, runWithRawSocket, sharedLimits } from "@trunkline/ports";
+import type { NetworkingReading } from "./host-bridges.ts";
+import { isBond } from "./link-stack.ts";
+import { tell } from "./tell.ts";
+import { hearWhileSent } from "./vlan-proof-hear.ts";
+import type { ProofWorld, UplinkFrame } from "./vlan-proof-hear.ts";
+import type { UplinkPlace, UplinkVlan } from "./vlan-proof-place.ts";
+
+const limits = {
+  /** The pause between test frames doubles from the first to the longest. */
+  firstPauseMs: 25,
+  longestPauseMs: 400,
+  sends: 200,
+} as const;
+
+export interface ReturnQuestion {
+  readonly source: HostName;
+  readonly target: HostName;
+  readonly targetNetworking: Pick<NetworkingReading, "links">;
+}
+
+interface Sender {
+  readonly device: string;
+  readonly isStandby: boolean;
+  /** Outermost first. */
+  readonly tags: readonly number[];
+}
+
+/** @returns undefined if the frame that arrived proves both directions: a port that sends a VLAN with its tag also accepts this tag. */
+export async function testReturn(
+  world: ProofWorld,
+  { source, target, targetNetworking }: ReturnQuestion,
+  here: UplinkPlace | undefined,
+  { uplink, tag }: UplinkFrame & { readonly uplink: UplinkVlan },
+  signal: AbortSignal,
+): Promise<readonly ReturnFrame[] | undefined> {
+  const senders = sendersOf(uplink, targetNetworking);
+  const isSymmetric = tag === uplink.sends && (tag !== 0 || uplink.outerVlan !== undefined);
+  if (isSymmetric && senders.length === 1) return undefined;
+  const all = (hasArrived: Known<boolean>): readonly ReturnFrame[] =>
+    senders.map(({ device, isStandby }) => ({ device, isStandby, hasArrived }));
+  if (here === undefined) return all(unknown(`the uplink of the VM's network on ${source} is unknown`));
+
+  const sendTimes: number[] = [];
+  const send = async (until: AbortSignal): Promise<Known<true>> => {
+    const startMs = world.clock.nowMs();
+    const sent = await sendFrames(world, target, senders, until);
+    if (sent.known) sendTimes.push(startMs);
+    return sent;
+  };
+  const first = await send(signal);
+  if (!first.known) return all(unknown(`${target} could not send a test frame: ${first.why}`));
+  const done = new AbortController();
+  const sending = tell(repeat(world, send, AbortSignal.any([signal, done.signal])));
+  try {
+    const frames = await Promise.all(
+      senders.map(async (sender): Promise<ReturnFrame> => {
+        const wanted = { kind: "arriving", mac: macOf(target, sender), inAnyVlan: true, sendTimes } as const;
+        const frame = await hearWhileSent(world, source, here, wanted, signal);
+        const hasArrived = frame.known ? known(frame.value?.uplink !== undefined) : frame;
+        return { device: sender.device, isStandby: sender.isStandby, hasArrived };
+      }),
+    );
+    // The member that received the VM's frame works. If its frames are lost too, the cause is not the target's ports.
+    const isContradiction = isSymmetric && frames.every(({ hasArrived }) => hasArrived.known && !hasArrived.value);
+    return isContradiction ? all(unknown(`${source} receives no test frame at all`)) : frames;
+  } finally {
+    done.abort();
+    await sending;
+  }
+}
+
+async function repeat(
+  { clock }: ProofWorld,
+  send: (until: AbortSignal) => Promise<unknown>,
+  until: AbortSignal,
+): Promise<void> {
+  for (let count = 0; count < limits.sends; count += 1) {
+    await clock.sleep(Math.min(limits.longestPauseMs, limits.firstPauseMs * 2 ** count), until);
+    await send(until);
+  }
+}
+
+/** A bond chooses one member for each frame, so its members send directly, with the tag that a VLAN device would add. */
+function sendersOf(
+  { port, cables, sends = 0, outerVlan }: UplinkVlan,
+  { links }: Pick<NetworkingReading, "links">,
+): readonly Sender[] {
+  const linkNamed = (name: string | undefined) =>
+    links.known ? links.value.find((link) => link.name === name) : undefined;
+  const link = linkNamed(port);
+  const bond = link?.kind === "vlan" && link.hasServiceTags !== true ? linkNamed(link.lower) : link;
+  const members = cables.filter(({ isUp }) => isUp);
+  const inner = sends === 0 ? [] : [sends];
+  if (bond === undefined || !isBond(bond) || members.length < 2)
+    return [{ device: port, isStandby: false, tags: inner }];
+  const tags = [...(outerVlan === undefined ? [] : [outerVlan]), ...inner];
+  return members.map(({ name, isStandby }) => ({ device: name, isStandby, tags }));
+}
+
+/** A locally administered address that only this device uses, so that no switch learns a wrong port for another address. */
+function macOf(host: HostName, { device, tags }: Sender): string {
+  const hash = createHash("sha256").update(`${host} ${device} ${tags.join()}`).digest("hex");
+  return `02${hash.slice(0, 10).replaceAll(/../g, ":$&")}`;
+}
+
+/** A reverse ARP request (RFC 903), like QEMU's announcement of a VM. It changes no ARP cache. */
+function frameOf(mac: string, tags: readonly number[]): string {
+  const sender = mac.replaceAll(":", "");
+  const tagged = tags.map((tag) => `8100${tag.toString(16).padStart(4, "0")}`).join("");
+  const request = `0001080006040003${sender}00000000${sender}00000000`;
+  return `ffffffffffff${sender}${tagged}8035${request}`.padEnd(2 * shortestFrameBytes + tagged.length, "0");
+}
+
+const shortestFrameBytes = 60;
+
+async function sendFrames(
+  world: ProofWorld,
+  host: HostName,
+  senders: readonly Sender[],
+  signal: AbortSignal,
+): Promise<Known<true>> {
+  const shell = world.shell(host);
+  if (shell === undefined) return unknown(noShell);
+  const frames = senders.flatMap((sender) => [sender.device, frameOf(macOf(host, sender), sender.tags)]);
+  const command = ["sh", "-c", script, "trunkline-send", perl, python, ...frames];
+  const answer = await tell(runWithRawSocket(shell, command, { timeoutMs: sharedLimits.questionMs, signal }));
+  if (!answer.known) return answer;
+  return answer.value.status === 0 ? known(true) : unknown(complaintOf(answer.value));
+}
+
+/** Debian and SUSE always have perl, and Red Hat has Python. Both programs take pairs of device and frame. */
+const script =
+  'p=$1; shift; if command -v perl >/dev/null; then shift; exec perl -e "$p" -- "$@"; fi; exec python3 -c "$@"';
+
+/** 17 is AF_PACKET, 3 is SOCK_RAW, and 0x8933 is SIOCGIFINDEX (packet(7), netdevice(7)). */
+const perl = [
+  'socket(S, 17, 3, 0) or die "socket: $!\\n"; while (($device, $frame) = splice @ARGV, 0, 2) {',
+  '$request = pack "Z16 x24", $device; ioctl(S, 0x8933, $request) or die "$device: $!\\n";',
+  '$address = pack "S n i x12", 17, 0, unpack "x16 i", $request;',
+  'send(S, pack("H*", $frame), 0, $address) or die "$device: $!\\n" }',
+].join(" ");
+
+const python = [
+  "import socket, sys; raw = socket.socket(socket.AF_PACKET, socket.SOCK_RAW);",
+  "[raw.sendto(bytes.fromhex(frame), (device, 0)) for device, frame in zip(sys.argv[1::2], sys.argv[2::2])]",
+].join(" ");
