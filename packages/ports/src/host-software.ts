@@ -7,14 +7,30 @@
  *    repeated order has no effect after a reboot.
  * 3. `begin` starts at most one installation for each run, however often it is called. The installation continues
  *    without the connection and without the controller.
- * 4. Reject with `host.unreachable` or `host.failed`. An order may then have arrived.
+ * 4. `begin` installs nothing if the updates would remove other packages than `consent.removes`.
+ * 5. Reject with `host.unreachable` or `host.failed`. An order may then have arrived.
  */
-import type { HostHealth, HostUpdates, InstallProgress } from "@trunkline/model";
+import type { HostHealth, HostObstacles, HostUpdates, InstallProgress } from "@trunkline/model";
 
 export type HostSystem = Pick<
   HostHealth,
-  "clockOffsetMs" | "mounts" | "microcode" | "cpuFeatures" | "failedUnits" | "hasKvm" | "addresses" | "speedsMbps"
+  | "clockOffsetMs"
+  | "clockErrorMs"
+  | "mounts"
+  | "microcode"
+  | "cpuFeatures"
+  | "failedUnits"
+  | "hasKvm"
+  | "addresses"
+  | "speedsMbps"
 >;
+
+/** What an operator has agreed to for one installation. */
+export interface InstallConsent {
+  /** undefined: the run was stored without this list, so any package may be removed. */
+  readonly removes?: readonly string[] | undefined;
+  readonly acceptsLicenses?: boolean | undefined;
+}
 
 export interface HostSoftware {
   waiting(signal: AbortSignal): Promise<Omit<HostUpdates, "host" | "checkedAt">>;
@@ -22,9 +38,10 @@ export interface HostSoftware {
   download(signal: AbortSignal): Promise<void>;
   system(signal: AbortSignal): Promise<HostSystem>;
   /** @param run consists of letters, digits and dashes. */
-  begin(run: string, bootId: string, signal: AbortSignal): Promise<void>;
+  begin(run: string, bootId: string, signal: AbortSignal, consent?: InstallConsent): Promise<void>;
   progress(run: string, signal: AbortSignal): Promise<InstallProgress>;
   rebootReasons(signal: AbortSignal): Promise<readonly string[]>;
+  obstacles(signal: AbortSignal): Promise<HostObstacles>;
   bootId(signal: AbortSignal): Promise<string>;
   /** Resolves when the host has accepted the order. */
   reboot(bootId: string, signal: AbortSignal): Promise<void>;

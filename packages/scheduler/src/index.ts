@@ -71,7 +71,7 @@ export { isOffByOrder } from "./host/off-by-order.ts";
 export { updateDurationMs } from "./updates/duration.ts";
 export { whyNoNextHost } from "./updates/hold-back.ts";
 export * from "./updates/host-steps.ts";
-export { isUpdateDue, whyRefused } from "./updates/need.ts";
+export { isUpdateDue, unconfirmedRemovals, whyRefused } from "./updates/need.ts";
 export { updateOrder } from "./updates/order.ts";
 export * from "./updates/run-steps.ts";
 export { hostsWithoutWayBack, qemuOf, verdictsAfterUpdates, withNewQemu } from "./updates/way-back.ts";

@@ -11,7 +11,8 @@ import { hostName } from "@trunkline/model";
 import type { InventoryHost, PackageManager } from "@trunkline/model";
 import type { HostSoftware } from "@trunkline/ports";
 import { commandShell } from "../system/command-shell.ts";
-import { shellSoftware, updatesIn } from "./shell-software.ts";
+import { shellSoftware } from "./shell-software.ts";
+import { partsOf, systemIn, updatesIn } from "./update-answers.ts";
 import { updateCommand } from "./update-scripts.ts";
 
 const dangerous = ["apt-get", "dpkg", "dnf", "zypper", "apk", "sudo", "systemctl", "systemd-run", "reboot"];
@@ -172,7 +173,32 @@ it("a failed installation ends with its last messages", async () => {
   expect(await ended(host, "r1")).toEqual({
     kind: "failed",
     why: "the package manager ended with status 100: E: Sub-process /usr/bin/dpkg returned an error code (1)",
+    logFile: join(folder, "runs/update-r1/log"),
   });
+});
+
+it("apk: a failed installation and a lock are reported", async () => {
+  program("systemd-run", 'while [ "$1" != sh ]; do shift; done; "$@" &');
+  program("apk", 'echo "ERROR: Unable to lock database: Resource temporarily unavailable" >&2; exit 99');
+  const host = software("apk");
+  await expect(host.waiting(never)).rejects.toMatchObject({ hint: expect.stringContaining("other package manager") });
+  await host.begin("r1", await host.bootId(never), never);
+  expect(await ended(host, "r1")).toMatchObject({ why: expect.stringContaining("status 99: ERROR: Unable to lock") });
+});
+
+it("sudo that asks for a password is named in the hint", async () => {
+  program("id", "echo 1000");
+  program("sudo", 'echo "sudo: a password is required" >&2; exit 1');
+  await expect(software().waiting(never)).rejects.toMatchObject({
+    message: "could not read the updates of h1: sudo: a password is required",
+    hint: expect.stringContaining("sudo without a password"),
+  });
+});
+
+it("the offset of a clock does not depend on the duration of the script", () => {
+  const parts = partsOf({ status: 0, stdout: "== clock\n100.1\n== last clock\n105.9\n", stderr: "" });
+  expect(systemIn(parts, 100_000, 106_000)).toMatchObject({ clockOffsetMs: 0, clockErrorMs: 100 });
+  expect(systemIn(parts, 96_000, 106_000)).toMatchObject({ clockOffsetMs: 2_000, clockErrorMs: 2_100 });
 });
 
 it("orders for an earlier boot have no effect", async () => {

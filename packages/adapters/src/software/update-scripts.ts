@@ -5,6 +5,7 @@
  */
 import { commandLine } from "@trunkline/model";
 import type { PackageManager, UpdateCommand } from "@trunkline/model";
+import type { InstallConsent } from "@trunkline/ports";
 
 export type Manager = PackageManager | UpdateCommand | "auto";
 
@@ -12,14 +13,17 @@ const nameOf = (manager: Manager): string => (typeof manager === "string" ? mana
 
 /** Waiting updates, reasons to reboot, and VMs on an old QEMU. Refreshes the package lists and changes nothing else. */
 export const updateCommand = (manager: Manager, folder: string): readonly string[] =>
-  asRoot(`${findManager}${askReboot}${askUpdates}${askVms}`, nameOf(manager), folder);
+  asRoot(`${findManager}${suse}${askReboot}${askObstacles}${askUpdates}${askVms}`, nameOf(manager), folder);
 
 export const rebootReasonsCommand = (manager: Manager, folder: string): readonly string[] =>
   asRoot(`${findManager}${askReboot}\necho "== end"`, nameOf(manager), folder);
 
+export const obstaclesCommand = (manager: Manager): readonly string[] =>
+  asRoot(`${findManager}${askObstacles}\necho "== end"`, nameOf(manager));
+
 /** Repeated calls continue an interrupted download. */
 export const downloadCommand = (manager: Manager): readonly string[] =>
-  asRoot(`${findManager}${download}`, nameOf(manager));
+  asRoot(`${findManager}${suse}${download}`, nameOf(manager));
 
 export const systemCommand = (): readonly string[] => ["sh", "-c", askSystem];
 
@@ -29,8 +33,15 @@ export interface InstallPlace {
   readonly folder: string;
 }
 
-export const beginCommand = (manager: Manager, { run, folder }: InstallPlace, bootId: string): readonly string[] =>
-  asRoot(`${findManager}${beginInstallation}`, nameOf(manager), run, folder, bootId, install(manager));
+export const beginCommand = (
+  manager: Manager,
+  { run, folder }: InstallPlace,
+  bootId: string,
+  consent: InstallConsent,
+): readonly string[] =>
+  asRoot(`${findManager}${beginInstallation}`, nameOf(manager), run, folder, bootId, install(manager, consent));
+
+export const logFileOf = ({ run, folder }: InstallPlace): string => `${folder}/update-${run}/log`;
 
 export const progressCommand = ({ run, folder }: InstallPlace): readonly string[] => asRoot(askProgress, run, folder);
 
@@ -59,6 +70,19 @@ if [ "$manager" = auto ]; then
 fi
 echo "== manager"; echo "$manager"`;
 
+/**
+ * zypper ends with 102 if a reboot is due, and with 103 if it updates itself and must run again. It does so also if it
+ * only downloads (zypper(8), "Exit codes").
+ */
+const suse = `
+suse() {
+  case $(. /etc/os-release; echo "$ID") in
+    *tumbleweed*) zypper -n dup "$@" ;;
+    *) zypper -n --non-interactive-include-reboot-patches patch --with-update "$@" ;;
+  esac
+}
+suse_status() { case $1 in 102 | 103) return 0 ;; *) return "$1" ;; esac; }`;
+
 const askReboot = String.raw`
 echo "== reboot"
 case $manager in
@@ -68,13 +92,31 @@ case $manager in
   apk) [ -d "/lib/modules/$(uname -r)" ] || echo "the modules of the running kernel were removed" ;;
   command) ls "$2"/update-*/status >/dev/null 2>&1 && echo "the update command has run since the last boot" ;;
 esac
-echo "== kernels"; uname -r; ls -v /boot/vmlinuz-* 2>/dev/null | grep -v rescue | tail -n 1
+echo "== kernels"; uname -r; ls /boot/vmlinuz-* 2>/dev/null
 echo "== replaced"
 for maps in $(grep -ls "\.so.*(deleted)" /proc/[0-9]*/maps); do cat "${"$"}{maps%maps}comm"; done 2>/dev/null | sort -u`;
 
-/** apt-get ends with 0 after a failed download unless \`Error-Mode\` is set. */
+/**
+ * Packages are also half installed while another apt-get works, so its lock is reported instead. An interrupted dnf
+ * leaves two versions of a package. Before version 257, systemctl ignores inhibitors if it has no terminal.
+ */
+const askObstacles = `
+echo "== broken"
+case $manager in
+  apt)
+    audit=$(dpkg --audit) || [ -n "$audit" ] || exit 1
+    [ -z "$audit" ] || ! apt-get -qq check 2>&1 | grep "Could not get lock" >&2 || exit 1
+    echo "$audit" ;;
+  dnf) dnf -q check --duplicates 2>/dev/null | grep "is a duplicate with" ;;
+esac
+echo "== inhibitors"
+[ ! -d /run/systemd/system ] || COLUMNS=1000 systemd-inhibit --list --no-pager 2>/dev/null`;
+
+/**
+ * apt-get ends with 0 after a failed download unless `Error-Mode` is set. The section `newer` includes held packages.
+ * zypper's dry run installs nothing, so its agreement to licenses has no effect.
+ */
 const askUpdates = `
-[ "$manager" != apt ] || { echo "== broken"; dpkg --audit; }
 echo "== updates"
 case $manager in
   apt) apt-get -qq -o APT::Update::Error-Mode=any update && apt-get -s dist-upgrade && echo ok ;;
@@ -82,17 +124,25 @@ case $manager in
   zypper) zypper -n -q refresh && zypper -n list-updates && echo ok ;;
   apk) apk -q update && apk version -l "<" && echo ok ;;
   command) echo ok ;;
-esac`;
+esac
+echo "== newer"
+case $manager in
+  dnf) dnf -q --disableexcludes=all --disableplugin=versionlock check-update ;;
+  zypper) zypper -n --no-refresh list-updates --all ;;
+esac 2>/dev/null
+echo "== plan"
+[ "$manager" != zypper ] || suse --dry-run --auto-agree-with-licenses </dev/null 2>&1`;
 
 const download = `
 export DEBIAN_FRONTEND=noninteractive
 case $manager in
   apt) apt-get -qq -y --download-only dist-upgrade ;;
   dnf) dnf -q -y upgrade --downloadonly ;;
-  zypper) zypper -n -q --non-interactive-include-reboot-patches patch --with-update --download-only ;;
+  zypper) suse --download-only --auto-agree-with-licenses; suse_status $? ;;
   apk) [ ! -d /etc/apk/cache ] || apk -q cache download ;;
-esac >/dev/null </dev/null`;
+esac >&2 </dev/null`;
 
+/** Reads the clock first and last, so that the duration of the script adds no error. */
 const askSystem = `
 echo "== clock"; date +%s.%N
 echo "== mounts"
@@ -106,6 +156,7 @@ echo "== addresses"; PATH="$PATH:/usr/sbin:/sbin" ip -o address show scope globa
 echo "== speeds"
 for card in /sys/class/net/*; do [ ! -e "$card/device" ] || echo "$(basename "$card") $(cat "$card/speed" 2>/dev/null)"; done
 echo "== failed"; [ ! -d /run/systemd/system ] || systemctl --failed --no-legend --plain
+echo "== last clock"; date +%s.%N
 echo "== end"`;
 
 const askVms = String.raw`
@@ -136,23 +187,29 @@ fi`;
 
 /**
  * Keeps changed configuration files. needrestart would restart services in the middle, which is useless on an empty
- * host. zypper ends with 102 if a reboot is due, and with 103 if it updated itself and must run again.
+ * host. The package lists may have changed since the operator saw the removals. dnf ends with 0
+ * after a failed scriptlet, and zypper with 102 if a reboot is due as well.
  */
-const install = (manager: Manager): string => `manager=$1 folder=$2
+const install = (manager: Manager, { removes, acceptsLicenses }: InstallConsent): string => `manager=$1 folder=$2
 echo $$ >"$folder/pid"
 export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin" ZYPP_LOCK_TIMEOUT=600
-export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 APT_LISTCHANGES_FRONTEND=none
-suse() {
-  case $(. /etc/os-release; echo "$ID") in
-    *tumbleweed*) zypper -n dup ;;
-    *) zypper -n --non-interactive-include-reboot-patches patch --with-update ;;
-  esac
+export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 APT_LISTCHANGES_FRONTEND=none${suse}
+licenses=${acceptsLicenses === true ? "--auto-agree-with-licenses" : ""}
+removal=${removes?.length === 0 ? "--no-remove" : ""}
+removes_only() {
+  for name in $(apt-get -s dist-upgrade | sed -n 's/^Remv \\([^ ]*\\).*/\\1/p'); do
+    case " $* " in *" $name "*) ;; *) echo "E: The updates would now also remove $name"; return 1 ;; esac
+  done
 }
+scriptlets_ran() { ! grep -q "scriptlet failed" "$folder/log"; }
 upgrade() {
   case $manager in
-    apt) apt-get -y -o DPkg::Lock::Timeout=600 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold dist-upgrade ;;
-    dnf) dnf -y upgrade ;;
-    zypper) suse; code=$?; [ $code != 103 ] || { suse; code=$?; }; [ $code = 102 ] || return $code ;;
+    apt)
+      ${removes === undefined || removes.length === 0 ? "true" : commandLine(["removes_only", ...removes])} &&
+        apt-get -y $removal -o DPkg::Lock::Timeout=600 -o Dpkg::Use-Pty=0 \\
+          -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold dist-upgrade ;;
+    dnf) dnf -y upgrade && scriptlets_ran ;;
+    zypper) suse $licenses; code=$?; [ $code != 103 ] || { suse $licenses; code=$?; }; case $code in 0 | 102) scriptlets_ran ;; *) return $code ;; esac ;;
     apk) apk --wait 600 upgrade ;;
     command) (${typeof manager === "string" ? "false" : commandLine(manager.run)}) ;;
   esac
@@ -166,7 +223,7 @@ mv "$folder/status.new" "$folder/status"
 const askProgress = `
 folder=$2/update-$1
 [ -d "$folder" ] || { echo unknown; exit; }
-ended() { [ -e "$folder/status" ] && { cat "$folder/status"; tail -n 20 "$folder/log"; exit; }; }
+ended() { [ -e "$folder/status" ] && { cat "$folder/status"; tail -c 200000 "$folder/log"; exit; }; }
 ended
 pid=$(cat "$folder/pid" 2>/dev/null)
 [ -z "$pid" ] || [ -e "/proc/$pid" ] || { ended; echo lost; exit; }

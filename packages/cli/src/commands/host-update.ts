@@ -58,12 +58,17 @@ function textOf(hosts: readonly HostUpdates[]): string {
     { title: "REBOOT", value: ({ reboot }) => (reboot.length === 0 ? "no" : "needed") },
     { title: "VMS ON OLD QEMU", value: ({ onOldQemu }) => String(onOldQemu.length), isNumber: true },
   ]);
-  const details = hosts.flatMap(({ host, reboot, removes, problems }) => [
-    ...reboot.map((reason) => `${host} needs a reboot: ${reason}`),
-    ...(removes.length === 0
-      ? []
-      : [`${host}: the updates remove ${countText(removes.length, "package")}: ${removes.join(", ")}`]),
-    ...problems.map((problem) => `${host}: ${problem}`),
-  ]);
+  const details = hosts.flatMap(
+    ({ host, reboot, removes, keptBack = [], licenses = [], inhibitors = [], problems }) => [
+      ...reboot.map((reason) => `${host} needs a reboot: ${reason}`),
+      ...(removes.length === 0
+        ? []
+        : [`${host}: the updates remove ${countText(removes.length, "package")}: ${removes.join(", ")}`]),
+      ...(keptBack.length === 0 ? [] : [`${host}: ${keptBack.length} kept back: ${keptBack.join(", ")}`]),
+      ...(licenses.length === 0 ? [] : [`${host}: the license of ${licenses.join(", ")} must be accepted`]),
+      ...inhibitors.map((inhibitor) => `${host}: a reboot is blocked by ${inhibitor}`),
+      ...problems.map((problem) => `${host}: ${problem}`),
+    ],
+  );
   return [overview, ...details].join("\n");
 }

@@ -19,7 +19,8 @@ interface WaitOptions extends GlobalOptions {
   readonly wait?: boolean;
 }
 
-interface RunOptions extends WaitOptions, Pick<Body, "pause" | "return" | "reboot" | "shutDown"> {
+interface RunOptions
+  extends WaitOptions, Pick<Body, "pause" | "return" | "reboot" | "shutDown" | "allowRemoval" | "acceptLicenses"> {
   readonly atOnce?: string;
   readonly dryRun?: boolean;
 }
@@ -34,6 +35,8 @@ export function addUpdateRunCommands(update: Command): void {
     .option("--reboot <needed|always|never>", "when to reboot a host", "needed")
     .option("--at-once <n>", "update up to n hosts at a time, if the others have room for their VMs", "1")
     .option("--shut-down <vms...>", "shut these VMs down while their host is updated")
+    .option("--allow-removal <packages...>", "let the updates remove these packages")
+    .option("--accept-licenses", "accept the licenses that zypper asks for")
     .option("--no-wait", "return immediately; the controller continues")
     .description("empty, update, reboot and check hosts, one after the other; their VMs return")
     .action(async (names: readonly string[], _: unknown, command: Command) => {
@@ -73,9 +76,18 @@ export function addUpdateRunCommands(update: Command): void {
 }
 
 async function run(names: readonly string[], options: RunOptions): Promise<void> {
-  const { pause, return: returnTo, reboot, shutDown } = options;
+  const { pause, return: returnTo, reboot, shutDown, allowRemoval, acceptLicenses } = options;
   const atOnce = positiveInteger("--at-once", options.atOnce ?? "1");
-  const body: Body = { hosts: names.map(hostName), pause, return: returnTo, reboot, atOnce, shutDown };
+  const body: Body = {
+    hosts: names.map(hostName),
+    pause,
+    return: returnTo,
+    reboot,
+    atOnce,
+    shutDown,
+    allowRemoval,
+    acceptLicenses,
+  };
   const answer = await withClient(options, { acts: options.dryRun !== true }, async (access) =>
     options.dryRun === true
       ? await planOf(access.client, body)
@@ -171,7 +183,7 @@ async function list(options: GlobalOptions): Promise<void> {
 
 function print(shown: UpdateRun, options: GlobalOptions): void {
   if (options.json === true) printJson({ run: shown });
-  else printText(updateRunText(shown));
+  else printText(updateRunText(shown, Date.now()));
 }
 
 /** A run that still continues, or waits as requested, is no failure. */

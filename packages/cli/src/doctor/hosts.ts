@@ -23,6 +23,11 @@ export function hostQuestions(world: World, observed: HostFacts[]): readonly Que
       name: `${host.name} clock`,
       ask: async (signal) => [await clockFinding(host, world.shell(host.name), signal)],
     },
+    {
+      area: "hosts",
+      name: `${host.name} sudo`,
+      ask: async (signal) => await sudoFindings(host, world.shell(host.name), signal),
+    },
   ]);
 }
 
@@ -188,6 +193,28 @@ async function clockFinding(host: InventoryHost, shell: HostShell | undefined, s
     consequence: "times in logs cannot be compared, and certificates may seem expired",
     fix: "run timedatectl set-ntp true on both machines",
   };
+}
+
+/** Has no finding for root, and none for hosts that do not answer, which other checks report. */
+async function sudoFindings(
+  host: InventoryHost,
+  shell: HostShell | undefined,
+  signal: AbortSignal,
+): Promise<readonly Finding[]> {
+  const script = 'user=$(id -un); [ "$(id -u)" != 0 ] || exit 0; echo "$user"; sudo -n sh -c true';
+  const answer = await askShell(shell, ["sh", "-c", script], signal);
+  if (typeof answer === "string" || answer.stdout.trim() === "") return [];
+  const [about, user] = [{ area: "hosts", name: `${host.name} sudo`, isNeeded: false } as const, answer.stdout.trim()];
+  if (answer.status === 0) return [{ ...about, state: "ok", message: `${user} can run commands as root` }];
+  return [
+    {
+      ...about,
+      state: "degraded",
+      message: `${user} cannot run commands as root: ${whyOf(answer)}`,
+      consequence: "host updates and leases do not work, and checks that need root are unknown",
+      fix: `log in as root, or add to a file in /etc/sudoers.d of ${host.name}: ${user} ALL=(root) NOPASSWD: ALL`,
+    },
+  ];
 }
 
 async function askShell(

@@ -7,7 +7,10 @@ export function updatePlanText({ hosts, leftOut }: UpdatePlan, atOnce = 1): stri
   const due = hosts.filter(({ isDue }) => isDue);
   const pace = atOnce === 1 ? "one after the other" : `up to ${atOnce} at a time; the table is for one at a time`;
   const overview = `${due.length} of ${countText(hosts.length, "host")} would be updated, ${pace}`;
-  if (due.length === 0) return [overview, ...leftOutLines(leftOut)].join("\n");
+  const problems = hosts.flatMap(({ host, problems: found }) =>
+    found.map((problem) => `  BLOCKED  ${host}: ${problem}`),
+  );
+  if (due.length === 0) return [overview, ...problems, ...leftOutLines(leftOut)].join("\n");
   const total = `, in ${roughly(due.reduce((sum, { takesMs = 0 }) => sum + takesMs, 0))}`;
   const rows = table(due, [
     { title: "HOST", value: ({ host }) => host },
@@ -19,9 +22,18 @@ export function updatePlanText({ hosts, leftOut }: UpdatePlan, atOnce = 1): stri
     { title: "EMPTY AFTER", value: ({ emptyingMs }) => roughly(emptyingMs) },
     { title: "TAKES", value: ({ takesMs }) => (takesMs === undefined ? "–" : roughly(takesMs)) },
   ]);
-  const problems = due.flatMap(({ host, problems: found }) => found.map((problem) => `  BLOCKED  ${host}: ${problem}`));
   const risks = due.flatMap(({ host, warnings = [] }) => warnings.map((warning) => `  WARNING  ${host}: ${warning}`));
-  return [atOnce === 1 ? overview + total : overview, rows, ...problems, ...risks, ...leftOutLines(leftOut)].join("\n");
+  const removals = due.flatMap(({ host, removes }) =>
+    removes === undefined ? [] : [`  REMOVES  ${host}: ${removes.join(", ")}`],
+  );
+  return [
+    atOnce === 1 ? overview + total : overview,
+    rows,
+    ...removals,
+    ...problems,
+    ...risks,
+    ...leftOutLines(leftOut),
+  ].join("\n");
 }
 
 const leftOutLines = (hosts: UpdatePlan["leftOut"] = []): readonly string[] =>
@@ -30,18 +42,38 @@ const leftOutLines = (hosts: UpdatePlan["leftOut"] = []): readonly string[] =>
 const targetsOf = ({ vms }: PlannedHostUpdate): string =>
   [...new Set(vms.map(({ target }) => target))].toSorted().join(", ") || "–";
 
-export function updateRunText({ id, state, why, hosts, leftOut, requestedBy }: UpdateRun): string {
+export function updateRunText({ id, state, why, hosts, leftOut, requestedBy }: UpdateRun, nowMs: number): string {
   const headline = `update run ${id} of ${requestedBy} is ${state}${why === null ? "" : `: ${why}`}`;
+  const remarkOf = ({ host, why: reason, remarks = [] }: UpdatedHost): string => {
+    const isInHeadline = why?.includes(`${host}: ${reason}`) === true;
+    return [...(reason === null ? [] : [isInHeadline ? "see above" : reason]), ...remarks].join("; ");
+  };
   const rows = table(hosts, [
     { title: "HOST", value: ({ host }) => host },
     { title: "PHASE", value: ({ phase }) => phase },
-    { title: "UPDATES", value: ({ packages }) => String(packages.length), isNumber: true },
+    { title: "UPDATES", value: updatesOf, isNumber: true },
+    { title: "REBOOTED", value: rebootOf },
     { title: "QEMU", value: versionsOf },
-    { title: "TOOK", value: ({ tookMs, phase }) => (phase === "waiting" ? "–" : roughly(workMs(tookMs))) },
-    { title: "REMARK", value: ({ why, remarks = [] }) => [...(why === null ? [] : [why]), ...remarks].join("; ") },
+    { title: "TOOK", value: (host) => (host.phase === "waiting" ? "–" : roughly(workMs(host, nowMs))) },
+    { title: "REMARK", value: remarkOf },
   ]);
-  const next = state === "paused" || state === "stopped" ? [`continue with: trunkline host update continue`] : [];
-  return [headline, rows, ...leftOutLines(leftOut), ...next].join("\n");
+  const details = hosts.flatMap(({ host, removes = [], logFile, after }) => [
+    ...(removes.length === 0 || after === null ? [] : [`  REMOVES  ${host}: ${removes.join(", ")}`]),
+    ...(logFile === undefined ? [] : [`  LOG  ${host}: ${logFile}`]),
+  ]);
+  const repair = hosts.some(({ phase }) => phase === "failed") ? "remove the cause, then " : "";
+  const next =
+    state === "paused" || state === "stopped" ? [`${repair}continue with: trunkline host update continue`] : [];
+  return [headline, rows, ...details, ...leftOutLines(leftOut), ...next].join("\n");
+}
+
+const updatesOf = ({ packages, removes, before, phase }: UpdatedHost): string =>
+  removes === undefined && before === null && phase !== "done" ? "–" : String(packages.length);
+
+function rebootOf({ orders, before, after, phase, tookMs }: UpdatedHost): string {
+  if (orders.length > 0) return phase !== "checking" && tookMs.checking === undefined ? "ordered" : "yes";
+  if (after === null) return "–";
+  return after.bootId === before?.bootId ? "no" : "yes";
 }
 
 const versionsOf = ({ before, after }: UpdatedHost): string =>
@@ -51,11 +83,15 @@ const versionsOf = ({ before, after }: UpdatedHost): string =>
       ? before.qemu
       : `${before.qemu} to ${after.qemu}`;
 
-const workMs = (phases: UpdatedHost["tookMs"]): number =>
-  Object.values(phases).reduce((sum, tookMs) => sum + tookMs, 0) - (phases.waiting ?? 0);
+/** Includes the time in the current phase. */
+function workMs({ phase, since, tookMs }: UpdatedHost, nowMs: number): number {
+  const currentMs = phase === "done" || phase === "failed" ? 0 : Math.max(0, nowMs - Date.parse(since));
+  return Object.values({ ...tookMs, waiting: 0 }).reduce((sum, ms) => sum + ms, currentMs);
+}
 
+/** The report at the end gives the reason why the run has stopped or paused, so its events do not. */
 export function updateEventText(event: ClusterEvent, run: string): string | undefined {
   if (event.kind !== "host-update" || event.run !== run) return undefined;
-  const why = event.why === null ? "" : `: ${event.why}`;
-  return event.host === null ? `the run is ${event.state}${why}` : `${event.host}: ${event.phase ?? ""}${why}`;
+  if (event.host === null) return `the run is ${event.state}`;
+  return `${event.host}: ${event.phase ?? ""}${event.why === null || event.phase === "failed" ? "" : `: ${event.why}`}`;
 }

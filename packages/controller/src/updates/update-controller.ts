@@ -21,6 +21,7 @@ import {
   nextRunStep,
   releasedHost,
   stoppedRun,
+  unconfirmedRemovals,
   waitingHost,
   whyNoNextHost,
   whyRefused,
@@ -29,7 +30,7 @@ import {
   withoutReturn,
 } from "@trunkline/scheduler";
 import type { UpdateAction, UpdateStatus } from "@trunkline/scheduler";
-import { TrunklineError, messageOf } from "@trunkline/model";
+import { TrunklineError, defined, messageOf } from "@trunkline/model";
 import type { HostName, Snapshot, UpdateOptions, UpdatePlan, UpdateRun, UpdatedHost, VmId } from "@trunkline/model";
 import type { ServiceLog, Store, World } from "@trunkline/ports";
 import { Reconciler } from "../concurrency/reconciler.ts";
@@ -291,7 +292,10 @@ export class UpdateController implements UpdatePlane {
     const { id, state, why } = run;
     for (const updated of run.hosts) {
       const { host, phase, why: reason } = updated;
-      if ((before?.hosts.find((one) => one.host === host)?.phase ?? "waiting") === phase) continue;
+      const earlier = before?.hosts.find((one) => one.host === host);
+      // The event of a host that has ended counts as a task, so it is not repeated.
+      const isNewReason = reason !== null && reason !== earlier?.why && phase !== "done" && phase !== "failed";
+      if ((earlier?.phase ?? "waiting") === phase && !(isNewReason && state === "running")) continue;
       if (phase === "done" && updated.after !== null) onUpdated?.(updated);
       await moveEvents.publish({ kind: "host-update", run: id, state, host, phase, why: reason });
     }
@@ -327,7 +331,7 @@ export class UpdateController implements UpdatePlane {
     if (stored === undefined) return "again";
     await Promise.all(
       steps.map(async ({ host, action }) => {
-        if (action !== null) await this.#carryOut(stored, host, action, signal);
+        if (action !== null) await this.#act(stored, host, action, signal);
       }),
     );
     if (await this.#addHost(signal)) return "again";
@@ -416,13 +420,18 @@ export class UpdateController implements UpdatePlane {
     const isOverdue = isBootOverdue(updated, settings, at);
     const power = await when(isOverdue, async () => await powerToCycle(world, snapshot(), updated, signal));
     const healthDeadline = AbortSignal.any([signal, world.clock.deadline(limits.healthMs)]);
-    const [preparation, bootId, installation, reboot, health, autostarts, batch, hook] = await Promise.all([
+    const installation = await when(phase === "installing", async () => await software.progress(run.id, signal));
+    const isAccepted = updated.isAccepted === true && installation !== null && installation.kind !== "running";
+    const isInstalled = isAccepted || installation?.kind === "succeeded";
+    const mayReboot = isInstalled || phase === "rebooting" || (isEmptied && updated.packages.length === 0);
+    const [preparation, bootId, reboot, obstacles, stillWaiting, health, autostarts, batch, hook] = await Promise.all([
       phase === "preparing" && this.#options.standby.phaseOf(host) === "awake"
         ? this.#prepare(run, host, signal)
         : null,
       when(phase === "installing" || phase === "rebooting", async () => await software.bootId(signal)),
-      when(phase === "installing", async () => await software.progress(run.id, signal)),
-      when(phase === "rebooting" && updated.orders.length === 0, async () => await software.rebootReasons(signal)),
+      when(mayReboot && updated.orders.length === 0, async () => await software.rebootReasons(signal)),
+      when(isInstalled || phase === "rebooting" || phase === "checking", async () => await software.obstacles(signal)),
+      when(isAccepted, async () => (await software.waiting(signal)).updates.map(({ name }) => name)),
       when(phase === "checking", async () => await readHealth(world, host, before, healthDeadline)),
       when(isEmptied, async () => await this.#autostartsOn(host, signal)),
       when(
@@ -454,6 +463,8 @@ export class UpdateController implements UpdatePlane {
       bootId,
       installation,
       reboot,
+      obstacles,
+      stillWaiting,
       health,
       hook,
       hasOrdered: this.#ordered.has(host),
@@ -469,12 +480,21 @@ export class UpdateController implements UpdatePlane {
         world.software(host).waiting(signal),
         readHealth(world, host, null, signal),
       ]);
-      const isDue = isUpdateDue(updates, run.options) && whyRefused(updates) === null;
+      const isDue =
+        isUpdateDue(updates, run.options) &&
+        whyRefused(updates, run.options) === null &&
+        unconfirmedRemovals(updates.removes, run.options).length === 0;
       const own = isDue && isOwnBoot(world, health.bootId) ? await whyNotOwnHost(world, signal) : null;
       if (own !== null) return own;
-      if (isDue) await world.software(host).download(signal);
-      const command = isDue ? settings.beforeHost : [];
-      return { updates, health, hook: await this.#hooks.ask(command, host, signal) };
+      const downloadError = isDue
+        ? await world
+            .software(host)
+            .download(signal)
+            .then(() => undefined, messageOf)
+        : undefined;
+      signal.throwIfAborted();
+      const command = isDue && downloadError === undefined ? settings.beforeHost : [];
+      return { updates, health, ...defined({ downloadError }), hook: await this.#hooks.ask(command, host, signal) };
     } catch (error) {
       signal.throwIfAborted();
       return messageOf(error);
@@ -539,6 +559,20 @@ export class UpdateController implements UpdatePlane {
     for (const vm of autostarts) if (present.has(vm)) await hypervisor.setAutostart(vm, isOn, signal);
   }
 
+  /** Stores the error of an action as the host's reason. The next step repeats the action. */
+  async #act(run: UpdateRun, updated: UpdatedHost, action: UpdateAction, signal: AbortSignal): Promise<void> {
+    try {
+      await this.#carryOut(run, updated, action, signal);
+    } catch (error) {
+      if (signal.aborted || !(error instanceof TrunklineError) || error.code === "store.failed") throw error;
+      // A host that reboots may close the connection before it answers.
+      const isExpected = action === "reboot" && error.code === "host.unreachable";
+      await this.#replaceHost(updated, { ...updated, why: isExpected ? null : error.message });
+      throw error;
+    }
+    if (action === "reboot" && updated.why !== null) await this.#replaceHost(updated, { ...updated, why: null });
+  }
+
   async #carryOut(run: UpdateRun, updated: UpdatedHost, action: UpdateAction, signal: AbortSignal): Promise<void> {
     const { world, maintenance, standby, log } = this.#options;
     const { host, before } = updated;
@@ -573,7 +607,8 @@ export class UpdateController implements UpdatePlane {
           throw new TrunklineError("update.refused", own ?? "it was not read before");
         log.info(action === "install" ? `installing updates on ${host}` : `rebooting ${host}`, { host });
         this.#ordered.delete(host);
-        if (action === "install") await world.software(host).begin(run.id, before.bootId, signal);
+        const consent = { removes: updated.removes, acceptsLicenses: run.options.acceptLicenses };
+        if (action === "install") await world.software(host).begin(run.id, before.bootId, signal, consent);
         else await world.software(host).reboot(before.bootId, signal);
         this.#ordered.add(host);
         return;

@@ -2,6 +2,7 @@ import {
   hostsWithoutWayBack,
   isUpdateDue,
   qemuOf,
+  unconfirmedRemovals,
   updateDurationMs,
   verdictsAfterUpdates,
   whyRefused,
@@ -104,10 +105,13 @@ async function planHost(
   deadline: AbortSignal,
   signal: AbortSignal,
 ): Promise<PlannedHostUpdate> {
-  const refusal = whyRefused(updates);
+  const refusal = whyRefused(updates, options);
+  const { removes, keptBack = [], inhibitors = [] } = updates;
+  const unconfirmed = refusal === null ? unconfirmedRemovals(removes, options) : [];
   const known = {
     ...unread(host),
     updates: updates.updates.length,
+    ...(removes.length > 0 && { removes }),
     reboot: updates.reboot,
     isDue: isUpdateDue(updates, options),
     problems: refusal === null ? [] : [refusal],
@@ -129,7 +133,15 @@ async function planHost(
   const blocked = plan.blocked.filter((vm) => !isShutDown(vm));
   const needed = await whyNeeded(host);
   const { qemu, warning } = qemuChange(later, host, updates);
-  const warnings = [needed === null ? null : `while it is away: ${needed}`, warning].filter((one) => one !== null);
+  const warnings = [
+    unconfirmed.length === 0
+      ? null
+      : `the run pauses until an operator confirms the removal of ${unconfirmed.join(", ")}`,
+    keptBack.length === 0 ? null : `kept back, so not updated: ${keptBack.join(", ")}`,
+    inhibitors.length === 0 ? null : `a reboot is blocked at the moment by ${inhibitors.join(", ")}`,
+    needed === null ? null : `while it is away: ${needed}`,
+    warning,
+  ].filter((one) => one !== null);
   return {
     ...known,
     qemu,

@@ -23,6 +23,15 @@ export const hostUpdatesSchema = record("HostUpdates", {
     .describe("`command`: the inventory names a command, which is listed as the only update."),
   updates: z.array(waitingUpdateSchema),
   removes: z.array(z.string()).describe("Installed packages that the updates would remove."),
+  keptBack: z
+    .array(z.string())
+    .optional()
+    .describe("Packages with a newer version that would not be installed, such as held ones. Absent: none."),
+  licenses: z
+    .array(z.string())
+    .optional()
+    .describe("Updates whose license must be accepted before their installation. Absent: none."),
+  inhibitors: z.array(z.string()).optional().describe("Programs that block a reboot at the moment. Absent: none."),
   reboot: z.array(z.string()).describe("Reasons to reboot the host. Empty: none."),
   onOldQemu: z
     .array(vmOnOldQemu)

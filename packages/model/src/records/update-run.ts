@@ -43,6 +43,12 @@ export const updateOptionFields = {
     .max(1_000)
     .optional()
     .describe("Names or UUIDs of VMs that are shut down while their host is updated. Absent: none."),
+  allowRemoval: z
+    .array(z.string().max(255))
+    .max(1_000)
+    .optional()
+    .describe("Packages that the updates may remove, besides old kernels. Absent: none."),
+  acceptLicenses: z.boolean().optional().describe("Accepts the licenses that updates ask for. Absent: no."),
 };
 const options = z.object(updateOptionFields);
 export interface UpdateOptions extends RecordOf<typeof options> {}
@@ -64,6 +70,10 @@ const health = z.object({
   vlans: z.array(z.number()).describe("VLANs of other hosts' VMs that reach the host."),
   reboot: z.array(z.string()).describe("Reasons to reboot the host. Empty: none."),
   clockOffsetMs: z.number().optional().describe("Difference to the clock of the controller. Absent: not read."),
+  clockErrorMs: z
+    .number()
+    .optional()
+    .describe("Maximum error of `clockOffsetMs`, caused by the duration of the command. Absent: unknown."),
   mounts: z.array(z.string()).optional().describe("Mounted folders of other machines. Absent: not read."),
   microcode: z.string().optional().describe("Version of the processor's microcode. Absent: unknown."),
   cpuFeatures: z.array(z.string()).optional().describe("Absent: not read."),
@@ -83,6 +93,11 @@ const updatedHost = z.object({
   since: timestamp,
   why: z.string().nullable().describe("What the host waits for, or why it failed. null: nothing to report."),
   packages: z.array(waitingUpdateSchema),
+  removes: z.array(z.string()).optional().describe("Packages that the updates remove. Absent: not read."),
+  logFile: z
+    .string()
+    .optional()
+    .describe("Log of a failed installation on the host, until its next boot. Absent: none."),
   before: health.nullable().describe("The host before its update. null: not read yet, or nothing to update."),
   after: health.nullable().describe("The host after its update. null: not checked yet."),
   failedIn: phase.nullable().describe("Phase that failed. null: none."),
@@ -138,6 +153,7 @@ export interface UpdateRun extends RecordOf<typeof updateRunSchema> {}
 const plannedHost = z.object({
   host: hostNameText,
   updates: z.number(),
+  removes: z.array(z.string()).optional().describe("Packages that the updates would remove. Absent: none."),
   reboot: z.array(z.string()).describe("Reasons to reboot the host. Empty: none known before the installation."),
   isDue: z.boolean().describe("false: nothing to update, so the host is left alone."),
   vms: z.array(z.object({ vm: vmIdText, name: z.string(), target: hostNameText })),

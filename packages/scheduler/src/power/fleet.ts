@@ -59,10 +59,15 @@ export class Fleet {
     const count = this.#count - Number(isCounted);
     const threadsLeft = this.#threads - (isCounted ? this.#threadsOf(without) : 0);
     const memoryLeftMiB = this.#memoryMiB - (isCounted ? this.#memoryOf(without) : 0);
-    const least = Math.max(minHosts, failoverHosts + 1);
-    if (count < least) return reserve(`at least ${countText(least, "host")} must be awake, and only ${count} would be`);
-    const lostMiB = this.#lostCapacity(this.#byMemory, without, (host) => this.#memoryOf(host));
     const failing = `if ${countText(failoverHosts, "host")} ${failoverHosts === 1 ? "fails" : "fail"}`;
+    if (count === 0) return reserve("no host would be left to run VMs");
+    if (count <= failoverHosts)
+      return reserve(
+        `only ${countText(count, "host")} would be in service, so no host is left for a failover ${failing}`,
+      );
+    if (count < minHosts)
+      return reserve(`at least ${countText(minHosts, "host")} must be awake, and only ${count} would be`);
+    const lostMiB = this.#lostCapacity(this.#byMemory, without, (host) => this.#memoryOf(host));
     if (memoryLeftMiB - lostMiB < memoryMiB)
       return reserve(`${failing}, ${gib(memoryLeftMiB - lostMiB)} are left for the ${gib(memoryMiB)} assigned to VMs`);
     if (memoryLeftMiB * maxMemoryRatio < memoryMiB)

@@ -58,9 +58,13 @@ const slowerCards = ({ speedsMbps: before = {} }: HostHealth, { speedsMbps: afte
     return now < earlier ? [`${name} runs at ${now} Mbit/s instead of ${earlier} Mbit/s`] : [];
   });
 
-function clockProblem({ clockOffsetMs: before }: HostHealth, { clockOffsetMs: after }: HostHealth): readonly string[] {
-  if (before === undefined || after === undefined || Math.abs(after - before) <= clockToleranceMs) return [];
-  return [`its clock differs by ${(Math.abs(after) / 1_000).toFixed(1)} s`];
+/** Reports a clock only if it is certainly further from the controller's clock than before. */
+function clockProblem(before: HostHealth, after: HostHealth): readonly string[] {
+  if (before.clockOffsetMs === undefined || after.clockOffsetMs === undefined) return [];
+  const mostBeforeMs = Math.abs(before.clockOffsetMs) + (before.clockErrorMs ?? 0);
+  const leastAfterMs = Math.abs(after.clockOffsetMs) - (after.clockErrorMs ?? 0);
+  if (leastAfterMs - mostBeforeMs <= clockToleranceMs) return [];
+  return [`its clock differs by ${Math.round(Math.abs(after.clockOffsetMs) / 1_000)} s from that of the controller`];
 }
 
 const clockToleranceMs = 1_000;

@@ -10,17 +10,19 @@
  * - A host is installed or rebooted only if its own libvirt reported in the same step that no VM runs there, while the
  *   host accepts no VMs.
  * - After an order to reboot, the host accepts no VMs until it has another boot ID: the order may take effect late.
- * - A host accepts VMs again only after it was as before for `settleMs`.
+ * - A host with half installed packages is not rebooted.
+ * - A host accepts VMs again only after it was as before for `settleMs`, and without half installed packages.
  * - The power of a host is cut only if it was empty when it was ordered to reboot, and has been silent for `bootMs`.
  * - A failed host stays empty until an operator decides.
  */
-import { isRebootDue, isUpdateDue, whyRefused } from "./need.ts";
-import { defined } from "@trunkline/model";
+import { isRebootDue, isUpdateDue, unconfirmedRemovals, whyRefused } from "./need.ts";
+import type { Waiting } from "./need.ts";
+import { countText, defined } from "@trunkline/model";
 import type {
   Batch,
   HostHealth,
+  HostObstacles,
   HostPower,
-  HostUpdates,
   InstallProgress,
   StandbyPhase,
   UpdateRun,
@@ -53,6 +55,10 @@ export interface UpdateStatus {
   readonly bootId: string | null;
   readonly installation: InstallProgress | null;
   readonly reboot: readonly string[] | null;
+  /** null: the host did not answer. Absent: this step does not need them. */
+  readonly obstacles?: HostObstacles | null;
+  /** Packages that still have updates after a failed installation. null or absent: not read. */
+  readonly stillWaiting?: readonly string[] | null;
   readonly health: HostHealth | null;
   readonly hook: HookAnswer | null;
   /** Power state of a host that is overdue after its reboot. null: not read, or its power must not be cut. */
@@ -63,7 +69,9 @@ export interface UpdateStatus {
 }
 
 export interface Preparation {
-  readonly updates: Pick<HostUpdates, "updates" | "removes" | "reboot" | "onOldQemu" | "problems">;
+  readonly updates: Waiting;
+  /** Why the packages could not be downloaded. Absent: they were downloaded, or are not needed. */
+  readonly downloadError?: string;
   readonly health: HostHealth;
   readonly hook: HookAnswer;
 }
@@ -101,6 +109,8 @@ const limits = {
   guestShutdownMs: 300_000,
   returnsAgain: 2,
   startAttempts: 5,
+  /** Packages that a remark names. */
+  namedPackages: 5,
 } as const;
 
 export function nextHostUpdateStep(
@@ -117,9 +127,9 @@ export function nextHostUpdateStep(
     case "preparing":
       return whilePreparing(host, status, options);
     case "emptying":
-      return whileEmptying(host, status);
+      return whileEmptying(host, status, options);
     case "installing":
-      return whileInstalling(host, status, settings);
+      return whileInstalling(host, status, options, settings);
     case "rebooting":
       return whileRebooting(host, status, options, settings);
     case "checking":
@@ -171,7 +181,11 @@ export const maySoonShutDown = (host: UpdatedHost, at: string): boolean =>
   host.after === null && !isLate(host, limits.guestShutdownMs, at);
 
 export const isBootOverdue = (host: UpdatedHost, { bootMs }: UpdateSettings, at: string): boolean =>
-  isRebootingForUpdate(host) && (host.powerCycle !== undefined || isLate(host, bootMs, at));
+  isRebootingForUpdate(host) && (host.powerCycle !== undefined || isBootLate(host, bootMs, at));
+
+/** An inhibitor may delay the order, so the time for the boot counts from the last order. */
+const isBootLate = (host: UpdatedHost, bootMs: number, at: string): boolean =>
+  isLate(host, bootMs, at) && msBetween(host.orders.at(-1) ?? host.since, at) >= bootMs;
 
 /** No VM is left that could return. A host that was released before its update can be updated later. */
 export const withoutReturn = (host: UpdatedHost, why: string | null, at: string): UpdatedHost =>
@@ -181,11 +195,11 @@ export const withoutReturn = (host: UpdatedHost, why: string | null, at: string)
 
 /** An operator has looked at a failed host. Its installation is not repeated. */
 export function continuedHost(host: UpdatedHost, at: string): UpdatedHost {
-  // Guests get the full time to shut down again.
-  if (host.phase === "emptying") return inUpdatePhase(host, "emptying", at);
+  // The time limit of the phase starts again.
+  if (host.phase === "preparing" || host.phase === "emptying") return inUpdatePhase(host, host.phase, at);
   if (host.phase !== "failed") return host;
   const phase = host.failedIn ?? "checking";
-  const again = { ...inUpdatePhase(host, phase, at), failedIn: null };
+  const { logFile: _, ...again } = { ...inUpdatePhase(host, phase, at), failedIn: null };
   return phase === "installing" ? { ...again, isAccepted: true } : again;
 }
 
@@ -208,21 +222,29 @@ function whilePreparing(
     return rest(awake);
   }
   if (preparation === null || standby !== "awake") return rest(host);
-  if (typeof preparation === "string")
-    return isLate(host, limits.prepareMs, at) ? failed(host, preparation, at) : rest({ ...host, why: preparation });
-  const { updates, health, hook } = preparation;
-  const refusal = whyRefused(updates);
+  if (typeof preparation === "string") return waitOrFail(host, preparation, limits.prepareMs, at);
+  const { updates, removes } = preparation.updates;
+  return afterReading({ ...host, packages: updates, removes }, preparation, options, at);
+}
+
+function afterReading(host: UpdatedHost, preparation: Preparation, options: Options, at: string): HostUpdateStep {
+  const { updates, downloadError, health, hook } = preparation;
+  const refusal = whyRefused(updates, options);
   if (refusal !== null) return failed(host, refusal, at);
   if (!isUpdateDue(updates, options)) {
     const why = "nothing to update";
     return rest({ ...inUpdatePhase(host, host.wasAsleep === true ? "returning" : "done", at), why });
   }
+  const removed = unconfirmedRemovals(updates.removes, options);
+  if (removed.length > 0)
+    return paused(host, `the updates would remove ${removed.join(", ")}; to accept this, continue the run`);
+  if (downloadError !== undefined) return waitOrFail(host, downloadError, limits.prepareMs, at);
   if (hook.kind === "refused") return failed(host, hook.why, at);
   if (hook.kind === "later") return rest({ ...host, why: hook.why });
-  return rest({ ...inUpdatePhase(host, "emptying", at), before: health, packages: updates.updates });
+  return rest({ ...inUpdatePhase(host, "emptying", at), before: health });
 }
 
-function whileEmptying(host: UpdatedHost, status: UpdateStatus): HostUpdateStep {
+function whileEmptying(host: UpdatedHost, status: UpdateStatus, options: Options): HostUpdateStep {
   const { isHeld, evacuation, stuckWhy, running, autostarts, toShutDown, at } = status;
   if (toShutDown === null) return rest(host);
   if (toShutDown.length > 0) {
@@ -243,30 +265,73 @@ function whileEmptying(host: UpdatedHost, status: UpdateStatus): HostUpdateStep 
     return { host: { ...host, autostarts: united(host.autostarts, autostarts) }, action: "stop-autostart" };
   }
   const isInstalled = host.packages.length === 0 || isTouched(host);
-  return rest(inUpdatePhase(host, isInstalled ? "rebooting" : "installing", at));
+  return rest(inUpdatePhase(host, isInstalled ? phaseAfterInstallation(host, status, options) : "installing", at));
 }
 
-function whileInstalling(host: UpdatedHost, status: UpdateStatus, { installMs }: UpdateSettings): HostUpdateStep {
+/** The phase `rebooting` also waits for the reasons to reboot if they are unknown. */
+const phaseAfterInstallation = (
+  { orders }: UpdatedHost,
+  { reboot }: UpdateStatus,
+  options: Options,
+): "rebooting" | "checking" =>
+  orders.length > 0 || reboot === null || isRebootDue(reboot, options) ? "rebooting" : "checking";
+
+function whileInstalling(
+  host: UpdatedHost,
+  status: UpdateStatus,
+  options: Options,
+  { installMs }: UpdateSettings,
+): HostUpdateStep {
   const { installation, bootId, running, at } = status;
   const late = (why: string): HostUpdateStep => (isLate(host, installMs, at) ? failed(host, why, at) : rest(host));
-  const installed = rest(inUpdatePhase(host, "rebooting", at));
+  const installed = (): HostUpdateStep => {
+    const problems = problemsOf(status);
+    if (problems === null) return late(packagesUnknown);
+    if (problems.length > 0) return failed(host, problems.join("; "), at);
+    const noted = installation?.kind === "succeeded" ? host : withRemarks(host, [remarkOnFailure(host, status)]);
+    return rest(inUpdatePhase(noted, phaseAfterInstallation(host, status, options), at));
+  };
   if (installation === null) return late("it does not answer during the installation");
   switch (installation.kind) {
-    case "running":
-      return late(`the installation is still running${installation.log === undefined ? "" : `: ${installation.log}`}`);
+    case "running": {
+      const { log, lock } = installation;
+      if (isLate(host, installMs, at))
+        return failed(host, `the installation is still running${log === undefined ? "" : `: ${log}`}`, at);
+      return rest({ ...host, why: lock === undefined ? null : `it waits for another package manager: ${lock}` });
+    }
     case "succeeded":
-      return installed;
+      return installed();
     case "failed":
-      return host.isAccepted === true ? installed : failed(host, installation.why, at);
+      if (host.isAccepted === true) return installed();
+      return failed({ ...host, ...defined({ logFile: installation.logFile }) }, installation.why, at);
     case "unknown":
       if (bootId !== null && bootId !== host.before?.bootId)
         return host.isAccepted === true
-          ? installed
+          ? installed()
           : failed(host, "it restarted during the installation, so packages may be half installed", at);
       if (bootId === null || running === null) return late("it does not answer");
       return isEmpty(status) ? { host, action: "install" } : rest(inUpdatePhase(host, "emptying", at));
   }
 }
+
+function remarkOnFailure({ packages }: UpdatedHost, { stillWaiting = null }: UpdateStatus): string {
+  const remark = "an operator continued after its installation had failed";
+  if (stillWaiting === null) return remark;
+  const left = packages.flatMap(({ name }) => (stillWaiting.includes(name) ? [name] : []));
+  const names = left.length > limits.namedPackages ? [...left.slice(0, limits.namedPackages), "…"] : left;
+  return left.length === 0
+    ? remark
+    : `${remark}; ${countText(left.length, "update")} not installed: ${names.join(", ")}`;
+}
+
+const withRemarks = (host: UpdatedHost, remarks: readonly string[]): UpdatedHost =>
+  remarks.length === 0 ? host : { ...host, remarks: [...(host.remarks ?? []), ...remarks] };
+
+/** null: unknown. */
+const problemsOf = ({ obstacles }: UpdateStatus): readonly string[] | null =>
+  obstacles === null ? null : (obstacles?.problems ?? []);
+
+const packagesUnknown = "it does not report the state of its packages";
 
 function whileRebooting(
   host: UpdatedHost,
@@ -279,17 +344,32 @@ function whileRebooting(
   const late = (why: string): HostUpdateStep => (isLate(host, bootMs, at) ? failed(host, why, at) : rest(host));
   const cycle = powerCycleStep(host, status, bootMs);
   if (cycle !== undefined) return cycle;
-  if (bootId === null || running === null)
-    return late(orders.length === 0 ? "it does not answer" : "it has not answered since it was ordered to reboot");
+  if (bootId === null || running === null) {
+    const why = orders.length === 0 ? "it does not answer" : "it has not answered since it was ordered to reboot";
+    return isBootLate(host, bootMs, at) ? failed(host, why, at) : rest(host);
+  }
   if (orders.length > 0 && bootId !== host.before?.bootId) return rest(inUpdatePhase(host, "checking", at));
   if (orders.length === 0) {
     if (reboot === null) return late("it does not report whether it needs a reboot");
     if (!isRebootDue(reboot, options)) return rest(inUpdatePhase(host, "checking", at));
   }
   if (!isEmpty(status)) return rest(inUpdatePhase(host, "emptying", at));
-  if (isLate(host, bootMs, at)) return failed(host, "it was ordered to reboot, but has not rebooted", at);
   const last = orders.at(-1);
   if (last !== undefined && hasOrdered && msBetween(last, at) < limits.reorderMs) return rest(host);
+  return rebootOrder(host, status, bootId, bootMs);
+}
+
+/** An order is stored only if nothing is known to forbid it, because a host with an order counts as rebooting. */
+function rebootOrder(host: UpdatedHost, status: UpdateStatus, bootId: string, bootMs: number): HostUpdateStep {
+  const { obstacles, at } = status;
+  const { orders, why } = host;
+  const problems = problemsOf(status);
+  if (problems === null) return waitOrFail(host, packagesUnknown, bootMs, at);
+  if (problems.length > 0) return failed(host, problems.join("; "), at);
+  const inhibitors = obstacles?.inhibitors ?? [];
+  if (inhibitors.length > 0) return waitOrFail(host, `its reboot is blocked by ${inhibitors.join(", ")}`, bootMs, at);
+  if (orders.length > 0 && isLate(host, bootMs, at))
+    return failed(host, `it was ordered to reboot, but has not rebooted${why === null ? "" : `: ${why}`}`, at);
   // Somebody else may have restarted the host after its installation.
   const before = host.before && { ...host.before, bootId };
   return { host: { ...host, before, orders: [...orders, at] }, action: "reboot" };
@@ -305,7 +385,7 @@ function powerCycleStep(host: UpdatedHost, status: UpdateStatus, bootMs: number)
   });
   switch (host.powerCycle) {
     case undefined:
-      if (!isSilent || !isRebootingForUpdate(host) || !isLate(host, bootMs, at)) return undefined;
+      if (!isSilent || !isRebootingForUpdate(host) || !isBootLate(host, bootMs, at)) return undefined;
       return power === "on" ? order("cut") : power === "off" ? order("on") : undefined;
     case "cut":
       if (isSilent && power === "off") return order("on");
@@ -321,16 +401,20 @@ function powerCycleStep(host: UpdatedHost, status: UpdateStatus, bootMs: number)
 
 function whileChecking(
   host: UpdatedHost,
-  { running, health, at }: UpdateStatus,
+  status: UpdateStatus,
   options: Options,
   { checkMs }: UpdateSettings,
 ): HostUpdateStep {
+  const { running, health, at } = status;
+  const problems = problemsOf(status);
   const isOver = isLate(host, checkMs, at);
   // A single lost answer says nothing about the host.
-  if (health === null && running !== null) return isOver ? failed(host, silent, at) : rest(host);
+  if ((health === null || problems === null) && running !== null) return isOver ? failed(host, silent, at) : rest(host);
   const lost =
-    health === null || running === null ? [silent] : host.before && healthProblems(host.before, health, options);
-  if (lost !== null && lost.length > 0) {
+    health === null || running === null
+      ? [silent]
+      : [...(problems ?? []), ...(host.before === null ? [] : healthProblems(host.before, health, options))];
+  if (lost.length > 0) {
     const why = lost.join("; ");
     return isOver ? failed({ ...host, after: health }, why, at) : rest({ ...host, why, healthySince: null });
   }
@@ -338,8 +422,7 @@ function whileChecking(
   if (healthySince === null) return rest({ ...host, why: null, healthySince: at });
   if (msBetween(healthySince, at) < limits.settleMs) return rest(host);
   const remarks = host.before === null || health === null ? [] : healthRemarks(host.before, health);
-  const noted = remarks.length === 0 ? host : { ...host, remarks };
-  return rest({ ...inUpdatePhase(noted, "returning", at), after: health });
+  return rest({ ...inUpdatePhase(withRemarks(host, remarks), "returning", at), after: health });
 }
 
 const silent = "it does not answer completely";
@@ -357,7 +440,7 @@ function whileReturning(host: UpdatedHost, status: UpdateStatus, options: Option
     // An operator may remove the cause during the pause, so the attempts are repeated once afterwards.
     if (startsFailed === limits.startAttempts) return paused({ ...host, startsFailed: startsFailed + 1 }, why);
     if (startsFailed <= 2 * limits.startAttempts) return { host, action: "start-vms" };
-    return rest({ ...host, shutDown: [], remarks: [...(host.remarks ?? []), why] });
+    return rest({ ...withRemarks(host, [why]), shutDown: [] });
   }
   // No VM was on a host in standby.
   if (host.wasAsleep === true)
@@ -393,6 +476,9 @@ const paused = (host: UpdatedHost, why: string): HostUpdateStep => ({
 
 const failed = (host: UpdatedHost, why: string, at: string): HostUpdateStep =>
   rest({ ...inUpdatePhase(host, "failed", at), failedIn: host.phase, why });
+
+const waitOrFail = (host: UpdatedHost, why: string, ms: number, at: string): HostUpdateStep =>
+  isLate(host, ms, at) ? failed(host, why, at) : rest({ ...host, why });
 
 const isLate = ({ since }: UpdatedHost, ms: number, at: string): boolean => msBetween(since, at) >= ms;
 

@@ -1,5 +1,6 @@
 import type { UpdateRun, UpdatedHost } from "@trunkline/model";
 import { continuedHost, inUpdatePhase, stoppedHost } from "./host-steps.ts";
+import { unconfirmedRemovals } from "./need.ts";
 
 export const currentHostsOf = ({ hosts }: Pick<UpdateRun, "hosts">): readonly UpdatedHost[] =>
   hosts.filter(({ phase }) => phase !== "waiting" && phase !== "done" && phase !== "failed");
@@ -38,9 +39,14 @@ export function hostToAdd(run: UpdateRun): UpdatedHost | undefined {
   return hosts.find(({ phase }) => phase === "waiting");
 }
 
+/** Also confirms the removals for which the run has paused, for all of its hosts. */
 export function continuedRun(run: UpdateRun, at: string): UpdateRun {
+  const asked = run.state === "paused" ? run.hosts.filter(({ phase }) => phase === "preparing") : [];
+  const confirmed = asked.flatMap(({ removes = [] }) => unconfirmedRemovals(removes, run.options));
+  const allowRemoval = [...new Set([...(run.options.allowRemoval ?? []), ...confirmed])];
+  const options = confirmed.length === 0 ? run.options : { ...run.options, allowRemoval };
   const hosts = run.hosts.map((host) => continuedHost(host, at));
-  return { ...run, state: "running", why: null, stoppedBy: null, continuedAfter: updatedHosts(run), hosts };
+  return { ...run, options, state: "running", why: null, stoppedBy: null, continuedAfter: updatedHosts(run), hosts };
 }
 
 /** The current host finishes its update, unless nothing was installed yet. */

@@ -199,6 +199,67 @@ it("a host is worse than before if it lacks a part, or still runs the old kernel
   expect(healthProblems(pinned, { ...health, reboot: ["kernel 1 runs, 3 is installed"] }, options)).toEqual([]);
 });
 
+it.each([
+  ["is nearer to the controller's", -2_881, 0, -1_411, 0, 0],
+  ["was read by a slow command", 0, 50, 1_700, 900, 0],
+  ["has jumped", 0, 50, -7_200_000, 900, 1],
+  ["is further away", 800, 10, 2_000, 10, 1],
+])("a clock that %s", (_, beforeMs, beforeErrorMs, afterMs, afterErrorMs, problems) => {
+  const before = { ...health, clockOffsetMs: beforeMs, clockErrorMs: beforeErrorMs };
+  const after = { ...health, clockOffsetMs: afterMs, clockErrorMs: afterErrorMs };
+  expect(healthProblems(before, after, options)).toHaveLength(problems);
+});
+
+it.each([
+  [
+    "emptying",
+    ["linux-image-6.1.0-41-amd64", "linux-headers-6.12.43+deb13-common", "proxmox-kernel-6.8.12-4-pve-signed"],
+  ],
+  ["preparing", ["old-tool", "libvirt0-legacy", "sudo-ldap-doc"]],
+  [
+    "failed",
+    [
+      "ifenslave",
+      "ifupdown",
+      "bridge-utils",
+      "nfs-common",
+      "open-iscsi",
+      "multipath-tools",
+      "sudo",
+      "grub-pc",
+      "linux-image-cloud-amd64",
+      "proxmox-kernel-6.8",
+    ],
+  ],
+])("a host is in phase %s if the updates remove one of %j", (phase, names) => {
+  for (const name of names) {
+    const preparation = { updates: { ...waiting, removes: [name] }, health, hook: passed };
+    const { host, pause } = step(inPhase("preparing"), { preparation });
+    expect([name, host.phase, pause !== undefined]).toEqual([name, phase, phase === "preparing"]);
+    expect(step(inPhase("preparing"), { preparation }, { ...options, allowRemoval: [name] }).host.phase).toBe(
+      "emptying",
+    );
+  }
+});
+
+it("a host whose packages are half installed or unknown neither reboots nor takes VMs", () => {
+  const damaged = { problems: ["packages are half installed"], inhibitors: [] };
+  for (const obstacles of [damaged, null]) {
+    const status = { obstacles, installation: { kind: "succeeded" }, at: at(99) } as const;
+    for (const phase of ["installing", "rebooting", "checking"] as const) {
+      const { host, action } = step(inPhase(phase, { healthySince: at(0) }), status);
+      expect([action, host.phase]).toEqual([null, obstacles === null || phase === "checking" ? phase : "failed"]);
+    }
+  }
+});
+
+it("a reboot that was ordered late has its full time before the power is cut", () => {
+  const ordered = inPhase("rebooting", { orders: [at(890)] });
+  const silent = { bootId: null, running: null, power: "on" } as const;
+  expect(step(ordered, { ...silent, at: at(1_000) })).toEqual({ host: ordered, action: null });
+  expect(step(ordered, { ...silent, at: at(1_790) }).action).toBe("cut-power");
+});
+
 it("a host takes as long as those of the last run, plus the migrations of its VMs", () => {
   const tookMs = { waiting: 9e6, emptying: 9e6, installing: 60_000, rebooting: 120_000, checking: 60_000 };
   const last = { hosts: [{ ...waitingHost(h1, at(0)), phase: "done", after: health, tookMs }] } as const;

@@ -9,6 +9,12 @@ export type UpdateFault = "fails" | "hangs" | "old-kernel";
 
 export class HostPackages {
   readonly faults = new Set<UpdateFault>();
+  /** Packages that the waiting updates remove. */
+  removes: readonly string[] = [];
+  /** Damage of the installed packages. */
+  problems: readonly string[] = [];
+  /** Programs that block a reboot. */
+  inhibitors: readonly string[] = [];
   installations = 0;
   installedMs: number | undefined;
   onInstall: (() => void) | undefined;

@@ -35,10 +35,10 @@ export function simulatedSoftware(
       await ask("software", signal, () => ({
         manager: "apt" as const,
         updates: packages.waiting(),
-        removes: [],
+        removes: packages.removes,
         reboot: packages.rebootReasons(),
         onOldQemu: [],
-        problems: [],
+        problems: packages.problems,
       })),
     download: async (signal) => {
       await ask("software", signal, () => undefined);
@@ -62,6 +62,8 @@ export function simulatedSoftware(
     },
     progress: async (run, signal) => await ask("software", signal, () => packages.progress(run)),
     rebootReasons: async (signal) => await ask("software", signal, () => packages.rebootReasons()),
+    obstacles: async (signal) =>
+      await ask("software", signal, () => ({ problems: packages.problems, inhibitors: packages.inhibitors })),
     bootId: async (signal) => await ask("software", signal, () => host.bootId),
     reboot: async (bootId, signal) => {
       await ask("reboot-host", signal, () => {

@@ -118,8 +118,25 @@ const columns: readonly Column<UpdatedHost>[] = [
     title: "State",
     cell: ({ phase }) => <StateLabel status={phaseStatuses[phase] ?? "info"}>{phaseTexts[phase]}</StateLabel>,
   },
-  { title: "Updates", isNumber: true, cell: ({ packages, before }) => (before === null ? unknown : packages.length) },
+  {
+    title: "Updates",
+    isNumber: true,
+    cell: ({ packages, removes, before }) => (before === null && removes === undefined ? unknown : packages.length),
+  },
   { title: "QEMU", cell: ({ before, after }) => (after ?? before)?.qemu ?? unknown },
-  { title: "Reboot", isNumber: true, cell: ({ tookMs }) => duration(tookMs.rebooting) },
-  { title: "Remark", cell: ({ why }) => why ?? "" },
+  {
+    title: "Reboot",
+    isNumber: true,
+    cell: ({ tookMs, orders, after }) =>
+      orders.length > 0 ? duration(tookMs.rebooting) : after === null ? unknown : "None",
+  },
+  {
+    title: "Remark",
+    cell: ({ why, remarks = [], logFile }) =>
+      [
+        ...(why === null ? [] : [why]),
+        ...remarks,
+        ...(logFile === undefined ? [] : [`Log on the host: ${logFile}`]),
+      ].join(". "),
+  },
 ];

@@ -37,10 +37,11 @@ export function StartDialog({ close }: { readonly close: () => void }) {
             <p>No host has updates.</p>
           ) : (
             <ul>
-              {due.map(({ host, updates, vms, problems }) => (
+              {due.map(({ host, updates, vms, removes, problems, warnings = [] }) => (
                 <li key={host}>
                   {host}: {plural(updates, "update")}, {plural(vms.length, "VM")} to migrate
-                  {problems.map((problem) => (
+                  {removes !== undefined && <div>Removes {removes.join(", ")}</div>}
+                  {[...problems, ...warnings].map((problem) => (
                     <div key={problem}>{problem}</div>
                   ))}
                 </li>
