@@ -8,6 +8,7 @@ import type { FabricIndex } from "../fabric-index.ts";
 import type { PlannedMove } from "../path/path.ts";
 import { addressing } from "./addressing.ts";
 import { announceMoves, announceState } from "./announce.ts";
+import { withAssumedLinks } from "./assumed-links.ts";
 import { batchOrder } from "./batch-order.ts";
 import { cableLoops } from "./cable-loop.ts";
 import { chattyPeers } from "./chatty-peers.ts";
@@ -36,6 +37,7 @@ import { storageTraffic } from "./storage-traffic.ts";
 import { tromboneState } from "./trombone-state.ts";
 import { tromboneMoves } from "./trombone.ts";
 import { trunkSymmetry } from "./trunk-symmetry.ts";
+import { undefinedVlanState } from "./undefined-vlan.ts";
 import { vlanPathMoves, vlanPathState } from "./vlan-path.ts";
 import { vlanSprawl } from "./vlan-sprawl.ts";
 import { listText } from "./words.ts";
@@ -65,6 +67,7 @@ const stateRules: readonly StateRule[] = [
   duplicates,
   addressing,
   cableLoops,
+  undefinedVlanState,
   lagMembersState,
   linkErrors,
   peerLinkState,
@@ -92,7 +95,12 @@ const moveRules: readonly MoveRule[] = [
 const checks = memoTable<readonly Finding[]>("findings about the fabric");
 
 export function checkFabric(index: FabricIndex): readonly Finding[] {
-  return index.remember(checks, "", () => withProvenFixes(index, inOrder(stateRules.flatMap((rule) => rule(index)))));
+  return index.remember(checks, "", () =>
+    withProvenFixes(
+      index,
+      inOrder(stateRules.flatMap((rule) => rule(index)).map((finding) => withAssumedLinks(index, finding))),
+    ),
+  );
 }
 
 /** Returns what gets worse because of the moves, and what obstructs them. A batch is checked in its order. */
@@ -102,7 +110,10 @@ export function checkMoves(
   options: FindingOptions = {},
 ): readonly Finding[] {
   const situation = situationOf(index, moves, options);
-  return withProvenFixes(index, inOrder(moveRules.flatMap((rule) => rule(index, situation))));
+  return withProvenFixes(
+    index,
+    inOrder(moveRules.flatMap((rule) => rule(index, situation)).map((finding) => withAssumedLinks(index, finding))),
+  );
 }
 
 /** Returns the findings of the moves, and then the other findings of the current fabric. */

@@ -30,6 +30,7 @@ export type FindingRule =
   | "duplicate"
   | "addressing"
   | "cable-loop"
+  | "undefined-vlan"
   | "storage-traffic"
   | "lag-members"
   | "link-errors"

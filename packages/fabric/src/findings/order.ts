@@ -29,6 +29,7 @@ export const ruleNumbers: Readonly<Record<FindingRule, number>> = {
   "peer-link": 28,
   addressing: 40,
   "cable-loop": 41,
+  "undefined-vlan": 42,
 };
 
 const severityRanks: Readonly<Record<FindingSeverity, number>> = { block: 0, warn: 1, info: 2 };

@@ -6,6 +6,7 @@
  */
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Link } from "../fabric.ts";
+import { rangeText } from "../fix/vlan-sets.ts";
 import { bridgeTable } from "../layer-two/bridges.ts";
 import type { Bridge, BundleView } from "../layer-two/bridges.ts";
 import { membersPassage, peerLinkGaps } from "../layer-two/bundle-passage.ts";
@@ -24,8 +25,9 @@ export function peerLinkState(index: FabricIndex): readonly Finding[] {
   return bridgeTable(index)
     .bridges.filter(({ devices }) => devices.length > 1)
     .flatMap((bridge) => {
+      // A routed link is no peer link: with EVPN multihoming, frames reach the other switch through a tunnel.
       const links = ordered(index).links.filter((link) =>
-        [link.a, link.b].every(({ device }) => bridge.devices.includes(device)),
+        [link.a, link.b].every((end) => bridge.devices.includes(end.device) && index.port(end)?.isRouted !== true),
       );
       const groups = bridgeTable(index)
         .bundlesOf(bridge)
@@ -39,6 +41,8 @@ export function peerLinkState(index: FabricIndex): readonly Finding[] {
 
 const isVpc = (index: FabricIndex, { devices }: Bridge): boolean =>
   devices.every((device) => index.device(device)?.platform === "nx-os");
+
+const vlansSpelledOut = 4;
 
 const linkNames = (links: readonly Link[]): string => listText(links.map(linkId));
 
@@ -92,7 +96,7 @@ function vlanFindings(
       severity: lonely.length > 0 && !isAssumed ? "block" : "warn",
       certainty: isAssumed ? "unknown" : "yes",
       subjects: [...new Set(gaps.map(gapSubject)), ...missing.map(({ domain }) => domain.name)],
-      message: `${vlans.length === 1 ? "VLAN" : "VLANs"} ${vlans.join(", ")} missing on the peer link ${linkNames(links)} of ${listText(bridge.devices)}: ${vlans.length === 1 ? effect : effect.replace(/ it /, " them ")}`,
+      message: `${vlans.length === 1 ? "VLAN" : "VLANs"} ${vlans.length > vlansSpelledOut ? rangeText(vlans) : vlans.join(", ")} missing on the peer link ${linkNames(links)} of ${listText(bridge.devices)}: ${vlans.length === 1 ? effect : effect.replace(/ it /, " them ")}`,
       evidence: groups.map(({ bundle }) => `link group of the switch pair: ${bundle.links.join(", ")}`),
       fix: missing.flatMap(({ domain, gaps: own }) => own.map((gap: Gap) => changeFor(index, domain, gap))),
     },

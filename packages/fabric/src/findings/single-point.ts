@@ -73,7 +73,10 @@ function bypassOf(index: FabricIndex, { link, segments }: Omit<SoleLink, "endpoi
 }
 
 function linkFinding(index: FabricIndex, { link, segments, endpoints }: SoleLink): Finding {
-  const vlans = segments.map((segment) => index.segment(segment)?.vlan ?? segment).join(", ");
+  const vlans = segments
+    .flatMap((segment) => index.segment(segment)?.vlan ?? [])
+    .sort((a, b) => a - b)
+    .join(", ");
   const bypass = bypassOf(index, { link, segments });
   return {
     rule: "single-point",
