@@ -18,6 +18,7 @@ import { exitCode, printJson, printText, note } from "../output/print.ts";
 import { effectLines, findingLines, moveFindingLines, pathText, pathView, sprawlText } from "../output/fabric-text.ts";
 import { table } from "../output/table.ts";
 import { addFabricLoadCommand } from "./fabric-load.ts";
+import { addFabricReportCommand } from "./fabric-report.ts";
 import { addFabricSourceCommands } from "./fabric-sources.ts";
 import { addFabricVlanCommand } from "./fabric-vlan.ts";
 import { withClient } from "../access/open-client.ts";
@@ -94,6 +95,7 @@ export function addFabricCommands(program: Command): void {
     });
   addFabricVlanCommand(fabric);
   addFabricLoadCommand(fabric);
+  addFabricReportCommand(fabric);
   addFabricSourceCommands(fabric);
   addFoundCommands(fabric);
 }

@@ -1,0 +1,81 @@
+/** The sections about the limits of the report: open questions, and the files that were read. */
+import type { FabricReport, InputFile, OpenQuestion } from "@trunkline/fabric";
+import { grouped } from "@trunkline/model";
+import { markup } from "./markup.ts";
+import type { Content, Markup } from "./markup.ts";
+import { capitalised, counted, empty, nameList, omitted, placeList, section, shown, table } from "./parts.ts";
+
+export function uncheckedSection({ unchecked }: FabricReport): Markup {
+  return section(
+    "unchecked",
+    "What could not be checked",
+    "Problems may hide in these places. Add the named file to the input, and create the report again.",
+    unchecked.length === 0 ? empty("The input leaves no question open.") : unchecked.map(question),
+  );
+}
+
+function question({ what, settledBy, items, template }: OpenQuestion): Markup {
+  const lines = template?.trimEnd().split(/\r?\n/) ?? [];
+  const details = items.some(({ why }) => why !== undefined)
+    ? [
+        items
+          .slice(0, shown.names)
+          .map(({ name, why, place }) => markup`<div><b>${name}:</b> ${why} ${place && placeList([place])}</div>`),
+        omitted(items.length - shown.names, "more entry", "more entries"),
+      ]
+    : nameList(items.map(({ name }) => name));
+  return markup`<article class="problem unknown"><h3>${what}</h3><dl>${[
+    items.length > 0 && markup`<dt>Which</dt><dd>${details}</dd>`,
+    markup`<dt>Add</dt><dd>${capitalised(settledBy)}.</dd>`,
+    lines.length > 1 &&
+      markup`<dt>CSV</dt><dd><pre>${lines.slice(0, shown.names).join("\n")}</pre>${lines.length > shown.names && markup`<details><summary>and ${counted(lines.length - shown.names, "more line")}</summary><pre>${lines.slice(shown.names).join("\n")}</pre></details>`}</dd>`,
+  ]}</dl></article>\n`;
+}
+
+const kindNames: Readonly<Record<Exclude<InputFile["kind"], "unused">, string>> = {
+  configuration: "Switch configurations",
+  neighbours: "Neighbour tables",
+  "mac-table": "MAC address tables",
+  cables: "Cable lists",
+  sites: "Site lists",
+  rvtools: "RVTools",
+  fabric: "Fabric documents",
+};
+
+export function filesSection({ files, notes }: FabricReport): Markup {
+  const namesOf = (list: readonly InputFile[]): Content => nameList(list.map(({ name }) => name));
+  const used = Object.entries(kindNames).flatMap(([kind, title]) => {
+    const own = files.filter((file) => file.kind === kind);
+    return own.length === 0 ? [] : [[title, own.length, namesOf(own)]];
+  });
+  const unused = grouped(
+    files.filter(({ kind }) => kind === "unused"),
+    ({ why }) => why,
+  );
+  const remarks = [...grouped(notes, ({ message }) => message)];
+  return section(
+    "files",
+    "Files",
+    "The report contains names, addresses and line numbers from these files, but no passwords, keys or other lines of a configuration.",
+    [
+      table(["Used as", "#Files", "Names"], used),
+      unused.size > 0 &&
+        markup`<h3>Not used</h3>${table(
+          ["Files", "Reason"],
+          [...unused].map(([why, own]) => [namesOf(own), why]),
+        )}`,
+      remarks.length > 0 &&
+        markup`<h3>Notes from reading</h3>${table(
+          ["Note", "About"],
+          remarks.slice(0, shown.rows).map(([message, own]) => [
+            message,
+            nameList(
+              own.map(({ path }) => path),
+              3,
+            ),
+          ]),
+        )}`,
+      omitted(remarks.length - shown.rows, "more note"),
+    ],
+  );
+}

@@ -1,0 +1,121 @@
+/** The sections about link load during evacuations, and about VLAN sprawl. */
+import { rangeText } from "@trunkline/fabric";
+import type { Evacuation, EvacuationLink, FabricReport } from "@trunkline/fabric";
+import { markup } from "./markup.ts";
+import type { Content, Markup } from "./markup.ts";
+import {
+  counted,
+  durationText,
+  empty,
+  nameList,
+  numberText,
+  omitted,
+  placeList,
+  section,
+  shortName,
+  shortened,
+  shown,
+  speedText,
+  table,
+} from "./parts.ts";
+
+const evacuationsShown = 6;
+const linksShown = 8;
+
+export function evacuationSection({ evacuations: { simulated, concurrentMoves, hostsLeftOut } }: FabricReport): Markup {
+  const known = simulated
+    .filter(({ durationMs }) => durationMs !== null)
+    .sort((a, b) => (b.durationMs ?? 0) - (a.durationMs ?? 0));
+  const unknown = simulated.filter(({ durationMs }) => durationMs === null);
+  const others = known.slice(evacuationsShown);
+  return section(
+    "evacuations",
+    "Link load while a host is evacuated",
+    `The VMs of the host go to the other hosts of its cluster, ${concurrentMoves} at a time. Each sends its memory once, as fast as the links allow. VMs that write to their memory take longer. In a port-channel, the hash may pick another member.`,
+    [
+      simulated.length === 0 && empty("Not checked: no cluster with VMs and two hosts is known."),
+      known.slice(0, evacuationsShown).map(evacuationPart),
+      others.length > 0 &&
+        markup`<h3>Shorter evacuations</h3>${table(
+          ["Host", "#Hosts alike", "#Memory", "#Duration", "Busiest link"],
+          others.map(({ host, alike, memoryMiB, durationMs, links: [link] }) => [
+            shortName(host),
+            alike.length,
+            memoryText(memoryMiB),
+            durationText(durationMs ?? 0),
+            link && linkText(link),
+          ]),
+        )}`,
+      unknown.length > 0 &&
+        markup`<h3>Could not be simulated</h3>${table(
+          ["Hosts", "Reason"],
+          unknown
+            .slice(0, shown.rows)
+            .map(({ host, alike, leftOut }) => [nameList([host, ...alike].map(shortName), 6), leftOut[0]?.why]),
+        )}`,
+      omitted(unknown.length - shown.rows, "more group of hosts", "more groups of hosts"),
+      hostsLeftOut > 0 &&
+        markup`<p class="omitted">Not simulated: ${counted(hostsLeftOut, "host")} whose VMs have less memory.</p>`,
+    ],
+  );
+}
+
+const memoryText = (mib: number): string => `${numberText(Math.round(mib / 1024))} GiB`;
+
+const endText = (end: string): string => end.replace(/^[^/]+/, shortName);
+
+const linkText = ({ from, to, isBetweenSites }: EvacuationLink): Content => [
+  `${endText(from)} → ${endText(to)}`,
+  isBetweenSites && markup` <span class="tag between">between sites</span>`,
+];
+
+function evacuationPart({ host, alike, vms, memoryMiB, durationMs, links, leftOut }: Evacuation): Markup {
+  const rows = links.slice(0, linksShown).map((link): readonly Content[] => {
+    const { capacityBps, peakBps, peakUtilisation, busyMs } = link;
+    const percent = Math.round((peakUtilisation ?? 0) * 100);
+    return [
+      linkText(link),
+      capacityBps === null ? "unknown" : speedText(capacityBps),
+      peakUtilisation === null
+        ? speedText(peakBps)
+        : markup`<span class="load"><span class="bar"><i class="${percent > 80 ? "full" : ""}" style="width:${Math.min(100, percent)}%"></i></span>${percent} %</span>`,
+      busyMs === null || busyMs === 0 ? "–" : durationText(busyMs),
+    ];
+  });
+  return markup`<div class="together"><h3>${shortName(host)}: about ${durationText(durationMs ?? 0)} <span class="quiet">${counted(vms, "VM")}, ${memoryText(memoryMiB)}</span></h3>${[
+    alike.length > 0 &&
+      markup`<div class="names">Same switches and at most as much memory: ${nameList(alike.map(shortName))}</div>`,
+    leftOut
+      .slice(0, 3)
+      .map(({ why, vms: names }) => markup`<div class="names now">Without ${nameList(names, 6)}: ${why}</div>`),
+    table(["Link", "#Speed", "Peak load", "#Above 80 %"], rows),
+    omitted(links.length - rows.length, "link with less load", "links with less load"),
+  ]}</div>`;
+}
+
+export function sprawlSection({ sprawl, counts }: FabricReport): Markup {
+  const rows = sprawl
+    .slice(0, 15)
+    .map(({ device, port, allowsAll, allowed, needed, unused, place }): readonly Content[] => [
+      `${device}/${port}`,
+      allowsAll ? `all (${numberText(allowed)})` : allowed,
+      numberText(unused),
+      needed.length === 0 ? "–" : shortened(rangeText(needed).replaceAll(",", ", "), 50),
+      place !== undefined && placeList([place]),
+    ]);
+  const caution =
+    counts.vms === 0
+      ? "No VM is known, so many of these VLANs may be in use."
+      : "Servers that are not in the input may need them, so check before you remove a VLAN.";
+  return section(
+    "sprawl",
+    "VLAN sprawl",
+    `These trunks carry VLANs that no known VM, gateway or access port needs there. Each of them spreads broadcasts and loops. ${caution}`,
+    rows.length === 0
+      ? empty("No trunk with a known cable carries an unused VLAN.")
+      : [
+          table(["Trunk", "#Allowed", "#No known use", "Needed", "Where"], rows),
+          omitted(sprawl.length - rows.length, "more trunk"),
+        ],
+  );
+}

@@ -1,0 +1,107 @@
+import type { FabricReport, FindingRule, Problem } from "@trunkline/fabric";
+import { grouped } from "@trunkline/model";
+import { markup } from "./markup.ts";
+import type { Content, Markup } from "./markup.ts";
+import { capitalised, empty, omitted, placeList, section, shown, table, toneOf } from "./parts.ts";
+import type { Tone } from "./parts.ts";
+
+const titles: Readonly<Partial<Record<FindingRule, string>>> = {
+  "vlan-path": "A VLAN is interrupted",
+  "port-group": "Port groups differ between hosts",
+  "trunk-symmetry": "The two ends of a trunk differ",
+  "lag-members": "The members of a port-channel differ",
+  "peer-link": "The peer link is incomplete",
+  "mtu-path": "An MTU is too small",
+  duplicate: "An address or VLAN number is used twice",
+  addressing: "An address does not fit its subnet",
+  "undefined-vlan": "A VLAN is used but not defined",
+  "cable-loop": "A cable forms a loop",
+  "single-point": "One link has no backup",
+  "gateway-at-target": "A gateway is missing",
+  "trombone-ingress": "Traffic enters at another site",
+  "fhrp-half-filtered": "A gateway is only half isolated",
+  "fhrp-election": "The active gateway needs attention",
+  "stateful-asymmetry": "A firewall sees only one direction",
+  "interconnect-loss": "If the sites lose each other",
+  "move-network": "The migration network needs attention",
+  announce: "Moved VMs are not announced",
+};
+
+const toneNames: Readonly<Record<Tone, string>> = {
+  block: "Critical",
+  warn: "Warning",
+  info: "Note",
+  unknown: "Uncertain",
+};
+
+/** Lines of commands in one problem. */
+const commandsShown = 40;
+
+export function problemsSection({ problems }: FabricReport): Markup {
+  const serious = problems.filter((problem) => ["block", "warn"].includes(toneOf(problem)));
+  const cards = firstOfEachRule(serious).slice(0, shown.problems);
+  const minor = problems.filter((problem) => ["info", "unknown"].includes(toneOf(problem)));
+  const rows = firstOfEachRule(minor, 5).slice(0, shown.rows);
+  return section(
+    "problems",
+    "What would break",
+    "Critical problems cut traffic now. Warnings cut it after a migration or a failure, or for some connections. Commands appear only if they cannot break a known path.",
+    [
+      cards.length === 0
+        ? empty("No critical problem and no warning in the part that could be checked.")
+        : cards.map(card),
+      omitted(serious.length - cards.length, "more problem"),
+      rows.length > 0 &&
+        markup`<h3>Notes and uncertain findings</h3>${table(["No.", "Kind", "Finding"], rows.map(minorRow))}`,
+      omitted(minor.length - rows.length, "more finding"),
+    ],
+  );
+}
+
+/** Keeps many findings of one rule from hiding the other rules. */
+function firstOfEachRule(problems: readonly Problem[], count: number = shown.problemsOfRule): readonly Problem[] {
+  if (problems.length <= shown.rows) return problems;
+  const groups = grouped(problems, ({ rule, severity }) => `${rule} ${severity}`);
+  return [...groups.values()].flatMap((group) => group.slice(0, count)).sort((a, b) => a.number - b.number);
+}
+
+function card(problem: Problem): Markup {
+  const { number, rule, message, places, commands, advice, related } = problem;
+  const tone = toneOf(problem);
+  const entry = (term: string, content: Content): Markup => markup`<dt>${term}</dt><dd>${content}</dd>`;
+  const fix = [
+    commands.length > 0 && markup`<pre>${commands.slice(0, commandsShown).join("\n")}</pre>`,
+    omitted(commands.length - commandsShown, "more line"),
+    advice !== undefined && markup`<div>${sentence(advice, problem)}</div>`,
+  ];
+  return markup`<article class="problem ${tone}" id="problem-${number}">
+<h3><span class="ref ${tone}">${number}</span> ${titles[rule] ?? capitalised(rule.replaceAll("-", " "))} <span class="tag ${tone}">${toneNames[tone]}</span></h3>
+<p>${sentence(message, problem)}</p>
+<dl>${[
+    places.length > 0 && entry("Where", placeList(places)),
+    (commands.length > 0 || advice !== undefined) && entry("Fix", fix),
+    related.length > 0 &&
+      entry(
+        "Also fixes",
+        related.slice(0, 3).map((other) => markup`<div class="quiet">${sentence(other.message, problem)}</div>`),
+      ),
+  ]}</dl></article>\n`;
+}
+
+/** Names of devices and VMs keep their case. */
+function sentence(text: string, { subjects }: Problem): string {
+  const [word = ""] = text.split(" ");
+  return `${/^[a-z-]+$/.test(word) && !subjects.includes(word) && commonStart.test(text) ? capitalised(text) : text}.`;
+}
+
+const commonStart = /^\S+ (?!on |and |is |are |has |does |would )|^it |^there /;
+
+function minorRow(problem: Problem): readonly Content[] {
+  const { number, message, advice, places, commands } = problem;
+  const tone = toneOf(problem);
+  return [
+    markup`<span class="ref ${tone}" id="problem-${number}">${number}</span>`,
+    markup`<span class="tag ${tone}">${toneNames[tone]}</span>`,
+    markup`${sentence(message, problem)} ${advice !== undefined && markup`<span class="quiet">${sentence(advice, problem)}</span>`} ${placeList(places.slice(0, 2))}${commands.length > 0 && markup`<pre>${commands.slice(0, commandsShown).join("\n")}</pre>`}`,
+  ];
+}

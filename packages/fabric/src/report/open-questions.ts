@@ -1,0 +1,160 @@
+/** Lists the parts of a network that a report could not check, each with the file that would settle it. */
+import type { FabricIndex } from "../fabric-index.ts";
+import { ordered } from "../findings/ordered.ts";
+import { countText } from "../findings/words.ts";
+import { unknownCablesOf } from "../layer-two/hidden-links.ts";
+import { linkId } from "../migration-path.ts";
+import { endName } from "../path/text.ts";
+import type { ReportSources, SourcePlace } from "./sources.ts";
+
+export interface OpenQuestion {
+  readonly kind:
+    | "switches"
+    | "vms"
+    | "vm-networks"
+    | "switch-cables"
+    | "host-cables"
+    | "ports"
+    | "vlan-lists"
+    | "routes"
+    | "assumed-links"
+    | "sites"
+    | "migration"
+    | "link-speeds"
+    | "traffic";
+  readonly what: string;
+  readonly settledBy: string;
+  readonly items: readonly { readonly name: string; readonly why?: string; readonly place?: SourcePlace }[];
+  /** A CSV to fill in and to add to the input. */
+  readonly template?: string;
+}
+
+const neighbourTables = 'the output of "show cdp neighbors detail" or "show lldp neighbors detail" of each switch';
+
+export function openQuestions(index: FabricIndex, { places, cableTemplate }: ReportSources): readonly OpenQuestion[] {
+  const { devices, links, endpoints, gateways, flows } = ordered(index);
+  const hosts = devices.filter(({ kind }) => kind === "host");
+  const switches = devices.filter(({ kind }) => kind !== "host" && kind !== "external");
+  const hasVms = endpoints.some(({ kind }) => kind === "vm");
+  const named = (list: readonly { readonly name: string }[]) => list.map(({ name }) => ({ name }));
+  const ifAny = (question: Omit<OpenQuestion, "what">, what: (count: number) => string): readonly OpenQuestion[] =>
+    question.items.length === 0 ? [] : [{ ...question, what: what(question.items.length) }];
+  const when = (isOpen: boolean, question: Omit<OpenQuestion, "items">): readonly OpenQuestion[] =>
+    isOpen ? [{ ...question, items: [] }] : [];
+  return [
+    ...when(switches.length === 0, {
+      kind: "switches",
+      what: "No switch is known, so no VLAN was followed beyond the hosts.",
+      settledBy: 'the output of "show running-config" of each switch',
+    }),
+    ...when(!hasVms, {
+      kind: "vms",
+      what: "No VM is known, so the report cannot say which VLANs the hosts need, or what a migration would do.",
+      settledBy: "an RVTools export (File, Export all to Excel)",
+    }),
+    ...ifAny(
+      {
+        kind: "vm-networks",
+        settledBy:
+          "an RVTools export with the sheets vNetwork, vPort and dvPort. The notes at the end name other causes",
+        items: named(endpoints.filter(({ kind, nics }) => kind === "vm" && nics.length === 0)),
+      },
+      (count) => `No VLAN is known for ${countText(count, "VM")}.`,
+    ),
+    ...ifAny(
+      {
+        kind: "host-cables",
+        settledBy: `${neighbourTables}, or a CSV of cables`,
+        items: hosts.flatMap(({ name }) => unknownCablesOf(index, name).map((end) => ({ name: endName(end) }))),
+      },
+      (count) => `The switch port is unknown for ${countText(count, "host uplink")}.`,
+    ),
+    ...ifAny(
+      {
+        kind: "switch-cables",
+        settledBy: `${neighbourTables}, or a CSV of cables; and the configuration of each switch that they name`,
+        template: cableTemplate,
+        items: switches.flatMap(({ name }) =>
+          unknownCablesOf(index, name)
+            .filter((end) => index.port(end)?.vlans.kind === "trunk" && index.port(end)?.isRouted !== true)
+            .map((end) => ({ name: endName(end), place: places.get(name)?.ports.get(end.port)?.port })),
+        ),
+      },
+      (count) => `The other end is unknown for ${countText(count, "trunk port")}.`,
+    ),
+    ...ifAny(
+      {
+        kind: "ports",
+        settledBy: "a fabric document with the VLANs of these ports, or the configuration of their switch",
+        items: switches.flatMap(({ name, ports }) =>
+          ports.flatMap(({ name: port, vlans, isEnabled }) =>
+            vlans.kind !== "unknown" || isEnabled === false
+              ? []
+              : [{ name: `${name}/${port}`, why: vlans.why, place: places.get(name)?.ports.get(port)?.vlans }],
+          ),
+        ),
+      },
+      (count) => `The VLANs are unknown for ${countText(count, "port")}.`,
+    ),
+    ...ifAny(
+      {
+        kind: "vlan-lists",
+        settledBy: "a fabric document with the VLANs of these switches",
+        items: named(
+          switches.filter(({ name, kind, vlans }) => kind === "switch" && vlans === undefined && places.has(name)),
+        ),
+      },
+      (count) =>
+        `The list of defined VLANs is missing in ${countText(count, "configuration")}, as with VTP. All VLANs count as defined there.`,
+    ),
+    ...ifAny(
+      {
+        kind: "assumed-links",
+        settledBy: neighbourTables,
+        items: links.filter(({ knowledge }) => knowledge === "assumed").map((link) => ({ name: linkId(link) })),
+      },
+      (count) => `The ports of ${countText(count, "link")} are inferred, not read.`,
+    ),
+    ...ifAny(
+      {
+        kind: "sites",
+        settledBy: "a CSV with the columns device and site. A network in one site needs none",
+        items: gateways.length === 0 ? [] : named(switches.filter(({ site }) => site === undefined)),
+      },
+      (count) =>
+        `The site is unknown for ${countText(count, "network device")}, so trombones through them cannot be found.`,
+    ),
+    ...ifAny(
+      {
+        kind: "migration",
+        settledBy: "an RVTools export with the sheet vSC_VMK, and --vmotion with the name of the port group",
+        items: hasVms ? named(hosts.filter(({ migration }) => migration === undefined)) : [],
+      },
+      (count) => `The vMotion adapter is unknown for ${countText(count, "host")}, so evacuations leave them out.`,
+    ),
+    ...ifAny(
+      {
+        kind: "link-speeds",
+        settledBy: "a fabric document with the capacity of these links",
+        items: links
+          .filter(({ capacityBps }) => hasVms && capacityBps === undefined)
+          .map((link) => ({ name: linkId(link) })),
+      },
+      (count) => `The speed is unknown for ${countText(count, "link")}, so evacuations may take longer than shown.`,
+    ),
+    ...ifAny(
+      {
+        kind: "routes",
+        settledBy: "a fabric document with the routes of these devices",
+        items: switches.flatMap(({ name, unread }) => (unread === undefined ? [] : [{ name, why: unread }])),
+      },
+      (count) =>
+        `Routing is known only in part on ${countText(count, "device")}, so paths beyond the gateway were not checked.`,
+    ),
+    ...when(hasVms && flows.length === 0, {
+      kind: "traffic",
+      what: "The traffic of the VMs is unknown, so link loads contain only the migrations.",
+      settledBy: "a fabric document with flows",
+    }),
+  ];
+}

@@ -1,0 +1,29 @@
+/** The files behind a report, and the lines in which they describe devices, ports and gateways. */
+import type { DevicePlaces } from "../imports/config/config-import.ts";
+import type { ImportNote } from "../imports/import-result.ts";
+
+export interface ReportSources {
+  readonly files: readonly InputFile[];
+  readonly notes: readonly ImportNote[];
+  /** Lines of switch configurations, by device. */
+  readonly places: ReadonlyMap<string, DevicePlaces>;
+  /** Rows of RVTools sheets, by `HOST`, `HOST/UPLINK`, `HOST/PORT GROUP` or `VM`. */
+  readonly rows: ReadonlyMap<string, { readonly file: string; readonly sheet?: string; readonly row: number }>;
+  /** The trunks with unknown cables, as a CSV to fill in. */
+  readonly cableTemplate?: string;
+}
+
+export interface InputFile {
+  readonly name: string;
+  readonly kind: "configuration" | "neighbours" | "mac-table" | "cables" | "sites" | "rvtools" | "fabric" | "unused";
+  readonly device?: string;
+  /** Reason why the file was not used. */
+  readonly why?: string;
+}
+
+export interface SourcePlace {
+  readonly file: string;
+  readonly sheet?: string;
+  /** Line of a text file, or row of a sheet. */
+  readonly line: number;
+}
