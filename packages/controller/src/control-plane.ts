@@ -299,6 +299,8 @@ export interface HostPlane {
 export interface FabricPlane {
   /** Reads all switches. The answer lists silent switches and an unreadable fabric document. */
   read(signal: AbortSignal): Promise<FabricAnswer>;
+  /** Like read(), but also reads the Linux bridges of all hosts and the NICs of their running VMs. */
+  readWithHosts(signal: AbortSignal): Promise<FabricAnswer>;
   /** @param listenMs time to wait for LLDP packets; 0 disables LLDP. @throws fabric.missing, fabric.invalid. */
   observe(
     listenMs: number,

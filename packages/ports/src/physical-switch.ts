@@ -10,6 +10,8 @@ import type { SwitchStatus } from "@trunkline/model";
 export interface PhysicalSwitch {
   readonly name: string;
   status(signal: AbortSignal): Promise<SwitchStatus>;
+  /** Reads the ports again unless they were just read. Returns without the answer if the switch is slow. */
+  refresh?(signal: AbortSignal): Promise<void>;
   /**
    * Returns the port behind which the switch has learned the address. For a LAG, also its members. Empty if the address
    * is unknown.

@@ -12,6 +12,7 @@ import { withMacs } from "../physical-switch/watched-switch.ts";
 import type { MacsRead, WatchedReader } from "../physical-switch/watched-switch.ts";
 import { countersOf, faultsOf, linksSchema, macsIn, portsOf, vlansOf, vlansSchema } from "./linux-tables.ts";
 
+const listNeighbours = "lldpctl -f json";
 const questions = {
   links: "ip -j -d -s link show",
   vlans: "bridge -j vlan show",
@@ -19,7 +20,8 @@ const questions = {
   speeds: "{ grep -s . /sys/class/net/*/speed; true; }",
   name: "uname -n",
   sonic: "test -d /etc/sonic && echo yes",
-  neighbours: "lldpctl -f json",
+  // Debian lets only root and the group adm run lldpctl.
+  neighbours: `{ ${listNeighbours} || { test -e /usr/sbin/lldpctl && sudo -n ${listNeighbours}; }; }`,
 } as const;
 const addresses = { macs: "bridge fdb show" } as const;
 
@@ -119,7 +121,7 @@ const unread = (what: string, command: string): SwitchRemark => ({
 });
 const unheard: SwitchRemark = {
   message: "the switch shows no LLDP neighbours, because lldpd does not run or does not answer this user",
-  fix: `start lldpd, and allow the user to run: ${questions.neighbours}`,
+  fix: `start lldpd, and allow the user to run: ${listNeighbours}`,
 };
 
 function parsed<Schema extends z.ZodType>(text: string | undefined, schema: Schema): z.output<Schema> | undefined {

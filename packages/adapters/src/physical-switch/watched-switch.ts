@@ -18,6 +18,8 @@ import { adapterLimits } from "../limits.ts";
 
 const limits = {
   switchPauseMs: 50_000,
+  /** Minimum pause before an extra reading, so that a batch of moves does not keep the switch's processor busy. */
+  refreshPauseMs: 2_000,
 } as const;
 
 export interface MacsRead {
@@ -64,6 +66,9 @@ export class WatchedSwitch implements PhysicalSwitch {
   #status: SwitchStatus;
   #counted: Counted | undefined;
   #macs = unreadMacs;
+  #reading: Promise<void> | undefined;
+  #readAtMs = 0;
+  readonly #isWhole: boolean;
 
   constructor(
     place: Pick<SwitchStatus, "name" | "address" | "port" | "login">,
@@ -74,6 +79,7 @@ export class WatchedSwitch implements PhysicalSwitch {
     this.#reader = reader;
     this.#clock = clock;
     this.#patienceMs = patienceMs;
+    this.#isWhole = isWhole;
     this.#status = {
       ...place,
       state: "not-read-yet",
@@ -92,6 +98,13 @@ export class WatchedSwitch implements PhysicalSwitch {
     if (this.#status.state === "not-read-yet")
       await Promise.race([this.#first, sleep(this.#patienceMs, undefined, { signal, ref: false })]);
     return this.#status;
+  }
+
+  async refresh(signal: AbortSignal): Promise<void> {
+    const isRecent = this.#clock.nowMs() - this.#readAtMs < limits.refreshPauseMs;
+    if (this.#isWhole || isRecent || this.#status.state === "not-read-yet") return;
+    const reading = this.#readPorts(true);
+    await Promise.race([reading, sleep(this.#patienceMs, undefined, { signal, ref: false }).catch(() => undefined)]);
   }
 
   async portsOf(mac: string, vlan: number, signal: AbortSignal): Promise<readonly string[]> {
@@ -126,17 +139,25 @@ export class WatchedSwitch implements PhysicalSwitch {
     }
   }
 
-  async #readPorts(): Promise<void> {
-    await this.#read(async (signal) => withMacs(await this.#reader.readPorts(signal), this.#macs));
+  async #readPorts(isExtra = false): Promise<void> {
+    this.#reading ??= this.#read(
+      async (signal) => withMacs(await this.#reader.readPorts(signal), this.#macs),
+      isExtra,
+    ).finally(() => {
+      this.#reading = undefined;
+      this.#readAtMs = this.#clock.nowMs();
+    });
+    await this.#reading;
   }
 
-  async #read(ask: (signal: AbortSignal) => Promise<SwitchAnswer>): Promise<void> {
+  /** @param isExtra keeps the loads, because many switches update their counters only every few seconds. */
+  async #read(ask: (signal: AbortSignal) => Promise<SwitchAnswer>, isExtra = false): Promise<void> {
     try {
       const answer = await ask(this.#over.signal);
       const counters = answer.reading.counters.map((one) => withFaults(one, answer.portFaults?.[one.port]));
       const counted = { atMs: this.#clock.nowMs(), counters };
-      const loads = this.#counted === undefined ? [] : loadsBetween(this.#counted, counted);
-      this.#counted = counted;
+      const loads = isExtra || this.#counted === undefined ? this.#status.loads : loadsBetween(this.#counted, counted);
+      if (!isExtra) this.#counted = counted;
       const readAt = this.#clock.timestamp();
       this.#status = { ...this.#status, state: "answers", readAt, why: null, fix: null, answer, loads };
     } catch (error) {

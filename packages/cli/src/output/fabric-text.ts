@@ -159,6 +159,7 @@ export function pathText(path: FlowPath): string {
 
 export function sprawlText({ ports, removable, instancesBefore, instancesAfter }: SprawlReport): string {
   if (ports.length === 0) return "no trunk has a list of allowed VLANs";
+  const proven = ports.reduce((sum, port) => sum + (port.certainty === "yes" ? port.removable : 0), 0);
   const trees = instancesBefore === 0 ? "" : `; spanning-tree instances ${instancesBefore} -> ${instancesAfter}`;
   return [
     table(ports, [
@@ -166,8 +167,14 @@ export function sprawlText({ ports, removable, instancesBefore, instancesAfter }
       { title: "ALLOWED", value: ({ allowed }) => String(allowed), isNumber: true },
       { title: "IN USE", value: ({ inUse }) => String(inUse.length), isNumber: true },
       { title: "BY POLICY", value: ({ neededByPolicy }) => String(neededByPolicy.length), isNumber: true },
-      { title: "REMOVABLE", value: (port) => String(port.removable), isNumber: true },
+      { title: "NO KNOWN USE", value: (port) => String(port.removable), isNumber: true },
     ]),
-    `unused VLANs that can be removed: ${removable}${trees}`,
+    `VLANs without a known use: ${removable}${trees}`,
+    ...(proven === 0 ? [] : [`proven to be removable: ${proven}; trunkline fabric check prints the commands`]),
+    ...(proven === removable
+      ? []
+      : [
+          `not certain: ${removable - proven}; a silent machine, a VM that is off or an undescribed device may need them`,
+        ]),
   ].join("\n");
 }

@@ -30,6 +30,7 @@ import { chooseMigrationPath, overNetwork } from "./migration-path.ts";
 import { lookAtNics } from "./nic-look.ts";
 import type { PlanView } from "./plan-look.ts";
 import { readFabric } from "../network/read-fabric.ts";
+import { readLinuxHosts } from "../network/read-hosts.ts";
 import { lookAtSnapshots } from "./snapshot-look.ts";
 import { tell } from "./tell.ts";
 import type { VlanProofBook } from "./vlan-proof-book.ts";
@@ -61,7 +62,7 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
   const silence = `${sourceName} does not answer`;
   const sourceShell = kept === undefined ? world.shell(sourceName) : undefined;
   const seen = kept === undefined ? spec.look?.described.get(spec.vm.id) : undefined;
-  const switches = spec.look?.reading ?? readFabric(world, signal);
+  const switches = spec.look?.reading ?? readFabric(world, signal, { freshAt: [sourceName, spec.target] });
   const described = descriptionOf(spec.vm, kept?.description ?? seen, source, signal);
   // The test of the VLANs takes longest, so it starts first.
   const nicFacts = lookAtNics(
@@ -164,6 +165,12 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
         reading,
         placements: { ...spec.placements, get: (name) => (name === vm.name ? sourceName : spec.placements.get(name)) },
         vms: [vm],
+        hosts: await readLinuxHosts(
+          world,
+          kept === undefined ? [sourceName, spec.target] : [spec.target],
+          switches,
+          signal,
+        ),
       }),
     ...(document.known ? {} : { fabricProblem: document.why }),
     migrationNetwork: wayThere,

@@ -31,7 +31,22 @@ describe("bridgesOf", () => {
       {},
     );
     expect(bridgesOf("h", none, known(links), [])).toEqual({
-      bridges: [{ name: "br-vm", make: "linux", mtu: 1500, uplinks: [{ name: "eno1.30", mtu: 1500, vlan: 30 }] }],
+      bridges: [
+        {
+          name: "br-vm",
+          make: "linux",
+          mtu: 1500,
+          uplinks: [
+            {
+              name: "eno1.30",
+              mtu: 1500,
+              vlan: 30,
+              subinterfaces: [],
+              cables: [{ name: "eno1", isUp: true, isStandby: false }],
+            },
+          ],
+        },
+      ],
       unread: {},
     });
   });

@@ -13,6 +13,8 @@ import { fabricNow, placementsOf } from "../network/fabric-now.ts";
 import type { Placements } from "../network/fabric-now.ts";
 import { readFabric } from "../network/read-fabric.ts";
 import type { FabricReading } from "../network/read-fabric.ts";
+import { readLinuxHosts } from "../network/read-hosts.ts";
+import type { HostReadings } from "../network/read-hosts.ts";
 import { tell } from "./tell.ts";
 
 export interface PlanView {
@@ -35,6 +37,7 @@ export class PlanLook {
   readonly #asked = new Map<VmId, DescribedVm | undefined>();
   #reading: Promise<FabricReading> | undefined;
   #document: Promise<PlanView["document"]> | undefined;
+  #hosts: Promise<HostReadings> | undefined;
   #view: PlanView | undefined;
 
   constructor(world: World, snapshot: Snapshot) {
@@ -45,14 +48,15 @@ export class PlanLook {
   }
 
   async reading(signal: AbortSignal): Promise<FabricReading> {
-    return await (this.#reading ??= readFabric(this.#world, signal, this.#down));
+    return await (this.#reading ??= readFabric(this.#world, signal, { down: this.#down, freshAt: "all" }));
   }
 
   async at(vms: readonly VmObservation[], signal: AbortSignal): Promise<PlanView> {
     const unseen = new Map(vms.filter(({ id }) => !this.#asked.has(id)).map((vm) => [vm.id, vm]));
     if (this.#view !== undefined && unseen.size === 0) return this.#view;
-    const [reading, document] = await Promise.all([
+    const [reading, linuxHosts, document] = await Promise.all([
       this.reading(signal),
+      (this.#hosts ??= this.#readHosts(signal)),
       (this.#document ??= tell(this.#world.fabricDocument())),
       Promise.all([...unseen.values()].map(async (vm) => this.#asked.set(vm.id, await this.#describe(vm, signal)))),
     ]);
@@ -64,6 +68,7 @@ export class PlanLook {
       reading,
       placements: { ...this.#placements, get: (name) => hosts.get(name) ?? this.#placements.get(name) },
       vms: described.map(({ vm }) => vm),
+      hosts: linuxHosts,
     });
     const macs = described.flatMap(({ vm }) => vm.nics.map(({ mac }) => mac));
     let evpnReading: Promise<EvpnReading> | undefined;
@@ -71,6 +76,11 @@ export class PlanLook {
       await (evpnReading ??= readEvpnTables(this.#world.evpnSwitches?.() ?? [], macs, signal));
     this.#view = { reading, document, fabric, described: new Map(described.map(({ vm }) => [vm.id, vm])), evpn };
     return this.#view;
+  }
+
+  async #readHosts(signal: AbortSignal): Promise<HostReadings> {
+    const up = this.#world.inventory.hosts.map(({ name }) => name).filter((name) => !this.#down.has(name));
+    return await readLinuxHosts(this.#world, up, await this.reading(signal), signal);
   }
 
   async #describe({ id, host, isLastSeen }: VmObservation, signal: AbortSignal): Promise<DescribedVm | undefined> {

@@ -1,16 +1,20 @@
 /**
- * Merges the fabric document, the inventory, the switches' own data and the current hosts of VMs. Pure.
+ * Merges the fabric document, the inventory, the data of switches and hosts, and the current hosts of VMs. Pure.
  *
  * Data from a switch takes precedence for its ports. Everything that cannot be queried comes from the document, such as
  * sites and gateways. Without a document, the inventory's hosts, switches and links form the fabric.
  */
-import { defined } from "@trunkline/model";
-import { emptyFabric, endName, linkId } from "@trunkline/fabric";
+import { defined, grouped } from "@trunkline/model";
+import { emptyFabric, endName, indexFabric, linkId } from "@trunkline/fabric";
 import type { Device, Endpoint, Fabric, FabricDevice, Link, Nic, Port, Segment } from "@trunkline/fabric";
 import type { Inventory, LinkOrigin, MigrationInterface, Snapshot, VmDescription } from "@trunkline/model";
 import { withAssumedPorts } from "./assumed-ports.ts";
+import { withLinuxHost } from "./linux-host.ts";
 import type { LoadOfLink } from "./port-loads.ts";
 import type { FabricReading } from "./read-fabric.ts";
+import type { HostReadings } from "./read-hosts.ts";
+import { placedNics } from "./vm-endpoints.ts";
+import type { PlacedNic } from "./vm-endpoints.ts";
 
 export interface Placements extends Pick<ReadonlyMap<string, string>, "get"> {
   readonly loadOf?: LoadOfLink | undefined;
@@ -23,24 +27,31 @@ export interface FabricParts {
   readonly placements: Placements;
   /** VMs that were just read. Their NICs take precedence over the document. */
   readonly vms?: readonly VmDescription[];
+  /** Hosts whose Linux bridges were just read. The ports of other such hosts are assumed. */
+  readonly hosts?: HostReadings;
 }
 
 export function fabricNow(parts: FabricParts): Fabric {
-  const { document = emptyFabric, inventory, reading, placements, vms = [] } = parts;
-  const devices = devicesOf(document, inventory, reading);
+  const { document = emptyFabric, inventory, reading, placements, vms = [], hosts } = parts;
   const links = linksOf(document, inventory, reading, placements.loadOf);
-  const segments = segmentsOf(document, inventory, vms, reading);
+  const devices = withHosts(withAssumedPorts(devicesOf(document, inventory, reading), links), links, parts);
+  const described = describedVms({ ...document, devices, links }, vms, placements, hosts);
+  const used = [
+    ...described.flatMap(({ nics }) => nics.map(({ vlan }) => vlan)),
+    ...devices.flatMap(({ bridges, ports }) =>
+      bridges === undefined ? [] : ports.flatMap((port) => port.vlansInUse ?? []),
+    ),
+  ];
+  const segments = segmentsOf(document, inventory, used, reading);
   const feet = new Map<string, MigrationInterface | undefined>(
     inventory.hosts.map((host) => [host.name, host.migration]),
   );
-  const withFeet = withAssumedPorts(devices, links).map((device) =>
-    withMigrationInterface(device, feet.get(device.name), segments),
-  );
+  const withFeet = devices.map((device) => withMigrationInterface(device, feet.get(device.name), segments));
   const placed = document.endpoints.map((endpoint): Endpoint => {
     const host = endpoint.kind === "vm" ? placements.get(endpoint.name) : undefined;
     return host === undefined || host === endpoint.device ? endpoint : movedTo(endpoint, host);
   });
-  const endpoints = vms.length === 0 ? placed : withDescribed(placed, vms, placements, segments);
+  const endpoints = vms.length === 0 ? placed : withDescribed(placed, described, devices, segments);
   return { ...document, devices: withFeet, links, segments, endpoints };
 }
 
@@ -90,12 +101,32 @@ function devicesOf(document: Fabric, inventory: Inventory, reading: FabricReadin
   });
 }
 
-/** @param lastWord source that takes precedence. A silent switch provides only port names. */
+function withHosts(
+  devices: readonly Device[],
+  links: readonly Link[],
+  { hosts, reading }: FabricParts,
+): readonly Device[] {
+  if (hosts === undefined || hosts.size === 0) return devices;
+  const ends = grouped(
+    links.flatMap(({ a, b }) => [a, b]),
+    ({ device }) => device,
+  );
+  const switched = new Set(reading.devices.map(({ name }) => name));
+  return devices.map((device) => {
+    const read = switched.has(device.name) ? undefined : hosts.get(device.name);
+    if (read?.links.known !== true) return device;
+    const host = { links: read.links.value, networks: read.networks.known ? read.networks.value : [] };
+    return withLinuxHost(device, host, new Set(ends.get(device.name)?.map(({ port }) => port)));
+  });
+}
+
+/** @param lastWord source that takes precedence. The last answer of a silent switch is only an assumption. */
 function portsOf(device: Device, seen: FabricDevice, lastWord: "document" | "switch"): readonly Port[] {
   const documented = new Map(device.ports.map((port) => [port.name, port]));
   const observed = seen.ports.map((port): Port => {
     const known = documented.get(port.name);
-    if (lastWord === "document") return known ?? { ...port };
+    if (lastWord === "document")
+      return known ?? (port.vlans.kind === "unknown" ? port : { ...port, knowledge: "assumed" });
     // Routed ports have no VLAN in the switch's list.
     if (port.vlans.kind === "unknown" && known !== undefined) return { ...port, ...defined(known) };
     return { ...known, ...defined(port), knowledge: "observed" };
@@ -133,13 +164,10 @@ function linksOf(
 function segmentsOf(
   document: Fabric,
   inventory: Inventory,
-  vms: readonly VmDescription[],
+  used: readonly number[],
   reading: FabricReading,
 ): readonly Segment[] {
-  const wanted = [
-    ...inventory.hosts.flatMap((host) => host.migration?.vlan ?? []),
-    ...vms.flatMap(({ nics }) => nics.flatMap((nic) => nic.vlans)),
-  ];
+  const wanted = [...inventory.hosts.flatMap((host) => host.migration?.vlan ?? []), ...used];
   const known = new Set(
     document.segments.flatMap((segment) => [segment.vlan, ...Object.values(segment.vlanBySite ?? {})]),
   );
@@ -183,36 +211,54 @@ function withMigrationInterface(
     : { ...device, migration: { segment: segment.name, address: migrationInterface.address } };
 }
 
+interface DescribedVm {
+  readonly vm: VmDescription;
+  readonly host: string;
+  readonly nics: readonly PlacedNic[];
+}
+
+function describedVms(
+  wiring: Fabric,
+  vms: readonly VmDescription[],
+  placements: Placements,
+  hosts: HostReadings | undefined,
+): readonly DescribedVm[] {
+  if (vms.length === 0) return [];
+  const index = indexFabric({ ...wiring, endpoints: [], flows: [] });
+  const documented = new Map(wiring.endpoints.map(({ name, device }) => [name, device]));
+  return vms.flatMap((vm) => {
+    const host = placements.get(vm.name) ?? documented.get(vm.name);
+    return host === undefined ? [] : [{ vm, host, nics: placedNics(index, vm, host, hosts?.get(host)) }];
+  });
+}
+
 /** Merges VMs: addresses and gateway come from the document, NICs from the hypervisor. */
 function withDescribed(
   endpoints: readonly Endpoint[],
-  vms: readonly VmDescription[],
-  placements: Placements,
+  vms: readonly DescribedVm[],
+  devices: readonly Device[],
   segments: readonly Segment[],
 ): readonly Endpoint[] {
   const documented = new Map(endpoints.map((endpoint) => [endpoint.name, endpoint]));
-  const described = vms.flatMap((vm) => describedAt(vm, documented.get(vm.name), placements.get(vm.name), segments));
+  const sites = new Map(devices.map(({ name, site }) => [name, site]));
+  const described = vms.map((one) => endpointOf(one, documented.get(one.vm.name), sites.get(one.host), segments));
   const names = new Set(described.map(({ name }) => name));
   return [...endpoints.filter(({ name }) => !names.has(name)), ...described];
 }
 
-function describedAt(
-  vm: VmDescription,
+function endpointOf(
+  { vm, host, nics: placed }: DescribedVm,
   documented: Endpoint | undefined,
-  host: string | undefined,
+  site: string | undefined,
   segments: readonly Segment[],
-): readonly Endpoint[] {
-  const device = host ?? documented?.device;
-  if (device === undefined) return [];
-  const nics = vm.nics.flatMap((nic): readonly Nic[] =>
-    nic.vlans.flatMap((vlan) => {
-      const segment = segmentOf(segments, vlan, undefined);
-      const known = documented?.nics.find((other) => other.mac === nic.mac || other.segment === segment?.name);
-      const name = known?.segment ?? segment?.name;
-      if (name === undefined) return [];
-      const network = nic.network === undefined ? {} : { network: nic.network };
-      return [{ addresses: [], ...known, segment: name, mac: nic.mac, ...network }];
-    }),
-  );
-  return [{ ...documented, name: vm.name, kind: "vm", device, nics, memoryMiB: vm.memoryMiB }];
+): Endpoint {
+  const nics = placed.flatMap(({ vlan, ...nic }): readonly Nic[] => {
+    const segment = segmentOf(segments, vlan, site) ?? segmentOf(segments, vlan, undefined);
+    const known = documented?.nics.find((other) => other.mac === nic.mac || other.segment === segment?.name);
+    const name = known?.segment ?? segment?.name;
+    return name === undefined ? [] : [{ addresses: [], ...known, ...nic, segment: name }];
+  });
+  // Only the document knows the segment of an untagged NIC behind a switch that cannot be read.
+  const kept = nics.length === 0 && vm.nics.length > 0 ? (documented?.nics ?? []) : nics;
+  return { ...documented, name: vm.name, kind: "vm", device: host, nics: kept, memoryMiB: vm.memoryMiB };
 }

@@ -14,9 +14,12 @@ import type { ServiceLog, VirtualSwitch, World } from "@trunkline/ports";
 import type { ClusterView } from "../cluster-view.ts";
 import type { FabricPlane, FabricAnswer, PortChange } from "../control-plane.ts";
 import { fabricNow, placementsOf } from "./fabric-now.ts";
+import type { FabricParts } from "./fabric-now.ts";
 import { observeFabric } from "./observe-fabric.ts";
 import type { FabricObservations } from "./observe-fabric.ts";
 import { readFabric } from "./read-fabric.ts";
+import { readLinuxHosts } from "./read-hosts.ts";
+import { VmDescriptions } from "./vm-descriptions.ts";
 import { sharedLimits } from "@trunkline/ports";
 
 export interface FabricAccessOptions {
@@ -28,8 +31,27 @@ export interface FabricAccessOptions {
 export class FabricAccess implements FabricPlane {
   readonly #options: FabricAccessOptions;
 
+  readonly #vms: VmDescriptions;
+
   constructor(options: FabricAccessOptions) {
     this.#options = options;
+    this.#vms = new VmDescriptions(options.world);
+  }
+
+  async readWithHosts(signal: AbortSignal): Promise<FabricAnswer> {
+    const { world, cluster } = this.#options;
+    await cluster.look(signal);
+    const snapshot = cluster.snapshot();
+    const up = snapshot.hosts.filter(({ reach }) => reach.kind !== "unreachable").map(({ name }) => name);
+    const reading = readFabric(world, signal, { freshAt: "all" });
+    const [hosts, { vms, silent }] = await Promise.all([
+      readLinuxHosts(world, up, reading, signal),
+      this.#vms.read(snapshot, signal),
+      reading,
+    ]);
+    const unread = [...hosts].flatMap(([host, { links }]) => (links.known ? [] : [[host, links.why] as const]));
+    const answer = await answerOf(world, snapshot, { reading: await reading, hosts, vms });
+    return { ...answer, silent: new Map([...silent, ...unread, ...answer.silent]) };
   }
 
   async read(signal: AbortSignal): Promise<FabricAnswer> {
@@ -65,7 +87,14 @@ export class FabricAccess implements FabricPlane {
 }
 
 export async function askFabric(world: World, snapshot: Snapshot, signal: AbortSignal): Promise<FabricAnswer> {
-  const reading = await readFabric(world, signal);
+  return await answerOf(world, snapshot, { reading: await readFabric(world, signal) });
+}
+
+async function answerOf(
+  world: World,
+  snapshot: Snapshot,
+  parts: Pick<FabricParts, "reading" | "hosts" | "vms">,
+): Promise<FabricAnswer> {
   let document: Fabric | undefined;
   let documentProblem: string | undefined;
   try {
@@ -73,8 +102,8 @@ export async function askFabric(world: World, snapshot: Snapshot, signal: AbortS
   } catch (error) {
     documentProblem = messageOf(error);
   }
-  const fabric = fabricNow({ document, inventory: world.inventory, reading, placements: placementsOf(snapshot) });
-  return { fabric, silent: reading.silent, documentProblem };
+  const fabric = fabricNow({ document, inventory: world.inventory, ...parts, placements: placementsOf(snapshot) });
+  return { fabric, silent: parts.reading.silent, documentProblem };
 }
 
 export async function changePorts(

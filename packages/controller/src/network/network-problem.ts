@@ -1,10 +1,12 @@
-/** Checks if a host has all its VLANs again after standby. */
-import { indexFabric, vlanReach } from "@trunkline/fabric";
-import type { Fabric } from "@trunkline/fabric";
-import type { HostName } from "@trunkline/model";
+/** Checks if a host has all its VLANs again after standby or an update: on its own uplinks, and on the switches. */
+import { indexFabric, listed, tagSent, vlanReach } from "@trunkline/fabric";
+import type { Fabric, SegmentReach } from "@trunkline/fabric";
+import type { HostHealth, HostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
+import type { StartedReading } from "../facts/host-bridges.ts";
 import { fabricNow } from "./fabric-now.ts";
 import { readFabric } from "./read-fabric.ts";
+import { readLinuxHosts } from "./read-hosts.ts";
 
 const limits = {
   /** Maximum number of VLANs to check, because each one requires a search through the network. */
@@ -12,11 +14,49 @@ const limits = {
 } as const;
 
 export async function vlansOf(world: World, host: HostName, signal: AbortSignal): Promise<readonly number[]> {
-  const fabric = await switchedFabric(world, signal);
-  return [...placesOf(fabric, world, host)]
-    .filter(([vlan, other]) => vlanReach(indexFabric(fabric), vlan, host, other).kind === "reached")
-    .map(([vlan]) => vlan)
-    .sort((one, other) => one - other);
+  return reachedVlans(await fabricAround(world, host, signal), world, host);
+}
+
+export function reachedVlans(fabric: Fabric, world: World, host: HostName): readonly number[] {
+  const places = placesOf(fabric, world, host);
+  const own = ownVlans(fabric, host) ?? new Set();
+  const vlans = [...new Set([...places.keys(), ...own])].sort((one, other) => one - other);
+  return vlans.filter((vlan) => {
+    const reach = reachOf(fabric, vlan, host, places);
+    return reach === "reached" || (reach !== "missing" && own.has(vlan));
+  });
+}
+
+function reachOf(
+  fabric: Fabric,
+  vlan: number,
+  host: HostName,
+  places: ReadonlyMap<number, string>,
+): SegmentReach["kind"] {
+  const other = places.get(vlan);
+  return other === undefined ? "unknown" : vlanReach(indexFabric(fabric), vlan, host, other).kind;
+}
+
+function ownVlans(fabric: Fabric, host: HostName): ReadonlySet<number> | undefined {
+  const uplinks = uplinkVlans(fabric, host);
+  return uplinks && new Set(Object.values(uplinks).flatMap(({ tagged, untagged }) => [...tagged, ...untagged]));
+}
+
+/** Returns the VLANs of each card or bond of a host with Linux bridges. Undefined if no such bridge was read. */
+export function uplinkVlans(fabric: Fabric, host: HostName): HostHealth["uplinkVlans"] {
+  const device = indexFabric(fabric).device(host);
+  if (device?.bridges === undefined) return undefined;
+  return Object.fromEntries(
+    device.ports.flatMap(({ name, lag, vlans, knowledge, vlansInUse = [] }) => {
+      if (knowledge !== "observed" || vlans.kind !== "trunk") return [];
+      const members =
+        vlans.trunks === "all"
+          ? vlansInUse
+          : listed([...vlans.trunks, ...(vlans.native === undefined ? [] : [vlans.native])]);
+      const isTagged = (vlan: number): boolean => tagSent(vlans, vlan) !== 0;
+      return [[lag ?? name, { tagged: members.filter(isTagged), untagged: members.filter((vlan) => !isTagged(vlan)) }]];
+    }),
+  );
 }
 
 /** Returns the missing VLANs. Null if none is missing or the switches could not be read. */
@@ -26,33 +66,36 @@ export async function networkProblem(
   vlans: readonly number[],
   signal: AbortSignal,
 ): Promise<string | null> {
-  const missing = await missingVlans(world, host, vlans, signal);
+  const missing = vlans.length === 0 ? [] : missingVlans(await fabricAround(world, host, signal), world, host, vlans);
   return missing.length === 0
     ? null
     : `VLAN ${missing.join(", ")} reached ${host} before the standby, but does not reach it now`;
 }
 
-export async function missingVlans(
+export function missingVlans(
+  fabric: Fabric,
   world: World,
   host: HostName,
   vlans: readonly number[],
-  signal: AbortSignal,
-): Promise<readonly number[]> {
-  if (vlans.length === 0) return [];
-  const fabric = await switchedFabric(world, signal);
+): readonly number[] {
   const places = placesOf(fabric, world, host);
-  return vlans.flatMap((vlan) => {
-    const other = places.get(vlan);
-    if (other === undefined) return [];
-    const reach = vlanReach(indexFabric(fabric), vlan, host, other);
-    return reach.kind === "missing" || reach.kind === "disconnected" ? [vlan] : [];
+  const own = ownVlans(fabric, host);
+  return vlans.filter((vlan) => {
+    const reach = reachOf(fabric, vlan, host, places);
+    if (reach === "reached" || reach === "missing") return reach === "missing";
+    return own === undefined ? reach === "disconnected" : !own.has(vlan);
   });
 }
 
 /** Ignores the fabric document, which may be older than the host's standby. */
-async function switchedFabric(world: World, signal: AbortSignal): Promise<Fabric> {
-  const reading = await readFabric(world, signal);
-  return fabricNow({ inventory: world.inventory, document: undefined, reading, placements: new Map() });
+export async function fabricAround(
+  world: World,
+  host: HostName,
+  signal: AbortSignal,
+  started: StartedReading = readFabric(world, signal),
+): Promise<Fabric> {
+  const [reading, hosts] = await Promise.all([started, readLinuxHosts(world, [host], started, signal)]);
+  return fabricNow({ inventory: world.inventory, document: undefined, reading, hosts, placements: new Map() });
 }
 
 /** Returns one other host for each VLAN, with a VM or a migration interface in it. */

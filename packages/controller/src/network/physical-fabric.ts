@@ -2,10 +2,10 @@
  * Converts data from physical switches into ports, VLANs and links of the fabric. Pure. A LAG is a port only if its
  * members are unknown.
  */
-import { append } from "@trunkline/model";
-import { deviceNamed, linkId, portNamed, segmentName } from "@trunkline/fabric";
+import { append, remembered } from "@trunkline/model";
+import { bridgePortVlans, deviceNamed, linkId, portNamed, segmentName } from "@trunkline/fabric";
 import type { FabricEnd, Link, Platform, Port, PortVlans } from "@trunkline/fabric";
-import type { PhysicalPort, SwitchAnswer, SwitchReading, SwitchStatus } from "@trunkline/model";
+import type { LearnedMacs, PhysicalPort, SwitchAnswer, SwitchReading, SwitchStatus } from "@trunkline/model";
 
 export interface PhysicalDevice {
   readonly name: string;
@@ -21,6 +21,7 @@ export function physicalDevice({ name, answer }: SwitchStatus): PhysicalDevice {
   const platform = platformOf(reading);
   const groups = new Set(reading.ports.flatMap(({ lag }) => lag ?? []));
   const vlansOf = vlanTable(reading);
+  const learned = learnedVlans(reading.macs);
   return {
     name,
     ...(platform !== undefined && { platform }),
@@ -31,17 +32,33 @@ export function physicalDevice({ name, answer }: SwitchStatus): PhysicalDevice {
       .filter((port) => !groups.has(port.name))
       .map((port): Port => {
         const mtu = mtuOf(port, reading);
+        const inUse = learned.get(port.lag ?? port.name) ?? learned.get(port.name);
         return {
           name: port.name,
           vlans: vlansOf(port),
           knowledge: "observed",
           ...(mtu !== undefined && { mtu }),
           ...(port.lag !== undefined && { lag: port.lag }),
+          ...(inUse !== undefined && { vlansInUse: [...inUse] }),
           ...(port.admin === "down" && { isEnabled: false }),
           ...(isBlocked(port, reading) && { isBlocked: true }),
         };
       }),
   };
+}
+
+/** Cached, because the same MAC table is part of many readings. */
+const learnedTables = new WeakMap<LearnedMacs, ReadonlyMap<string, ReadonlySet<number>>>();
+
+/** Returns the VLANs in which the switch has learned addresses, by port. */
+function learnedVlans(macs: LearnedMacs): ReadonlyMap<string, ReadonlySet<number>> {
+  const known = learnedTables.get(macs);
+  if (known !== undefined) return known;
+  const table = new Map<string, Set<number>>();
+  for (const { port, vlan } of macs)
+    if (port !== null && vlan !== null) remembered(table, port, () => new Set()).add(vlan);
+  learnedTables.set(macs, table);
+  return table;
 }
 
 const isMadeUp = (name: string): boolean => name === "" || /^(?:vlan[ _-]?\d+|default(?:[ _-]?vlan)?)$/i.test(name);
@@ -56,11 +73,19 @@ function vlanTable({ sources, vlans, ports }: SwitchReading): (port: PhysicalPor
     // For inactive VLANs, only the port's PVID shows whether they are untagged.
     for (const port of vlan.idle ?? []) append(pvids.get(port) === vlan.id ? untagged : tagged, port, vlan.id);
   }
+  const bridged = new Set(ports.flatMap(({ name, stp }) => (stp === undefined ? [] : [name])));
   const isUnread = vlans.some((vlan) => vlan.tagged === null);
   return ({ name, lag, pvid, vlansUnread }) => {
     if (sources.vlans === null) return { kind: "unknown", why: "the switch does not report its VLANs" };
     if (isUnread || vlansUnread === true)
       return { kind: "unknown", why: "the switch reports its VLANs in an unknown format" };
+    // A Linux bridge reports its flags exactly, and a port without any VLAN is still a port of the bridge.
+    if (sources.vlans === "bridge vlan" && bridged.has(lag ?? name)) {
+      const [own = [], bare = []] = [tagged.get(lag ?? name), untagged.get(lag ?? name)];
+      const native = pvids.get(lag ?? name);
+      if (native !== undefined && own.length === 0 && bare.length === 1) return { kind: "access", tag: native };
+      return bridgePortVlans([...own, ...bare], bare, native);
+    }
     // Some switches list VLANs only for the LAG, not for its members.
     const owner = lag !== undefined && (tagged.has(lag) || untagged.has(lag)) ? lag : name;
     const [trunks = [], [native, ...others] = []] = [tagged.get(owner), untagged.get(owner)];

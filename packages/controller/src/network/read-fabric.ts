@@ -23,17 +23,23 @@ export const emptyReading: FabricReading = {
   physical: new Map(),
 };
 
-/** @param down hosts that do not answer. Their virtual switches would each cause a timeout. */
+export interface ReadOptions {
+  /** Hosts that do not answer. Their virtual switches would each cause a timeout. */
+  readonly down?: ReadonlySet<string>;
+  /** Hosts whose physical switches are read again first. Otherwise their last regular reading counts. */
+  readonly freshAt?: readonly string[] | "all";
+}
+
 export async function readFabric(
   world: World,
   signal: AbortSignal,
-  down: ReadonlySet<string> = new Set(),
+  { down = new Set(), freshAt = [] }: ReadOptions = {},
 ): Promise<FabricReading> {
   const bridges = new Map<string, readonly SwitchBridge[]>();
   const silent = new Map<string, string>();
   setMaxListeners(controllerLimits.concurrentQuestions, signal);
   const [statuses] = await Promise.all([
-    readPhysical(world, signal),
+    readPhysical(world, freshAt, signal),
     ...world.virtualSwitches().map(async (device) => {
       if (down.has(device.name)) {
         silent.set(device.name, `${device.name} does not answer`);
@@ -64,10 +70,26 @@ export async function readFabric(
 }
 
 /** Omits switches that are also an Open vSwitch of the inventory, which provides more data. */
-async function readPhysical(world: World, signal: AbortSignal): Promise<readonly SwitchStatus[]> {
+async function readPhysical(
+  world: World,
+  freshAt: readonly string[] | "all",
+  signal: AbortSignal,
+): Promise<readonly SwitchStatus[]> {
   const virtual = new Set(world.virtualSwitches().map(({ name }) => name));
   const devices = (world.physicalSwitches?.() ?? []).filter(({ name }) => !virtual.has(name));
-  return await Promise.all(devices.map(async (device) => await device.status(signal)));
+  const statuses = await Promise.all(devices.map(async (device) => await device.status(signal)));
+  if (freshAt.length === 0 || statuses.length === 0) return statuses;
+  const hosts = new Set(freshAt === "all" ? world.inventory.hosts.map(({ name }) => name) : freshAt);
+  const links = [...world.inventory.links, ...foundLinks(statuses, new Map([...hosts].map((host) => [host, []])))];
+  const near = new Set(
+    links.flatMap(({ a, b }) => (hosts.has(a.device) || hosts.has(b.device) ? [a.device, b.device] : [])),
+  );
+  return await Promise.all(
+    devices.map(async (device) => {
+      if (near.has(device.name)) await device.refresh?.(signal);
+      return await device.status(signal);
+    }),
+  );
 }
 
 function unreadPorts(device: VirtualSwitch, links: Inventory["links"], why: string): readonly FabricPort[] {

@@ -2,7 +2,8 @@ import { versionText } from "@trunkline/model";
 import type { HostHealth, HostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { networkingOf } from "../facts/host-bridges.ts";
-import { missingVlans, vlansOf } from "../network/network-problem.ts";
+import type { StartedReading } from "../facts/host-bridges.ts";
+import { fabricAround, missingVlans, reachedVlans, uplinkVlans } from "../network/network-problem.ts";
 import { readFabric } from "../network/read-fabric.ts";
 
 /** @param before the host before its update. null: this is the first reading. @throws host.unreachable, host.failed. */
@@ -13,16 +14,18 @@ export async function readHealth(
   signal: AbortSignal,
 ): Promise<HostHealth> {
   const [hypervisor, software] = [world.hypervisor(host), world.software(host)];
-  const [survey, pools = [], networks, bootId, reboot, system, links, vlans] = await Promise.all([
+  const reading = readFabric(world, signal);
+  const [survey, pools = [], networks, bootId, reboot, system, links, fabric] = await Promise.all([
     hypervisor.survey(new Map(), signal),
     hypervisor.storagePools?.(signal, "none"),
     hypervisor.networks(signal),
     software.bootId(signal),
     software.rebootReasons(signal),
     software.system(signal),
-    linksOf(world, host, signal),
-    before === null ? vlansOf(world, host, signal) : stillReached(world, host, before.vlans, signal),
+    linksOf(world, host, reading, signal),
+    fabricAround(world, host, signal, reading),
   ]);
+  const uplinks = uplinkVlans(fabric, host);
   return {
     bootId,
     hostUuid: survey.hostUuid,
@@ -33,14 +36,23 @@ export async function readHealth(
     pools: pools.flatMap(({ name, isActive }) => (isActive ? [name] : [])),
     networks: networks.flatMap(({ name, isActive }) => (isActive ? [name] : [])),
     links,
-    vlans,
+    vlans:
+      before === null
+        ? reachedVlans(fabric, world, host)
+        : stillReached(before, uplinks, missingVlans(fabric, world, host, before.vlans)),
+    ...(uplinks !== undefined && { uplinkVlans: uplinks }),
     reboot,
     ...system,
   };
 }
 
-async function linksOf(world: World, host: HostName, signal: AbortSignal): Promise<HostHealth["links"]> {
-  const { bridges, links } = await networkingOf(world, host, await readFabric(world, signal), signal);
+async function linksOf(
+  world: World,
+  host: HostName,
+  reading: StartedReading,
+  signal: AbortSignal,
+): Promise<HostHealth["links"]> {
+  const { bridges, links } = await networkingOf(world, host, reading, signal);
   const devices = links.known ? links.value : [];
   const uplinks = bridges.flatMap((bridge) => bridge.uplinks ?? []);
   const members = devices.filter(({ master }) => uplinks.some(({ name }) => name === master));
@@ -53,12 +65,19 @@ async function linksOf(world: World, host: HostName, signal: AbortSignal): Promi
   return [...bridges.map(({ name, mtu }) => ({ name, mtu: mtu ?? null })), ...cables];
 }
 
-async function stillReached(
-  world: World,
-  host: HostName,
-  vlans: readonly number[],
-  signal: AbortSignal,
-): Promise<readonly number[]> {
-  const missing = await missingVlans(world, host, vlans, signal);
-  return vlans.filter((vlan) => !missing.includes(vlan));
+/** A VLAN is also lost if one of several uplinks lacks it, or has it in the other form. */
+function stillReached(
+  before: HostHealth,
+  uplinks: HostHealth["uplinkVlans"],
+  missing: readonly number[],
+): readonly number[] {
+  const lost = Object.entries(before.uplinkVlans ?? {}).flatMap(([port, vlans]) =>
+    (["tagged", "untagged"] as const).flatMap((form) => without(vlans[form], uplinks?.[port]?.[form] ?? [])),
+  );
+  return without(before.vlans, [...missing, ...lost]);
+}
+
+function without(vlans: readonly number[], others: readonly number[]): readonly number[] {
+  const excluded = new Set(others);
+  return vlans.filter((vlan) => !excluded.has(vlan));
 }

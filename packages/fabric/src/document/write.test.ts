@@ -16,7 +16,15 @@ test("a written fabric document is parsed to the same fabric", () => {
 });
 
 /** Measured fields, which documents do not contain. */
-type Observed = "isBlocked" | "origin" | "measured" | "bridges" | "subinterfaces" | "vlansInUse" | "untagged" | "attachment";
+type Observed =
+  | "isBlocked"
+  | "origin"
+  | "measured"
+  | "bridges"
+  | "subinterfaces"
+  | "vlansInUse"
+  | "untagged"
+  | "attachment";
 /** Makes all fields required, so that the compiler finds fields that are missing in the examples below. */
 type Complete<T> = T extends readonly (infer Item)[]
   ? readonly Complete<Item>[]

@@ -1,4 +1,4 @@
-/** Members of a segment by device. Access ports count even if the attached device is unknown. */
+/** Members of a segment by device. Access ports and observed addresses count even if the attached device is unknown. */
 import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 
@@ -60,6 +60,11 @@ function findMembers(index: FabricIndex): ReadonlyMap<string, SegmentMembers> {
     for (const { vlans } of device.ports)
       if (vlans.kind === "access")
         for (const { name } of index.segmentsOfVlan(vlans.tag, device.name)) table.get(name)?.plugged.add(device.name);
+    // Addresses that a switch has learned over a link belong to members elsewhere.
+    const linked = new Set(device.kind === "host" ? [] : index.linksOf(device.name).map(({ near }) => near.port));
+    for (const { name: port, vlansInUse = [] } of device.ports)
+      for (const vlan of linked.has(port) ? [] : vlansInUse)
+        for (const { name } of index.segmentsOfVlan(vlan, device.name)) table.get(name)?.plugged.add(device.name);
   }
   for (const { hosts } of fabric.clusters) {
     const segments = new Set(

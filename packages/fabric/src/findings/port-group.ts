@@ -3,7 +3,9 @@
  * policy. Hosts without a list of networks are skipped.
  */
 import type { FabricIndex } from "../fabric-index.ts";
+import { networkVlan } from "../fabric.ts";
 import type { NamedNetwork } from "../fabric.ts";
+import { exitPasses, nicExits } from "../layer-two/nic-exits.ts";
 import type { Finding } from "./finding.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
 import { listText } from "./words.ts";
@@ -18,6 +20,18 @@ export function portGroupState(index: FabricIndex): readonly Finding[] {
     const labels = new Set(lists.flatMap(({ networks }) => networks.map(({ name }) => name)));
     return [...labels].toSorted().flatMap((label) => labelFindings(index, cluster, label, lists));
   });
+}
+
+const isTag = (vlan: number): boolean => vlan !== networkVlan.untagged && vlan !== networkVlan.all;
+
+function vlanText(vlan: number | undefined): string {
+  if (vlan === networkVlan.untagged) return "untagged";
+  return vlan === networkVlan.all ? "a trunk of all VLANs" : `VLAN ${vlan ?? "unknown"}`;
+}
+
+function passesEverywhere(index: FabricIndex, host: string, network: string, vlan: number): boolean {
+  const exits = nicExits(index, host, { network }, vlan)?.exits ?? [];
+  return exits.length > 0 && exits.every((exit) => exitPasses(index, exit, vlan) === "yes");
 }
 
 type HostNetworks = { readonly host: string; readonly networks: readonly NamedNetwork[] };
@@ -44,8 +58,8 @@ function labelFindings(
       severity: "warn",
       certainty: "yes",
       subjects: [label, first.host, ...differing.map(({ host }) => host)],
-      message: `port group "${label}" is VLAN ${first.network.vlan} on ${first.host} but VLAN ${other.network.vlan} on ${listText(differing.map(({ host }) => host))} in the same cluster`,
-      evidence: having.map(({ host, network }) => `${host}: VLAN ${network.vlan}`),
+      message: `port group "${label}" is ${vlanText(first.network.vlan)} on ${first.host} but ${vlanText(other.network.vlan)} on ${listText(differing.map(({ host }) => host))} in the same cluster`,
+      evidence: having.map(({ host, network }) => `${host}: ${vlanText(network.vlan)}`),
       advice: "use the same VLAN for this port group on all hosts of the cluster",
     });
   if (lacking.length > 0)
@@ -55,7 +69,7 @@ function labelFindings(
       certainty: "yes",
       subjects: [label, ...lacking],
       message: `port group "${label}" is missing on ${listText(lacking)}, but ${first.host} in the same cluster ${cluster} has it`,
-      evidence: [`${first.host} has it as VLAN ${first.network.vlan}`],
+      evidence: [`${first.host} has it as ${vlanText(first.network.vlan)}`],
       advice: `create it on ${listText(lacking)}`,
     });
   return findings;
@@ -104,15 +118,21 @@ function nicFindings(index: FabricIndex, move: JudgedMove, label: string, segmen
       },
     ];
   const wanted = index.vlanOf(segment, target);
-  if (wanted !== undefined && targetNetwork.vlan !== wanted)
+  // The segment of untagged frames depends on the switch port, which vlan-path judges.
+  const isAlike = !isTag(targetNetwork.vlan) && (sourceNetwork ?? targetNetwork).vlan === targetNetwork.vlan;
+  const isOpen =
+    targetNetwork.vlan === networkVlan.untagged &&
+    wanted !== undefined &&
+    passesEverywhere(index, target, label, wanted);
+  if (wanted !== undefined && targetNetwork.vlan !== wanted && !isAlike && !isOpen)
     return [
       {
         ...base,
         severity: "block",
         certainty: "yes",
-        message: `port group "${label}" is VLAN ${sourceNetwork?.vlan ?? index.vlanOf(segment, source) ?? "unknown"} on ${source} but VLAN ${targetNetwork.vlan} on ${target}`,
+        message: `port group "${label}" is ${vlanText(sourceNetwork?.vlan ?? index.vlanOf(segment, source))} on ${source} but ${vlanText(targetNetwork.vlan)} on ${target}`,
         evidence: [`${segment} is VLAN ${wanted} on ${target}`],
-        advice: `set port group "${label}" on ${target} to VLAN ${wanted}`,
+        advice: `set port group "${label}" on ${target} to ${vlanText(sourceNetwork === undefined || isTag(sourceNetwork.vlan) ? wanted : sourceNetwork.vlan)}`,
       },
     ];
   if (sourceNetwork === undefined) return [];

@@ -2,7 +2,7 @@
  * Finds VLANs that trunks carry unnecessarily. Each VLAN on a trunk costs flooded frames and, with a spanning tree per
  * VLAN, an instance on the port. It also extends the reach of loops. A VLAN is in use on a trunk if members of its
  * segment need the link for their connection or redundancy. It is needed by policy if the link leads to a host where a
- * VM of the cluster may move. All other VLANs are removable as far as members are described. A change is proposed only
+ * VM of the cluster may move. Learned addresses also prove a use. All other VLANs have no known use. A change is proposed only
  * if all devices behind the port are described completely. Nothing is removed from peer links.
  */
 import { remembered } from "@trunkline/model";
@@ -32,7 +32,10 @@ export interface SprawlPort {
   readonly allowed: number;
   readonly inUse: readonly number[];
   readonly neededByPolicy: readonly number[];
+  /** Number of VLANs without a known use. */
   readonly removable: number;
+  /** "unknown" if a machine that is not described may need these VLANs. */
+  readonly certainty: "yes" | "unknown";
   /** Undefined if nothing is removable, or if the removal is not proven to be harmless. */
   readonly proposal?: ConfigChange;
   readonly instancesBefore: number;
@@ -79,19 +82,39 @@ function findNeeds(index: FabricIndex): Needs {
       }
     }
   };
+  markObserved(index, use);
+  const loose = hostsWithoutCluster(index);
   for (const { name } of ordered(index).segments) {
     const inUse = edgesInUse(index, name);
     for (const { links } of inUse) mark(use, links, name);
     const bridges = (devices: Iterable<string>): readonly string[] =>
       [...devices].map((device) => bridgeName(index, device));
     const present = new Set(bridges(memberDevices(index, name)));
-    const landing = bridges(segmentMembers(index, name).byPolicy).filter((bridge) => !present.has(bridge));
+    const { byPolicy, endpoints } = segmentMembers(index, name);
+    const isLoose = [...endpoints.keys()].some((host) => loose.has(host));
+    const landing = bridges([...byPolicy, ...(isLoose ? loose : [])]).filter((bridge) => !present.has(bridge));
     if (landing.length === 0) continue;
     for (const { links } of neededEdges(carryGraph(index, name), new Set([...present, ...landing])))
       mark(policy, links, name);
   }
   keepOnPeerLinks(index, use, policy);
   return { use, policy };
+}
+
+/** A VLAN that is in use at one end of a link is in use at both. */
+function markObserved(index: FabricIndex, use: Map<string, Set<number>>): void {
+  for (const { a, b } of index.fabric.links) {
+    const vlans = [a, b].flatMap((end) => index.port(end)?.vlansInUse ?? []);
+    if (vlans.length > 0) for (const end of [a, b]) use.set(endName(end), new Set(vlans));
+  }
+}
+
+/** Hosts that Trunkline reads itself. Unless a cluster says otherwise, VMs may move between all of them. */
+function hostsWithoutCluster({ fabric }: FabricIndex): ReadonlySet<string> {
+  const clustered = new Set(fabric.clusters.flatMap(({ hosts }) => hosts));
+  const isRead = ({ ports }: Device): boolean => ports.some(({ knowledge }) => knowledge === "observed");
+  const hosts = fabric.devices.filter((device) => device.kind === "host" && isRead(device));
+  return new Set(hosts.map(({ name }) => name).filter((name) => !clustered.has(name)));
 }
 
 /**
@@ -150,6 +173,7 @@ function trunkReport(index: FabricIndex, device: Device, port: Port, needs: Need
       inUse,
       neededByPolicy: byPolicy,
       removable,
+      certainty: isProven || removable === 0 ? "yes" : "unknown",
       ...(isProven ? { proposal } : {}),
       instancesBefore: isCounted ? counted(listed ?? defined) : 0,
       instancesAfter: isCounted ? counted(removable === 0 ? (listed ?? defined) : kept) : 0,

@@ -10,9 +10,10 @@ import { describeChange } from "../fix/describe.ts";
 import type { ConfigChange } from "../fix/config-change.ts";
 import { rangeText } from "../fix/vlan-sets.ts";
 import { lagMembers } from "../layer-two/bridges.ts";
+import { takesAnyNative } from "../layer-two/host-networks.ts";
 import { limits } from "../limits.ts";
 import { linkId } from "../migration-path.ts";
-import { carries, untaggedVlan } from "../ports.ts";
+import { carries, pvidOf, untaggedVlan } from "../ports.ts";
 import type { FabricEnd, PortVlans } from "../ports.ts";
 import type { Finding } from "./finding.ts";
 import { memberDevices } from "./members.ts";
@@ -177,6 +178,8 @@ function tagFinding(index: FabricIndex, link: Link): readonly Finding[] {
   return [sides, sides.toReversed()].flatMap(([bare, tagging]): readonly Finding[] => {
     if (bare === undefined || tagging?.vlans.kind !== "trunk" || tagging.vlans.trunks === "all") return [];
     const vlan = untaggedVlan(bare.vlans);
+    // A VLAN that is native with its tag accepts untagged frames, and a Linux bridge accepts the tag of its PVID.
+    if (pvidOf(tagging.vlans) === vlan && index.device(bare.end.device)?.platform === "linux-bridge") return [];
     if (vlan === undefined || untaggedVlan(tagging.vlans) !== undefined || carries(tagging.vlans, vlan) !== "yes")
       return [];
     return [
@@ -198,6 +201,10 @@ function nativeFinding(index: FabricIndex, link: Link): readonly Finding[] {
   if (a === undefined || b === undefined) return [];
   const [left, right] = [untaggedVlan(a.vlans), untaggedVlan(b.vlans)];
   if (left === undefined || right === undefined || meansTheSame(index, a, left, b, right)) return [];
+  // Every Linux bridge has VLAN 1 as its default PVID, which stands for the native VLAN of the switch port.
+  const isDefault = ({ end, vlans }: Side): boolean =>
+    untaggedVlan(vlans) === 1 && takesAnyNative(index, { near: end, nearPort: index.port(end) });
+  if (isDefault(a) || isDefault(b)) return [];
   return [
     {
       rule: "trunk-symmetry",

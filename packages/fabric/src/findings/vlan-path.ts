@@ -15,21 +15,29 @@ import { memberDevices, segmentMembers } from "./members.ts";
 import { areJoined, gapSubject, gapsKey, gapText, partOf, reachBetween, repairOfReach } from "./segment-parts.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
 import { peersInSegment } from "./situation.ts";
+import { isCutOff, uplinkMove, uplinksOfNic, uplinkState } from "./vlan-uplinks.ts";
 import { countText, listText } from "./words.ts";
 import { ordered } from "./ordered.ts";
 import { routersIn } from "../path/routers.ts";
 import { endName } from "../path/text.ts";
 
 export function vlanPathState(index: FabricIndex): readonly Finding[] {
-  return ordered(index).segments.flatMap(({ name }) => [...cutOff(index, name), ...landingPlaces(index, name)]);
+  return ordered(index).segments.flatMap(({ name }) => {
+    const { findings, hosts } = uplinkState(index, name);
+    return [...findings, ...cutOff(index, name, hosts), ...landingPlaces(index, name)];
+  });
 }
 
-function cutOff(index: FabricIndex, segment: string): readonly Finding[] {
+/** @param reported hosts whose own uplinks already explain the gap. */
+function cutOff(index: FabricIndex, segment: string, reported: ReadonlySet<string>): readonly Finding[] {
   const { endpoints } = segmentMembers(index, segment);
   const main = mainDevice(index, segment);
   if (main === undefined) return [];
   const apart = [...endpoints.keys()].filter(
-    (device) => !areJoined(index, segment, device, main) && !isRoutedAcross(index, segment, device, main),
+    (device) =>
+      !reported.has(device) &&
+      !areJoined(index, segment, device, main) &&
+      !isRoutedAcross(index, segment, device, main),
   );
   return groupsOf(index, segment, apart, main).map(({ reach, devices }) => {
     const count = devices.reduce((sum, device) => sum + (endpoints.get(device) ?? 0), 0);
@@ -177,10 +185,14 @@ type FabricEndLike = Parameters<typeof endName>[0];
 
 export function vlanPathMoves(index: FabricIndex, situation: MoveSituation): readonly Finding[] {
   return situation.moves.flatMap((move) => {
-    const nics = [...new Map(move.endpoint.nics.map((nic) => [nic.segment, nic])).values()];
+    const nics = [
+      ...new Map(
+        move.endpoint.nics.map((nic) => [[nic.segment, nic.network, nic.attachment?.bridge].join("\n"), nic]),
+      ).values(),
+    ];
     const found = nics.flatMap((nic) => nicFindings(index, situation, move, nic));
     // If the VM itself is cut off, findings about its flows would repeat this.
-    if (found.length > 0) return found;
+    if (found.length > 0) return [...new Map(found.map((finding) => [finding.message, finding])).values()];
     return brokenFlows(index, situation, move, "vlan-path", ({ kind }) => kind === "no-reach");
   });
 }
@@ -200,7 +212,22 @@ function nicFindings(index: FabricIndex, situation: MoveSituation, move: JudgedM
         advice: `extend ${segment} to that site, or choose a target in one of its sites`,
       },
     ];
-  if (areJoined(index, segment, move.source, move.target)) return [];
+  const atUplinks = uplinkMove(index, move, nic);
+  const verdict = uplinksOfNic(index, nic, move.target, move.source);
+  if (isCutOff(verdict) || verdict?.open.length === 0 || areJoined(index, segment, move.source, move.target))
+    return atUplinks;
+  // A VM that its own host cuts off today loses no peer.
+  if (isCutOff(uplinksOfNic(index, nic, move.source))) return atUplinks;
+  return [...atUplinks, ...lostPeers(index, situation, move, segment)];
+}
+
+function lostPeers(
+  index: FabricIndex,
+  situation: MoveSituation,
+  move: JudgedMove,
+  segment: string,
+): readonly Finding[] {
+  const { name } = move.endpoint;
   const needed = peersInSegment(index, situation, move, segment).filter(
     (peer) =>
       areJoined(index, segment, move.source, peer) &&

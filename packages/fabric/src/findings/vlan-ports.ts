@@ -2,11 +2,12 @@ import type { FabricIndex, LinkView } from "../fabric-index.ts";
 import type { Port } from "../fabric.ts";
 import { bridgeTable } from "../layer-two/bridges.ts";
 import { forwardingTrees } from "../layer-two/forwarding-trees.ts";
+import { isForeignUplink } from "../layer-two/host-networks.ts";
 import { lacksVlan, passage } from "../layer-two/passage.ts";
 import type { VlanDomain } from "../layer-two/vlan-domain.ts";
 import { domainAt, domainOfSegment } from "../layer-two/vlan-domain.ts";
 import { endName } from "../path/text.ts";
-import { carries, untaggedVlan } from "../ports.ts";
+import { carries, tagSent, untaggedVlan } from "../ports.ts";
 import { ordered } from "./ordered.ts";
 import { gapText } from "./segment-parts.ts";
 
@@ -47,10 +48,12 @@ function portsOf(index: FabricIndex, domain: VlanDomain): readonly VlanPort[] {
   return ordered(index).devices.flatMap((device) => {
     const vlan = domain.vlanAt(device.name);
     if (vlan === undefined || lacksVlan(index, domain, device.name)) return [];
-    const links = new Map(index.linksOf(device.name).map(({ near, id }) => [near.port, id]));
+    const links = new Map(index.linksOf(device.name).map((view) => [view.near.port, view]));
     return device.ports.flatMap((port): readonly VlanPort[] => {
       if (carries(port.vlans, vlan) === "no" || port.isEnabled === false) return [];
-      const link = links.get(port.name);
+      const view = links.get(port.name);
+      if (view !== undefined && isForeignUplink(index, view, vlan)) return [];
+      const link = view?.id;
       const own = {
         device: device.name,
         port: port.name,
@@ -65,7 +68,7 @@ function portsOf(index: FabricIndex, domain: VlanDomain): readonly VlanPort[] {
 
 function modeOf({ vlans }: Port, vlan: number): VlanPort["mode"] {
   if (vlans.kind === "unknown") return "unknown";
-  if (untaggedVlan(vlans) !== vlan) return "tagged";
+  if (untaggedVlan(vlans) !== vlan) return tagSent(vlans, vlan) === 0 ? "untagged" : "tagged";
   return vlans.kind === "trunk" ? "native" : "untagged";
 }
 
@@ -106,6 +109,9 @@ function stopAt(
     return `${domain.name} does not exist in ${index.siteOf(foreign.end.device) ?? "the site"}, the site of ${foreign.end.device}`;
   const lacking = sides.find(({ end }) => lacksVlan(index, domain, end.device));
   if (lacking !== undefined) return `the VLAN is not in the VLAN database of ${lacking.end.device}`;
+  for (const end of [view, index.linkFrom(view.id, view.far.device) ?? view])
+    if (isForeignUplink(index, end, domain.vlanAt(end.near.device) ?? 0))
+      return `no network of ${end.near.device} uses ${end.near.port} for this VLAN`;
   const found = passage(index, domain, view);
   if (found === undefined) return "the ends use different numbers for the VLAN";
   const [gap] = found.gaps;

@@ -3,6 +3,7 @@ import type { FabricIndex } from "../fabric-index.ts";
 import type { FabricEnd } from "../ports.ts";
 import type { Bridge } from "./bridges.ts";
 import { bridgeTable } from "./bridges.ts";
+import { isIdleStandby } from "./host-networks.ts";
 import type { Step } from "./layer.ts";
 import { stepBack, stepsFrom } from "./layer.ts";
 import type { Hop, Place } from "./next-hops.ts";
@@ -77,7 +78,9 @@ function accesses(index: FabricIndex, place: Place, otherEnd: Bridge): readonly 
   const isVtep = overlayTable(index, place.domain).membershipsOf(place.bridge).length > 0;
   if (place.bridge.isForwarding || isVtep || isAtEnd)
     return [{ step: undefined, domain: place.domain, core: place, isArrived: isAtEnd, doubts: [] }];
-  const steps = stepsFrom(index, place.domain, place.bridge);
+  const steps = stepsFrom(index, place.domain, place.bridge).filter(
+    ({ view }) => !isIdleStandby(index, place.domain, view),
+  );
   // A direct cable between two hosts takes precedence over switches.
   const direct = steps.filter(({ view, domain, carries }) => {
     return view.far === otherEnd && !otherEnd.isForwarding && domain === place.domain && carries === "yes";

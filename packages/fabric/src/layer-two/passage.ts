@@ -4,13 +4,16 @@
  * if both ends use the same form. If only one end tags, frames are lost. If both ends send untagged frames of different
  * VLANs, the two VLANs are joined.
  *
+ * A Linux bridge may send a VLAN in one form and also accept the other, so its links are judged in each direction.
+ *
  * Tags keep their number, except on interconnects other than plain fibre, which map segments by name to a number per
  * site. Results are the same for both directions.
  */
 import type { FabricIndex, LinkView } from "../fabric-index.ts";
 import type { Link, Port } from "../fabric.ts";
 import type { FabricEnd } from "../ports.ts";
-import { carries, untaggedVlan } from "../ports.ts";
+import { carries, tagsAccepted, tagSent, untaggedVlan } from "../ports.ts";
+import { isForeignUplink, takesAnyNative } from "./host-networks.ts";
 import type { VlanDomain } from "./vlan-domain.ts";
 import { domainAt } from "./vlan-domain.ts";
 
@@ -38,6 +41,8 @@ export function passage(index: FabricIndex, domain: VlanDomain, view: LinkView):
   const { near, far, nearPort, farPort } = view;
   const [vlan, farVlan] = [domain.vlanAt(near.device), domain.vlanAt(far.device)];
   if (vlan === undefined || farVlan === undefined) return undefined;
+  const back = index.linkFrom(view.id, far.device) ?? view;
+  if (isForeignUplink(index, view, vlan) || isForeignUplink(index, back, farVlan)) return undefined;
   const [form, farForm] = [formAt(nearPort, vlan), formAt(farPort, farVlan)];
   const isRead = nearPort?.knowledge !== "assumed" && farPort?.knowledge !== "assumed";
   if (isRead && form === "tagged" && farForm === "tagged" && vlan === farVlan) return freePassage;
@@ -45,6 +50,11 @@ export function passage(index: FabricIndex, domain: VlanDomain, view: LinkView):
     ...(nearPort?.knowledge === "assumed" ? [near] : []),
     ...(farPort?.knowledge === "assumed" ? [far] : []),
   ];
+  const isOpen =
+    (isNativeOf(farPort, farVlan) && takesAnyNative(index, view)) ||
+    (isNativeOf(nearPort, vlan) && takesAnyNative(index, back)) ||
+    (vlan === farVlan && passesLinuxBridge(index, view, vlan));
+  if (isOpen) return { gaps: [], unread: [], assumed };
   const isUntagged = form === "untagged" || farForm === "untagged";
   const canTag = vlan === farVlan || mapsBySegment(index, domain, view.link);
   if (form === farForm && (form === "untagged" || (form === "tagged" && canTag)))
@@ -62,6 +72,26 @@ export function passage(index: FabricIndex, domain: VlanDomain, view: LinkView):
     unread,
     assumed,
   };
+}
+
+const isNativeOf = (port: Port | undefined, vlan: number): boolean =>
+  port !== undefined && untaggedVlan(port.vlans) === vlan;
+
+const isLinuxBridge = (index: FabricIndex, device: string): boolean =>
+  index.device(device)?.platform === "linux-bridge";
+
+/** A Linux bridge has no access ports: every port accepts the tags of its VLANs (`br_allowed_ingress`). */
+export function acceptedAt(index: FabricIndex, device: string, { vlans }: Port, vlan: number): readonly number[] {
+  const isAccess = vlans.kind === "access" && vlans.tag === vlan;
+  return isAccess && isLinuxBridge(index, device) ? [vlan, 0] : tagsAccepted(vlans, vlan);
+}
+
+function passesLinuxBridge(index: FabricIndex, { near, far, nearPort, farPort }: LinkView, vlan: number): boolean {
+  if (nearPort === undefined || farPort === undefined) return false;
+  if (!isLinuxBridge(index, near.device) && !isLinuxBridge(index, far.device)) return false;
+  const arrives = (from: Port, device: string, to: Port): boolean =>
+    acceptedAt(index, device, to, vlan).some((tag) => tag === tagSent(from.vlans, vlan));
+  return arrives(nearPort, far.device, farPort) && arrives(farPort, near.device, nearPort);
 }
 
 export function lacksVlan(index: FabricIndex, domain: VlanDomain, device: string): boolean {
@@ -85,6 +115,7 @@ export function jointOf(index: FabricIndex, domain: VlanDomain, view: LinkView):
   if (vlan === undefined || lacksVlan(index, domain, near.device)) return undefined;
   const form = formAt(nearPort, vlan);
   if (form !== "tagged" && form !== "untagged") return undefined;
+  if (form === "untagged" && isHostNative(index, view)) return undefined;
   const arrivesAs = form === "untagged" ? farPort && untaggedVlan(farPort.vlans) : vlan;
   if (arrivesAs === undefined || arrivesAs === domain.vlanAt(far.device)) return undefined;
   if (formAt(farPort, arrivesAs) !== form) return undefined;
@@ -99,6 +130,11 @@ export function jointOf(index: FabricIndex, domain: VlanDomain, view: LinkView):
   };
 }
 
+/** True if a host at one end accepts the native VLAN of the other end, so that different numbers join no VLANs. */
+export const isHostNative = (index: FabricIndex, view: LinkView): boolean =>
+  takesAnyNative(index, view) || takesAnyNative(index, { near: view.far, nearPort: view.farPort });
+
+/** A VLAN that is sent untagged without being native counts as missing, because it matches neither form. */
 function formAt(port: Port | undefined, vlan: number): Form {
   if (port === undefined) return "unread";
   switch (carries(port.vlans, vlan)) {
@@ -107,7 +143,8 @@ function formAt(port: Port | undefined, vlan: number): Form {
     case "no":
       return "none";
     case "yes":
-      return untaggedVlan(port.vlans) === vlan ? "untagged" : "tagged";
+      if (untaggedVlan(port.vlans) === vlan) return "untagged";
+      return tagSent(port.vlans, vlan) === 0 ? "none" : "tagged";
   }
 }
 

@@ -10,6 +10,7 @@ import type { Bridge, BundleView } from "./bridges.ts";
 import { bridgeTable } from "./bridges.ts";
 import { bundlePassage } from "./bundle-passage.ts";
 import { forwardingTrees } from "./forwarding-trees.ts";
+import { isIdleStandby } from "./host-networks.ts";
 import { mayBeCutOff } from "./layer.ts";
 import { possibleMembers, underlayPartOf } from "./overlay.ts";
 import type { Gap } from "./passage.ts";
@@ -31,6 +32,8 @@ export interface ReachMove {
   readonly unread: readonly FabricEnd[];
   readonly assumed: readonly FabricEnd[];
   readonly doubts: readonly string[];
+  /** The move uses a standby uplink of a host whose active uplink works. */
+  readonly isStandby?: boolean;
 }
 
 export function placeAt(domain: VlanDomain, bridge: Bridge, devices: readonly string[]): ReachPlace {
@@ -81,7 +84,8 @@ function movesBy(index: FabricIndex, before: ReachPlace, view: BundleView): read
   const to = placeAt(domain, view.far, view.farDevices);
   const doubts = mayBeCutOff(index, domain, view) ? (trees.doubtful.get(view.bundle)?.doubts ?? []) : [];
   const gaps = [...found.gaps, ...databaseGaps(index, to, before)];
-  return [{ to, links: view.bundle.links, gaps, unread: found.unread, assumed: found.assumed, doubts }];
+  const isStandby = isIdleStandby(index, domain, view);
+  return [{ to, links: view.bundle.links, gaps, unread: found.unread, assumed: found.assumed, doubts, isStandby }];
 }
 
 function withinBridge(

@@ -54,6 +54,8 @@ export type SegmentReach =
 export interface ReachOptions {
   readonly mayChange?: (port: FabricEnd) => boolean;
   readonly mayDefine?: (device: string) => boolean;
+  /** The link by which the path must leave its first device. Default: any link but an idle standby uplink. */
+  readonly firstLink?: string;
 }
 
 /** Integer costs avoid rounding errors. A gap costs more than any number of unknown ports. */
@@ -73,9 +75,15 @@ export function segmentReach(
 const vlanReaches = memoTable<SegmentReach>("reach of VLANs");
 
 /** Like segmentReach() for a VLAN number at `from`, even if no segment is described. Cached. */
-export function vlanReach(index: FabricIndex, vlan: number, from: string, to: string): SegmentReach {
-  return index.remember(vlanReaches, [vlan, from, to].join("\u0000"), () =>
-    domainReach(index, domainAt(index, vlan, from), from, to, {}),
+export function vlanReach(
+  index: FabricIndex,
+  vlan: number,
+  from: string,
+  to: string,
+  firstLink?: string,
+): SegmentReach {
+  return index.remember(vlanReaches, [vlan, from, to, firstLink].join("\u0000"), () =>
+    domainReach(index, domainAt(index, vlan, from), from, to, firstLink === undefined ? {} : { firstLink }),
   );
 }
 
@@ -89,7 +97,8 @@ function domainReach(
   const deviceWithoutVlan = [from, to].find((device) => domain.vlanAt(device) === undefined);
   if (deviceWithoutVlan !== undefined)
     return { kind: "disconnected", why: whyNoVlan(index, domain, deviceWithoutVlan) };
-  const reach = sureReach(index, domain.segment, from, to) ?? cheapestReach(index, domain, from, to, options);
+  const sure = options.firstLink === undefined ? sureReach(index, domain.segment, from, to) : undefined;
+  const reach = sure ?? cheapestReach(index, domain, from, to, options);
   const hidden =
     reach.kind === "missing" || reach.kind === "disconnected" ? hiddenLink(index, domain, from, to) : undefined;
   return hidden === undefined ? reach : { kind: "unknown", path: [from, to], unread: hidden.ports, why: hidden.why };
@@ -160,7 +169,9 @@ function cheapestReach(
     if (current.place.key === goal) return conclusion(index, domain, current);
     settled.add(current.place.key);
     assert(settled.size <= limits.devicesVisited, "a search for reach visits a bounded number of places");
-    for (const move of movesFrom(index, current.place, [from, to])) visit(move.to, current, move);
+    const only = current.previous === undefined ? options.firstLink : undefined;
+    for (const move of movesFrom(index, current.place, [from, to]))
+      if (only === undefined ? move.isStandby !== true : move.links.includes(only)) visit(move.to, current, move);
   }
   const permitted =
     options.mayChange === undefined && options.mayDefine === undefined ? "" : " with the allowed changes";

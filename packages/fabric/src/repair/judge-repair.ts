@@ -6,10 +6,11 @@
  */
 import { indexFabric, memoTable } from "../fabric-index.ts";
 import type { FabricIndex } from "../fabric-index.ts";
+import { networkVlan } from "../fabric.ts";
 import type { DeviceKind, Platform } from "../fabric.ts";
 import { applyChanges } from "../fix/apply.ts";
 import type { ConfigChange } from "../fix/config-change.ts";
-import { isVlanChange, rangeText, vlanMax, vlanMin, vlansAfter } from "../fix/vlan-sets.ts";
+import { isVlanChange, listed, rangeText, vlanMax, vlanMin, vlansAfter } from "../fix/vlan-sets.ts";
 import type { VlanChange } from "../fix/vlan-sets.ts";
 import { endName } from "../path/text.ts";
 import { carries, isSamePortVlans, untaggedVlan } from "../ports.ts";
@@ -66,7 +67,10 @@ function isMember(index: FabricIndex, name: string, vlan: number): boolean {
         return isThere ? (index.vlanOf(segment.name, name) ?? []) : [];
       });
       const plugged = (device?.ports ?? []).flatMap(({ vlans }) => (vlans.kind === "access" ? [vlans.tag] : []));
-      return new Set([...meant, ...plugged, ...(device?.networks ?? []).map((network) => network.vlan)]);
+      const networks = (device?.networks ?? []).flatMap(({ vlan: own }) =>
+        own === networkVlan.all ? listed("all") : own,
+      );
+      return new Set([...meant, ...plugged, ...networks]);
     })
     .has(vlan);
 }
@@ -134,7 +138,9 @@ function groundOf(index: FabricIndex, change: ConfigChange): readonly Objection[
       ? [{ at, why: "the port may receive packets that are larger than the new MTU" }]
       : [];
   if (!isVlanChange(change)) return [];
-  const opposite = index.linksOf(change.port.device).find(({ near }) => near.port === change.port.port);
+  // A host does not forward between uplinks, so a further VLAN on its bridge is harmless whatever the switch does.
+  const isAtHost = change.kind === "allow-vlan" && index.device(change.port.device)?.bridges !== undefined;
+  const opposite = index.linksOf(change.port.device).find(({ near }) => !isAtHost && near.port === change.port.port);
   return [
     ...routedGround(index, change.port),
     ...doubtsAbout(at, port),

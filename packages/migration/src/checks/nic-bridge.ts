@@ -1,8 +1,11 @@
+import { isCutOff } from "@trunkline/fabric";
 import { shellWord } from "@trunkline/model";
 import type { CheckResult, VmNic } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 import { bridgeOfNic, pathMtuOf } from "./nic-facts.ts";
-import type { BridgeMake, HostBridge, HostUplink } from "./nic-facts.ts";
+import type { BridgeMake, HostBridge, HostNetworking, HostUplink } from "./nic-facts.ts";
+import { nicUplinks, vlanByHook } from "./nic-uplinks.ts";
+import { vlansOfNic } from "./vlan-uplinks.ts";
 
 export function bridgeAttachment(facts: MoveFacts, nic: VmNic, name: string): readonly CheckResult[] {
   const { vm, source, target, targetNetworking } = facts;
@@ -16,6 +19,7 @@ export function bridgeAttachment(facts: MoveFacts, nic: VmNic, name: string): re
     return [
       { rule, severity: "pass", subject, message: `${target} has the bridge ${name}` },
       ...sameNetwork(facts, nic, now, bridge),
+      ...setByHook(facts, nic, now),
       ...mtuFits(facts, nic, now, bridge),
     ];
   const why = whyUnread(targetNetworking.unread, make);
@@ -72,13 +76,28 @@ function whyUnread(unread: Readonly<Partial<Record<BridgeMake, string>>>, make: 
 
 const describe = ({ name, vlan }: HostUplink): string => (vlan === undefined ? name : `${name} (VLAN ${vlan})`);
 
-/** Packet tests (vlan-proof.ts) take precedence. Without them, the VLAN tags of both uplinks are compared. */
+function setByHook({ vm, source, target }: MoveFacts, nic: VmNic, now: HostBridge | undefined): readonly CheckResult[] {
+  const vlan = now === undefined ? undefined : vlanByHook(nic, now);
+  if (vlan === undefined) return [];
+  return [
+    {
+      rule: "same-network",
+      severity: "unknown",
+      subject: `${vm.name}/${nic.mac}`,
+      message: `the port of ${vm.name} on ${source} is in VLAN ${vlan}, which the VM's definition does not name: on ${target} it is in another VLAN unless a hook script sets it`,
+      fix: `add <vlan><tag id='${vlan}'/></vlan> to the interface (libvirt 11 and later), or install the same hook script on ${target}`,
+    },
+  ];
+}
+
+/** Compares the tags with which the NIC's frames leave both hosts. Known switch ports and packets take precedence. */
 function sameNetwork(
-  { vm, source, target, vlanProofs }: MoveFacts,
-  { mac }: VmNic,
+  facts: MoveFacts,
+  nic: VmNic,
   now: HostBridge | undefined,
   then: HostBridge,
 ): readonly CheckResult[] {
+  const { vm, source, target, vlanProofs } = facts;
   const rule = "same-network";
   const subject = `${target}/${then.name}`;
   if (now?.uplinks === undefined || then.uplinks === undefined || now.uplinks.length === 0) return [];
@@ -95,8 +114,12 @@ function sameNetwork(
     ];
   if (now.make !== "linux" || then.make !== "linux") return [];
   const onTarget = then.uplinks.map(describe).join(", ");
-  const tags = (uplinks: readonly HostUplink[]): string => [...new Set(uplinks.map(({ vlan = 0 }) => vlan))].join();
-  if (tags(now.uplinks) === tags(then.uplinks))
+  const [before, after] = [tagsOnCables(nic, facts.sourceNetworking), tagsOnCables(nic, facts.targetNetworking)];
+  // vlan-trunked reports unknown and missing VLANs of a bridge.
+  if (before === undefined || after === undefined) return [];
+  const verdicts = vlansOfNic(facts, nic).map(({ uplinks }) => uplinks);
+  if (verdicts.some(isCutOff)) return [];
+  if (before === after)
     return [
       {
         rule,
@@ -105,17 +128,40 @@ function sameNetwork(
         message: `${then.name} uses the same VLAN tag on both hosts, through ${onSource} and ${onTarget}`,
       },
     ];
-  const proof = vlanProofs.find((one) => one.mac === mac);
+  if (verdicts.every((verdict) => verdict?.unknown.length === 0))
+    return [
+      {
+        rule,
+        severity: "pass",
+        subject,
+        message: `frames leave ${source} ${before} and ${target} ${after}, and the switch ports put them into the same VLAN`,
+      },
+    ];
+  const proof = vlanProofs.find((one) => one.mac === nic.mac);
   const isHeard = proof?.isHeard.known === true && proof.isHeard.value;
   return [
     {
       rule,
       severity: "warn",
       subject,
-      message: `${then.name} is connected to ${onSource} on ${source} and to ${onTarget} on ${target}${isHeard ? ", but packets arrive: a switch between them changes the tag" : ": these are two networks, unless a switch changes the tag"}`,
+      message: `${then.name} is connected to ${onSource} on ${source} and to ${onTarget} on ${target}, where frames leave ${after} instead of ${before}${isHeard ? ", but packets arrive: a switch between them changes the tag" : ": these are two networks, unless a switch changes the tag"}`,
       fix: `compare them; on both hosts: ip -d link show master ${then.name}`,
     },
   ];
+}
+
+/** Returns the tags as text. Undefined if they are unknown, or if the host sends no frame of one of the NIC's VLANs. */
+function tagsOnCables(nic: VmNic, networking: HostNetworking): string | undefined {
+  const found = nicUplinks(nic, networking);
+  if (found?.known !== true) return undefined;
+  const byVlan = found.value.map(({ uplinks }) =>
+    uplinks.flatMap(({ sends, outerVlan }) => {
+      if (sends === undefined) return [];
+      const tags = [outerVlan ?? 0, sends].filter((tag) => tag !== 0);
+      return [tags.length === 0 ? "untagged" : `with tag ${tags.join(".")}`];
+    }),
+  );
+  return byVlan.some((tags) => tags.length === 0) ? undefined : [...new Set(byVlan.flat())].sort().join(" and ");
 }
 
 function mtuFits(

@@ -1,5 +1,6 @@
 /** Calculates through which ports of a host, and with which tags, the frames of a NIC leave and arrive. */
 import { tagsAccepted, tagSent } from "@trunkline/fabric";
+import type { Nic } from "@trunkline/fabric";
 import type { VmNic } from "@trunkline/model";
 import { known, unknown } from "./known.ts";
 import type { Known } from "./known.ts";
@@ -35,6 +36,27 @@ export function nicUplinks(nic: VmNic, networking: HostNetworking): Known<readon
   if (vlans.length > 0 && unread !== undefined) return unknown(`the VLANs of ${unread.name} are unknown`);
   if (vlans.length === 0) return known([{ bridge: name, uplinks: uplinks.map((uplink) => uplinkFor(uplink)) }]);
   return known(vlans.map((vlan) => ({ bridge: name, vlan, uplinks: uplinks.map((one) => uplinkFor(one, vlan)) })));
+}
+
+/**
+ * Returns the NIC's bridge on its current host, once for each of its VLANs. A NIC without tags may have got its VLAN
+ * from a hook script, which the VM's definition does not show.
+ */
+export function attachmentsOf(
+  nic: VmNic,
+  networking: HostNetworking | undefined,
+): readonly NonNullable<Nic["attachment"]>[] {
+  const found = networking === undefined ? undefined : bridgeOfNic(nic, networking);
+  const bridge = nic.bridge ?? found?.name;
+  if (bridge === undefined) return [];
+  const byHook = found === undefined ? undefined : vlanByHook(nic, found);
+  const vlans = byHook === undefined ? nic.vlans : [byHook];
+  return vlans.length === 0 ? [{ bridge }] : vlans.map((vlan) => ({ bridge, vlan }));
+}
+
+/** Returns the PVID of the NIC's port if it comes neither from the VM's definition nor from the bridge's default. */
+export function vlanByHook({ vlans, port = "" }: VmNic, { nicVlans, defaultVlan }: HostBridge): number | undefined {
+  return vlans.length > 0 || nicVlans?.[port] === defaultVlan ? undefined : nicVlans?.[port];
 }
 
 function vlansInside(nic: VmNic, { make, defaultVlan }: HostBridge, { networks }: HostNetworking): readonly number[] {

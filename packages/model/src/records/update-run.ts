@@ -67,7 +67,11 @@ const health = z.object({
     .describe(
       "Bridges, their uplinks and the members of bonds. The MTU is null if unknown. `isUp` is absent for bridges.",
     ),
-  vlans: z.array(z.number()).describe("VLANs of other hosts' VMs that reach the host."),
+  vlans: z.array(z.number()).describe("VLANs of the host's own uplinks, and of other hosts' VMs that reach the host."),
+  uplinkVlans: z
+    .record(z.string(), z.object({ tagged: z.array(z.number()), untagged: z.array(z.number()) }))
+    .optional()
+    .describe("VLANs of each card or bond below Linux bridges and VLAN devices. Absent: none, or not read."),
   reboot: z.array(z.string()).describe("Reasons to reboot the host. Empty: none."),
   clockOffsetMs: z.number().optional().describe("Difference to the clock of the controller. Absent: not read."),
   clockErrorMs: z

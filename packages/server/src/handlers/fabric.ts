@@ -6,7 +6,7 @@ import type { HandlersOf, HandlerContext } from "../call.ts";
 export function fabricHandlers({ plane }: HandlerContext): HandlersOf<"fabric"> {
   return {
     "fabric.show": async ({ signal }) => {
-      const { fabric, silent, documentProblem } = await plane.fabric.read(signal);
+      const { fabric, silent, documentProblem } = await plane.fabric.readWithHosts(signal);
       const devices = [...silent].map(([device, why]) => ({ device, why }));
       return { status: 200, body: { fabric, silent: devices, documentProblem: documentProblem ?? null } };
     },

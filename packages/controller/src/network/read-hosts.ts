@@ -1,0 +1,21 @@
+/** Reads the Linux bridges of hosts for the fabric. Hosts with an Open vSwitch in the inventory are read as switches. */
+import type { HostName } from "@trunkline/model";
+import type { World } from "@trunkline/ports";
+import { networkingOf } from "../facts/host-bridges.ts";
+import type { NetworkingReading, StartedReading } from "../facts/host-bridges.ts";
+
+export type HostReadings = ReadonlyMap<string, NetworkingReading>;
+
+export async function readLinuxHosts(
+  world: World,
+  hosts: readonly HostName[],
+  reading: StartedReading,
+  signal: AbortSignal,
+): Promise<HostReadings> {
+  const switched = new Set(world.virtualSwitches().map(({ name }) => name));
+  const known = new Set(world.inventory.hosts.map(({ name }) => name));
+  const asked = hosts.filter((host) => known.has(host) && !switched.has(host) && world.shell(host) !== undefined);
+  return new Map(
+    await Promise.all(asked.map(async (host) => [host, await networkingOf(world, host, reading, signal)] as const)),
+  );
+}

@@ -1,0 +1,61 @@
+/** Reads the NICs of all running VMs for the fabric. Each call refreshes only some VMs of a large host. */
+import { grouped, messageOf } from "@trunkline/model";
+import type { Snapshot, VmDescription, VmId, VmObservation } from "@trunkline/model";
+import type { World } from "@trunkline/ports";
+import { sharedLimits } from "@trunkline/ports";
+
+const limits = {
+  /** Maximum number of known VMs of one host that a call reads again, oldest first. Each costs five calls to libvirt. */
+  refreshedVms: 20,
+} as const;
+
+export interface RunningVms {
+  readonly vms: readonly VmDescription[];
+  /** Hosts with VMs that could not be read, and the reason. */
+  readonly silent: ReadonlyMap<string, string>;
+}
+
+interface Cached {
+  readonly description: VmDescription;
+  readonly place: string;
+  readonly readAtMs: number;
+}
+
+const placeOf = ({ name, host, macs }: VmObservation): string => [name, host, ...macs].join(" ");
+
+export class VmDescriptions {
+  readonly #world: World;
+  #cached = new Map<VmId, Cached>();
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  async read(snapshot: Snapshot, signal: AbortSignal): Promise<RunningVms> {
+    const running = snapshot.vms.filter(({ power, isLastSeen }) => power === "running" && !isLastSeen);
+    const cached = new Map<VmId, Cached>();
+    for (const vm of running) {
+      const known = this.#cached.get(vm.id);
+      if (known?.place === placeOf(vm)) cached.set(vm.id, known);
+    }
+    this.#cached = cached;
+    const silent = new Map<string, string>();
+    await Promise.all(
+      [...grouped(running, ({ host }) => host)].map(async ([host, vms]) => {
+        const deadline = AbortSignal.any([signal, this.#world.clock.deadline(sharedLimits.questionMs)]);
+        const ageOf = ({ id }: VmObservation): number => cached.get(id)?.readAtMs ?? 0;
+        const known = vms.filter(({ id }) => cached.has(id)).toSorted((left, right) => ageOf(left) - ageOf(right));
+        for (const vm of [...vms.filter(({ id }) => !cached.has(id)), ...known.slice(0, limits.refreshedVms)])
+          try {
+            const description = await this.#world.hypervisor(host).describeVm(vm.id, deadline);
+            if (description !== undefined)
+              cached.set(vm.id, { description, place: placeOf(vm), readAtMs: this.#world.clock.nowMs() });
+          } catch (error) {
+            if (!cached.has(vm.id)) silent.set(host, `the NICs of ${vm.name} are unknown: ${messageOf(error)}`);
+            if (deadline.aborted) break;
+          }
+      }),
+    );
+    return { vms: [...cached.values()].map(({ description }) => description), silent };
+  }
+}

@@ -1,0 +1,97 @@
+/** Rule vlan-trunked for the target's own uplinks and the switch ports behind them. */
+import {
+  indexFabric,
+  isCutOff,
+  judgeUplinks,
+  nicExits,
+  reachesOwnTag,
+  repairText,
+  vlanOnSwitches,
+} from "@trunkline/fabric";
+import type { FabricIndex, Nic, UplinkVerdict } from "@trunkline/fabric";
+import { shellWord } from "@trunkline/model";
+import type { CheckResult, VmNic } from "@trunkline/model";
+import type { MoveFacts } from "./facts.ts";
+import { attachmentsOf } from "./nic-uplinks.ts";
+
+/** One VLAN of a NIC. */
+export interface NicVlan {
+  readonly place: Pick<Nic, "network" | "attachment">;
+  /** The VLAN on the switches. Undefined for untagged frames behind a switch port that is unknown. */
+  readonly vlan: number | undefined;
+  /** Undefined if the target's uplinks are not assigned to the NIC's bridge. */
+  readonly uplinks: UplinkVerdict | undefined;
+}
+
+export function vlansOfNic({ fabric, source, target, sourceNetworking }: MoveFacts, nic: VmNic): readonly NicVlan[] {
+  const index = indexFabric(fabric);
+  const label = nic.network === undefined ? {} : { network: nic.network };
+  const attachments = attachmentsOf(nic, sourceNetworking);
+  const judged = (place: NicVlan["place"], vlan: number | undefined): NicVlan => ({
+    place,
+    vlan,
+    uplinks: vlan === undefined ? undefined : judgeUplinks(index, { host: target, nic: place, vlan, model: source }),
+  });
+  if (attachments.length === 0) return nic.vlans.map((vlan) => judged(label, vlan));
+  return attachments.map((attachment) => {
+    const place = { ...label, attachment };
+    const hasBridges = index.device(source)?.bridges !== undefined;
+    return judged(place, hasBridges ? vlanOnSwitches(index, source, place) : attachment.vlan);
+  });
+}
+
+export function uplinkResults(facts: MoveFacts, { place, vlan, uplinks }: NicVlan): readonly CheckResult[] {
+  const { vm, source, target } = facts;
+  const index = indexFabric(facts.fabric);
+  const rule = "vlan-trunked";
+  if (vlan === undefined) return droppedUntagged(index, facts, place);
+  if (uplinks === undefined) return [];
+  const isRenumbered = isCutOff(uplinks) && reachesOwnTag(index, place, target);
+  const faults = uplinks.faults.map(({ subject, problem, isStandby, repair, advice }): CheckResult => {
+    const fix = repair.length > 0 ? repairText(index, repair) : advice;
+    if (isRenumbered)
+      return {
+        rule,
+        severity: "warn",
+        subject,
+        message: `${vm.name} has the tag ${place.attachment?.vlan ?? 0}, but the switch port of ${source} puts it into VLAN ${vlan}; on ${target} it would be in the VLAN of its tag`,
+        fix: `compare the native VLANs on the uplink of ${source} and on its switch port`,
+      };
+    const consequence = isStandby ? "lose its network when the standby uplink takes over" : "be cut off";
+    const message = `${problem}: on ${target}, ${vm.name} would ${consequence}`;
+    return { rule, severity: isStandby ? "warn" : "block", subject, message, fix };
+  });
+  if (isCutOff(uplinks)) return faults;
+  const doubts = uplinks.unknown.map(({ subject, why, advice }): CheckResult => ({
+    rule,
+    severity: "unknown",
+    subject,
+    message: `${why}, so it is unknown whether it carries VLAN ${vlan}`,
+    fix: advice,
+  }));
+  return [...faults, ...doubts];
+}
+
+/** A VLAN-aware bridge may drop the frames of an untagged NIC, whatever VLAN the switches would put them in. */
+function droppedUntagged(
+  index: FabricIndex,
+  { vm, source, target }: MoveFacts,
+  place: NicVlan["place"],
+): readonly CheckResult[] {
+  const exitsAt = (host: string) => nicExits(index, host, place, undefined);
+  const { network, exits = [] } = exitsAt(target) ?? {};
+  const [first] = exits;
+  const leavesToday = exitsAt(source)?.exits.some(({ sends }) => sends !== undefined) === true;
+  if (network === undefined || first === undefined || !leavesToday) return [];
+  if (exits.some(({ sends, port }) => sends !== undefined || port.vlans.kind === "unknown")) return [];
+  const port = first.port.lag ?? first.port.name;
+  return [
+    {
+      rule: "vlan-trunked",
+      severity: "block",
+      subject: `${target}/${port}`,
+      message: `port ${port} of ${network} on ${target} does not carry the VLAN of NICs without a tag: on ${target}, ${vm.name} would be cut off`,
+      fix: `compare the PVIDs; on both hosts: bridge vlan show dev ${shellWord(port)}`,
+    },
+  ];
+}
