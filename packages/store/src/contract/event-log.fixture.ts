@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { ClusterEvent } from "@trunkline/model";
 import { frozenClock } from "../sqlite/store.fixture.ts";
