@@ -67,7 +67,12 @@ export interface Device {
   /** Destinations whose packets the device drops: static routes to Null0, blackhole or discard. */
   readonly discards?: readonly DiscardRoute[];
   /** VXLAN tunnel endpoint. All VTEPs join the segments that have a VNI, over the routed underlay. */
-  readonly vtep?: { readonly address: string; readonly irb?: "asymmetric" | "symmetric" };
+  readonly vtep?: {
+    readonly address: string;
+    readonly irb?: "asymmetric" | "symmetric";
+    /** VLANs that the endpoint maps to their VNI. Default: all. */
+    readonly vlans?: readonly number[];
+  };
   readonly migration?: { readonly segment: string; readonly address: string };
   readonly networks?: readonly NamedNetwork[];
   /** The Linux bridges that were read from a host. */

@@ -1,8 +1,9 @@
 /** Reads the files and folders of an import of switch configurations. */
+import { isUtf8 } from "node:buffer";
 import { readFileSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { SavedFile } from "@trunkline/fabric";
-import { TrunklineError, decodeText, messageOf } from "@trunkline/model";
+import { TrunklineError, messageOf } from "@trunkline/model";
 
 export interface SavedFiles {
   readonly files: readonly SavedFile[];
@@ -72,9 +73,13 @@ const tooLarge = (amount: string): TrunklineError =>
  * banners in any encoding, so text that is not Unicode is read as Latin-1.
  */
 function textOf(bytes: Buffer): string {
-  const head = bytes.subarray(0, 1024);
-  const isNarrow = !head.includes(0) && head[0] !== 0xff && head[0] !== 0xfe;
-  if (!isNarrow) return decodeText(bytes);
-  const text = bytes.toString("utf8");
-  return text.includes("\uFFFD") ? bytes.toString("latin1") : text;
+  const [first, second, third, fourth] = bytes;
+  if ((first === 0xff && second === 0xfe) || (second === 0 && fourth === 0))
+    return new TextDecoder("utf-16le").decode(bytes);
+  if ((first === 0xfe && second === 0xff) || (first === 0 && third === 0))
+    return new TextDecoder("utf-16be").decode(bytes);
+  const text = isUtf8(bytes) ? bytes.toString("utf8") : bytes.toString("latin1");
+  // Telnet sends a NUL after a carriage return.
+  if (text.slice(0, 1024).replaceAll("\r\0", "").includes("\0")) throw new Error("it is not a text file");
+  return text;
 }

@@ -26,7 +26,7 @@ export function buildDevice(part: DevicePart, mtu: number | undefined, resolver:
     interfaces: part.interfaces?.map(defined),
     routes: part.routes?.map(defined),
     discards: part.discards?.map(defined),
-    vtep: vtep && defined(vtep),
+    vtep: vtep && defined({ ...vtep, vlans: vtep.vlans && resolver.all(vtep.vlans, part.site).vlans }),
     migration,
     networks: part.networks?.map((network): NamedNetwork =>
       defined({

@@ -120,6 +120,7 @@ export const device = entry("device", {
   vtep: entry("tunnel endpoint", {
     address,
     irb: oneOf("routing mode between segments", ["asymmetric", "symmetric"]).optional(),
+    vlans: vlanItems.optional(),
   }).optional(),
   migration: entry("migration interface", { segment: name, address }).optional(),
   networks: list(

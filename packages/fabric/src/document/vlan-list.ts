@@ -71,5 +71,10 @@ export function vlanSet(vlans: Iterable<number>): readonly number[] {
 
 /** Writes VLANs as vlanItems reads them, with ranges for three or more consecutive numbers. */
 export function contracted(vlans: readonly number[]): readonly (number | string)[] {
-  return rangesOf(vlans).map((range) => (range.includes("-") ? range : Number(range)));
+  const list = contractions.get(vlans) ?? rangesOf(vlans).map((range) => (range.includes("-") ? range : Number(range)));
+  contractions.set(vlans, list);
+  return list;
 }
+
+/** Thousands of ports can share one list of thousands of VLANs. */
+const contractions = new WeakMap<readonly number[], readonly (number | string)[]>();

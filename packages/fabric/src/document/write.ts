@@ -153,7 +153,7 @@ function documentDevice(device: Device): PlainMap {
     interfaces: device.interfaces?.map(({ segment, address, mac }) => defined({ segment, address, mac })),
     routes: device.routes?.map(({ prefix, via, metric }) => defined({ prefix, via, metric })),
     discards: device.discards?.map(({ prefix, vrf }) => defined({ prefix, vrf })),
-    vtep: vtep && defined({ address: vtep.address, irb: vtep.irb }),
+    vtep: vtep && defined({ address: vtep.address, irb: vtep.irb, vlans: vtep.vlans && contracted(vtep.vlans) }),
     migration: migration && { segment: migration.segment, address: migration.address },
     networks: device.networks?.map(documentNetwork),
     announces,

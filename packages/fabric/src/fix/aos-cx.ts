@@ -48,11 +48,7 @@ function vlanLines(before: PortVlans, after: PortVlans): readonly string[] {
       ? []
       : [`vlan trunk native ${after.native}${after.isNativeTagged === true ? " tag" : ""}`];
   if (after.trunks === "all") return [...(former?.trunks === "all" ? [] : ["vlan trunk allowed all"]), ...native];
-  // A list replaces "all", so nothing needs to be removed from such a trunk.
-  const { added, removed } = listChange(
-    former === undefined || former.trunks === "all" ? [] : passing(former),
-    passing(after),
-  );
+  const { added, removed } = listChange(former === undefined ? [] : passing(former), passing(after));
   return [
     ...rangeChunks(added).map((list) => `vlan trunk allowed ${list}`),
     ...native,

@@ -35,10 +35,20 @@ function suspendingGaps(index: FabricIndex, domain: VlanDomain, bridge: Bridge):
  * described.
  */
 export function peerLinkGaps(index: FabricIndex, domain: VlanDomain, bridge: Bridge): readonly Gap[] {
+  if (isJoinedByOverlay(index, bridge)) return [];
   const views = bridge.devices.flatMap((device) => bridgeTable(index).peerLinksOf(device));
   const passages = views.flatMap((view) => membersPassage(index, domain, view) ?? []);
   return passages.some(({ gaps }) => gaps.length === 0) ? [] : (passages[0]?.gaps ?? []);
 }
+
+/** With EVPN multihoming, the switches of a domain are tunnel endpoints, and any links between them are routed. */
+export const isJoinedByOverlay = (index: FabricIndex, { devices }: Bridge): boolean =>
+  new Set(devices.flatMap((device) => index.device(device)?.vtep?.address ?? [])).size === devices.length &&
+  devices.every((device) =>
+    bridgeTable(index)
+      .peerLinksOf(device)
+      .every(({ members }) => members.every(({ nearPort }) => nearPort?.isRouted === true)),
+  );
 
 export function membersPassage(index: FabricIndex, domain: VlanDomain, view: BundleView): Passage | undefined {
   let whole = freePassage;

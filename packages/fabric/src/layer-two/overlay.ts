@@ -59,7 +59,10 @@ export function possibleMembers(index: FabricIndex, domain: VlanDomain): readonl
   return index.remember(candidates, domain, () => {
     const inOrder = index.remember(allVteps, "", () => vtepsOf(index));
     return inOrder.flatMap(({ bridge, devices }) => {
-      const devicesWithVlan = devices.filter((device) => domain.vlanAt(device) !== undefined);
+      const devicesWithVlan = devices.filter((device) => {
+        const vlan = domain.vlanAt(device);
+        return vlan !== undefined && index.device(device)?.vtep?.vlans?.includes(vlan) !== false;
+      });
       return devicesWithVlan.length === 0 ? [] : [{ bridge, devices: devicesWithVlan }];
     });
   });

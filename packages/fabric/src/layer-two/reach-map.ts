@@ -8,7 +8,7 @@ import { memoTable } from "../fabric-index.ts";
 import type { FabricEnd } from "../ports.ts";
 import type { Bridge, BundleView } from "./bridges.ts";
 import { bridgeTable } from "./bridges.ts";
-import { bundlePassage } from "./bundle-passage.ts";
+import { bundlePassage, isJoinedByOverlay } from "./bundle-passage.ts";
 import { forwardingTrees } from "./forwarding-trees.ts";
 import { isIdleStandby } from "./host-networks.ts";
 import { mayBeCutOff } from "./layer.ts";
@@ -100,8 +100,16 @@ function withinBridge(
     if (member.bridge === bridge) sets.set(member.devices.join("\n"), member.devices);
   for (const device of ends) if (bridge.devices.includes(device)) sets.set(device, [device]);
   sets.delete(place.devices.join("\n"));
+  const vteps = possibleMembers(index, place.domain).flatMap((member) =>
+    member.bridge === bridge ? member.devices : [],
+  );
+  const usesOverlay =
+    vteps.length === bridge.devices.length &&
+    isJoinedByOverlay(index, bridge) &&
+    new Set(vteps.map((device) => underlayPartOf(index, device))).size === 1;
   return [...sets.values()].flatMap((devices) => {
     const to = placeAt(place.domain, bridge, devices);
+    if (usesOverlay) return [{ ...freeMove(to), gaps: databaseGaps(index, to, place) }];
     const peerLinks = new Set([...place.devices, ...devices].flatMap((one) => bridgeTable(index).peerLinksOf(one)));
     return [...peerLinks].flatMap((view): readonly ReachMove[] => {
       const found = bundlePassage(index, place.domain, view);

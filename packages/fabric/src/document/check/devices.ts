@@ -15,6 +15,7 @@ export function checkDevices(scope: Scope): void {
     const path = ["devices", index];
     refer(scope, [...path, "site"], device.site, scope.sites, "site");
     resolved(scope, [...path, "vlans"], device.vlans ?? [], device);
+    resolved(scope, [...path, "vtep", "vlans"], device.vtep?.vlans ?? [], device);
     unique(
       scope,
       "port",

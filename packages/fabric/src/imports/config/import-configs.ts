@@ -4,7 +4,6 @@
  */
 import { defined, grouped } from "@trunkline/model";
 import { emptyFabric } from "../../fabric.ts";
-import { disjointSets } from "../../layer-two/cycles.ts";
 import { limits } from "../../limits.ts";
 import { importError, noteList, ordered, sortedBy } from "../import-result.ts";
 import type { NoteList } from "../import-result.ts";
@@ -23,6 +22,7 @@ import { segmentTable } from "./network/segments.ts";
 import { sitesOf } from "./network/sites.ts";
 import { switchNames, switchOf } from "./network/switches.ts";
 import type { Switch } from "./network/switches.ts";
+import { overlayOf } from "./network/vxlan.ts";
 import { readFile } from "./read-files.ts";
 import type { FileContent } from "./read-files.ts";
 import type { SwitchConfig } from "./switch-config.ts";
@@ -53,9 +53,14 @@ export function importConfigs(files: readonly SavedFile[]): ConfigImport {
   const otv = otvLinks(switches, sites, elected);
   const links = [...cabling.cables.map((cable) => cableLink(cable, sites, elected)), ...otv.links];
 
-  const context = { cabling, lags: lagNames(switches, peers), listOf: sharedVlanLists(), notes };
+  const context = {
+    cabling,
+    lags: lagNames(switches, peers),
+    listOf: sharedVlanLists(),
+    notes,
+    overlay: overlayOf(switches, segments, cabling),
+  };
   const [attached, loose] = [grouped(attachments, ({ owner }) => owner), grouped(unplaced, ({ owner }) => owner)];
-  const reachesAllVteps = areVtepsJoined(switches, cabling);
   const built = switches.map((owner) => ({
     owner,
     ...deviceOf(
@@ -65,7 +70,6 @@ export function importConfigs(files: readonly SavedFile[]): ConfigImport {
         mlag: domainName(owner, peers),
         attachments: attached.get(owner) ?? [],
         unplaced: (loose.get(owner) ?? []).map(({ config }) => config.name),
-        reachesAllVteps,
       },
       context,
     ),
@@ -143,16 +147,6 @@ function switchesOf(contents: readonly FileContent[], notes: NoteList): readonly
   for (const { name, file, remarks } of configs)
     for (const { line, message } of remarks) notes.add(`${file}:${line}`, `${name} ${message}`);
   return configs.map(switchOf);
-}
-
-function areVtepsJoined(switches: readonly Switch[], cabling: Cabling): boolean {
-  const sets = disjointSets<string>();
-  for (const { a, b } of cabling.cables) sets.join(a.owner.name, b.owner.name);
-  const vteps = switches.filter(({ config }) => config.vtep !== undefined);
-  return (
-    new Set(vteps.map(({ name }) => sets.find(name))).size <= 1 &&
-    vteps.every(({ config }) => config.vtep?.address !== undefined)
-  );
 }
 
 function fileUses(

@@ -5,6 +5,7 @@
  */
 import { append } from "@trunkline/model";
 import type { Device, Fabric, Link, Port } from "../../fabric.ts";
+import { isAscending } from "../../fix/vlan-sets.ts";
 import { linkId } from "../../migration-path.ts";
 import type { FabricEnd, PortVlans } from "../../ports.ts";
 import { isVlan } from "../addresses.ts";
@@ -78,7 +79,10 @@ function soundVlans(vlans: PortVlans): PortVlans {
         : { kind: "unknown", why: `an access port of VLAN ${vlans.tag}, which is not a valid number` };
     case "trunk": {
       const { native, trunks } = vlans;
-      const list = trunks === "all" ? trunks : [...new Set(trunks.filter(isVlan))].toSorted((a, b) => a - b);
+      const list =
+        trunks === "all" || (isAscending(trunks) && trunks.every(isVlan))
+          ? trunks
+          : [...new Set(trunks.filter(isVlan))].toSorted((a, b) => a - b);
       if (native === undefined || !isVlan(native)) return { kind: "trunk", trunks: list };
       return { ...vlans, trunks: list };
     }

@@ -153,10 +153,10 @@ function readBridgePort(
   const isTaggedOnly = last(stanza, "bridge-allow-untagged")?.value === "no" || pvid?.value === "none";
   const native = isTaggedOnly ? undefined : parseVlan(pvid?.value ?? "1");
   const tag = parseVlan(access?.value);
-  const allowed = lists.reduce(
-    (bits, { value }) => bits | (parseVlans(value) ?? 0n),
-    native === undefined ? 0n : vlanRange(native),
-  );
+  const unionOf = (attributes: readonly Attribute[]): VlanBits =>
+    attributes.reduce((bits, { value }) => bits | (parseVlans(value) ?? 0n), 0n);
+  const allowed =
+    (unionOf(lists) & ~unionOf(all(stanza, "bridge-vids-removed"))) | (native === undefined ? 0n : vlanRange(native));
   port.vlans = tag === undefined ? { kind: "trunk", allowed, native } : { kind: "access", tag };
   port.vlansLine = access?.line ?? lists[0]?.line ?? line;
   const unread =

@@ -37,7 +37,9 @@ export function stanzasOf(syntax: CumulusSyntax, file: string, lines: readonly L
         /^(?:sudo )?(net|nv) (add|del|set|unset) (.*)$/.exec(text.replaceAll(/ +/g, " ")) ?? [];
       if (verb === "del" || verb === "unset") {
         const names = /^(?:interface|bond) (\S+) .*(?:bridge|bond)/.exec(rest)?.[1];
-        for (const name of expanded(names ?? "")) add(name, number, "bridge-unread");
+        const removed = / bridge (?:vids|domain \S+ vlan) ([\d,-]+)$/.exec(rest)?.[1];
+        for (const name of expanded(names ?? ""))
+          add(name, number, removed === undefined ? "bridge-unread" : "bridge-vids-removed", removed);
       } else if (tool !== undefined) (tool === "net" ? readNclu : readNvue)(rest, number, add);
     }
   return stanzas;
@@ -75,7 +77,7 @@ function readInterfacesFile(lines: readonly Line[], add: Add): void {
       if (name !== undefined) add(name, number);
     } else if (key === "hostname") add(system, number, key, words[0]);
     else if (key === "router") add(system, number, "protocol", words[0]);
-    else if (/^ip route /.test(text)) add(system, number, "route", words.slice(1).join(" "));
+    else if (text.startsWith("ip route ")) add(system, number, "route", words.slice(1).join(" "));
     else if (/^(?:auto|frr|interface|source)$/.test(key)) name = undefined;
     else if (name !== undefined && !key.startsWith("#")) add(name, number, key.replaceAll("_", "-"), words.join(" "));
   }

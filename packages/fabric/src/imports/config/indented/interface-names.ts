@@ -56,7 +56,7 @@ function fullName(platform: IndentedPlatform, word: string): string {
 export function roleOf(name: string): InterfaceRole {
   if (/^(?:mgmt|management)/i.test(name)) return "management";
   if (/^Vlan\d+$/.test(name)) return "svi";
-  if (/^Loopback/.test(name)) return "loopback";
+  if (name.startsWith("Loopback")) return "loopback";
   if (/^Overlay/i.test(name)) return "otv";
   const isLag = /^(?:port-channel|lag)\d/i.test(name);
   if (!isLag && !/^(?:\d|(?!App)[a-z]*(?:Ethernet|GigE)\d)/i.test(name)) return "internal";

@@ -184,6 +184,11 @@ function readVxlan(config: SwitchConfig, { text, children }: Block, find: FindIn
     address: isIpv4(address) ? address : undefined,
     hasRoutedVni: hasRoutedVni || config.vtep?.hasRoutedVni,
   };
+  if (config.platform === "nx-os") {
+    // A `vn-segment` is extended only if the NVE interface has it as a member.
+    const members = new Set(children.flatMap((child) => numbersIn(/^member vni (\S+)/.exec(child.text)?.[1] ?? "")));
+    for (const vlan of config.vlans.values()) if (!members.has(vlan.vni ?? 0)) vlan.vni = undefined;
+  }
   let vni: number | undefined;
   for (const child of children) {
     const [, vlans, vnis = ""] = /^vxlan vlan (?:add )?(\S+) vni (\S+)$/.exec(child.text) ?? [];

@@ -206,6 +206,7 @@ function vlansOf(port: Switchport, defaults: Defaults, trunkGroups: ReadonlyMap<
   const isSwitched = port.isSwitched ?? (port.line !== undefined || !defaults.isRouted);
   // Older IOS writes `no ip address` on switched ports too.
   if (!isSwitched && !(defaults.platform === "ios" && port.line !== undefined)) return { kind: "routed" };
+  if (port.mode === "phone") return { kind: "access", tag: port.native ?? 1, voice: port.voice };
   if (port.mode !== "trunk") {
     const hasTrunkSettings = port.allowed !== undefined || port.native !== undefined;
     if (defaults.platform === "ios" && (port.mode === "dynamic" || (port.mode === undefined && hasTrunkSettings)))

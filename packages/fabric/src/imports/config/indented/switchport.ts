@@ -6,7 +6,8 @@ import type { VlanBits } from "../vlan-bits.ts";
 export interface Switchport {
   /** Set by `switchport`, `routing` and their `no` forms. */
   isSwitched?: boolean;
-  mode?: "access" | "trunk" | "dynamic";
+  /** A "phone" port of EOS carries its native VLAN and its voice VLAN. */
+  mode?: "access" | "trunk" | "dynamic" | "phone";
   access?: number;
   voice?: number;
   native?: number;
@@ -37,9 +38,9 @@ export function readSwitchport(port: Switchport, { text, number }: Line): boolea
 const aboutVlans =
   /^(?:no |default )?(?:sw\w* |service instance|xconnect|bridge-(?:domain|group)|encapsulation|macro apply|\d[\d,-]*$|,)|vlan|dot1q/i;
 
-/** Lines that match `aboutVlans` and do not change the VLANs of a port. */
+/** Lines that match `aboutVlans` and do not change the VLANs of a port. 802.1X can assign others to single clients. */
 const harmless =
-  /^(?:no )?(?:switchport (?:nonegotiate|port-security|block|protected|host|autostate|priority|mac|source-interface|trunk (?:encapsulation (?:dot1q|negotiate)|pruning)|dot1q ethertype 0x8100|tap |tool |phone trunk|voice detect|device-tracking|isolated)|spanning-tree|ip |ipv6 |lldp|cdp|mls |qos |ptp|vsx-sync|loop-protect|service-policy|storm-control|apply |ntp|sflow|logging|snmp|vtp|mvrp|auto qos|macro description|!)|^no switchport (?:monitor|dot1q|phone|vlan|backup|pvlan|private-vlan|trunk private-vlan)|^no (?:encapsulation|l2-?protocol)/;
+  /^(?:no )?(?:switchport (?:nonegotiate|port-security|block|protected|host|autostate|priority|mac|source-interface|trunk (?:encapsulation (?:dot1q|negotiate)|pruning)|dot1q ethertype 0x8100|tap |tool |phone trunk|voice detect|device-tracking|isolated)|spanning-tree|dot1x |authentication event |hardware |ip |ipv6 |lldp|cdp|mls |qos |ptp|vsx-sync|loop-protect|service-policy|storm-control|apply |ntp|sflow|logging|snmp|vtp|mvrp|auto qos|macro description|!)|^no switchport (?:monitor|dot1q|phone|vlan|backup|pvlan|private-vlan|trunk private-vlan)|^no (?:encapsulation|l2-?protocol)/;
 
 const subjects: readonly (readonly [RegExp, string])[] = [
   [/private-vlan|pvlan/, "a private VLAN"],
@@ -48,7 +49,7 @@ const subjects: readonly (readonly [RegExp, string])[] = [
   [/service instance|xconnect|bridge-/, "a layer-2 service"],
   [/fabricpath/, "a FabricPath mode"],
   [/backup/, "a backup link"],
-  [/allowed/, "a list of allowed VLANs"],
+  [/trunk allowed/, "a list of allowed VLANs"],
 ];
 
 function apply(port: Switchport, text: string): boolean {
@@ -59,7 +60,7 @@ function apply(port: Switchport, text: string): boolean {
   const isNegated = negation !== undefined;
   switch (setting) {
     case "mode": {
-      const mode = /^(?:access$|trunk$|dynamic\b)/.exec(value)?.[0] as Switchport["mode"];
+      const mode = /^(?:access$|trunk$|dynamic\b)|(?<=^trunk )phone$/.exec(value)?.[0] as Switchport["mode"];
       port.mode = isNegated ? undefined : mode;
       return isNegated || mode !== undefined;
     }

@@ -11,6 +11,8 @@ import type { ConfiguredVlans, InterfaceConfig } from "../switch-config.ts";
 import { allVlans, bitsOf, hasVlan } from "../vlan-bits.ts";
 import type { VlanBits } from "../vlan-bits.ts";
 import type { Cabling } from "./cabling.ts";
+import { vtepOf } from "./vxlan.ts";
+import type { Overlay } from "./vxlan.ts";
 import type { Attachment } from "./segments.ts";
 import { isShutDown } from "./switches.ts";
 import type { Switch, SwitchPort } from "./switches.ts";
@@ -20,6 +22,7 @@ export interface DeviceContext {
   readonly lags: ReadonlyMap<SwitchPort, string>;
   readonly listOf: (bits: VlanBits) => readonly number[];
   readonly notes: NoteList;
+  readonly overlay: Overlay;
 }
 
 export interface SwitchFacts {
@@ -28,8 +31,6 @@ export interface SwitchFacts {
   readonly attachments: readonly Attachment[];
   /** Names of the interfaces whose addresses belong to no segment. */
   readonly unplaced: readonly string[];
-  /** False if the known links do not lead to all other VXLAN tunnel endpoints. */
-  readonly reachesAllVteps: boolean;
 }
 
 export interface BuiltDevice {
@@ -104,10 +105,9 @@ export function deviceOf(owner: Switch, facts: SwitchFacts, context: DeviceConte
       } as const),
     );
   }
-  const extended = [...config.vlans].flatMap(([vlan, { vni }]) => (vni === undefined ? [] : [vlan]));
-  const vtepAddress = config.vtep?.address;
-  if (extended.length > 0 && config.vtep !== undefined && (vtepAddress === undefined || !facts.reachesAllVteps))
-    ports.push({ name: "vxlan", vlans: { kind: "trunk", trunks: listOf(bitsOf(extended)) }, hasUnknownCable: true });
+  const { vtep, uncertainVlans } = vtepOf(config, context.overlay);
+  if (uncertainVlans.length > 0)
+    ports.push({ name: "vxlan", vlans: { kind: "trunk", trunks: uncertainVlans }, hasUnknownCable: true });
   const isSwitch =
     config.platform !== "ios" && config.platform !== "junos"
       ? true
@@ -121,10 +121,7 @@ export function deviceOf(owner: Switch, facts: SwitchFacts, context: DeviceConte
     mlag: facts.mlag,
     spanningTree: config.spanningTree,
     ports,
-    vtep:
-      vtepAddress === undefined
-        ? undefined
-        : defined({ address: vtepAddress, irb: config.vtep?.hasRoutedVni === true ? "symmetric" : undefined } as const),
+    vtep,
   } as const);
   return { device: withRouting(device, owner, facts), ports: places, openTrunks };
 }

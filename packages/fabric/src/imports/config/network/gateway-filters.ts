@@ -95,7 +95,7 @@ function matchesHello([protocol = "", ...words]: readonly string[], { kind, mac 
     parsePrefix(
       destination === "any"
         ? "0.0.0.0/0"
-        : (destination.split(" ").find((word) => isIpv4(word) || word.includes("/")) ?? ""),
+        : (destination.split(" ").find((word) => word.includes("/") || isIpv4(word)) ?? ""),
     ),
     parseAddress(group),
   ];

@@ -81,10 +81,10 @@ export function segmentTable(
       for (const { owner, config } of own) attachments.push({ owner, config, segment });
       for (const { name: device, config } of owners) {
         const setting = config.vlans.get(vlan);
-        if (vni !== undefined && config.vtep?.address !== undefined && setting !== undefined && setting.vni !== vni)
+        if (vni !== undefined && config.vtep !== undefined && setting !== undefined && setting.vni !== vni)
           notes.add(
             `${config.file}:${setting.line}`,
-            `${device} does not map VLAN ${vlan} to VNI ${vni} as other switches do, but the document extends the VLAN to all tunnel endpoints that define it`,
+            `${device} does not map VLAN ${vlan} to VNI ${vni} as other switches do`,
           );
       }
     }

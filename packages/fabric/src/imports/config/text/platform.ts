@@ -50,7 +50,7 @@ const unsupported: readonly (readonly [string, RegExp])[] = [
 const cumulus: readonly (readonly [CumulusSyntax, RegExp])[] = [
   ["nv-set", /^(?:sudo )?nv set (?:interface|bridge|system) /m],
   ["net-add", /^(?:sudo )?net add (?:interface|bond|bridge|hostname|vlan|loopback) /m],
-  ["interfaces", /^iface swp\d|^(?:bond-slaves|bridge-ports) .*swp\d/m],
+  ["interfaces", /^iface swp\d|^# ports\.conf|^(?:bond-slaves|bridge-ports) .*swp\d/m],
   ["nvue-yaml", /^- set:$/m],
 ];
 

@@ -27,7 +27,7 @@ export function sectionsOf(text: string): readonly Section[] {
       if (current?.host !== host || current.command !== undefined) sections.push({ host, lines: [] });
       sections.at(-1)?.lines.push({ number: line.number, indent: undefined, text: command });
     } else if (command === "") sections.push({ host, lines: [] });
-    else if ((line.indent ?? 0) === 0 || /^sh/.test(command)) sections.push({ host, command, lines: [] });
+    else if ((line.indent ?? 0) === 0 || command.startsWith("sh")) sections.push({ host, command, lines: [] });
     else current?.lines.push(line);
   }
   return sections.filter(({ lines }) => lines.some((line) => line.text !== ""));
@@ -39,8 +39,8 @@ const typedSetting = /^(?:nv (?:un)?set|net (?:add|del)|set|delete) /;
 
 const pager =
   /<?-{2,3} ?\(?more(?: \d+%)?\)? ?-{2,3}>?(?:, next page: Space, next line: Enter, quit: (?:q|Control-C))?/i;
-// oxlint-disable-next-line no-control-regex -- terminals write these characters
-const escapes = /\u001B(?:\[[\d;?]*[a-z]|[=>])|[\0\u0007\uFEFF]/gi;
+/** Escape sequences, and control characters that do not move the cursor. */
+const escapes = /[^\P{Cc}\n\r\t\b](?:\[[\d;?]*[a-zA-Z]|[=>])?|\uFEFF/gu;
 /** PuTTY and SecureCRT can begin each line with the time. */
 const timestamp = /^\[(?:\d{4}-\d\d-\d\d[ T])?\d\d:\d\d:\d\d(?:\.\d+)?\] ?/;
 
