@@ -12,6 +12,8 @@ export const httpLimits = {
   paramChars: 1_024,
   /** Maximum time to answer a request. Previews query hosts. */
   answerMs: 60_000,
+  /** The same for requests that run the checks of migrations, whose packet tests wait for busy hosts. */
+  checksAnswerMs: 240_000,
   /** Minimum size of compressed answers. Smaller answers fit into a few packets. */
   compressedBytes: 4_096,
   problemFields: 20,

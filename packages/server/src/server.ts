@@ -369,7 +369,7 @@ function addRoute(
       const answer = await handler({
         ...resolved,
         caller: stateOf(request).identity.caller,
-        signal: AbortSignal.any([gone.signal, clock.deadline(httpLimits.answerMs)]),
+        signal: AbortSignal.any([gone.signal, clock.deadline(answerMsOf(id))]),
         lastEventId: typeof lastEventId === "string" ? lastEventId : undefined,
         reply,
         note: (note: ActionNote) => {
@@ -404,3 +404,13 @@ function refuseKey(request: FastifyRequest): void {
     },
   );
 }
+
+const checkingOperations: ReadonlySet<OperationId> = new Set<OperationId>([
+  "moves.create",
+  "batches.create",
+  "maintenance.change",
+  "compatibility.show",
+]);
+
+const answerMsOf = (operation: OperationId): number =>
+  checkingOperations.has(operation) ? httpLimits.checksAnswerMs : httpLimits.answerMs;

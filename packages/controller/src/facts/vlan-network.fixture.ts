@@ -1,10 +1,11 @@
 /**
- * Two Linux hosts and a switch that forward frames by the rules of IEEE 802.1Q, for tests with fake timers. The source
+ * Two Linux hosts and a switch that forward frames by the rules of IEEE 802.1Q. The source
  * h1 carries the VLAN with its tag. The shells answer like tcpdump, bridge and the sender of test frames.
  */
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { known } from "@trunkline/migration";
 import { hostName } from "@trunkline/model";
-import type { HostName, VmNic } from "@trunkline/model";
+import type { HostName, SwitchStatus, VmNic } from "@trunkline/model";
 import type { Clock, HostShell, ShellResult } from "@trunkline/ports";
 import { bridgesOf } from "./host-bridges.ts";
 import type { NetworkingReading } from "./host-bridges.ts";
@@ -34,6 +35,7 @@ export interface Wiring {
   /** The switch adds a tag with VLAN 0 to untagged frames. */
   readonly hasPriorityTags?: boolean;
   readonly hasTcpdump: boolean;
+  readonly isSwitchRead?: boolean;
   readonly login: "root" | "sudo" | "user";
   /** Time that each command needs to start. */
   readonly delayMs?: number;
@@ -54,19 +56,44 @@ export function cableWorks(host: Wiring["host"], port: PortMode): boolean {
   return isAdmitted(host, tagFrom(port)) && isAdmitted(port, tagFrom(host));
 }
 
-const clock: Clock = {
-  nowMs: () => Date.now(),
-  timestamp: () => new Date().toISOString(),
-  sleep: async (ms, signal) => {
+/** A clock that jumps to the next timer. Networks that share it run at the same time. */
+export class JumpingClock implements Clock {
+  #nowMs = 0;
+  readonly #timers = new Map<number, (() => void)[]>();
+
+  nowMs(): number {
+    return this.#nowMs;
+  }
+
+  timestamp(): string {
+    return new Date(this.#nowMs).toISOString();
+  }
+
+  deadline(): AbortSignal {
+    return new AbortController().signal;
+  }
+
+  async sleep(ms: number, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     await new Promise<void>((resolve) => {
-      setTimeout(resolve, ms);
-      signal.addEventListener("abort", () => resolve());
+      const timers = this.#timers.get(this.#nowMs + ms) ?? [];
+      timers.push(resolve);
+      this.#timers.set(this.#nowMs + ms, timers);
     });
     signal.throwIfAborted();
-  },
-  deadline: () => new AbortController().signal,
-};
+  }
+
+  /** Advances until no timer is left. */
+  async finish<T>(work: Promise<T>): Promise<T> {
+    work.catch(() => undefined);
+    for (await nextTurn(); this.#timers.size > 0; await nextTurn()) {
+      this.#nowMs = Math.min(...this.#timers.keys());
+      for (const wake of this.#timers.get(this.#nowMs) ?? []) wake();
+      this.#timers.delete(this.#nowMs);
+    }
+    return await work;
+  }
+}
 
 interface Passage {
   readonly host: HostName;
@@ -89,7 +116,10 @@ export class VlanNetwork {
     [target, new Map()],
   ]);
 
-  constructor(wiring: Wiring) {
+  readonly #clock: Clock;
+
+  constructor(wiring: Wiring, clock: Clock) {
+    this.#clock = clock;
     this.wiring = wiring;
   }
 
@@ -102,37 +132,39 @@ export class VlanNetwork {
     return { mac: vmMac, kind: "bridge", bridge: "br0", port: "vnet0", vlans, isTrunk: false };
   }
 
-  readonly world: ProofWorld = {
-    inventory: {
-      hosts: [source, target].map((name) => ({ name, uri: "" })),
-      switches: [],
-      links: [],
-      probes: [],
-      services: [],
-    },
-    clock,
-    shell: (host): HostShell => ({ run: async (command, { signal }) => await this.#run(host, command, signal) }),
-    neighbours: async (host, cards) =>
-      cards.map((port) => ({
-        kind: "neighbor",
-        protocol: "lldp",
-        atMs: 0,
-        where: { device: host, port },
-        names: ["sw"],
-        ports: [port.replace("eth", "swp")],
-        addresses: [],
-        roles: [],
-        vlanNames: [],
-      })),
-    hypervisor: () => ({
-      announce: async (_vm, signal) => {
-        await clock.sleep(this.wiring.delayMs ?? 1, signal);
-        this.announcements += 1;
-        if (this.wiring.isVmSilent !== true) this.#broadcast();
+  get world(): ProofWorld {
+    return {
+      inventory: {
+        hosts: [source, target].map((name) => ({ name, uri: "" })),
+        switches: [],
+        links: [],
+        probes: [],
+        services: [],
       },
-      guestAddresses: async () => [],
-    }),
-  };
+      clock: this.#clock,
+      shell: (host): HostShell => ({ run: async (command, { signal }) => await this.#run(host, command, signal) }),
+      neighbours: async (host, cards) =>
+        cards.map((port) => ({
+          kind: "neighbor",
+          protocol: "lldp",
+          atMs: 0,
+          where: { device: host, port },
+          names: ["sw"],
+          ports: [port.replace("eth", "swp")],
+          addresses: [],
+          roles: [],
+          vlanNames: [],
+        })),
+      hypervisor: () => ({
+        announce: async (_vm, signal) => {
+          await this.#clock.sleep(this.wiring.delayMs ?? 1, signal);
+          this.announcements += 1;
+          if (this.wiring.isVmSilent !== true) this.#broadcast();
+        },
+        guestAddresses: async () => [],
+      }),
+    };
+  }
 
   networking(host: HostName): NetworkingReading {
     const { mode, cards, lower, uplink } = this.#side(host);
@@ -163,6 +195,33 @@ export class VlanNetwork {
     return { ...bridgesOf(host, known([]), links, []), links, networks, devices: known([]) };
   }
 
+  /** The switch as Trunkline reads it. Equal ports of a bond that uses all members form a LAG. */
+  get switchStatus(): SwitchStatus {
+    const { ports, hasStandby = false } = this.wiring;
+    const isLag = ports.length > 1 && !hasStandby && ports[0] === ports[1];
+    const cables = ports.map((mode, at) => ({ name: `swp${at}`, mode, host: target, card: `eth${at}` }));
+    const toSource = { name: "swp9", mode: "tagged", host: source, card: "eth0" } as const;
+    const bridged = [toSource, ...(isLag ? [{ name: "lag1", mode: ports[0] ?? "missing" }] : cables)];
+    const sending = (tag: number) => bridged.filter(({ mode }) => tagFrom(mode) === tag).map(({ name }) => name);
+    const all = [toSource, ...cables];
+    const reading = {
+      device: { sysObjectId: "", vendorGuess: "Linux" },
+      sources: { vlans: "bridge vlan", macs: "bridge fdb" },
+      ports: [
+        ...bridged.map(({ name, mode }) => ({ name, stp: "forwarding", pvid: has(mode, "PVID") ? vlan : undefined })),
+        ...(isLag ? cables.map(({ name }) => ({ name, lag: "lag1" })) : []),
+      ],
+      vlans: [
+        { id: 10, name: "", tagged: bridged.map(({ name }) => name), untagged: [] },
+        { id: vlan, name: "", tagged: sending(vlan), untagged: sending(0) },
+      ],
+      macs: [],
+      neighbours: all.map(({ name, host }) => ({ localPort: name, chassis: "", system: host, port: "" })),
+    };
+    const heard = all.map(({ card }) => ({ ports: [card] }));
+    return { name: "sw", state: "answers", answer: { chassis: [], reading, heard } } as unknown as SwitchStatus;
+  }
+
   #side(host: HostName) {
     const ofSource = this.#isVlanAware ? "tagged" : "sub-interface";
     const mode: Wiring["host"] = host === source ? ofSource : this.wiring.host;
@@ -172,13 +231,13 @@ export class VlanNetwork {
   }
 
   #broadcast(): void {
-    this.#tables.get(source)?.set(vmMac, { ifname: "vnet0", atMs: Date.now() });
+    this.#tables.get(source)?.set(vmMac, { ifname: "vnet0", atMs: this.#clock.nowMs() });
     this.#passages.push({
       host: source,
       direction: "out",
       mac: vmMac,
       tag: this.#isVlanAware ? vlan : 0,
-      atMs: Date.now(),
+      atMs: this.#clock.nowMs(),
     });
     this.#receive(target, vmMac, tagFrom(this.wiring.ports[0] ?? "missing"));
   }
@@ -188,14 +247,14 @@ export class VlanNetwork {
     const { mode, uplink } = this.#side(host);
     if (wireTag === undefined || (mode === "sub-interface" && wireTag !== vlan)) return;
     const tag = mode === "sub-interface" ? 0 : wireTag;
-    this.#passages.push({ host, direction: "in", mac, tag, atMs: Date.now() });
+    this.#passages.push({ host, direction: "in", mac, tag, atMs: this.#clock.nowMs() });
     if (mode === "sub-interface" || mode === "card" || isAdmitted(mode, tag))
-      this.#tables.get(host)?.set(mac, { ifname: uplink, atMs: Date.now() });
+      this.#tables.get(host)?.set(mac, { ifname: uplink, atMs: this.#clock.nowMs() });
   }
 
   async #run(host: HostName, command: readonly string[], signal: AbortSignal): Promise<ShellResult> {
     const { login, hasTcpdump, delayMs = 1 } = this.wiring;
-    await clock.sleep(delayMs, signal);
+    await this.#clock.sleep(delayMs, signal);
     if (command[0] === "sudo" && login === "user") return printed("", "sudo: a password is required", 1);
     const isRoot = login === "root" || command[0] === "sudo";
     if (command.includes("fdb")) return printed(this.#table(host));
@@ -212,7 +271,7 @@ export class VlanNetwork {
         mac,
         ifname,
         vlan: this.#isVlanAware ? vlan : undefined,
-        updated: Math.floor((Date.now() - atMs) / 1000),
+        updated: Math.floor((this.#clock.nowMs() - atMs) / 1000),
       };
     });
     return JSON.stringify(entries);
@@ -241,9 +300,9 @@ export class VlanNetwork {
       return !filter.includes("vlan") || after("vlan") === String(tag);
     };
     if (host === target && filter.includes(vmMac)) this.captures += 1;
-    const startMs = Date.now();
-    while (Date.now() - startMs < Number(after("trunkline-listen")) * 1000) {
-      await clock.sleep(1_000, signal);
+    const startMs = this.#clock.nowMs();
+    while (this.#clock.nowMs() - startMs < Number(after("trunkline-listen")) * 1000) {
+      await this.#clock.sleep(1_000, signal);
       const frame = this.#passages.find(
         (one) => one.host === host && one.direction === after("-Q") && one.atMs >= startMs && matches(one),
       );

@@ -1,29 +1,21 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { emptyFabric } from "@trunkline/fabric";
-import { checkStart, known, unknown } from "@trunkline/migration";
+import { describe, expect, it } from "vitest";
+import { checkStart, known, networkImpact, unknown } from "@trunkline/migration";
 import type { MoveFacts, VlanProof } from "@trunkline/migration";
 import { vmId } from "@trunkline/model";
 import type { CheckResult, VmDescription, VmNic } from "@trunkline/model";
-import { VlanNetwork, cableWorks, source, target } from "./vlan-network.fixture.ts";
+import type { World } from "@trunkline/ports";
+import { fabricNow } from "../network/fabric-now.ts";
+import { readFabric } from "../network/read-fabric.ts";
+import { JumpingClock, VlanNetwork, cableWorks, source, target } from "./vlan-network.fixture.ts";
 import type { PortMode, Wiring } from "./vlan-network.fixture.ts";
 import { VlanProofBook } from "./vlan-proof-book.ts";
 import type { ProofQuestion } from "./vlan-proof.ts";
 
-beforeEach(() => {
-  vi.useFakeTimers();
-});
-
-afterEach(() => {
-  vi.useRealTimers();
-});
-
+const clock = new JumpingClock();
 const never = new AbortController().signal;
 const working: Wiring = { host: "tagged", ports: ["tagged"], hasTcpdump: true, login: "sudo" };
 
-async function finished<T>(work: Promise<T>): Promise<T> {
-  await vi.runAllTimersAsync();
-  return await work;
-}
+const finished = async <T>(work: Promise<T>): Promise<T> => await clock.finish(work);
 
 function questionOf(network: VlanNetwork, change: Partial<VmNic> = {}): ProofQuestion {
   const id = vmId("6f1d9d1e-1111-4222-8333-abcdefabcdef");
@@ -38,10 +30,24 @@ const prove = async (network: VlanNetwork, change?: Partial<VmNic>): Promise<rea
 
 /** Runs the packet test and the checks, and returns the results about VLANs, worst first. */
 async function vlanChecks(wiring: Wiring): Promise<readonly CheckResult[]> {
-  const network = new VlanNetwork(wiring);
+  const network = new VlanNetwork(wiring, clock);
   const unread = unknown("not part of this test");
+  const question = questionOf(network);
+  const switches = wiring.isSwitchRead === true ? [{ name: "sw", status: async () => network.switchStatus }] : [];
+  const world = { ...network.world, virtualSwitches: () => [], physicalSwitches: () => switches } as unknown as World;
+  const fabric = fabricNow({
+    document: undefined,
+    inventory: world.inventory,
+    reading: await readFabric(world, never),
+    hosts: new Map([
+      [source, question.sourceNetworking],
+      [target, question.targetNetworking],
+    ]),
+    placements: { get: () => source },
+    vms: [question.vm],
+  });
   const facts: MoveFacts = {
-    ...questionOf(network),
+    ...question,
     driver: "client",
     sourceState: { kind: "absent" },
     targetState: { kind: "absent" },
@@ -56,12 +62,13 @@ async function vlanChecks(wiring: Wiring): Promise<readonly CheckResult[]> {
     inFlight: [],
     disks: [],
     hostFiles: [],
-    fabric: emptyFabric,
+    fabric,
     migrationNetwork: { sourceAddress: undefined, targetAddress: undefined, vlan: undefined, reaches: unread },
-    vlanProofs: await prove(network),
+    vlanProofs: await new VlanProofBook(network.world).prove(question, never),
   };
+  const predicted = { totalMs: 0, downtimeMs: 0, bytes: 0, rounds: 0, converges: true, basis: "" };
   const order = ["block", "unknown", "warn", "pass"];
-  return checkStart(facts)
+  return checkStart(facts, networkImpact(facts, predicted).checks)
     .filter(({ rule }) => rule.startsWith("vlan-"))
     .toSorted((one, other) => order.indexOf(one.severity) - order.indexOf(other.severity));
 }
@@ -87,16 +94,17 @@ async function mismatches(
   setting: Omit<Wiring, "host" | "ports">,
   isAllowed: (severity: string | undefined, wiring: Wiring) => boolean,
 ): Promise<readonly string[]> {
-  const found: string[] = [];
   const hasBonds = setting.hasPriorityTags !== true && setting.isVmSilent !== true && setting.delayMs === undefined;
-  for (const host of hosts)
-    for (const cabling of cablings.filter(({ ports }) => hasBonds || ports.length === 1)) {
-      const wiring = { ...setting, host, ...cabling };
-      const [worst] = await vlanChecks(wiring);
-      if (!isAllowed(worst?.severity, wiring))
-        found.push(`${host} to ${JSON.stringify(cabling)}: ${worst?.severity}, ${worst?.message}`);
-    }
-  return found;
+  const wirings = hosts.flatMap((host) =>
+    cablings.filter(({ ports }) => hasBonds || ports.length === 1).map((cabling) => ({ ...setting, host, ...cabling })),
+  );
+  const found = wirings.map(async (wiring) => {
+    const [worst] = await vlanChecks(wiring);
+    return isAllowed(worst?.severity, wiring)
+      ? []
+      : [`${JSON.stringify(wiring)}: ${worst?.severity}, ${worst?.message}`];
+  });
+  return (await finished(Promise.all(found))).flat();
 }
 
 describe("without a readable switch", () => {
@@ -129,14 +137,33 @@ describe("without a readable switch", () => {
     ["the active member", { ports: ["missing", "tagged"], hasStandby: true }, "on port swp0 of switch sw"],
     ["the target's bridge", { host: "missing" }, "bridge vlan add dev eth0 vid 110"],
   ])("the fix names %s", async (_name, change, fix) => {
-    const blocks = (await vlanChecks({ ...working, ...change })).filter(({ severity }) => severity === "block");
+    const blocks = (await finished(vlanChecks({ ...working, ...change }))).filter(
+      ({ severity }) => severity === "block",
+    );
     expect(blocks.map((block) => block.fix)).toEqual([expect.stringContaining(fix)]);
+  });
+});
+
+describe("with a readable switch", () => {
+  it.each<[string, Omit<Wiring, "host" | "ports">]>([
+    ["with tcpdump", { hasTcpdump: true, login: "sudo" }],
+    ["without tcpdump and sudo", { hasTcpdump: false, login: "user" }],
+    ["for a VM that sends nothing", { hasTcpdump: true, login: "sudo", isVmSilent: true }],
+  ])("every configuration gets its true result %s", async (_name, setting) => {
+    const isTrue = (severity: string | undefined, wiring: Wiring): boolean => severity === truthOf(wiring);
+    expect(await mismatches({ ...setting, isSwitchRead: true }, isTrue)).toEqual([]);
+  });
+
+  it("every fix names the LAG instead of its members", async () => {
+    const checks = await finished(vlanChecks({ ...working, ports: ["missing", "missing"], isSwitchRead: true }));
+    const fixes = checks.filter(({ severity }) => severity === "block").map(({ fix }) => fix);
+    expect([...new Set(fixes)]).toEqual([expect.stringContaining("dev lag1")]);
   });
 });
 
 describe("a test with packets", () => {
   it("is not made for networks that end at their host, nor for VMs that do not run", async () => {
-    const network = new VlanNetwork(working);
+    const network = new VlanNetwork(working, clock);
     expect(await prove(network, { kind: "network", network: "default" })).toEqual([]);
     expect(await prove(network, { kind: "user" })).toEqual([]);
     expect(await prove(network, { port: undefined })).toEqual([]);
@@ -144,7 +171,7 @@ describe("a test with packets", () => {
   });
 
   it("proves only the VLAN of the frame on a NIC with a trunk", async () => {
-    const [proof] = await prove(new VlanNetwork(working), { vlans: [10, 110], isTrunk: true });
+    const [proof] = await prove(new VlanNetwork(working, clock), { vlans: [10, 110], isTrunk: true });
     expect(proof).toMatchObject({ isHeard: known(true), vlan: 110, untested: ["VLAN 10"] });
   });
 });
@@ -154,7 +181,7 @@ describe("stored results of packet tests", () => {
   const broken: Wiring = { ...working, ports: ["missing"] };
 
   it("apply to other VMs in the same network without new packets", async () => {
-    const network = new VlanNetwork(broken);
+    const network = new VlanNetwork(broken, clock);
     const book = new VlanProofBook(network.world);
     const [proven] = await finished(book.prove(questionOf(network), never));
     const before = network.announcements;
@@ -164,7 +191,7 @@ describe("stored results of packet tests", () => {
   });
 
   it("are made once, however many VMs need them at the same time", async () => {
-    const network = new VlanNetwork(working);
+    const network = new VlanNetwork(working, clock);
     const book = new VlanProofBook(network.world);
     const asked = [{}, other, {}].map(async (change) => await book.recall(questionOf(network, change), never));
     const answers = await finished(Promise.all(asked));
@@ -173,7 +200,7 @@ describe("stored results of packet tests", () => {
   });
 
   it("need more than one silent VM, but not a test of every VM", async () => {
-    const network = new VlanNetwork({ ...working, isVmSilent: true });
+    const network = new VlanNetwork({ ...working, isVmSilent: true }, clock);
     const book = new VlanProofBook(network.world);
     const captures: number[] = [];
     for (let vm = 0; vm < 4; vm += 1) {
@@ -184,18 +211,18 @@ describe("stored results of packet tests", () => {
   });
 
   it("are made again after a minute, because a person may have corrected the switch port", async () => {
-    const network = new VlanNetwork(broken);
+    const network = new VlanNetwork(broken, clock);
     const book = new VlanProofBook(network.world);
     const isHeard = async (): Promise<unknown> => (await finished(book.recall(questionOf(network), never)))[0]?.isHeard;
     await isHeard();
     network.wiring = working;
     expect(await isHeard()).toEqual(known(false));
-    vi.advanceTimersByTime(61_000);
+    await finished(clock.sleep(61_000, never));
     expect(await isHeard()).toEqual(known(true));
   });
 
   it("are not used after the tags of the target's uplink have changed", async () => {
-    const network = new VlanNetwork(working);
+    const network = new VlanNetwork(working, clock);
     const book = new VlanProofBook(network.world);
     await finished(book.recall(questionOf(network), never));
     network.wiring = { ...working, host: "native" };
