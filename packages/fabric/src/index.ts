@@ -12,7 +12,7 @@ export * from "./findings/policy.ts";
 export * from "./findings/sprawl-report.ts";
 export * from "./findings/uplink-faults.ts";
 export * from "./findings/vlan-ports.ts";
-export { isCutOff, reachesOwnTag } from "./findings/vlan-uplinks.ts";
+export { isCutOff, isIsolated, reachesOwnTag } from "./findings/vlan-uplinks.ts";
 export { gapSubject, gapText } from "./findings/segment-parts.ts";
 export * from "./fix/apply.ts";
 export * from "./fix/config-change.ts";

@@ -42,6 +42,24 @@ describe("a watched switch", () => {
     device.close();
   });
 
+  it("reads its ports again on request, once for several requests, and not right after a reading", async () => {
+    let [nowMs, readings] = [0, 0];
+    const reader = {
+      readPorts: async () => await Promise.resolve({ ...answer, name: `reading ${(readings += 1)}` }),
+      readMacs: neverAnswers,
+    } as unknown as WatchedReader;
+    const device = new WatchedSwitch(place, reader, {
+      clock: { ...systemClock, nowMs: () => nowMs },
+      patienceMs: 60_000,
+    });
+    await device.status(signal);
+    await device.refresh(signal);
+    nowMs += 10_000;
+    await Promise.all([device.refresh(signal), device.refresh(signal)]);
+    expect((await device.status(signal)).answer?.name).toBe("reading 2");
+    device.close();
+  });
+
   it("returns its ports before its MAC addresses, which are reported as not read yet", async () => {
     let finishReading = (): void => undefined;
     const read = new Promise<void>((resolve) => {

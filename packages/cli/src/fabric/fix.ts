@@ -67,7 +67,7 @@ export async function fixFabric(options: FixOptions): Promise<void> {
 }
 
 async function fabricOf({ client }: Access): Promise<Fabric> {
-  return (await client.call("fabric.show", {}, { signal: requestTimeout() })).fabric;
+  return (await client.call("fabric.show", {}, { signal: requestTimeout("long") })).fabric;
 }
 
 /**

@@ -15,7 +15,7 @@ export interface FabricOptions extends GlobalOptions {
 export async function openFabric(options: FabricOptions): Promise<Fabric> {
   if (options.file !== undefined) return readFabricFile(options.file);
   const answer = await withClient(options, { acts: false }, async ({ client }) => {
-    return await client.call("fabric.show", {}, { signal: requestTimeout() });
+    return await client.call("fabric.show", {}, { signal: requestTimeout("long") });
   });
   for (const { device, why } of answer.silent) note(`${device} could not be read: ${why}`);
   if (answer.documentProblem !== null) note(`the fabric document was ignored: ${answer.documentProblem}`);

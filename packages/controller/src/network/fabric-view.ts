@@ -50,8 +50,11 @@ export class FabricAccess implements FabricPlane {
       reading,
     ]);
     const unread = [...hosts].flatMap(([host, { links }]) => (links.known ? [] : [[host, links.why] as const]));
+    const down = snapshot.hosts.flatMap(({ name, reach }) =>
+      reach.kind === "unreachable" ? [[name, reach.why] as const] : [],
+    );
     const answer = await answerOf(world, snapshot, { reading: await reading, hosts, vms });
-    return { ...answer, silent: new Map([...silent, ...unread, ...answer.silent]) };
+    return { ...answer, silent: new Map([...down, ...silent, ...unread, ...answer.silent]) };
   }
 
   async read(signal: AbortSignal): Promise<FabricAnswer> {

@@ -2,11 +2,12 @@
 import { grouped, messageOf } from "@trunkline/model";
 import type { Snapshot, VmDescription, VmId, VmObservation } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { sharedLimits } from "@trunkline/ports";
 
 const limits = {
   /** Maximum number of known VMs of one host that a call reads again, oldest first. Each costs five calls to libvirt. */
   refreshedVms: 20,
+  /** Time limit for the VMs of one host. A command waits longer for the whole answer. */
+  hostMs: 45_000,
 } as const;
 
 export interface RunningVms {
@@ -42,7 +43,7 @@ export class VmDescriptions {
     const silent = new Map<string, string>();
     await Promise.all(
       [...grouped(running, ({ host }) => host)].map(async ([host, vms]) => {
-        const deadline = AbortSignal.any([signal, this.#world.clock.deadline(sharedLimits.questionMs)]);
+        const deadline = AbortSignal.any([signal, this.#world.clock.deadline(limits.hostMs)]);
         const ageOf = ({ id }: VmObservation): number => cached.get(id)?.readAtMs ?? 0;
         const known = vms.filter(({ id }) => cached.has(id)).toSorted((left, right) => ageOf(left) - ageOf(right));
         for (const vm of [...vms.filter(({ id }) => !cached.has(id)), ...known.slice(0, limits.refreshedVms)])

@@ -19,6 +19,10 @@ export function uplinksOfNic(index: FabricIndex, nic: Nic, host: string, model?:
 export const isCutOff = (verdict: UplinkVerdict | undefined): boolean =>
   verdict?.faults.some(({ isStandby }) => !isStandby) === true;
 
+/** True if no active uplink can carry the NIC's frames, so that a move loses nothing. */
+export const isIsolated = (verdict: UplinkVerdict | undefined): boolean =>
+  isCutOff(verdict) && verdict?.unknown.length === 0 && verdict.open.every(({ isStandby }) => isStandby);
+
 /** Finds the VMs of a segment that an uplink of their current host fails. `hosts` are those with a cut-off VM. */
 export function uplinkState(
   index: FabricIndex,
@@ -47,7 +51,8 @@ export function uplinkMove(index: FabricIndex, { endpoint, source, target }: Jud
   if (verdict === undefined) return [];
   const consequence = `${endpoint.name} on ${target} would be cut off`;
   const subjects = [nic.segment, endpoint.name, target];
-  const isNoWorse = isCutOff(verdict) && reachesOwnTag(index, nic, target);
+  const isNoWorse =
+    isCutOff(verdict) && (isIsolated(uplinksOfNic(index, nic, source)) || reachesOwnTag(index, nic, target));
   const findings = verdict.faults.map((fault): Finding => {
     const finding = findingOf(fault, consequence, subjects);
     return isNoWorse ? { ...finding, severity: "warn" } : finding;

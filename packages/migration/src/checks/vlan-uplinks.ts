@@ -2,6 +2,7 @@
 import {
   indexFabric,
   isCutOff,
+  isIsolated,
   judgeUplinks,
   nicExits,
   reachesOwnTag,
@@ -36,7 +37,10 @@ export function vlansOfNic({ fabric, source, target, sourceNetworking }: MoveFac
   return attachments.map((attachment) => {
     const place = { ...label, attachment };
     const hasBridges = index.device(source)?.bridges !== undefined;
-    return judged(place, hasBridges ? vlanOnSwitches(index, source, place) : attachment.vlan);
+    if (hasBridges) return judged(place, vlanOnSwitches(index, source, place));
+    // A failed source cannot be read. The target's bridge then shows the VLAN, unless it sends untagged frames.
+    const tag = nicExits(index, target, place, undefined)?.exits[0]?.sends;
+    return judged(place, attachment.vlan ?? (tag === 0 ? undefined : tag));
   });
 }
 
@@ -47,6 +51,7 @@ export function uplinkResults(facts: MoveFacts, { place, vlan, uplinks }: NicVla
   if (vlan === undefined) return droppedUntagged(index, facts, place);
   if (uplinks === undefined) return [];
   const isRenumbered = isCutOff(uplinks) && reachesOwnTag(index, place, target);
+  const isNoWorse = isIsolated(judgeUplinks(index, { host: source, nic: place, vlan }));
   const faults = uplinks.faults.map(({ subject, problem, isStandby, repair, advice }): CheckResult => {
     const fix = repair.length > 0 ? repairText(index, repair) : advice;
     if (isRenumbered)
@@ -58,8 +63,8 @@ export function uplinkResults(facts: MoveFacts, { place, vlan, uplinks }: NicVla
         fix: `compare the native VLANs on the uplink of ${source} and on its switch port`,
       };
     const consequence = isStandby ? "lose its network when the standby uplink takes over" : "be cut off";
-    const message = `${problem}: on ${target}, ${vm.name} would ${consequence}`;
-    return { rule, severity: isStandby ? "warn" : "block", subject, message, fix };
+    const message = `${problem}: on ${target}, ${vm.name} would ${consequence}${isNoWorse && source !== target ? `; it is cut off on ${source} today too` : ""}`;
+    return { rule, severity: isStandby || isNoWorse ? "warn" : "block", subject, message, fix };
   });
   if (isCutOff(uplinks)) return faults;
   const doubts = uplinks.unknown.map(({ subject, why, advice }): CheckResult => ({

@@ -53,7 +53,7 @@ function Sprawl({ index }: PartProps) {
           { title: "Allowed", isNumber: true, cell: ({ allowed }) => allowed },
           { title: "In use", isNumber: true, cell: ({ inUse }) => inUse.length },
           { title: "Kept for migrations", isNumber: true, cell: ({ neededByPolicy }) => neededByPolicy.length },
-          { title: "Removable", isNumber: true, cell: (port) => port.removable },
+          { title: "No known use", isNumber: true, cell: (port) => port.removable },
           ...(ports.every(({ proposal }) => proposal === undefined) ? [] : [fix]),
         ]}
       />
