@@ -1,6 +1,7 @@
 /** Explains missing data of a switch and names the vendor's configuration command that enables it. */
 import type { SnmpLogin, SwitchReading, SwitchRemark } from "@trunkline/model";
 import { cisco, enterpriseOf, juniper } from "./vendors.ts";
+import type { VlanTable } from "./switch-tables.ts";
 
 /** Commands that allow access to all objects. Most predefined views end at 1.3.6.1 and exclude LLDP and LAGs. */
 const wholeView: Readonly<Record<number, string>> = {
@@ -69,4 +70,16 @@ export function hiddenMacs(
   return source === null
     ? [{ message: "the switch shows no MAC addresses, so they are unknown", fix: viewOf(reading) }]
     : [];
+}
+
+export function unnumberedVlans(table: VlanTable | undefined): readonly SwitchRemark[] {
+  const [first, ...others] = table?.unnumberedRows ?? [];
+  if (first === undefined) return [];
+  const rows = others.length === 0 ? `row ${first}` : `${others.length + 1} rows from ${first} on`;
+  return [
+    {
+      message: `the VLAN table has ${rows} with a number that is no VLAN ID, so the VLANs of the ports there are unknown`,
+      fix: "describe the VLANs of these ports in the fabric document",
+    },
+  ];
 }

@@ -6,6 +6,8 @@ import { describe, expect, it } from "vitest";
 import type { SwitchReading } from "@trunkline/model";
 import { columns } from "./columns.ts";
 import type { ColumnName } from "./columns.ts";
+import { unnumberedVlans } from "./hidden.ts";
+import { readTables } from "./read-tables.ts";
 import { recordedSwitch, wholeReading } from "./recorded.fixture.ts";
 
 type Cells = Readonly<Record<string, number | string | Buffer>>;
@@ -216,4 +218,18 @@ describe("reading the tables of a vendor's switch", () => {
     const reading = await wholeReading(recordedSwitch(text(tables)), `1.3.6.1.4.1.${enterprise}.1`, sysDescr);
     expect(summary(reading)).toEqual(expected);
   });
+});
+
+it.each([
+  ["some", { 1: hex("40"), 4106: hex("80") }],
+  ["all", { 4106: hex("80") }],
+])("reports it if %s VLAN rows are numbered with an offset, and makes their ports unknown", async (_, lists) => {
+  const tables = {
+    ...interfaces({ 1: "e1", 2: "e2" }),
+    dot1dBasePortIfIndex: { 1: 1, 2: 2 },
+    dot1qVlanStaticEgressPorts: lists,
+  };
+  const { reading, vlans } = await readTables(recordedSwitch(text(tables)), "1.3.6.1.4.1.99999.1");
+  expect(reading.ports.map(({ vlansUnread }) => vlansUnread)).toEqual([true, undefined]);
+  expect(unnumberedVlans(vlans)[0]?.message).toContain("row 4106");
 });

@@ -120,11 +120,13 @@ async function readExtremeVlans(tables: SwitchTables, interfaces: Interfaces): P
 async function readVlans(tables: SwitchTables, interfaces: Interfaces, maker: Maker): Promise<VlanTable | undefined> {
   // SONiC's port lists are wrong or missing.
   if (maker.isSonic) return undefined;
+  const bridge = await readBridgeVlans(tables, interfaces, maker);
+  if (bridge !== undefined && bridge.vlans.length > 0) return bridge;
   return (
-    (await readBridgeVlans(tables, interfaces, maker)) ??
     (await readCiscoVlans(tables, interfaces)) ??
     (await readHuaweiVlans(tables, interfaces)) ??
-    (await readExtremeVlans(tables, interfaces))
+    (await readExtremeVlans(tables, interfaces)) ??
+    bridge
   );
 }
 

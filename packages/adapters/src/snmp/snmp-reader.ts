@@ -3,7 +3,7 @@ import { TrunklineError } from "@trunkline/model";
 import type { SnmpAccess, SwitchAnswer } from "@trunkline/model";
 import { scalars } from "./columns.ts";
 import { findMac } from "./find-mac.ts";
-import { hiddenMacs, hiddenParts } from "./hidden.ts";
+import { hiddenMacs, hiddenParts, unnumberedVlans } from "./hidden.ts";
 import { readMacs } from "./macs.ts";
 import type { Pace } from "./pace.ts";
 import { readTables } from "./read-tables.ts";
@@ -109,7 +109,7 @@ async function readPortion(access: SnmpAccess, visit: Visit): Promise<Portion> {
   const { reading } = said;
   const showsLldp = chassis[0] !== undefined || reading.neighbours.some(({ protocol }) => protocol === "lldp");
   const isRouter = reading.sources.vlans === null && (await saysRouter(value));
-  const remarks = hiddenParts(reading, { showsLldp, isRouter });
+  const remarks = [...hiddenParts(reading, { showsLldp, isRouter }), ...unnumberedVlans(vlans)];
   return {
     answer: { name, chassis: [...new Set(chassis.flatMap(chassisText))], ...said, remarks },
     interfaces,

@@ -14,6 +14,8 @@ export interface VlanTable {
   /** VLAN of untagged frames for each port, or a mark that the port's VLANs are unknown. */
   readonly ports: ReadonlyMap<number, Pick<PhysicalPort, "pvid" | "vlansUnread">>;
   readonly idOf?: VlanNumbers;
+  /** Numbers of rows that have ports, but whose VLAN ID is unknown. */
+  readonly unnumberedRows?: readonly number[];
 }
 
 export type VlanNumbers = (index: number) => number | undefined;

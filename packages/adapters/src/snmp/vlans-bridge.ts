@@ -64,6 +64,7 @@ async function readLists(
   interfaces: Interfaces,
   { prefix, idOf, isTextual }: Form,
 ): Promise<VlanTable | undefined> {
+  const unnumbered = new Map<number, Uint8Array>();
   const byVlan = async <Out>(
     name: ColumnName,
     read: (value: Parameters<typeof toBytes>[0]) => Out | undefined,
@@ -71,6 +72,9 @@ async function readLists(
     new Map(
       [...byLast(await tables.column(name), read)].flatMap(([index, value]) => {
         const id = idOf(index);
+        // Row 4095 is reserved for the switch itself.
+        const isLost = id === undefined && index > vlanMax + 1 && name.endsWith("EgressPorts");
+        if (isLost && value instanceof Uint8Array && value.some((byte) => byte !== 0)) unnumbered.set(index, value);
         return id === undefined ? [] : [[id, value]];
       }),
     );
@@ -96,7 +100,7 @@ async function readLists(
   const isEmpty = [...current.egress.values()].every((list) => formNow?.(list)?.length === 0);
   const usesCurrent = current.egress.size > 0 && !(isEmpty && fixed.egress.size > 0);
   const main = usesCurrent ? current : fixed;
-  if (main.egress.size === 0) return undefined;
+  if (main.egress.size === 0 && unnumbered.size === 0) return undefined;
 
   const form = usesCurrent ? formNow : formOf(fixed);
   const names = await byVlan(`${prefix}StaticName`, toText);
@@ -124,7 +128,17 @@ async function readLists(
       ...present("idle", idle.length === 0 ? undefined : idle),
     };
   });
-  return { source: `${prefix}${usesCurrent ? "Current" : "Static"}Table`, vlans, ports: new Map(), idOf };
+  // A port in a VLAN of unknown number may carry any VLAN.
+  const unreadForm =
+    main.egress.size > 0 ? form : portListForm({ lists: unnumbered, exists, pvids: new Map(), isTextual });
+  const unread = [...unnumbered.values()].flatMap((list) => unreadForm?.(list) ?? [...interfaces.byBridgePort.keys()]);
+  const ports = new Map(
+    unread
+      .flatMap((port) => interfaces.byBridgePort.get(port) ?? [])
+      .map((ifIndex) => [ifIndex, { vlansUnread: true } as const]),
+  );
+  const source = `${prefix}${usesCurrent ? "Current" : "Static"}Table`;
+  return { source, vlans, ports, idOf, unnumberedRows: [...unnumbered.keys()].toSorted(ascending) };
 }
 
 function portNames({ byBridgePort, isPort, names }: Interfaces, bridgePorts: Iterable<number>): readonly string[] {
