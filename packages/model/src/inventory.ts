@@ -72,7 +72,9 @@ export interface MigrationInterface {
   readonly rateBps?: number;
 }
 
-export interface MigrationEndpoint extends MigrationInterface {
+export interface MigrationEndpoint extends Omit<MigrationInterface, "address"> {
+  /** Default: the address in the best network that both hosts of a move share. */
+  readonly address?: string;
   /**
    * Interfaces in further migration networks. A move uses the one with the fewest moves among those that reach its
    * target.

@@ -103,7 +103,7 @@ export function openFrameHandover(
   for (const host of [source, target]) {
     const { virtualSwitch, migration } = host;
     if (virtualSwitch?.openflow === undefined) return `the inventory has no OpenFlow connection for ${host.name}`;
-    if (migration === undefined) return `the inventory has no migration address for ${host.name}`;
+    if (migration?.address === undefined) return `the inventory has no migration address for ${host.name}`;
     ends.push({ name: host.name, access: virtualSwitch, openflow: virtualSwitch.openflow, address: migration.address });
   }
   const [from, to] = ends;

@@ -29,3 +29,10 @@ function keysOf(value: unknown): readonly string[] {
   if (typeof value !== "object" || value === null) return [];
   return Object.entries(value).flatMap(([key, inner]) => [key, ...keysOf(inner)]);
 }
+
+it("accepts settings for migrations without an address, but no further networks", () => {
+  const inventoryWith = (migration: string) =>
+    parseInventory(`hosts: [{ name: kvm1, migration: ${migration} }]`, "a.yaml");
+  expect(inventoryWith("{ tls: required }").hosts[0]?.migration).toEqual({ tls: "required" });
+  expect(() => inventoryWith("{ also: [{ address: 10.0.21.1 }] }")).toThrow("needs the address in the first one");
+});

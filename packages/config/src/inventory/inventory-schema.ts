@@ -45,11 +45,16 @@ export const hostSchema = z.strictObject({
   migration: z
     .strictObject({
       ...migrationInterface,
+      address: ipAddress.optional(),
       also: z.array(z.strictObject(migrationInterface)).max(7).optional(),
       queue: z.boolean().optional(),
       postCopy: z.enum(["never", "asked", "allowed"]).optional(),
       tls: z.enum(["off", "opportunistic", "required"]).optional(),
       certificateName: z.string().min(1).optional(),
+    })
+    .refine(({ address, also }) => address !== undefined || also === undefined, {
+      error: "also lists further networks, so it needs the address in the first one",
+      path: ["also"],
     })
     .optional(),
   virtualSwitch: z.strictObject(switchAccess).optional(),

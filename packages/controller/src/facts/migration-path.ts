@@ -49,11 +49,15 @@ async function findPath(
   const [source, target] = await Promise.all([from, to].map(async (host) => await networkOfHost(world, host, signal)));
   if (source?.known !== true || target?.known !== true)
     return noPath(declared, [source, target].flatMap((one) => (one?.known === false ? one.why : []))[0] ?? "");
+  const vlan = world.inventory.hosts.find(({ name }) => name === to)?.migration?.vlan;
   const shared = sharedNetworks(source.value, target.value);
   const wanted = shared.filter(({ sourceAddress }) => sourceAddress === declared?.address);
   const pinged = await Promise.all(
     (wanted.length === 0 ? shared : wanted).slice(0, controllerLimits.sharedNetworks).map(async (network) => {
-      const [own, migrationInterface] = [{ address: network.sourceAddress }, { address: network.targetAddress }];
+      const [own, migrationInterface] = [
+        { address: network.sourceAddress },
+        { address: network.targetAddress, ...(vlan !== undefined && { vlan }) },
+      ];
       const path = await tryPath(world, [from, to], own, migrationInterface, signal);
       return { ...path, isFound: true, ...(network.speedBps === undefined ? {} : { rateBps: network.speedBps }) };
     }),
@@ -105,7 +109,9 @@ const noPath = (source: MigrationInterface | undefined, why: string): MigrationN
 
 const feetOf = ({ hosts }: Inventory, name: HostName): readonly MigrationInterface[] => {
   const migration = hosts.find((host) => host.name === name)?.migration;
-  return migration === undefined ? [] : [migration, ...(migration.also ?? [])];
+  return migration?.address === undefined
+    ? []
+    : [{ ...migration, address: migration.address }, ...(migration.also ?? [])];
 };
 
 const addressOf = ({ plan }: MoveRequest, feet: readonly MigrationInterface[] = []): string | undefined =>

@@ -146,7 +146,9 @@ export class HostFailures {
   /** Other hosts need these addresses to ping a silent host without a migration address in the inventory. */
   async #learnNetwork(host: HostName, signal: AbortSignal): Promise<void> {
     const { world } = this.#options;
-    const isNamed = world.inventory.hosts.some(({ name, migration }) => name === host && migration !== undefined);
+    const isNamed = world.inventory.hosts.some(
+      ({ name, migration }) => name === host && migration?.address !== undefined,
+    );
     if (!isNamed && world.power(host).some(({ can }) => can.includes("cut"))) await networkOfHost(world, host, signal);
   }
 

@@ -170,7 +170,7 @@ function followersOf({ snapshot, planned = [] }: MoveContext, { vm, target }: Mo
 function networkOf({ hosts }: Inventory, target: HostName, facts: MoveFacts): { readonly targetAddress?: string } {
   const { targetAddress } = facts.migrationNetwork;
   const declared = hosts.find(({ name }) => name === target)?.migration;
-  const hasChoice = declared === undefined || declared.also !== undefined;
+  const hasChoice = declared?.address === undefined || declared.also !== undefined;
   return hasChoice && targetAddress !== undefined ? { targetAddress } : {};
 }
 

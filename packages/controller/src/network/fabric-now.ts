@@ -7,7 +7,7 @@
 import { defined, grouped } from "@trunkline/model";
 import { emptyFabric, endName, indexFabric, linkId } from "@trunkline/fabric";
 import type { Device, Endpoint, Fabric, FabricDevice, Link, Nic, Port, Segment } from "@trunkline/fabric";
-import type { Inventory, LinkOrigin, MigrationInterface, Snapshot, VmDescription } from "@trunkline/model";
+import type { Inventory, LinkOrigin, MigrationEndpoint, Snapshot, VmDescription } from "@trunkline/model";
 import { withAssumedPorts } from "./assumed-ports.ts";
 import { withLinuxHost } from "./linux-host.ts";
 import type { LoadOfLink } from "./port-loads.ts";
@@ -43,7 +43,7 @@ export function fabricNow(parts: FabricParts): Fabric {
     ),
   ];
   const segments = segmentsOf(document, inventory, used, reading);
-  const feet = new Map<string, MigrationInterface | undefined>(
+  const feet = new Map<string, MigrationEndpoint | undefined>(
     inventory.hosts.map((host) => [host.name, host.migration]),
   );
   const withFeet = devices.map((device) => withMigrationInterface(device, feet.get(device.name), segments));
@@ -201,12 +201,12 @@ function segmentOf(segments: readonly Segment[], vlan: number, site: string | un
 
 function withMigrationInterface(
   device: Device,
-  migrationInterface: MigrationInterface | undefined,
+  migrationInterface: MigrationEndpoint | undefined,
   segments: readonly Segment[],
 ): Device {
   if (device.migration !== undefined || migrationInterface?.vlan === undefined) return device;
   const segment = segmentOf(segments, migrationInterface.vlan, device.site);
-  return segment === undefined
+  return segment === undefined || migrationInterface.address === undefined
     ? device
     : { ...device, migration: { segment: segment.name, address: migrationInterface.address } };
 }

@@ -83,7 +83,7 @@ export async function openTransfer(
     vm,
     vmName,
     isPersistent,
-    ...(targetHost?.migration === undefined ? {} : { targetAddress: targetHost.migration.address }),
+    ...(targetHost?.migration?.address === undefined ? {} : { targetAddress: targetHost.migration.address }),
     ...(targetHost?.peerUri === undefined ? {} : { targetPeerUri: targetHost.peerUri }),
     ...change,
   };
