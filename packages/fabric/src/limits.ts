@@ -20,6 +20,8 @@ export const limits = {
   sitePairsLost: 16,
   /** Length of a VLAN list in one command. Cisco command lines end at 254 characters. */
   vlanListCharacters: 200,
+  /** Separate parts of a segment for which the missing settings are searched, if the cables of hosts are unknown. */
+  clusterVlanParts: 16,
   /** Learned MAC addresses that the document keeps for a port. A port with more leads to a switch, not to a host. */
   hintedMacs: 1_000,
   /** Size of a fabric document in YAML. Reading it takes about a minute and 1 GB of memory. */

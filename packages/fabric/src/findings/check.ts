@@ -12,6 +12,7 @@ import { withAssumedLinks } from "./assumed-links.ts";
 import { batchOrder } from "./batch-order.ts";
 import { cableLoops } from "./cable-loop.ts";
 import { chattyPeers } from "./chatty-peers.ts";
+import { clusterVlans } from "./cluster-vlans.ts";
 import { duplicates } from "./duplicate.ts";
 import { fhrpElection } from "./fhrp-election.ts";
 import { fhrpHalfFiltered } from "./fhrp-half-filtered.ts";
@@ -52,6 +53,7 @@ type MoveRule = (index: FabricIndex, situation: MoveSituation) => readonly Findi
 const stateRules: readonly StateRule[] = [
   vlanPathState,
   portGroupState,
+  clusterVlans,
   tromboneState,
   statefulAsymmetryState,
   mtuPathState,

@@ -10,6 +10,7 @@ export type FindingSeverity = "block" | "warn" | "info";
 export type FindingRule =
   | "vlan-path"
   | "port-group"
+  | "cluster-vlans"
   | "trombone-egress"
   | "move-bandwidth"
   | "stateful-asymmetry"

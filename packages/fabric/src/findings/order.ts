@@ -27,6 +27,7 @@ export const ruleNumbers: Readonly<Record<FindingRule, number>> = {
   "lag-members": 26,
   "link-errors": 27,
   "peer-link": 28,
+  "cluster-vlans": 29,
   addressing: 40,
   "cable-loop": 41,
   "undefined-vlan": 42,

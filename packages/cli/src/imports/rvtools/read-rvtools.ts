@@ -25,6 +25,11 @@ export function readRvtools(sheets: readonly Sheet[], notes: Notes): Estate | un
     if (sized !== undefined) hosts.set(host, sized);
     speeds.set(host, row && notes.attempt("CPU speed of host", name, () => row.speedMHz("speed")));
   }
+  // A host that vHost lacks is taken to have the speed of its cluster, if all other hosts have the same.
+  for (const cluster of found.clusters) {
+    const [speed, other] = new Set(cluster.hosts.flatMap((host) => speeds.get(host) ?? []));
+    for (const host of cluster.hosts) if (host.row === undefined && other === undefined) speeds.set(host, speed);
+  }
   const usedMHz = valuesOf(found.details.of(rowsIn(sheets, vCpu)), "CPU load of", (row) => row.speedMHz("used"), notes);
   const usedMiB = valuesOf(
     found.details.of(rowsIn(sheets, vMemory)),

@@ -199,10 +199,13 @@ function deviceOf(host: Host, domains: ReadonlyMap<string, string>, origins: Map
   // A list that lacks a port group of this host would make that port group look missing.
   const isComplete = network.portGroups.every(({ vlan, row }) => vlan !== "" || !row.has("host"));
   const groups = network.portGroups.filter((group) => group.vlan !== "" && !/dvuplinks/i.test(group.name));
-  const networks = [...new Map(groups.map((group) => [deviceName(group.name), group]))].map(([label, group]) => {
-    origins.set(`${name}/${label}`, group.row.place);
-    return networkOf(label, group, host.uplinks);
-  });
+  const labelled = [...new Map(groups.map((group) => [deviceName(group.name), group]))];
+  const networks = labelled
+    .toSorted(([one], [other]) => (one < other ? -1 : 1))
+    .map(([label, group]) => {
+      origins.set(`${name}/${label}`, group.row.place);
+      return networkOf(label, group, host.uplinks);
+    });
   return {
     name,
     kind: "host",
