@@ -299,7 +299,7 @@ export interface HostPlane {
 export interface FabricPlane {
   /** Reads all switches. The answer lists silent switches and an unreadable fabric document. */
   read(signal: AbortSignal): Promise<FabricAnswer>;
-  /** Like read(), but also reads the Linux bridges of all hosts and the NICs of their running VMs. */
+  /** Like read(), but also reads the Linux bridges of all hosts and the NICs of their running and paused VMs. */
   readWithHosts(signal: AbortSignal): Promise<FabricAnswer>;
   /** @param listenMs time to wait for LLDP packets; 0 disables LLDP. @throws fabric.missing, fabric.invalid. */
   observe(

@@ -44,7 +44,7 @@ export class FabricAccess implements FabricPlane {
     const snapshot = cluster.snapshot();
     const up = snapshot.hosts.filter(({ reach }) => reach.kind !== "unreachable").map(({ name }) => name);
     const reading = readFabric(world, signal, { freshAt: "all" });
-    const [hosts, { vms, silent }] = await Promise.all([
+    const [hosts, { vms, hosts: places, silent }] = await Promise.all([
       readLinuxHosts(world, up, reading, signal),
       this.#vms.read(snapshot, signal),
       reading,
@@ -53,7 +53,8 @@ export class FabricAccess implements FabricPlane {
     const down = snapshot.hosts.flatMap(({ name, reach }) =>
       reach.kind === "unreachable" ? [[name, reach.why] as const] : [],
     );
-    const answer = await answerOf(world, snapshot, { reading: await reading, hosts, vms });
+    const placements = { ...placementsOf(snapshot), get: (vm: string) => places.get(vm) };
+    const answer = await answerOf(world, { reading: await reading, hosts, vms, placements });
     return { ...answer, silent: new Map([...down, ...silent, ...unread, ...answer.silent]) };
   }
 
@@ -90,14 +91,10 @@ export class FabricAccess implements FabricPlane {
 }
 
 export async function askFabric(world: World, snapshot: Snapshot, signal: AbortSignal): Promise<FabricAnswer> {
-  return await answerOf(world, snapshot, { reading: await readFabric(world, signal) });
+  return await answerOf(world, { reading: await readFabric(world, signal), placements: placementsOf(snapshot) });
 }
 
-async function answerOf(
-  world: World,
-  snapshot: Snapshot,
-  parts: Pick<FabricParts, "reading" | "hosts" | "vms">,
-): Promise<FabricAnswer> {
+async function answerOf(world: World, parts: Omit<FabricParts, "document" | "inventory">): Promise<FabricAnswer> {
   let document: Fabric | undefined;
   let documentProblem: string | undefined;
   try {
@@ -105,7 +102,7 @@ async function answerOf(
   } catch (error) {
     documentProblem = messageOf(error);
   }
-  const fabric = fabricNow({ document, inventory: world.inventory, ...parts, placements: placementsOf(snapshot) });
+  const fabric = fabricNow({ document, inventory: world.inventory, ...parts });
   return { fabric, silent: parts.reading.silent, documentProblem };
 }
 

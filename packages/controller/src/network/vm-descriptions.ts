@@ -1,4 +1,4 @@
-/** Reads the NICs of all running VMs for the fabric. Each call refreshes only some VMs of a large host. */
+/** Reads the NICs of all running and paused VMs for the fabric. Each call refreshes only some VMs of a large host. */
 import { grouped, messageOf } from "@trunkline/model";
 import type { Snapshot, VmDescription, VmId, VmObservation } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
@@ -10,8 +10,10 @@ const limits = {
   hostMs: 45_000,
 } as const;
 
-export interface RunningVms {
+export interface ActiveVms {
   readonly vms: readonly VmDescription[];
+  /** The host of each VM by its name. */
+  readonly hosts: ReadonlyMap<string, string>;
   /** Hosts with VMs that could not be read, and the reason. */
   readonly silent: ReadonlyMap<string, string>;
 }
@@ -32,17 +34,19 @@ export class VmDescriptions {
     this.#world = world;
   }
 
-  async read(snapshot: Snapshot, signal: AbortSignal): Promise<RunningVms> {
-    const running = snapshot.vms.filter(({ power, isLastSeen }) => power === "running" && !isLastSeen);
+  async read(snapshot: Snapshot, signal: AbortSignal): Promise<ActiveVms> {
+    const inState = (state: string) => snapshot.vms.filter(({ power, isLastSeen }) => power === state && !isLastSeen);
+    // A migrating VM has a paused copy on its target, which the running copy replaces here.
+    const active = [...new Map([...inState("paused"), ...inState("running")].map((vm) => [vm.id, vm])).values()];
     const cached = new Map<VmId, Cached>();
-    for (const vm of running) {
+    for (const vm of active) {
       const known = this.#cached.get(vm.id);
       if (known?.place === placeOf(vm)) cached.set(vm.id, known);
     }
     this.#cached = cached;
     const silent = new Map<string, string>();
     await Promise.all(
-      [...grouped(running, ({ host }) => host)].map(async ([host, vms]) => {
+      [...grouped(active, ({ host }) => host)].map(async ([host, vms]) => {
         const deadline = AbortSignal.any([signal, this.#world.clock.deadline(limits.hostMs)]);
         const ageOf = ({ id }: VmObservation): number => cached.get(id)?.readAtMs ?? 0;
         const known = vms.filter(({ id }) => cached.has(id)).toSorted((left, right) => ageOf(left) - ageOf(right));
@@ -57,6 +61,7 @@ export class VmDescriptions {
           }
       }),
     );
-    return { vms: [...cached.values()].map(({ description }) => description), silent };
+    const hosts = new Map(active.map(({ name, host }) => [name, host]));
+    return { vms: [...cached.values()].map(({ description }) => description), hosts, silent };
   }
 }
