@@ -14,8 +14,8 @@ describe("scenarios", () => {
   it.each(readdirSync(root))("%s", async (name) => {
     const scenario = readScenario(join(root, name));
     expect(scenario.expected?.states.length).toBeGreaterThan(0);
-    const { log, violations, unmet } = await playScenario(scenario, { expected: scenario.expected });
-    expect({ violations, unmet }, log.join("\n")).toEqual({ violations: [], unmet: [] });
+    const { violations, unmet } = await playScenario(scenario, { expected: scenario.expected });
+    expect({ violations, unmet }).toEqual({ violations: [], unmet: [] });
   });
 
   it("report each expectation that is not met, with its time", async () => {
