@@ -94,7 +94,8 @@ systemctl --root="$root" --quiet enable lab-ready.service
 systemctl --root="$root" --quiet mask systemd-udev-trigger.service ifupdown-pre.service timers.target getty.target \
   e2scrub_reap.service ldconfig.service nfs-{server,blkmap}.service rpcbind.{service,socket}
 touch "$root"/{etc,var}/.updated
-options="console=ttyS0 quiet net.ifnames=0 mitigations=off nowatchdog cryptomgr.notests init_on_alloc=0"
+# With random addresses, QEMU translates a program again at each start, which triples the time of shell scripts.
+options="console=ttyS0 quiet net.ifnames=0 norandmaps mitigations=off nowatchdog cryptomgr.notests init_on_alloc=0"
 echo "$options" >"$image/options"
 options+=" systemd.ssh_auto=no systemd.service_watchdogs=0 systemd.default_timeout_start_sec=900 systemd.default_device_timeout_sec=900"
 printf 'GRUB_TIMEOUT=0\nGRUB_TERMINAL=console\nGRUB_DISABLE_LINUX_UUID=true\nGRUB_CMDLINE_LINUX="%s"\n' "$options" | write /etc/default/grub.d/emulated.cfg

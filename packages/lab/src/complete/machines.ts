@@ -85,7 +85,8 @@ export function vmXml(vm: CompleteVm): string {
   const settings = vm.nics.flatMap((card, index) => [
     `set net${index}/ip ${addressOf(vm, card)}`,
     `set net${index}/netmask 255.255.255.0`,
-    `set net${index}/gateway 10.91.${card.vlan}.254`,
+    // With several gateways, iPXE would send all answers through one NIC.
+    ...(index === 0 ? [`set net0/gateway 10.91.${card.vlan}.254`] : []),
   ]);
   return `<domain type="qemu"><name>${vm.name}</name><memory unit="MiB">32</memory>
 <os><type arch="x86_64" machine="pc">hvm</type><kernel>/srv/vms/ipxe.lkrn</kernel>
