@@ -1,0 +1,145 @@
+/**
+ * Compares the VLAN check with reality on complete hosts. For each configuration of the target and its switch port, the
+ * real command makes a dry run. Then the target's libvirt attaches a NIC like the VM's, and the gateway pings it.
+ *
+ * That NIC belongs to a twin that already runs on the target, because two migrations per configuration would take an
+ * hour. During the dry run, the twin is on a bridge without uplinks.
+ *
+ * A configuration works if the twin answers through the active member of the bond. It must then not be blocked. If it
+ * would be cut off after a change to the standby member, a readable switch must lead to a warning.
+ *
+ * TRUNKLINE_SEED=7 draws other configurations, and TRUNKLINE_CONFIGURATIONS=3,40 runs only those with these numbers.
+ */
+import { addressOf, interfaceXml } from "@trunkline/lab";
+import type { CompleteNic, CompleteVm } from "@trunkline/lab";
+import type { CheckResult } from "@trunkline/model";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { CompleteHosts, completeHostsMs, linesOf } from "./testing/complete-hosts.fixture.ts";
+import type { Administrator } from "./testing/complete-hosts.fixture.ts";
+import {
+  activate,
+  configurationsOf,
+  designOf,
+  shouldWork,
+  switchChange,
+  targetChange,
+  tcpdumpChange,
+  titleOf,
+} from "./testing/vlan-configurations.fixture.ts";
+import type { Configuration } from "./testing/vlan-configurations.fixture.ts";
+
+const seed = Number(process.env["TRUNKLINE_SEED"] ?? 1);
+const chosen = process.env["TRUNKLINE_CONFIGURATIONS"]?.split(",").map(Number);
+const configurations = configurationsOf(seed).filter(({ number }) => chosen?.includes(number) ?? true);
+
+const parked = (nic: CompleteNic): CompleteNic => ({ ...nic, bridge: "parking", isTagged: false });
+const isAboutNics = ({ rule }: CheckResult): boolean => /^(?:vlan|bridge|nic|uplink|same-network)/.test(rule);
+
+type Verdict = CheckResult["severity"];
+
+function verdictOf(checks: readonly CheckResult[]): Verdict {
+  const severities = new Set(checks.filter(isAboutNics).map(({ severity }) => severity));
+  return (["block", "unknown", "warn"] as const).find((severity) => severities.has(severity)) ?? "pass";
+}
+
+function allowedVerdicts(given: Configuration, works: boolean, standbyWorks: boolean): readonly Verdict[] {
+  if (!given.isSwitchReadable) return works ? ["pass", "warn", "unknown"] : ["block", "unknown"];
+  if (!works) return ["block"];
+  return standbyWorks ? ["pass", "warn"] : ["warn"];
+}
+
+describe.runIf(process.getuid?.() === 0)(`the VLAN check, seed ${seed}`, { timeout: completeHostsMs }, () => {
+  const hosts = new CompleteHosts();
+  const results: { readonly verdict: Verdict; readonly works: boolean; readonly isSwitchReadable: boolean }[] = [];
+  let twin: CompleteVm;
+  let withController: Administrator;
+  let withoutController: Administrator;
+  let isSwitchAdded = false;
+
+  /** An idle guest under two emulators takes a seventh of a processor, so the VMs run only when they are needed. */
+  const onEachVm = async (command: string): Promise<string> =>
+    await hosts.lab.on("kvm1", `virsh '${hosts.lab.topology.vms.map(({ name }) => `${command} ${name}`).join(";")}'`);
+
+  const plug = (nic: CompleteNic): string =>
+    `echo '${interfaceXml(twin, nic)}' >/run/nic.xml\nvirsh update-device twin /run/nic.xml --live\n`;
+
+  beforeAll(async () => {
+    await hosts.up("complete-hosts");
+    const { lab } = hosts;
+    const nics = lab.topology.vms.flatMap((vm) => vm.nics);
+    twin = { name: "twin", number: 61, nics };
+    await lab.on("kvm2", "ip link add parking up type bridge");
+    await lab.startVm(twin, "kvm2");
+    for (const vm of [...lab.topology.vms, twin])
+      for (const nic of vm.nics)
+        if (!(await hosts.answers(addressOf(vm, nic)))) throw new Error(`${vm.name} is silent in VLAN ${nic.vlan}`);
+    await lab.on("kvm2", `${nics.map((nic) => plug(parked(nic))).join("")}virsh suspend twin`);
+    await onEachVm("suspend");
+    [withController, withoutController] = [hosts.newAdministrator(), hosts.newAdministrator()];
+    await withController.addHosts();
+    await withoutController.addHosts();
+    await withController.startController();
+  }, completeHostsMs);
+
+  afterAll(async () => {
+    const count = (isCounted: (result: (typeof results)[number]) => boolean): number =>
+      results.filter(isCounted).length;
+    const unknown = count(({ verdict }) => verdict === "unknown");
+    const readable = count(({ verdict, isSwitchReadable }) => verdict === "unknown" && isSwitchReadable);
+    process.stdout.write(
+      `${results.length} configurations, of which ${count(({ works }) => works)} work. ` +
+        `${unknown} were unknown, ${readable} of them with a readable switch.\n`,
+    );
+    try {
+      await onEachVm("resume");
+      await hosts.lab.on("kvm2", "virsh 'destroy twin; undefine twin'; ip link delete parking");
+    } finally {
+      await hosts.down();
+    }
+  }, completeHostsMs);
+
+  async function tryTwin(given: Configuration, nic: CompleteNic): Promise<readonly [boolean, boolean]> {
+    const answers = async (port: Configuration["port"]): Promise<boolean> =>
+      await hosts.answers(addressOf(twin, nic), shouldWork(given.design, given.host, port));
+    await hosts.lab.on("kvm2", `${plug(nic)}virsh resume twin`);
+    try {
+      const works = await answers(given.port);
+      if (given.standbyPort === given.port) return [works, works];
+      await hosts.lab.on("kvm2", activate(1 - given.activeMember));
+      return [works, await answers(given.standbyPort)];
+    } finally {
+      await hosts.lab.on("kvm2", `${plug(parked(nic))}virsh suspend twin`);
+    }
+  }
+
+  async function change(given: Configuration, nic: CompleteNic, step: "apply" | "undo"): Promise<void> {
+    const tcpdump = tcpdumpChange(given)[step];
+    await Promise.all([
+      hosts.lab.on("sw", switchChange(given)[step]),
+      hosts.lab.on("kvm2", tcpdump + targetChange(given, nic.bridge)[step]),
+      hosts.lab.on("kvm1", `${tcpdump}virsh ${step === "apply" ? "resume" : "suspend"} ${designOf(given).vm}`),
+    ]);
+  }
+
+  test.for(configurations.map((given) => [titleOf(given), given] as const))("%s", async ([, given]) => {
+    if (given.isSwitchReadable && !isSwitchAdded) {
+      await withController.addSwitch();
+      await withoutController.addSwitch();
+      isSwitchAdded = true;
+    }
+    const { vm, vlan } = designOf(given);
+    const nic = twin.nics.find((one) => one.vlan === vlan) as CompleteNic;
+    await change(given, nic, "apply");
+    try {
+      const { checks } = await (given.hasController ? withController : withoutController).dryRun(vm, "kvm2");
+      const [works, standbyWorks] = await tryTwin(given, nic);
+      const verdict = verdictOf(checks);
+      results.push({ verdict, works, isSwitchReadable: given.isSwitchReadable });
+      const reasons = `${works ? "works" : "cut off"}:\n${linesOf(checks.filter(isAboutNics))}\n`;
+      expect(allowedVerdicts(given, works, standbyWorks), reasons).toContain(verdict);
+      expect(linesOf(checks.filter((check) => !isAboutNics(check) && check.severity === "block"))).toBe("");
+    } finally {
+      await change(given, nic, "undo");
+    }
+  });
+});
