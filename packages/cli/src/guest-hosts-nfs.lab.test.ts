@@ -15,7 +15,7 @@ const filesOfEtc = String.raw`cd /etc; find . -path ./libvirt/qemu -prune -o \( 
   grep -vE '\./(default|init.d|rc..d|systemd/system/multi-user.target.wants)/([SK]01)?(sanlock|sanlk-resetd|wdmd)|\./(passwd|shadow|group|gshadow)-?$|ld.so.cache' | sort`;
 
 describe.skipIf(process.getuid?.() !== 0)("leases on NFS with root_squash", { timeout: caseMs }, () => {
-  const cluster = new LeasedHosts({ watchdog: "i6300esb", sectorBytes: 512, lacksSanlock: true });
+  const cluster = new LeasedHosts({ sectorBytes: 512, lacksSanlock: true });
   const prepare = async (...flags: readonly string[]): Promise<string> =>
     await cluster.trunkline("ha", "prepare", "h1", "--path", path, ...flags);
   let filesBefore: readonly string[];

@@ -6,7 +6,7 @@ import { guestHosts } from "./testing/guest-hosts.fixture.ts";
 import { LeasedHosts, caseMs } from "./testing/leased-hosts.fixture.ts";
 
 describe.skipIf(process.getuid?.() !== 0)("hosts with sanlock whose storage fails", { timeout: caseMs }, () => {
-  const cluster = new LeasedHosts({ watchdog: "i6300esb", sectorBytes: 512 });
+  const cluster = new LeasedHosts({ sectorBytes: 512 });
 
   test("ha prepare protects both hosts", async () => {
     await cluster.prepare();

@@ -6,19 +6,12 @@ import { describe, expect, test } from "vitest";
 import { LeasedHosts, caseMs } from "./testing/leased-hosts.fixture.ts";
 
 describe.skipIf(process.getuid?.() !== 0)("hosts with sanlock and the watchdog i6300esb", { timeout: caseMs }, () => {
-  const cluster = new LeasedHosts({ watchdog: "i6300esb", sectorBytes: 512 });
+  const cluster = new LeasedHosts({ sectorBytes: 512 });
 
   test("ha prepare configures sanlock, and restarts neither VMs nor libvirt", async () => {
     const before = await cluster.lives();
     await cluster.prepare();
     expect(await cluster.lives()).toEqual(before);
-  });
-
-  test("a host without storage is reset before its VMs start on the other host", async () => {
-    const phases = await cluster.expectFailover("the loss of the storage", 1, (host, isOn) => {
-      cluster.hosts.setStorage(host, !isOn);
-    });
-    expect(phases).not.toContain("fencing");
   });
 
   test("a host without network is reset through the storage before its VMs start on the other host", async () => {

@@ -30,7 +30,8 @@ export const guestVms = ["vm1", "vm2"] as const;
 export type GuestVm = (typeof guestVms)[number];
 
 export interface GuestHardware {
-  readonly watchdog: keyof typeof machines;
+  /** Host with Intel's TCO watchdog. Others have an i6300esb. */
+  readonly intelHost?: GuestHost;
   /** Sector size of the disk for the leases. */
   readonly sectorBytes: 512 | 4_096;
   /** sanlock is not installed yet. */
@@ -134,10 +135,17 @@ ${guestHosts.map((host) => `Host ${host}\n  HostName ${addressOf(host)}\n`).join
       ["-nodefaults", "-display", "none", "-qmp", "stdio", "-serial", `file:${this.#file(`${host}.console`)}`],
       ["-accel", "tcg", "-m", "768", "-uuid", `83000000-0000-4000-8000-00000000000${number}`],
       ["-kernel", join(this.#image, "vmlinuz"), "-initrd", join(this.#image, "initramfs")],
-      ["-append", `console=ttyS0 quiet mitigations=off systemd.hostname=${host} systemd.machine_id=${id}`],
+      // With random addresses, QEMU translates a program again at each start.
+      ["-append", `console=ttyS0 quiet norandmaps mitigations=off systemd.hostname=${host} systemd.machine_id=${id}`],
       ["-drive", `file=${this.#file(host)},if=virtio,cache=unsafe`],
       ["-nic", `tap,ifname=${host},script=no,downscript=no,model=virtio-net-pci,mac=52:54:00:83:00:0${number}`],
-      [...machines[this.#hardware.watchdog], "-action", "watchdog=reset", "-device", "virtio-scsi-pci"],
+      [
+        ...machines[host === this.#hardware.intelHost ? "iTCO_wdt" : "i6300esb"],
+        "-action",
+        "watchdog=reset",
+        "-device",
+        "virtio-scsi-pci",
+      ],
       ...disks.map((disk) => [
         "-drive",
         `file=${this.#file(disk)},id=${disk},format=raw,if=none,file.locking=off`,

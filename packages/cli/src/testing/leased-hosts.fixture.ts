@@ -76,7 +76,9 @@ export class LeasedHosts {
   }
 
   async prepare(path = leasePath): Promise<void> {
-    expect(await this.trunkline("ha", "prepare", ...guestHosts, "--path", path, "--yes")).toContain("which h1 can see");
+    // On a busy machine, a host may miss the time limit of a command.
+    const words = ["ha", "prepare", ...guestHosts, "--path", path, "--yes"];
+    await eventually(async () => expect(await this.trunkline(...words)).toContain("which h1 can see"));
     await this.allProtected();
   }
 

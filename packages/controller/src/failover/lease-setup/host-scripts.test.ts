@@ -154,6 +154,13 @@ it.each([
   expect(run(install).status).toBe(1);
 });
 
+it("loads the driver of the hardware before the package can start wdmd with softdog", () => {
+  rmSync(join(root, "sys/class/watchdog/watchdog0"), { recursive: true });
+  program("modprobe", `[ "$1" != sp5100_tco ] || mkdir ${root}/sys/class/watchdog/watchdog0`);
+  program("apt-get", `[ -e ${root}/sys/class/watchdog/watchdog0 ]`);
+  expect(run(installCommand(root, ["sanlock"])).status).toBe(0);
+});
+
 it("stops promising sanlk-reset when a prepared host could not get it", () => {
   const without = () => plan({ ...survey(), programs: new Set(["sanlock"]) });
   expect(without().packages).toEqual(["sanlk-reset"]);

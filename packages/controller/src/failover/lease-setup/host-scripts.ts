@@ -45,6 +45,18 @@ for space in mnt net pid; do
     refuse "the host is a container, or a lab host, which shares the watchdog of its machine"
 done`;
 
+/** `load_watchdog` leaves the name of the first driver that works in `driver`. */
+const watchdogFunctions = `
+has_watchdog() { ls "$root"/sys/class/watchdog/watchdog* >/dev/null 2>&1; }
+load_watchdog() {
+  for driver in iTCO_wdt sp5100_tco i6300esb softdog; do
+    modprobe "$driver" 2>/dev/null
+    has_watchdog && return
+    modprobe -r "$driver" 2>/dev/null
+  done
+  return 1
+}`;
+
 export const surveyCommand = (root: string, path: string): readonly string[] =>
   asRoot(root, `${survey}\n`, path, Object.values(leaseFiles).join(" "));
 
@@ -104,9 +116,10 @@ export const installCommand = (root: string, packages: readonly string[]): reado
 
 /**
  * Installs each package alone, because dnf installs nothing if one name is unknown, and only sanlock is required.
- * needrestart would restart other services.
+ * needrestart would restart other services. The package may start wdmd, which takes softdog if no driver is loaded.
  */
-const install = `
+const install = `${watchdogFunctions}
+has_watchdog || load_watchdog
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
 . "$root/etc/os-release"
 case " $ID $ID_LIKE " in
@@ -157,15 +170,10 @@ done`;
 export const joinCommand = (root: string, path: string, renewal: string, isFirst: boolean): readonly string[] =>
   asRoot(root, join, path, renewal, isFirst ? "first" : "");
 
-const join = String.raw`${storageFunctions}
+const join = String.raw`${storageFunctions}${watchdogFunctions}
 path=$1
-if ! ls "$root"/sys/class/watchdog/watchdog* >/dev/null 2>&1; then
-  for driver in iTCO_wdt sp5100_tco i6300esb softdog; do
-    modprobe "$driver" 2>/dev/null
-    ls "$root"/sys/class/watchdog/watchdog* >/dev/null 2>&1 && break
-    modprobe -r "$driver" 2>/dev/null
-  done
-  ls "$root"/sys/class/watchdog/watchdog* >/dev/null 2>&1 || refuse "no watchdog driver works on this host"
+if ! has_watchdog; then
+  load_watchdog || refuse "no watchdog driver works on this host"
   [ -e "$root${leaseFiles.modules}" ] || echo "${leaseFiles.modules}" >>"$root${backup}/created"
   echo "$driver" >"$root${leaseFiles.modules}"
   mkdir -p "$root${backup}/written/etc/modules-load.d"

@@ -120,7 +120,9 @@ function warningsOf({ watchdogs, programs, storage }: LeaseSurvey, packages: rea
   if (watchdogs.length === 0) found.push("no watchdog driver is loaded; the first that works is used");
   else if (watchdogs.every(({ identity }) => identity === softdog)) found.push(softwareWatchdog);
   for (const { identity } of watchdogs.filter((watchdog) => !isKnownWatchdog(watchdog.identity)))
-    found.push(`with the watchdog ${identity}, the lease is a proof only after --try-watchdog has measured the reset`);
+    found.push(
+      `with the watchdog ${identity || "without a name"}, the lease is a proof only after --try-watchdog has measured the reset`,
+    );
   const withoutReset = "the host cannot be reset through the storage if its network fails";
   if (packages.includes("sanlk-reset"))
     found.push(`sanlk-reset is left out if the distribution lacks it, as RHEL 9 does. Then ${withoutReset}`);
@@ -207,6 +209,8 @@ WantedBy=multi-user.target
 
 /** Restarting wdmd after a failure is no alternative, because that would stop a watchdog that is meant to fire. */
 const watchdogWaitText = `[Service]
+# The package's own check would load softdog before the driver of the hardware.
+ExecStartPre=
 # Ubuntu's kernels deny-list the watchdog drivers. systemd-modules-load obeys this list, and modprobe does not.
 ExecStartPre=-/bin/sh -c '[ ! -e ${leaseFiles.modules} ] || xargs -r modprobe -a <${leaseFiles.modules}'
 # At boot, udev may load the watchdog driver after wdmd has started. wdmd would then fail, and the host take no lease.

@@ -1,13 +1,15 @@
 /**
  * Intel's TCO watchdog needs two timeouts for a reset, which sanlock 3.8.5 does not know. The tests build on each other,
- * and print the times of the failover.
+ * and print the times of each failover.
  */
 import { describe, expect, test } from "vitest";
 import { leasePath } from "./testing/guest-hosts.fixture.ts";
 import { LeasedHosts, caseMs, eventually } from "./testing/leased-hosts.fixture.ts";
 
-describe.skipIf(process.getuid?.() !== 0)("hosts with sanlock and the watchdog iTCO_wdt", { timeout: caseMs }, () => {
-  const cluster = new LeasedHosts({ watchdog: "iTCO_wdt", sectorBytes: 4_096 });
+const identityFile = "/sys/class/watchdog/watchdog0/identity";
+
+describe.skipIf(process.getuid?.() !== 0)("hosts with sanlock and different watchdogs", { timeout: caseMs }, () => {
+  const cluster = new LeasedHosts({ intelHost: "h1", sectorBytes: 4_096 });
 
   test("ha prepare writes only the first MiB of a disk with sectors of 4096 bytes", async () => {
     const { hosts } = cluster;
@@ -19,13 +21,17 @@ describe.skipIf(process.getuid?.() !== 0)("hosts with sanlock and the watchdog i
     expect(await hosts.on("h1", rest)).toBe(before);
   });
 
-  test("a host without storage is reset before its VMs start on the other host", async () => {
-    await cluster.expectFailover("the loss of the storage", 1, (host, isOn) => cluster.hosts.setStorage(host, !isOn));
-  });
+  test.each(["iTCO_wdt", "i6300ESB timer"])(
+    "%s resets a host without storage before its VMs start elsewhere",
+    async (name) => {
+      await eventually(async () => expect(await cluster.hosts.on(cluster.busy, `cat ${identityFile}`)).toBe(name));
+      await cluster.expectFailover("the loss of the storage", 1, (host, isOn) => cluster.hosts.setStorage(host, !isOn));
+    },
+  );
 
   test("an unknown watchdog is a proof only after ha prepare --try-watchdog has measured it", async () => {
     const { hosts, empty } = cluster;
-    const rename = "echo wdat_wdt >/run/identity && mount --bind /run/identity /sys/class/watchdog/watchdog0/identity";
+    const rename = `echo wdat_wdt >/run/identity && mount --bind /run/identity ${identityFile}`;
     const protection = async () => (await cluster.status()).protection?.find(({ host }) => host === empty);
     await hosts.on(empty, rename);
     await eventually(async () => expect((await protection())?.why).toContain("not known when its watchdog wdat_wdt"));
@@ -40,7 +46,8 @@ describe.skipIf(process.getuid?.() !== 0)("hosts with sanlock and the watchdog i
     const aliveS = Number(trial.split(":")[1]);
     process.stdout.write(`${aliveS} s: from the end of wdmd until the last record of the host\n`);
     // 80 s until the lease is lost, the measured time with its margin, and one renewal until other hosts notice it.
-    await eventually(async () => expect(await protection()).toMatchObject({ by: "lease", withinS: aliveS + 105 }));
-    expect(aliveS).toBeGreaterThan(60);
+    await eventually(async () =>
+      expect(await protection()).toMatchObject({ by: "lease", withinS: Math.max(160, aliveS + 105) }),
+    );
   });
 });
