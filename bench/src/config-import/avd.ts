@@ -12,10 +12,10 @@ interface AvdInterface {
   readonly channel_group?: { readonly id: number };
   readonly switchport?: {
     readonly mode?: string;
-    readonly access_vlan?: number;
+    readonly access_vlan?: number | string;
     readonly phone?: { readonly vlan?: number };
     readonly trunk?: {
-      readonly allowed_vlans?: string;
+      readonly allowed_vlan?: string;
       readonly native_vlan?: number;
       readonly groups?: readonly string[];
     };
@@ -39,6 +39,7 @@ export function compareWithAvd(
   };
   const names = new Set(fabric.devices.map(({ name }) => name));
   const cables = new Set<string>();
+  const withoutPort = new Map<string, string>();
   let ports = 0;
   for (const device of fabric.devices) {
     const path = join(example, "intended/structured_configs", `${device.name}.yml`);
@@ -51,8 +52,13 @@ export function compareWithAvd(
     );
     for (const own of data.ethernet_interfaces ?? []) {
       const { peer, peer_interface: peerPort } = own.metadata ?? own;
-      if (names.has(peer ?? "") && peerPort !== undefined && !own.name.includes("."))
-        cables.add([`${device.name}/${own.name}`, `${peer}/${peerPort}`].toSorted().join(" "));
+      if (names.has(peer ?? "") && !own.name.includes(".")) {
+        // For a few cables the data names only the peer.
+        const end = `${device.name}/${own.name}`;
+        const other = peerPort === undefined ? withoutPort.get(`${peer} ${device.name}`) : `${peer}/${peerPort}`;
+        if (peerPort === undefined) withoutPort.set(`${device.name} ${peer}`, end);
+        if (other !== undefined) cables.add([end, other].toSorted().join(" "));
+      }
       const { switchport } =
         data.port_channel_interfaces?.find(({ name }) => name === `Port-Channel${own.channel_group?.id}`) ?? own;
       if (switchport?.mode === undefined) continue;
@@ -82,9 +88,9 @@ function isCarried(
   { mode, access_vlan: access = 1, phone, trunk }: NonNullable<AvdInterface["switchport"]>,
   { id, trunk_groups: groups }: NonNullable<AvdDevice["vlans"]>[number],
 ): boolean {
-  if (mode === "access") return id === access;
+  if (mode === "access") return id === Number(access);
   if (mode === "trunk phone") return id === (trunk?.native_vlan ?? 1) || id === phone?.vlan;
-  const isAllowed = (trunk?.allowed_vlans ?? "1-4094").split(",").some((range) => {
+  const isAllowed = (trunk?.allowed_vlan ?? "1-4094").split(",").some((range) => {
     const [first = 0, last = first] = range.split("-").map(Number);
     return id >= first && id <= last;
   });

@@ -98,7 +98,7 @@ async function importFrom(format: string, files: readonly string[], options: Imp
   const into = options.into === undefined ? undefined : readFabricFile(options.into);
   const configs = format === "config" ? importConfigFiles(files) : undefined;
   const { fabric, notes } = await imported(format, files, options, into, configs);
-  const document = writeFabricDocument(fabric);
+  const document = writeFabricDocument(fabric, options.out?.endsWith(".json") === true ? "json" : "yaml");
   for (const { path, message } of notes) note(`${path === "" ? "note" : path}: ${message}`);
   if (options.out !== undefined) writeDocument(options.out, document, options.force);
   if (options.json === true)

@@ -106,8 +106,4 @@ export function rangeChunks(vlans: readonly number[]): readonly string[] {
   return chunk === "" ? chunks : [...chunks, chunk];
 }
 
-export const isAscending = (vlans: readonly number[]): boolean =>
-  vlans.every((vlan, at) => at === 0 || vlan > (vlans[at - 1] ?? 0));
-
-const sorted = (vlans: readonly number[]): readonly number[] =>
-  isAscending(vlans) ? vlans : [...new Set(vlans)].sort((a, b) => a - b);
+const sorted = (vlans: readonly number[]): readonly number[] => [...new Set(vlans)].sort((a, b) => a - b);

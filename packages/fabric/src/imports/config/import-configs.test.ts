@@ -47,6 +47,10 @@ describe("cables", () => {
       "lldp",
       "Chassis id: 0200.0000.0001\nPort id: 502\nLocal Port id: Eth1/1\nPort Description: Ethernet1/2\nSystem Name: agg2",
     ],
+    [
+      "lldp",
+      'Interface Ethernet1/9 detected 1 LLDP neighbors:\nPort ID : "x"\nLink Aggregation Status: Capable\nPort ID : 0\nInterface Ethernet1/1 detected 1 LLDP neighbors:\nPort ID : "Ethernet1/2"\n- System Name: "agg2"',
+    ],
     ["lldp", "Device ID   Local Intf   Hold-time  Capability  Port ID\nagg2   Eth1/1   120   BR   Ethernet1/2"],
   ])("a %s table gives a link, with a prompt or by the name of its file (%#)", (source, table) => {
     for (const file of [{ "log.txt": `agg1# show ${source} nei\n${table}\nagg1#` }, { "agg1-neighbors.txt": table }])
@@ -169,6 +173,12 @@ vlan filter LOCAL vlan-list 10`;
   ])("with %j the hellos are filtered: %s", (rule, hello) => {
     const { links } = imported({ a: edge(1, isolation(rule)), b: edge(2, isolation(rule)) }).fabric;
     expect(links[0]?.filters).toMatchObject({ hello, virtualMac: "yes", gatewayArp: "no" });
+  });
+
+  test("an overlay within one site gives a valid document", () => {
+    expect(
+      imported({ a: edge(1), b: edge(2), "sites.csv": "device,site\nedge1,x\nedge2,x" }).fabric.links,
+    ).toHaveLength(1);
   });
 
   test("three sites meet at a switch that stands for the overlay", () => {

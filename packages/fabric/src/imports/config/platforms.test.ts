@@ -111,6 +111,27 @@ describe("NX-OS", () => {
     expect(places.get("sw1")?.ports.get("Ethernet1/1")?.vlans).toEqual({ file: "sw1", line: 6 });
   });
 
+  test("a wrapped description or a log message does not end an interface, and a wrapped list is unknown", () => {
+    const device = onlyDevice(
+      nexus(
+        "sw1",
+        {
+          "Ethernet1/1":
+            "description a long te\nxt; switchport mode trunk\n2026 Jan 5 sw1 %ETHPORT-5-IF_UP: up; switchport trunk allowed vlan 10",
+          "Ethernet1/2": "switchport mode trunk; switchport trunk allowed vlan 10,2\n0,30",
+        },
+        "vlan 100,11\n0",
+      ),
+    );
+    expect(portTexts(device)).toEqual({ "Ethernet1/1": "trunk 10", "Ethernet1/2": "unknown" });
+    expect(device.vlans).toBeUndefined();
+  });
+
+  test("the management address of a switch is not a gateway", () => {
+    const text = nexus("sw1", { Vlan10: "no shutdown; ip address 10.0.10.5/24" }, "ip route 0.0.0.0/0 10.0.10.1");
+    expect(imported({ sw1: text }).fabric.gateways).toEqual([]);
+  });
+
   test("ports follow profiles and the system defaults", () => {
     const text = nexus(
       "sw1",

@@ -47,7 +47,8 @@ export function readFile({ name, text }: SavedFile): FileContent {
     else if (syntax?.kind === "junos") config = readJunos(name, lines);
     else if (syntax?.kind === "cumulus") config = readCumulus(syntax.syntax, name, lines);
     else if (syntax?.kind === "indented") config = readIndented(syntax.platform, name, lines);
-    if (config !== undefined && (config.name !== "" || config.interfaces.size > 0)) {
+    if (config?.name === "" && config.interfaces.size === 0) config = undefined;
+    if (config !== undefined) {
       if (config.name === "" || factoryNames.test(config.name))
         config.name = host === undefined || factoryNames.test(host) ? nameOfFile(name) : host;
       configs.push(config);

@@ -21,6 +21,7 @@ const timeMaxMs = 3_600_000;
 export function withAddressesInPlace(fabric: Fabric, notes: NoteList): Fabric {
   const subnets = new Map<string, string[]>(fabric.segments.map(({ name, subnets: own }) => [name, [...own]] as const));
   const devices = fabric.devices.map((device) => placed(device));
+  const byName = new Map(devices.map((device) => [device.name, device] as const));
   const belongs = (address: string, segment: string): boolean => {
     const own = subnets.get(segment) ?? [];
     const isLinkLocal = address.toLowerCase().startsWith("fe80:");
@@ -103,7 +104,7 @@ export function withAddressesInPlace(fabric: Fabric, notes: NoteList): Fabric {
         continue;
       }
       const { address, priority, ...rest } = member;
-      const own = (devices.find((device) => device.name === member.device)?.interfaces ?? []).filter(
+      const own = ((address === undefined ? undefined : byName.get(member.device))?.interfaces ?? []).filter(
         (one) => one.segment === segment,
       );
       const isOwn = own.length === 0 || own.some((one) => address !== undefined && isSameAddress(one.address, address));

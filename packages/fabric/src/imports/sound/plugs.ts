@@ -5,7 +5,6 @@
  */
 import { append } from "@trunkline/model";
 import type { Device, Fabric, Link, Port } from "../../fabric.ts";
-import { isAscending } from "../../fix/vlan-sets.ts";
 import { linkId } from "../../migration-path.ts";
 import type { FabricEnd, PortVlans } from "../../ports.ts";
 import { isVlan } from "../addresses.ts";
@@ -79,16 +78,22 @@ function soundVlans(vlans: PortVlans): PortVlans {
         : { kind: "unknown", why: `an access port of VLAN ${vlans.tag}, which is not a valid number` };
     case "trunk": {
       const { native, trunks } = vlans;
-      const list =
-        trunks === "all" || (isAscending(trunks) && trunks.every(isVlan))
-          ? trunks
-          : [...new Set(trunks.filter(isVlan))].toSorted((a, b) => a - b);
+      const list = trunks === "all" ? trunks : soundList(trunks);
       if (native === undefined || !isVlan(native)) return { kind: "trunk", trunks: list };
       return { ...vlans, trunks: list };
     }
     case "unknown":
       return { kind: "unknown", why: vlans.why.replaceAll(/\p{C}/gu, " ").slice(0, 1000) };
   }
+}
+
+/** Thousands of ports can share one list of thousands of VLANs. */
+const soundLists = new WeakMap<readonly number[], readonly number[]>();
+
+function soundList(trunks: readonly number[]): readonly number[] {
+  const list = soundLists.get(trunks) ?? [...new Set(trunks.filter(isVlan))].toSorted((a, b) => a - b);
+  soundLists.set(trunks, list);
+  return list;
 }
 
 function withPairs(fabric: Fabric, notes: NoteList): readonly Device[] {

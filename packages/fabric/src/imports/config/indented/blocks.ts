@@ -13,15 +13,16 @@ export function blocksOf(lines: readonly Line[]): readonly Block[] {
   const margin =
     lines.find(({ text, indent }) => indent !== undefined && /^(?:hostname|interface) /.test(text))?.indent ?? 0;
   let isAfterSeparator = true;
-  for (const written of lines) {
-    const line = { ...written, text: written.text.replaceAll(/ {2,}/g, " ") };
+  for (const [at, written] of lines.entries()) {
+    const line = written.text.includes("  ") ? { ...written, text: written.text.replaceAll(/ {2,}/g, " ") } : written;
     if (line.text === "" || /^[!#]/.test(line.text)) {
       if (line.text !== "" && (line.indent ?? 0) <= margin) isAfterSeparator = true;
       continue;
     }
     const block = blocks.at(-1);
     if (block !== undefined && isChild(block, line, margin, isAfterSeparator)) block.children.push(line);
-    else blocks.push({ ...line, children: [] });
+    else if (isAfterSeparator || !interrupts(block, line, lines[at - 1], lines[at + 1], margin))
+      blocks.push({ ...line, children: [] });
     isAfterSeparator = false;
   }
   return blocks;
@@ -33,6 +34,25 @@ function isChild(block: Line, { indent, text }: Line, margin: number, isAfterSep
   return indent === undefined && !isAfterSeparator && !topLevel.test(text);
 }
 
+/** True for a log message or the rest of a wrapped line in the middle of an interface. It must not end the block. */
+function interrupts(
+  block: Line | undefined,
+  line: Line,
+  before: Line | undefined,
+  after: Line | undefined,
+  margin: number,
+): boolean {
+  if (block?.text.startsWith("interface ") !== true || topLevel.test(line.text)) return false;
+  const isLogMessage = /%[A-Z\d_]+-\d-/.test(line.text.slice(0, 80));
+  return (
+    isLogMessage ||
+    (before?.text !== "" && after !== undefined && (after.indent ?? 0) > margin && portSetting.test(after.text))
+  );
+}
+
+const portSetting =
+  /^(?:no )?(?:switchport|channel-group|vlan (?:trunk|access)|lag|vpc|mlag|mtu|shutdown|routing|ip address|spanning-tree)\b/;
+
 const topLevel =
   /^(?:no )?(?:hostname|switchname|interface|vlan (?:\d|dot1q|filter|access-map)|vtp|vpc domain|mlag conf|vsx$|router|route-map|feature|system|line|port-profile|template|snmp-server|vrf (?:context|definition|instance)|ip rout(?:e|ing)(?: |$)|ip virtual-router mac|ip arp inspection filter|(?:ip|mac|arp) access-list|fabric forwarding anycast|otv site|switch virtual domain|switchport default|policy-map|class-map|spanning-tree(?:$| mode| mst conf| mst \S+ priority| vlan\S* \S+ (?:priority|root)| priority| pathcost))/;
 
@@ -40,9 +60,9 @@ const topLevel =
 const settings: readonly (readonly [RegExp, RegExp])[] = [
   [
     /^interface /,
-    /^(?:no )?(?:switchport(?! default)|description|shut(?:down)?$|mtu|speed|duplex|channel-group|lacp (?:mode|rate)|lag \d|routing$|vlan (?:trunk|access)|vpc (?:\d|peer-link)|mlag \d|ip address(?! virtual source)|ip \d|ip (?:ospf|router|pim sparse|redirects|helper|mtu|virtual-router address)|vrf (?:member|forwarding|attach)|standby|hsrp|vrrp|glbp|priority|preempt|address|timers|active-gateway|encapsulation|vxlan|spanning-tree (?:port|bpdu|guard|link-type)|storm-control|load-interval|otv (?:join|extend|control|data)|fabric forwarding mode)/,
+    /^[\d,-]+$|^(?:no )?(?:switchport(?! default)|description|shut(?:down)?$|mtu|speed|duplex|channel-group|lacp (?:mode|rate)|lag \d|routing$|vlan (?:trunk|access)|vpc (?:\d|peer-link)|mlag \d|ip address(?! virtual source)|ip \d|ip (?:ospf|router|pim sparse|redirects|helper|mtu|virtual-router address)|vrf (?:member|forwarding|attach)|standby|hsrp|vrrp|glbp|priority|preempt|address|timers|active-gateway|encapsulation|vxlan|spanning-tree (?:port|bpdu|guard|link-type)|storm-control|load-interval|otv (?:join|extend|control|data)|fabric forwarding mode)/,
   ],
-  [/^vlan \d/, /^(?:name|vn-segment|trunk group|state) /],
+  [/^vlan \d/, /^[\d,-]+$|^(?:name|vn-segment|trunk group|state) /],
   [
     /^(?:vpc domain|mlag conf|vsx$)/,
     /^(?:peer-|role |domain-id|local-interface|keepalive|inter-switch-link|system-|auto-recovery|delay|reload-delay)/,

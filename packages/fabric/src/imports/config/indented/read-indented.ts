@@ -60,7 +60,8 @@ function readVlans(config: SwitchConfig, blocks: readonly Block[]): ReadonlyMap<
   for (const { text, number, children } of blocks) {
     const [, no, list] = /^(no )?vlan (\d.*)$/.exec(text) ?? [];
     if (list === undefined) continue;
-    const bits = parseVlans(list);
+    // A terminal can wrap a long list, also in the middle of a number.
+    const bits = children.some((child) => /^[\d,-]+$/.test(child.text)) ? undefined : parseVlans(list);
     if (bits === undefined) {
       config.showsAllVlans = false;
       config.remarks.push({

@@ -27,7 +27,15 @@ export function readInterfaces(
   const switchports = new Map<InterfaceConfig, Switchport>();
   for (const { text, number, children } of blocks) {
     if (!text.startsWith("interface ")) continue;
-    for (const name of interfaceNames(platform, text.slice("interface ".length))) {
+    const names = interfaceNames(platform, text.slice("interface ".length));
+    const isUnknown =
+      names.every((name) => roleOf(name) === "internal") && !/^interface (?:profile|defaults)/.test(text);
+    if (
+      isUnknown &&
+      children.some((child) => /^(?:switchport (?:mode|trunk|access)|vlan (?:trunk|access))/.test(child.text))
+    )
+      config.remarks.push({ line: number, message: "has a switched interface whose name is not understood; left out" });
+    for (const name of names) {
       const port = interfaceOf(config, name, roleOf(name), number);
       if (port.role === "internal") continue;
       const switchport = switchports.get(port) ?? {};

@@ -36,7 +36,7 @@ export function readSwitchport(port: Switchport, { text, number }: Line): boolea
 }
 
 const aboutVlans =
-  /^(?:no |default )?(?:sw\w* |service instance|xconnect|bridge-(?:domain|group)|encapsulation|macro apply|\d[\d,-]*$|,)|vlan|dot1q/i;
+  /^(?:no |default )?(?:sw\w* |service instance|xconnect|bridge-(?:domain|group)|encapsulation|macro apply|[\d,-]+$)|vlan|dot1q/i;
 
 /** Lines that match `aboutVlans` and do not change the VLANs of a port. 802.1X can assign others to single clients. */
 const harmless =

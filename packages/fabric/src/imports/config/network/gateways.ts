@@ -1,7 +1,7 @@
 /** Joins the gateway settings of the switches to gateways with members. */
 import { defined, grouped } from "@trunkline/model";
 import type { Gateway, GatewayKind, GatewayMember } from "../../../fabric.ts";
-import { bareAddress, networkOf } from "../../addresses.ts";
+import { bareAddress, isInSubnet, networkOf } from "../../addresses.ts";
 import type { GatewayConfig } from "../switch-config.ts";
 import type { Attachment } from "./segments.ts";
 import type { Switch } from "./switches.ts";
@@ -59,7 +59,13 @@ export function gatewaysOf(attachments: readonly Attachment[]): readonly PlacedG
 function withoutProtocol(attachments: readonly Attachment[]): readonly Membership[] {
   const candidates = attachments.flatMap((attachment) => {
     const [address] = attachment.config.addresses;
-    const isOfHosts = address !== undefined && !/\/3[012]$/.test(address) && attachment.owner.config.isRouting;
+    const { isRouting, routes } = attachment.owner.config;
+    // A switch with a next hop in the subnet uses the gateway of another device.
+    const isOfHosts =
+      address !== undefined &&
+      !/\/3[012]$/.test(address) &&
+      isRouting &&
+      !routes.some(({ via }) => isInSubnet(via, address));
     return isOfHosts ? [{ ...attachment, address }] : [];
   });
   return [...grouped(candidates, ({ address }) => networkOf(address)).values()].flatMap((group) => {

@@ -55,12 +55,16 @@ export function otvLinks(
     const capacityBps = Math.min(
       ...filtered.map(({ owner, logical }) => owner.config.interfaces.get(logical.parent ?? "")?.speedBps ?? Infinity),
     );
+    const isWithinSite =
+      filtered.length === 2 &&
+      sites.has(a.owner) &&
+      filtered.every(({ owner }) => sites.get(owner) === sites.get(a.owner));
     links.push(
       defined({
         a: endOf(a),
         b,
-        kind: "dci",
-        dci: otv,
+        kind: isWithinSite ? undefined : "dci",
+        dci: isWithinSite ? undefined : otv,
         capacityBps: capacityBps === Infinity ? undefined : capacityBps,
         filters: filtersOf(filtered, gateways),
         source: "overlay",

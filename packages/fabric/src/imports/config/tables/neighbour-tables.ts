@@ -31,7 +31,9 @@ const labels: readonly (readonly [Field, RegExp])[] = [
 function detailedEntries(lines: readonly Line[]): readonly Neighbour[] {
   const entries: { line: number; isCdp?: boolean; fields: Partial<Record<Field, string>> }[] = [];
   let isOpen = false;
-  for (const { text, number } of lines) {
+  for (const [at, { text, number }] of lines.entries()) {
+    // EOS prints the number of the neighbour's link group as another port ID.
+    if (lines[at - 1]?.text.startsWith("Link Aggregation Status") === true) continue;
     if (/^-{20,}$/.test(text) && entries.at(-1)?.fields.portId !== undefined) isOpen = false;
     if (!text.includes(":")) continue;
     for (const [field, pattern] of labels) {
