@@ -1,247 +1,127 @@
-/**
- * Faults during the update of a libvirt host with one VM. The root folder of both hosts is a layer over that of this
- * machine, so the tests also show that updates in the lab leave the machine alone.
- */
-import { deepStrictEqual } from "node:assert";
-import { execFile } from "node:child_process";
-import { createHash } from "node:crypto";
-import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
-import { labDown, labUp, openLab } from "@trunkline/lab";
-import type { Lab } from "@trunkline/lab";
-import { hostName } from "@trunkline/model";
-import type { UpdatePhase, UpdateRun } from "@trunkline/model";
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { parse } from "yaml";
-import { RunningCommand } from "./testing/command.fixture.ts";
-import { livingGuest, until } from "./testing/faults.fixture.ts";
-import { virsh } from "./testing/second-opinion.fixture.ts";
-import { startService } from "./testing/service.fixture.ts";
-import type { RunningService } from "./testing/service.fixture.ts";
+/** Faults during the update of a container with real apt and systemd, and one VM. */
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
+import { Containers, containerTestMs, patiently } from "./testing/containers.fixture.ts";
 
-const name = `upf${process.pid}`;
-const folder = mkdtempSync(join(tmpdir(), "tl-update-faults-"));
-const [state, config] = [join(folder, "state"), join(folder, "trunkline.yaml")];
-const hosts = ["kvm1", "kvm2"];
-const linuxHosts = fileURLToPath(new URL("../../../lab/topologies/linux-hosts.yaml", import.meta.url));
-const testMs = 900_000;
-const programs = ["apt", "apt-get", "dpkg", "dnf", "zypper", "apk", "reboot", "shutdown", "systemctl", "systemd-run"];
-const spare = `<domain type="qemu"><name>spare</name><memory unit="MiB">32</memory><vcpu>1</vcpu>
-  <os><type arch="x86_64" machine="pc">hvm</type></os>
-  <devices><emulator>/usr/bin/qemu-system-x86_64</emulator><memballoon model="none"/></devices></domain>`;
+const hosts = new Containers(`upf${process.pid}`);
+const spare = `<domain type="qemu"><name>spare</name><memory unit="MiB">32</memory>
+  <os><type arch="x86_64" machine="pc">hvm</type></os></domain>`;
+/** The postinst notes each of its runs, and waits until the test lets it end. */
+const postinst = `echo install >>/var/log/events
+for _ in $(seq 1500); do [ -e /run/go ] || sleep 1; done
+touch /run/reboot-required`;
 
-/** Two hosts of `linux-hosts` with management controllers, and one VM. */
-function twoHosts(): string {
-  const all = parse(readFileSync(linuxHosts, "utf8")) as Record<"hosts" | "links" | "vms", readonly object[]>;
-  const file = join(folder, "two-hosts.yaml");
-  const topology = {
-    ...all,
-    hosts: all.hosts.slice(0, 2).map((host) => ({ ...host, bmc: true })),
-    links: all.links.filter((link) => !JSON.stringify(link).includes("kvm3")),
-    vms: all.vms.slice(0, 1),
-  };
-  writeFileSync(file, JSON.stringify(topology));
-  return file;
-}
-
-/** What an installation or a reboot would change on this machine, and the programs that the lab replaces. */
-const ownMachine = () => ({
-  bootId: readFileSync("/proc/sys/kernel/random/boot_id", "utf8"),
-  kernels: readdirSync("/boot"),
-  programs: ["/usr/bin/apt-get", "/usr/bin/dpkg", "/usr/bin/uname"].map((file) =>
-    createHash("sha256").update(readFileSync(file)).digest("hex"),
-  ),
-});
-
-describe.runIf(process.getuid?.() === 0)("the update of a host", { timeout: testMs }, () => {
-  let lab: Lab;
-  let service: RunningService;
-  let machine: ReturnType<typeof ownMachine>;
+describe.runIf(process.getuid?.() === 0)("the update of a host", { timeout: containerTestMs }, () => {
   /** The host that has the VM when the test begins. */
   let host: string;
-  let earlierEntries: number;
-  let id: string;
+  let version = 2;
 
-  const start = async (): Promise<void> => {
-    service = await startService({ state, args: ["--lab", name, "--config", config] });
-  };
-  const onHost = async (machineName: string, ...words: readonly string[]): Promise<string> => {
-    const [file = "", ...rest] = [...lab.machineCommand(machineName), ...words];
-    return (await promisify(execFile)(file, rest)).stdout.trim();
-  };
-  const answers = async (): Promise<boolean> => (await virsh(lab, host, "version").catch(() => "")) !== "";
-  const shown = async (): Promise<UpdateRun> =>
-    await service.client.call("updates.show", { params: { id } }, service.asked());
-  const softwareLog = (): readonly string[] => lab.softwareLog(host).slice(earlierEntries);
+  const on = async (script: string): Promise<string> => await hosts.lab.on(host, script);
+  const events = async (): Promise<readonly string[]> => (await on("cat /var/log/events")).split("\n");
+  const installs = async (): Promise<void> => await expect.poll(events, patiently).toContain("install");
 
-  async function begin(installS = 1): Promise<void> {
-    lab.offerUpdates(host, ["linux-image-amd64 6.1.1 6.1.2"], installS);
-    const run = await service.client.call("updates.create", { body: { hosts: [hostName(host)] } }, service.asked());
-    id = "id" in run ? run.id : "";
+  async function begin(files: Readonly<Record<string, string>> = {}): Promise<void> {
+    version += 1;
+    await hosts.lab.offer([{ name: "site-agent", version: String(version), postinst, files }]);
+    await hosts.succeeds("host", "update", "run", host, "--no-wait");
   }
 
-  async function reaches(phase: UpdatePhase): Promise<void> {
-    let run = await shown();
-    await until(
-      async () => (run = await shown()).hosts[0]?.phase === phase,
-      () => `phase ${phase} of ${JSON.stringify(run)}`,
-    );
-  }
-
-  async function rest(): Promise<UpdateRun> {
-    await expect.poll(async () => (await shown()).state, { timeout: testMs, interval: 1_000 }).not.toBe("running");
-    return await shown();
-  }
-
-  async function command(...words: readonly string[]): Promise<void> {
-    const { exitCode, stderr } = await new RunningCommand([...words, "--state", state]).ended;
-    if (exitCode !== 0) throw new Error(stderr);
-  }
-
-  /** Checks that the host has failed and is closed, and that its VM runs on the other host. @returns the reason. */
-  async function failure(): Promise<string | null> {
-    const run = await rest();
-    expect([run.state, run.hosts[0]?.phase]).toEqual(["stopped", "failed"]);
-    expect(await virsh(lab, hosts.find((other) => other !== host) ?? "", "list", "--name")).toBe("app1");
-    const { items } = await service.client.call("hosts.list", {}, service.asked());
-    expect(items.find((one) => one.name === host)?.holds).toContainEqual(expect.objectContaining({ by: "update" }));
-    expect(softwareLog().filter((entry) => entry === "install")).toHaveLength(1);
-    return run.why;
+  /** Checks that the host has failed, and that its VM runs on the other host. @returns the reason. */
+  async function failure(): Promise<string | null | undefined> {
+    const run = await hosts.rest();
+    expect([run?.state, run?.hosts[0]?.phase]).toEqual(["stopped", "failed"]);
+    expect(await hosts.vmsOn(host === "ct1" ? "ct2" : "ct1")).toBe("vm1");
+    return run?.why;
   }
 
   async function takeBack(): Promise<void> {
-    lab.breakSoftware(host, undefined);
-    rmSync(join(lab.plan.folder, host, "software/unpacked"), { force: true });
-    await command("host", "maintenance", "exit", host);
+    await on("touch /run/go");
+    await expect.poll(async () => await on("dpkg --configure -a; rm -f /run/reboot-required"), patiently).toBeDefined();
+    await hosts.succeeds("host", "maintenance", "exit", host);
   }
 
-  async function powerCycle(): Promise<void> {
-    lab.switchPower(host, "cut");
-    await until(async () => lab.hostPower(host) === "off");
-    lab.switchPower(host, "on");
-    await until(answers);
+  async function reset(): Promise<void> {
+    const bootId = await hosts.bootIdOf(host);
+    await hosts.lab.reset(host);
+    await expect.poll(async () => await hosts.bootIdOf(host), patiently).not.toBe(bootId);
   }
 
   beforeAll(async () => {
-    machine = ownMachine();
-    await labUp({ name, topology: twoHosts() });
-    lab = openLab(name);
-    // No test may begin while a host can reach a real package manager.
-    const resolve = ["sh", "-c", 'for name; do readlink -f "$(command -v "$name")"; done', "sh", ...programs];
-    for (const { shell = [] } of lab.inventory().hosts) {
-      const [file = "", ...words] = [...shell, ...resolve];
-      const { stdout } = await promisify(execFile)(file, words);
-      deepStrictEqual(
-        stdout.trim().split("\n"),
-        programs.map(() => "/usr/lib/lab-software"),
-      );
-    }
-    writeFileSync(config, "updates: { installMs: 80000, bootMs: 80000, checkMs: 90000 }");
-    await start();
-  }, testMs);
+    await hosts.up({ installMs: 180_000, bootMs: 180_000, checkMs: 120_000 });
+    const unit = String.raw`[Service]\nExecStart=sh -c "echo boot >>/var/log/events"\n[Install]\nWantedBy=multi-user.target\n`;
+    for (const one of ["ct1", "ct2"])
+      await hosts.lab.on(one, `printf '${unit}' >/etc/systemd/system/note-boot.service; systemctl enable note-boot`);
+  }, containerTestMs);
 
   beforeEach(async () => {
-    await livingGuest(lab, "app1");
-    host = (await lab.status()).vms[0]?.host ?? "";
-    earlierEntries = lab.softwareLog(host).length;
-    await until(async () => {
-      const { items } = await service.client.call("hosts.list", {}, service.asked());
-      return items.every(({ reach, holds = [] }) => reach.kind === "up" && holds.length === 0);
-    });
-  });
+    await vi.waitUntil(async () => await hosts.areReady(), patiently);
+    host = (await hosts.vmsOn("ct1")) === "vm1" ? "ct1" : "ct2";
+    await on("rm -f /run/go; : >/var/log/events");
+  }, containerTestMs);
 
   afterAll(async () => {
-    await service.stopped();
-    await labDown({ name });
-    rmSync(folder, { recursive: true, force: true });
-  });
+    await hosts.down();
+  }, containerTestMs);
 
   test("installs and reboots once if the controller is killed in each phase", async () => {
-    await begin(30);
+    const bootId = await hosts.bootIdOf(host);
+    await begin();
     for (const phase of ["preparing", "emptying", "installing", "rebooting", "checking", "returning"] as const) {
-      await reaches(phase);
-      if (phase === "installing") await until(async () => softwareLog().includes("install"));
-      if (phase === "rebooting") await until(async () => softwareLog().includes("reboot"));
-      await service.killed();
-      await start();
+      await hosts.reaches(phase);
+      if (phase === "installing") await installs();
+      if (phase === "rebooting") await expect.poll(async () => await hosts.bootIdOf(host), patiently).not.toBe(bootId);
+      await hosts.kill();
+      if (phase === "installing") await on("touch /run/go");
+      await hosts.start();
     }
-    expect(await rest()).toMatchObject({ state: "completed" });
-    expect([softwareLog(), await virsh(lab, host, "list", "--name")]).toEqual([["install", "reboot"], "app1"]);
+    expect(await hosts.rest()).toMatchObject({ state: "completed" });
+    expect([await events(), await hosts.vmsOn(host)]).toEqual([["install", "boot"], "vm1"]);
   });
 
-  test.each([
-    ["fails", "dpkg returned an error code (1)"],
-    ["locked", "Could not get lock"],
-    ["hangs", "still running: Unpacking linux-image-amd64"],
-  ] as const)("fails with the end of the log if the package manager has the fault %s", async (fault, end) => {
+  test("fails with the end of the log if the installation hangs", async () => {
     await begin();
-    await reaches("emptying");
-    lab.breakSoftware(host, fault);
-    expect(await failure()).toContain(end);
-    expect(softwareLog()).toEqual(["install"]);
+    expect(await failure()).toMatch(/still running: .*Setting up site-agent/);
     await takeBack();
   });
 
-  test("fails if the host loses power during the installation", async () => {
-    await begin(50);
-    await until(async () => softwareLog().includes("install"));
-    lab.switchPower(host, "cut");
-    await until(async () => lab.hostPower(host) === "off");
-    lab.switchPower(host, "on");
+  test("fails if the host loses power during the installation, and continue finds the half installed package", async () => {
+    await begin();
+    await installs();
+    await reset();
     expect(await failure()).toContain("restarted during the installation");
+    await hosts.succeeds("host", "update", "continue", "--no-wait");
+    expect(await failure()).toContain("half installed (site-agent)");
+    expect(await events()).toEqual(["install", "boot"]);
     await takeBack();
   });
 
   test("pauses instead of rebooting if somebody starts a VM with virsh during the installation", async () => {
-    await begin(10);
-    await until(async () => softwareLog().includes("install"));
-    writeFileSync(join(folder, "spare.xml"), spare);
-    await virsh(lab, host, "create", join(folder, "spare.xml"));
-    expect(await rest()).toMatchObject({ state: "paused", why: expect.stringContaining("spare") });
-    expect([softwareLog(), await virsh(lab, host, "list", "--name")]).toEqual([["install"], "spare"]);
-    await virsh(lab, host, "destroy", "spare");
-    await command("host", "update", "stop");
+    await begin();
+    await installs();
+    await on(`echo '${spare}' >/run/spare.xml; virsh create /run/spare.xml; touch /run/go`);
+    expect(await hosts.rest()).toMatchObject({ state: "paused", why: expect.stringContaining("spare") });
+    expect([await events(), await hosts.vmsOn(host)]).toEqual([["install"], "spare"]);
+    await on("virsh destroy spare");
+    await hosts.succeeds("host", "update", "stop");
     await takeBack();
-    await powerCycle();
   });
 
-  test("fails if the reboot does nothing, and keeps the host closed until it has rebooted", async () => {
-    lab.breakSoftware(host, "no-reboot");
+  test("shows why a host refuses to reboot, and keeps it closed until it has rebooted", async () => {
+    await on("touch /run/go; systemctl mask --runtime reboot.target");
     await begin();
-    expect(await failure()).toContain("has not rebooted");
+    expect(await failure()).toMatch(new RegExp(`has not rebooted: could not reboot ${host}: .`));
     await expect(takeBack()).rejects.toThrow("may still do so");
-    await powerCycle();
-    await takeBack();
-  });
-
-  test("fails after one power cycle if the host never boots", async () => {
-    lab.breakPower(host, "never-boots");
-    await begin();
-    expect(await failure()).toContain("has not answered since it was ordered to reboot");
-    expect((await shown()).hosts[0]?.powerCycle).toBe("on");
-    lab.breakPower(host, undefined);
-    await powerCycle();
+    await reset();
     await takeBack();
   });
 
   test("fails if the host returns with its old kernel, a smaller MTU and without a pool", async () => {
-    // A pool without a stored definition is gone after the reboot.
-    await virsh(lab, host, "pool-create-as", "scratch", "dir", "--target", "/tmp");
-    lab.breakSoftware(host, "old-kernel");
-    await begin();
-    await reaches("checking");
-    await onHost(host, "ip", "link", "set", "br-vm", "mtu", "1400");
+    // A pool without a stored definition is gone after the reboot. A container always has the kernel of the machine.
+    await on(
+      "touch /run/go; virsh pool-create-as scratch dir --target /srv; echo '  mtu 1400' >>/etc/network/interfaces",
+    );
+    await begin({ "/boot/vmlinuz-99.0.0-1-amd64": "" });
     const why = await failure();
     for (const loss of ["is installed", "br-vm has an MTU of 1400 instead of 1500", "storage pools missing: scratch"])
       expect(why).toContain(loss);
-    await takeBack();
-  });
-
-  test("has changed nothing on the machine of the lab", () => {
-    expect(hosts.flatMap((one) => lab.softwareLog(one))).toEqual(expect.arrayContaining(["install", "reboot"]));
-    expect(ownMachine()).toEqual(machine);
   });
 });

@@ -62,7 +62,7 @@ if [ "$role" != client ]; then
     mount --bind "$folder/own/boot_id" proc/sys/kernel/random/boot_id
   fi
   mount -t tmpfs -o mode=755 lab boot
-  [ "$(cat var/lib/lab/fault 2>/dev/null)" = old-kernel ] || cp var/lib/lab/kernel var/lib/lab/running
+  cp var/lib/lab/kernel var/lib/lab/running
   touch "boot/vmlinuz-6.1.0-$(cat var/lib/lab/kernel)-amd64"
 fi
 for path do

@@ -3,6 +3,7 @@
  * nothing if the lab does not exist.
  */
 import { existsSync, readdirSync, rmSync } from "node:fs";
+import { removeCgroups } from "./containers/cgroups.ts";
 import { LabError } from "./lab-error.ts";
 import { KILL_TIMEOUT_MS } from "./limits.ts";
 import { identify, isListed, signalProcess } from "./process/identity.ts";
@@ -60,6 +61,7 @@ async function removeWorld(file: StateFile, options: LabDownOptions): Promise<vo
     });
   }
   for (const namespace of namespaces) await removeNamespace(namespace);
+  await removeCgroups(options.name);
 }
 
 /** An `up` that was killed early leaves a folder without a state file. A folder with other content is not a lab. */

@@ -6,6 +6,8 @@ export { openCompleteLab } from "./complete/complete-lab.ts";
 export type { CompleteLab } from "./complete/complete-lab.ts";
 export { addressOf, interfaceXml } from "./complete/machines.ts";
 export type { CompleteNic, CompleteVm } from "./complete/machines.ts";
+export { openContainerLab } from "./containers/container-lab.ts";
+export type { ContainerLab } from "./containers/container-lab.ts";
 export { labDown } from "./down.ts";
 export type { LabDownOptions } from "./down.ts";
 export type { DiskRecords } from "./guest/disk-records.ts";

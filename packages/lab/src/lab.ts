@@ -1,6 +1,7 @@
 import { statSync, readFileSync } from "node:fs";
 import type { Inventory } from "@trunkline/model";
 import { openCompleteLab } from "./complete/complete-lab.ts";
+import { openContainerLab } from "./containers/container-lab.ts";
 import type { LabContext } from "./context.ts";
 import { ZEBRA } from "./evpn/routing-daemons.ts";
 import { imageOf } from "./guest-image/build.ts";
@@ -170,12 +171,13 @@ export function openLab(name: string, options: LabOptions = {}): Lab {
 }
 
 export function labMachines(name: string, options: LabOptions = {}): readonly string[] {
-  return openCompleteLab(name, options)?.machines ?? openPlan(name, options.root).plan.nodes.map((node) => node.name);
+  const lab = openCompleteLab(name, options) ?? openContainerLab(name, options);
+  return lab?.machines ?? openPlan(name, options.root).plan.nodes.map((node) => node.name);
 }
 
 /** Returns the prefix that runs a command on a machine of a lab of any kind. */
 export function labMachineCommand(name: string, machine: string): readonly string[] {
-  return (openCompleteLab(name) ?? openLab(name)).machineCommand(machine);
+  return (openCompleteLab(name) ?? openContainerLab(name) ?? openLab(name)).machineCommand(machine);
 }
 
 function machineCommand(context: LabContext, name: string): readonly string[] {

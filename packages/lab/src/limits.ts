@@ -87,3 +87,6 @@ export const LISP_TRIES = 6;
 /** The protocol limits the mappings per message to 255 (RFC 9301, 5.2). */
 export const LISP_MACHINES_MAX = 4_096;
 export const LISP_RECORDS_MAX = 32;
+
+/** For the boot of a container, or a command in it, on a busy machine. */
+export const CONTAINER_TIMEOUT_MS = 10 * 60_000;

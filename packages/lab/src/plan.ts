@@ -1,4 +1,5 @@
 import { completeTopologies } from "./complete/machines.ts";
+import { containerTopologies } from "./containers/topologies.ts";
 import { LabError } from "./lab-error.ts";
 import { labFolder } from "./state/lab-folder.ts";
 import { StateFile } from "./state/state-file.ts";
@@ -18,7 +19,7 @@ export function openPlan(
     });
   }
   const { topology, topologyText } = state.state;
-  if (completeTopologies.has(topologyText)) {
+  if (completeTopologies.has(topologyText) || containerTopologies.has(topologyText)) {
     throw new LabError("lab.not-found", `The lab ${name} has no inventory, because its hosts are added by name`, {
       hint: `Work on its administrator's machine: trunkline --lab ${name} lab run adm trunkline --help`,
     });

@@ -1,4 +1,5 @@
 import { openCompleteLab } from "./complete/complete-lab.ts";
+import { openContainerLab } from "./containers/container-lab.ts";
 import type { LabOptions, LabStatus } from "./lab-status.ts";
 import { runUnchecked } from "./process/run.ts";
 import { powerOf } from "./power/controller-files.ts";
@@ -12,7 +13,7 @@ import { bridgeExists } from "./world/linux-bridges.ts";
 import { vsctl } from "./world/open-vswitch.ts";
 
 export async function labStatus(name: string, options: LabOptions = {}): Promise<LabStatus> {
-  const complete = openCompleteLab(name, options);
+  const complete = openCompleteLab(name, options) ?? openContainerLab(name, options);
   if (complete !== undefined) return complete.status();
   const { plan } = openPlan(name, options.root);
   const hosts = await Promise.all(

@@ -8,7 +8,8 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CompleteLab, completeNamespace } from "./complete/complete-lab.ts";
 import { completeTopologies } from "./complete/machines.ts";
-import type { CompleteTopology } from "./complete/machines.ts";
+import { ContainerLab } from "./containers/container-lab.ts";
+import { containerTopologies } from "./containers/topologies.ts";
 import type { LabContext } from "./context.ts";
 import { labFabric, writeFabric } from "./fabric.ts";
 import { awaitGateways, gatewayNodes, startGateways } from "./gateway/gateways.ts";
@@ -74,7 +75,12 @@ export async function labUp(options: LabUpOptions): Promise<void> {
   const folder = labFolder(options.root, options.name);
   const complete = completeTopologies.get(options.topology);
   if (complete !== undefined) {
-    await completeUp(complete, folder, options);
+    await completeUp((context) => new CompleteLab(complete, context), folder, options);
+    return;
+  }
+  const containers = containerTopologies.get(options.topology);
+  if (containers !== undefined) {
+    await completeUp((context) => new ContainerLab(containers, context), folder, options);
     return;
   }
   const { file, name } = findTopology(options.topology);
@@ -101,7 +107,11 @@ export async function labUp(options: LabUpOptions): Promise<void> {
 }
 
 /** These topologies have no file, so their name is stored as their text. */
-async function completeUp(complete: CompleteTopology, folder: string, options: LabUpOptions): Promise<void> {
+async function completeUp(
+  labOf: (context: Omit<LabContext, "plan">) => CompleteLab | ContainerLab,
+  folder: string,
+  options: LabUpOptions,
+): Promise<void> {
   const { name, topology, log = () => undefined, signal } = options;
   if (options.hasAgents === true) {
     throw new LabError("lab.topology", `The switch of ${topology} has no SNMP agent`, {
@@ -111,7 +121,7 @@ async function completeUp(complete: CompleteTopology, folder: string, options: L
   checkCompleteRequirements();
   await withLock(folder, async () => {
     const state = openState({ lab: name, folder, nodes: [{ namespace: completeNamespace(name) }] }, topology, topology);
-    await new CompleteLab(complete, { state, log, signal }).up();
+    await labOf({ state, log, signal }).up();
   });
 }
 

@@ -20,6 +20,8 @@ import type { Manager } from "./update-scripts.ts";
 
 /** Slow mirrors need more than a minute to refresh all package lists. */
 const checkMs = 240_000;
+/** dnf needs several seconds to load its database, and a host is slow right after its boot. */
+const questionMs = 45_000;
 const downloadMs = 1_800_000;
 
 /** @param folder parent of the folders of installations. It must be empty after a boot. */
@@ -47,7 +49,7 @@ export function shellSoftware(
     commandOf: (manager: Manager) => readonly string[],
     signal: AbortSignal,
   ): Promise<Parts> => {
-    const answer = await run(doing, commandOf, signal);
+    const answer = await run(doing, commandOf, signal, questionMs);
     const parts = partsOf(answer);
     if (!parts.has("end")) throw commandFailed(host, doing, answer);
     return parts;

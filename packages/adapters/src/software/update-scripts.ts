@@ -131,7 +131,11 @@ case $manager in
   zypper) zypper -n --no-refresh list-updates --all ;;
 esac 2>/dev/null
 echo "== plan"
-[ "$manager" != zypper ] || suse --dry-run --auto-agree-with-licenses </dev/null 2>&1`;
+if [ "$manager" = zypper ]; then
+  plan=$(suse --dry-run --auto-agree-with-licenses </dev/null 2>&1)
+  suse_status $? || { echo "$plan" >&2; exit 1; }
+  echo "$plan"
+fi`;
 
 const download = `
 export DEBIAN_FRONTEND=noninteractive

@@ -8,7 +8,7 @@ import {
   whyRefused,
   withNewQemu,
 } from "@trunkline/scheduler";
-import { isOlder, messageOf, versionText } from "@trunkline/model";
+import { isOlder, messageOf, unknownsText, versionText } from "@trunkline/model";
 import type {
   HostName,
   PlannedHostUpdate,
@@ -141,6 +141,7 @@ async function planHost(
     inhibitors.length === 0 ? null : `a reboot is blocked at the moment by ${inhibitors.join(", ")}`,
     needed === null ? null : `while it is away: ${needed}`,
     warning,
+    unknownsText(plan.unknowns ?? []) || null,
   ].filter((one) => one !== null);
   return {
     ...known,

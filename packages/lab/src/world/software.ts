@@ -1,20 +1,11 @@
-/** Files of the simulated package manager of a host (host/software.sh). They outlive a reboot. */
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+/** Files of the stand-in that upgrades a host to the next release (host/software.sh). They outlive a reboot. */
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../process/run.ts";
 import type { NodePlan, SystemPlan } from "../topology/lab-plan.ts";
 import { releaseRoot } from "./releases.ts";
 
-/**
- * The installation fails or hangs, another package manager holds the lock, the host boots its old kernel, or ignores the
- * order to reboot.
- */
-export type SoftwareFault = "fails" | "hangs" | "locked" | "old-kernel" | "no-reboot";
-
 export type LabSoftware = {
-  /** Replaces the waiting updates of a host. Each is `NAME INSTALLED AVAILABLE`. */
-  readonly offerUpdates: (host: string, updates: readonly string[], seconds?: number) => void;
-  readonly breakSoftware: (host: string, fault: SoftwareFault | undefined) => void;
   /** Installations and reboots of a host, in their order. */
   readonly softwareLog: (host: string) => readonly ("install" | "reboot")[];
 };
@@ -53,14 +44,6 @@ async function versionsIn(release: string | undefined): Promise<readonly string[
 
 export function labSoftware(nodeOf: (host: string) => NodePlan): LabSoftware {
   return {
-    offerUpdates: (host, updates, seconds = 1) => {
-      writeFileSync(fileOf(nodeOf(host), "seconds"), String(seconds));
-      writeFileSync(fileOf(nodeOf(host), "waiting"), updates.map((update) => `${update}\n`).join(""));
-    },
-    breakSoftware: (host, fault) => {
-      if (fault === undefined) rmSync(fileOf(nodeOf(host), "fault"), { force: true });
-      else writeFileSync(fileOf(nodeOf(host), "fault"), fault);
-    },
     softwareLog: (host) =>
       (textOf(nodeOf(host), "log") ?? "")
         .split("\n")

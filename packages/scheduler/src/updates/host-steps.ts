@@ -232,7 +232,8 @@ function afterReading(host: UpdatedHost, preparation: Preparation, options: Opti
   const refusal = whyRefused(updates, options);
   if (refusal !== null) return failed(host, refusal, at);
   if (!isUpdateDue(updates, options)) {
-    const why = "nothing to update";
+    const { keptBack = [] } = updates;
+    const why = `nothing to update${keptBack.length === 0 ? "" : `; ${keptBack.length} kept back`}`;
     return rest({ ...inUpdatePhase(host, host.wasAsleep === true ? "returning" : "done", at), why });
   }
   const removed = unconfirmedRemovals(updates.removes, options);

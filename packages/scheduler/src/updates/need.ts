@@ -1,6 +1,9 @@
 import type { HostUpdates, UpdateOptions } from "@trunkline/model";
 
-export type Waiting = Pick<HostUpdates, "updates" | "removes" | "licenses" | "reboot" | "onOldQemu" | "problems">;
+export type Waiting = Pick<
+  HostUpdates,
+  "updates" | "removes" | "keptBack" | "licenses" | "reboot" | "onOldQemu" | "problems"
+>;
 
 type Consent = Pick<UpdateOptions, "allowRemoval" | "acceptLicenses">;
 
