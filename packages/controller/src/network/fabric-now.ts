@@ -81,9 +81,11 @@ function devicesOf(document: Fabric, inventory: Inventory, reading: FabricReadin
   const hosts = new Set<string>(inventory.hosts.map((host) => host.name));
   const described = new Set(document.devices.map((device) => device.name));
   const { physical } = reading;
+  const unread =
+    document === emptyFabric ? { unread: "gateways and routes are known only from a fabric document" } : {};
   const undescribed = [...inventory.hosts, ...inventory.switches, ...physical.values()]
     .filter(({ name }) => !described.has(name))
-    .map(({ name }): Device => ({ name, kind: hosts.has(name) ? "host" : "switch", ports: [] }));
+    .map(({ name }): Device => ({ name, kind: hosts.has(name) ? "host" : "switch", ports: [], ...unread }));
   return [...document.devices, ...undescribed].map((device) => {
     const seen = read.get(device.name);
     if (seen === undefined) return device;

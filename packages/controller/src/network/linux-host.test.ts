@@ -131,6 +131,11 @@ describe("the fabric of hosts with Linux bridges", () => {
     ]);
   });
 
+  it("does not claim that there is no gateway between two VLANs", async () => {
+    const flow = { name: "", from: "web1", to: "db1", rateBps: 0 };
+    expect(flowPaths(indexFabric(await fabricOf({})), flow, {}).forward.kind).toBe("unknown");
+  });
+
   it("lists only the host ports that have the VLAN", async () => {
     const { ports } = vlanReport(indexFabric(await fabricOf({ vlans: { "kvm2/bond0": {} } })), 110);
     expect(ports.filter(({ device }) => device !== "sw").map(({ device, port }) => `${device}/${port}`)).toEqual([
