@@ -54,6 +54,6 @@ export {
   lastLine,
   neverRan,
   noShell,
-  runWithRawSocket,
+  runNetworkTool,
 } from "./shell-answers.ts";
 export { sharedLimits } from "./limits.ts";

@@ -69,10 +69,10 @@ export async function askShell<Found>(
 export const lacksPermission = (stderr: string): boolean => /not permitted|permission/i.test(stderr);
 
 /**
- * Runs a program that needs a raw socket, such as ping or tcpdump. If the login user may not open one, tries `sudo -n`. If
+ * Runs a network tool that may need privileges, such as ping or tcpdump. If the login user is denied, tries `sudo -n`. If
  * sudo refuses, returns the first result, whose message names the cause.
  */
-export async function runWithRawSocket(
+export async function runNetworkTool(
   shell: HostShell,
   command: readonly string[],
   options: ShellOptions,

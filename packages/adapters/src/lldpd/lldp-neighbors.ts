@@ -1,7 +1,7 @@
 import type { NeighborSeen } from "@trunkline/fabric";
 import { messageOf } from "@trunkline/model";
 import type { HostShell } from "@trunkline/ports";
-import { inSystemPath, sharedLimits } from "@trunkline/ports";
+import { inSystemPath, runNetworkTool, sharedLimits } from "@trunkline/ports";
 import { lldpcliNeighbors } from "./lldpcli-json.ts";
 import type { LldpdPlace } from "./lldpcli-json.ts";
 
@@ -9,7 +9,7 @@ export type LldpdReading =
   | { readonly kind: "read"; readonly observations: readonly NeighborSeen[] }
   | { readonly kind: "unavailable"; readonly why: string };
 
-/** Format json0 does not change with the number of neighbours (lldpcli(8)). */
+/** Format json0 does not change with the number of neighbours (lldpcli(8)). Debian lets only root and the group adm run lldpcli. */
 const question = inSystemPath(["lldpcli", "-f", "json0", "show", "neighbors", "details"]);
 
 export async function readLldpNeighbors(
@@ -19,7 +19,10 @@ export async function readLldpNeighbors(
 ): Promise<LldpdReading> {
   let answer: string;
   try {
-    const { status, stdout, stderr } = await shell.run(question, { timeoutMs: sharedLimits.shellMs, signal });
+    const { status, stdout, stderr } = await runNetworkTool(shell, question, {
+      timeoutMs: sharedLimits.shellMs,
+      signal,
+    });
     if (status !== 0) return unavailable(stderr.trim() === "" ? `lldpcli ended with status ${status}` : stderr.trim());
     answer = stdout;
   } catch (error) {

@@ -224,6 +224,13 @@ describe("reading the neighbours from a host's lldpd", () => {
     expect(await readLldpNeighbors(shell(result), place, signal)).toEqual({ kind: "unavailable", why });
   });
 
+  it("uses sudo if the login user may not run lldpcli", async () => {
+    const denied = answer({ status: 126, stderr: "lldpcli: Permission denied" });
+    const run: HostShell["run"] = async ([program]) =>
+      program === "sudo" ? answer({ stdout: JSON.stringify(json0) }) : denied;
+    expect(await readLldpNeighbors({ run }, place, signal)).toEqual({ kind: "read", observations: expected });
+  });
+
   it("stops if the caller aborts", async () => {
     const aborted = AbortSignal.abort(new Error("enough"));
     await expect(readLldpNeighbors(shell(new Error("aborted")), place, aborted)).rejects.toThrow("enough");

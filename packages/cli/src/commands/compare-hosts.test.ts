@@ -30,6 +30,7 @@ it("a host is compared with all other hosts if none are named", async () => {
   expect(exitCode).toBe(0);
   const { others } = json as { others: { other: string; vms: number; movable: number }[] };
   expect(new Set(others.map((one) => one.other))).toEqual(new Set([other, ...rest]));
+  expect(others).toMatchObject(others.map(() => ({ unknowns: expect.any(Array) })));
   for (const { vms, movable } of others) {
     expect(vms).toBeGreaterThan(0);
     expect(movable).toBeLessThanOrEqual(vms);

@@ -1,6 +1,6 @@
 import { countText, isOlder, messageOf, versionText } from "@trunkline/model";
 import type { HostFacts, InventoryHost } from "@trunkline/model";
-import { lacksPermission, runWithRawSocket } from "@trunkline/ports";
+import { lacksPermission, runNetworkTool } from "@trunkline/ports";
 import type { HostShell, ShellResult, World } from "@trunkline/ports";
 import { limits } from "../limits.ts";
 import type { Finding, Question } from "./finding.ts";
@@ -147,7 +147,7 @@ export async function pingFindings(
 ): Promise<readonly Finding[]> {
   if (shell === undefined) return [];
   const options = { timeoutMs: limits.doctorQuestionMs, signal };
-  const answer = await runWithRawSocket(shell, ["ping", "-n", "-q", "-c", "1", "-W", "1", "127.0.0.1"], options).catch(
+  const answer = await runNetworkTool(shell, ["ping", "-n", "-q", "-c", "1", "-W", "1", "127.0.0.1"], options).catch(
     () => undefined,
   );
   const isMissing = answer?.status === 127;

@@ -19,6 +19,7 @@ it("the text of a batch plan lists blocked VMs first, and then the waves with th
     stays: [{ vm: id, name: "vm3", why: "it runs on h2 already" }],
     predictedMs: 4_000,
     network: [],
+    unknowns: [{ topic: "network", rules: ["vlan-heard"], vms: ["vm1", "vm2"] }],
   };
   expect(stripVTControlCharacters(batchPlanText(plan)).split("\n")).toEqual([
     "  BLOCKED  vm9: it does not run",
@@ -27,6 +28,7 @@ it("the text of a batch plan lists blocked VMs first, and then the waves with th
     "  wave 2",
     "    vm2 from h1 to h2, starts after 2000 ms, takes 2000 ms, after vm1 (asked for)",
     "  stays    vm3: it runs on h2 already",
+    "  unknown  it is unknown whether the network reaches vm1, vm2 on the target (vlan-heard)",
     "  2 moves, 4000 ms predicted, 1 VM blocked",
   ]);
 });

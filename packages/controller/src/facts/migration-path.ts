@@ -6,7 +6,7 @@ import type { HostName, Inventory, MigrationInterface, MoveRequest } from "@trun
 import type { HostShell, World } from "@trunkline/ports";
 import { networkOfHost } from "../hosts/discovery/known-networks.ts";
 import { sharedNetworks } from "../hosts/discovery/shared-networks.ts";
-import { askShell, complaintOf, noShell, runWithRawSocket, sharedLimits } from "@trunkline/ports";
+import { askShell, complaintOf, noShell, runNetworkTool, sharedLimits } from "@trunkline/ports";
 import { controllerLimits } from "../limits.ts";
 import { firstPortOf, isPortOpen } from "./migration-port.ts";
 import { tell } from "./tell.ts";
@@ -232,7 +232,7 @@ async function ping(
 ): Promise<{ readonly reaches: Known<boolean>; readonly stdout: string; readonly stderr: string }> {
   try {
     const options = { timeoutMs: sharedLimits.shellMs, signal };
-    const { status, stdout, stderr } = await runWithRawSocket(shell, ["ping", "-n", ...words], options);
+    const { status, stdout, stderr } = await runNetworkTool(shell, ["ping", "-n", ...words], options);
     // BusyBox ends with status 1 on all errors, but then prints no statistics.
     const isLost = (status === 1 && (stderr === "" || stdout.includes("transmitted"))) || /unreachable/i.test(stderr);
     const reaches = status === 0 || isLost ? known(status === 0) : unknown(complaintOf({ status, stderr }));

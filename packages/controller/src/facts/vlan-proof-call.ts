@@ -1,5 +1,5 @@
 import type { HostName, VmDescription } from "@trunkline/model";
-import { inSystemPath, runWithRawSocket, sharedLimits } from "@trunkline/ports";
+import { inSystemPath, runNetworkTool, sharedLimits } from "@trunkline/ports";
 import { tell } from "./tell.ts";
 import type { ProofWorld, SendTimes } from "./vlan-proof-hear.ts";
 import type { TriedNic } from "./vlan-proof-place.ts";
@@ -82,7 +82,7 @@ async function probeFrom(
     bridges.flatMap((bridge) =>
       addresses.map(
         async (address) =>
-          await runWithRawSocket(
+          await runNetworkTool(
             shell,
             inSystemPath(["arping", "-D", "-c", "2", "-w", "2", "-I", bridge, address]),
             options,

@@ -8,7 +8,7 @@ import { tell } from "./tell.ts";
 import { switchPortOf } from "./vlan-proof-neighbour.ts";
 import { forwardingUplinks } from "./vlan-proof-place.ts";
 import type { TriedNic, UplinkPlace } from "./vlan-proof-place.ts";
-import { runWithRawSocket, sharedLimits } from "@trunkline/ports";
+import { runNetworkTool, sharedLimits } from "@trunkline/ports";
 
 const limits = {
   vlanDoubtS: 4,
@@ -106,7 +106,7 @@ async function greet(
   if (!hasDevice || shell === undefined) return;
   const ping = ["ping", "-6", "-n", "-q", "-c", "3", "-i", "1", "-W", "1", `ff02::1%${name}`];
   try {
-    await runWithRawSocket(shell, ping, { timeoutMs: sharedLimits.shellMs, signal });
+    await runNetworkTool(shell, ping, { timeoutMs: sharedLimits.shellMs, signal });
   } catch {
     // Ignore a failed ping: its only purpose is to create traffic.
   }

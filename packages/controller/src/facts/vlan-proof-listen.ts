@@ -6,7 +6,7 @@ import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { HostShell } from "@trunkline/ports";
-import { complaintOf, runWithRawSocket, sharedLimits } from "@trunkline/ports";
+import { complaintOf, runNetworkTool, sharedLimits } from "@trunkline/ports";
 
 const limits = {
   vlanUplinks: 8,
@@ -82,7 +82,7 @@ async function hearAt(
   const longestS = seconds + limits.captureStartS;
   const command = ["sh", "-c", script, "trunkline-listen", String(seconds), String(longestS), ...listen];
   try {
-    const { status, stdout, stderr } = await runWithRawSocket(shell, command, {
+    const { status, stdout, stderr } = await runNetworkTool(shell, command, {
       timeoutMs: longestS * 1000 + sharedLimits.shellMs,
       signal,
       // The kernel needs up to 40 ms to close a capture.

@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { known, unknown } from "@trunkline/migration";
 import type { Known, ReturnFrame } from "@trunkline/migration";
 import type { HostName } from "@trunkline/model";
-import { complaintOf, noShell, runWithRawSocket, sharedLimits } from "@trunkline/ports";
+import { complaintOf, noShell, runNetworkTool, sharedLimits } from "@trunkline/ports";
 import type { NetworkingReading } from "./host-bridges.ts";
 import { isBond } from "./link-stack.ts";
 import { tell } from "./tell.ts";
@@ -132,7 +132,7 @@ async function sendFrames(
   if (shell === undefined) return unknown(noShell);
   const frames = senders.flatMap((sender) => [sender.device, frameOf(macOf(host, sender), sender.tags)]);
   const command = ["sh", "-c", script, "trunkline-send", perl, python, ...frames];
-  const answer = await tell(runWithRawSocket(shell, command, { timeoutMs: sharedLimits.questionMs, signal }));
+  const answer = await tell(runNetworkTool(shell, command, { timeoutMs: sharedLimits.questionMs, signal }));
   if (!answer.known) return answer;
   return answer.value.status === 0 ? known(true) : unknown(complaintOf(answer.value));
 }

@@ -8,7 +8,7 @@ import type { World } from "@trunkline/ports";
 import { cardsBelow, cardsOf } from "./discovery/cards.ts";
 import { lastNetworkOf, networkOfHost } from "./discovery/known-networks.ts";
 import { sharedNetworks } from "./discovery/shared-networks.ts";
-import { lastLine, noShell, runWithRawSocket, sharedLimits } from "@trunkline/ports";
+import { lastLine, noShell, runNetworkTool, sharedLimits } from "@trunkline/ports";
 import { controllerLimits } from "../limits.ts";
 
 export interface LookFromOthers {
@@ -96,7 +96,7 @@ async function ping(
   try {
     const shell = world.shell(from);
     if (shell === undefined) return { from, address, isSeen: noShell };
-    const answer = await runWithRawSocket(shell, words, { timeoutMs: sharedLimits.hostAnswerMs, signal });
+    const answer = await runNetworkTool(shell, words, { timeoutMs: sharedLimits.hostAnswerMs, signal });
     if (answer.status === 0) return { from, address, isSeen: true };
     // ping also fails if it could not send.
     const isUnseen = /\b0 (packets )?received/.test(answer.stdout);

@@ -27,7 +27,14 @@ export function Findings({ index }: PartProps) {
   const chosenFix =
     wanted === allCritical ? allFixes : (findings.find((finding) => isNamed(finding, wanted))?.fix ?? []);
   const choose = (fix: string | undefined): void => address.set({ fix });
-  if (findings.length === 0) return <StateView kind="all-good" title="No problems" what="All network checks passed." />;
+  if (findings.length === 0)
+    return (
+      <StateView
+        kind="all-good"
+        title="No problems"
+        what="No check found a problem in the known parts of the network."
+      />
+    );
   return (
     <>
       <div className="tl-findings__head">
