@@ -191,7 +191,7 @@ export class VlanNetwork {
     const links = known(
       withPortVlans(parseLinks(JSON.stringify(devices)) ?? [], parsePortVlans(JSON.stringify(vlans))),
     );
-    const networks = known([{ name: "default", isActive: true, forward: "nat", bridge: "virbr0" }]);
+    const networks = known([{ name: "default", isActive: true, forward: "nat" as const, bridge: "virbr0" }]);
     return { ...bridgesOf(host, known([]), links, []), links, networks, devices: known([]) };
   }
 

@@ -17,6 +17,8 @@ const limits = {
 
 type Doubt = Pick<VlanProof, "isHeard" | "strayVlan" | "hasLeft" | "hearsOthers" | "switchPort">;
 
+export type Arrival = { readonly frame: UplinkFrame } | Doubt;
+
 export interface DoubtfulMove {
   readonly source: HostName;
   readonly target: HostName;
@@ -32,7 +34,7 @@ export async function whyUnheard(
   { source, target, sendTimes }: DoubtfulMove,
   { nic, here, there }: TriedNic,
   signal: AbortSignal,
-): Promise<{ readonly frame: UplinkFrame } | Doubt> {
+): Promise<Arrival> {
   const about = { mac: nic.mac, port: nic.port };
   const seconds = limits.vlanDoubtS;
   const members = await membersOf(world, [source, target], there, signal);

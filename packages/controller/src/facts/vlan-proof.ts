@@ -16,6 +16,7 @@ import type { NetworkingReading } from "./host-bridges.ts";
 import { noShell } from "@trunkline/ports";
 import { whileCalling } from "./vlan-proof-call.ts";
 import { whyUnheard } from "./vlan-proof-doubt.ts";
+import type { Arrival, DoubtfulMove } from "./vlan-proof-doubt.ts";
 import { hearAtUplink } from "./vlan-proof-hear.ts";
 import type { ProofWorld, UplinkFrame } from "./vlan-proof-hear.ts";
 import { switchPortOf } from "./vlan-proof-neighbour.ts";
@@ -75,13 +76,7 @@ export async function tryNics(
     return tried.map(({ nic, there }) => ({ ...aboutOf(nic, there), isHeard: unknown(noShell) }));
   const arrivals = await whileCalling(world, { ...question, tried }, signal, async (sendTimes) =>
     Promise.all(
-      tried.map(async (one) => {
-        const wanted = { kind: "arriving", mac: one.nic.mac, seconds: limits.vlanListenS } as const;
-        const frame = await hearAtUplink(world, target, one.there, wanted, signal);
-        if (!frame.known) return { one, result: { isHeard: frame } };
-        if (frame.value?.uplink !== undefined) return { one, result: { frame: frame.value } };
-        return { one, result: await whyUnheard(world, { ...question, sendTimes }, one, signal) };
-      }),
+      tried.map(async (one) => ({ one, result: await arrivalOf(world, { ...question, sendTimes }, one, signal) })),
     ),
   );
   return await Promise.all(
@@ -91,6 +86,13 @@ export async function tryNics(
         : { ...aboutOf(one.nic, one.there), ...result },
     ),
   );
+}
+
+async function arrivalOf(world: ProofWorld, move: DoubtfulMove, one: TriedNic, signal: AbortSignal): Promise<Arrival> {
+  const wanted = { kind: "arriving", mac: one.nic.mac, seconds: limits.vlanListenS } as const;
+  const frame = await hearAtUplink(world, move.target, one.there, wanted, signal);
+  if (!frame.known) return { isHeard: frame };
+  return frame.value?.uplink === undefined ? await whyUnheard(world, move, one, signal) : { frame: frame.value };
 }
 
 async function proofOfArrival(
