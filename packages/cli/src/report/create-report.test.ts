@@ -68,6 +68,7 @@ test("the report of the example has the restricted VMs, the trombone, the full i
   const links = evacuations.simulated.flatMap((evacuation) => evacuation.links);
   expect(links).toContainEqual(expect.objectContaining({ isBetweenSites: true, peakUtilisation: 1 }));
   expect(sprawl).toContainEqual(expect.objectContaining({ device: "east-agg1", port: "Ethernet1/1", unused: 1 }));
+  expect(new Set(sprawl.map(({ unusedVlans }) => unusedVlans))).toEqual(new Set(["40"]));
   expect(unchecked.find(({ kind }) => kind === "switch-cables")?.template).toContain("east-agg1,Ethernet1/10");
 });
 
@@ -135,4 +136,14 @@ test("an export without switches gives no critical problem and no working cell",
   expect(report.clusters.flatMap(({ rows }) => rows.flatMap(({ cells }) => cells))).not.toContainEqual({ state: "ok" });
   expect(report.unchecked.map(({ kind }) => kind)).toContain("switches");
   expect(page).not.toContain('class="verdict ok"');
+});
+
+test("without the cables of the hosts, the missing VLANs are possible problems, and only VLAN 40 counts as unused", () => {
+  for (const name of ["east-agg1", "east-agg2", "west-agg1", "west-agg2"])
+    edit(`switches/${name}.cfg`, (text) => text.replaceAll(/ {2}description esx.*\n/g, ""));
+  const { report, page, exitCode } = run();
+  expect(report.problems).toContainEqual(expect.objectContaining({ rule: "cluster-vlans", certainty: "unknown" }));
+  expect(page).toContain("A VLAN of a cluster may be missing");
+  expect(report.sprawl.filter(({ unusedVlans }) => unusedVlans !== "40")).toEqual([]);
+  expect(exitCode).toBe(0);
 });

@@ -5,7 +5,7 @@ import { TrunklineError } from "@trunkline/model";
 import type { GlobalOptions } from "../context.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { countsText, pageStart, reportPage } from "./page.ts";
-import { counted, placeText, toneOf } from "./parts.ts";
+import { counted, placeText } from "./parts.ts";
 import { readInputs } from "./read-inputs.ts";
 import { verdictOf } from "./verdict.ts";
 
@@ -45,14 +45,14 @@ function demandReplaceable(path: string): void {
 
 function summaryText(report: FabricReport, headline: string): string {
   const { problems, trombones, unchecked } = report;
-  const serious = problems.filter((problem) => ["block", "warn"].includes(toneOf(problem)));
+  const serious = problems.filter(({ severity }) => severity !== "info");
   return [
     countsText(report).join(", "),
     headline,
     ...serious
       .slice(0, problemsPrinted)
-      .flatMap(({ severity, message, places }) => [
-        `${severity === "block" ? "BLOCK" : "warn "}  ${message}`,
+      .flatMap(({ severity, certainty, message, places }) => [
+        `${severity === "block" ? "BLOCK" : "warn "}  ${message}${certainty === "yes" ? "" : " (not certain)"}`,
         ...(places.length === 0 ? [] : [`       at ${places.map(placeText).join(", ")}`]),
       ]),
     ...(serious.length > problemsPrinted ? [`and ${counted(serious.length - problemsPrinted, "more problem")}`] : []),

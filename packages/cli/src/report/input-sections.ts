@@ -65,16 +65,10 @@ export function filesSection({ files, notes }: FabricReport): Markup {
           [...unused].map(([why, own]) => [namesOf(own), why]),
         )}`,
       remarks.length > 0 &&
-        markup`<h3>Notes from reading</h3>${table(
-          ["Note", "About"],
-          remarks.slice(0, shown.rows).map(([message, own]) => [
-            message,
-            nameList(
-              own.map(({ path }) => path),
-              3,
-            ),
-          ]),
-        )}`,
+        markup`<h3>Notes from reading</h3><ul>${remarks.slice(0, shown.rows).map(([message, own]) => {
+          const paths = own.map(({ path }) => path).filter((path) => path !== "");
+          return markup`<li>${paths.length > 0 && markup`<b>${nameList(paths, 3)}</b>: `}${message}</li>`;
+        })}</ul>`,
       omitted(remarks.length - shown.rows, "more note"),
     ],
   );

@@ -1,6 +1,6 @@
 /** The sections about link load during evacuations, and about VLAN sprawl. */
-import { rangeText } from "@trunkline/fabric";
 import type { Evacuation, EvacuationLink, FabricReport } from "@trunkline/fabric";
+import { grouped } from "@trunkline/model";
 import { markup } from "./markup.ts";
 import type { Content, Markup } from "./markup.ts";
 import {
@@ -21,6 +21,7 @@ import {
 
 const evacuationsShown = 6;
 const linksShown = 8;
+const sprawlRowsShown = 12;
 
 export function evacuationSection({ evacuations: { simulated, concurrentMoves, hostsLeftOut } }: FabricReport): Markup {
   const known = simulated
@@ -93,20 +94,20 @@ function evacuationPart({ host, alike, vms, memoryMiB, durationMs, links, leftOu
   ]}</div>`;
 }
 
-export function sprawlSection({ sprawl, counts }: FabricReport): Markup {
-  const rows = sprawl
-    .slice(0, 15)
-    .map(({ device, port, allowsAll, allowed, needed, unused, place }): readonly Content[] => [
-      `${device}/${port}`,
-      allowsAll ? `all (${numberText(allowed)})` : allowed,
-      numberText(unused),
-      needed.length === 0 ? "–" : shortened(rangeText(needed).replaceAll(",", ", "), 50),
-      place !== undefined && placeList([place]),
-    ]);
-  const caution =
-    counts.vms === 0
-      ? "No VM is known, so many of these VLANs may be in use."
-      : "Servers that are not in the input may need them, so check before you remove a VLAN.";
+export function sprawlSection({ sprawl, unchecked }: FabricReport): Markup {
+  const alike = [...grouped(sprawl, ({ unusedVlans, unused }) => unusedVlans ?? unused).values()];
+  const rows = alike.slice(0, sprawlRowsShown).map((trunks): readonly Content[] => [
+    trunks[0]?.unused,
+    shortened(trunks[0]?.unusedVlans?.replaceAll(",", ", ") ?? "the trunk allows all", 60),
+    nameList(
+      trunks.map(({ device, port }) => `${device}/${port}`),
+      6,
+    ),
+    placeList(trunks[0]?.place === undefined ? [] : [trunks[0].place]),
+  ]);
+  const caution = unchecked.some(({ kind }) => kind === "vms" || kind === "vm-networks")
+    ? "The networks of VMs are missing in the input, so many of these VLANs may be in use."
+    : "Servers that are not in the input may need them, so check before you remove a VLAN.";
   return section(
     "sprawl",
     "VLAN sprawl",
@@ -114,8 +115,8 @@ export function sprawlSection({ sprawl, counts }: FabricReport): Markup {
     rows.length === 0
       ? empty("No trunk with a known cable carries an unused VLAN.")
       : [
-          table(["Trunk", "#Allowed", "#No known use", "Needed", "Where"], rows),
-          omitted(sprawl.length - rows.length, "more trunk"),
+          table(["#Unused", "VLANs", "Trunks", "First of them"], rows),
+          omitted(alike.slice(sprawlRowsShown).flat().length, "more trunk"),
         ],
   );
 }

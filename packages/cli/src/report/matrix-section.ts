@@ -42,7 +42,7 @@ export function matrixSection(report: FabricReport): Markup {
     return section(
       "vlans",
       "VLANs on each switch",
-      "With an RVTools export, this section shows the hosts that each VLAN reaches, and the hosts on which each VM would be cut off.",
+      "If an RVTools export gives the networks of the VMs, this section shows the hosts that each VLAN reaches, and the hosts on which each VM would be cut off.",
       switchVlans.rows.length === 0
         ? empty("No switch lists its VLANs.")
         : [
@@ -57,7 +57,7 @@ export function matrixSection(report: FabricReport): Markup {
     );
   const worstFirst = clusters.toSorted((a, b) => weightOf(b) - weightOf(a));
   const drawn = worstFirst.filter(
-    (cluster, at) => at < matricesShown && (weightOf(cluster) > 0 || clusters.length <= 6),
+    (cluster, at) => at < matricesShown && (weightOf(cluster) > 0 || clusters.length <= 3),
   );
   const clean = worstFirst.filter((cluster) => weightOf(cluster) === 0 && !drawn.includes(cluster));
   return section(

@@ -14,6 +14,7 @@ const titles: Readonly<Partial<Record<FindingRule, string>>> = {
   "mtu-path": "An MTU is too small",
   duplicate: "An address or VLAN number is used twice",
   addressing: "An address does not fit its subnet",
+  "cluster-vlans": "A VLAN of a cluster may be missing",
   "undefined-vlan": "A VLAN is used but not defined",
   "cable-loop": "A cable forms a loop",
   "single-point": "One link has no backup",
@@ -38,9 +39,9 @@ const toneNames: Readonly<Record<Tone, string>> = {
 const commandsShown = 40;
 
 export function problemsSection({ problems }: FabricReport): Markup {
-  const serious = problems.filter((problem) => ["block", "warn"].includes(toneOf(problem)));
+  const serious = problems.filter(({ severity }) => severity !== "info");
   const cards = firstOfEachRule(serious).slice(0, shown.problems);
-  const minor = problems.filter((problem) => ["info", "unknown"].includes(toneOf(problem)));
+  const minor = problems.filter(({ severity }) => severity === "info");
   const rows = firstOfEachRule(minor, 5).slice(0, shown.rows);
   return section(
     "problems",
@@ -51,8 +52,7 @@ export function problemsSection({ problems }: FabricReport): Markup {
         ? empty("No critical problem and no warning in the part that could be checked.")
         : cards.map(card),
       omitted(serious.length - cards.length, "more problem"),
-      rows.length > 0 &&
-        markup`<h3>Notes and uncertain findings</h3>${table(["No.", "Kind", "Finding"], rows.map(minorRow))}`,
+      rows.length > 0 && markup`<h3>Notes</h3>${table(["No.", "Kind", "Finding"], rows.map(minorRow))}`,
       omitted(minor.length - rows.length, "more finding"),
     ],
   );
@@ -61,12 +61,16 @@ export function problemsSection({ problems }: FabricReport): Markup {
 /** Keeps many findings of one rule from hiding the other rules. */
 function firstOfEachRule(problems: readonly Problem[], count: number = shown.problemsOfRule): readonly Problem[] {
   if (problems.length <= shown.rows) return problems;
-  const groups = grouped(problems, ({ rule, severity }) => `${rule} ${severity}`);
+  const groups = grouped(problems, ({ rule, severity, certainty }) => `${rule} ${severity} ${certainty}`);
   return [...groups.values()].flatMap((group) => group.slice(0, count)).sort((a, b) => a.number - b.number);
 }
 
 function card(problem: Problem): Markup {
-  const { number, rule, message, places, commands, advice, related } = problem;
+  const { number, rule, message, places, commands, advice, evidence } = problem;
+  // Findings of other rules only repeat the cause in other words.
+  const related = problem.related
+    .filter((other) => other.rule === rule)
+    .map((other) => other.message.split("; ").at(-1) ?? "");
   const tone = toneOf(problem);
   const entry = (term: string, content: Content): Markup => markup`<dt>${term}</dt><dd>${content}</dd>`;
   const fix = [
@@ -78,12 +82,13 @@ function card(problem: Problem): Markup {
 <h3><span class="ref ${tone}">${number}</span> ${titles[rule] ?? capitalised(rule.replaceAll("-", " "))} <span class="tag ${tone}">${toneNames[tone]}</span></h3>
 <p>${sentence(message, problem)}</p>
 <dl>${[
+    tone === "unknown" && evidence.length > 0 && entry("Doubt", sentence(evidence.at(-1) ?? "", problem)),
     places.length > 0 && entry("Where", placeList(places)),
     (commands.length > 0 || advice !== undefined) && entry("Fix", fix),
     related.length > 0 &&
       entry(
         "Also fixes",
-        related.slice(0, 3).map((other) => markup`<div class="quiet">${sentence(other.message, problem)}</div>`),
+        related.slice(0, 3).map((other) => markup`<div class="quiet">${sentence(other, problem)}</div>`),
       ),
   ]}</dl></article>\n`;
 }

@@ -31,9 +31,8 @@ export function readInputs(
   const record = (files: readonly InputFile[]): void => {
     for (const file of files) uses.set(file.name, file);
   };
-  const sheets = new Set(
-    [...texts, ...skipped].map(({ name }) => name).filter((name) => !officeFile.test(name) && isRvtoolsFile(name)),
-  );
+  const candidates = [...texts.filter(mayBeSheet), ...skipped].map(({ name }) => name);
+  const sheets = new Set(candidates.filter((name) => !officeFile.test(name) && isRvtoolsFile(name)));
   const others = texts.filter(({ name }) => !sheets.has(name));
 
   const configs = configsIn(
@@ -86,6 +85,10 @@ const unused = (name: string, why: string): InputFile => ({ name, kind: "unused"
 
 /** These are zip archives like a workbook, and often lie beside the configurations. */
 const officeFile = /\.(?:docx|pptx|vsdx|od[gpt])$/i;
+
+/** Spares hundreds of configurations the search for column titles. */
+const mayBeSheet = ({ name, text }: SavedFile): boolean =>
+  /\.(?:[ct]sv|xls[xm]|zip)$/i.test(name) || /^(?:PK|[^\n]{0,200}[,;\t])/.test(text);
 
 const looksLikeDocument = ({ name, text }: SavedFile): boolean =>
   /\.(?:ya?ml|json)$/i.test(name) && /^(?:devices|segments):|"devices"\s*:\s*\[\s*\{\s*"name"/m.test(text);

@@ -35,12 +35,14 @@ footer { margin-top: 2.5rem; padding-top: 0.6rem; border-top: 1px solid var(--li
 nav, .legend { display: flex; flex-wrap: wrap; gap: 0.2rem 1.3rem; }
 nav { margin-top: 1rem; font-size: 0.92rem; }
 .problem { margin: 0.7rem 0; padding: 0.7rem 1rem; border: 1px solid var(--line); border-left: 4px solid var(--tone); border-radius: 6px; }
-.problem, figure, tr, .together { break-inside: avoid; }
+.problem, figure, tr, .together, .lead { break-inside: avoid; }
 .problem h3 { margin: 0; }
 .problem svg { margin: 0.7rem 0; }
 dl { display: grid; grid-template-columns: 5.2rem minmax(0, 1fr); gap: 0.3rem 0.5rem; margin: 0.5rem 0 0; }
 dt { color: var(--quiet); }
 dd { margin: 0; }
+td .place { overflow-wrap: normal; }
+ul { margin: 0; padding-left: 1.2rem; font-size: 0.92rem; }
 .ref { display: inline-block; min-width: 1.45rem; padding: 0 0.3rem; border-radius: 1rem; background: var(--tone); color: #fff; font-size: 0.8rem; font-weight: 700; line-height: 1.45rem; text-align: center; text-decoration: none; white-space: nowrap; }
 h3 .ref { margin-right: 0.2rem; vertical-align: 0.08rem; }
 .tag { padding: 0.1rem 0.5rem; border-radius: 4px; background: var(--tint); color: var(--tone); font-size: 0.8rem; font-weight: 600; white-space: nowrap; }

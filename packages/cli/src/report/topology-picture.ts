@@ -30,13 +30,19 @@ export function topologySection(report: FabricReport): Markup {
     "Switch pairs (vPC, MLAG, VSX) are one box, and so are the hosts of a cluster on the same switches. Numbers in circles are problems.";
   if (nodes.length === 0) return section("topology", "Topology", lead, empty("No device is known."));
   const { centres, frames } = layoutOf(report);
-  const width = Math.max(...frames.map((frame) => frame.x + frame.width)) + 2;
+  const right = Math.max(...frames.map((frame) => frame.x + frame.width));
+  const isStacked = frames.some(({ y }) => y !== frames[0]?.y);
+  const width = right + (isStacked ? size.sites / 2 : 2);
+  const lineOf = (node: TopologyNode | undefined): number | undefined =>
+    frames.find(({ site }) => site === node?.site)?.y;
   const height = Math.max(...frames.map((frame) => frame.y + frame.height)) + 2;
   const centreOf = (node: TopologyNode | undefined): Point => (node && centres.get(node)) ?? { x: 0, y: 0 };
   const curves = edges.map((edge) => ({
     edge,
     isBetweenSites: nodes[edge.a]?.site !== nodes[edge.b]?.site,
-    ...curveBetween(centreOf(nodes[edge.a]), centreOf(nodes[edge.b]), [...centres.values()]),
+    ...(lineOf(nodes[edge.a]) === lineOf(nodes[edge.b])
+      ? curveBetween(centreOf(nodes[edge.a]), centreOf(nodes[edge.b]), [...centres.values()])
+      : curveAround(centreOf(nodes[edge.a]), centreOf(nodes[edge.b]), right + size.sites / 4)),
   }));
   const picture = markup`<svg viewBox="0 0 ${width} ${height}" width="${width}" role="img" aria-label="Topology of the network">${[
     frames.map(
@@ -78,6 +84,9 @@ function layoutOf({ topology: { nodes, edges } }: FabricReport): Layout {
         const ends = edges.flatMap(({ a, b }) =>
           nodes[a] === node ? [nodes[b]] : nodes[b] === node ? [nodes[a]] : [],
         );
+        // A node with a link to another site goes to the side of that site.
+        const remote = ends.find((end) => end?.site !== site);
+        if (remote !== undefined) return centres.has(remote) ? x : x + 2 * width;
         const placed = ends.flatMap((end) => (end?.site === site ? (centres.get(end)?.x ?? []) : []));
         return placed.length === 0 ? x + width : placed.reduce((sum, each) => sum + each, 0) / placed.length;
       };
@@ -93,6 +102,15 @@ function layoutOf({ topology: { nodes, edges } }: FabricReport): Layout {
     bottom = Math.max(bottom, y + height);
   }
   return { centres, frames };
+}
+
+/** Links between stacked sites run through the right margin, so that they cross no node. */
+function curveAround(from: Point, to: Point, margin: number): { readonly path: string; readonly middle: Point } {
+  const [start, end] = [from.y - size.height / 2, to.y - size.height / 2];
+  return {
+    path: `M${from.x} ${start}v-14H${margin}V${end - 14}H${to.x}v14`,
+    middle: { x: margin, y: (start + end) / 2 },
+  };
 }
 
 /** Links within a row arch over the nodes between their ends. */

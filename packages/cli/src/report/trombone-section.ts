@@ -56,7 +56,8 @@ function picture({ site, routerSite, routers, protocol, from, crossing }: Trombo
     crossing?.latencyUs !== undefined && `${Number((crossing.latencyUs / 1000).toPrecision(2))} ms each way`,
   ].filter(Boolean);
   const isElected = protocol === "hsrp" || protocol === "vrrp";
-  const role = `${isElected ? `${protocol.toUpperCase()} ` : ""}gateway${routers.length > 1 ? `, with ${routers.length === 2 ? shortName(routers[1] ?? "") : `${routers.length - 1} more`}` : ""}`;
+  const role = isElected ? `${protocol.toUpperCase()} gateway` : "gateway";
+  const router = `${shortName(routers[0] ?? "")}${routers.length > 1 ? ` +${routers.length - 1}` : ""}`;
   return markup`<svg viewBox="0 0 900 178" width="900" role="img" aria-label="Traffic from ${site} crosses to ${routerSite} and back">
 <rect class="site" x="1" y="1" width="420" height="176" rx="10"/><text class="site-name" x="15" y="22">${shortened(site, 40)}</text>
 <rect class="site" x="620" y="1" width="279" height="176" rx="10"/><text class="site-name" x="634" y="22">${shortened(routerSite, 30)}</text>
@@ -64,7 +65,7 @@ function picture({ site, routerSite, routers, protocol, from, crossing }: Trombo
 <text class="name" x="520" y="${link.length > 0 ? 95 : 102}">interconnect</text><text class="detail" x="520" y="111">${link.join(" · ")}</text>
 ${box("hosts", 16, 36, hasHosts ? "VM" : "Server", `${hasHosts ? "on" : "behind"} ${shortName(from)}`)}${box("hosts", 16, 110, "Its neighbour", "in another VLAN")}
 ${crossing !== undefined && box("switch", 236, 46, shortName(crossing.from), "only bridges", 104)}
-${box("switch", 712, 46, shortName(routers[0] ?? ""), role, 104)}
+${box("switch", 712, 46, router, role, 104)}
 <path class="detour" d="M186 61H686a37 37 0 0 1 0 74H198"/><path class="arrow" d="M186 135l14-7v14zM530 61l-14-7v14zM510 135l14-7v14z"/>
 </svg>`;
 }

@@ -33,6 +33,13 @@ export function verdictOf({ problems, clusters, unchecked, trombones }: FabricRe
       tone: "warn",
       headline: `No critical problem was found, but ${counted(warnings, "warning needs", "warnings need")} attention.`,
     };
+  const possible = problems.filter(({ severity, certainty }) => severity !== "info" && certainty !== "yes").length;
+  if (possible > 0)
+    return {
+      ...figures,
+      tone: "warn",
+      headline: `No certain problem was found, but ${counted(possible, "possible problem needs", "possible problems need")} a check.`,
+    };
   if (trombones.some(({ doubt }) => doubt === undefined))
     return {
       ...figures,

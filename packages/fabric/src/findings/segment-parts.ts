@@ -8,6 +8,7 @@ import { endName } from "../path/text.ts";
 import { isPeerLinkEnd } from "../repair/peer-links.ts";
 import { objectionText } from "../repair/objection.ts";
 import type { Finding } from "./finding.ts";
+import { listText } from "./words.ts";
 
 const partTables = memoTable<ReadonlyMap<string, number>>("broadcast domains by device");
 
@@ -63,6 +64,20 @@ export function gapText(index: FabricIndex, gap: Gap): string {
   }
   const isOpen = opposite !== undefined && far !== undefined && carries(opposite, gap.vlan) === "yes";
   return `VLAN ${gap.vlan} missing on ${endName(gap.port)}${isOpen ? ` (${endName(far)} allows it)` : ""}`;
+}
+
+/** Names link groups instead of their ports if a VLAN is missing on more than two of their members. */
+export function gapsText(index: FabricIndex, gaps: readonly Gap[]): string {
+  const groups = gaps.flatMap((gap) => {
+    const port = gap.kind === "port" && !isPeerLinkEnd(index, gap.port) ? index.port(gap.port) : undefined;
+    const lag = port?.lagInterface ?? port?.lag;
+    return gap.kind === "device" || lag === undefined || gap.vlan !== gaps[0]?.vlan
+      ? []
+      : [`${gap.port.device}/${lag}`];
+  });
+  if (gaps.length > 2 && groups.length === gaps.length)
+    return `VLAN ${gaps[0]?.vlan} missing on ${listText([...new Set(groups)])}`;
+  return [...new Set(gaps.map((gap) => gapText(index, gap)))].join(", ");
 }
 
 export function gapsKey(gaps: readonly Gap[]): string {

@@ -11,8 +11,9 @@ import type { SegmentReach } from "../layer-two/segment-reach.ts";
 
 import { brokenFlows } from "./broken-flows.ts";
 import type { Finding } from "./finding.ts";
+import { landingUplinks } from "./landing-uplinks.ts";
 import { memberDevices, segmentMembers } from "./members.ts";
-import { areJoined, gapSubject, gapsKey, gapText, partOf, reachBetween, repairOfReach } from "./segment-parts.ts";
+import { areJoined, gapSubject, gapsKey, gapsText, partOf, reachBetween, repairOfReach } from "./segment-parts.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
 import { peersInSegment } from "./situation.ts";
 import { isCutOff, uplinkMove, uplinksOfNic, uplinkState } from "./vlan-uplinks.ts";
@@ -24,7 +25,13 @@ import { endName } from "../path/text.ts";
 export function vlanPathState(index: FabricIndex): readonly Finding[] {
   return ordered(index).segments.flatMap(({ name }) => {
     const { findings, hosts } = uplinkState(index, name);
-    return [...findings, ...cutOff(index, name, hosts), ...landingPlaces(index, name)];
+    const landing = landingUplinks(index, name);
+    return [
+      ...findings,
+      ...cutOff(index, name, hosts),
+      ...landing.findings,
+      ...landingPlaces(index, name, landing.hosts),
+    ];
   });
 }
 
@@ -47,13 +54,16 @@ function cutOff(index: FabricIndex, segment: string, reported: ReadonlySet<strin
 }
 
 /** Finds hosts of a cluster where a VM of the segment may start but would be cut off. */
-function landingPlaces(index: FabricIndex, segment: string): readonly Finding[] {
+function landingPlaces(index: FabricIndex, segment: string, reported: ReadonlySet<string>): readonly Finding[] {
   const { byPolicy, endpoints } = segmentMembers(index, segment);
   const main = mainDevice(index, segment);
   if (main === undefined) return [];
   const apart = [...byPolicy].filter(
     (host) =>
-      !endpoints.has(host) && !areJoined(index, segment, host, main) && !isRoutedAcross(index, segment, host, main),
+      !endpoints.has(host) &&
+      !reported.has(host) &&
+      !areJoined(index, segment, host, main) &&
+      !isRoutedAcross(index, segment, host, main),
   );
   return groupsOf(index, segment, apart, main).map(({ reach, devices }) =>
     reachFinding(
@@ -146,7 +156,7 @@ function reachFinding(
       severity,
       certainty: "yes",
       subjects: [...new Set(reach.gaps.map(gapSubject)), segment, ...devices],
-      message: `${[...new Set(reach.gaps.map((gap) => gapText(index, gap)))].join(", ")}; ${consequence}`,
+      message: `${gapsText(index, reach.gaps)}; ${consequence}`,
       evidence: [`the path with the fewest settings to fix: ${reach.path.join(" - ")}`, ...unreadTexts(reach.unread)],
       ...repairOfReach(reach),
     };

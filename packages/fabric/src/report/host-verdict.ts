@@ -1,9 +1,11 @@
 /** Decides whether a NIC would work on a host: the host has its port group, and the VLAN reaches its other members. */
 import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
+import { networkVlan } from "../fabric.ts";
 import type { Nic } from "../fabric.ts";
 import { isRoutedAcross } from "../across-sites.ts";
-import { areJoined, gapSubject, gapText, reachBetween } from "../findings/segment-parts.ts";
+import { areJoined, gapSubject, gapsText, reachBetween } from "../findings/segment-parts.ts";
+import { uplinksOfNic } from "../findings/vlan-uplinks.ts";
 import { mainDevice } from "../findings/vlan-path.ts";
 
 export interface HostVerdict {
@@ -20,7 +22,18 @@ const ok: HostVerdict = { state: "ok" };
 
 export function hostVerdict(index: FabricIndex, nic: Pick<Nic, "segment" | "network">, host: string): HostVerdict {
   const key = `${nic.segment}\u0000${nic.network ?? ""}\u0000${host}`;
-  return index.remember(verdicts, key, () => portGroupVerdict(index, nic, host) ?? pathVerdict(index, nic, host));
+  return index.remember(verdicts, key, () => portGroupVerdict(index, nic, host) ?? networkVerdict(index, nic, host));
+}
+
+function networkVerdict(index: FabricIndex, nic: Pick<Nic, "segment" | "network">, host: string): HostVerdict {
+  const { faults = [], unknown = [] } = uplinksOfNic(index, { ...nic, addresses: [] }, host) ?? {};
+  const active = faults.find(({ isStandby }) => !isStandby);
+  if (active !== undefined) return { state: "cut", why: active.problem, subject: active.subject };
+  const path = pathVerdict(index, nic, host);
+  const [[standby], [doubt]] = [faults, unknown];
+  if (path.state !== "ok") return path;
+  if (standby !== undefined) return { state: "standby", why: standby.problem, subject: standby.subject };
+  return doubt === undefined ? ok : { state: "unknown", why: doubt.why };
 }
 
 function portGroupVerdict(
@@ -32,7 +45,7 @@ function portGroupVerdict(
   if (network === undefined || networks === undefined) return undefined;
   const own = networks.find(({ name }) => name === network);
   if (own === undefined) return { state: "cut", why: `the host has no port group "${network}"`, subject: network };
-  const isTagged = own.vlan > 0 && own.vlan < 4095;
+  const isTagged = own.vlan !== networkVlan.untagged && own.vlan !== networkVlan.all;
   return isTagged && own.vlan !== index.vlanOf(segment, host)
     ? { state: "cut", why: `port group "${network}" is VLAN ${own.vlan} on the host`, subject: network }
     : undefined;
@@ -48,6 +61,6 @@ function pathVerdict(index: FabricIndex, { segment }: Pick<Nic, "segment" | "net
   const reach = reachBetween(index, segment, host, main);
   if (reach.kind === "reached") return ok;
   if (reach.kind !== "missing") return { state: "unknown", why: reach.why };
-  const why = [...new Set(reach.gaps.map((gap) => gapText(index, gap)))].join(", ");
+  const why = gapsText(index, reach.gaps);
   return { state: "cut", why, subject: reach.gaps.map(gapSubject)[0] };
 }

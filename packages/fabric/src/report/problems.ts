@@ -30,13 +30,15 @@ const placesShown = 6;
 
 export function problemsOf(index: FabricIndex, sources: ReportSources): readonly Problem[] {
   const problems: Problem[] = [];
+  const hasOnlyVms = index.fabric.endpoints.every(({ kind }) => kind === "vm");
   const relatedByChange = new Map<string, Pick<Finding, "rule" | "message">[]>();
   // An RVTools export does not show the limits of Network I/O Control, so notes about their absence would be guesses.
   const isGuess = ({ rule, severity }: Finding): boolean =>
     rule === "move-network" && severity === "info" && sources.rows.size > 0;
   const findings = checkFabric(index).filter((finding) => !hasOwnSection(index, finding) && !isGuess(finding));
   for (const finding of findings.toSorted((left, right) => rankOf(left) - rankOf(right))) {
-    const { rule, severity, certainty, subjects, message, evidence, fix = [], advice } = finding;
+    const { rule, severity, certainty, subjects, evidence, fix = [], advice } = finding;
+    const message = hasOnlyVms ? finding.message.replaceAll(/(?<=\d )endpoint/g, "VM") : finding.message;
     const keys = fix.map((change) => changeKey(index, change));
     const earlier = keys.every((key) => relatedByChange.has(key)) ? relatedByChange.get(keys[0] ?? "") : undefined;
     if (earlier !== undefined) {
@@ -56,7 +58,7 @@ export function problemsOf(index: FabricIndex, sources: ReportSources): readonly
       evidence,
       causes,
       places: placesOf(index, sources, finding, causes),
-      commands: renderChanges(index.fabric, fix),
+      commands: withoutRepeatedDevice(renderChanges(index.fabric, fix)),
       advice,
       related,
     });
@@ -69,6 +71,16 @@ function hasOwnSection(index: FabricIndex, { rule, certainty, subjects: [subject
   if (rule === "trombone-egress" || rule === "vlan-sprawl") return true;
   const [{ device = "", port = "" } = {}] = causesNamed(index, subject);
   return rule === "vlan-path" && certainty !== "yes" && index.port({ device, port })?.hasUnknownCable === true;
+}
+
+/** Each change starts with a comment that names its device. One comment is enough for several changes in a row. */
+function withoutRepeatedDevice(lines: readonly string[]): readonly string[] {
+  let device = "";
+  return lines.filter((line) => {
+    const isRepeated = line === device;
+    if (/^[!#] on /.test(line)) device = line;
+    return !isRepeated;
+  });
 }
 
 const rankOf = ({ severity, certainty }: Finding): number =>

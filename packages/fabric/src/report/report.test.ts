@@ -28,13 +28,15 @@ test("findings with the same fix are one problem, which the picture and the matr
   expect(clusters[0]?.cutOff).toMatchObject([{ vms: ["vm1", "vm2", "vm3"], hosts: ["h1"], cutOffNow: ["vm1"] }]);
 });
 
-test("devices that are alike share a node and a column in a large network, and none is lost", () => {
+test("devices that are alike share a node and a column in a large network, but the faulty one stays apart", () => {
   const fabric = star(40);
   const { topology, clusters } = fabricReport(fabric, sources);
   expect(topology.nodes.map(({ kind, devices }) => [kind, devices.length])).toEqual([
     ["device", 1],
-    ["group", 40],
-    ["hosts", 40],
+    ["device", 1],
+    ["group", 39],
+    ["hosts", 1],
+    ["hosts", 39],
   ]);
   expect(clusters[0]?.columns.map(({ length }) => length)).toEqual([1, 39]);
 });

@@ -18,6 +18,8 @@ import { trombonesOf } from "./trombones.ts";
 import type { Trombone } from "./trombones.ts";
 import { bridgedSegments, clusterMatrices, switchMatrix } from "./vlan-matrix.ts";
 import type { ClusterMatrix, VlanMatrix } from "./vlan-matrix.ts";
+import { unknownCablesOf } from "../layer-two/hidden-links.ts";
+import { rangeText } from "../fix/vlan-sets.ts";
 import { sprawlReport } from "../findings/sprawl-report.ts";
 import type { FabricIndex } from "../fabric-index.ts";
 import type { ImportNote } from "../imports/import-result.ts";
@@ -44,8 +46,9 @@ export interface WideTrunk {
   readonly port: string;
   readonly allowsAll: boolean;
   readonly allowed: number;
-  readonly needed: readonly number[];
   readonly unused: number;
+  /** The unused VLANs as ranges, such as `40,100-199`. Null if the trunk allows all and its switch lists none. */
+  readonly unusedVlans: string | null;
   readonly place?: SourcePlace;
 }
 
@@ -70,26 +73,43 @@ export function fabricReport(fabric: Fabric, sources: ReportSources): FabricRepo
     switchVlans: clusters.length === 0 ? switchMatrix(index) : null,
     trombones: trombonesOf(index, sources),
     evacuations: evacuated,
-    sprawl: wideTrunks(index, sources),
+    sprawl: wideTrunks(index, sources, problems),
     unchecked: openQuestions(index, sources),
     files: sources.files,
     notes: sources.notes,
   };
 }
 
-function wideTrunks(index: FabricIndex, sources: ReportSources): readonly WideTrunk[] {
+function wideTrunks(index: FabricIndex, sources: ReportSources, problems: readonly Problem[]): readonly WideTrunk[] {
+  // An interrupted VLAN looks unused on the trunks that it needs after its repair.
+  const interrupted = problems
+    .filter(({ rule, certainty }) => rule === "vlan-path" && certainty === "yes")
+    .flatMap(({ subjects }) => subjects.filter((subject) => index.segment(subject) !== undefined));
+  // A host with unknown cables may be behind any trunk.
+  const unplaced = index.fabric.endpoints
+    .filter(({ device }) => unknownCablesOf(index, device).length > 0)
+    .flatMap(({ nics }) => nics.map(({ segment }) => segment));
+  const migrations = index.fabric.devices.flatMap(({ name, migration }) =>
+    migration !== undefined && unknownCablesOf(index, name).length > 0 ? [migration.segment] : [],
+  );
+  const segments = [...new Set([...interrupted, ...unplaced, ...migrations])];
   const trunks = new Map<string, WideTrunk>();
   for (const { end, allowed, inUse, neededByPolicy, removable } of sprawlReport(index).ports) {
     const port = index.port(end);
     if (removable === 0 || port?.vlans.kind !== "trunk" || index.device(end.device)?.kind === "host") continue;
     const name = port.lagInterface ?? port.lag ?? port.name;
+    const carried = port.vlans.trunks === "all" ? index.device(end.device)?.vlans : port.vlans.trunks;
+    const needed = new Set([...inUse, ...neededByPolicy, port.vlans.native]);
+    for (const segment of segments) needed.add(index.vlanOf(segment, end.device));
+    const unused = carried?.filter((vlan) => !needed.has(vlan));
+    if (unused?.length === 0) continue;
     trunks.set(`${end.device}/${name}`, {
       device: end.device,
       port: name,
       allowsAll: port.vlans.trunks === "all",
       allowed,
-      needed: [...inUse, ...neededByPolicy].sort((a, b) => a - b),
-      unused: removable,
+      unused: unused?.length ?? removable,
+      unusedVlans: unused === undefined ? null : rangeText(unused),
       place: sources.places.get(end.device)?.ports.get(end.port)?.vlans,
     });
   }

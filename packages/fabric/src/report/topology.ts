@@ -53,9 +53,11 @@ interface Unit {
 type Neighbours = (unit: Unit) => readonly Unit[];
 
 export function topologyOf(index: FabricIndex, problems: readonly Problem[]): ReportTopology {
+  const critical = problems.filter(({ severity }) => severity === "block");
+  const faulty = new Set(critical.flatMap(({ causes }) => causes.map(({ device }) => device)));
   const groups = [...grouped(unitsOf(index), ({ site }) => site)]
     .sort(([left], [right]) => naturally(left, right))
-    .flatMap(([, units]) => groupsOfSite(index, units));
+    .flatMap(([, units]) => groupsOfSite(index, units, faulty));
   const nodeOf = new Map(groups.flatMap(({ units }, at) => devicesOf(units).map((device) => [device, at] as const)));
   const marks = problemMarks(index, problems, nodeOf);
   const routers = new Set(index.fabric.gateways.flatMap(({ members }) => members.map(({ device }) => device)));
@@ -139,7 +141,8 @@ interface UnitGroup {
   readonly row: number;
 }
 
-function groupsOfSite(index: FabricIndex, units: readonly Unit[]): readonly UnitGroup[] {
+/** @param faulty devices with a critical problem, which do not merge with the others. */
+function groupsOfSite(index: FabricIndex, units: readonly Unit[], faulty: ReadonlySet<string>): readonly UnitGroup[] {
   const unitOf = new Map(units.flatMap((unit) => unit.devices.map((device) => [device, unit] as const)));
   const near = new Map<Unit, readonly Unit[]>();
   const neighbours: Neighbours = (unit) =>
@@ -159,7 +162,7 @@ function groupsOfSite(index: FabricIndex, units: readonly Unit[]): readonly Unit
       [...new Set(neighbours(unit).flatMap((other) => groupOf.get(other) ?? []))].sort((a, b) => a - b).join();
     const ways: readonly ((unit: Unit) => unknown)[] = [
       (unit) => (row === 0 ? `${uplinks(unit)} ${unit.cluster}` : unit),
-      (unit) => `${uplinks(unit)} ${leavesSite(unit)}`,
+      (unit) => `${uplinks(unit)} ${leavesSite(unit)} ${unit.devices.some((device) => faulty.has(device))}`,
     ];
     const tries = ways.map((keyOf) => [...grouped(members, keyOf).values()]);
     const merged = tries.find(({ length }) => length <= nodesInRow) ?? tries.at(-1) ?? [];
