@@ -7,13 +7,17 @@ export interface CommandResult {
   readonly wallMs: number;
 }
 
-export async function runCommand(command: readonly string[], signal: AbortSignal): Promise<CommandResult> {
+export async function runCommand(
+  command: readonly string[],
+  signal: AbortSignal,
+  timeoutMs: number = limits.commandMs,
+): Promise<CommandResult> {
   const [program = "", ...args] = command;
   const startedMs = performance.now();
   const stdout = await new Promise<string>((resolve, reject) => {
     const options = {
       signal,
-      timeout: limits.commandMs,
+      timeout: timeoutMs,
       maxBuffer: limits.commandOutputBytes,
       // Error messages are parsed and must be in English. No command needs extra certificates, which Node reads at its start.
       env: { ...process.env, LC_ALL: "C", NODE_EXTRA_CA_CERTS: undefined },

@@ -21,6 +21,9 @@ export const description = "a report from 500 switch configurations and an RVToo
 
 const launcher = fileURLToPath(new URL("../../../trunkline", import.meta.url));
 
+/** On a busy machine a report may take long, and its processor time is still of use. */
+const reportMs = 30 * 60_000;
+
 interface Measured {
   readonly wallS: number;
   readonly cpuS: number;
@@ -105,6 +108,7 @@ async function measure(folder: string, design: Design, signal: AbortSignal): Pro
       "never",
     ],
     signal,
+    reportMs,
   );
   const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(readFileSync(usage, "utf8")) as NodeJS.ResourceUsage;
   const { problems } = JSON.parse(readFileSync(json, "utf8")) as FabricReport;

@@ -248,7 +248,7 @@ function egressRepair(
 }
 
 /** @param vms names the VMs that would move to the target. */
-export function localGatewayRepair(
+function localGatewayRepair(
   index: FabricIndex,
   gateway: Gateway,
   target: string,
