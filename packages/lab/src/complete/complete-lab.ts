@@ -15,6 +15,7 @@ import { awaitAll } from "../process/wait.ts";
 import { labFolder } from "../state/lab-folder.ts";
 import { StateFile } from "../state/state-file.ts";
 import type { LabOptions, LabStatus } from "../lab-status.ts";
+import { throughAdmin } from "../world/admin-machine.ts";
 import { ensureNamespace, inNamespace } from "../world/namespaces.ts";
 import { cachePath, ensureCached, ensureCompleteRoot } from "../world/releases.ts";
 import { ADMIN_ADDRESS, ADMIN_DEVICE, addressOf, completeTopologies, qemuCommand, vmXml } from "./machines.ts";
@@ -66,15 +67,7 @@ export class CompleteLab {
         hint: `Its machines are ${this.machines.join(", ")}.`,
       });
     }
-    const home = this.#file("adm");
-    // `ip netns exec` creates a mount namespace, so these mounts are private.
-    const mounts =
-      'mount --bind "$0/hosts" /etc/hosts && mount --bind "$0/ssh_config" /etc/ssh/ssh_config && exec "$@"';
-    const environment = [`HOME=${home}`, `PATH=${home}:${process.env["PATH"]}`, `TRUNKLINE_LAB_ROOT=${home}/labs`];
-    const terminal = [`TERM=${process.env["TERM"] ?? "dumb"}`, "LANG=C.UTF-8"];
-    const admin = inNamespace(this.#namespace, ["sh", "-c", mounts, home, "env", "-i", ...environment, ...terminal]);
-    // ssh joins its arguments without quoting them.
-    return machine === "adm" ? admin : [...admin, "bash", "-c", 'exec ssh "root@$0" "${*@Q}"', machine];
+    return throughAdmin(this.#namespace, this.#file("adm"), machine);
   }
 
   /** Runs a shell script as root, up to its first error. Returns its output. */

@@ -150,7 +150,7 @@ async function runInto(logFile: string, words: readonly string[], signal: AbortS
 function failure(title: string, logFile: string, exitCode: number): LabError {
   const end = tailOf(logFile);
   return new LabError("lab.command", `${title} could not be built (exit code ${exitCode}):\n${end}`, {
-    hint: `Read ${logFile}. Hosts without \`release\` use the system of this machine.`,
+    hint: `Read ${logFile}. Topologies such as two-hosts need no download, because they use the system of this machine.`,
     details: { logFile },
   });
 }
