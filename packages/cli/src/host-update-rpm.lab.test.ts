@@ -6,7 +6,7 @@ import type { ContainerLab } from "@trunkline/lab";
 import { hostName } from "@trunkline/model";
 import type { InstallProgress } from "@trunkline/model";
 import type { HostSoftware, InstallConsent } from "@trunkline/ports";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { containerTestMs, containersUp, patiently } from "./testing/containers.fixture.ts";
 
 const name = `upr${process.pid}`;
@@ -38,9 +38,13 @@ describe.runIf(process.getuid?.() === 0)("host updates with rpm", { timeout: con
   async function installation(software: HostSoftware, consent?: InstallConsent): Promise<InstallProgress> {
     runs += 1;
     await software.download(never);
-    await software.begin(`r${runs}`, await software.bootId(never), never, consent);
-    await expect.poll(async () => (await software.progress(`r${runs}`, never)).kind, patiently).not.toBe("running");
-    return await software.progress(`r${runs}`, never);
+    // Like the controller, the test repeats short commands that a busy host does not answer in time.
+    return await vi.waitFor(async () => {
+      await software.begin(`r${runs}`, await software.bootId(never), never, consent);
+      const progress = await software.progress(`r${runs}`, never);
+      expect(progress.kind).not.toBe("running");
+      return progress;
+    }, patiently);
   }
 
   const packagesOn = async (host: string): Promise<string> =>
@@ -83,7 +87,7 @@ package tool 2-1 'Obsoletes: old < 2'; package held 2-1; ${hold}`,
         "sed -i 's,/srv/repo,/srv/gone\\nskip_if_unavailable=0,' /etc/*/repos.d/lab.repo /etc/yum.repos.d/lab.repo",
       );
       await expect(software.waiting(never)).rejects.toMatchObject({
-        message: expect.stringContaining("/srv/gone"),
+        message: expect.stringMatching(manager === "dnf" ? /download metadata for repo 'lab'/ : /\/srv\/gone/),
         hint: expect.stringContaining("repositories"),
       });
     });

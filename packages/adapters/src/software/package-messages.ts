@@ -10,7 +10,7 @@ const limits = {
 } as const;
 
 const error =
-  /^(?:E: |dpkg(?:-deb)?: (?:error|unrecoverable)|Error\b|Errors during|\[\S+\|\S+\] |ERROR|error: |Problem|sudo: |Aborting|Repository .* is invalid)|scriptlet failed|has failed|is locked/;
+  /^(?:E: |dpkg(?:-deb)?: (?:error|unrecoverable)|Error\b|\[\S+\|\S+\] |ERROR|error: |Problem|sudo: |Aborting|Repository .* is invalid)|scriptlet failed|has failed|is locked/;
 /** A script of a package prints its own message right before these lines. */
 const failedScript = /^dpkg: error processing|scriptlet failed/;
 const progress = /^\(?(?:Reading database|Setting up|Unpacking|Preparing|Running scriptlet|Upgrading|Installing)\b/;
