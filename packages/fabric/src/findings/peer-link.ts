@@ -1,6 +1,8 @@
 /**
- * Rule peer-link: the link between the switches of an MLAG pair is down, lacks a VLAN of the pair's link groups, or has
- * a smaller MTU. Frames cross the peer link after a link group has lost a member, and on the way to devices that are
+ * Rule peer-link: the link between the switches of an MLAG pair is down, lacks a VLAN of the pair's link groups or
+ * gateways, or has a smaller MTU.
+ *
+ * Frames cross the peer link after a link group has lost a member, and on the way to devices that are
  * attached to only one switch. If the peer link lacks a VLAN, NX-OS suspends the VLAN on all vPC ports. Rule vlan-path
  * reports the endpoints that this cuts off.
  */
@@ -32,9 +34,9 @@ export function peerLinkState(index: FabricIndex): readonly Finding[] {
       const groups = bridgeTable(index)
         .bundlesOf(bridge)
         .filter(({ nearDevices }) => nearDevices.length > 1);
-      if (links.length === 0 || groups.length === 0) return [];
+      if (links.length === 0) return [];
       const isDown = bridge.devices.every((device) => bridgeTable(index).peerLinksOf(device).length === 0);
-      if (isDown) return [downFinding(index, bridge, links)];
+      if (isDown) return groups.length === 0 ? [] : [downFinding(index, bridge, links)];
       return [...vlanFindings(index, bridge, links, groups), ...mtuFindings(index, links, groups)];
     });
 }
@@ -43,6 +45,13 @@ const isVpc = (index: FabricIndex, { devices }: Bridge): boolean =>
   devices.every((device) => index.device(device)?.platform === "nx-os");
 
 const vlansSpelledOut = 4;
+
+/** True if both switches are routers of one gateway that sends hellos in the segment. */
+const exchangesHellos = (index: FabricIndex, { devices }: Bridge, segment: string): boolean =>
+  index
+    .gatewaysIn(segment)
+    .filter(({ kind }) => kind === "hsrp" || kind === "vrrp" || kind === "glbp")
+    .some(({ members }) => devices.every((name) => members.some(({ device }) => device === name)));
 
 const linkNames = (links: readonly Link[]): string => listText(links.map(linkId));
 
@@ -69,13 +78,13 @@ function vlanFindings(
 ): readonly Finding[] {
   const missing = ordered(index).segments.flatMap(({ name }) => {
     const hasCutOff = segmentMembers(index, name).endpoints.size > 0 && memberDevices(index, name).size > 1;
-    if (isVpc(index, bridge) && hasCutOff) return [];
+    if (isVpc(index, bridge) && hasCutOff && groups.length > 0) return [];
     const domain = domainOfSegment(index, name);
     const isCarried = groups.some((view) => {
       const passage = membersPassage(index, domain, view);
       return passage !== undefined && passage.gaps.length === 0 && passage.unread.length === 0;
     });
-    const gaps = isCarried ? peerLinkGaps(index, domain, bridge) : [];
+    const gaps = isCarried || exchangesHellos(index, bridge, name) ? peerLinkGaps(index, domain, bridge) : [];
     return gaps.length === 0 ? [] : [{ domain, gaps }];
   });
   const gaps = missing.flatMap((each) => each.gaps);
