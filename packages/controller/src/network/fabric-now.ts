@@ -261,6 +261,8 @@ function endpointOf(
     return name === undefined ? [] : [{ addresses: [], ...known, ...nic, segment: name }];
   });
   // Only the document knows the segment of an untagged NIC behind a switch that cannot be read.
-  const kept = nics.length === 0 && vm.nics.length > 0 ? (documented?.nics ?? []) : nics;
+  const hasUnplaced = vm.nics.some(({ mac }) => placed.every((nic) => nic.mac !== mac));
+  const unmatched = (documented?.nics ?? []).filter(({ segment }) => nics.every((nic) => nic.segment !== segment));
+  const kept = hasUnplaced ? [...nics, ...unmatched] : nics;
   return { ...documented, name: vm.name, kind: "vm", device: host, nics: kept, memoryMiB: vm.memoryMiB };
 }

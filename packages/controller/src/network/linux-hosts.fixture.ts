@@ -11,7 +11,7 @@ import { readFabric } from "./read-fabric.ts";
 import { readLinuxHosts } from "./read-hosts.ts";
 
 /** The flags of one VLAN on a bridge port. */
-export const forms = {
+const forms = {
   tagged: [],
   untagged: ["Egress Untagged"],
   pvid: ["PVID"],

@@ -131,7 +131,7 @@ export function jointOf(index: FabricIndex, domain: VlanDomain, view: LinkView):
 }
 
 /** True if a host at one end accepts the native VLAN of the other end, so that different numbers join no VLANs. */
-export const isHostNative = (index: FabricIndex, view: LinkView): boolean =>
+const isHostNative = (index: FabricIndex, view: LinkView): boolean =>
   takesAnyNative(index, view) || takesAnyNative(index, { near: view.far, nearPort: view.farPort });
 
 /** A VLAN that is sent untagged without being native counts as missing, because it matches neither form. */
