@@ -22,10 +22,14 @@ describe.skipIf(process.getuid?.() !== 0)("hosts with sanlock and different watc
   });
 
   test.each(["iTCO_wdt", "i6300ESB timer"])(
-    "%s resets a host without storage before its VMs start elsewhere",
+    "%s resets an isolated host before its VMs start elsewhere",
     async (name) => {
       await eventually(async () => expect(await cluster.hosts.on(cluster.busy, `cat ${identityFile}`)).toBe(name));
-      await cluster.expectFailover("the loss of the storage", 1, (host, isOn) => cluster.hosts.setStorage(host, !isOn));
+      // A host with a network would answer until its reset, so the controller would not depend on the lease's time.
+      await cluster.expectFailover("the loss of storage and network", 1, async (host, isOn) => {
+        cluster.hosts.setStorage(host, !isOn);
+        await cluster.hosts.setNetwork(host, !isOn);
+      });
     },
   );
 

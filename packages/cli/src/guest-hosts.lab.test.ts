@@ -14,6 +14,13 @@ describe.skipIf(process.getuid?.() !== 0)("hosts with sanlock and the watchdog i
     expect(await cluster.lives()).toEqual(before);
   });
 
+  test("a host without storage is reset before its VMs start on the other host", async () => {
+    const phases = await cluster.expectFailover("the loss of the storage", 1, (host, isOn) => {
+      cluster.hosts.setStorage(host, !isOn);
+    });
+    expect(phases).not.toContain("fencing");
+  });
+
   test("a host without network is reset through the storage before its VMs start on the other host", async () => {
     const phases = await cluster.expectFailover("the loss of the network", 1, async (host, isOn) => {
       await cluster.hosts.setNetwork(host, !isOn);

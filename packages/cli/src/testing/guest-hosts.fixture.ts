@@ -61,6 +61,8 @@ export class GuestHosts {
   readonly #hardware: GuestHardware;
   readonly #namespace = `tl-guests${process.pid}`;
   readonly #machines = new Map<GuestHost, ChildProcessWithoutNullStreams>();
+  readonly #boots = new Map<GuestHost, NodeJS.Timeout>();
+  readonly #withoutStorage = new Set<GuestHost>();
 
   private constructor(image: string, hardware: GuestHardware) {
     this.#hardware = hardware;
@@ -142,7 +144,7 @@ ${guestHosts.map((host) => `Host ${host}\n  HostName ${addressOf(host)}\n`).join
       [
         ...machines[host === this.#hardware.intelHost ? "iTCO_wdt" : "i6300esb"],
         "-action",
-        "watchdog=reset",
+        "watchdog=none",
         "-device",
         "virtio-scsi-pci",
       ],
@@ -160,16 +162,22 @@ ${guestHosts.map((host) => `Host ${host}\n  HostName ${addressOf(host)}\n`).join
     machine.stdin.on("error", () => undefined);
     this.#machines.set(host, machine);
     this.#sendQmp(host, "qmp_capabilities");
+    if (this.#withoutStorage.has(host)) this.setStorage(host, false);
     createInterface(machine.stdout).on("line", (line) => {
       if (line.includes('"error"')) process.stderr.write(`QEMU of ${host}: ${line}\n`);
-      if (!line.includes('"event": "WATCHDOG"')) return;
+      if (!line.includes('"event": "WATCHDOG"') || this.#machines.get(host) !== machine) return;
       this.resets.push({ host, atMs: performance.now() });
-      this.#sendQmp(host, "stop");
-      setTimeout(() => this.#sendQmp(host, "cont"), firmwareMs).unref();
+      // QEMU's own reset would first complete the writes that wait for the lost storage, and so renew the lease.
+      void this.cutPower(host);
+      this.#boots.set(
+        host,
+        setTimeout(() => this.turnOn(host), firmwareMs),
+      );
     });
   }
 
   async cutPower(host: GuestHost): Promise<void> {
+    clearTimeout(this.#boots.get(host));
     const machine = this.#machines.get(host);
     this.#machines.delete(host);
     if (machine?.kill("SIGKILL") === true) await once(machine, "exit");
@@ -177,6 +185,8 @@ ${guestHosts.map((host) => `Host ${host}\n  HostName ${addressOf(host)}\n`).join
 
   /** Without storage, requests to the shared disks wait, as with a lost SAN or a hard NFS mount. */
   setStorage(host: GuestHost, isThere: boolean): void {
+    if (isThere) this.#withoutStorage.delete(host);
+    else this.#withoutStorage.add(host);
     const unlimited = { bps_rd: 0, bps_wr: 0, iops: 0, iops_rd: 0, iops_wr: 0 };
     for (const device of disks)
       this.#sendQmp(host, "block_set_io_throttle", { device, bps: isThere ? 0 : 1, ...unlimited });
