@@ -9,7 +9,7 @@ describe.skipIf(process.getuid?.() !== 0)("hosts with sanlock whose storage fail
   const cluster = new LeasedHosts({ sectorBytes: 512 });
 
   test("ha prepare protects both hosts", async () => {
-    await cluster.prepare();
+    await expect(cluster.prepare()).resolves.toBeUndefined();
   });
 
   test.each([60, 600])("an outage of all storage for %i s resets no host", async (outageS) => {

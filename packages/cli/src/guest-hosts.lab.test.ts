@@ -29,9 +29,10 @@ describe.skipIf(process.getuid?.() !== 0)("hosts with sanlock and the watchdog i
   });
 
   test("VMs restart once on the other host after a power cut", async () => {
-    await cluster.expectFailover("the power cut", 0, async (host, isOn) => {
+    const phases = await cluster.expectFailover("the power cut", 0, async (host, isOn) => {
       if (isOn) await cluster.hosts.cutPower(host);
       else cluster.hosts.turnOn(host);
     });
+    expect(phases).toContain("fenced");
   });
 });

@@ -1,9 +1,10 @@
 /** A controller with automatic failover for two guest hosts that have no power control. No person confirms anything. */
+import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { FailoverStatus } from "@trunkline/model";
-import { afterAll, afterEach, beforeAll, expect } from "vitest";
+import { afterAll, afterEach, beforeAll } from "vitest";
 import { RunningCommand } from "./command.fixture.ts";
 import { GuestHosts, guestHosts, guestVms, leasePath } from "./guest-hosts.fixture.ts";
 import type { GuestHardware, GuestHost } from "./guest-hosts.fixture.ts";
@@ -78,7 +79,7 @@ export class LeasedHosts {
   async prepare(path = leasePath): Promise<void> {
     // On a busy machine, a host may miss the time limit of a command.
     const words = ["ha", "prepare", ...guestHosts, "--path", path, "--yes"];
-    await eventually(async () => expect(await this.trunkline(...words)).toContain("which h1 can see"));
+    await eventually(async () => assert.match(await this.trunkline(...words), /which h1 can see/));
     await this.allProtected();
   }
 
@@ -87,7 +88,10 @@ export class LeasedHosts {
     const { service, hosts, busy, empty } = this;
     await eventually(async () => {
       const { hosts: failing, protection = [] } = await this.status();
-      expect([failing, protection.map(({ by, leaseProblem }) => leaseProblem ?? by)]).toEqual([[], ["lease", "lease"]]);
+      assert.deepEqual(
+        [failing, protection.map(({ by, leaseProblem }) => leaseProblem ?? by)],
+        [[], ["lease", "lease"]],
+      );
     });
     // Hosts that fail often are put in quarantine.
     for (const host of guestHosts)
@@ -98,10 +102,10 @@ export class LeasedHosts {
       );
     await eventually(async () => {
       const { restarts, lost } = await service.client.call("failover.show", service.host(busy), service.asked());
-      expect([lost, restarts.map(({ held }) => held)]).toEqual([[], [null, null]]);
+      assert.deepEqual([lost, restarts.map(({ held }) => held)], [[], [null, null]]);
     });
-    expect((await hosts.on(busy, "virsh list --name")).split("\n").toSorted()).toEqual(guestVms);
-    expect(await hosts.on(empty, "virsh list --all --name")).toBe("");
+    assert.deepEqual((await hosts.on(busy, "virsh list --name")).split("\n").toSorted(), guestVms);
+    assert.deepEqual(await hosts.on(empty, "virsh list --all --name"), "");
   }
 
   /**
@@ -124,15 +128,18 @@ export class LeasedHosts {
         const now = hosts.leaseRecordOf(busy);
         if (!now.equals(record) && hosts.resets.length === earlierResets)
           [record, renewal.atMs] = [now, performance.now()];
-        expect(phases()).toContain("fenced");
+        assert.match(phases().join(), /fenced/);
       });
       const fired = hosts.resets.slice(earlierResets);
       times.push(renewal, ...fired.map(({ atMs }) => ({ what: "the watchdog resets the host", atMs })));
       times.push({ what: "the controller takes the host for dead", atMs: performance.now() });
-      expect(fired.map(({ host }) => host)).toEqual(Array.from({ length: resets }, () => busy));
-      await eventually(() => expect(this.starts()).not.toEqual(before));
+      assert.deepEqual(
+        fired.map(({ host }) => host),
+        Array.from({ length: resets }, () => busy),
+      );
+      await eventually(() => assert.notDeepEqual(this.starts(), before));
       times.push({ what: "the first VM has booted on the other host", atMs: performance.now() });
-      await eventually(() => expect(this.starts()).toEqual(after));
+      await eventually(() => assert.deepEqual(this.starts(), after));
       times.push({ what: "both VMs have booted", atMs: performance.now() });
     } finally {
       const beganMs = times[0]?.atMs ?? 0;
@@ -141,7 +148,7 @@ export class LeasedHosts {
     }
     [this.busy, this.empty] = [empty, busy];
     await this.allProtected();
-    expect(this.starts()).toEqual(after);
+    assert.deepEqual(this.starts(), after);
     return phases();
   }
 
@@ -151,7 +158,7 @@ export class LeasedHosts {
     await hosts.up();
     for (const host of guestHosts) await eventually(async () => await hosts.on(host, "virsh capabilities"));
     for (const vm of guestVms) await hosts.startVm(vm, this.busy);
-    await eventually(() => expect(this.starts()).toEqual([1, 1]));
+    await eventually(() => assert.deepEqual(this.starts(), [1, 1]));
     const file = (name: string): string => join(hosts.folder, name);
     writeFileSync(file("inventory.json"), JSON.stringify(hosts.inventory()));
     writeFileSync(file("config.json"), JSON.stringify(settings));
