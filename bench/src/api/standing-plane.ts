@@ -79,7 +79,7 @@ export function standingPlane(hosts: number, vms: number): ControlPlane {
     },
     updates: { preview: refuse, begin: refuse, proceed: refuse, stop: refuse, find: refuse, list: async () => [] },
     hostPlans: { compatibility: refuse, failover: refuse, standby: refuse },
-    fabric: { read: refuse, observe: refuse, switches: refuse, changePorts: refuse },
+    fabric: { read: refuse, readWithHosts: refuse, observe: refuse, switches: refuse, changePorts: refuse },
     storage: {
       pools: refuse,
       disks: refuse,

@@ -140,6 +140,8 @@ export class PlaneFixture implements ControlPlane {
       return { fabric: emptyFabric, silent: new Map([["sw9", "it does not answer"]]) };
     },
 
+    readWithHosts: async (signal): Promise<FabricAnswer> => await this.fabric.read(signal),
+
     observe: async (): Promise<FabricObservations & { readonly document: undefined }> => {
       return { observations: [], silent: new Map(), document: undefined };
     },
