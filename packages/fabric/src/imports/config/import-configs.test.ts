@@ -53,8 +53,9 @@ describe("cables", () => {
     ],
     ["lldp", "Device ID   Local Intf   Hold-time  Capability  Port ID\nagg2   Eth1/1   120   BR   Ethernet1/2"],
   ])("a %s table gives a link, with a prompt or by the name of its file (%#)", (source, table) => {
-    for (const file of [{ "log.txt": `agg1# show ${source} nei\n${table}\nagg1#` }, { "agg1-neighbors.txt": table }])
-      expect(linkTexts(imported({ ...two(), ...file }).fabric)).toEqual([`${link} ${source}`]);
+    const files = { "log.txt": `agg1# show ${source} nei\n${table}\nagg1#`, "agg1-neighbors.txt": table };
+    for (const [name, text] of Object.entries(files))
+      expect(linkTexts(imported({ ...two(), [name]: text }).fabric)).toEqual([`${link} ${source}`]);
   });
 
   test("a neighbour table overrules a description, and reports hosts and their MAC addresses", () => {
