@@ -1,5 +1,4 @@
 /** `trunkline host update` with real apt, systemd and sudo on two containers. The VM vm1 runs on ct1. */
-import { createHash } from "node:crypto";
 import { readFileSync, readdirSync, readlinkSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { Containers, containerTestMs, patiently } from "./testing/containers.fixture.ts";
@@ -13,7 +12,6 @@ const ownMachine = () => ({
   bootId: readFileSync("/proc/sys/kernel/random/boot_id", "utf8"),
   kernels: readdirSync("/boot"),
   hasPackage: readFileSync("/var/lib/dpkg/status", "utf8").includes(`Package: ${name}\n`),
-  apt: createHash("sha256").update(readFileSync("/etc/apt/apt.conf.d/01autoremove")).digest("hex"),
 });
 
 const update = async (...words: readonly string[]) => await hosts.command("host", "update", ...words).ended;

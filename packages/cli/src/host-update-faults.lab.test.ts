@@ -42,6 +42,10 @@ describe.runIf(process.getuid?.() === 0)("the update of a host", { timeout: cont
   async function reset(): Promise<void> {
     const bootId = await hosts.bootIdOf(host);
     await hosts.lab.reset(host);
+    await rebootsFrom(bootId);
+  }
+
+  async function rebootsFrom(bootId: string): Promise<void> {
     await expect.poll(async () => await hosts.bootIdOf(host), patiently).not.toBe(bootId);
   }
 
@@ -68,7 +72,7 @@ describe.runIf(process.getuid?.() === 0)("the update of a host", { timeout: cont
     for (const phase of ["preparing", "emptying", "installing", "rebooting", "checking", "returning"] as const) {
       await hosts.reaches(phase);
       if (phase === "installing") await installs();
-      if (phase === "rebooting") await expect.poll(async () => await hosts.bootIdOf(host), patiently).not.toBe(bootId);
+      if (phase === "rebooting") await rebootsFrom(bootId);
       await hosts.kill();
       if (phase === "installing") await on("touch /run/go");
       await hosts.start();

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { labDown, labUp, openContainerLab } from "@trunkline/lab";
 import type { ContainerLab } from "@trunkline/lab";
 import type { HostObservation, UpdatePhase, UpdateRun } from "@trunkline/model";
-import { expect, vi } from "vitest";
+import { vi } from "vitest";
 import { RunningCommand } from "./command.fixture.ts";
 import type { Ended } from "./command.fixture.ts";
 
@@ -85,7 +85,7 @@ export class Containers {
       const host = run?.hosts[0];
       return run?.state !== "running" || host?.phase === phase || host?.tookMs[phase] !== undefined;
     };
-    await expect.poll(isReached, patiently).toBe(true);
+    await vi.waitUntil(isReached, patiently);
   }
 
   /** True if all hosts answer and accept VMs. */
@@ -97,8 +97,10 @@ export class Containers {
   /** Starts an apt-get that holds the lock of dpkg, as one does while it waits for the answer to its question. */
   async holdLock(host: string): Promise<void> {
     await this.lab.on(host, "systemd-run --unit other-apt sh -c 'sleep infinity | apt-get remove nftables'");
-    const holders = async () => await this.lab.on(host, "journalctl -u other-apt");
-    await expect.poll(holders, patiently).toContain("will be REMOVED");
+    await vi.waitFor(
+      async () => await this.lab.on(host, "journalctl -u other-apt | grep 'will be REMOVED'"),
+      patiently,
+    );
   }
 
   async releaseLock(host: string): Promise<void> {
@@ -106,8 +108,11 @@ export class Containers {
   }
 
   async rest(): Promise<UpdateRun | undefined> {
-    await expect.poll(async () => (await this.newestRun())?.state, patiently).not.toBe("running");
-    return await this.newestRun();
+    return await vi.waitFor(async () => {
+      const run = await this.newestRun();
+      if (run?.state === "running") throw new Error(`the run has not ended: ${JSON.stringify(run.hosts)}`);
+      return run;
+    }, patiently);
   }
 
   async vmsOn(host: string): Promise<string> {

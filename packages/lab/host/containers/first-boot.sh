@@ -2,7 +2,7 @@
 rm -rf /usr/sbin/policy-rc.d /var/lib/apt/lists/* /etc/libvirt/qemu/networks/autostart/*
 : >/etc/fstab
 useradd -m -s /bin/bash -p '*' -G libvirt admin
-install -D -o admin -m 600 /root/.ssh/authorized_keys /home/admin/.ssh/authorized_keys
+install -D -o admin -m 600 /root/.ssh/authorized_keys ~admin/.ssh/authorized_keys
 echo 'admin ALL=(root) NOPASSWD: ALL' >/etc/sudoers.d/admin
 # Debian's package linux-sysctl-defaults allows ping for all groups, but a user namespace has fewer.
 echo 'net.ipv4.ping_group_range = 0 65535' >/etc/sysctl.d/ping.conf
