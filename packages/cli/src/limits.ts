@@ -69,8 +69,10 @@ export const limits = {
   unpackedBytes: 1024 ** 3,
   /** Maximum number of files in an archive. RVTools writes 27. */
   importFiles: 10_000,
-  /** Maximum memory for the columns that are read from all files. 20,000 VMs take about 60 MiB. */
+  /** Maximum memory for the columns that are read from all files. */
   tableBytes: 384 * 1024 ** 2,
+  /** Maximum rows of one kind of table in all files. Planning takes some KiB of memory for each VM. */
+  tableRows: 200_000,
   /** Maximum length of a row of CSV, or of a value in a workbook. Excel allows 32,767 characters in a cell. */
   rowChars: 1024 ** 2,
   /** Maximum number of values in a JSON list, which is parsed as a whole. A VM has about 25. */

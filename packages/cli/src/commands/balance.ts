@@ -11,6 +11,7 @@ import { followBatch, requestBatch } from "../follow/follow-batch.ts";
 import type { BatchBody } from "../follow/follow-batch.ts";
 import { balanceText } from "../output/balance-text.ts";
 import { batchText } from "../output/batch-text.ts";
+import { printExportedPlan } from "../output/exported-plan.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { balanceOfSnapshot } from "../plan/balance-of-snapshot.ts";
 import { exportFormats, exportMoves, withManagedVms } from "../plan/export-moves.ts";
@@ -106,15 +107,8 @@ async function exportPlan(
         })
       : await savedSnapshot(options.from);
   const snapshot = withManagedVms(observed, format);
-  const { moves, commands, left } = exportMoves(snapshot, balanceOfSnapshot(snapshot, threshold, maxMoves), format);
-  if (options.json === true) {
-    const shown = moves.map(({ vm, source, target }) => ({ vm: vm.id, name: vm.name, source, target }));
-    printJson({ format, moves: shown, commands, left });
-    return;
-  }
-  for (const { name, why } of left) note(`${name} left out: ${why}`);
-  if (commands.length === 0) note("there are no migrations to export");
-  else printText(commands.join("\n"));
+  const exported = exportMoves(snapshot, balanceOfSnapshot(snapshot, threshold, maxMoves), format);
+  printExportedPlan(format, exported, options.json === true);
 }
 
 function show({ plan, batch }: Balanced, options: BalanceOptions): void {

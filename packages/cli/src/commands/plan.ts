@@ -4,14 +4,16 @@ import type { GlobalOptions } from "../context.ts";
 import { clustersOf, onNewHosts } from "../imports/clusters.ts";
 import type { NewHosts } from "../imports/clusters.ts";
 import { readEstate } from "../imports/read-estate.ts";
+import { printExportedPlan } from "../output/exported-plan.ts";
 import { clusterPlanText } from "../output/plan-text.ts";
 import { note, printJson, printText } from "../output/print.ts";
-import { planCluster } from "../plan/estate-plan.ts";
+import { planCluster, watcherPlan } from "../plan/estate-plan.ts";
 
 interface PlanCommandOptions extends GlobalOptions {
   readonly hosts?: string;
   readonly cores?: string;
   readonly memory?: string;
+  readonly export?: string;
 }
 
 export function addPlanCommand(program: Command): void {
@@ -21,6 +23,7 @@ export function addPlanCommand(program: Command): void {
     .option("--hosts <count>", "plan for this number of equal, new hosts")
     .option("--cores <count>", "processor cores of each new host")
     .option("--memory <gib>", "memory of each new host in GiB")
+    .option("--export <watcher>", "print the moves for OpenStack as an action plan of Watcher")
     .description("show how the VMs of another system would run here, without hosts or a controller")
     .action((files: readonly string[], _: unknown, command: Command) => {
       plan(files, command.optsWithGlobals<PlanCommandOptions>());
@@ -35,6 +38,19 @@ function plan(files: readonly string[], options: PlanCommandOptions): void {
   const planned = { threshold: 3, nightRatio, takenAt: new Date().toISOString() } as const;
   const plans = divided.clusters.map((cluster) => planCluster(cluster, planned));
   const [system, notes] = [estate.system, [...read.notes, ...divided.notes]];
+  if (options.export !== undefined) {
+    // The lists of OpenStack are one cluster.
+    const [[cluster], [first]] = [divided.clusters, plans];
+    const isPossible = options.export === "watcher" && system === "OpenStack" && newHosts === undefined;
+    if (!isPossible || cluster === undefined || first === undefined)
+      throw new TrunklineError(
+        "usage.invalid",
+        "--export works only as --export watcher, for OpenStack and without --hosts",
+      );
+    for (const text of notes) note(text);
+    printExportedPlan("watcher", watcherPlan(cluster, first, planned.takenAt), options.json === true);
+    return;
+  }
   if (options.json === true) {
     printJson({ system, notes, clusters: plans });
     return;

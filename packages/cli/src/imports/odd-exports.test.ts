@@ -42,7 +42,7 @@ const members = ({ estate, rules }: ReadEstate): readonly string[] =>
 describe("names in RVTools", () => {
   it("keeps clusters and hosts of one name in different datacenters apart", () => {
     const found = read({
-      "vInfo.csv": vInfo("a,poweredOn,2,4096,north,prod,esx1 / b,poweredOn,2,4096,south,prod,ESX1.example.org"),
+      "vInfo.csv": vInfo("a,poweredOn,2,4096,north,prod,esx1 / b,poweredOn,2,4096,SOUTH,prod,ESX1.example.org"),
       "vHost.csv": vHost("north,prod,esx1", "south,prod,esx1"),
     });
     expect([members(found), found.notes]).toEqual([["prod (north): esx1 a", "prod (south): esx1 b"], []]);

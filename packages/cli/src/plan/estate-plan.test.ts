@@ -4,7 +4,7 @@ import { Notes } from "../imports/notes.ts";
 import { readRvtools } from "../imports/rvtools/read-rvtools.ts";
 import { rvtoolsSheets, sampleVms } from "../imports/rvtools/rvtools.fixture.ts";
 import type { Estate } from "../imports/estate.ts";
-import { planCluster } from "./estate-plan.ts";
+import { planCluster, watcherPlan } from "./estate-plan.ts";
 import type { ClusterPlan } from "./estate-plan.ts";
 
 function estateOf(vms = sampleVms): Estate {
@@ -69,4 +69,13 @@ it("places all running VMs on new hosts", () => {
   expect(placement.map(({ host }) => host)).toEqual(["new-1", "new-1", "new-2", "new-2", "new-2"]);
   expect(placement).toContainEqual(expect.objectContaining({ name: "db-01", memoryMiB: 32_768 }));
   expect(unplaced.map(({ memoryMiB }) => memoryMiB)).toEqual([16_384, 16_384]);
+});
+
+it("exports the moves of a plan for Watcher", () => {
+  const [cluster] = clustersOf(estateOf(), []).clusters;
+  if (cluster === undefined) throw new Error("no cluster");
+  const plan = planCluster(cluster, options);
+  const { commands, left } = watcherPlan(cluster, plan, options.takenAt);
+  expect(left).toEqual([]);
+  expect(commands[0]).toContain(`"resource_id":"${plan.balance.moves[0]?.vm}"`);
 });

@@ -20,6 +20,8 @@ import { holdsMemory } from "../imports/estate.ts";
 import type { EstateNetwork, EstateVm } from "../imports/estate.ts";
 import { idOf, observationOf, snapshotOf } from "../imports/snapshot-of.ts";
 import { balanceOfSnapshot } from "./balance-of-snapshot.ts";
+import { exportMoves, withManagedVms } from "./export-moves.ts";
+import type { ExportedPlan } from "./export-moves.ts";
 
 export interface ClusterPlan {
   /** Empty: the hosts are in no cluster. */
@@ -100,6 +102,13 @@ export function planCluster(cluster: Cluster, options: PlanOptions): ClusterPlan
       networks: networksOf(vms.flatMap(({ id }) => listed.get(id) ?? [])),
     })),
   };
+}
+
+/** The moves of a plan for OpenStack, as an action plan of Watcher. */
+export function watcherPlan(cluster: Cluster, { balance }: ClusterPlan, takenAt: string): ExportedPlan {
+  const snapshot = snapshotOf(cluster, takenAt);
+  const vms = snapshot.vms.map((vm) => ({ ...vm, manager: "OpenStack" }));
+  return exportMoves(withManagedVms({ ...snapshot, vms }, "watcher"), balance, "watcher");
 }
 
 interface Placed {

@@ -20,7 +20,11 @@ export function locationOf(row: LocatedRow): Location {
   };
 }
 
-export const agree = (one: string, other: string): boolean => one === "" || other === "" || one === other;
+/** True if the names are equal or one is unknown. People who edit one sheet may type a name in another case. */
+export const agree = (one: string, other: string): boolean =>
+  one === "" || other === "" || one === other || folded(one) === folded(other);
+
+const folded = (name: string): string => name.normalize("NFKC").toLowerCase().replace(/\.$/, "");
 
 /** The ID decides, because one vCenter may be reached by several names. */
 export const mayShareServer = (one: Location, other: Location): boolean =>

@@ -142,6 +142,8 @@ function noteDifferentVlans(
 /** The two columns are parallel lists. */
 function rulesOf(row: VmRow): readonly ClusterRule[] {
   const kinds = listIn(row.text("ruleKinds"));
+  if (kinds.length > 0 && !row.has("ruleNames"))
+    throw row.wrong("ruleKinds", "the column Cluster rule name(s) is missing");
   const names = kinds.length === 1 ? [row.text("ruleNames")] : listIn(row.text("ruleNames"));
   if (names.length === kinds.length && !names.includes(""))
     return names.map((name, at) => ({ name, kind: kinds[at] ?? "" }));

@@ -77,7 +77,8 @@ const nameAndHostOf = (row: DetailRow): string => `${nameOf(row)}\n${plainName(r
 
 /** What distinguishes VMs of one name, strongest first. */
 const clues: readonly ((vm: DetailRow, row: DetailRow) => boolean)[] = [
-  ...(["name", "id", "host", "datacenter", "cluster", "power"] as const).map(
+  (vm, row) => vm.text("name") === row.text("name"),
+  ...(["id", "host", "datacenter", "cluster", "power"] as const).map(
     (column) => (vm: DetailRow, row: DetailRow) => agree(vm.text(column), row.text(column)),
   ),
   (vm, row) => vm.sheet.file === row.sheet.file,

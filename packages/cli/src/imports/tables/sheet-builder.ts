@@ -35,6 +35,7 @@ export class SheetBuilder {
   readonly #kinds: readonly TableKind[];
   readonly #store: CellStore;
   #rows: (readonly Cell[])[] = [];
+  #filledRows = 0;
   /** Undefined until the rows that may contain the header are complete. */
   #columns: readonly number[] | undefined;
 
@@ -49,7 +50,9 @@ export class SheetBuilder {
     if (row >= limits.rowsAboveHeader && this.#chosenColumns().length === 0) return false;
     const kept = this.#columns === undefined ? Array.from(cells) : this.#kept(cells, this.#columns);
     if (kept.length === 0) return true;
-    if (row >= limits.sheetRows) throw new Error(`it has a table of more than ${limits.sheetRows} rows`);
+    this.#filledRows += 1;
+    if (row >= limits.sheetRows || this.#filledRows > limits.rowsAboveHeader + limits.tableRows)
+      throw new Error(`it has a table of more than ${limits.tableRows} rows`);
     this.#store.reserve(cellBytes * Math.max(0, row - this.#rows.length));
     while (this.#rows.length < row) this.#rows.push(noCells);
     this.#rows[row] = kept;

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { limits } from "../../limits.ts";
 import type { Cell } from "./sheet.ts";
 import { rowsIn } from "./table.ts";
 import type { Row } from "./table.ts";
@@ -120,4 +121,9 @@ it("does not guess if a file separates thousands in two ways", () => {
     ["c", "16.384"],
   ]);
   expect(() => rows[0]?.memoryMiB("memory")).toThrow("can mean 8000 or 8");
+});
+
+it("refuses more rows than the limit", () => {
+  const rows = Array.from({ length: limits.tableRows + 1 }, () => ["a"]);
+  expect(() => tableOf([["VM"], ...rows])).toThrow("more than 200000 rows");
 });

@@ -2,7 +2,7 @@
  * Finds a known table in a sheet, and reads its values. Columns may have any order, other units and other common names,
  * and titles may precede the header. A value with two possible meanings is an error that names its place.
  */
-import type { TrunklineError } from "@trunkline/model";
+import { TrunklineError } from "@trunkline/model";
 import { limits } from "../../limits.ts";
 import { quantitiesIn, thousandsIn } from "./number-text.ts";
 import { placeOfRow, wrongCell } from "./sheet.ts";
@@ -88,7 +88,11 @@ function withUnitsOf(
 const unitCell = /^[[(]?(?:([kmgt]i?b|bytes|[mg]hz)|[-–%#]|count)?[\])]?$/i;
 
 export function rowsIn<Name extends string>(sheets: readonly Sheet[], kind: TableKind<Name>): readonly Row<Name>[] {
-  return sheets.flatMap((sheet) => rowsOfSheet(sheet, kind));
+  const rows = sheets.flatMap((sheet) => rowsOfSheet(sheet, kind));
+  if (rows.length <= limits.tableRows) return rows;
+  throw new TrunklineError("plan.import", `the files have more than ${limits.tableRows} rows of one kind of table`, {
+    hint: "Use the files of one export, or of one datacenter, at a time.",
+  });
 }
 
 export const hasTable = (sheet: Sheet, kind: TableKind): boolean => headerIn(sheet.rows, kind) !== undefined;
