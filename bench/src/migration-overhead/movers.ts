@@ -46,7 +46,7 @@ export function byVirsh(inventory: Inventory): Mover {
   return {
     move: async ({ vm, source, target }, signal) => {
       const [from, to] = [hostOf(inventory, source), hostOf(inventory, target)];
-      const address = to.migration === undefined ? [] : ["--migrateuri", `tcp://${to.migration.address}`];
+      const address = to.migration?.address === undefined ? [] : ["--migrateuri", `tcp://${to.migration.address}`];
       const command = ["virsh", "-c", from.uri, "migrate", "--live", "--p2p", vm, to.peerUri ?? to.uri, ...address];
       return { totalMs: (await runCommand(command, signal)).wallMs };
     },

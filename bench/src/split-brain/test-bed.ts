@@ -25,7 +25,7 @@ export class TestBed {
 
   host(name: string): { readonly uri: string; readonly peerUri: string; readonly migrationAddress: string } {
     const found = this.lab.inventory().hosts.find((host) => host.name === name);
-    if (found?.peerUri === undefined || found.migration === undefined)
+    if (found?.peerUri === undefined || found.migration?.address === undefined)
       throw new Error(`the lab has no host ${name} that accepts peer-to-peer migrations`);
     return { uri: found.uri, peerUri: found.peerUri, migrationAddress: found.migration.address };
   }

@@ -62,6 +62,12 @@ const host: Complete<Device> = {
       bridge: "br0",
       isRouted: true,
       hasUnknownCable: true,
+      hints: {
+        description: "esx1",
+        lagDescription: "esx1 LAG",
+        neighbour: { device: "esx1", port: "vmnic0", source: "cdp" },
+        macs: ["02:00:00:00:00:01"],
+      },
       knowledge: "observed",
     },
     {
@@ -74,6 +80,12 @@ const host: Complete<Device> = {
       bridge: "br0",
       isRouted: false,
       hasUnknownCable: true,
+      hints: {
+        description: "esx1",
+        lagDescription: "esx1 LAG",
+        neighbour: { device: "esx1", port: "vmnic0", source: "cdp" },
+        macs: ["02:00:00:00:00:01"],
+      },
       knowledge: "config",
     },
     {
@@ -86,6 +98,12 @@ const host: Complete<Device> = {
       bridge: "br1",
       isRouted: true,
       hasUnknownCable: true,
+      hints: {
+        description: "esx1",
+        lagDescription: "esx1 LAG",
+        neighbour: { device: "esx1", port: "vmnic0", source: "cdp" },
+        macs: ["02:00:00:00:00:01"],
+      },
       knowledge: "assumed",
     },
   ],

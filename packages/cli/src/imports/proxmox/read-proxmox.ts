@@ -7,7 +7,7 @@ import type { Estate, EstateHost, EstateVm } from "../estate.ts";
 import { someNames } from "../notes.ts";
 import type { Notes } from "../notes.ts";
 import type { Sheet } from "../tables/sheet.ts";
-import { hasTable, rowsIn } from "../tables/table.ts";
+import { folded, hasTable, rowsIn } from "../tables/table.ts";
 import type { RowOf } from "../tables/table.ts";
 
 export const resourceList = {
@@ -39,7 +39,7 @@ export function readProxmox(sheets: readonly Sheet[], notes: Notes): Estate | un
   const keyIn = (row: Resource, column: "id" | "node"): string =>
     clusterOf(row) === "" ? row.text(column) : `${clusterOf(row)}/${row.text(column)}`;
   const ofType = (type: string, noun: string): readonly Resource[] => {
-    const rows = resources.filter((row) => row.text("type") === type);
+    const rows = resources.filter((row) => folded(row.text("type")) === type);
     return countedOnce(rows, (row) => keyIn(row, "id"), noun, notes);
   };
   const [nodes, guests] = [ofType("node", "node"), ofType("qemu", "VM")];
@@ -62,6 +62,8 @@ export function readProxmox(sheets: readonly Sheet[], notes: Notes): Estate | un
   });
   notes.addCount(templates, "template", "left out");
   notes.addCount(ofType("lxc", "container").length, "container", "left out, because Trunkline runs only VMs");
+  const others = resources.filter((row) => !knownTypes.has(folded(row.text("type"))));
+  notes.addCount(others.length, "resource", `of an unknown type left out: ${someNames(others.map(nameOf))}`);
   const hosts = nodes
     .filter(isOnline)
     .flatMap((row) => notes.attempt("host", row.text("node"), () => hostOf(row, clusterOf(row))) ?? []);
@@ -81,12 +83,14 @@ function clusterNames(resources: readonly Resource[]): ReadonlyMap<Sheet, string
   return new Set(names.values()).size > 1 ? names : new Map();
 }
 
+const knownTypes = new Set(["node", "qemu", "lxc", "storage", "pool", "sdn", "network"]);
+
 const isOffline = (node: Resource): boolean => !["", "online"].includes(node.text("status").toLowerCase());
 const nameOf = (row: Resource): string => row.text("name") || row.text("id");
 
 function hostOf(row: Resource, cluster: string): EstateHost {
   const { vcpus: threads, memoryMiB } = sizeOf(row);
-  const isInMaintenance = row.text("haState").toLowerCase() === "maintenance";
+  const isInMaintenance = folded(row.text("haState")) === "maintenance";
   return { name: row.text("node"), cluster, threads, memoryMiB, isInMaintenance };
 }
 
@@ -118,7 +122,7 @@ function sizeOf(row: Resource): Pick<EstateVm, "vcpus" | "memoryMiB"> {
  * pve-manager). The process holds the VM's memory in all of them.
  */
 function powerOf(row: Resource): PowerState {
-  const status = row.text("status").toLowerCase();
+  const status = folded(row.text("status"));
   if (status === "" || status === "unknown") throw row.wrong("status", "it is unknown whether the VM runs");
   return status === "running" ? "running" : status === "stopped" ? "shutoff" : "paused";
 }

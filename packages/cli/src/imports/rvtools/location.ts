@@ -1,4 +1,5 @@
 /** Where a row belongs in vSphere. Names of hosts and clusters are unique only within a datacenter of one vCenter. */
+import { folded } from "../tables/table.ts";
 import type { Row } from "../tables/table.ts";
 
 /** Empty fields are unknown, because people delete columns before they pass an export on. */
@@ -23,8 +24,6 @@ export function locationOf(row: LocatedRow): Location {
 /** True if the names are equal or one is unknown. People who edit one sheet may type a name in another case. */
 export const agree = (one: string, other: string): boolean =>
   one === "" || other === "" || one === other || folded(one) === folded(other);
-
-const folded = (name: string): string => name.normalize("NFKC").toLowerCase().replace(/\.$/, "");
 
 /** The ID decides, because one vCenter may be reached by several names. */
 export const mayShareServer = (one: Location, other: Location): boolean =>

@@ -5,7 +5,7 @@ import type { Sheet } from "../tables/sheet.ts";
 import { rowsIn } from "../tables/table.ts";
 import type { RowOf } from "../tables/table.ts";
 import type { EsxHost, EsxHosts } from "./hosts.ts";
-import { agree, locationOf, mayShareServer, narrowed } from "./location.ts";
+import { locationOf, mayShareServer, narrowed } from "./location.ts";
 import { dvSwitch, vNic, vPort } from "./sheets.ts";
 
 export interface PortGroup {
@@ -50,9 +50,9 @@ export class PortGroups {
   /** @param switchName as vNetwork has it. Empty: unknown. */
   find(host: EsxHost, name: string, switchName: string): PortGroup | undefined {
     const standard = this.#standard.get(host)?.get(name);
-    if (standard !== undefined && agree(standard.switch, switchName)) return standard;
+    if (standard !== undefined && isOn(standard, switchName)) return standard;
     const possible = (this.#distributed.get(name) ?? []).filter(
-      (group) => agree(group.switch, switchName) && mayShareServer(locationOf(group.row), host.location),
+      (group) => isOn(group, switchName) && mayShareServer(locationOf(group.row), host.location),
     );
     const joined = narrowed(possible, (group) => this.#switches.get(host)?.includes(group.switch) === true);
     const inFile = narrowed(joined, ({ row }) => row.sheet.file === host.origin.sheet.file);
@@ -81,6 +81,9 @@ export class PortGroups {
   }
 }
 
+const isOn = (group: PortGroup, switchName: string): boolean =>
+  switchName === "" || group.switch === "" || group.switch === switchName;
+
 export const listIn = (text: string): readonly string[] =>
   text
     .split(/[,;\n]/)
@@ -88,11 +91,11 @@ export const listIn = (text: string): readonly string[] =>
     .filter((part) => part !== "");
 
 function vlanOf(row: PortGroup["row"]): string {
-  const text = row.text("vlan");
+  const text = row.text("vlan").normalize("NFKC");
   if (text === "") return "";
   // Spreadsheets write VLAN 1200 as 1,200. Only distributed port groups can be trunks of the VLANs 1 and 200.
   const isList = !row.has("host") && /^\d,[1-9]\d\d$/.test(text) && row.sheet.thousands !== ",";
-  const isNumber = /^\d+(?:[.,]0{1,2})?$|^\d[.,'’ ]\d{3}$/.test(text) && !isList;
+  const isNumber = /^\d+(?:[.,]0{1,2})?$|^\d[.,'’ ]\d{3}$|^[\d.,]+E\+\d+$/.test(text) && !isList;
   const parts = isNumber ? [String(row.count("vlan", { least: 0, most: allVlans }))] : listIn(text);
   const ranges = parts.map((part) => {
     const [, first, last = first] = /^(\d+)(?:\s*[-–]\s*(\d+))?$/.exec(part) ?? [];

@@ -132,7 +132,7 @@ function cabledHosts(
 ): readonly Host[] {
   const described = new HostIndex(into.devices.filter(({ kind }) => kind === "host"));
   const names = namesOf(networks, ({ host }) => ({ ...host, name: described.only(host.name)?.name ?? host.name }));
-  const ports = new Map(
+  const ports = new Map<string, Port>(
     into.devices.flatMap(({ name, ports: own }) => own.map((port) => [`${name}/${port.name}`, port] as const)),
   );
   const linked = new Map(into.links.flatMap(({ a, b }) => [[endName(a), b] as const, [endName(b), a] as const]));

@@ -234,6 +234,9 @@ export class Row<Name extends string> {
   }
 }
 
+/** Removes what differs when people type a keyword: case, full-width letters and a final period. */
+export const folded = (text: string): string => text.normalize("NFKC").toLowerCase().replace(/\.$/, "");
+
 const isEmpty = (cell: Cell): cell is undefined | "" =>
   cell === undefined || (typeof cell === "string" && cell.trim() === "");
 
