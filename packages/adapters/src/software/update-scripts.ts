@@ -83,6 +83,7 @@ suse() {
 }
 suse_status() { case $1 in 102 | 103) return 0 ;; *) return "$1" ;; esac; }`;
 
+/** The devices 00:01 and 00:02 are shared memory and the initramfs, whose files are deleted in every boot. */
 const askReboot = String.raw`
 echo "== reboot"
 case $manager in
@@ -94,7 +95,7 @@ case $manager in
 esac
 echo "== kernels"; uname -r; ls /boot/vmlinuz-* 2>/dev/null
 echo "== replaced"
-for maps in $(grep -ls "\.so.*(deleted)" /proc/[0-9]*/maps); do cat "${"$"}{maps%maps}comm"; done 2>/dev/null | sort -u`;
+for maps in $(grep -sH "\.so.*(deleted)" /proc/[0-9]*/maps | grep -v " 00:0[12] " | cut -d: -f1 | uniq); do cat "${"$"}{maps%maps}comm"; done 2>/dev/null | sort -u`;
 
 /**
  * Packages are also half installed while another apt-get works, so its lock is reported instead. An interrupted dnf
