@@ -14,7 +14,7 @@ export const completeHostsMs = 3_600_000;
 const settings = {
   observe: { questionMs: 60_000 },
   balance: { automation: "manual" },
-  updates: { bootMs: completeHostsMs, checkMs: 180_000 },
+  updates: { bootMs: completeHostsMs, checkMs: 300_000 },
 };
 
 export interface DryRun {
@@ -56,7 +56,9 @@ export class Administrator {
   async startController(): Promise<void> {
     const file = join(this.#folder, "config.json");
     writeFileSync(file, JSON.stringify(settings));
-    await this.runs("serve", "--detach", "--port", "0", "--config", file);
+    const words = ["serve", "--detach", "--port", "0", "--config", file];
+    // With slow hosts the command may stop waiting, while the controller goes on starting.
+    if ((await this.tries(...words)).exitCode !== 0) await this.runs(...words);
   }
 
   async dryRun(vm: string, target: string): Promise<DryRun> {
