@@ -49,7 +49,9 @@ describe.runIf(process.getuid?.() === 0)("complete hosts", { timeout: completeHo
 
   test("the fabric has the VMs and the VLANs of the hosts", async () => {
     // Without a document, the fabric has no gateway between the two VLANs.
-    expect((await admin.tries("fabric", "path", "web1", "db1")).stdout).toContain("kvm1 (endpoint web1)");
+    expect((await admin.runs("fabric", "path", "web1", "db1")).stdout).toMatch(
+      /unknown: vlan-110[^]*unknown: vlan-120/,
+    );
     await admin.runs("fabric", "check", "--move", "web1=kvm2");
     await change("kvm2", "bridge vlan del vid 110 dev bond0", "bridge vlan add vid 110 dev bond0");
     const { exitCode, stdout } = await admin.tries("fabric", "check", "--move", "web1=kvm2");

@@ -155,8 +155,15 @@ route replace 10.91.0.0/16 via 10.91.10.254
       logFile: this.#file(`${machine}.log`),
       ownLogFile: console,
       timeoutMs: COMPLETE_TIMEOUT_MS,
-      isReady: async () => existsSync(console) && readFileSync(console, "utf8").includes("LAB-READY"),
+      isReady: async () =>
+        existsSync(console) && readFileSync(console, "utf8").includes("LAB-READY") && (await this.#answers(machine)),
     });
+  }
+
+  /** A host may have booted before all members of its LACP bond forward frames. */
+  async #answers(machine: CompleteMachine): Promise<boolean> {
+    const options = { signal: this.#context.signal, timeoutMs: COMPLETE_TIMEOUT_MS };
+    return (await runUnchecked([...this.machineCommand(machine), "true"], options)).exitCode === 0;
   }
 
   #isOn(machine: CompleteMachine): boolean {
