@@ -12,7 +12,7 @@ import type { NetworkingReading } from "./host-bridges.ts";
 import { parseLinks, parsePortVlans, withPortVlans } from "./nic-links.ts";
 import type { ProofWorld } from "./vlan-proof-hear.ts";
 
-export const vlan = 110;
+const vlan = 110;
 export const [source, target] = [hostName("h1"), hostName("h2")];
 const vmMac = "52:54:00:00:00:01";
 

@@ -154,6 +154,6 @@ it.each([
   ],
 ])("finds the time until the reset with %s, or no proof", (_, devices, more, expected) => {
   const own = leaseReadingIn(host, `${answer.split("== watchdogs")[0]}${more}== watchdogs\n${devices}`)?.own;
-  const wanted: unknown = typeof expected === "number" ? expected : expect.stringContaining(expected);
-  expect(own?.problem ?? own?.deadAfterS).toEqual(wanted);
+  const wanted = typeof expected === "number" ? new RegExp(`^${expected}$`) : expected;
+  expect(own?.problem ?? String(own?.deadAfterS)).toMatch(wanted);
 });

@@ -85,7 +85,7 @@ function shellOf(host: string, setup: Setup): HostShell {
     const answer = command.includes("link") ? links : command.includes("vlan") ? vlans : undefined;
     return { status: answer === undefined ? 127 : 0, stdout: JSON.stringify(answer ?? ""), stderr: "" };
   };
-  return { run } as unknown as HostShell;
+  return { run };
 }
 
 function switchOf({ vlans: changed, macs = [] }: Setup): SwitchStatus {

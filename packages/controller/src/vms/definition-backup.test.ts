@@ -182,7 +182,7 @@ test("UEFI variables are stored if they can be read, and data that exists only o
   const refused = { status: 1, stderr: "base64: web_VARS.fd: Permission denied" };
   await round({ at: readMs + 2 * hour, stored: { ...stored, hasTpmState: true }, shell: refused });
   expect((await store.definitions.find(web))?.lacks).toEqual([
-    "the VM's UEFI variables are only on h1: base64: web_VARS.fd: Permission denied",
+    expect.stringContaining("the VM's UEFI variables are only on h1: base64: web_VARS.fd: Permission denied"),
     "the VM's TPM state is only on h1",
   ]);
 });

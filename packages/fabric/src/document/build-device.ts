@@ -64,7 +64,7 @@ function buildPort(part: PortPart, site: string | undefined, mtu: number | undef
   });
 }
 
-export function portVlans(part: PortPart, site: string | undefined, resolver: VlanResolver): PortVlans {
+function portVlans(part: PortPart, site: string | undefined, resolver: VlanResolver): PortVlans {
   if (part.access !== undefined) return { kind: "access", tag: only(part.access, site, resolver) };
   if (part.trunk === undefined) return { kind: "unknown", why: part.unread ?? unsaid };
   const trunks = part.trunk === "all" ? part.trunk : resolver.all(part.trunk, site).vlans;

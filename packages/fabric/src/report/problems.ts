@@ -69,7 +69,7 @@ export function problemsOf(index: FabricIndex, sources: ReportSources): readonly
 /** Trombones, sprawl and the doubts that unknown cables cause have their own sections. */
 function hasOwnSection(index: FabricIndex, { rule, certainty, subjects: [subject = ""] }: Finding): boolean {
   if (rule === "trombone-egress" || rule === "vlan-sprawl") return true;
-  const [{ device = "", port = "" } = {}] = causesNamed(index, subject);
+  const [{ device, port = "" } = { device: "" }] = causesNamed(index, subject);
   return rule === "vlan-path" && certainty !== "yes" && index.port({ device, port })?.hasUnknownCable === true;
 }
 

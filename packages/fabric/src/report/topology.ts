@@ -82,7 +82,7 @@ export function topologyOf(index: FabricIndex, problems: readonly Problem[]): Re
     };
   });
   const between = grouped(index.fabric.links, ({ a, b }) => edgeKey(nodeOf.get(a.device), nodeOf.get(b.device)));
-  const edges = [...between].flatMap(([key = "", links]): readonly TopologyLine[] => {
+  const edges = [...between].flatMap(([key, links]): readonly TopologyLine[] => {
     const [a, b] = key.split(" ").map(Number);
     if (a === undefined || b === undefined) return [];
     const isAssumed = links.every(({ knowledge }) => knowledge === "assumed");

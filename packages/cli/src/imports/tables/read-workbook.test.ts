@@ -10,7 +10,7 @@ import { checkUnpackedSize, filesInZip } from "./zip.ts";
 
 const kind = { titles: { name: ["vm"], vcpus: ["cpus"], isOn: ["on"] }, required: ["name"] } as const;
 
-const sheetsOf = (bytes: Uint8Array, isWanted = (_: string): boolean => true): readonly Sheet[] =>
+const sheetsOf = (bytes: Uint8Array, isWanted: (name: string) => boolean = () => true): readonly Sheet[] =>
   readWorkbook(filesInZip(bytes), "a.xlsx", { kinds: [kind], isWanted }, new CellStore());
 
 it("reads texts, numbers and logical values at their places", () => {

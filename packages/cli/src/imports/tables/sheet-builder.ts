@@ -63,7 +63,8 @@ export class SheetBuilder {
   repeatDown(column: number, firstRow: number, lastRow: number): void {
     const index = this.#chosenColumns().indexOf(column);
     const value = this.#rows[firstRow]?.[index];
-    for (let row = firstRow + 1; value !== undefined && row <= Math.min(lastRow, this.#rows.length - 1); row += 1) {
+    if (value === undefined) return;
+    for (let row = firstRow + 1; row <= Math.min(lastRow, this.#rows.length - 1); row += 1) {
       const cells = Array.from(this.#rows[row] ?? []);
       this.#store.reserve(cells.length === 0 ? rowBytes : cellBytes);
       cells[index] ??= value;
