@@ -32,7 +32,7 @@ describe("the list of packages", () => {
     const list = readFileSync(join(machine.repository, "install/packages.list"), "utf8").split("\n");
     const entries = list.filter((line) => line !== "" && !line.startsWith("#"));
     expect(entries.length).toBeGreaterThan(0);
-    for (const entry of entries) expect(entry).toMatch(/^[a-z0-9][a-z0-9.+,-]+ +[a-z0-9_-]+ +# \S.*$/);
+    for (const entry of entries) expect(entry).toMatch(/^[a-z0-9][a-z0-9.+,-]+ +[a-z0-9_.-]+ +# \S.*$/);
   });
 });
 
