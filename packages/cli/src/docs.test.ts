@@ -116,6 +116,8 @@ function problemOf(words: readonly string[]): string | undefined {
       continue;
     }
     const next = command.commands.find((child) => child.name() === word);
+    // `lab run MACHINE trunkline …` runs a second command line.
+    if (word === "trunkline" && command.name() === "run") return problemOf(words.slice(index + 1));
     if (next !== undefined) command = next;
     else if (command.commands.length > 0) return `there is no command ${word}`;
     else positional += 1;

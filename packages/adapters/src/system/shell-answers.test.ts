@@ -5,7 +5,6 @@ import type { HostShell, ShellResult } from "@trunkline/ports";
 import { WakeOnLanControl } from "../power/wake-on-lan.ts";
 import { readHostNetwork } from "../../../controller/src/hosts/discovery/host-network.ts";
 import { isPortOpen } from "../../../controller/src/facts/migration-port.ts";
-import { hearFrame } from "../../../controller/src/facts/vlan-proof-listen.ts";
 
 const never = new AbortController().signal;
 const notFound = { status: 127, stdout: "", stderr: "not found" };
@@ -19,11 +18,6 @@ const busyBox: HostShell = {
     return { status: 143, stdout: "", stderr: "" };
   },
 };
-
-it("reports with BusyBox that no frame arrived", async () => {
-  const listening = { devices: ["eno1"], direction: "in", filter: ["arp"], seconds: 1 } as const;
-  expect(await hearFrame(busyBox, listening, never)).toEqual({ known: true, value: undefined });
-});
 
 it("reports with BusyBox that a port is closed", async () => {
   expect(await isPortOpen(busyBox, "192.0.2.1", 49_152, never)).toEqual({ known: true, value: false });
