@@ -1,7 +1,8 @@
 /**
  * Removes each needed VLAN from each trunk of a design, with the commands that Trunkline itself writes for the platform,
  * and imports the changed configuration. The designs have no hosts, so each open trunk gets a host with a VM in each of
- * its VLANs, and each access port a server. A VLAN is needed on a link that carries it if any endpoint uses it.
+ * its VLANs, and each access port a server. A removal must give a warning or a block. At a dead end, where no endpoint
+ * needs the VLAN, a finding of any severity counts.
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -70,6 +71,14 @@ function removalsIn(
     { near: a, far: b },
     { near: b, far: a },
   ]);
+  const isDeadEnd = (device: string, lag: string, vlan: number): boolean =>
+    !ends.some(
+      ({ near }) => near.device === device && (index.port(near)?.lag ?? near.port) !== lag && has(near, vlan),
+    ) &&
+    ![...index.endpointsAt(device).flatMap(({ nics }) => nics), ...(index.device(device)?.interfaces ?? [])].some(
+      ({ segment }) => index.segment(segment)?.vlan === vlan,
+    ) &&
+    index.device(device)?.vtep === undefined;
   const missed: string[] = [];
   let removals = 0;
   for (const trunk of grouped(ends, ({ near }) => `${near.device}\n${index.port(near)?.lag ?? near.port}`).values()) {
@@ -89,9 +98,12 @@ function removalsIn(
         one.name === file ? { name: file, text: [one.text, ...commands].join("\n") } : one,
       );
       const findings = checkFabric(indexFabric(withHosts(importConfigs(changed).fabric)));
+      const isNeeded = !isDeadEnd(first.near.device, port.lag ?? port.name, vlan);
       const isFound = findings.some(
         ({ severity, message, subjects }) =>
-          severity !== "info" && !known.has(message) && trunk.some(({ near }) => subjects.includes(textOf(near))),
+          (severity !== "info" || !isNeeded) &&
+          !known.has(message) &&
+          trunk.some(({ near }) => subjects.includes(textOf(near))),
       );
       if (!isFound) missed.push(`VLAN ${vlan} at ${textOf(first.near)}`);
     }
