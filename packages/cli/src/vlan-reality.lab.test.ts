@@ -135,8 +135,9 @@ describe.runIf(process.getuid?.() === 0)(`the VLAN check, seed ${seed}`, { timeo
       const [works, standbyWorks] = await tryTwin(given, nic);
       const verdict = verdictOf(checks);
       results.push({ verdict, works, isSwitchReadable: given.isSwitchReadable });
-      const reasons = `${works ? "works" : "cut off"}:\n${linesOf(checks.filter(isAboutNics))}\n`;
-      expect(allowedVerdicts(given, works, standbyWorks), reasons).toContain(verdict);
+      const reasons = `${works ? "works" : "is cut off"}:\n${linesOf(checks.filter(isAboutNics))}\n`;
+      const isAllowed = allowedVerdicts(given, works, standbyWorks).includes(verdict);
+      expect(isAllowed ? "" : `${verdict}, but the VM ${reasons}`).toBe("");
       expect(linesOf(checks.filter((check) => !isAboutNics(check) && check.severity === "block"))).toBe("");
     } finally {
       await change(given, nic, "undo");
