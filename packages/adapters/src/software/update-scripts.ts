@@ -176,7 +176,7 @@ echo "== end"`;
 
 const readBootId = "cat /proc/sys/kernel/random/boot_id";
 
-/** Creating the folder is atomic, so only one of several orders starts the installation. */
+/** Creating the folder is atomic, so only one of several requests starts the installation. */
 const beginInstallation = `
 folder=$3/update-$2
 [ "$(${readBootId})" = "$4" ] || { echo "the host has restarted since the order" >&2; exit 1; }

@@ -36,7 +36,7 @@ export interface EstateVm {
   readonly rules?: readonly ClusterRule[];
 }
 
-/** A rule of vSphere of which the VM is a member. */
+/** A vSphere rule that includes the VM. */
 export interface ClusterRule {
   readonly name: string;
   readonly kind: string;

@@ -65,7 +65,7 @@ async function linksOf(
   return [...bridges.map(({ name, mtu }) => ({ name, mtu: mtu ?? null })), ...cables];
 }
 
-/** A VLAN is also lost if one of several uplinks lacks it, or has it in the other form. */
+/** A VLAN is also lost if one of several uplinks lacks it, or changes between tagged and untagged. */
 function stillReached(
   before: HostHealth,
   uplinks: HostHealth["uplinkVlans"],

@@ -1,4 +1,4 @@
-/** Finds the segment into which a port group leads, and makes those that the document lacks. Pure. */
+/** Finds the segment of each port group, and creates segments that the document lacks. Pure. */
 import { segmentName, untaggedVlan } from "@trunkline/fabric";
 import type { Fabric, Port, Segment } from "@trunkline/fabric";
 import { append } from "@trunkline/model";
