@@ -2,7 +2,7 @@ import { readConfig } from "@trunkline/config";
 import type { BalanceSettings } from "./balance/balance-loop.ts";
 import type { FailoverConfig } from "./failover/failover-options.ts";
 import type { StorageSettings } from "./disks/storage-plans.ts";
-import type { PowerConfig } from "./hosts/power-plan.ts";
+import type { PowerConfig } from "./power/power-plan.ts";
 import type { UpdateConfig } from "./updates/update-config.ts";
 import { sharedLimits } from "@trunkline/ports";
 

@@ -4,7 +4,7 @@ import type { Collector, CollectorLimits } from "./hosts/collector.ts";
 import type { BalanceSettings } from "./balance/balance-loop.ts";
 import type { FailoverConfig } from "./failover/failover-options.ts";
 import type { StorageSettings } from "./disks/storage-plans.ts";
-import type { PowerConfig } from "./hosts/power-plan.ts";
+import type { PowerConfig } from "./power/power-plan.ts";
 import type { UpdateConfig } from "./updates/update-config.ts";
 import type { ServiceLog } from "@trunkline/ports";
 

@@ -1,6 +1,6 @@
 /** Failover part of the simulated controller. It records actions and returns empty results. */
 import type { HostName } from "@trunkline/model";
-import type { FailoverPlane, HostPlansPlane } from "../../controller/src/control-plane.ts";
+import type { FailoverPlane, HostPlansPlane } from "../../controller/src/plane/control-plane.ts";
 
 export const hostPlansFixture = (nameOf: (host: HostName) => HostName): HostPlansPlane => ({
   failover: async (host) => ({ host: nameOf(host), restarts: [], lost: [] }),

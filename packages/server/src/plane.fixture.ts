@@ -30,7 +30,7 @@ import type {
 } from "@trunkline/model";
 import { neverSlept, waitingHost } from "@trunkline/scheduler";
 import type { MovePage } from "@trunkline/ports";
-import type { DiskMovePlane } from "../../controller/src/disks/disk-move-plane.ts";
+import type { DiskMovePlane } from "../../controller/src/plane/disk-move-plane.ts";
 import type {
   AutomationPlane,
   BalancePlane,
@@ -50,13 +50,13 @@ import type {
   PoolPlane,
   PowerSpec,
   RuleSpec,
-} from "../../controller/src/control-plane.ts";
+} from "../../controller/src/plane/control-plane.ts";
 import { diskMovesFixture } from "./disk-moves-plane.fixture.ts";
 import { failoverPlaneFixture, hostPlansFixture } from "./failover-plane.fixture.ts";
 import { storagePlaneFixture } from "./storage-plane.fixture.ts";
 import { vmPlaneFixture } from "./vm-plane.fixture.ts";
 import type { FabricObservations } from "../../controller/src/network/observe-fabric.ts";
-import type { FabricAnswer, PortChange } from "../../controller/src/control-plane.ts";
+import type { FabricAnswer, PortChange } from "../../controller/src/plane/control-plane.ts";
 
 const at = "2026-03-01T12:00:00.000Z";
 

@@ -1,7 +1,7 @@
 /** Storage part of the simulated controller, with one pool, one disk and one file that a move left behind. */
 import { TrunklineError, hostName, moveId, vmId } from "@trunkline/model";
 import type { DiskUse, LeftoverStatus, StoragePlan, StoragePool } from "@trunkline/model";
-import type { StoragePlane } from "../../controller/src/disks/storage-plane.ts";
+import type { StoragePlane } from "../../controller/src/plane/storage-plane.ts";
 
 const host = hostName("h1");
 const vm = { vm: vmId("6f1d9d1e-1111-4222-8333-000000000000"), vmName: "vm-00000" };

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { HostShell, ShellResult } from "@trunkline/ports";
 import { WakeOnLanControl } from "../power/wake-on-lan.ts";
-import { readHostNetwork } from "../../../controller/src/hosts/discovery/host-network.ts";
+import { readHostNetwork } from "../../../controller/src/discovery/host-network.ts";
 import { isPortOpen } from "../../../controller/src/facts/migration-port.ts";
 
 const never = new AbortController().signal;

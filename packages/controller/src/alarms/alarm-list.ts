@@ -4,7 +4,7 @@ import type { Alarm, HostName, LoadSample } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
 import { findAlarms } from "./find-alarms.ts";
 import type { AlarmSources, LoadThresholds, StoreTrouble } from "./find-alarms.ts";
-import type { ControlPlane } from "../control-plane.ts";
+import type { ControlPlane } from "../plane/control-plane.ts";
 import { sharedLimits } from "@trunkline/ports";
 
 const limits = {

@@ -20,7 +20,7 @@ import type {
   VmRestart,
 } from "@trunkline/model";
 
-import type { StoppedByDisk } from "../disks/storage-plane.ts";
+import type { StoppedByDisk } from "../plane/storage-plane.ts";
 
 const limits = {
   alarmLoadSamples: 20,

@@ -18,14 +18,14 @@ import type {
 } from "@trunkline/model";
 import { SharedWork } from "../concurrency/shared-work.ts";
 import type { BatchController } from "../moves/batch-controller.ts";
-import type { RunningBatches } from "../moves/running-batches.ts";
+import type { RunningBatches } from "../state/running-batches.ts";
 import { balancePlan } from "./balance-plan.ts";
 import type { BalanceOptions } from "./balance-plan.ts";
 import { BalanceShadow } from "./balance-shadow.ts";
 import { DiskWaitWatch } from "./disk-wait-watch.ts";
 import { LoadForecast } from "./load-forecast.ts";
-import type { ClusterView } from "../cluster-view.ts";
-import type { BalancePlane, BalanceSpec, BatchSpec } from "../control-plane.ts";
+import type { ClusterView } from "../hosts/cluster-view.ts";
+import type { BalancePlane, BalanceSpec, BatchSpec } from "../plane/control-plane.ts";
 import { defaultMoveOptions } from "../moves/planned-verdict.ts";
 import type { ServiceLog } from "@trunkline/ports";
 import { repeat } from "@trunkline/ports";

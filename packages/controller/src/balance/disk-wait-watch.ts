@@ -3,7 +3,7 @@ import { grouped } from "@trunkline/model";
 import type { HostName, Snapshot, VmId } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { Clock, DiskWaits, Hypervisor } from "@trunkline/ports";
-import { tell } from "../facts/tell.ts";
+import { tell } from "../concurrency/tell.ts";
 
 const limits = {
   vmsPerHost: 16,

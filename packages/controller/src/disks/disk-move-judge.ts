@@ -15,7 +15,7 @@ import type {
 import { networkOf } from "@trunkline/model";
 import type { Store, World } from "@trunkline/ports";
 import { lookAt } from "../facts/disk-look.ts";
-import { tell } from "../facts/tell.ts";
+import { tell } from "../concurrency/tell.ts";
 import { gatherDiskFacts } from "./disk-move-facts.ts";
 import { isExistingDevice, planDiskMove } from "./disk-move-plan.ts";
 

@@ -3,7 +3,7 @@ import { TrunklineError } from "@trunkline/model";
 import type { DiskFormat, DiskMovePlan, DiskPlace, VmObservation } from "@trunkline/model";
 import type { DiskImageRef, DiskJobs, Hypervisor, StoragePoolReading, World } from "@trunkline/ports";
 import { lookAt, runAllowed } from "../facts/disk-look.ts";
-import { tell } from "../facts/tell.ts";
+import { tell } from "../concurrency/tell.ts";
 
 export interface DiskMoveWish {
   readonly vm: VmObservation;

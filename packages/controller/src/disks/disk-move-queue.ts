@@ -19,13 +19,13 @@ import type {
 import type { DiskCopyProgress, JournalDiskMove, Store, World } from "@trunkline/ports";
 import type { MoveInFlight, MoveWaiting } from "@trunkline/scheduler";
 import { Signal } from "../concurrency/signal.ts";
-import { chooseVm } from "../moves/choose-vm.ts";
-import type { MoveEvents } from "../moves/move-events.ts";
-import type { OtherWork } from "../moves/other-work.ts";
+import { chooseVm } from "../state/choose-vm.ts";
+import type { MoveEvents } from "../state/move-events.ts";
+import type { OtherWork } from "../state/other-work.ts";
 import type { DiskEffectsOptions } from "./disk-move-effects.ts";
 import { judgeDiskMove } from "./disk-move-judge.ts";
 import type { JudgedDiskMove } from "./disk-move-judge.ts";
-import type { DiskMoveStanding } from "./disk-move-plane.ts";
+import type { DiskMoveStanding } from "../plane/disk-move-plane.ts";
 import { diskMoveReport, refusalOf } from "./disk-move-report.ts";
 import { DiskMoveRun } from "./disk-move-run.ts";
 

@@ -2,12 +2,12 @@ import { isDiskMoveCancellable, storageLinks } from "@trunkline/migration";
 import { TrunklineError, isBlocked, moveId } from "@trunkline/model";
 import type { DiskMovePreview, ErrorCode, MoveId } from "@trunkline/model";
 import type { JournalDiskMove, MovePage, Store, World } from "@trunkline/ports";
-import type { ClusterView } from "../cluster-view.ts";
-import { chooseVm } from "../moves/choose-vm.ts";
-import type { MoveEvents } from "../moves/move-events.ts";
+import type { ClusterView } from "../hosts/cluster-view.ts";
+import { chooseVm } from "../state/choose-vm.ts";
+import type { MoveEvents } from "../state/move-events.ts";
 import { judgeDiskMove, routeOf } from "./disk-move-judge.ts";
 import { planDiskMove } from "./disk-move-plan.ts";
-import type { DiskMovePlane, DiskMoveSpec, DiskMoveView } from "./disk-move-plane.ts";
+import type { DiskMovePlane, DiskMoveSpec, DiskMoveView } from "../plane/disk-move-plane.ts";
 import type { DiskMoveQueue } from "./disk-move-queue.ts";
 import { diskMoveReport, refusalOf } from "./disk-move-report.ts";
 

@@ -1,7 +1,7 @@
 import { reservedBytes } from "@trunkline/migration";
 import type { DiskMoveRequest, MoveFailure } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { tell } from "../facts/tell.ts";
+import { tell } from "../concurrency/tell.ts";
 
 const limits = {
   lookMs: 5_000,

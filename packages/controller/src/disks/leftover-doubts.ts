@@ -12,7 +12,7 @@ import { pathOf } from "../facts/disk-identity.ts";
 import { lookAt, runAllowed } from "../facts/disk-look.ts";
 import { otherUsersOf } from "../facts/disk-users.ts";
 import type { AskForImages, ImageUse } from "../facts/disk-users.ts";
-import { tell } from "../facts/tell.ts";
+import { tell } from "../concurrency/tell.ts";
 
 export interface LeftoverQuestion {
   readonly world: World;

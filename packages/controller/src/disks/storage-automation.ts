@@ -2,7 +2,7 @@ import { messageOf } from "@trunkline/model";
 import type { Snapshot } from "@trunkline/model";
 import { repeat } from "@trunkline/ports";
 import type { DiskRecords, ServiceLog, World } from "@trunkline/ports";
-import type { StoragePlane } from "./storage-plane.ts";
+import type { StoragePlane } from "../plane/storage-plane.ts";
 import type { StorageSettings } from "./storage-plans.ts";
 
 const limits = {

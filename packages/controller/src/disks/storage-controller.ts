@@ -1,11 +1,11 @@
 import type { DiskUseList, LeftoverStatus, Snapshot, SilentHost, StoragePlan, StoragePoolList } from "@trunkline/model";
 import type { Store, World } from "@trunkline/ports";
-import type { ClusterView } from "../cluster-view.ts";
+import type { ClusterView } from "../hosts/cluster-view.ts";
 import { SharedWork } from "../concurrency/shared-work.ts";
 import { Leftovers } from "./leftovers.ts";
 import type { LeftoversOptions } from "./leftovers.ts";
 import { readStorage } from "./read-storage.ts";
-import type { StoragePlane } from "./storage-plane.ts";
+import type { StoragePlane } from "../plane/storage-plane.ts";
 import { StorageAutomation } from "./storage-automation.ts";
 import { StoragePlans } from "./storage-plans.ts";
 import type { StoragePlansOptions, StorageSpec } from "./storage-plans.ts";

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { TrunklineError, hostName, vmId } from "@trunkline/model";
 import type { DiskUse, Snapshot } from "@trunkline/model";
 import type { JournalDiskMove, World } from "@trunkline/ports";
-import type { DiskMovePlane } from "./disk-move-plane.ts";
+import type { DiskMovePlane } from "../plane/disk-move-plane.ts";
 import { StoragePlans } from "./storage-plans.ts";
 import type { ViewedPool } from "./storage-view.ts";
 

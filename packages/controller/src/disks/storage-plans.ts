@@ -16,7 +16,7 @@ import type {
 import type { DiskRecords, World } from "@trunkline/ports";
 import { placeKey, planStorageBalance, planStorageDrain } from "@trunkline/scheduler";
 import type { PlannedDisk, SpaceThresholds, StorageDraft, StorageState } from "@trunkline/scheduler";
-import type { DiskMovePlane } from "./disk-move-plane.ts";
+import type { DiskMovePlane } from "../plane/disk-move-plane.ts";
 import type { StorageView } from "./storage-view.ts";
 
 const limits = {

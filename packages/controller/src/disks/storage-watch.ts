@@ -4,7 +4,7 @@ import type { Snapshot, SpaceHistory, StoragePool } from "@trunkline/model";
 import { repeat, sharedLimits } from "@trunkline/ports";
 import type { Definitions, LoadHistory, ServiceLog, World } from "@trunkline/ports";
 import { readStorage } from "./read-storage.ts";
-import type { StoppedByDisk } from "./storage-plane.ts";
+import type { StoppedByDisk } from "../plane/storage-plane.ts";
 import { viewStorage } from "./storage-view.ts";
 
 const limits = {

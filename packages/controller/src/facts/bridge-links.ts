@@ -3,10 +3,10 @@ import type { HostName } from "@trunkline/model";
 import type { SwitchBridge, World } from "@trunkline/ports";
 import { known } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { bridgesOf, readLinks } from "./host-bridges.ts";
-import { mayBeUplink } from "./nic-links.ts";
-import type { HostLink } from "./nic-links.ts";
-import { listSwitched } from "./nic-switched.ts";
+import { bridgesOf, readLinks } from "../network/host-bridges.ts";
+import { mayBeUplink } from "../discovery/nic-links.ts";
+import type { HostLink } from "../discovery/nic-links.ts";
+import { listSwitched } from "../network/nic-switched.ts";
 
 /**
  * Reads which bridges of a host have lost all uplinks. Omits bridges without uplinks, and all bridges if every cable has

@@ -1,7 +1,7 @@
 import { hostName, vmId } from "@trunkline/model";
 import type { DiskBacking, DiskChange, FolderProof, KeptVm, VmDescription } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
-import { whyDisksUnverified, whyNotItsDisks } from "../failover/kept-disks.ts";
+import { whyDisksUnverified, whyNotItsDisks } from "../definitions/kept-disks.ts";
 import { mounted, shellOf } from "./disk-host.fixture.ts";
 import type { DiskHost, Store } from "./disk-host.fixture.ts";
 import { identifyDisks } from "./disk-identity.ts";

@@ -7,7 +7,7 @@ import { compareImages } from "./disk-compare.ts";
 import { lookAt, runAllowed } from "./disk-look.ts";
 import { isLocalType } from "./disk-place.ts";
 import { noShell, sharedLimits } from "@trunkline/ports";
-import { tell } from "./tell.ts";
+import { tell } from "../concurrency/tell.ts";
 
 export interface UsedDisk {
   readonly id?: VmId;

@@ -32,7 +32,7 @@ import type { PlanView } from "./plan-look.ts";
 import { readFabric } from "../network/read-fabric.ts";
 import { readLinuxHosts } from "../network/read-hosts.ts";
 import { lookAtSnapshots } from "./snapshot-look.ts";
-import { tell } from "./tell.ts";
+import { tell } from "../concurrency/tell.ts";
 import type { VlanProofBook } from "./vlan-proof-book.ts";
 
 const limits = {

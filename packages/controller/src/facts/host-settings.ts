@@ -4,7 +4,7 @@ import type { VmDescription } from "@trunkline/model";
 import type { HostShell } from "@trunkline/ports";
 import { lookAt, runAllowed } from "./disk-look.ts";
 import { askShell, lastLine, noShell, sharedLimits } from "@trunkline/ports";
-import { tell } from "./tell.ts";
+import { tell } from "../concurrency/tell.ts";
 
 export async function hostSettings(
   [source, target]: readonly [HostShell | undefined, HostShell | undefined],

@@ -4,12 +4,12 @@ import type { Fabric } from "@trunkline/fabric";
 import { messageOf } from "@trunkline/model";
 import type { HostName, Inventory, MigrationInterface, MoveRequest } from "@trunkline/model";
 import type { HostShell, World } from "@trunkline/ports";
-import { networkOfHost } from "../hosts/discovery/known-networks.ts";
-import { sharedNetworks } from "../hosts/discovery/shared-networks.ts";
+import { networkOfHost } from "../discovery/known-networks.ts";
+import { sharedNetworks } from "../discovery/shared-networks.ts";
 import { askShell, complaintOf, noShell, runNetworkTool, sharedLimits } from "@trunkline/ports";
 import { controllerLimits } from "../limits.ts";
 import { firstPortOf, isPortOpen } from "./migration-port.ts";
-import { tell } from "./tell.ts";
+import { tell } from "../concurrency/tell.ts";
 
 /**
  * Chooses among the networks that both hosts share and packets can cross: the one with the fewest running moves to the target, else the first in the

@@ -2,8 +2,8 @@ import { unknown } from "@trunkline/migration";
 import type { MoveFacts } from "@trunkline/migration";
 import type { HostName, VmDescription } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { networkingOf } from "./host-bridges.ts";
-import type { NetworkingReading, StartedReading } from "./host-bridges.ts";
+import { networkingOf } from "../network/host-bridges.ts";
+import type { NetworkingReading, StartedReading } from "../network/host-bridges.ts";
 import type { VlanProofBook } from "./vlan-proof-book.ts";
 
 export type NicFacts = Pick<MoveFacts, "sourceNetworking" | "targetNetworking" | "vlanProofs">;

@@ -7,9 +7,9 @@ import { known } from "@trunkline/migration";
 import { hostName } from "@trunkline/model";
 import type { HostName, SwitchStatus, VmNic } from "@trunkline/model";
 import type { Clock, HostShell, ShellResult } from "@trunkline/ports";
-import { bridgesOf } from "./host-bridges.ts";
-import type { NetworkingReading } from "./host-bridges.ts";
-import { parseLinks, parsePortVlans, withPortVlans } from "./nic-links.ts";
+import { bridgesOf } from "../network/host-bridges.ts";
+import type { NetworkingReading } from "../network/host-bridges.ts";
+import { parseLinks, parsePortVlans, withPortVlans } from "../discovery/nic-links.ts";
 import type { ProofWorld } from "./vlan-proof-hear.ts";
 
 const vlan = 110;

@@ -1,6 +1,6 @@
 import type { HostName, VmDescription } from "@trunkline/model";
 import { inSystemPath, runNetworkTool, sharedLimits } from "@trunkline/ports";
-import { tell } from "./tell.ts";
+import { tell } from "../concurrency/tell.ts";
 import type { ProofWorld, SendTimes } from "./vlan-proof-hear.ts";
 import type { TriedNic } from "./vlan-proof-place.ts";
 import { factLimits } from "./limits.ts";

@@ -4,7 +4,7 @@ import type { Known, VlanProof } from "@trunkline/migration";
 import type { HostName } from "@trunkline/model";
 import { hearAtUplink, hearWhileSent } from "./vlan-proof-hear.ts";
 import type { ProofWorld, SendTimes, UplinkFrame } from "./vlan-proof-hear.ts";
-import { tell } from "./tell.ts";
+import { tell } from "../concurrency/tell.ts";
 import { switchPortOf } from "./vlan-proof-neighbour.ts";
 import { forwardingUplinks } from "./vlan-proof-place.ts";
 import type { TriedNic, UplinkPlace } from "./vlan-proof-place.ts";

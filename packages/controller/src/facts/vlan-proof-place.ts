@@ -1,7 +1,7 @@
 import type { HostBridge, Known, NicUplink } from "@trunkline/migration";
 import { bridgeOfNic, known, nicUplinks, unknown } from "@trunkline/migration";
 import type { HostName, VirtualNetwork, VmNic } from "@trunkline/model";
-import type { NetworkingReading } from "./host-bridges.ts";
+import type { NetworkingReading } from "../network/host-bridges.ts";
 
 /** One VLAN of a NIC on one uplink of its bridge. */
 export interface UplinkVlan extends NicUplink {

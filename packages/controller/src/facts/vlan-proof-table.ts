@@ -7,7 +7,7 @@ import type { Known } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { Clock, HostShell } from "@trunkline/ports";
 import { z } from "zod";
-import { jsonList } from "./json-list.ts";
+import { jsonList } from "../discovery/json-list.ts";
 import { inSystemPath, lastLine, sharedLimits } from "@trunkline/ports";
 import { factLimits } from "./limits.ts";
 

@@ -12,7 +12,7 @@ import { known, unknown } from "@trunkline/migration";
 import type { VlanProof } from "@trunkline/migration";
 import { assert } from "@trunkline/model";
 import type { HostName, VmDescription, VmNic } from "@trunkline/model";
-import type { NetworkingReading } from "./host-bridges.ts";
+import type { NetworkingReading } from "../network/host-bridges.ts";
 import { noShell } from "@trunkline/ports";
 import { whileCalling } from "./vlan-proof-call.ts";
 import { whyUnheard } from "./vlan-proof-doubt.ts";

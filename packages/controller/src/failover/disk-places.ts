@@ -6,9 +6,9 @@ import { messageOf } from "@trunkline/model";
 import type { HostName, VmId, VmObservation } from "@trunkline/model";
 import { placementRule, reservationRule } from "@trunkline/scheduler";
 import { Slots } from "@trunkline/ports";
-import { findKept } from "../vms/find-kept.ts";
-import { whyNotOnTarget } from "../vms/kept-start.ts";
-import type { KeptStartOptions } from "../vms/kept-start.ts";
+import { findKept } from "../definitions/find-kept.ts";
+import { whyNotOnTarget } from "../definitions/kept-start.ts";
+import type { KeptStartOptions } from "../definitions/kept-start.ts";
 import { whyNotStart } from "../moves/planned-verdict.ts";
 import type { Verdicts } from "../moves/planned-verdict.ts";
 

@@ -18,7 +18,7 @@ import type {
 } from "@trunkline/model";
 import { observationOf } from "./last-seen.ts";
 import { needsOf, ranksOf, restartOrder } from "./restart-order.ts";
-import type { FailoverPlane, LeaseChange } from "../control-plane.ts";
+import type { FailoverPlane, LeaseChange } from "../plane/control-plane.ts";
 import { Autostarts } from "./autostarts.ts";
 import type { FailoverOptions } from "./failover-options.ts";
 import { GuestMonitor } from "./guest-monitor.ts";
@@ -30,7 +30,7 @@ import { whyHeld } from "./start-elsewhere.ts";
 import { VmRestarts } from "./vm-restarts.ts";
 import { controllerLimits } from "../limits.ts";
 import { repeat } from "@trunkline/ports";
-import { isNamed } from "../vms/vm-names.ts";
+import { isNamed } from "../state/vm-names.ts";
 
 const limits = {
   restartLookMs: 1_000,

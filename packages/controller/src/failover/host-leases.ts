@@ -6,7 +6,7 @@ import type { HostLease, HostName, Snapshot } from "@trunkline/model";
 import { complaintOf, noShell, sharedLimits } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
 import { HostRounds } from "../concurrency/host-rounds.ts";
-import type { HostParts } from "../hosts/host-records.ts";
+import type { HostParts } from "../state/host-records.ts";
 import { failoverLimits } from "./limits.ts";
 import { readLease, resetCommand, takeCommand } from "./read-lease.ts";
 import type { LeaseReading } from "./read-lease.ts";

@@ -3,7 +3,7 @@ import { hostName } from "@trunkline/model";
 import type { HostName, HostObservation, Inventory, PowerTrust, Snapshot } from "@trunkline/model";
 import type { PowerControl, PowerReading } from "@trunkline/ports";
 import { systemClock } from "@trunkline/adapters";
-import { Records } from "../records.ts";
+import { Records } from "../state/records.ts";
 import { HostPowerReader } from "./host-power.ts";
 
 const never = new AbortController().signal;

@@ -5,10 +5,10 @@
 import type { HostName, HostObservation, HostPower, PowerMethod, PowerTrust, Snapshot } from "@trunkline/model";
 import type { PowerReading, World } from "@trunkline/ports";
 import { HostRounds } from "../concurrency/host-rounds.ts";
-import { judgePower } from "./judge-power.ts";
+import { judgePower } from "../hosts/judge-power.ts";
 import { unidentifiedText } from "@trunkline/ports";
 import { assertOwnMachine } from "../hosts/own-machine.ts";
-import type { HostParts } from "../hosts/host-records.ts";
+import type { HostParts } from "../state/host-records.ts";
 import { failoverLimits } from "./limits.ts";
 
 const limits = {

@@ -9,7 +9,7 @@ import { isOverdue, leasesToRelease } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
 import type { HostLease, HostName } from "@trunkline/model";
 import type { ServiceLog } from "@trunkline/ports";
-import type { HostParts } from "../hosts/host-records.ts";
+import type { HostParts } from "../state/host-records.ts";
 import type { HostLeases, LeaseWorld } from "./host-leases.ts";
 import { joinCommand, releaseCommand, useCommand } from "./read-lease.ts";
 import type { LeaseReading } from "./read-lease.ts";

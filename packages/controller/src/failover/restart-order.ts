@@ -3,7 +3,7 @@
  * first. Pure.
  */
 import type { VmId, VmRestart } from "@trunkline/model";
-import { vmNamePattern } from "../vms/vm-names.ts";
+import { vmNamePattern } from "../state/vm-names.ts";
 
 export interface RestartRules {
   /** Names of VMs that start before all others, in order. `*` matches any text. */

@@ -2,8 +2,8 @@
 import { TrunklineError, isStorageLocked, messageOf } from "@trunkline/model";
 import type { HostName, KeptDefinition, KeptVm, LastSeenVm, VmId, VmObservation, VmRestart } from "@trunkline/model";
 import type { RestartStatus } from "@trunkline/scheduler";
-import { findKept, whyDisksMoving } from "../vms/find-kept.ts";
-import { defineKept, whyNotElsewhere, whyNotOnTarget } from "../vms/kept-start.ts";
+import { findKept, whyDisksMoving } from "../definitions/find-kept.ts";
+import { defineKept, whyNotElsewhere, whyNotOnTarget } from "../definitions/kept-start.ts";
 import { sharedLimits } from "@trunkline/ports";
 import type { FailoverOptions } from "./failover-options.ts";
 import type { LastSeenBook } from "./last-seen-book.ts";

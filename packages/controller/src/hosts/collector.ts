@@ -13,7 +13,7 @@ import type { HypervisorEvent, World } from "@trunkline/ports";
 import { changesOf } from "./cluster-changes.ts";
 import { HostObserver } from "./host-observer.ts";
 import type { HostState } from "@trunkline/scheduler";
-import type { OperatorIntents } from "./operator-intents.ts";
+import type { OperatorIntents } from "../state/operator-intents.ts";
 import { snapshotOf, unasked } from "./snapshot-builder.ts";
 import type { HostReading } from "./snapshot-builder.ts";
 

@@ -9,7 +9,7 @@ import { whatHostServes } from "@trunkline/scheduler";
 import type { HostAnswers } from "@trunkline/scheduler";
 import type { World } from "@trunkline/ports";
 import { noShell, sharedLimits } from "@trunkline/ports";
-import { vmsWithMemory } from "./vms-with-memory.ts";
+import { vmsWithMemory } from "../state/vms-with-memory.ts";
 import { answersIn, servicesCommand } from "./host-answers.ts";
 
 const limits = {

@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 import type { ShellResult, World } from "@trunkline/ports";
-import { device } from "./discovery/host-network.fixture.ts";
-import { networkOfHost } from "./discovery/known-networks.ts";
+import { device } from "../discovery/host-network.fixture.ts";
+import { networkOfHost } from "../discovery/known-networks.ts";
 import { lookFromOthers } from "./look-from-others.ts";
 
 const never = new AbortController().signal;

@@ -5,9 +5,9 @@
 import type { HostName, HostNetwork } from "@trunkline/model";
 import { messageOf } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { cardsBelow, cardsOf } from "./discovery/cards.ts";
-import { lastNetworkOf, networkOfHost } from "./discovery/known-networks.ts";
-import { sharedNetworks } from "./discovery/shared-networks.ts";
+import { cardsBelow, cardsOf } from "../discovery/cards.ts";
+import { lastNetworkOf, networkOfHost } from "../discovery/known-networks.ts";
+import { sharedNetworks } from "../discovery/shared-networks.ts";
 import { lastLine, noShell, runNetworkTool, sharedLimits } from "@trunkline/ports";
 import { controllerLimits } from "../limits.ts";
 

@@ -2,7 +2,7 @@
 import { TrunklineError } from "@trunkline/model";
 import type { PowerControl, World } from "@trunkline/ports";
 import { whyOtherMachine } from "@trunkline/ports";
-import { hostWithSameController } from "../moves/shared-controller.ts";
+import { hostWithSameController } from "./shared-controller.ts";
 
 /**
  * Queries the same control that will receive the command, because earlier states may come from another one.

@@ -13,16 +13,16 @@ import type { Batch, BatchId, BatchPlan, MoveId, MoveOrigin, Snapshot } from "@t
 import type { Store, World } from "@trunkline/ports";
 import { Reconciler } from "../concurrency/reconciler.ts";
 import { batchOf, placedWishes } from "./batch-request.ts";
-import type { ClusterView } from "../cluster-view.ts";
-import type { BatchPlane, BatchSpec } from "../control-plane.ts";
+import type { ClusterView } from "../hosts/cluster-view.ts";
+import type { BatchPlane, BatchSpec } from "../plane/control-plane.ts";
 import type { MoveQueue } from "./move-queue.ts";
 import { endOf } from "./move-end.ts";
 import { moveRequest } from "./move-request.ts";
-import type { MoveEvents } from "./move-events.ts";
+import type { MoveEvents } from "../state/move-events.ts";
 import { planMoves } from "./plan-moves.ts";
 import type { VerdictOptions } from "./planned-verdict.ts";
-import type { RunningBatches } from "./running-batches.ts";
-import type { UnfinishedMoves } from "./unfinished-moves.ts";
+import type { RunningBatches } from "../state/running-batches.ts";
+import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import type { ServiceLog } from "@trunkline/ports";
 
 export interface BatchControllerOptions {

@@ -4,7 +4,7 @@ import { TrunklineError, batchId, hostName, vmId } from "@trunkline/model";
 import type { BatchPlan, Snapshot } from "@trunkline/model";
 import { snapshotOf } from "../../../server/src/plane.fixture.ts";
 import { batchOf, placedWishes } from "./batch-request.ts";
-import type { BatchMoveSpec, BatchSpec } from "../control-plane.ts";
+import type { BatchMoveSpec, BatchSpec } from "../plane/control-plane.ts";
 import type { RequestWorld } from "./move-request.ts";
 
 const hosts = ["h1", "h2", "h3"].map((name) => ({ name: hostName(name), uri: `qemu+tcp://${name}/system` }));

@@ -1,8 +1,8 @@
 import { TrunklineError, vmsNamed } from "@trunkline/model";
 import type { Batch, BatchPlan, BatchStep, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import type { PlacedSpec } from "@trunkline/scheduler";
-import { chooseVm } from "./choose-vm.ts";
-import type { BatchMoveSpec, BatchSpec } from "../control-plane.ts";
+import { chooseVm } from "../state/choose-vm.ts";
+import type { BatchMoveSpec, BatchSpec } from "../plane/control-plane.ts";
 import { moveRequest } from "./move-request.ts";
 import type { RequestWorld } from "./move-request.ts";
 

@@ -15,8 +15,8 @@ import type {
   TargetChoice,
   VmObservation,
 } from "@trunkline/model";
-import { chooseVm } from "./choose-vm.ts";
-import type { MoveSpec } from "../control-plane.ts";
+import { chooseVm } from "../state/choose-vm.ts";
+import type { MoveSpec } from "../plane/control-plane.ts";
 import { HostsWithoutVlans } from "./hosts-without-vlans.ts";
 import { moveRequest } from "./move-request.ts";
 import type { Requester } from "./move-request.ts";

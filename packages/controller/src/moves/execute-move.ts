@@ -21,8 +21,8 @@ import type { AutomationPolicy, Expectation, JudgedMove } from "./judged-move.ts
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
 import type { VlanProofBook } from "../facts/vlan-proof-book.ts";
 import { reportOf } from "./report.ts";
-import { chooseVm } from "./choose-vm.ts";
-import type { MoveEvents } from "./move-events.ts";
+import { chooseVm } from "../state/choose-vm.ts";
+import type { MoveEvents } from "../state/move-events.ts";
 import { refuseCutOff } from "./refuse-cut-off.ts";
 import type { RateLimiter } from "./rate-limiter.ts";
 

@@ -3,9 +3,9 @@ import { HostReservations, RuleBook, whyHeld } from "@trunkline/scheduler";
 import type { CheckResult, DiskCopy, MoveRequest, Prediction, VmSummary } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { gatherFacts } from "../facts/gather-facts.ts";
-import { tell } from "../facts/tell.ts";
+import { tell } from "../concurrency/tell.ts";
 import { placementsOf } from "../network/fabric-now.ts";
-import { readVmFiles } from "../vms/vm-files.ts";
+import { readVmFiles } from "../definitions/vm-files.ts";
 import type { JudgedMove, MoveContext } from "./judged-move.ts";
 
 const limits = {

@@ -2,10 +2,10 @@ import { hostName } from "@trunkline/model";
 import type { Snapshot, VmObservation } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { LeftDescriptions } from "./left-descriptions.ts";
-import type { MoveEvents } from "./move-events.ts";
+import type { MoveEvents } from "../state/move-events.ts";
 import { scriptedWorld } from "./scripted-world.fixture.ts";
 import type { Script, ScriptedWorld } from "./scripted-world.fixture.ts";
-import { UnfinishedMoves } from "./unfinished-moves.ts";
+import { UnfinishedMoves } from "../state/unfinished-moves.ts";
 
 const full = { name: "full", xml: "<full/>" };
 

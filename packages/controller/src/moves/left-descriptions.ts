@@ -3,8 +3,8 @@ import type { CarriedDescriptions, MoveId, MoveRequest, Snapshot } from "@trunkl
 import type { Journal, World } from "@trunkline/ports";
 import { restoreCarried } from "./carried-descriptions.ts";
 import { moveLimits } from "./limits.ts";
-import type { MoveEvents } from "./move-events.ts";
-import type { UnfinishedMoves } from "./unfinished-moves.ts";
+import type { MoveEvents } from "../state/move-events.ts";
+import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 
 const limits = {
   againMs: 15_000,

@@ -1,8 +1,8 @@
 import { TrunklineError, moveId } from "@trunkline/model";
 import type { Asked, HostName, MoveRequest, Snapshot } from "@trunkline/model";
 import type { Hypervisor, World } from "@trunkline/ports";
-import { chooseVm } from "./choose-vm.ts";
-import type { MoveSpec } from "../control-plane.ts";
+import { chooseVm } from "../state/choose-vm.ts";
+import type { MoveSpec } from "../plane/control-plane.ts";
 
 export type RequestWorld = Pick<World, "inventory" | "random"> & {
   hypervisor(host: HostName): Pick<Hypervisor, "uri">;

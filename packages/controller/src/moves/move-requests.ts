@@ -4,19 +4,19 @@ import { TrunklineError, defined, isBlocked, unknownsOf } from "@trunkline/model
 import type { Accuracy, ErrorCode, MoveId, MovePreview, MoveReport, MoveRequest, VmId } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { JournalMove, MovePage, Transition } from "@trunkline/ports";
-import type { ClusterView } from "../cluster-view.ts";
-import type { MovePlane, MoveSpec, MoveView } from "../control-plane.ts";
-import type { CurrentIntents } from "../current-intents.ts";
+import type { ClusterView } from "../hosts/cluster-view.ts";
+import type { MovePlane, MoveSpec, MoveView } from "../plane/control-plane.ts";
+import type { CurrentIntents } from "../state/current-intents.ts";
 import { cheaperTimeOf } from "./cheaper-time.ts";
 import { requestWithTarget } from "./choose-target.ts";
-import { chooseVm } from "./choose-vm.ts";
+import { chooseVm } from "../state/choose-vm.ts";
 import { alreadyThere, isThere } from "./execute-move.ts";
 import { judgeMove } from "./judge-move.ts";
-import type { MoveEvents } from "./move-events.ts";
+import type { MoveEvents } from "../state/move-events.ts";
 import type { MoveQueue } from "./move-queue.ts";
 import type { VerdictOptions } from "./planned-verdict.ts";
 import { reportOf } from "./report.ts";
-import type { UnfinishedMoves } from "./unfinished-moves.ts";
+import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 
 export interface MoveRequestsOptions {
   readonly cluster: ClusterView;

@@ -37,7 +37,7 @@ import { proveKeptDisks } from "../facts/disk-kept.ts";
 import { gatherFacts } from "../facts/gather-facts.ts";
 import type { MoveQuestion } from "../facts/gather-facts.ts";
 import { placementsOf } from "../network/fabric-now.ts";
-import { findKept } from "../vms/find-kept.ts";
+import { findKept } from "../definitions/find-kept.ts";
 
 /**
  * Checks whether a VM can start on a host, with the checks of a migration. If the VM's own host does not answer, the stored definition provides the VM's

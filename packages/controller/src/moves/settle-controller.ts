@@ -8,9 +8,9 @@ import type { HostName, MoveId, MoveReport, MoveRequest } from "@trunkline/model
 import type { Journal, JournalMove, World } from "@trunkline/ports";
 import type { MoveObserver } from "./move-observer.ts";
 import { settleInterrupted } from "./transfer-and-verify.ts";
-import { interruptedMove } from "./unfinished-moves.ts";
-import type { InterruptedMove, UnfinishedMoves } from "./unfinished-moves.ts";
-import type { MoveEvents } from "./move-events.ts";
+import { interruptedMove } from "../state/unfinished-moves.ts";
+import type { InterruptedMove, UnfinishedMoves } from "../state/unfinished-moves.ts";
+import type { MoveEvents } from "../state/move-events.ts";
 
 const limits = {
   /** Delay before both hosts are asked again. It doubles because each attempt writes about sixty records. When a host reconnects, its moves are due at once. */

@@ -6,7 +6,7 @@ import { TrunklineError } from "@trunkline/model";
 import type { HostName, MoveRequest, VmId } from "@trunkline/model";
 import type { Hypervisor, World } from "@trunkline/ports";
 import { runAllowed } from "../facts/disk-look.ts";
-import { readVmFiles, writeVmFiles } from "../vms/vm-files.ts";
+import { readVmFiles, writeVmFiles } from "../definitions/vm-files.ts";
 
 const limits = {
   flushMs: 300_000,

@@ -8,7 +8,7 @@ import { commandLine, messageOf } from "@trunkline/model";
 import type { CheckResult, MoveRequest } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { Hypervisor, Journal, StoredDefinition, World } from "@trunkline/ports";
-import { tell } from "../facts/tell.ts";
+import { tell } from "../concurrency/tell.ts";
 import { noteDescriptions, restoreCarried } from "./carried-descriptions.ts";
 import type { DescribedData, HeldDescriptions } from "./carried-descriptions.ts";
 

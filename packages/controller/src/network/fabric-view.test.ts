@@ -3,7 +3,7 @@ import { TrunklineError } from "@trunkline/model";
 import type { VirtualSwitch, World } from "@trunkline/ports";
 import { describe, expect, it } from "vitest";
 import { changePorts } from "./fabric-view.ts";
-import type { PortChange } from "../control-plane.ts";
+import type { PortChange } from "../plane/control-plane.ts";
 
 const never = new AbortController().signal;
 const trunk = (...trunks: readonly number[]): PortVlans => ({ kind: "trunk", trunks });

@@ -3,7 +3,7 @@ import { indexFabric, listed, tagSent, vlanReach } from "@trunkline/fabric";
 import type { Fabric, SegmentReach } from "@trunkline/fabric";
 import type { HostHealth, HostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import type { StartedReading } from "../facts/host-bridges.ts";
+import type { StartedReading } from "./host-bridges.ts";
 import { fabricNow } from "./fabric-now.ts";
 import { readFabric } from "./read-fabric.ts";
 import { readLinuxHosts } from "./read-hosts.ts";

@@ -1,8 +1,8 @@
 /** Reads the Linux bridges of hosts for the fabric. Hosts with an Open vSwitch in the inventory are read as switches. */
 import type { HostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { networkingOf } from "../facts/host-bridges.ts";
-import type { NetworkingReading, StartedReading } from "../facts/host-bridges.ts";
+import { networkingOf } from "./host-bridges.ts";
+import type { NetworkingReading, StartedReading } from "./host-bridges.ts";
 
 export type HostReadings = ReadonlyMap<string, NetworkingReading>;
 

@@ -5,11 +5,11 @@ import { capacityOf, poolStatusesOf, shortagesOf } from "@trunkline/scheduler";
 import type { Shortage } from "@trunkline/scheduler";
 import { TrunklineError } from "@trunkline/model";
 import type { PoolStatus, PoolVm, ResourceClaims, ResourcePool, Snapshot } from "@trunkline/model";
-import type { CurrentIntents } from "../current-intents.ts";
-import { chooseVm } from "../moves/choose-vm.ts";
-import type { ClusterView } from "../cluster-view.ts";
-import type { PoolPlane, PoolSpec } from "../control-plane.ts";
-import type { MoveEvents } from "../moves/move-events.ts";
+import type { CurrentIntents } from "../state/current-intents.ts";
+import { chooseVm } from "../state/choose-vm.ts";
+import type { ClusterView } from "../hosts/cluster-view.ts";
+import type { PoolPlane, PoolSpec } from "../plane/control-plane.ts";
+import type { MoveEvents } from "../state/move-events.ts";
 import { ruleLimits } from "./limits.ts";
 
 const limits = {

@@ -3,12 +3,12 @@ import { TrunklineError, assert } from "@trunkline/model";
 import type { Rule, RulePreview, RuleStatus, RuleVm, Snapshot } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import type { BalanceLoop } from "../balance/balance-loop.ts";
-import type { CurrentIntents } from "../current-intents.ts";
-import { chooseVm } from "../moves/choose-vm.ts";
-import type { ClusterView } from "../cluster-view.ts";
-import type { RulePlane, RuleSpec } from "../control-plane.ts";
-import type { UnfinishedMoves } from "../moves/unfinished-moves.ts";
-import type { MoveEvents } from "../moves/move-events.ts";
+import type { CurrentIntents } from "../state/current-intents.ts";
+import { chooseVm } from "../state/choose-vm.ts";
+import type { ClusterView } from "../hosts/cluster-view.ts";
+import type { RulePlane, RuleSpec } from "../plane/control-plane.ts";
+import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
+import type { MoveEvents } from "../state/move-events.ts";
 import { ruleLimits } from "./limits.ts";
 
 const limits = {

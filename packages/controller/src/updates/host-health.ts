@@ -1,8 +1,8 @@
 import { versionText } from "@trunkline/model";
 import type { HostHealth, HostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { networkingOf } from "../facts/host-bridges.ts";
-import type { StartedReading } from "../facts/host-bridges.ts";
+import { networkingOf } from "../network/host-bridges.ts";
+import type { StartedReading } from "../network/host-bridges.ts";
 import { fabricAround, missingVlans, reachedVlans, uplinkVlans } from "../network/network-problem.ts";
 import { readFabric } from "../network/read-fabric.ts";
 

@@ -2,7 +2,7 @@
 import { holdsMemory } from "@trunkline/scheduler";
 import type { HostPower, Snapshot, UpdatedHost } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { judgePower } from "../failover/judge-power.ts";
+import { judgePower } from "../hosts/judge-power.ts";
 import { assertOwnMachine } from "../hosts/own-machine.ts";
 
 /** @returns null if the power of the host cannot or must not be cycled. */

@@ -6,7 +6,7 @@ import type { World } from "@trunkline/ports";
 import { VirtualClock } from "@trunkline/simulator";
 import { manualUpdates } from "../default-settings.ts";
 import { watchUpdates } from "./update-automation.ts";
-import type { UpdatePlane, UpdateSpec } from "./update-plane.ts";
+import type { UpdatePlane, UpdateSpec } from "../plane/update-plane.ts";
 
 const planned = (name: string, change: Partial<PlannedHostUpdate> = {}): PlannedHostUpdate => ({
   host: hostName(name),

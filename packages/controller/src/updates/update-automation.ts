@@ -5,7 +5,7 @@ import type { Snapshot, UpdateOptions } from "@trunkline/model";
 import { repeat } from "@trunkline/ports";
 import type { ServiceLog, World } from "@trunkline/ports";
 import type { UpdateConfig } from "./update-config.ts";
-import type { UpdatePlane } from "./update-plane.ts";
+import type { UpdatePlane } from "../plane/update-plane.ts";
 
 const limits = {
   lookMs: 1_800_000,

@@ -35,16 +35,16 @@ import type { HostName, Snapshot, UpdateOptions, UpdatePlan, UpdateRun, UpdatedH
 import type { ServiceLog, Store, World } from "@trunkline/ports";
 import { Reconciler } from "../concurrency/reconciler.ts";
 import type { AfterStep } from "../concurrency/reconciler.ts";
-import type { ClusterView } from "../cluster-view.ts";
-import type { CurrentIntents } from "../current-intents.ts";
-import type { MaintenanceController } from "../hosts/maintenance-controller.ts";
-import type { StandbyController } from "../hosts/standby-controller.ts";
-import { vmsHeldBy } from "../hosts/vms-with-memory.ts";
-import type { VmReturns } from "../hosts/vm-returns.ts";
-import type { MoveEvents } from "../moves/move-events.ts";
-import type { UnfinishedMoves } from "../moves/unfinished-moves.ts";
-import { chooseVm } from "../moves/choose-vm.ts";
-import type { VmPlane, VmPowerRequest } from "../vms/vm-plane.ts";
+import type { ClusterView } from "../hosts/cluster-view.ts";
+import type { CurrentIntents } from "../state/current-intents.ts";
+import type { MaintenanceController } from "../maintenance/maintenance-controller.ts";
+import type { StandbyController } from "../power/standby-controller.ts";
+import { vmsHeldBy } from "../state/vms-with-memory.ts";
+import type { VmReturns } from "../maintenance/vm-returns.ts";
+import type { MoveEvents } from "../state/move-events.ts";
+import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
+import { chooseVm } from "../state/choose-vm.ts";
+import type { VmPlane, VmPowerRequest } from "../plane/vm-plane.ts";
 import { readHealth } from "./host-health.ts";
 import { isOwnBoot, whyNotOwnHost } from "./own-host.ts";
 import { powerToCycle, switchPower } from "./power-cycle.ts";
@@ -52,7 +52,7 @@ import { watchUpdates } from "./update-automation.ts";
 import type { UpdateConfig } from "./update-config.ts";
 import { UpdateHooks } from "./update-hooks.ts";
 import { chooseHosts, mayJoin } from "./update-hosts.ts";
-import type { UpdatePlane, UpdateSpec } from "./update-plane.ts";
+import type { UpdatePlane, UpdateSpec } from "../plane/update-plane.ts";
 import { planUpdates } from "./update-plan.ts";
 
 const limits = {

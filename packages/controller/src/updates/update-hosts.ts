@@ -3,9 +3,9 @@ import { currentHostsOf, neededHosts, updateOrder, whyHeld } from "@trunkline/sc
 import { TrunklineError } from "@trunkline/model";
 import type { HostName, HostObservation, Snapshot, UpdateRun } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import type { CurrentIntents } from "../current-intents.ts";
-import type { MaintenanceController } from "../hosts/maintenance-controller.ts";
-import type { StandbyController } from "../hosts/standby-controller.ts";
+import type { CurrentIntents } from "../state/current-intents.ts";
+import type { MaintenanceController } from "../maintenance/maintenance-controller.ts";
+import type { StandbyController } from "../power/standby-controller.ts";
 import { ownHostOf } from "./own-host.ts";
 
 interface ChoiceOptions {

@@ -19,8 +19,8 @@ import type {
   VmId,
 } from "@trunkline/model";
 import type { HostSoftware, World } from "@trunkline/ports";
-import type { MaintenanceController } from "../hosts/maintenance-controller.ts";
-import type { StandbyController } from "../hosts/standby-controller.ts";
+import type { MaintenanceController } from "../maintenance/maintenance-controller.ts";
+import type { StandbyController } from "../power/standby-controller.ts";
 import { whyNotOwnHost } from "./own-host.ts";
 import type { ChosenHosts } from "./update-hosts.ts";
 

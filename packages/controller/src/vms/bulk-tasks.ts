@@ -22,14 +22,14 @@ import type {
   VmId,
 } from "@trunkline/model";
 import type { ServiceLog, Store, World } from "@trunkline/ports";
-import type { ClusterView } from "../cluster-view.ts";
-import type { BulkPlane, BulkSpec, MovePlane } from "../control-plane.ts";
+import type { ClusterView } from "../hosts/cluster-view.ts";
+import type { BulkPlane, BulkSpec, MovePlane } from "../plane/control-plane.ts";
 import { controllerLimits } from "../limits.ts";
 import { endOf } from "../moves/move-end.ts";
-import type { MoveEvents } from "../moves/move-events.ts";
-import type { UnfinishedMoves } from "../moves/unfinished-moves.ts";
+import type { MoveEvents } from "../state/move-events.ts";
+import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { bulkPaceOf } from "./bulk-pace.ts";
-import type { VmPlane } from "./vm-plane.ts";
+import type { VmPlane } from "../plane/vm-plane.ts";
 
 const limits = {
   migrationsAtOnce: 32,

@@ -19,7 +19,7 @@ import type {
 import { askShell } from "@trunkline/ports";
 import type { ServiceLog, Store, World } from "@trunkline/ports";
 import { askHosts } from "../facts/ask-hosts.ts";
-import type { UnfinishedMoves } from "../moves/unfinished-moves.ts";
+import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 
 const limits = {
   places: 20,

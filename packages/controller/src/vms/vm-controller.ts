@@ -39,20 +39,20 @@ import type {
   Hypervisor,
   StoredDefinition,
 } from "@trunkline/ports";
-import type { ClusterView } from "../cluster-view.ts";
+import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { Failover } from "../failover/failover.ts";
 import { AddressBook } from "../hosts/address-book.ts";
 import { guestByAddress } from "../facts/guest-by-address.ts";
 import { whyNotStart } from "../moves/planned-verdict.ts";
 import type { Verdicts } from "../moves/planned-verdict.ts";
-import type { UnfinishedMoves } from "../moves/unfinished-moves.ts";
-import { DefinitionBackup } from "./definition-backup.ts";
-import { findKept } from "./find-kept.ts";
-import { defineKept, storeReplaced, whyNotElsewhere, whyNotOnTarget } from "./kept-start.ts";
-import { withNewPasswords } from "./new-passwords.ts";
+import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
+import { DefinitionBackup } from "../definitions/definition-backup.ts";
+import { findKept } from "../definitions/find-kept.ts";
+import { defineKept, storeReplaced, whyNotElsewhere, whyNotOnTarget } from "../definitions/kept-start.ts";
+import { withNewPasswords } from "../definitions/new-passwords.ts";
 import type { PlacementBook } from "./placement-book.ts";
-import type { SecondDefinitions } from "./second-definitions.ts";
-import type { VmPlane, VmPowerRequest } from "./vm-plane.ts";
+import type { SecondDefinitions } from "../definitions/second-definitions.ts";
+import type { VmPlane, VmPowerRequest } from "../plane/vm-plane.ts";
 
 export interface VmControllerOptions {
   readonly world: World;

@@ -3,7 +3,7 @@ import { TrunklineError, messageOf } from "@trunkline/model";
 import type { HostLease, HostName, LeaseSetup, Snapshot } from "@trunkline/model";
 import { complaintOf, noShell, sharedLimits } from "@trunkline/ports";
 import type { HostShell, World } from "@trunkline/ports";
-import type { LeaseChange } from "../../control-plane.ts";
+import type { LeaseChange } from "../../plane/control-plane.ts";
 import type { HostLeases } from "../host-leases.ts";
 import {
   installCommand,

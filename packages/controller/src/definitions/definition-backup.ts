@@ -1,0 +1,324 @@
+/**
+ * Stores the definitions of VMs and the identity of their disks, so that other hosts can start the VMs after a failure.
+ */
+import { grouped, messageOf } from "@trunkline/model";
+import type {
+  HostName,
+  KeptDefinitionEntry,
+  KeptVm,
+  Snapshot,
+  UefiVariables,
+  VmId,
+  VmObservation,
+} from "@trunkline/model";
+import type { Definitions, HypervisorEvent, StoredDefinition, World } from "@trunkline/ports";
+import { askHosts, silentLast } from "../facts/ask-hosts.ts";
+import { SharedFolders } from "../facts/disk-folders.ts";
+import { tell } from "../concurrency/tell.ts";
+import { identifyDisks } from "../facts/disk-identity.ts";
+import { SecondDefinitions } from "./second-definitions.ts";
+import { readUefiVariables } from "./uefi-variables.ts";
+import { controllerLimits } from "../limits.ts";
+import { vmLimits } from "./limits.ts";
+import { sharedLimits } from "@trunkline/ports";
+
+const limits = {
+  definitionFirstMs: 5_000,
+  /** Delay between an event and the next read. The snapshot shows the VM's new host by then. */
+  definitionEventMs: 1_000,
+  /** Time after which the definition of a deleted VM is removed. */
+  definitionKeptMs: 30 * 86_400_000,
+  definitionHostsAtOnce: 4,
+  definitionsAtOnce: 50,
+} as const;
+
+type AskedWorld = Pick<World, "hypervisor" | "shell" | "clock">;
+
+export class DefinitionBackup {
+  readonly #world: AskedWorld;
+  readonly #store: Definitions;
+  readonly #folders: SharedFolders;
+  readonly #lostWith: (vm: VmId) => HostName | undefined;
+  readonly #bringAutostart: () => Promise<readonly VmId[]>;
+  readonly second: SecondDefinitions;
+  /** VMs whose last query failed. The next round reads them last. */
+  readonly #silent = new Set<VmId>();
+  readonly #read = new Set<VmId>();
+  readonly #changed = new Map<VmId, ReadonlyMap<HostName, number>>();
+  #events = 0;
+  readonly #recorded = new Set<VmId>();
+  /** Stopped definitions, as `VM HOST`, that are older than the stored one because the VM ran on another host. */
+  readonly #outdated = new Set<string>();
+  readonly #images = new Map<VmId, string>();
+  /** Last read of each host. Reads run one after the other, so that an old result never replaces a new one. */
+  readonly #reading = new Map<HostName, Promise<void>>();
+  #entries: Map<VmId, KeptDefinitionEntry> | undefined;
+  #nap = new AbortController();
+
+  /** @param bringAutostart returns the VMs whose unfinished migration will turn autostart on at its target. */
+  constructor(
+    world: AskedWorld,
+    store: Definitions,
+    lostWith: (vm: VmId) => HostName | undefined = () => undefined,
+    second = new SecondDefinitions(world),
+    bringAutostart: () => Promise<readonly VmId[]> = async () => [],
+  ) {
+    this.#world = world;
+    this.#store = store;
+    this.#lostWith = lostWith;
+    this.#folders = new SharedFolders(world, store);
+    this.#bringAutostart = bringAutostart;
+    this.second = second;
+  }
+
+  async watch(snapshot: () => Snapshot, onFailure: (why: string) => void, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      const current = snapshot();
+      const events = this.#events;
+      try {
+        await this.round(current, signal);
+      } catch (error) {
+        if (!signal.aborted) onFailure(`could not store copies of VM definitions: ${messageOf(error)}`);
+      }
+      const pauseMs = current.vms.length === 0 ? limits.definitionFirstMs : controllerLimits.definitionRoundMs;
+      if (events === this.#events) await this.#sleep(pauseMs, signal);
+      if (events !== this.#events)
+        await this.#world.clock.sleep(limits.definitionEventMs, signal).catch(() => undefined);
+    }
+  }
+
+  /**
+   * Handles libvirt events. Disk changes are stored first, and prevent a start on another host until the definition is
+   * read again.
+   */
+  async heard(host: HostName, event: HypervisorEvent): Promise<void> {
+    switch (event.kind) {
+      case "disks-changed":
+        this.#isChanged(event.vm, host);
+        await this.#record(event.vm, host, event.why);
+        return;
+      case "started":
+        this.#read.delete(event.vm);
+        this.#wake();
+        return;
+      case "changed":
+        this.#outdated.delete(`${event.vm} ${host}`);
+        this.#isChanged(event.vm, host);
+        return;
+      case "suspended":
+      case "resumed":
+      case "stopped":
+      case "round":
+      case "transfer-completed":
+      case "connection-lost":
+        return;
+      default:
+        event satisfies never;
+    }
+  }
+
+  /** Reads the host's definitions soon. Otherwise, the host could fail again before the next round. */
+  hostCameBack(): void {
+    this.#wake();
+  }
+
+  /** Reads the definition of a running VM, and tests new folders of disks, without waiting for the next round. */
+  async readNow(vm: VmObservation, hosts: Snapshot["hosts"], signal: AbortSignal): Promise<void> {
+    const images = (await this.#world.hypervisor(vm.host).activeImages(signal)).get(vm.id);
+    if (images !== undefined) this.#images.set(vm.id, images.join("\n"));
+    await this.#readInTurn(vm.host, [vm], signal);
+    await this.#folders.round(upAmong(hosts), signal);
+  }
+
+  async round({ hosts, vms }: Pick<Snapshot, "hosts" | "vms">, signal: AbortSignal): Promise<void> {
+    const entries = this.#entries ?? (await this.#load());
+    const now = this.#world.clock.timestamp();
+    const up = upAmong(hosts);
+    await this.#findSnapshots(
+      vms.filter(({ host, power, isLastSeen }) => up.has(host) && power !== "shutoff" && !isLastSeen),
+      signal,
+    );
+    const active = new Set(vms.filter(({ power }) => power !== "shutoff").map(({ id }) => id));
+    const areAllUp = hosts.every(({ name }) => up.has(name));
+    const copies = new Set(vms.map(({ id, host }) => `${id} ${host}`));
+    const stopped = grouped(
+      vms.filter(({ power }) => power === "shutoff"),
+      ({ id }) => id,
+    );
+    for (const copy of this.#outdated) if (!copies.has(copy)) this.#outdated.delete(copy);
+    for (const { id, host, power } of vms)
+      if (power !== "shutoff") this.#outdated.delete(`${id} ${host}`);
+      else if (active.has(id)) this.#outdated.add(`${id} ${host}`);
+    const due = vms.filter(({ id, host, power, isLastSeen }) => {
+      if (isLastSeen || !up.has(host)) return false;
+      // A stopped copy replaces the record of another host only if it is provably newer: a silent or failed host may
+      // have had the newest one.
+      const home = entries.get(id)?.host ?? host;
+      const failed = this.#lostWith(id);
+      const isLeft = stopped.get(id)?.length === 1 && !this.#outdated.has(`${id} ${host}`);
+      const isProven = areAllUp && !copies.has(`${id} ${home}`) && (failed === undefined ? isLeft : failed === host);
+      const isNewest = home === host || isProven;
+      if (power === "shutoff" && (active.has(id) || !isNewest)) return false;
+      return this.#isDue(id, host, entries.get(id), now);
+    });
+    const read = async (host: HostName, asked: readonly VmObservation[]): Promise<void> =>
+      await this.#readInTurn(host, asked, signal);
+    await askHosts(due, { hostsAtOnce: limits.definitionHostsAtOnce, clock: this.#world.clock }, read, signal);
+    const present = new Set(vms.map(({ id }) => id));
+    const gone = [...entries.values()].filter(
+      ({ vm, host, readAt }) => up.has(host) && !present.has(vm) && !isWithin(readAt, now, limits.definitionKeptMs),
+    );
+    if (gone.length > 0) await this.#store.remove(gone.map(({ vm }) => vm));
+    for (const { vm } of gone) entries.delete(vm);
+    await this.second.round({ hosts, vms }, (vm) => entries.get(vm)?.host, signal);
+    await this.#folders.round(up, signal);
+  }
+
+  /**
+   * Compares images, because libvirt sends no event for external snapshots, after which a VM writes to another image.
+   */
+  async #findSnapshots(vms: readonly VmObservation[], signal: AbortSignal): Promise<void> {
+    const { clock } = this.#world;
+    const look = async (host: HostName, own: readonly VmObservation[]): Promise<void> => {
+      const bounded = AbortSignal.any([signal, clock.deadline(sharedLimits.questionMs)]);
+      const images = await tell(this.#world.hypervisor(host).activeImages(bounded));
+      if (!images.known) return;
+      for (const { id } of own) {
+        const current = images.value.get(id)?.join("\n");
+        const before = this.#images.get(id);
+        if (current === undefined || current === before) continue;
+        this.#images.set(id, current);
+        if (before === undefined) continue;
+        this.#isChanged(id, host);
+        await this.#record(id, host, "the VM uses other disk images, for example because of a snapshot");
+      }
+    };
+    await askHosts(vms, { hostsAtOnce: limits.definitionHostsAtOnce, clock }, look, signal);
+    const present = new Set(vms.map(({ id }) => id));
+    for (const id of this.#images.keys()) if (!present.has(id)) this.#images.delete(id);
+  }
+
+  async #load(): Promise<Map<VmId, KeptDefinitionEntry>> {
+    for (const { vm } of await this.#store.diskChanges()) this.#recorded.add(vm);
+    this.#entries = new Map((await this.#store.list()).map((entry) => [entry.vm, entry]));
+    return this.#entries;
+  }
+
+  #isDue(vm: VmId, host: HostName, kept: KeptDefinitionEntry | undefined, now: string): boolean {
+    const isKnown = this.#read.has(vm) && !this.#changed.has(vm) && !this.#recorded.has(vm);
+    return !isKnown || kept?.host !== host || !isWithin(kept.readAt, now, vmLimits.definitionAgeMs);
+  }
+
+  #isChanged(vm: VmId, host: HostName): void {
+    this.#wake();
+    this.#changed.set(vm, new Map([...(this.#changed.get(vm) ?? []), [host, this.#events]]));
+  }
+
+  #wake(): void {
+    this.#events += 1;
+    this.#nap.abort();
+  }
+
+  async #sleep(ms: number, signal: AbortSignal): Promise<void> {
+    this.#nap = new AbortController();
+    await this.#world.clock.sleep(ms, AbortSignal.any([signal, this.#nap.signal])).catch(() => undefined);
+  }
+
+  async #record(vm: VmId, host: HostName, why: string): Promise<void> {
+    this.#recorded.add(vm);
+    await this.#store.putDiskChange({ vm, host, at: this.#world.clock.timestamp(), why });
+  }
+
+  async #readInTurn(host: HostName, vms: readonly VmObservation[], signal: AbortSignal): Promise<void> {
+    const before = this.#reading.get(host) ?? Promise.resolve();
+    const read = before.then(async () => await this.#readHost(host, vms, signal));
+    this.#reading.set(
+      host,
+      read.catch(() => undefined),
+    );
+    await read;
+  }
+
+  async #readHost(host: HostName, vms: readonly VmObservation[], signal: AbortSignal): Promise<void> {
+    const read: KeptVm[] = [];
+    const events = this.#events;
+    // libvirt sends no event when the migration turns autostart on, and the host may fail before the next read.
+    const autostarted = await this.#bringAutostart();
+    for (const vm of silentLast(vms, this.#silent).slice(0, limits.definitionsAtOnce)) {
+      const bounded = AbortSignal.any([signal, this.#world.clock.deadline(sharedLimits.questionMs)]);
+      const kept = await this.#readVm(vm, bounded).catch(() => null);
+      if (kept === null) {
+        this.#silent.add(vm.id);
+        // A migration causes events on both hosts, but changes no definition.
+        const isChanged = this.#changed.get(vm.id)?.has(host) === true;
+        if (isChanged && this.#entries?.get(vm.id)?.host === host && !signal.aborted)
+          await this.#record(vm.id, host, "the VM's definition has changed");
+        break;
+      }
+      this.#silent.delete(vm.id);
+      if (kept !== undefined) read.push(autostarted.includes(vm.id) ? { ...kept, isAutostarted: true } : kept);
+    }
+    if (read.length === 0) return;
+    await this.#store.put(read);
+    for (const kept of read) {
+      const { vm, name, readAt } = kept;
+      this.#folders.note(kept);
+      this.#read.add(vm);
+      this.#entries?.set(vm, { vm, name, host, readAt });
+      // A change during the read may be newer than the result.
+      if ([...(this.#changed.get(vm)?.values() ?? [])].some((event) => event > events)) continue;
+      this.#changed.delete(vm);
+      if (this.#recorded.delete(vm)) await this.#store.removeDiskChange(vm);
+    }
+  }
+
+  async #readVm(vm: VmObservation, signal: AbortSignal): Promise<KeptVm | undefined> {
+    const hypervisor = this.#world.hypervisor(vm.host);
+    const stored = await hypervisor.storedDefinition(vm.id, signal);
+    if (stored?.xml === undefined) return undefined;
+    const running = vm.power === "shutoff" ? undefined : await hypervisor.describeVm(vm.id, signal);
+    const { description } = stored;
+    const disks = await identifyDisks(this.#world.shell(vm.host), description, running, signal);
+    return { ...(await this.#keptOf(vm, { ...stored, xml: stored.xml }, signal)), description, disks };
+  }
+
+  async #keptOf(
+    { id, name, host }: VmObservation,
+    stored: StoredDefinition & { readonly xml: string },
+    signal: AbortSignal,
+  ): Promise<KeptVm> {
+    const { xml, isAutostarted, uefiVariables: path } = stored;
+    const variables = path === undefined ? null : await this.#variables(host, path, signal);
+    return {
+      vm: id,
+      name,
+      host,
+      readAt: this.#world.clock.timestamp(),
+      xml,
+      isAutostarted,
+      uefiVariables: typeof variables === "string" ? null : variables,
+      lacks: [
+        ...(typeof variables === "string" ? [variables] : []),
+        ...(stored.hasTpmState === true ? [`the VM's TPM state is only on ${host}`] : []),
+        ...(stored.hasSavedMemory === true ? [`the VM's saved memory is only on ${host}`] : []),
+      ],
+    };
+  }
+
+  async #variables(host: HostName, path: string, signal: AbortSignal): Promise<UefiVariables | string> {
+    const shell = this.#world.shell(host);
+    if (shell === undefined)
+      return `the VM's UEFI variables are only on ${host}: the inventory contains no shell for this host`;
+    try {
+      const read = await readUefiVariables(shell, path, signal);
+      return typeof read === "string" ? `the VM's UEFI variables are only on ${host}: ${read}` : read;
+    } catch (error) {
+      return `the VM's UEFI variables are only on ${host}: ${messageOf(error)}`;
+    }
+  }
+}
+
+const upAmong = (hosts: Snapshot["hosts"]): ReadonlySet<HostName> =>
+  new Set(hosts.filter(({ reach }) => reach.kind === "up").map(({ name }) => name));
+
+const isWithin = (at: string, now: string, spanMs: number): boolean => Date.parse(now) - Date.parse(at) < spanMs;

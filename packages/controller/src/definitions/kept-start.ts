@@ -1,0 +1,114 @@
+/** Starts a VM from its stored definition on a host that lacks the newest one but provably has the VM's own disks. */
+import { TrunklineError } from "@trunkline/model";
+import type { HostName, KeptDefinition, KeptVm } from "@trunkline/model";
+import type { HostShell, Journal, Store, StoredDefinition, World } from "@trunkline/ports";
+import { whyDisksUnverified, whyNotItsDisks } from "./kept-disks.ts";
+import { proveKeptDisks } from "../facts/disk-kept.ts";
+import { withNewPasswords } from "./new-passwords.ts";
+import { writeUefiVariables } from "./uefi-variables.ts";
+
+export interface KeptStartOptions {
+  readonly world: Pick<World, "hypervisor" | "shell" | "clock" | "random">;
+  readonly store: Pick<Store, "definitions" | "journal" | "disks">;
+}
+
+/**
+ * @param lastHost host where the VM ran last.
+ * @param startedFrom hosts whose definition was used for later starts with the same disks.
+ */
+export async function whyNotElsewhere(
+  { definitions, journal }: KeptStartOptions["store"],
+  kept: KeptVm,
+  lastHost: HostName,
+  startedFrom: readonly HostName[] = [],
+): Promise<string | null> {
+  const change = (await definitions.diskChanges()).find(({ vm }) => vm === kept.vm);
+  const cameShared =
+    startedFrom.includes(kept.host) || (kept.host !== lastHost && (await cameWithSharedDisks(journal, kept, lastHost)));
+  return whyDisksUnverified(cameShared ? { ...kept, host: lastHost } : kept, change, lastHost);
+}
+
+/** True if Trunkline's migrations have proved that both hosts share the disks. */
+async function cameWithSharedDisks(
+  journal: Journal,
+  { vm, host, readAt }: KeptVm,
+  lastHost: HostName,
+): Promise<boolean> {
+  let place = lastHost;
+  for (const { request, changedAt } of await journal.pageMoves({ vm, limit: movesSinceReading })) {
+    if (changedAt < readAt) return false;
+    if (request.target !== place) continue;
+    if (request.copyStorage !== undefined) return false;
+    place = request.source;
+    if (place === host) return true;
+  }
+  return false;
+}
+
+/** Maximum number of migrations to search, because definitions are read again soon after each one. */
+const movesSinceReading = 8;
+
+export async function whyNotOnTarget(
+  { world, store: { definitions } }: KeptStartOptions,
+  kept: KeptVm,
+  target: HostName,
+  signal: AbortSignal,
+): Promise<string | null> {
+  return whyNotItsDisks(kept, await proveKeptDisks({ world, definitions }, kept, target, signal), target);
+}
+
+/**
+ * Defines the VM on the target. Backs up a different definition there first. The caller must ensure that the VM does
+ * not run on the target.
+ * @returns whether the target had a definition of the VM. @throws host.failed, host.unreachable, store.failed.
+ */
+export async function defineKept(
+  { world, store }: KeptStartOptions,
+  kept: KeptVm,
+  target: HostName,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const hypervisor = world.hypervisor(target);
+  const before = await storeReplaced({ world, store }, kept, target, signal);
+  await putVariables(world.shell(target), target, kept, signal);
+  await hypervisor.define(withNewPasswords(kept.xml, world.random), signal);
+  if (before?.isAutostarted === true) await hypervisor.setAutostart(kept.vm, false, signal);
+  return before !== undefined;
+}
+
+/**
+ * Backs up the target's definition of the VM unless it equals the stored one.
+ * @returns the target's definition. @throws host.failed, host.unreachable, store.failed.
+ */
+export async function storeReplaced(
+  { world, store }: KeptStartOptions,
+  { vm, name, xml }: Pick<KeptDefinition, "vm" | "name"> & { readonly xml?: string },
+  target: HostName,
+  signal: AbortSignal,
+): Promise<StoredDefinition | undefined> {
+  const found = await world.hypervisor(target).storedDefinition(vm, signal);
+  if (found === undefined || (found.xml !== undefined && found.xml === xml)) return found;
+  if (found.xml === undefined)
+    throw new TrunklineError(
+      "host.failed",
+      `${target} has a different definition of ${name}, which would be lost because it cannot be read`,
+    );
+  const at = world.clock.timestamp();
+  await store.definitions.putReplaced({ vm, name, host: target, at, xml: found.xml });
+  return found;
+}
+
+/** @throws host.failed, host.unreachable. */
+async function putVariables(
+  shell: HostShell | undefined,
+  host: HostName,
+  { name, uefiVariables }: KeptDefinition,
+  signal: AbortSignal,
+): Promise<void> {
+  if (uefiVariables === null) return;
+  const refused = (why: string): TrunklineError =>
+    new TrunklineError("host.failed", `could not copy the UEFI variables of ${name} to ${host}: ${why}`);
+  if (shell === undefined) throw refused("the inventory contains no shell for this host");
+  const why = await writeUefiVariables(shell, uefiVariables, signal);
+  if (why !== null) throw refused(why);
+}

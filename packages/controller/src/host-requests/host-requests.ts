@@ -1,0 +1,143 @@
+import type {
+  Batch,
+  Evacuation,
+  EvacuationPlan,
+  HostName,
+  HostObservation,
+  HostProfile,
+  HostStandby,
+  HostUpdates,
+  MaintenanceVms,
+  PowerAutomation,
+  PowerOverview,
+} from "@trunkline/model";
+import type { World } from "@trunkline/ports";
+import type { CutOffHost } from "@trunkline/scheduler";
+import type { ClusterView } from "../hosts/cluster-view.ts";
+import type { HostPlane, MaintenanceOptions, PowerSpec } from "../plane/control-plane.ts";
+import type { CurrentIntents } from "../state/current-intents.ts";
+import type { CutOffHosts } from "../maintenance/cut-off-hosts.ts";
+import type { HostController, NewHost } from "../hosts/host-controller.ts";
+import type { MaintenanceController } from "../maintenance/maintenance-controller.ts";
+import type { PowerLoop } from "../power/power-loop.ts";
+import type { UpdateController } from "../updates/update-controller.ts";
+import type { VmReturns } from "../maintenance/vm-returns.ts";
+import type { QuarantineController } from "../maintenance/quarantine-controller.ts";
+
+export interface HostRequestsOptions {
+  readonly world: World;
+  readonly cluster: ClusterView;
+  readonly intents: CurrentIntents;
+  readonly hosts: HostController;
+  readonly maintenance: MaintenanceController;
+  readonly quarantine: QuarantineController;
+  readonly power: PowerLoop;
+  readonly returns: VmReturns;
+  readonly updates: UpdateController;
+  readonly cutOff: CutOffHosts;
+  readonly over: AbortSignal;
+}
+
+export class HostRequests implements HostPlane {
+  readonly #options: HostRequestsOptions;
+
+  constructor(options: HostRequestsOptions) {
+    this.#options = options;
+  }
+
+  async profile(host: HostName, signal: AbortSignal): Promise<HostProfile> {
+    return await this.#options.hosts.profile(host, signal);
+  }
+
+  async updates(host: HostName, signal: AbortSignal): Promise<HostUpdates> {
+    const { world } = this.#options;
+    const waiting = await world.software(host).waiting(signal);
+    return { host, checkedAt: world.clock.timestamp(), ...waiting };
+  }
+
+  async add(host: NewHost, actor: string): Promise<HostObservation> {
+    return await this.#options.hosts.add(host, actor, this.#options.over);
+  }
+
+  async remove(host: HostName, actor: string): Promise<void> {
+    const { hosts, power, quarantine, updates, over } = this.#options;
+    power.controller.refuseExit(host);
+    await updates.takeBack(host, actor, over);
+    await hosts.remove(host, actor);
+    await Promise.all([power.controller.forget(host), quarantine.exit(host, actor)]);
+  }
+
+  async previewEvacuation(
+    host: HostName,
+    signal: AbortSignal,
+    options: MaintenanceOptions = {},
+  ): Promise<EvacuationPlan> {
+    this.#options.world.hypervisor(host);
+    await this.#options.cluster.look(signal);
+    return await this.#options.maintenance.preview(host, options, signal);
+  }
+
+  async enterMaintenance(host: HostName, actor: string, options: MaintenanceOptions = {}): Promise<Evacuation> {
+    const { world, maintenance, returns } = this.#options;
+    world.hypervisor(host);
+    const evacuation = await maintenance.enter(host, actor, options);
+    await returns.cancel(host, actor);
+    return evacuation;
+  }
+
+  async exitMaintenance(host: HostName, actor: string): Promise<HostObservation> {
+    const { world, hosts, maintenance, power, updates, over } = this.#options;
+    world.hypervisor(host);
+    power.controller.refuseExit(host);
+    await updates.takeBack(host, actor, over);
+    await maintenance.exit(host, actor);
+    return hosts.observationOf(host);
+  }
+
+  async returnVms(host: HostName, actor: string, signal: AbortSignal): Promise<Batch | null> {
+    this.#options.world.hypervisor(host);
+    return await this.#options.returns.begin(host, actor, signal);
+  }
+
+  async maintenanceVms(host: HostName): Promise<MaintenanceVms> {
+    this.#options.world.hypervisor(host);
+    return await this.#options.returns.show(host);
+  }
+
+  async evacuation(host: HostName): Promise<Evacuation | undefined> {
+    this.#options.world.hypervisor(host);
+    return this.#options.intents.evacuations.get(host);
+  }
+
+  async changeQuarantine(host: HostName, reason: string | null, actor: string): Promise<HostObservation> {
+    await this.#options.quarantine.change(host, reason, actor);
+    return this.#options.hosts.observationOf(host);
+  }
+
+  cutOff(): readonly CutOffHost[] {
+    return this.#options.cutOff.list();
+  }
+
+  async planPower(signal: AbortSignal): Promise<PowerOverview> {
+    await this.#options.cluster.lookAtLoads(signal);
+    return await this.#options.power.overview();
+  }
+
+  async standby(host: HostName): Promise<HostStandby> {
+    this.#options.world.hypervisor(host);
+    return this.#options.power.controller.known(host);
+  }
+
+  async changePower(host: HostName, spec: PowerSpec, actor: string, isForced = false): Promise<HostStandby> {
+    const { world, cluster, power } = this.#options;
+    world.hypervisor(host);
+    cluster.refuseEarly();
+    if (spec === "wake") return await power.controller.wake(host, actor);
+    return await power.controller.putToSleep(host, actor, { wakesNext: spec === "test-wake", isForced });
+  }
+
+  async setPowerAutomation(host: HostName, automation: PowerAutomation | null, actor: string): Promise<HostStandby> {
+    this.#options.world.hypervisor(host);
+    return await this.#options.power.controller.setAutomation(host, automation, actor);
+  }
+}

@@ -1,0 +1,69 @@
+/** The observed cluster. Requests are rejected until all hosts were surveyed once. */
+import { TrunklineError } from "@trunkline/model";
+import type { Snapshot } from "@trunkline/model";
+import type { Clock } from "@trunkline/ports";
+import type { ClusterPlane } from "../plane/control-plane.ts";
+import type { Collector } from "./collector.ts";
+import type { HostController } from "./host-controller.ts";
+
+const limits = {
+  /** Time between two surveys that measure a load, which is the difference between two readings. */
+  secondLookMs: 2_000,
+} as const;
+
+export interface ClusterViewOptions {
+  readonly collector: Pick<Collector, "current">;
+  readonly hosts: Pick<HostController, "refresh">;
+  readonly clock: Clock;
+  /** Read-only commands survey the hosts only if they need them. */
+  readonly isReadOnly: boolean;
+}
+
+export class ClusterView implements ClusterPlane {
+  readonly #options: ClusterViewOptions;
+  #isOpen = false;
+
+  constructor(options: ClusterViewOptions) {
+    this.#options = options;
+  }
+
+  /** True after the first survey of all hosts. Migrations and evacuations start only then. */
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
+
+  open(): void {
+    this.#isOpen = true;
+  }
+
+  snapshot(): Snapshot {
+    return this.#options.collector.current();
+  }
+
+  async refresh(signal: AbortSignal): Promise<Snapshot> {
+    return await this.#options.hosts.refresh(signal);
+  }
+
+  /** Rejects requests before the first survey, because "no host has this VM" could be wrong. */
+  refuseEarly(): void {
+    if (this.#isOpen) return;
+    throw new TrunklineError(
+      "service.unavailable",
+      "the controller has not finished reading its hosts after the start",
+    );
+  }
+
+  async look(signal: AbortSignal): Promise<void> {
+    if (this.#options.isReadOnly) await this.refresh(signal);
+    else this.refuseEarly();
+  }
+
+  /** Also surveys the hosts a second time if the load of a VM is unknown, because a single command has one reading. */
+  async lookAtLoads(signal: AbortSignal): Promise<void> {
+    await this.look(signal);
+    const { vms } = this.snapshot();
+    if (vms.every(({ power, cpuUsedRatio }) => power !== "running" || cpuUsedRatio !== null)) return;
+    await this.#options.clock.sleep(limits.secondLookMs, signal);
+    await this.refresh(signal);
+  }
+}

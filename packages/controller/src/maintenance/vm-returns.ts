@@ -1,0 +1,124 @@
+import { returnableVms } from "@trunkline/scheduler";
+import { messageOf } from "@trunkline/model";
+import type { AwayVm, Batch, HostName, MaintenanceVms, MoveOrigin, MovedDisk, PlanProgress } from "@trunkline/model";
+import type { ServiceLog, Store, World } from "@trunkline/ports";
+import type { ClusterView } from "../hosts/cluster-view.ts";
+import type { StoragePlane } from "../plane/storage-plane.ts";
+import type { CurrentIntents } from "../state/current-intents.ts";
+import type { BatchController } from "../moves/batch-controller.ts";
+import { defaultMoveOptions } from "../moves/planned-verdict.ts";
+import type { RunningBatches } from "../state/running-batches.ts";
+import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
+import { planProgress, vmsOfBatch, vmsOfEvacuation } from "./plan-progress.ts";
+import type { PlannedVm } from "./plan-progress.ts";
+
+const limits = {
+  /** Disk moves of a VM that are searched for a later one of the same disk. */
+  laterMoves: 50,
+} as const;
+
+export interface VmReturnsOptions {
+  readonly world: World;
+  readonly store: Store;
+  readonly intents: CurrentIntents;
+  readonly cluster: ClusterView;
+  readonly batches: RunningBatches;
+  readonly batchRequests: BatchController;
+  readonly unfinished: UnfinishedMoves;
+  readonly log: ServiceLog;
+  readonly removeLeftover: StoragePlane["removeLeftover"];
+}
+
+export class VmReturns {
+  readonly #options: VmReturnsOptions;
+
+  constructor(options: VmReturnsOptions) {
+    this.#options = options;
+  }
+
+  async show(host: HostName): Promise<MaintenanceVms> {
+    const { intents, cluster, world } = this.#options;
+    const returning = (await this.#batchOf(host)) ?? null;
+    const evacuation = intents.evacuations.get(host);
+    const progress =
+      evacuation?.state === "running"
+        ? this.#progress(vmsOfEvacuation(evacuation), evacuation.requestedAt)
+        : returning?.state === "running"
+          ? this.#progress(vmsOfBatch(returning), returning.requestedAt)
+          : null;
+    const away = returnableVms(intents.away.get(host), cluster.snapshot(), world.clock.timestamp());
+    const disks = await Promise.all((intents.away.get(host)?.vms ?? []).map(async (vm) => await this.#movedDisks(vm)));
+    return { progress, away, returning, movedDisks: disks.flat() };
+  }
+
+  async #movedDisks({ vm, name, diskMoves = [] }: AwayVm): Promise<readonly MovedDisk[]> {
+    if (diskMoves.length === 0) return [];
+    const { disks } = this.#options.store;
+    const later = await disks.pageMoves({ vm, isOver: true, limit: limits.laterMoves });
+    const completed = later.filter(({ state }) => state.phase === "completed");
+    return diskMoves.flatMap((id) => {
+      const move = completed.find(({ request }) => request.id === id);
+      if (move === undefined) return [];
+      const { disk, plan } = move.request;
+      const isNewest = completed.find(({ request }) => request.disk === disk) === move;
+      const [from, to] = [plan.from.pool ?? plan.from.path, plan.to.pool ?? plan.to.path];
+      return isNewest ? [{ vm, name, disk, from, to }] : [];
+    });
+  }
+
+  /** Returns a running batch again. null: no VM can return. @throws host.in-maintenance, batch.refused. */
+  async begin(host: HostName, actor: string, signal: AbortSignal, origin?: MoveOrigin): Promise<Batch | null> {
+    const { intents, cluster, batchRequests, world } = this.#options;
+    intents.refuseArrival(host);
+    const current = await this.#batchOf(host);
+    if (current?.state === "running") return current;
+    await cluster.look(signal);
+    const vms = returnableVms(intents.away.get(host), cluster.snapshot(), world.clock.timestamp());
+    if (vms.length === 0) return null;
+    await this.#removeOldDisks(host, vms, actor, signal);
+    const moves = vms.map(({ vm }) => ({ vm, target: host, after: [] }));
+    const batch = await batchRequests.request(
+      { moves, onFailure: "continue", options: { ...defaultMoveOptions, allowOffline: true }, copiesDisks: true },
+      actor,
+      signal,
+      origin,
+    );
+    await intents.hosts.change(host, (record) =>
+      record.away === undefined ? record : { ...record, away: { ...record.away, batch: batch.id } },
+    );
+    return batch;
+  }
+
+  /** A disk that was copied with its VM can return only if the outdated file on this host is gone. */
+  async #removeOldDisks(host: HostName, vms: readonly AwayVm[], actor: string, signal: AbortSignal): Promise<void> {
+    const { store, removeLeftover, log } = this.#options;
+    for (const { id, vm, path, replacedBy, ...file } of await store.disks.leftovers()) {
+      if (file.host !== host || replacedBy.host === host || !vms.some((one) => one.vm === vm)) continue;
+      await removeLeftover(id, actor, signal).catch((error: unknown) => {
+        log.info(`${path} stays on ${host}: ${messageOf(error)}`, { vm, host });
+      });
+    }
+  }
+
+  /** Call this when the host enters maintenance again. */
+  async cancel(host: HostName, actor: string): Promise<void> {
+    const batch = await this.#batchOf(host);
+    if (batch?.state === "running") await this.#options.batchRequests.cancel(batch.id, actor);
+  }
+
+  async #batchOf(host: HostName): Promise<Batch | undefined> {
+    const { intents, batches, store } = this.#options;
+    const id = intents.away.get(host)?.batch;
+    return id === undefined ? undefined : (batches.get(id) ?? (await store.intents.findBatch(id)));
+  }
+
+  #progress(vms: readonly PlannedVm[], startedAt: string): PlanProgress {
+    const { unfinished, cluster, world } = this.#options;
+    return planProgress({
+      vms,
+      snapshot: cluster.snapshot(),
+      progressOf: (move) => unfinished.running.get(move)?.progress ?? null,
+      elapsedMs: Date.parse(world.clock.timestamp()) - Date.parse(startedAt),
+    });
+  }
+}

@@ -1,0 +1,161 @@
+import { pvidOf } from "@trunkline/fabric";
+import { known, unknown } from "@trunkline/migration";
+import type { HostBridge, HostCable, HostNetworking, HostUplink, Known } from "@trunkline/migration";
+import { TrunklineError } from "@trunkline/model";
+import type { HostName, InventoryLink } from "@trunkline/model";
+import type { HostShell, SwitchBridge, World } from "@trunkline/ports";
+import { cardsBelow, subinterfacesOf } from "../discovery/link-stack.ts";
+import {
+  listLinks,
+  listPortVlans,
+  parseLinks,
+  parsePortVlans,
+  uplinksAmong,
+  withPortVlans,
+} from "../discovery/nic-links.ts";
+import type { HostLink } from "../discovery/nic-links.ts";
+import { listSwitched } from "./nic-switched.ts";
+import type { FabricReading } from "./read-fabric.ts";
+import { complaintOf, inSystemPath, neverRan, noShell, sharedLimits } from "@trunkline/ports";
+import { tell } from "../concurrency/tell.ts";
+
+export interface NetworkingReading extends HostNetworking {
+  readonly links: Known<readonly HostLink[]>;
+}
+
+/** Hosts are asked while the switches are still being read. */
+export type StartedReading = FabricReading | Promise<FabricReading>;
+
+export async function networkingOf(
+  world: World,
+  host: HostName,
+  reading: StartedReading,
+  signal: AbortSignal,
+): Promise<NetworkingReading> {
+  const seen = looked.get(reading) ?? new Map<HostName, Promise<NetworkingReading>>();
+  looked.set(reading, seen);
+  const asked = seen.get(host) ?? readNetworking(world, host, reading, signal);
+  seen.set(host, asked);
+  return await asked;
+}
+
+const looked = new WeakMap<StartedReading, Map<HostName, Promise<NetworkingReading>>>();
+
+async function readNetworking(
+  world: World,
+  host: HostName,
+  reading: StartedReading,
+  signal: AbortSignal,
+): Promise<NetworkingReading> {
+  const shell = world.shell(host);
+  const [networks, links, switched] = await Promise.all([
+    tell(world.hypervisor(host).networks(signal)),
+    shell === undefined ? unknown(noShell) : tell(readLinks(shell, signal)),
+    switchedBridges(reading, host, shell, signal),
+  ]);
+  return { ...bridgesOf(host, switched, links, world.inventory.links), networks, devices: devicesOf(links), links };
+}
+
+async function switchedBridges(
+  reading: StartedReading,
+  host: HostName,
+  shell: HostShell | undefined,
+  signal: AbortSignal,
+): Promise<Known<readonly SwitchBridge[]>> {
+  const { bridges, silent } = await reading;
+  const read = bridges.get(host);
+  if (read !== undefined) return known(read);
+  const why = silent.get(host);
+  if (why !== undefined) return unknown(why);
+  return shell === undefined
+    ? unknown("the inventory contains no virtual switch for the host")
+    : await listSwitched(shell, signal);
+}
+
+export async function readLinks(shell: HostShell, signal: AbortSignal): Promise<readonly HostLink[]> {
+  const { status, stdout, stderr } = await shell.run(inSystemPath(listLinks), {
+    timeoutMs: sharedLimits.shellMs,
+    signal,
+  });
+  if (neverRan.includes(status) || status !== 0)
+    throw new TrunklineError("host.failed", complaintOf({ status, stderr }));
+  const links = parseLinks(stdout);
+  if (links === undefined)
+    throw new TrunklineError("host.failed", "the host's ip command does not support JSON output");
+  if (!links.some(({ isVlanAware }) => isVlanAware)) return links;
+  const vlans = await shell.run(inSystemPath(listPortVlans), { timeoutMs: sharedLimits.shellMs, signal });
+  return withPortVlans(links, vlans.status === 0 ? parsePortVlans(vlans.stdout) : undefined);
+}
+
+export function bridgesOf(
+  host: string,
+  switched: Known<readonly SwitchBridge[]>,
+  links: Known<readonly HostLink[]>,
+  cables: readonly InventoryLink[],
+): Pick<HostNetworking, "bridges" | "unread"> {
+  const ends = new Set(cables.flatMap(({ a, b }) => [a, b]).flatMap((end) => (end.device === host ? [end.port] : [])));
+  return {
+    bridges: [
+      ...(switched.known ? switched.value : []).map((bridge) => openVSwitchBridge(bridge, links, ends)),
+      ...(links.known ? links.value.filter(({ kind }) => kind === "bridge") : []).map((bridge) =>
+        linuxBridge(bridge, links.known ? links.value : []),
+      ),
+    ],
+    unread: {
+      ...(switched.known ? {} : { openvswitch: switched.why }),
+      ...(links.known ? {} : { linux: links.why }),
+    },
+  };
+}
+
+function linuxBridge({ name, mtu, defaultVlan }: HostLink, links: readonly HostLink[]): HostBridge {
+  const ports = links.filter(({ master }) => master === name);
+  const uplinks = uplinksAmong(ports).map((port): HostUplink => ({
+    ...uplinkOf(port),
+    ...(port.portVlans !== undefined && { vlans: port.portVlans }),
+    cables: cablesOf(port, links),
+    subinterfaces: subinterfacesOf(port, links),
+  }));
+  if (defaultVlan === undefined) return { name, make: "linux", mtu, uplinks };
+  const pvids = ports.flatMap(({ name: port, kind, portVlans }) => {
+    const pvid = kind === "tun" && portVlans !== undefined ? pvidOf(portVlans) : undefined;
+    return pvid === undefined ? [] : [[port, pvid] as const];
+  });
+  return { name, make: "linux", mtu, uplinks, defaultVlan, nicVlans: Object.fromEntries(pvids) };
+}
+
+const cablesOf = (port: HostLink, links: readonly HostLink[]): readonly HostCable[] =>
+  cardsBelow(port, links).map(({ name, isUp, isStandby = false }) => ({ name, isUp, isStandby }));
+
+function openVSwitchBridge(
+  { name, mtu: ownMtu, datapathType, ports, interfaces = ports.map((port) => port.name) }: SwitchBridge,
+  links: Known<readonly HostLink[]>,
+  ends: ReadonlySet<string>,
+): HostBridge {
+  const devices = links.known ? links.value.filter((link) => interfaces.includes(link.name)) : [];
+  const described = devices.filter((device) => ends.has(device.name));
+  const found = (described.length === 0 ? uplinksAmong(devices) : described).map(uplinkOf);
+  const named: readonly HostUplink[] =
+    found.length === 0 ? ports.filter((port) => ends.has(port.name)).map(({ name: port }) => ({ name: port })) : found;
+  const uplinks = named.map((uplink): HostUplink => {
+    const vlans = ports.find((port) => port.name === uplink.name)?.vlans;
+    return vlans === undefined ? uplink : { ...uplink, vlans };
+  });
+  const mtu = ownMtu ?? (links.known ? links.value.find((link) => link.name === name)?.mtu : undefined);
+  return {
+    name,
+    make: "openvswitch",
+    mtu,
+    datapathType,
+    ...(uplinks.length === 0 ? {} : { uplinks }),
+  };
+}
+
+const uplinkOf = ({ name, mtu, vlan }: HostLink): HostUplink => ({
+  name,
+  mtu,
+  vlan,
+});
+
+const devicesOf = (links: Known<readonly HostLink[]>): HostNetworking["devices"] =>
+  links.known ? known(links.value.map(uplinkOf)) : links;

@@ -1,0 +1,337 @@
+/**
+ * Interface of the controller for the HTTP API, the command line and tests. Errors are TrunklineErrors with the codes
+ * of model/errors.ts and leave no partial changes.
+ */
+import type { Fabric, PortVlans } from "@trunkline/fabric";
+import type {
+  Accuracy,
+  Automation,
+  BalancePlan,
+  BalanceThreshold,
+  Batch,
+  BatchId,
+  BatchPlan,
+  BulkAction,
+  BulkPlan,
+  BulkTask,
+  Evacuation,
+  EvacuationPlan,
+  FailoverPlan,
+  FailoverStatus,
+  HostCompatibility,
+  HostName,
+  HostObservation,
+  HostProfile,
+  HostUpdates,
+  LeaseSetup,
+  HostStandby,
+  MaintenanceVms,
+  MoveId,
+  MoveOptions,
+  MovePreview,
+  OnFailure,
+  PowerAutomation,
+  PoolStatus,
+  PowerOverview,
+  StandbyPreview,
+  ResourceClaims,
+  ResourcePool,
+  RuleKind,
+  RuleLevel,
+  RulePreview,
+  RuleStatus,
+  Snapshot,
+  SwitchStatus,
+} from "@trunkline/model";
+import type { JournalMove, MovePage, Transition } from "@trunkline/ports";
+import type { DiskMovePlane } from "./disk-move-plane.ts";
+import type { FabricObservations } from "../network/observe-fabric.ts";
+import type { MoveStanding } from "../state/unfinished-moves.ts";
+import type { StoragePlane } from "./storage-plane.ts";
+import type { UpdatePlane } from "./update-plane.ts";
+import type { VmPlane } from "./vm-plane.ts";
+import type { CutOffHost } from "@trunkline/scheduler";
+import type { NewHost } from "../hosts/host-controller.ts";
+
+export interface FabricAnswer {
+  readonly fabric: Fabric;
+  readonly silent: ReadonlyMap<string, string>;
+  readonly documentProblem?: string;
+}
+
+export interface PortChange {
+  readonly device: string;
+  readonly port: string;
+  readonly before: PortVlans;
+  readonly after: PortVlans;
+}
+
+export interface MoveSpec extends MoveOptions {
+  /** Default: a new ID. */
+  readonly id?: MoveId;
+  /** Name or UUID. */
+  readonly vm: string;
+  readonly target?: HostName;
+  /** True if the request waits for other migrations of the VM. Otherwise it is rejected while one is pending. */
+  readonly queue?: boolean;
+}
+
+export interface MaintenanceOptions {
+  /** VMs that are off move, too. Default: their definitions stay on the host. */
+  readonly movesStopped?: boolean;
+  /** Names or UUIDs of VMs that are shut down and started on another host if they cannot move while they run. */
+  readonly shutDown?: readonly string[];
+}
+
+export interface BatchSpec {
+  readonly moves: readonly BatchMoveSpec[];
+  readonly onFailure: OnFailure;
+  readonly options: MoveOptions;
+  readonly copiesDisks?: boolean;
+}
+
+export interface BatchMoveSpec {
+  /** Name or UUID. */
+  readonly vm: string;
+  readonly target?: HostName;
+  /** VMs of the batch, by name or UUID, that must migrate first. */
+  readonly after: readonly string[];
+  readonly reason?: string;
+}
+
+export interface BulkSpec {
+  readonly action: BulkAction;
+  /** Names or UUIDs. */
+  readonly vms: readonly string[];
+  /** For `migrate`. Absent: the best host for each VM. */
+  readonly target?: HostName;
+  readonly options: MoveOptions;
+  /** Allows stopping VMs without a stored definition, which are then deleted. */
+  readonly mayVanish: boolean;
+}
+
+export interface BalanceSpec {
+  readonly threshold: BalanceThreshold;
+  readonly maxMoves: number;
+}
+
+/** `test-wake` puts the host into standby and wakes it immediately. */
+export type PowerSpec = "standby" | "wake" | "test-wake";
+
+export interface RuleSpec {
+  readonly name: string;
+  readonly kind: RuleKind;
+  readonly level: RuleLevel;
+  /** Names or UUIDs. */
+  readonly vms: readonly string[];
+  readonly hosts: readonly HostName[];
+  /** For `apart`: requires different fault domains. */
+  readonly per?: "domain";
+}
+
+export type PoolSpec = Omit<ResourcePool, "vms">;
+
+export interface MoveView extends JournalMove, MoveStanding {}
+
+export interface HostPlansPlane {
+  compatibility(host: HostName, other: HostName, signal: AbortSignal): Promise<HostCompatibility>;
+  failover(host: HostName, signal: AbortSignal): Promise<FailoverPlan>;
+  standby(host: HostName, action: StandbyPreview["action"], signal: AbortSignal): Promise<StandbyPreview>;
+}
+
+export interface PoolPlane {
+  list(signal: AbortSignal): Promise<readonly PoolStatus[]>;
+  /** Adds or changes a pool. @throws pool.unknown, pool.invalid, pool.not-admitted, store.failed. */
+  set(spec: PoolSpec, actor: string, signal: AbortSignal): Promise<PoolStatus>;
+  /** @throws pool.unknown, pool.invalid, store.failed. */
+  remove(name: string, actor: string): Promise<void>;
+  /** @param vms names or UUIDs. @throws the errors of `set`, vm.unknown, vm.ambiguous. */
+  assign(
+    name: string,
+    vms: readonly string[],
+    claims: ResourceClaims,
+    actor: string,
+    signal: AbortSignal,
+  ): Promise<PoolStatus>;
+  release(name: string, vm: string, actor: string): Promise<PoolStatus>;
+}
+
+export interface LeaseChange {
+  readonly action: "prepare" | "undo" | "try-watchdog";
+  readonly path?: string | undefined;
+  readonly dryRun: boolean;
+}
+
+export interface FailoverPlane {
+  status(): FailoverStatus;
+  powerProblems(): readonly { readonly host: HostName; readonly why: string }[];
+  /**
+   * Records a person's confirmation that the host is off, and restarts its VMs on other hosts.
+   * @param force accepts it even if the power control reports "on".
+   * @throws host.unknown, failover.alive, failover.off, store.failed.
+   */
+  confirmOff(host: HostName, by: string, force: boolean, signal: AbortSignal): Promise<FailoverStatus>;
+  /**
+   * Configures or removes the lease of a host on shared storage, or tries the host's watchdog.
+   * @throws host.unknown, host.unreachable, lease.refused.
+   */
+  changeLease(host: HostName, change: LeaseChange, by: string, signal: AbortSignal): Promise<LeaseSetup>;
+  /**
+   * Tries again to restart VMs of failed hosts. Hosts on which an earlier attempt failed are included.
+   * @param vms names or UUIDs; `*` matches any text.
+   * @param despiteAutostart confirms that the failed host will not start the VMs as well.
+   * @throws vm.unknown, store.failed.
+   */
+  retry(vms: readonly string[], despiteAutostart: boolean, actor: string): Promise<FailoverStatus>;
+  /**
+   * Cancels the restart of a VM. @param vm name or UUID. @throws vm.unknown, vm.ambiguous, vm.busy, vm.running,
+   * store.failed.
+   */
+  cancel(vm: string, actor: string): Promise<FailoverStatus>;
+}
+
+export interface ClusterPlane {
+  /** Immutable. */
+  snapshot(): Snapshot;
+  refresh(signal: AbortSignal): Promise<Snapshot>;
+}
+
+export interface MovePlane {
+  /**
+   * Queues a migration and returns immediately. Without a target, first checks which hosts could take the VM.
+   * @throws vm.unknown, vm.ambiguous, vm.busy, host.unknown, host.in-maintenance, move.refused, queue.full,
+   * store.failed.
+   */
+  request(spec: MoveSpec, actor: string, signal?: AbortSignal): Promise<MoveView>;
+  preview(spec: MoveSpec, signal: AbortSignal): Promise<MovePreview>;
+  /** @throws move.unknown, move.too-late. */
+  cancel(id: MoveId, actor: string): Promise<MoveView>;
+  /** @throws move.unknown, move.not-waiting. */
+  setPriority(id: MoveId, priority: number, actor: string): Promise<MoveView>;
+  /** Maximum rate in bits per second. @throws move.unknown, move.too-late. */
+  limitRate(id: MoveId, maxRateBps: number, actor: string): Promise<MoveView>;
+  find(id: MoveId): Promise<MoveView>;
+  page(page: MovePage): Promise<readonly MoveView[]>;
+  accuracy(of: Pick<MovePage, "vm" | "host">): Promise<Accuracy>;
+  transitions(id: MoveId): Promise<readonly Transition[]>;
+}
+
+export interface BatchPlane {
+  /** Changes nothing. @throws vm.unknown, vm.ambiguous, host.unknown, usage.invalid. */
+  preview(spec: BatchSpec, signal: AbortSignal): Promise<BatchPlan>;
+  /** @throws the errors of `preview`, and batch.refused if a VM cannot migrate and the batch must stop on failure. */
+  request(spec: BatchSpec, actor: string, signal: AbortSignal): Promise<Batch>;
+  /** Running migrations finish if they cannot be cancelled. @throws batch.unknown, batch.over. */
+  cancel(id: BatchId, actor: string): Promise<Batch>;
+  find(id: BatchId): Promise<Batch>;
+  /** Newest first. */
+  list(limit: number): Promise<readonly Batch[]>;
+}
+
+export interface BulkPlane {
+  /** Changes nothing and reads no host. @throws vm.unknown, vm.ambiguous, host.unknown. */
+  preview(spec: BulkSpec): Promise<BulkPlan>;
+  /** @throws the errors of `preview`, store.failed. */
+  request(spec: BulkSpec, actor: string): Promise<BulkTask>;
+  /** VMs whose action has begun are not interrupted, except for queued migrations. @throws bulk.unknown, bulk.over. */
+  cancel(id: string, actor: string): Promise<BulkTask>;
+  find(id: string): Promise<BulkTask>;
+  /** Newest first. */
+  list(limit: number): Promise<readonly BulkTask[]>;
+}
+
+export interface BalancePlane {
+  plan(spec: BalanceSpec, signal: AbortSignal): Promise<BalancePlan>;
+}
+
+export interface RulePlane {
+  list(signal: AbortSignal): Promise<readonly RuleStatus[]>;
+  /** Changes nothing. @throws the errors of `add`, except store.failed. */
+  preview(spec: RuleSpec, signal: AbortSignal): Promise<RulePreview>;
+  /** @throws rule.exists, rule.invalid, vm.unknown, vm.ambiguous, host.unknown, store.failed. */
+  add(spec: RuleSpec, actor: string): Promise<RuleStatus>;
+  setEnabled(name: string, isEnabled: boolean, actor: string): Promise<RuleStatus>;
+  /** @throws rule.unknown, store.failed. */
+  remove(name: string, actor: string): Promise<void>;
+}
+
+export interface HostPlane {
+  profile(host: HostName, signal: AbortSignal): Promise<HostProfile>;
+  /** Refreshes the package lists of the host, and installs nothing. @throws host.unknown, host.unreachable, host.failed. */
+  updates(host: HostName, signal: AbortSignal): Promise<HostUpdates>;
+  /**
+   * Without a name, uses the hostname. @throws host.invalid, host.exists, host.unreachable, host.failed, store.failed.
+   */
+  add(host: NewHost, actor: string): Promise<HostObservation>;
+  /** Removes an added host, whose VMs keep running. @throws host.unknown, host.declared, host.busy. */
+  remove(host: HostName, actor: string): Promise<void>;
+
+  previewEvacuation(host: HostName, signal: AbortSignal, options?: MaintenanceOptions): Promise<EvacuationPlan>;
+  /** Retries a stuck evacuation. Idempotent. @throws host.unknown, host.unreachable. */
+  enterMaintenance(host: HostName, actor: string, options?: MaintenanceOptions): Promise<Evacuation>;
+  /** Cancels queued migrations of the evacuation. Running ones finish, and VMs return only with `returnVms`. */
+  exitMaintenance(host: HostName, actor: string): Promise<HostObservation>;
+  /**
+   * Moves the VMs back that left the host because of maintenance. null: no VM can return.
+   * @throws host.unknown, host.in-maintenance, host.in-quarantine, batch.refused if no VM passes its checks.
+   */
+  returnVms(host: HostName, actor: string, signal: AbortSignal): Promise<Batch | null>;
+  maintenanceVms(host: HostName): Promise<MaintenanceVms>;
+  evacuation(host: HostName): Promise<Evacuation | undefined>;
+  /** @param reason null ends the quarantine. @throws host.unknown, store.failed. */
+  changeQuarantine(host: HostName, reason: string | null, actor: string): Promise<HostObservation>;
+
+  /** Hosts whose VM network has no link. */
+  cutOff(): readonly CutOffHost[];
+
+  planPower(signal: AbortSignal): Promise<PowerOverview>;
+  standby(host: HostName): Promise<HostStandby>;
+  /**
+   * Starts the change and returns immediately.
+   * @param isForced ignores services that the host provides to other machines.
+   * @throws host.unknown, host.not-awake, power.no-way, power.needed, store.failed.
+   */
+  changePower(host: HostName, spec: PowerSpec, actor: string, isForced?: boolean): Promise<HostStandby>;
+  /** @param automation null uses the setting of the cluster. @throws host.unknown, store.failed. */
+  setPowerAutomation(host: HostName, automation: PowerAutomation | null, actor: string): Promise<HostStandby>;
+}
+
+export interface FabricPlane {
+  /** Reads all switches. The answer lists silent switches and an unreadable fabric document. */
+  read(signal: AbortSignal): Promise<FabricAnswer>;
+  /** Like read(), but also reads the Linux bridges of all hosts and the NICs of their running and paused VMs. */
+  readWithHosts(signal: AbortSignal): Promise<FabricAnswer>;
+  /** @param listenMs time to wait for LLDP packets; 0 disables LLDP. @throws fabric.missing, fabric.invalid. */
+  observe(
+    listenMs: number,
+    signal: AbortSignal,
+  ): Promise<FabricObservations & { readonly document: Fabric | undefined }>;
+  switches(signal: AbortSignal): Promise<readonly SwitchStatus[]>;
+  /** Applies all changes or none. @throws fabric.unknown, fabric.changed, fabric.not-applied, host.unreachable. */
+  changePorts(changes: readonly PortChange[], actor: string, signal: AbortSignal): Promise<readonly PortChange[]>;
+}
+
+export interface AutomationPlane {
+  current(): Automation;
+  pause(reason: string, actor: string): Promise<Automation>;
+  resume(actor: string): Promise<Automation>;
+}
+
+export interface ControlPlane {
+  readonly cluster: ClusterPlane;
+  readonly hosts: HostPlane;
+  readonly hostPlans: HostPlansPlane;
+  readonly vms: VmPlane;
+  readonly moves: MovePlane;
+  readonly diskMoves: DiskMovePlane;
+  readonly batches: BatchPlane;
+  readonly bulk: BulkPlane;
+  readonly balance: BalancePlane;
+  readonly rules: RulePlane;
+  readonly pools: PoolPlane;
+  readonly failover: FailoverPlane;
+  readonly updates: UpdatePlane;
+  readonly fabric: FabricPlane;
+  readonly storage: StoragePlane;
+  readonly automation: AutomationPlane;
+}

@@ -1,0 +1,32 @@
+import type {
+  DiskUseList,
+  HostName,
+  LeftoverStatus,
+  StoragePlan,
+  StoragePool,
+  StoragePoolList,
+  VmId,
+} from "@trunkline/model";
+import type { StorageSpec } from "../disks/storage-plans.ts";
+
+export interface StoppedByDisk {
+  readonly vm: VmId;
+  readonly vmName: string;
+  readonly host: HostName;
+  readonly target: string;
+  readonly reason: "no-space" | "failed";
+}
+
+export interface StoragePlane {
+  pools(signal: AbortSignal): Promise<StoragePoolList>;
+  /** Reads all hosts. */
+  disks(signal: AbortSignal): Promise<DiskUseList>;
+  leftovers(signal: AbortSignal): Promise<readonly LeftoverStatus[]>;
+  /** Deletes the file. @throws leftover.unknown, leftover.needed, host.unreachable, host.failed, store.failed. */
+  removeLeftover(id: string, actor: string, signal: AbortSignal): Promise<void>;
+  /** Plans disk moves. Changes nothing. @throws host.unknown, storage.unknown. */
+  plan(spec: StorageSpec, signal: AbortSignal): Promise<StoragePlan>;
+  carryOut(spec: StorageSpec, actor: string, signal: AbortSignal): Promise<StoragePlan>;
+  watch(signal: AbortSignal): void;
+  observed(): { readonly pools: readonly StoragePool[]; readonly stopped: readonly StoppedByDisk[] };
+}

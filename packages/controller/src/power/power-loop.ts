@@ -1,0 +1,242 @@
+/**
+ * Puts unused hosts into standby and wakes them when they are needed. A pure function plans the changes, and the
+ * standby controller carries them out.
+ *
+ * Invariants:
+ * - No host is put into standby while automation is paused. Hosts are still woken, because that is safe.
+ * - If the VMs of a host cannot move elsewhere, the host is skipped for an hour.
+ */
+import {
+  DemandHistory,
+  LoadHistory,
+  outlookOf,
+  planPower,
+  powerActor,
+  previewStandby,
+  whyNotWithout,
+} from "@trunkline/scheduler";
+import type { Outlook, PowerInput } from "@trunkline/scheduler";
+import { messageOf } from "@trunkline/model";
+import type {
+  EnergyFigures,
+  HostName,
+  HostObservation,
+  HostStandby,
+  PowerOverview,
+  Snapshot,
+  StandbyPreview,
+} from "@trunkline/model";
+import type { Store, World, ServiceLog } from "@trunkline/ports";
+import type { CurrentIntents } from "../state/current-intents.ts";
+import { EnergyMeter } from "./energy-meter.ts";
+import { HostServicesReader } from "../hosts/host-services.ts";
+import type { MaintenanceController } from "../maintenance/maintenance-controller.ts";
+import type { MoveQueue } from "../moves/move-queue.ts";
+import { StandbyController } from "./standby-controller.ts";
+import { canSleepAndWake, gatherPower } from "./power-plan.ts";
+import type { PowerConfig } from "./power-plan.ts";
+import { controllerLimits } from "../limits.ts";
+import { repeat } from "@trunkline/ports";
+
+const limits = {
+  powerRetryMs: 3_600_000,
+} as const;
+
+export interface PowerLoopOptions {
+  readonly world: World;
+  readonly store: Store;
+  readonly intents: CurrentIntents;
+  readonly snapshot: () => Snapshot;
+  readonly moves: MoveQueue;
+  readonly maintenance: MaintenanceController;
+  readonly config: PowerConfig;
+  readonly log: ServiceLog;
+  readonly isUpdating: () => boolean;
+  readonly isOffByOrder: (host: HostName) => boolean;
+  readonly isKeptOn: (host: HostName) => boolean;
+}
+
+export class PowerLoop {
+  readonly controller: StandbyController;
+  readonly services: HostServicesReader;
+  readonly #options: PowerLoopOptions;
+  readonly #loads = new LoadHistory(controllerLimits.powerWatchMs);
+  readonly #over = new AbortController();
+  readonly #stuck = new Map<HostName, { readonly why: string; readonly untilMs: number }>();
+  #demand = new DemandHistory(demandSettings);
+  #meter: EnergyMeter;
+  #watching: Promise<void> | undefined;
+
+  constructor(options: PowerLoopOptions) {
+    this.#options = options;
+    this.#meter = new EnergyMeter(options.config, options.world.clock.timestamp());
+    this.services = new HostServicesReader(
+      options.world,
+      options.snapshot,
+      () => options.config.harmlessServices ?? [],
+    );
+    this.controller = new StandbyController({ ...options, power: this });
+  }
+
+  async load(): Promise<void> {
+    const ledger = await this.#options.store.intents.powerLedger();
+    if (ledger === undefined) return;
+    this.#demand = DemandHistory.from(ledger.demand, demandSettings);
+    this.#meter = new EnergyMeter(this.#options.config, ledger.energy.since, ledger.energy);
+  }
+
+  async start(): Promise<void> {
+    await this.controller.start();
+    this.#watching ??= this.#watch();
+  }
+
+  async stop(): Promise<void> {
+    this.#over.abort();
+    await this.#watching;
+    await this.controller.stop();
+  }
+
+  energy(): EnergyFigures {
+    return this.#meter.figures();
+  }
+
+  async overview(): Promise<PowerOverview> {
+    await this.#askServices();
+    const plan = { ...planPower(await this.#input()), assumptions: this.#meter.assumptions() };
+    const { intents, world } = this.#options;
+    const known = new Set(world.inventory.hosts.map(({ name }) => name));
+    return { plan, energy: this.energy(), hosts: intents.standbys.all().filter(({ host }) => known.has(host)) };
+  }
+
+  async against(host: HostName): Promise<string | null> {
+    return this.#options.isKeptOn(host) ? "hosts are being updated" : whyNotWithout(await this.#input(), host);
+  }
+
+  async preview(host: HostName, action: StandbyPreview["action"], signal: AbortSignal): Promise<StandbyPreview> {
+    const { snapshot, world } = this.#options;
+    const standby = this.controller.known(host);
+    return previewStandby({
+      host,
+      action,
+      phase: standby.phase,
+      lastExit: standby.lastExit,
+      vms: snapshot().vms.filter((vm) => vm.host === host && vm.power !== "shutoff"),
+      controls: world.power(host),
+      against: standby.phase === "awake" ? await this.against(host) : null,
+      services: await this.services.ask(host, signal),
+    });
+  }
+
+  wakeMs(host: HostName): number {
+    return this.#meter.figuresOf(this.#observed(host), this.#standbyOf(host)).wakeMs;
+  }
+
+  rested(host: HostName): void {
+    const standby = this.#standbyOf(host);
+    if (standby?.phase !== "awake" || standby.why === null) return;
+    this.#stuck.set(host, { why: standby.why, untilMs: this.#options.world.clock.nowMs() + limits.powerRetryMs });
+  }
+
+  async #watch(): Promise<void> {
+    const { world, config, log } = this.#options;
+    const { signal } = this.#over;
+    const look = async (): Promise<void> => {
+      await this.#note(signal);
+      await this.#switch();
+    };
+    const onError = (error: unknown): void =>
+      log.warn(`could not plan the power states of the hosts: ${messageOf(error)}`);
+    await repeat(look, { clock: world.clock, signal, pauseMs: config.intervalMs, isLater: true, onError });
+  }
+
+  async #note(signal: AbortSignal): Promise<void> {
+    const { world, store } = this.#options;
+    const snapshot = this.#options.snapshot();
+    const atMs = Date.parse(snapshot.takenAt);
+    this.#loads.add(snapshot);
+    this.#demand.add(atMs, threadsAsked(this.#loads.smooth(snapshot)));
+    await this.#meter.read(world, snapshot, (host) => this.#standbyOf(host), signal);
+    if (!this.#meter.isWorthWriting(atMs)) return;
+    await store.intents.putPowerLedger({ demand: this.#demand.store(), energy: this.#meter.figures() });
+  }
+
+  async #switch(): Promise<void> {
+    const { config, log } = this.#options;
+    const { controller } = this;
+    if (config.automation === "off") return;
+    await this.#askServices();
+    const input = await this.#input();
+    const isPaused = input.snapshot.automation.paused || this.#options.isUpdating();
+    let emptying = input.snapshot.hosts.filter(({ name }) => controller.phaseOf(name) === "emptying").length;
+    for (const { host, action, reason } of planPower(input).actions) {
+      if (input.hosts.get(host)?.automation !== "automatic") continue;
+      if (action === "standby" && (isPaused || emptying >= controllerLimits.emptiedAtOnce)) continue;
+      log.info(`power: ${action === "wake" ? "waking" : "putting to sleep"} ${host}: ${reason.message}`, { host });
+      try {
+        if (action === "wake") await controller.wake(host, powerActor);
+        else await controller.putToSleep(host, powerActor);
+      } catch (error) {
+        log.info(`power: could not change ${host}: ${messageOf(error)}`, { host });
+        continue;
+      }
+      if (action === "standby") emptying += 1;
+    }
+  }
+
+  async #askServices(): Promise<void> {
+    const { world, snapshot } = this.#options;
+    const candidates = snapshot().hosts.filter(
+      ({ name, reach }) =>
+        reach.kind === "up" && this.controller.phaseOf(name) === "awake" && canSleepAndWake(world, name),
+    );
+    await this.services.refresh(
+      candidates.map(({ name }) => name),
+      this.#over.signal,
+    );
+  }
+
+  async #input(): Promise<PowerInput> {
+    const { world, moves, config } = this.#options;
+    const nowMs = world.clock.nowMs();
+    const stuck = [...this.#stuck].flatMap(([host, { why, untilMs }]) =>
+      untilMs > nowMs ? [[host, why] as const] : [],
+    );
+    const gathered = await gatherPower({
+      world,
+      config,
+      snapshot: this.#loads.smooth(this.#options.snapshot()),
+      standbyOf: (host) => this.#standbyOf(host),
+      figuresOf: (host) => this.#meter.figuresOf(host, this.#standbyOf(host.name)),
+      servicesOf: (host) => this.services.of(host),
+      stuck: new Map(stuck),
+    });
+    return {
+      ...gathered,
+      arrivals: moves.unfinished.all(),
+      resting: new Map(),
+      outlook: this.#outlook(gathered.snapshot),
+    };
+  }
+
+  #outlook(snapshot: Snapshot): Outlook {
+    const { config } = this.#options;
+    const wakes = snapshot.hosts.map((host) => this.#meter.figuresOf(host, this.#standbyOf(host.name)).wakeMs);
+    const wakeMs = Math.max(config.wakeMs, ...wakes);
+    const nowThreads = threadsAsked(snapshot);
+    return outlookOf({ history: this.#demand, nowThreads, wakeMs, sleepWindowMs: config.sleepWindowMs });
+  }
+
+  #standbyOf(host: HostName): HostStandby | undefined {
+    return this.#options.intents.standbys.get(host);
+  }
+
+  #observed(host: HostName): HostObservation | undefined {
+    return this.#options.snapshot().hosts.find(({ name }) => name === host);
+  }
+}
+
+/** Running VMs without a known load count with all their vCPUs. */
+const threadsAsked = ({ vms }: Snapshot): number =>
+  vms.reduce((sum, { power, vcpus, cpuUsedRatio }) => sum + (power === "running" ? vcpus * (cpuUsedRatio ?? 1) : 0), 0);
+
+const demandSettings = { stepMs: 300_000, keepMs: 28 * 86_400_000 };

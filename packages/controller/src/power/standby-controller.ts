@@ -1,0 +1,289 @@
+/**
+ * Puts hosts into standby and wakes them. Each host has a stored record, and a pure function calculates its next state
+ * and action.
+ *
+ * Invariants:
+ * - The record is stored before the action. After a crash, the host is observed again.
+ * - Steps of the same host never run in parallel, and each uses new observations.
+ * - The host accepts no VMs until it is awake again and its network was checked.
+ */
+import { askedToWake, neverSlept, nextStandbyStep, whyServing } from "@trunkline/scheduler";
+import type { StandbyAction, StandbyStatus, StandbyStep } from "@trunkline/scheduler";
+import { TrunklineError, messageOf } from "@trunkline/model";
+import type { HostName, HostStandby, PowerAutomation, Snapshot, StandbyPhase } from "@trunkline/model";
+import type { World, ServiceLog } from "@trunkline/ports";
+import { Reconciler } from "../concurrency/reconciler.ts";
+import type { AfterStep } from "../concurrency/reconciler.ts";
+import { judgePower } from "../hosts/judge-power.ts";
+import { networkProblem, vlansOf } from "../network/network-problem.ts";
+import { vmsHeldBy } from "../state/vms-with-memory.ts";
+import type { CurrentIntents } from "../state/current-intents.ts";
+import type { MaintenanceController } from "../maintenance/maintenance-controller.ts";
+import type { MoveQueue } from "../moves/move-queue.ts";
+import { assertOwnMachine } from "../hosts/own-machine.ts";
+import type { HostServicesReader } from "../hosts/host-services.ts";
+import { canSleepAndWake } from "./power-plan.ts";
+
+const limits = {
+  powerAskMs: 5_000,
+} as const;
+
+export interface StandbyControllerOptions {
+  readonly world: World;
+  readonly intents: CurrentIntents;
+  readonly snapshot: () => Snapshot;
+  readonly moves: MoveQueue;
+  readonly maintenance: MaintenanceController;
+  readonly log: ServiceLog;
+  readonly power: PowerPlanner;
+  readonly isOffByOrder: (host: HostName) => boolean;
+}
+
+interface PowerPlanner {
+  readonly services: HostServicesReader;
+  readonly against: (host: HostName) => Promise<string | null>;
+  readonly rested: (host: HostName) => void;
+  readonly wakeMs: (host: HostName) => number;
+}
+
+const laterAgain = { waitMs: limits.powerAskMs } as const;
+
+interface Given {
+  readonly refusal: StandbyStatus["refusal"];
+}
+
+export class StandbyController {
+  readonly #options: StandbyControllerOptions;
+  readonly #loop: Reconciler<HostName>;
+  readonly #given = new Map<HostName, Given>();
+  readonly #over = new AbortController();
+
+  constructor(options: StandbyControllerOptions) {
+    this.#options = options;
+    this.#loop = new Reconciler({
+      clock: options.world.clock,
+      step: async (host, signal) => await this.#step(host, signal),
+      onFailure: (host, error) => {
+        options.log.warn(`could not change the power state of ${host}: ${messageOf(error)}`, { host });
+        return laterAgain;
+      },
+    });
+  }
+
+  /** Continues the standby changes of an earlier process, and cancels moves that it had no time to cancel. */
+  async start(): Promise<void> {
+    const { intents, maintenance, world } = this.#options;
+    const known = new Set(world.inventory.hosts.map(({ name }) => name));
+    for (const { host } of intents.standbys.all()) {
+      if (!known.has(host)) continue;
+      await maintenance.cancelMoves(host);
+      this.#drive(host);
+    }
+  }
+
+  async stop(): Promise<void> {
+    this.#over.abort();
+    await this.#loop.stop();
+  }
+
+  phaseOf(host: HostName): StandbyPhase {
+    return this.#options.intents.standbys.get(host)?.phase ?? "awake";
+  }
+
+  /** If libvirt answers on a host in standby, somebody else woke the host. */
+  heard(host: HostName): void {
+    const phase = this.phaseOf(host);
+    if (phase === "asleep" || phase === "lost") this.#drive(host);
+  }
+
+  /**
+   * @param wakesNext wakes the host immediately after it has gone into standby.
+   * @param isForced ignores services that the host provides to other machines.
+   */
+  async putToSleep(host: HostName, by: string, { wakesNext = false, isForced = false } = {}): Promise<HostStandby> {
+    const before = this.known(host);
+    if (before.phase !== "awake")
+      throw new TrunklineError("host.not-awake", `${host} has been ${before.phase} since ${before.since}`, {
+        details: { host },
+      });
+    if (!canSleepAndWake(this.#options.world, host))
+      throw new TrunklineError("power.no-way", `no power control can turn ${host} off and wake it`);
+    const against = await this.#options.power.against(host);
+    if (against !== null) throw new TrunklineError("power.needed", `${host} must stay on: ${against}`);
+    const serving = isForced ? null : whyServing(await this.#options.power.services.ask(host, this.#over.signal));
+    if (serving !== null)
+      throw new TrunklineError("power.needed", `${host} must stay on: ${serving}`, {
+        hint: "To turn the host off anyway, use: trunkline host standby --force, or `force` in the API.",
+      });
+    const vlans = await vlansOf(this.#options.world, host, this.#over.signal);
+    const at = this.#options.world.clock.timestamp();
+    const figures = this.#options.snapshot().hosts.find(({ name }) => name === host)?.figures ?? before.size;
+    const standby: HostStandby = {
+      ...before,
+      phase: "emptying",
+      since: at,
+      asked: { by, at },
+      wakesNext,
+      isForced,
+      why: null,
+      orders: [],
+      staysInMaintenance: this.#options.intents.evacuations.get(host) !== undefined,
+      size: figures,
+      vlans,
+    };
+    // A parallel request may have started the standby during the checks.
+    if (this.known(host) !== before && this.known(host).phase !== "awake") return this.known(host);
+    await this.#put(standby);
+    this.#drive(host);
+    return standby;
+  }
+
+  async wake(host: HostName, by: string): Promise<HostStandby> {
+    const before = this.known(host);
+    const seen = this.#options.snapshot().hosts.find(({ name }) => name === host);
+    const asked = { by, at: this.#options.world.clock.timestamp() };
+    // A host that reboots for an update is silent, but needs no wake-up.
+    const isRebooting = before.phase === "awake" && this.#options.isOffByOrder(host);
+    const after = askedToWake(before, asked, seen?.reach.kind === "unreachable" && !isRebooting);
+    if (after !== before) await this.#put(after);
+    this.#drive(host);
+    return after;
+  }
+
+  async setAutomation(host: HostName, automation: PowerAutomation | null, by: string): Promise<HostStandby> {
+    const standby = { ...this.known(host), automation };
+    await this.#put(standby);
+    this.#options.log.info(`${by} sets the power automation of ${host} to ${automation ?? "the cluster's"}`, { host });
+    return standby;
+  }
+
+  async forget(host: HostName): Promise<void> {
+    await this.#options.intents.standbys.remove(host);
+  }
+
+  /** Rejects the end of maintenance during standby, because VMs would migrate to a host that is off. */
+  refuseExit(host: HostName): void {
+    const phase = this.phaseOf(host);
+    if (phase === "awake") return;
+    throw new TrunklineError("host.not-awake", `${host} is ${phase}. Wake it first`, { details: { host, phase } });
+  }
+
+  known(host: HostName): HostStandby {
+    return this.#options.intents.standbys.get(host) ?? neverSlept(host, this.#options.world.clock.timestamp());
+  }
+
+  #drive(host: HostName): void {
+    void this.#loop.reconcile(host);
+  }
+
+  async #step(host: HostName, signal: AbortSignal): Promise<AfterStep> {
+    const { intents, power } = this.#options;
+    const before = intents.standbys.get(host);
+    if (before === undefined || before.phase === "awake") {
+      power.rested(host);
+      return "rest";
+    }
+    const { standby, action } = await this.#nextStep(before, signal);
+    if (intents.standbys.get(host) !== before) return "again";
+    if (JSON.stringify(standby) !== JSON.stringify(before)) await this.#put(standby);
+    if (action !== null) await this.#carryOut(standby, action, signal);
+    if (action === null && standby === before && standby.phase === "asleep") return "rest";
+    return this.phaseOf(host) === before.phase ? laterAgain : "again";
+  }
+
+  /** Checks the services first, so that libvirt's list of running VMs is the newest information. */
+  async #nextStep(before: HostStandby, signal: AbortSignal): Promise<StandbyStep> {
+    const step = nextStandbyStep(before, await this.#look(before, signal));
+    if (step.action?.kind !== "ask-services") return step;
+    const services = await this.#options.power.services.ask(before.host, signal);
+    return nextStandbyStep(before, { ...(await this.#look(before, signal)), services });
+  }
+
+  async #look(standby: HostStandby, signal: AbortSignal): Promise<StandbyStatus> {
+    const { world, intents, power, moves } = this.#options;
+    const { host, phase } = standby;
+    const paths = world.power(host);
+    const evacuation = intents.evacuations.get(host);
+    const isEmptying = phase === "emptying";
+    // A host that returns after a failure may start VMs until its failure has ended.
+    const isFailing = intents.failures.get(host) !== undefined;
+    const stuck = evacuation?.vms
+      .filter(({ state }) => state === "stuck")
+      .map(({ name, why }) => `${name}: ${why ?? "?"}`);
+    const [running, readings, objection] = await Promise.all([
+      isEmptying && (evacuation?.state !== "done" || isFailing)
+        ? null
+        : vmsHeldBy(world, moves.unfinished, host, signal),
+      isEmptying
+        ? []
+        : Promise.all(paths.filter(({ can }) => can.includes("tell")).map(async (path) => await path.read(signal))),
+      isEmptying ? power.against(host) : null,
+    ]);
+    const hostUuid = standby.size?.hostUuid;
+    const libvirt = { answers: running !== null, hostUuid };
+    const given = this.#given.get(host);
+    return {
+      at: world.clock.timestamp(),
+      evacuation: evacuation === undefined || evacuation.state === "cancelled" ? "none" : evacuation.state,
+      ...(stuck === undefined || stuck.length === 0 ? {} : { stuckWhy: stuck.join("; ") }),
+      running,
+      power: judgePower(readings, libvirt).power,
+      controls: paths,
+      against: objection,
+      hasOrdered: given !== undefined,
+      refusal: given?.refusal ?? null,
+      ...(phase === "checking" && running !== null
+        ? { network: await networkProblem(world, host, standby.vlans, signal) }
+        : {}),
+      wakeMs: power.wakeMs(host),
+    };
+  }
+
+  async #carryOut({ host }: HostStandby, action: StandbyAction, signal: AbortSignal): Promise<void> {
+    const { maintenance, log } = this.#options;
+    switch (action.kind) {
+      case "empty":
+        await maintenance.emptyForStandby(host);
+        return;
+      case "release":
+        await maintenance.cancelMoves(host);
+        return;
+      case "turn-off":
+      case "wake":
+        log.info(`${action.kind === "wake" ? "waking" : "turning off"} ${host} with ${action.method}`, { host });
+        this.#given.set(host, { refusal: await this.#order(host, action, signal) });
+        return;
+      case "ask-services":
+      case "look-at-network":
+        return;
+    }
+  }
+
+  /** Returns the reason if the power command failed. `isSure` is false if the command may have arrived. */
+  async #order(
+    host: HostName,
+    action: Extract<StandbyAction, { readonly method: string }>,
+    signal: AbortSignal,
+  ): Promise<StandbyStatus["refusal"]> {
+    const path = this.#options.world.power(host).find(({ method }) => method === action.method);
+    if (path === undefined)
+      return { why: `the power control ${action.method} was removed from the inventory`, isSure: true };
+    try {
+      await assertOwnMachine(this.#options.world, path, this.known(host).size?.hostUuid, signal);
+      if (action.kind === "wake") await path.powerOn(signal);
+      else await path.powerOff(action.how, signal);
+      return null;
+    } catch (error) {
+      if (signal.aborted) throw error;
+      const isSure = error instanceof TrunklineError && error.code !== "power.unreachable";
+      return { why: messageOf(error), isSure };
+    }
+  }
+
+  async #put(standby: HostStandby): Promise<void> {
+    const { host, phase } = standby;
+    const before = this.phaseOf(host);
+    await this.#options.intents.standbys.put(standby);
+    if (phase !== before) this.#given.delete(host);
+  }
+}

@@ -1,0 +1,35 @@
+import type { Automation } from "@trunkline/model";
+import type { Clock } from "@trunkline/ports";
+import type { ClusterNews } from "./cluster-news.ts";
+import type { AutomationPlane } from "../plane/control-plane.ts";
+import type { CurrentIntents } from "./current-intents.ts";
+
+export class AutomationSwitch implements AutomationPlane {
+  readonly #intents: CurrentIntents;
+  readonly #news: ClusterNews;
+  readonly #clock: Clock;
+
+  constructor(intents: CurrentIntents, news: ClusterNews, clock: Clock) {
+    this.#intents = intents;
+    this.#news = news;
+    this.#clock = clock;
+  }
+
+  current(): Automation {
+    return this.#intents.automation();
+  }
+
+  async pause(reason: string, actor: string): Promise<Automation> {
+    return await this.#put({ paused: true, since: this.#clock.timestamp(), by: actor, reason }, actor);
+  }
+
+  async resume(actor: string): Promise<Automation> {
+    return await this.#put({ paused: false }, actor);
+  }
+
+  async #put(automation: Automation, by: string): Promise<Automation> {
+    await this.#intents.putAutomation(automation);
+    await this.#news.add([{ kind: "automation", automation, by }]);
+    return automation;
+  }
+}

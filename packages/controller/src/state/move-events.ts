@@ -1,0 +1,89 @@
+import { messageOf } from "@trunkline/model";
+import type { ClusterEvent, MoveId, MoveReport, MoveRequest } from "@trunkline/model";
+import type { DiskCopyProgress, EventLog, TransferProgress, World } from "@trunkline/ports";
+import { Signal } from "../concurrency/signal.ts";
+import type { MoveObserver } from "../moves/move-observer.ts";
+import { observedWorld } from "../metrics/measured-ports.ts";
+import type { ServiceLog } from "@trunkline/ports";
+
+export interface MoveProgress {
+  readonly move: MoveId;
+  readonly progress: TransferProgress;
+}
+
+const noMemory = {
+  memoryTotalBytes: 0,
+  memoryRemainingBytes: 0,
+  memorySentBytes: 0,
+  rateBps: undefined,
+  round: 0,
+  dirtyRateBps: undefined,
+} as const;
+
+export class MoveEvents {
+  readonly progress = new Signal<MoveProgress>();
+  readonly #events: EventLog;
+  readonly #log: ServiceLog;
+
+  constructor(events: EventLog, log: ServiceLog) {
+    this.#events = events;
+    this.#log = log;
+  }
+
+  observerOf(request: MoveRequest, onProgress: (progress: TransferProgress) => void): MoveObserver {
+    const { id, vmName } = request;
+    return {
+      // The journal creates its own event for each state. The log also works without the journal.
+      phase: (phase, state) => {
+        const step = "step" in state ? { step: state.step } : {};
+        this.#log.transition?.(`migration of ${vmName}: ${phase}`, { move: id, phase, ...step });
+      },
+      progress: (progress) => {
+        onProgress(progress);
+        this.progress.emit({ move: id, progress });
+      },
+      remark: (text) => this.remark(request, text),
+    };
+  }
+
+  remark({ id, vmName }: Pick<MoveRequest, "id" | "vmName">, text: string): void {
+    this.#log.info(text, { move: id });
+    void this.publish({ kind: "move-remark", move: id, vmName, text });
+  }
+
+  log(text: string, move: MoveId): void {
+    this.#log.info(text, { move });
+  }
+
+  copies(move: MoveId, elapsedMs: number, { copiedBytes, totalBytes }: DiskCopyProgress): void {
+    const disks = { totalBytes, remainingBytes: totalBytes - copiedBytes };
+    this.progress.emit({ move, progress: { ...noMemory, elapsedMs, disks } });
+  }
+
+  worldOf(world: World, { id }: MoveRequest): World {
+    const { call } = this.#log;
+    if (call === undefined) return world;
+    return observedWorld(world, (name, seconds, isFailed, host) => {
+      const where = host === undefined ? {} : { host };
+      call(`libvirt: ${name}`, { move: id, ...where, call: name, ms: Math.round(seconds * 1_000), failed: isFailed });
+    });
+  }
+
+  report({ outcome, failure, vm, source, target }: MoveReport, request: MoveRequest): void {
+    const why = failure === null ? "" : `, ${failure.message}`;
+    this.#log.info(`migration of ${vm} from ${source} to ${target}: ${outcome}${why}`, { move: request.id });
+  }
+
+  warn(text: string, request: Pick<MoveRequest, "id">): void {
+    this.#log.warn(text, { move: request.id });
+  }
+
+  /** Logs store errors instead of throwing them, because they must not end a move. */
+  async publish(event: ClusterEvent): Promise<void> {
+    try {
+      await this.#events.append(event);
+    } catch (error) {
+      this.#log.warn(`could not store an event: ${messageOf(error)}`, { kind: event.kind });
+    }
+  }
+}
