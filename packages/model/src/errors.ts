@@ -381,6 +381,30 @@ export const errorTable = {
     meaning: "The controller did not answer in time. The request may still take effect.",
     hint: "Check whether the request took effect before you repeat it.",
   },
+  "manager.unreachable": {
+    meaning: "Proxmox VE or vCenter does not answer. Its data is old, which says nothing about its hosts.",
+    hint: "Check the address and the network, then test the connection with: trunkline manager test NAME",
+  },
+  "manager.unrecognised": {
+    meaning: "The server is neither Proxmox VE nor vCenter.",
+    hint: "Use the address of the web interface, such as https://pve1:8006 or https://vcenter.",
+  },
+  "manager.untrusted": {
+    meaning: "The manager's certificate is not the pinned one, or is not valid. No secret was sent.",
+    hint: "Compare the fingerprint with the one that the manager shows. If it is right, add the manager again with --fingerprint.",
+  },
+  "manager.login": {
+    meaning: "The manager refuses the token or the password.",
+    hint: "Check that the login exists and has not expired, then add the manager again with the right secret.",
+  },
+  "manager.rights": {
+    meaning: "The login may not read the whole cluster, so hosts, VMs or networks would be missing.",
+    hint: "Give the login the role PVEAuditor on / in Proxmox VE, or Read-only on the root of vCenter, with propagation.",
+  },
+  "manager.failed": {
+    meaning: "The manager reported an error, or its answer cannot be read.",
+    hint: "Read the manager's message. For a bug report, save its answers with: trunkline manager record",
+  },
   "setting.invalid": {
     meaning: "The value is not valid for this setting. Nothing was changed.",
     hint: "List the settings with: trunkline setting list",

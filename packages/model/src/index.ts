@@ -18,6 +18,7 @@ export type * from "./install-progress.ts";
 export * from "./inventory.ts";
 export * from "./kept-definition.ts";
 export * from "./load-span.ts";
+export * from "./manager.ts";
 export * from "./memory-text.ts";
 export * from "./named.ts";
 export * from "./network.ts";
