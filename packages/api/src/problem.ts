@@ -41,7 +41,7 @@ export const statusOfCode: Readonly<Record<ErrorCode, number>> = {
   "host.unknown": 404,
   "host.unreachable": 409,
   "host.failed": 409,
-  "manager.unreachable": 503,
+  "manager.unreachable": 409,
   "manager.unrecognised": 409,
   "manager.untrusted": 409,
   "manager.login": 409,
