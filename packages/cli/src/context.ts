@@ -1,7 +1,7 @@
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { listLabs } from "@trunkline/lab";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, noHosts } from "@trunkline/model";
 import type { Inventory } from "@trunkline/model";
 
 export interface GlobalOptions {
@@ -55,8 +55,6 @@ export async function inventoryOrNone(options: GlobalOptions): Promise<Inventory
     throw error;
   }
 }
-
-export const noHosts: Inventory = { hosts: [], switches: [], links: [], probes: [], services: [] };
 
 export const namesState = (options: GlobalOptions): boolean =>
   (options.state ?? process.env["TRUNKLINE_STATE"]) !== undefined;

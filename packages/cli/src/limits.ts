@@ -39,14 +39,6 @@ export const limits = {
   stopAskMs: 100,
   /** systemd-notify waits up to five seconds until systemd has read its message. */
   notifyMs: 10_000,
-  simulatedMoves: 100,
-  /** Maximum lifetime of a simulated controller whose planned end event never occurs. */
-  simulatedLifeMs: 150_000,
-  simulatedPauseMs: 20_000,
-  simulatedFaultsMs: 30_000,
-  simulatedFaultMs: 40_000,
-  simulatedSettleMs: 1_800_000,
-  simulatedAskMs: 1_000,
   trialBytes: 1024 * 1024,
   /**
    * Time after which a comparison for the API starts no further seed, because requests end after a minute. Then the
@@ -59,33 +51,7 @@ export const limits = {
   secretBytes: 4_096,
   /** Maximum wait for VMs of a failed host. A storage lock alone may take three minutes. */
   restartPatienceMs: 600_000,
-  /** Poll interval for simulated hosts. Events report most changes, and each poll slows the run. */
-  simulatedObserveMs: 10_000,
   /** Maximum wait of a shell for completions, and number of VMs per request (the controller's maximum). */
   completionMs: 1_000,
   completionPage: 1_000,
-  /** Files for planning. An RVTools export of 10,000 VMs has 20 MiB, and 150 MiB when it is unpacked. */
-  importBytes: 128 * 1024 ** 2,
-  unpackedBytes: 1024 ** 3,
-  /** Maximum number of files in an archive. RVTools writes 27. */
-  importFiles: 10_000,
-  /** Maximum memory for the columns that are read from all files. */
-  tableBytes: 384 * 1024 ** 2,
-  /** Maximum rows of one kind of table in all files. Planning takes some KiB of memory for each VM. */
-  tableRows: 200_000,
-  /** Maximum length of a row of CSV, or of a value in a workbook. Excel allows 32,767 characters in a cell. */
-  rowChars: 1024 ** 2,
-  /** Maximum number of values in a JSON list, which is parsed as a whole. A VM has about 25. */
-  listValues: 4_000_000,
-  /** Largest text that is decoded as a whole. Larger ones must be in UTF-8 or UTF-16. */
-  wholeTextBytes: 16 * 1024 ** 2,
-  /** Maximum number of rows that notes name for each kind of omission. */
-  notedRows: 20,
-  /** Largest sheet of spreadsheet programs. */
-  sheetRows: 1_048_576,
-  sheetColumns: 16_384,
-  rowsAboveHeader: 50,
-  memoryMiB: 2 ** 27,
-  speedMHz: 100_000_000,
-  vcpus: 4_096,
 } as const;

@@ -131,3 +131,5 @@ export interface VmService {
   readonly echoPort: number;
   readonly statusPort?: number;
 }
+
+export const noHosts: Inventory = { hosts: [], switches: [], links: [], probes: [], services: [] };

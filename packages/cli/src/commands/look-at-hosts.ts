@@ -1,10 +1,9 @@
 import { realWorld } from "@trunkline/adapters";
 import { hostDestination } from "@trunkline/config";
 import { readHostProfile } from "@trunkline/controller";
-import { TrunklineError, hostName } from "@trunkline/model";
+import { TrunklineError, hostName, noHosts } from "@trunkline/model";
 import type { HostName, HostProfile } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
-import { noHosts } from "../context.ts";
 
 export interface SeenHost {
   readonly name: HostName;

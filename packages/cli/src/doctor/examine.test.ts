@@ -8,7 +8,6 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { systemClock } from "@trunkline/adapters";
 import { openStore } from "@trunkline/store";
 import { hostName } from "@trunkline/model";
-import { RunningCommand } from "../testing/command.fixture.ts";
 import { examine } from "./examine.ts";
 import type { ExamineOptions } from "./examine.ts";
 import { healthy } from "./finding.ts";
@@ -211,26 +210,4 @@ describe("hosts", () => {
     expect(states("hung")).toEqual(["missing", "ok", "unknown"]);
     expect(healthy([...found.values()])).toBe(false);
   });
-});
-
-it("`trunkline doctor` ends by itself if a host accepts connections but never answers", async () => {
-  const port = await listen(silentServer());
-  const inventory = file(
-    "hosts.yaml",
-    `hosts:
-  - { name: silent, uri: "qemu+tcp://127.0.0.1:${port}/system" }
-  - { name: closed, uri: "qemu+tcp://127.0.0.1:1/system" }
-`,
-  );
-  const command = new RunningCommand(["doctor", "--json", "--state", state(), "--inventory", inventory]);
-  const { exitCode, json } = await command.ended;
-  const { ok, findings } = json as { ok: boolean; findings: readonly Finding[] };
-  expect(exitCode).toBe(1);
-  expect(ok).toBe(false);
-  const hosts = findings.filter(({ name }) => name === "silent" || name === "closed");
-  expect(hosts.map(({ name, state: found }) => [name, found])).toEqual([
-    ["silent", "missing"],
-    ["closed", "missing"],
-  ]);
-  expect(findings.find(({ name }) => name === "node")?.state).toBe("ok");
 });

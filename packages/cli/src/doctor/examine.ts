@@ -5,18 +5,11 @@ import { existsSync, statSync } from "node:fs";
 import { realWorld } from "@trunkline/adapters";
 import { readConfig } from "@trunkline/config";
 import { attachHosts } from "@trunkline/controller";
-import { defined, TrunklineError } from "@trunkline/model";
+import { defined, TrunklineError, noHosts } from "@trunkline/model";
 import type { HostFacts, Inventory, InventoryHost } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { openStateStore } from "../access/state-store.ts";
-import {
-  journalPath,
-  namesHosts,
-  namesState,
-  noHosts,
-  resolveInventory,
-  stateFolder as stateFolderOf,
-} from "../context.ts";
+import { journalPath, namesHosts, namesState, resolveInventory, stateFolder as stateFolderOf } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { limits } from "../limits.ts";
 import { areas, askAll } from "./finding.ts";

@@ -1,6 +1,6 @@
 /** Collects what an import leaves out. A row that cannot be read gets a note, and the other rows are still used. */
 import { TrunklineError, countText, remembered } from "@trunkline/model";
-import { limits } from "../limits.ts";
+import { limits } from "./limits.ts";
 import type { Row } from "./tables/table.ts";
 
 export class Notes {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { strToU8, zipSync } from "fflate";
 import { afterAll, describe, expect, it } from "vitest";
-import { limits } from "../limits.ts";
+import { limits } from "./limits.ts";
 import { clustersOf, onNewHosts } from "./clusters.ts";
 import { openstackLists } from "./lists.fixture.ts";
 import { readEstate } from "./read-estate.ts";

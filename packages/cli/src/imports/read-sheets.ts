@@ -2,7 +2,7 @@
 import { readFileSync, readdirSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { TrunklineError, decodeText, grouped, messageOf, sizeText } from "@trunkline/model";
-import { limits } from "../limits.ts";
+import { limits } from "./limits.ts";
 import { readCsv } from "./tables/read-csv.ts";
 import { readList } from "./tables/read-list.ts";
 import { readWorkbook } from "./tables/read-workbook.ts";

@@ -1,8 +1,7 @@
 /** Makes a snapshot of a cluster, as if Trunkline had observed the hosts and VMs of another system. Pure. */
 import { createHash } from "node:crypto";
-import { grouped, hostName, vmId } from "@trunkline/model";
+import { grouped, hostName, vmId, noHosts } from "@trunkline/model";
 import type { HostObservation, Snapshot, VmId, VmObservation } from "@trunkline/model";
-import { noHosts } from "../context.ts";
 import type { Cluster } from "./clusters.ts";
 import { holdsMemory } from "./estate.ts";
 import type { EstateHost, EstateVm } from "./estate.ts";

@@ -12,7 +12,7 @@ import { SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import type { SimulatedProcess, ClusterSpec } from "@trunkline/simulator";
 import { firstPlaceOf } from "@trunkline/scheduler";
 import type { Arrival } from "@trunkline/scheduler";
-import { limits } from "../limits.ts";
+import { limits } from "../simulate/limits.ts";
 import { provenRecord, paths } from "../simulate/power-stage.ts";
 import { forbiddenMoves, stateDifferences } from "./expectations.ts";
 import type { Expectations, ObservedState } from "./expectations.ts";

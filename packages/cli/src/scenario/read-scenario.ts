@@ -10,9 +10,9 @@ import { parse } from "yaml";
 import type { z } from "zod";
 import { readConfig, readTextFile } from "@trunkline/config";
 import type { ServiceConfig } from "@trunkline/config";
+import { parseFabricDocument } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
 import { TrunklineError, messageOf } from "@trunkline/model";
-import { readFabricFile } from "../fabric/open-fabric.ts";
 import { expectationsSchema } from "./expectations.ts";
 import type { Expectations } from "./expectations.ts";
 import { clusterSchema, eventsSchema } from "./scenario-schema.ts";
@@ -56,7 +56,9 @@ export function readScenario(folder: string): Scenario {
     name: basename(resolve(folder)),
     cluster,
     events: events.toSorted((one, other) => (one.at < other.at ? -1 : Number(one.at > other.at))),
-    fabric: existsSync(fabricPath) ? readFabricFile(fabricPath) : undefined,
+    fabric: existsSync(fabricPath)
+      ? parseFabricDocument(readTextFile(fabricPath, "fabric.missing", adapterLimits.documentBytes), fabricPath)
+      : undefined,
     config: existsSync(configPath) ? readConfig(configPath) : balancesItself(readConfig()),
     expected,
   };

@@ -9,7 +9,7 @@ import { TrunklineError, hostName } from "@trunkline/model";
 import type { CheckResult, HostName, MovePreview, VmId } from "@trunkline/model";
 import { SeededRandom, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import type { ClusterSpec, HostSpec, VmSpec } from "@trunkline/simulator";
-import { limits } from "../limits.ts";
+import { limits } from "./limits.ts";
 import { RunStory } from "./run-story.ts";
 import type { CrashRun } from "./run-story.ts";
 

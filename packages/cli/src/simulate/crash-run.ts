@@ -23,7 +23,7 @@ import type { Journal, Store } from "@trunkline/ports";
 import { storeWith } from "@trunkline/ports";
 import { SeededRandom, SimulatedCluster, VirtualClock, scenario } from "@trunkline/simulator";
 import type { Call, CallFault, CallName, ClusterSpec, SimulatedProcess } from "@trunkline/simulator";
-import { limits } from "../limits.ts";
+import { limits } from "./limits.ts";
 import { drawBatch, drawEvacuation, drawIdle, withSpecialVms } from "./crash-batch.ts";
 import type { DrawnEvacuation } from "./crash-batch.ts";
 import { RunStory } from "./run-story.ts";

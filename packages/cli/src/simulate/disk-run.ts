@@ -17,7 +17,7 @@ import type { OpenStore } from "@trunkline/store";
 import { TrunklineError, hostName, messageOf } from "@trunkline/model";
 import { SeededRandom, SimulatedCluster, VirtualClock, storeOfLife } from "@trunkline/simulator";
 import type { Call, CallFault, SimulatedProcess } from "@trunkline/simulator";
-import { limits } from "../limits.ts";
+import { limits } from "./limits.ts";
 import { callsOfDisks, diskStage } from "./disk-stage.ts";
 import type { DiskFault, DiskStage, PlannedDiskMove } from "./disk-stage.ts";
 import { RunStory } from "./run-story.ts";

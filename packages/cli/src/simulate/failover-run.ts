@@ -21,7 +21,7 @@ import { storeWith } from "@trunkline/ports";
 import type { Store } from "@trunkline/ports";
 import { SeededRandom, SimulatedCluster, changesIn, storeOfLife, VirtualClock } from "@trunkline/simulator";
 import type { LeaseSpec, SimulatedProcess } from "@trunkline/simulator";
-import { limits } from "../limits.ts";
+import { limits } from "./limits.ts";
 import { failoverStage } from "./failover-stage.ts";
 import type { FailoverFault, FailoverStage } from "./failover-stage.ts";
 import { RunStory } from "./run-story.ts";

@@ -18,7 +18,7 @@ import { hostName, messageOf } from "@trunkline/model";
 import type { HostStandby } from "@trunkline/model";
 import { SeededRandom, SimulatedCluster, changesIn, storeOfLife, VirtualClock } from "@trunkline/simulator";
 import type { SimulatedProcess } from "@trunkline/simulator";
-import { limits } from "../limits.ts";
+import { limits } from "./limits.ts";
 import { busyThreads, powerStage, provenRecord, quietThreads } from "./power-stage.ts";
 import type { PowerStage } from "./power-stage.ts";
 import { RunStory } from "./run-story.ts";

@@ -3,7 +3,7 @@ import type { OpenStore } from "@trunkline/store";
 import { messageOf } from "@trunkline/model";
 import type { JournalMove } from "@trunkline/ports";
 import type { SimulatedCluster, SimulatedProcess, VirtualClock } from "@trunkline/simulator";
-import { limits } from "../limits.ts";
+import { limits } from "./limits.ts";
 import { StrikeWatch, strikeText } from "./strikes.ts";
 import type { Hit, Strike } from "./strikes.ts";
 

@@ -22,7 +22,7 @@ import { TrunklineError, hostName, messageOf } from "@trunkline/model";
 import type { UpdateRun } from "@trunkline/model";
 import { SeededRandom, SimulatedCluster, VirtualClock, storeOfLife } from "@trunkline/simulator";
 import type { Call, SimulatedProcess } from "@trunkline/simulator";
-import { limits } from "../limits.ts";
+import { limits } from "./limits.ts";
 import { RunStory } from "./run-story.ts";
 import type { CrashRun } from "./run-story.ts";
 import type { Strike } from "./strikes.ts";

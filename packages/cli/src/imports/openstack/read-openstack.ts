@@ -3,7 +3,7 @@
  * loads.
  */
 import type { PowerState } from "@trunkline/model";
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 import { countedOnce } from "../counted-once.ts";
 import type { Estate, EstateHost, EstateVm } from "../estate.ts";
 import type { Notes } from "../notes.ts";

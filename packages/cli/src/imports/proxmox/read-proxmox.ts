@@ -1,7 +1,7 @@
 /** Reads `pvesh get /cluster/resources --output-format json`, and the answer of the same API call. */
 import { grouped } from "@trunkline/model";
 import type { PowerState } from "@trunkline/model";
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 import { countedOnce } from "../counted-once.ts";
 import type { Estate, EstateHost, EstateVm } from "../estate.ts";
 import { someNames } from "../notes.ts";

@@ -1,6 +1,6 @@
 /** Reads the hosts and VMs of an RVTools export for planning, with their loads, networks and rules. Pure. */
 import { grouped, remembered } from "@trunkline/model";
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 import type { ClusterRule, Estate, EstateHost, EstateVm } from "../estate.ts";
 import { someNames } from "../notes.ts";
 import type { Notes } from "../notes.ts";

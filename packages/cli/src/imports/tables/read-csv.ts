@@ -1,6 +1,6 @@
 /** Reads CSV (RFC 4180) with the separators that spreadsheet programs use in different languages. */
 import { sizeText } from "@trunkline/model";
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 import type { Cell } from "./sheet.ts";
 
 /** @param texts the file in pieces that may end anywhere. */

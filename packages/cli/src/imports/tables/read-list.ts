@@ -1,5 +1,5 @@
 /** Makes a table of a JSON list of objects, as command lines and APIs return it. Lists in fields stay JSON. */
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 import type { Cell } from "./sheet.ts";
 
 export function* readList(document: unknown): Generator<readonly Cell[]> {

@@ -1,6 +1,6 @@
 import { strToU8, zipSync } from "fflate";
 import { expect, it } from "vitest";
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 import { readWorkbook } from "./read-workbook.ts";
 import { CellStore } from "./sheet-builder.ts";
 import type { Sheet } from "./sheet.ts";

@@ -4,7 +4,7 @@
  */
 import { Parser } from "saxen";
 import { TrunklineError, messageOf, sizeText } from "@trunkline/model";
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 import { SheetBuilder } from "./sheet-builder.ts";
 import type { CellStore } from "./sheet-builder.ts";
 import type { Cell, Sheet } from "./sheet.ts";

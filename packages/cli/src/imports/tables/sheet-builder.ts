@@ -3,7 +3,7 @@
  * the size of the files.
  */
 import { sizeText } from "@trunkline/model";
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 import type { Cell, Sheet } from "./sheet.ts";
 import { columnsIn } from "./table.ts";
 import type { TableKind } from "./table.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 import type { Cell } from "./sheet.ts";
 import { rowsIn } from "./table.ts";
 import type { Row } from "./table.ts";

@@ -3,7 +3,7 @@
  * and titles may precede the header. A value with two possible meanings is an error that names its place.
  */
 import { TrunklineError } from "@trunkline/model";
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 import { quantitiesIn, thousandsIn } from "./number-text.ts";
 import { placeOfRow, wrongCell } from "./sheet.ts";
 import type { Cell, Place, Sheet, SheetPlace } from "./sheet.ts";

@@ -4,7 +4,7 @@
  */
 import { Inflate } from "fflate";
 import { sizeText } from "@trunkline/model";
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 
 export interface PackedFile {
   readonly path: string;
