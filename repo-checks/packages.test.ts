@@ -52,6 +52,15 @@ test("relative imports must stay in their package, and other packages must be im
   expect(wrongImportsOf(file(path, records))).toHaveLength(1);
 });
 
+test("only tests and fixtures may import the test helpers of a package", () => {
+  const source = `import "@trunkline/importers/testing";`;
+  expect(wrongImportsOf(file("packages/planning/src/estate-plan.test.ts", source))).toEqual([]);
+  expect(wrongImportsOf(file("packages/planning/src/estate-plan.ts", source))).toEqual([
+    "packages/planning/src/estate-plan.ts:1: only tests and fixtures may import @trunkline/importers/testing",
+  ]);
+  expect(wrongImportsOf(file("packages/model/src/host.test.ts", source))).toHaveLength(1);
+});
+
 test("dependencies in package.json follow the same rules", () => {
   const manifest = (dependencies: object) =>
     file("packages/fabric/package.json", JSON.stringify({ devDependencies: dependencies }));

@@ -16,6 +16,30 @@ type Package = {
 
 const decisions = ["migration", "fabric", "model"] as const;
 
+const simulationsUse = ["controller", "config", "store", "simulator", "ports", "scheduler", ...decisions];
+const commandsUse = [
+  "adapters",
+  "api",
+  "config",
+  "controller",
+  "crash-runs",
+  "election",
+  "importers",
+  "lab",
+  "libvirt",
+  "ovsdb",
+  "planning",
+  "ports",
+  "report",
+  "scenarios",
+  "scheduler",
+  "server",
+  "simulator",
+  "store",
+  "web",
+  ...decisions,
+];
+
 const packages: Readonly<Record<string, Package>> = {
   model: { mayUse: [], isPure: true },
   fabric: { mayUse: ["model"], isPure: true },
@@ -35,25 +59,14 @@ const packages: Readonly<Record<string, Package>> = {
   controller: { mayUse: ["config", "ports", "scheduler", ...decisions], isPure: false },
   server: { mayUse: ["controller", "config", "api", "ports", ...decisions], isPure: false },
   web: { mayUse: ["api", "ports", "scheduler", ...decisions], isPure: false },
-  cli: {
-    mayUse: [
-      "adapters",
-      "api",
-      "config",
-      "controller",
-      "lab",
-      "libvirt",
-      "ovsdb",
-      "ports",
-      "scheduler",
-      "server",
-      "simulator",
-      "store",
-      "web",
-      ...decisions,
-    ],
-    isPure: false,
-  },
+  election: { mayUse: ["controller", "config", "store", "ports", "model"], isPure: false },
+  importers: { mayUse: ["scheduler", ...decisions], isPure: false },
+  planning: { mayUse: ["importers", "scheduler", ...decisions], isPure: false },
+  report: { mayUse: ["fabric", "model"], isPure: false },
+  "crash-runs": { mayUse: simulationsUse, isPure: false },
+  scenarios: { mayUse: ["crash-runs", "adapters", "api", ...simulationsUse], isPure: false },
+  cli: { mayUse: commandsUse, isPure: false },
+  "end-to-end": { mayUse: ["cli", ...commandsUse], isPure: false },
 };
 
 /** The tests of these packages are one TypeScript project. A test may use every one of them, their fixtures, and the simulator. */
@@ -78,12 +91,15 @@ export function wrongImportsOf(file: SourceFile): readonly string[] {
   if (name === undefined) return [];
   const owner = packages[name];
   if (owner === undefined) return [`${file.path}: package ${name} has no row in repo-checks/packages.ts`];
-  const isFree = testedTogether.has(name) && (isTest(file.path) || file.path.endsWith(".fixture.ts"));
+  const isTestCode = isTest(file.path) || /\.fixture\.tsx?$/.test(file.path);
+  const isFree = testedTogether.has(name) && isTestCode;
+  // End-to-end tests read the files that the command writes, and need its modules for their names and types.
+  const mayReach = isFree ? testedTogether : new Set(name === "end-to-end" ? [name, "cli"] : [name]);
   const allowed = new Set([...owner.mayUse, ...(isFree ? forTests : [])]);
   return importsOf(file.text).flatMap(({ specifier, line }) => {
     const wrong = specifier.startsWith(".")
-      ? leavesPackage(file.path, specifier, isFree ? testedTogether : new Set([name]))
-      : wrongPackage(name, allowed, specifier);
+      ? leavesPackage(file.path, specifier, mayReach)
+      : wrongPackage(name, allowed, specifier, isTestCode);
     return wrong === undefined ? [] : [`${file.path}:${line}: ${wrong}`];
   });
 }
@@ -108,10 +124,17 @@ function leavesPackage(path: string, specifier: string, mayReach: ReadonlySet<st
     : `the relative import of ${specifier} leaves the package`;
 }
 
-function wrongPackage(from: string, allowed: ReadonlySet<string>, specifier: string): string | undefined {
+function wrongPackage(
+  from: string,
+  allowed: ReadonlySet<string>,
+  specifier: string,
+  isTestCode: boolean,
+): string | undefined {
   if (!specifier.startsWith(scope)) return undefined;
   const [used = "", ...inner] = specifier.slice(scope.length).split("/");
   if (furtherEntries[specifier.slice(scope.length)]?.includes(from) === true) return undefined;
-  if (inner.length > 0) return `${specifier} is an inner file: import ${scope}${used}`;
+  const isTestEntry = inner.join("/") === "testing";
+  if (isTestEntry && !isTestCode) return `only tests and fixtures may import ${specifier}`;
+  if (inner.length > 0 && !isTestEntry) return `${specifier} is an inner file: import ${scope}${used}`;
   return allowed.has(used) ? undefined : `${from} must not import ${used}`;
 }

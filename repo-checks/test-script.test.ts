@@ -126,8 +126,8 @@ test("runs long tests only on request", () => {
   const words = () => machine.lines("log").filter((line) => line.includes("vitest run"));
   runTest("web", "lab");
   expect(words()).toEqual([
-    expect.stringContaining(" --exclude=packages/cli/src/faults.lab.test.ts"),
-    expect.stringContaining(" --exclude=packages/cli/src/faults.lab.test.ts"),
+    expect.stringContaining(" --exclude=packages/end-to-end/src/faults.lab.test.ts"),
+    expect.stringContaining(" --exclude=packages/end-to-end/src/faults.lab.test.ts"),
   ]);
 });
 

@@ -28,6 +28,5 @@ export { unknownSwitches } from "./network/unknown-switches.ts";
 export type { ServiceOptions } from "./service-options.ts";
 export { Service } from "./service.ts";
 export { StoreWatch } from "./alarms/store-watch.ts";
-export { judgeLead } from "./vms/judge-lead.ts";
 export type { VmPlane } from "./plane/vm-plane.ts";
 export { controllerLimits } from "./limits.ts";

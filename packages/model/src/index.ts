@@ -7,6 +7,7 @@ export * from "./check.ts";
 export * from "./cluster-event.ts";
 export * from "./count-text.ts";
 export * from "./size-text.ts";
+export * from "./text-table.ts";
 export * from "./decode-text.ts";
 export * from "./defined.ts";
 export * from "./disk-identity.ts";

@@ -1,14 +1,13 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { InputOf } from "@trunkline/api";
-import { TrunklineError, roles, scopes } from "@trunkline/model";
+import { TrunklineError, roles, scopes, table } from "@trunkline/model";
 import type { Role, Scope } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import { readPassword } from "../access/read-password.ts";
 import type { GlobalOptions } from "../context.ts";
 import { note, printJson, printText } from "../output/print.ts";
-import { table } from "../output/table.ts";
 
 const acting = { acts: true, needsInventory: false, needsService: true } as const;
 

@@ -1,11 +1,11 @@
 import type { Command } from "commander";
 import { subjectParts } from "@trunkline/api";
 import type { AnswerOf } from "@trunkline/api";
+import { table } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
 import { printJson, printText } from "../output/print.ts";
-import { table } from "../output/table.ts";
 import type { ExportOptions, VerifyOptions } from "./audit-chain.ts";
 
 const listed = 100;

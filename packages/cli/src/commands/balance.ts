@@ -3,6 +3,8 @@ import type { Command } from "commander";
 import type { Client } from "@trunkline/api";
 import { TrunklineError } from "@trunkline/model";
 import type { BalancePlan, BalanceThreshold, Batch } from "@trunkline/model";
+import { balanceOfSnapshot, exportFormats, exportMoves, withManagedVms } from "@trunkline/planning";
+import type { ExportFormat } from "@trunkline/planning";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import { interruptSignal } from "../context.ts";
@@ -13,10 +15,7 @@ import { balanceText } from "../output/balance-text.ts";
 import { batchText } from "../output/batch-text.ts";
 import { printExportedPlan } from "../output/exported-plan.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
-import { balanceOfSnapshot } from "../plan/balance-of-snapshot.ts";
-import { exportFormats, exportMoves, withManagedVms } from "../plan/export-moves.ts";
-import type { ExportFormat } from "../plan/export-moves.ts";
-import { savedSnapshot } from "../plan/saved-snapshot.ts";
+import { savedSnapshot } from "../access/saved-snapshot.ts";
 
 interface BalanceOptions extends GlobalOptions {
   readonly threshold: string;

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { Client } from "@trunkline/api";
-import { TrunklineError, batchId } from "@trunkline/model";
+import { TrunklineError, batchId, table } from "@trunkline/model";
 import type { Batch, BatchId, BatchPlan } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -11,7 +11,6 @@ import { followBatch, requestBatch, showBatch } from "../follow/follow-batch.ts"
 import type { BatchBody } from "../follow/follow-batch.ts";
 import { batchPlanText, batchText, countsText } from "../output/batch-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
-import { table } from "../output/table.ts";
 import type { BatchOptionTexts } from "./batch-body.ts";
 import { addMoveOptions } from "./move-options.ts";
 

@@ -1,14 +1,13 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { InputOf } from "@trunkline/api";
-import { TrunklineError, countText, hostName } from "@trunkline/model";
+import { TrunklineError, countText, hostName, table } from "@trunkline/model";
 import type { BulkAction, BulkPlan, BulkTask } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { Access } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
 import { exitCode, printJson, printText } from "../output/print.ts";
-import { table } from "../output/table.ts";
 import { roughly } from "../output/text.ts";
 import { addMoveOptions, moveOptionsOf } from "./move-options.ts";
 import type { MoveOptionTexts } from "./move-options.ts";

@@ -1,11 +1,8 @@
 import { TrunklineError } from "@trunkline/model";
+import { comparePolicies, comparisonText, policyText, readScenario } from "@trunkline/scenarios";
+import type { ComparisonSpec, Variation } from "@trunkline/scenarios";
 import type { GlobalOptions } from "../context.ts";
-import { comparisonText, policyText } from "../output/comparison-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
-import { comparePolicies } from "../scenario/compare-policies.ts";
-import type { ComparisonSpec } from "../scenario/compare-policies.ts";
-import { readScenario } from "../scenario/read-scenario.ts";
-import type { Variation } from "../scenario/vary.ts";
 
 /**
  * @param policies one policy is compared with the scenario's configuration, two policies with each other.

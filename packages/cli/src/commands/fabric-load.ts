@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { indexFabric, linkLoads, loadOverTime } from "@trunkline/fabric";
 import type { Fabric, LinkLoad, LoadTimeline, MoveLoad } from "@trunkline/fabric";
-import { TrunklineError, countText } from "@trunkline/model";
+import { TrunklineError, countText, table } from "@trunkline/model";
 import type { Snapshot } from "@trunkline/model";
 import { freshSnapshot } from "../access/fresh-snapshot.ts";
 import { withClient } from "../access/open-client.ts";
@@ -9,7 +9,6 @@ import { movesOf, openFabric, readText } from "../fabric/open-fabric.ts";
 import type { FabricOptions } from "../fabric/open-fabric.ts";
 import { printJson, printText } from "../output/print.ts";
 import { rate } from "../output/fabric-text.ts";
-import { table } from "../output/table.ts";
 
 interface LoadOptions extends FabricOptions {
   readonly moves?: string;

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { Option } from "commander";
-import type { ReportOptions } from "../report/create-report.ts";
+import type { ReportOptions } from "../fabric/create-report.ts";
 
 export function addFabricReportCommand(fabric: Command): void {
   fabric
@@ -19,7 +19,7 @@ export function addFabricReportCommand(fabric: Command): void {
     )
     .description("check saved switch configurations and RVTools exports, and write a report")
     .action(async (files: readonly string[], _: unknown, command: Command) => {
-      const { createReport } = await import("../report/create-report.ts");
+      const { createReport } = await import("../fabric/create-report.ts");
       createReport(files, command.optsWithGlobals<ReportOptions>());
     });
 }

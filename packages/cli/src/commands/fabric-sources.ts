@@ -120,7 +120,7 @@ async function imported(
   configs: ConfigImport | undefined,
 ): Promise<ImportResult> {
   if (format === "rvtools") {
-    const { importRvtools } = await import("../imports/rvtools/import-rvtools.ts");
+    const { importRvtools } = await import("@trunkline/importers");
     return importRvtools(files, { into, vmotion });
   }
   if (vmotion !== undefined) throw new TrunklineError("usage.invalid", "--vmotion is only for the format rvtools");

@@ -1,11 +1,10 @@
 import type { Command } from "commander";
 import { indexFabric, vlanReport } from "@trunkline/fabric";
 import type { Fabric, VlanPort, VlanReport } from "@trunkline/fabric";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, table } from "@trunkline/model";
 import { demandKnown, openFabric } from "../fabric/open-fabric.ts";
 import type { FabricOptions } from "../fabric/open-fabric.ts";
 import { printJson, printText } from "../output/print.ts";
-import { table } from "../output/table.ts";
 
 export function addFabricVlanCommand(fabric: Command): void {
   fabric

@@ -8,7 +8,7 @@ import {
   soundFabricOf,
 } from "@trunkline/fabric";
 import type { Fabric, Flow } from "@trunkline/fabric";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, table } from "@trunkline/model";
 import { findingsOf } from "../fabric/findings-of.ts";
 import { fixFabric } from "../fabric/fix.ts";
 import { demandKnown, movesOf, openFabric } from "../fabric/open-fabric.ts";
@@ -16,7 +16,6 @@ import type { FabricOptions } from "../fabric/open-fabric.ts";
 import { effectsWithout } from "../fabric/without.ts";
 import { exitCode, printJson, printText, note } from "../output/print.ts";
 import { effectLines, findingLines, moveFindingLines, pathText, pathView, sprawlText } from "../output/fabric-text.ts";
-import { table } from "../output/table.ts";
 import { addFabricLoadCommand } from "./fabric-load.ts";
 import { addFabricReportCommand } from "./fabric-report.ts";
 import { addFabricSourceCommands } from "./fabric-sources.ts";

@@ -1,10 +1,9 @@
-import { countText } from "@trunkline/model";
+import { countText, table } from "@trunkline/model";
 import type { Command } from "commander";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
-import { table } from "../output/table.ts";
 
 export function addFindCommand(program: Command): void {
   program

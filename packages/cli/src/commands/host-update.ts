@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { countText, hostName } from "@trunkline/model";
+import { countText, hostName, table } from "@trunkline/model";
 import type { HostUpdates } from "@trunkline/model";
 import { freshSnapshot } from "../access/fresh-snapshot.ts";
 import { withClient } from "../access/open-client.ts";
@@ -7,7 +7,6 @@ import { requestTimeout } from "../access/request-timeout.ts";
 import type { GlobalOptions } from "../context.ts";
 import { addUpdateRunCommands } from "./update-runs.ts";
 import { asKnownError, exitCode, note, printJson, printText } from "../output/print.ts";
-import { table } from "../output/table.ts";
 
 export function addUpdateCommands(host: Command): void {
   const update = host.command("update").description("updates of the hosts' own software");

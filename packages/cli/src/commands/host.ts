@@ -1,18 +1,28 @@
 import type { Command } from "commander";
 import type { AnswerOf, Client } from "@trunkline/api";
-import { TrunklineError, hostName, hostNamed, messageOf, versionText, countText, unknownsText } from "@trunkline/model";
+import {
+  TrunklineError,
+  countText,
+  hostName,
+  hostNamed,
+  messageOf,
+  table,
+  unknownsText,
+  versionText,
+} from "@trunkline/model";
 import type {
   Evacuation,
   EvacuationPlan,
+  HostCompatibility,
   HostName,
   HostObservation,
   HostProfile,
   Snapshot,
   StandbyPhase,
-  HostCompatibility,
 } from "@trunkline/model";
 import { failoverReserve, whyHeld } from "@trunkline/scheduler";
 import { randomUUID } from "node:crypto";
+import { evacuationOfSnapshot } from "@trunkline/planning";
 import { withClient } from "../access/open-client.ts";
 import type { Access } from "../access/open-client.ts";
 import { freshSnapshot } from "../access/fresh-snapshot.ts";
@@ -26,13 +36,11 @@ import { endMaintenance } from "./end-maintenance.ts";
 import type { ExitOptions } from "./end-maintenance.ts";
 import { addUpdateCommands } from "./host-update.ts";
 import { addStandbyCommands } from "./standby.ts";
-import { evacuationOfSnapshot } from "../plan/evacuation-of-snapshot.ts";
-import { savedSnapshot } from "../plan/saved-snapshot.ts";
+import { savedSnapshot } from "../access/saved-snapshot.ts";
 import { evacuationText, maintenanceText, planText } from "../output/evacuation-text.ts";
 import { hostFieldLines, hostProfileLines } from "../output/host-profile-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { ago, findingLines } from "../output/text.ts";
-import { table } from "../output/table.ts";
 
 interface MaintenanceOptions extends GlobalOptions {
   readonly dryRun?: boolean;

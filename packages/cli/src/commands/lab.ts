@@ -1,11 +1,10 @@
 import type { Command } from "commander";
 import { LabError, labDown, labStatus, labUp, listLabs } from "@trunkline/lab";
 import { realWorld } from "@trunkline/adapters";
-import { TrunklineError, commandLine } from "@trunkline/model";
+import { TrunklineError, commandLine, table } from "@trunkline/model";
 import { interruptSignal, resolveInventory } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
-import { table } from "../output/table.ts";
 import { linuxTopology, runLinux } from "./demo-linux.ts";
 import { evpnTopology, runEvpn, runTrombone, tromboneTopology } from "./demo-trombone.ts";
 import type { TromboneStep } from "./demo-trombone.ts";

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { AnswerOf, Client, DiskMove } from "@trunkline/api";
 import { isCancellable, isDiskMoveCancellable } from "@trunkline/migration";
-import { TrunklineError, hostName } from "@trunkline/model";
+import { TrunklineError, hostName, table } from "@trunkline/model";
 import type { WaitReason } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -10,7 +10,6 @@ import { journalPath } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { diskMovePlanText, diskMoveReportText } from "../output/disk-move-text.ts";
 import { printJson, printText } from "../output/print.ts";
-import { table } from "../output/table.ts";
 import { rateOf } from "./move-options.ts";
 import { accuracyText, checkLines, mbit, reportText } from "../output/text.ts";
 

@@ -1,13 +1,12 @@
 import type { Command } from "commander";
 import { TrunklineError } from "@trunkline/model";
+import { clustersOf, onNewHosts, readEstate } from "@trunkline/importers";
+import type { NewHosts } from "@trunkline/importers";
+import { planCluster, watcherPlan } from "@trunkline/planning";
 import type { GlobalOptions } from "../context.ts";
-import { clustersOf, onNewHosts } from "../imports/clusters.ts";
-import type { NewHosts } from "../imports/clusters.ts";
-import { readEstate } from "../imports/read-estate.ts";
 import { printExportedPlan } from "../output/exported-plan.ts";
 import { clusterPlanText } from "../output/plan-text.ts";
 import { note, printJson, printText } from "../output/print.ts";
-import { planCluster, watcherPlan } from "../plan/estate-plan.ts";
 
 interface PlanCommandOptions extends GlobalOptions {
   readonly hosts?: string;

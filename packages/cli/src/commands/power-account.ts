@@ -4,12 +4,11 @@
  */
 import type { Command } from "commander";
 import { PowerAccounts } from "@trunkline/adapters";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, table } from "@trunkline/model";
 import { readPassword } from "../access/read-password.ts";
 import { stateFolder } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { printJson, printText } from "../output/print.ts";
-import { table } from "../output/table.ts";
 
 export function addPowerAccountCommands(program: Command): void {
   const account = program

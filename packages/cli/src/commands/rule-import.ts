@@ -1,12 +1,12 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
+import { table } from "@trunkline/model";
+import type { RuleComparison } from "@trunkline/importers";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { freshSnapshot } from "../access/fresh-snapshot.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
-import type { RuleComparison } from "../imports/rules/compare-rules.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
-import { table } from "../output/table.ts";
 
 interface ImportOptions extends GlobalOptions {
   readonly dryRun?: boolean;
@@ -25,10 +25,7 @@ export function addRuleImportCommand(rule: Command): void {
 
 async function importRules(files: readonly string[], options: ImportOptions): Promise<void> {
   const { dryRun = false } = options;
-  const [{ readRuleFiles }, { compareRules }] = await Promise.all([
-    import("../imports/read-estate.ts"),
-    import("../imports/rules/compare-rules.ts"),
-  ]);
+  const { readRuleFiles, compareRules } = await import("@trunkline/importers");
   const { rules, notes } = readRuleFiles(files);
   const compared = await withClient(options, { acts: !dryRun }, async (access) => {
     const found = compareRules(rules, await freshSnapshot(access));

@@ -2,11 +2,11 @@ import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { AnswerOf } from "@trunkline/api";
 import { parse } from "yaml";
+import { table } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
 import { printJson, printText } from "../output/print.ts";
-import { table } from "../output/table.ts";
 
 type Setting = AnswerOf<"service.set">;
 type Value = Setting["value"];

@@ -7,14 +7,18 @@ import type { Command } from "commander";
 import { faultLevels } from "@trunkline/api";
 import type { FaultLevel } from "@trunkline/api";
 import { TrunklineError, countText } from "@trunkline/model";
+import { crashRuns, scenarioNames } from "@trunkline/crash-runs";
+import {
+  expectedLog,
+  firstDifference,
+  playScenario,
+  readScenario,
+  scenarioFolder,
+  varyScenario,
+  withPolicy,
+} from "@trunkline/scenarios";
 import type { GlobalOptions } from "../context.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
-import { firstDifference } from "../scenario/first-difference.ts";
-import { playScenario } from "../scenario/play-scenario.ts";
-import { withPolicy } from "../scenario/policy.ts";
-import { expectedLog, readScenario, scenarioFolder } from "../scenario/read-scenario.ts";
-import { varyScenario } from "../scenario/vary.ts";
-import { crashRuns, scenarioNames } from "../simulate/crash-runs.ts";
 import { compare } from "./compare.ts";
 
 interface SimulateOptions extends GlobalOptions {

@@ -1,10 +1,10 @@
 import type { Command } from "commander";
 import type { Task } from "@trunkline/api";
+import { table } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
 import { printJson, printText } from "../output/print.ts";
-import { table } from "../output/table.ts";
 
 interface ListOptions extends GlobalOptions {
   readonly about?: string;

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { Client, InputOf } from "@trunkline/api";
-import { TrunklineError, hostName } from "@trunkline/model";
+import { TrunklineError, hostName, table } from "@trunkline/model";
 import type { UpdatePlan, UpdateRun } from "@trunkline/model";
 import { withClient } from "../access/open-client.ts";
 import type { Access } from "../access/open-client.ts";
@@ -10,7 +10,6 @@ import type { GlobalOptions } from "../context.ts";
 import { followUpdates } from "../follow/follow-updates.ts";
 import { exitCode, printJson, printText } from "../output/print.ts";
 import { positiveInteger } from "./move-options.ts";
-import { table } from "../output/table.ts";
 import { updatePlanText, updateRunText } from "../output/update-text.ts";
 
 type Body = InputOf<"updates.create">["body"];

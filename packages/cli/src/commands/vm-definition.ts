@@ -1,12 +1,11 @@
 import { writeFileSync } from "node:fs";
 import type { Command } from "commander";
-import { TrunklineError, messageOf } from "@trunkline/model";
+import { TrunklineError, messageOf, table } from "@trunkline/model";
 import type { KeptDefinitionEntry } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
 import { note, printJson, printText } from "../output/print.ts";
-import { table } from "../output/table.ts";
 
 interface DefinitionOptions extends GlobalOptions {
   readonly uefiVars?: string;

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { firstPlaceOf, targetsOf } from "@trunkline/scheduler";
-import { TrunklineError, placementText, storageLockOf, vmsNamed } from "@trunkline/model";
+import { TrunklineError, placementText, storageLockOf, table, vmsNamed } from "@trunkline/model";
 import type { Snapshot, StorageLock, VmObservation, VmPlacement } from "@trunkline/model";
 import { withClient } from "../access/open-client.ts";
 import type { Access } from "../access/open-client.ts";
@@ -8,9 +8,8 @@ import { freshSnapshot } from "../access/fresh-snapshot.ts";
 import { requestTimeout } from "../access/request-timeout.ts";
 import type { GlobalOptions } from "../context.ts";
 import { firstPlaceText, targetsText } from "../output/balance-text.ts";
-import { savedSnapshot } from "../plan/saved-snapshot.ts";
+import { savedSnapshot } from "../access/saved-snapshot.ts";
 import { note, printJson, printText } from "../output/print.ts";
-import { table } from "../output/table.ts";
 import { ago } from "../output/text.ts";
 import { addVmDefinitionCommand } from "./vm-definition.ts";
 import { addVmPowerCommands } from "./vm-power.ts";

@@ -1,6 +1,5 @@
-import { countText } from "@trunkline/model";
+import { countText, table } from "@trunkline/model";
 import type { BalancePlan, FirstPlace, HostObservation, HostPressure, VmTarget, VmTargets } from "@trunkline/model";
-import { table } from "./table.ts";
 import { roughly } from "./text.ts";
 
 export function balanceText(plan: BalancePlan): string {

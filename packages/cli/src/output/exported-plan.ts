@@ -1,4 +1,4 @@
-import type { ExportFormat, ExportedPlan } from "../plan/export-moves.ts";
+import type { ExportFormat, ExportedPlan } from "@trunkline/planning";
 import { note, printJson, printText } from "./print.ts";
 
 export function printExportedPlan(

@@ -9,8 +9,8 @@ import type {
   Path,
   Waypoint,
 } from "@trunkline/fabric";
+import { table } from "@trunkline/model";
 import type { ShownFinding } from "../fabric/findings-of.ts";
-import { table } from "./table.ts";
 
 const marks: Readonly<Record<FindingSeverity, string>> = {
   block: pc.red("BLOCK"),

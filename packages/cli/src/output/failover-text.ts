@@ -1,5 +1,6 @@
-import { countText } from "@trunkline/model";
+import { countText, table } from "@trunkline/model";
 import type {
+  Column,
   FailoverPlan,
   FailoverStatus,
   HostFailure,
@@ -8,8 +9,6 @@ import type {
   VmRestart,
 } from "@trunkline/model";
 import { fenceAfterMs } from "@trunkline/scheduler";
-import { table } from "./table.ts";
-import type { Column } from "./table.ts";
 
 const columns: readonly Column<PlannedRestart>[] = [
   { title: "VM", value: ({ name }) => name },

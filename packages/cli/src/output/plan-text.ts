@@ -1,8 +1,7 @@
-import { countText, memoryText } from "@trunkline/model";
-import type { EstateNetwork } from "../imports/estate.ts";
-import type { ClusterPlan, HostNetworks, PlacedVm, UnplacedVm } from "../plan/estate-plan.ts";
+import { countText, memoryText, table } from "@trunkline/model";
+import type { EstateNetwork } from "@trunkline/importers";
+import type { ClusterPlan, HostNetworks, PlacedVm, UnplacedVm } from "@trunkline/planning";
 import { balanceText } from "./balance-text.ts";
-import { table } from "./table.ts";
 
 export function clusterPlanText(plan: ClusterPlan, nightRatio: number, showsPlacement: boolean): string {
   const { name, vms, balance, unplaced, standby, networks } = plan;

@@ -1,5 +1,5 @@
 import type { PoolStatus, PoolVm, ResourceClaim } from "@trunkline/model";
-import { table } from "./table.ts";
+import { table } from "@trunkline/model";
 
 export function poolListText(statuses: readonly PoolStatus[]): string {
   if (statuses.length === 0) return "there are no pools; trunkline pool set --help shows how to add one";

@@ -1,8 +1,7 @@
 import { ruleText } from "@trunkline/scheduler";
-import { countText } from "@trunkline/model";
+import { countText, table } from "@trunkline/model";
 import type { RulePreview, RuleStatus } from "@trunkline/model";
 import { movesText, outcomesText } from "./balance-text.ts";
-import { table } from "./table.ts";
 
 export function ruleListText(rules: readonly RuleStatus[]): string {
   if (rules.length === 0) return "there are no rules; trunkline rule add --help shows how to add one";

@@ -1,6 +1,5 @@
-import { countText, sizeText } from "@trunkline/model";
+import { countText, sizeText, table } from "@trunkline/model";
 import type { DiskUse, LeftoverStatus, SilentHost, StoragePlan, StoragePool } from "@trunkline/model";
-import { table } from "./table.ts";
 
 export function storageListText(pools: readonly StoragePool[]): string {
   if (pools.length === 0) return "no host reports a storage pool; virsh pool-define-as adds one";

@@ -1,9 +1,15 @@
 import { rangeText } from "@trunkline/fabric";
 import type { SwitchRow } from "@trunkline/controller";
-import { countText } from "@trunkline/model";
-import type { PhysicalPort, PortLoad, SwitchAnswer, SwitchReading, SwitchRemark, SwitchStatus } from "@trunkline/model";
-import { table } from "./table.ts";
-import type { Column } from "./table.ts";
+import { countText, table } from "@trunkline/model";
+import type {
+  Column,
+  PhysicalPort,
+  PortLoad,
+  SwitchAnswer,
+  SwitchReading,
+  SwitchRemark,
+  SwitchStatus,
+} from "@trunkline/model";
 import { ago } from "./text.ts";
 
 export const remarkLines = (remarks: readonly SwitchRemark[]): readonly string[] =>

@@ -1,6 +1,5 @@
-import { countText } from "@trunkline/model";
+import { countText, table } from "@trunkline/model";
 import type { ClusterEvent, PlannedHostUpdate, UpdatePlan, UpdateRun, UpdatedHost } from "@trunkline/model";
-import { table } from "./table.ts";
 import { roughly } from "./text.ts";
 
 export function updatePlanText({ hosts, leftOut }: UpdatePlan, atOnce = 1): string {

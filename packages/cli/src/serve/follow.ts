@@ -14,10 +14,10 @@ import type { Leader, PostgresStore } from "@trunkline/store";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
+import { tellAndJudge } from "@trunkline/election";
 import { assemble } from "../access/assemble.ts";
 import type { AssembleOptions } from "../access/assemble.ts";
 import { withoutWrites } from "../access/state-store.ts";
-import { tellAndJudge } from "./host-reach.ts";
 import { sharedLimits } from "@trunkline/ports";
 import { storeLimits } from "@trunkline/store";
 

@@ -12,8 +12,8 @@ import { comparisonSchema } from "@trunkline/api";
 import type { PolicyComparison } from "@trunkline/api";
 import type { ComparisonSpec, PolicyTrials } from "@trunkline/server";
 import { TrunklineError } from "@trunkline/model";
+import { isScenarioFolder, readScenario } from "@trunkline/scenarios";
 import { limits } from "../limits.ts";
-import { isScenarioFolder, readScenario } from "../scenario/read-scenario.ts";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 

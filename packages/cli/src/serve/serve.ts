@@ -20,6 +20,7 @@ import { TrunklineError, messageOf } from "@trunkline/model";
 import type { Inventory } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { SimulatedCluster, demoCluster } from "@trunkline/simulator";
+import { unfitToLead } from "@trunkline/election";
 import { assemble } from "../access/assemble.ts";
 import { announced } from "../access/running-service.ts";
 import type { StateStore } from "../access/state-store.ts";
@@ -30,7 +31,6 @@ import { announceFile, fingerprintOf, forgetAnnouncement, writeLocalToken } from
 import { notifyReady } from "./notify-systemd.ts";
 import { policyTrials } from "./policy-trials.ts";
 import { logProcessTroubles, speaksToPerson } from "./service-output.ts";
-import { unfitToLead } from "./host-reach.ts";
 import { giveUpLead, takeLead, urlForOthers } from "./take-lead.ts";
 
 export interface ServeOptions extends GlobalOptions {

@@ -1,0 +1,65 @@
+import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { fabricReport } from "@trunkline/fabric";
+import type { FabricReport } from "@trunkline/fabric";
+import { TrunklineError } from "@trunkline/model";
+import { counted, countsText, pageStart, placeText, reportPage, verdictOf } from "@trunkline/report";
+import type { GlobalOptions } from "../context.ts";
+import { exitCode, note, printJson, printText } from "../output/print.ts";
+import { readInputs } from "./report-inputs.ts";
+
+export interface ReportOptions extends GlobalOptions {
+  readonly out?: string;
+  readonly force?: boolean;
+  readonly vmotion?: string;
+  readonly failOn: "block" | "warn" | "never";
+}
+
+/** Problems in the terminal. The page has the others. */
+const problemsPrinted = 10;
+
+export function createReport(paths: readonly string[], options: ReportOptions): void {
+  const { out, failOn } = options;
+  if (out !== undefined && options.force !== true) demandReplaceable(out);
+  const { fabric, sources } = readInputs(paths, options);
+  for (const { name, kind, why } of sources.files) if (kind === "unused") note(`${name} was not used: ${why}`);
+  const report = fabricReport(fabric, sources);
+  const { headline, critical, warnings, restrictedVms } = verdictOf(report);
+  if (out !== undefined) writeFileSync(out, reportPage(report, new Date()));
+  if (options.json === true) printJson({ summary: { headline, critical, warnings, restrictedVms }, ...report });
+  else printText(summaryText(report, headline));
+  note(out === undefined ? "add --out report.html for the whole report" : `the report was written to ${out}`);
+  const failures = { block: critical, warn: critical + warnings, never: 0 }[failOn];
+  process.exitCode = failures > 0 ? exitCode.failed : exitCode.success;
+}
+
+/** A nightly job replaces its last report. Other files are safe from a mistyped --out. */
+function demandReplaceable(path: string): void {
+  if (!existsSync(path)) return;
+  if (statSync(path).isFile() && readFileSync(path, "utf8").startsWith(pageStart.toString())) return;
+  throw new TrunklineError("usage.invalid", `${path} exists and is not an earlier report`, {
+    hint: "Choose another name, or add --force.",
+  });
+}
+
+function summaryText(report: FabricReport, headline: string): string {
+  const { problems, trombones, unchecked } = report;
+  const serious = problems.filter(({ severity }) => severity !== "info");
+  return [
+    countsText(report).join(", "),
+    headline,
+    ...serious
+      .slice(0, problemsPrinted)
+      .flatMap(({ severity, certainty, message, places }) => [
+        `${severity === "block" ? "BLOCK" : "warn "}  ${message}${certainty === "yes" ? "" : " (not certain)"}`,
+        ...(places.length === 0 ? [] : [`       at ${places.map(placeText).join(", ")}`]),
+      ]),
+    ...(serious.length > problemsPrinted ? [`and ${counted(serious.length - problemsPrinted, "more problem")}`] : []),
+    ...trombones
+      .slice(0, problemsPrinted)
+      .map(
+        ({ vlans, site, routerSite, doubt }) =>
+          `trombone: ${site} reaches the gateway of ${counted(vlans.length, "VLAN")} in ${routerSite}${doubt === undefined ? "" : " (not certain)"}`,
+      ),
+    ...unchecked.map(({ what }) => `not checked: ${what}`),
+  ].join("\n");
+}

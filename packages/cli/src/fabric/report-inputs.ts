@@ -1,0 +1,165 @@
+/** Sorts the files of a report by their content, and combines them into one fabric. Fabric documents take precedence. */
+import { basename, resolve } from "node:path";
+import {
+  emptyFabric,
+  endName,
+  importConfigs,
+  mergeFabrics,
+  openTrunksCsv,
+  parseFabricDocument,
+} from "@trunkline/fabric";
+import type { ConfigImport, Fabric, ImportResult, InputFile, ReportSources, SavedFile } from "@trunkline/fabric";
+import { TrunklineError } from "@trunkline/model";
+import { importRvtools, isRvtoolsFile } from "@trunkline/importers";
+import { readSavedFiles } from "./config-files.ts";
+
+interface InputOptions {
+  readonly out?: string;
+  readonly vmotion?: string;
+}
+
+/** @throws fabric.import if no file can be used, and the error of any file that was named directly and is invalid. */
+export function readInputs(
+  paths: readonly string[],
+  options: InputOptions,
+): { readonly fabric: Fabric; readonly sources: ReportSources } {
+  const saved = readSavedFiles(paths);
+  const isInput = ({ name }: { readonly name: string }): boolean =>
+    options.out === undefined || resolve(name) !== resolve(options.out);
+  const [texts, skipped] = [saved.files.filter(isInput), saved.skipped.filter(isInput)];
+  const uses = new Map<string, InputFile>(skipped.map(({ name, why }) => [name, unused(name, why)]));
+  const record = (files: readonly InputFile[]): void => {
+    for (const file of files) uses.set(file.name, file);
+  };
+  const candidates = [...texts.filter(mayBeSheet), ...skipped].map(({ name }) => name);
+  const sheets = new Set(candidates.filter((name) => !officeFile.test(name) && isRvtoolsFile(name)));
+  const others = texts.filter(({ name }) => !sheets.has(name));
+
+  const configs = configsIn(
+    others.filter((file) => !looksLikeDocument(file)),
+    record,
+  );
+  let known: ImportResult | undefined = configs;
+  for (const file of others.filter(looksLikeDocument)) {
+    const fabric = documentIn(file, paths.includes(file.name));
+    record([fabric === undefined ? unused(file.name, invalidDocument) : { name: file.name, kind: "fabric" }]);
+    if (fabric === undefined) continue;
+    const merged: ImportResult = known === undefined ? { fabric, notes: [] } : mergeFabrics(known.fabric, fabric);
+    known = { fabric: merged.fabric, notes: [...(known?.notes ?? []), ...merged.notes] };
+  }
+  const exported = exportIn(
+    [...sheets],
+    paths,
+    { into: known?.fabric, hints: configs?.portHints, vmotion: options.vmotion },
+    record,
+  );
+
+  const files = [...uses.values()].sort((left, right) => (left.name < right.name ? -1 : 1));
+  if (known === undefined && exported === undefined) throw nothingUsable(files);
+  if (exported === undefined && options.vmotion !== undefined)
+    throw new TrunklineError("usage.invalid", "--vmotion needs an RVTools export among the files");
+  const fabric = exported?.fabric ?? known?.fabric ?? emptyFabric;
+  const linked = new Set(fabric.links.flatMap(({ a, b }) => [endName(a), endName(b)]));
+  const openTrunks = configs?.openTrunks.filter((trunk) => !linked.has(endName(trunk))) ?? [];
+  const notes = [...(known?.notes ?? []), ...(exported?.notes ?? [])];
+  return {
+    fabric,
+    sources: {
+      files,
+      notes: notes.filter(
+        ({ path, message }) =>
+          !files.some(
+            ({ name, why }) => why !== undefined && (path === name || whyUnused(name, message) !== undefined),
+          ),
+      ),
+      places: configs?.places ?? new Map(),
+      rows: exported?.origins ?? new Map(),
+      cableTemplate: openTrunks.length === 0 ? undefined : openTrunksCsv(openTrunks),
+    },
+  };
+}
+
+type Recorder = (files: readonly InputFile[]) => void;
+
+const unused = (name: string, why: string): InputFile => ({ name, kind: "unused", why });
+
+/** These are zip archives like a workbook, and often lie beside the configurations. */
+const officeFile = /\.(?:docx|pptx|vsdx|od[gpt])$/i;
+
+/** Spares hundreds of configurations the search for column titles. */
+const mayBeSheet = ({ name, text }: SavedFile): boolean =>
+  /\.(?:[ct]sv|xls[xm]|zip)$/i.test(name) || /^(?:PK|[^\n]{0,200}[,;\t])/.test(text);
+
+const looksLikeDocument = ({ name, text }: SavedFile): boolean =>
+  /\.(?:ya?ml|json)$/i.test(name) && /^(?:devices|segments):|"devices"\s*:\s*\[\s*\{\s*"name"/m.test(text);
+
+/** The errors of a document quote its values, and the file of another tool may contain passwords. */
+const invalidDocument = "it is not a valid fabric document; trunkline fabric show --file lists its errors";
+
+function documentIn({ name, text }: SavedFile, isNamed: boolean): Fabric | undefined {
+  try {
+    return parseFabricDocument(text, name);
+  } catch (error) {
+    if (isNamed || !(error instanceof TrunklineError)) throw error;
+    return undefined;
+  }
+}
+
+/** Other files may still give a report. Exceeded limits end the command. */
+const noConfiguration = /contains no switch configuration$|which is not supported$/;
+
+function configsIn(files: readonly SavedFile[], record: Recorder): ConfigImport | undefined {
+  try {
+    const configs = importConfigs(files);
+    record(configs.files);
+    return configs;
+  } catch (error) {
+    if (!(error instanceof TrunklineError) || !noConfiguration.test(error.message)) throw error;
+    const why = (name: string): string =>
+      error.details["path"] === name
+        ? error.message.replace(name, "it")
+        : "it is not a supported switch configuration, RVTools export or fabric document";
+    record(files.map(({ name }) => unused(name, why(name))));
+    return undefined;
+  }
+}
+
+/** Returns the reason if a note of the RVTools import says that the file was not used. */
+function whyUnused(file: string, note: string): string | undefined {
+  const [name, why] = note.split(" is not used: ");
+  return name === file || name === basename(file) ? why : undefined;
+}
+
+function exportIn(
+  sheets: readonly string[],
+  named: readonly string[],
+  options: Parameters<typeof importRvtools>[1],
+  record: Recorder,
+): ReturnType<typeof importRvtools> | undefined {
+  if (sheets.length === 0) return undefined;
+  try {
+    const exported = importRvtools(sheets, options);
+    record(
+      sheets.map((name): InputFile => {
+        const [why] = exported.notes.flatMap(({ message }) => whyUnused(name, message) ?? []);
+        return why === undefined ? { name, kind: "rvtools" } : unused(name, why);
+      }),
+    );
+    return exported;
+  } catch (error) {
+    // A folder may contain any workbook. A file that was named, or that has the name of an export, must be readable.
+    const isMeant = sheets.some((name) => named.includes(name) || /rvtools|vinfo/i.test(name));
+    if (isMeant || !(error instanceof TrunklineError) || error.code === "usage.invalid") throw error;
+    record(sheets.map((name) => unused(name, "it is not a readable RVTools export with the sheet vInfo")));
+    return undefined;
+  }
+}
+
+function nothingUsable([first, ...others]: readonly InputFile[]): TrunklineError {
+  const more = others.length === 0 ? "" : `, and neither could ${others.length} more`;
+  const message =
+    first === undefined ? "the input contains no files" : `${first.name} could not be used (${first.why})${more}`;
+  return new TrunklineError("fabric.import", message, {
+    hint: "Name saved switch configurations, an RVTools export or a fabric document, or a folder that contains them.",
+  });
+}

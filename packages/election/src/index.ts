@@ -1,0 +1,1 @@
+export { tellAndJudge, unfitToLead } from "./host-reach.ts";
