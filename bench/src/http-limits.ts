@@ -1,7 +1,7 @@
 /** High limits, because the benchmarks do not measure rate limiting. */
 import type { HttpLimits } from "@trunkline/server";
 
-export const roomyLimits: HttpLimits = {
+export const generousLimits: HttpLimits = {
   bodyBytes: 65_536,
   requestsPerMinute: 1_000_000,
   loginsPerMinute: 100,

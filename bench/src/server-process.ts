@@ -73,12 +73,12 @@ const order = (child: ChildProcess, what: Order): void => void child.send(what);
 async function answerOf<Kind extends Message["kind"]>(
   child: ChildProcess,
   kind: Kind,
-  patienceMs: number = limits.loadMs,
+  timeoutMs: number = limits.loadMs,
 ): Promise<Extract<Message, { readonly kind: Kind }>> {
   return await new Promise((resolve, reject) => {
     const timer = setTimeout(() => {
       stop(new TrunklineError("service.unreachable", `the server did not send "${kind}" in time`));
-    }, patienceMs);
+    }, timeoutMs);
     const onMessage = (message: Message): void => {
       if (message.kind !== kind) return;
       stop();
@@ -103,21 +103,21 @@ export interface Listening {
 }
 
 export function serveOrders({ url, token, events }: Listening): void {
-  const tell = (message: Message): void => void process.send?.(message);
+  const send = (message: Message): void => void process.send?.(message);
   const carryOut = async (what: Order): Promise<void> => {
     if (what.kind === "usage") {
       const { user, system } = process.cpuUsage();
-      tell({ kind: "usage", bytes: process.memoryUsage.rss(), cpuMs: (user + system) / 1_000 });
+      send({ kind: "usage", bytes: process.memoryUsage.rss(), cpuMs: (user + system) / 1_000 });
     } else {
       await publish(events, what.events, what.perSecond);
-      tell({ kind: "published" });
+      send({ kind: "published" });
     }
   };
   process.on("message", (what: Order) => {
     void carryOut(what);
   });
   process.on("disconnect", () => process.exit(0));
-  tell({ kind: "listening", url, token });
+  send({ kind: "listening", url, token });
 }
 
 /** Each event contains its publishing time. Both processes use the same clock. */

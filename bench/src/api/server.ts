@@ -5,9 +5,9 @@ import { ServiceMetrics } from "@trunkline/controller";
 import { buildServer, createAdminToken, listen } from "@trunkline/server";
 import { openStore } from "@trunkline/store";
 import { randomUUID } from "node:crypto";
-import { roomyLimits } from "../http-limits.ts";
+import { generousLimits } from "../http-limits.ts";
 import { serveOrders } from "../server-process.ts";
-import { standingPlane } from "./standing-plane.ts";
+import { staticPlane } from "./standing-plane.ts";
 
 const [hosts, vms] = process.argv.slice(2).map(Number);
 const clock = systemClock;
@@ -15,12 +15,12 @@ const random = { uuid: () => randomUUID(), next: () => Math.random() };
 const store = await openStore({ path: ":memory:", clock });
 const metrics = new ServiceMetrics({ version: "0", ofProcess: false });
 const app = await buildServer({
-  plane: standingPlane(hosts ?? 0, vms ?? 0),
+  plane: staticPlane(hosts ?? 0, vms ?? 0),
   store,
   clock,
   random,
   logger: createLogger({ clock, level: "warn" }),
-  limits: roomyLimits,
+  limits: generousLimits,
   metrics,
   about: { version: "0.1.0", isSimulated: true },
   readiness: () => ({ isReady: true, why: "" }),

@@ -3,7 +3,7 @@ import type { ControlPlane } from "@trunkline/controller";
 import { TrunklineError, hostName, vmId } from "@trunkline/model";
 import type { Snapshot } from "@trunkline/model";
 
-export function standingPlane(hosts: number, vms: number): ControlPlane {
+export function staticPlane(hosts: number, vms: number): ControlPlane {
   const snapshot = snapshotOf(hosts, vms);
   const refuse = async (): Promise<never> => {
     throw new TrunklineError("service.unavailable", "this benchmark cluster is read-only");

@@ -96,7 +96,7 @@ async function watch(
   const before = await read();
   const cycles: number[] = [];
   for (const endMs = performance.now() + watchS * 1_000; performance.now() < endMs;) {
-    await pause(lookMs, undefined, { signal });
+    await pause(pollMs, undefined, { signal });
     cycles.push(await leader.metric(cycleMetric));
   }
   const after = await read();
@@ -114,12 +114,12 @@ async function watch(
 
 /** A follower answers requests before its first observation cycle, so wait for the cycle. */
 async function seesAll(controller: ServiceProcess, signal: AbortSignal): Promise<void> {
-  while (!((await controller.metric(cycleMetric)) > 0)) await pause(lookMs, undefined, { signal });
+  while (!((await controller.metric(cycleMetric)) > 0)) await pause(pollMs, undefined, { signal });
 }
 
 async function nextCycle(controller: ServiceProcess, signal: AbortSignal): Promise<void> {
   const before = await controller.metric(cycleMetric);
-  while ((await controller.metric(cycleMetric)) === before) await pause(lookMs, undefined, { signal });
+  while ((await controller.metric(cycleMetric)) === before) await pause(pollMs, undefined, { signal });
 }
 
 async function beginMoves(leader: ServiceProcess, hosts: number): Promise<number> {
@@ -140,7 +140,7 @@ async function takeOver({ leader, followers }: Controllers, signal: AbortSignal)
   const killedMs = performance.now();
   await leader.kill();
   while (performance.now() < killedMs + limits.serviceReadyMs) {
-    await pause(leadLookMs, undefined, { signal });
+    await pause(leadPollMs, undefined, { signal });
     for (const one of followers)
       if ((await one.leads().catch(() => false)) && (await one.movesUnderWay().catch(() => Infinity)) === 0)
         return (performance.now() - killedMs) / 1_000;
@@ -151,6 +151,6 @@ async function takeOver({ leader, followers }: Controllers, signal: AbortSignal)
 const cycleMetric = "trunkline_collector_cycle_seconds";
 const movesUnderWay = 10;
 /** Must be shorter than an observation cycle. */
-const lookMs = 2_000;
-const leadLookMs = 50;
+const pollMs = 2_000;
+const leadPollMs = 50;
 const mebibytes = (bytes: number): number => bytes / 1_024 / 1_024;

@@ -35,7 +35,7 @@ export async function findNetwork(lab: Lab, state: string, signal: AbortSignal):
         if (silent.length === 0 && lost.length === 0) return await withAddresses(fabric, lab);
         if (performance.now() > deadline) {
           const why = [
-            ...silent.map(({ device, why: said }) => `${device}: ${said}`),
+            ...silent.map(({ device, why: text }) => `${device}: ${text}`),
             ...lost.map(({ name, device }) => `${name} is still at ${device}`),
           ];
           throw new TrunklineError("lab.failed", `the network was not found in time: ${why.join("; ")}`);

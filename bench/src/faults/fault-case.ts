@@ -78,8 +78,8 @@ async function attempt(context: CaseContext, fault: Fault, phase: Phase): Promis
 function mayBeLost(fault: Fault, phase: Phase, events: readonly string[]): boolean {
   if (fault === "source QEMU") return true;
   if (fault !== "target QEMU") return false;
-  const ranThere = events.includes("target-resumed") || events.includes("finished");
-  return phase === "post-copy" || (phase === "switching" && ranThere);
+  const ranOnTarget = events.includes("target-resumed") || events.includes("finished");
+  return phase === "post-copy" || (phase === "switching" && ranOnTarget);
 }
 
 async function missed({ service, signal }: CaseContext, id: InjectedFault["id"]): Promise<undefined> {

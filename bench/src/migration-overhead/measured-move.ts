@@ -8,12 +8,12 @@ import { captureEcho } from "./capture.ts";
 import type { Capture } from "./capture.ts";
 import { silenceAround } from "./packets.ts";
 import type { OwnShare } from "./own-share.ts";
-import { proveWhole } from "./proof.ts";
-import type { Wholeness } from "./proof.ts";
+import { verifyIntegrity } from "./proof.ts";
+import type { IntegrityResult } from "./proof.ts";
 import { SwitchOverWatch } from "./switch-over.ts";
 import type { Moved, Mover } from "./movers.ts";
 
-export interface MeasuredMove extends Wholeness {
+export interface MeasuredMove extends IntegrityResult {
   readonly source: string;
   readonly target: string;
   readonly totalMs: number;
@@ -114,7 +114,7 @@ export class MoveWatch {
       framesHandedOver,
       phases,
       share,
-      ...(await proveWhole(this.#lab, this.#vm)),
+      ...(await verifyIntegrity(this.#lab, this.#vm)),
     };
   }
 

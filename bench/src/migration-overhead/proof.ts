@@ -2,13 +2,13 @@
 import type { Lab } from "@trunkline/lab";
 import { TrunklineError } from "@trunkline/model";
 
-export interface Wholeness {
+export interface IntegrityResult {
   readonly memoryErrors: number;
   readonly memoryPagesChecked: number;
   readonly diskWritesLost: number;
 }
 
-export async function proveWhole(lab: Lab, vm: string): Promise<Wholeness> {
+export async function verifyIntegrity(lab: Lab, vm: string): Promise<IntegrityResult> {
   const status = await lab.guestStatus(vm, { verify: true });
   if (status === undefined)
     throw new TrunklineError("lab.failed", `the guest ${vm} does not answer its status port`, {

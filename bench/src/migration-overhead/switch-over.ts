@@ -21,7 +21,7 @@ export class SwitchOverWatch {
       const connection = await connect(uri, { signal });
       connections.push(connection);
       connection.onEvent((event) => {
-        watch.#hear(event, vm);
+        watch.#onEvent(event, vm);
       });
       await connection.registerEvents(["lifecycle"], { signal });
     }
@@ -48,7 +48,7 @@ export class SwitchOverWatch {
     );
   }
 
-  #hear(event: LibvirtEvent, vm: string): void {
+  #onEvent(event: LibvirtEvent, vm: string): void {
     if (event.kind !== "lifecycle" || event.dom.name !== vm) return;
     if (event.event === "suspended" && event.detail === lifecycleDetail.suspended.migrated)
       this.#suspendedAtMs = nowSinceEpochMs();

@@ -14,7 +14,7 @@ export interface Slowest {
 
 export type Counts = Readonly<Record<string, number>>;
 
-const keptDefects = 10;
+const maxDefects = 10;
 
 export class Tally {
   readonly #outcomes = new Map<string, number>();
@@ -35,7 +35,7 @@ export class Tally {
 
   addDefect(defect: Defect): void {
     this.#defectCount += 1;
-    if (this.#defects.length < keptDefects) this.#defects.push(defect);
+    if (this.#defects.length < maxDefects) this.#defects.push(defect);
   }
 
   /** Repeats the measurement of a slow packet with `again`, to exclude delays by other load. */

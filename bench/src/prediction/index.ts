@@ -86,7 +86,7 @@ async function tryAll(lab: Lab, count: number, { args, log, signal }: BenchOptio
       results.push(result);
       log(lineOf(result, results.length, count));
       if (result.memoryErrors + result.recordsLost > 0)
-        for (const complaint of lab.guestComplaints(vm)) log(`${vm}: ${complaint}`);
+        for (const complaint of lab.guestErrors(vm)) log(`${vm}: ${complaint}`);
     }
     return results;
   } finally {

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Service } from "@trunkline/controller";
 import type { Lab } from "@trunkline/lab";
-import type { Foretold } from "@trunkline/migration";
+import type { PredictedMove } from "@trunkline/migration";
 import { hostName } from "@trunkline/model";
 import type { MoveReport, Prediction } from "@trunkline/model";
 import type { EventLog } from "@trunkline/ports";
@@ -64,12 +64,12 @@ export async function tryCase({ lab, service, events, signal }: Bench, of: GridC
  * Timeout of a migration: several times the transfer time of the guest's memory. Auto-converge throttles the guest only
  * every few seconds and needs longer.
  */
-const patienceMsOf = ({ rateMiBps, mode }: GridCase): number =>
-  basePatienceMs + (patienceRounds[mode === "auto-converge" ? "slowed" : "free"] * memoryMiBMax * 1000) / rateMiBps;
+const timeoutMsOf = ({ rateMiBps, mode }: GridCase): number =>
+  baseTimeoutMs + (timeoutRounds[mode === "auto-converge" ? "slowed" : "free"] * memoryMiBMax * 1000) / rateMiBps;
 
 /** If the predicted duration exceeds the timeout, the prediction counts as "does not converge". */
-export const judgedWithinTimeout = ({ of, predicted, measured }: CaseResult): Foretold => ({
-  predicted: { ...predicted, converges: predicted.converges && predicted.totalMs <= patienceMsOf(of) },
+export const judgedWithinTimeout = ({ of, predicted, measured }: CaseResult): PredictedMove => ({
+  predicted: { ...predicted, converges: predicted.converges && predicted.totalMs <= timeoutMsOf(of) },
   measured,
 });
 
@@ -93,8 +93,8 @@ async function moved({ service, events, signal }: Bench, of: GridCase, target: s
   const stop = events.onAppend(({ event }) => {
     if (event.kind === "move-reported" && event.move === request.id) resolveReported();
   });
-  const patience = new AbortController();
-  const givenUp = pause(patienceMsOf(of), undefined, { signal: AbortSignal.any([patience.signal, signal]) }).then(
+  const timeout = new AbortController();
+  const givenUp = pause(timeoutMsOf(of), undefined, { signal: AbortSignal.any([timeout.signal, signal]) }).then(
     async () => await service.moves.cancel(request.id, "bench").catch(() => undefined),
     () => undefined,
   );
@@ -105,13 +105,13 @@ async function moved({ service, events, signal }: Bench, of: GridCase, target: s
     if (report === null) throw new TypeError("a reported move has no report");
     return report;
   } finally {
-    patience.abort();
+    timeout.abort();
     stop();
     await givenUp;
   }
 }
 
 const settleMs = 1_500;
-const basePatienceMs = 15_000;
-const patienceRounds = { free: 4, slowed: 8 } as const;
+const baseTimeoutMs = 15_000;
+const timeoutRounds = { free: 4, slowed: 8 } as const;
 const memoryMiBMax = 190;

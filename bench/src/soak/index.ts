@@ -68,7 +68,7 @@ async function soak(
     isStopped = true;
     const ended = await session.stop();
     const result = await resultOf(lab, turns, ended);
-    for (const complaint of lab.guestComplaints(vm)) log(`${vm}: ${complaint}`);
+    for (const complaint of lab.guestErrors(vm)) log(`${vm}: ${complaint}`);
     return result;
   } finally {
     if (!isStopped) await session.stop();
@@ -132,7 +132,7 @@ async function moveTo(service: ServiceProcess, target: string, signal: AbortSign
     const { report } = await service.move(id);
     if (report?.outcome === "completed") return;
     if (report !== null) throw new TypeError(`${vm} to ${target}: ${report.outcome}, ${report.failure?.message ?? ""}`);
-    await pause(lookMs, undefined, { signal });
+    await pause(pollMs, undefined, { signal });
   }
 }
 
@@ -145,5 +145,5 @@ async function otherHost(lab: Lab): Promise<string> {
 }
 
 const vm = "vm1";
-const lookMs = 100;
+const pollMs = 100;
 const mib = (bytes: number): string => (bytes / 2 ** 20).toFixed(0);

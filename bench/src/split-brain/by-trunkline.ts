@@ -10,7 +10,7 @@ import type { Damage, TestBed } from "./test-bed.ts";
 
 export interface TrunklineRun {
   /** True if the target's libvirtd was killed before it answered Finish. The source then still has a paused copy. */
-  readonly hasStruck: boolean;
+  readonly hasInjected: boolean;
   /**
    * Maximum number of running copies: while the target is silent, after the command was killed, after the target's
    * return, and at the end.
@@ -32,7 +32,7 @@ export async function runByTrunkline(testBed: TestBed, stateFolder: string): Pro
   const broken = trunkline("migrate", vm, "--to", target);
   await broken.says(/the target does not answer/);
   await killOnResume.close();
-  const hasStruck = killOnResume.hasKilled() && (await testBed.stateOn(source)).startsWith("paused");
+  const hasInjected = killOnResume.hasKilled() && (await testBed.stateOn(source)).startsWith("paused");
   await countCopies();
   await broken.kill();
   await countCopies();
@@ -54,7 +54,7 @@ export async function runByTrunkline(testBed: TestBed, stateFolder: string): Pro
     moves[0].report.runsOn === target &&
     (await testBed.stateOn(target)).startsWith("running") &&
     (await testBed.stateOn(source)) === "none";
-  return { hasStruck, copies: Math.max(...copyCounts), isSettled, damage: await testBed.damage() };
+  return { hasInjected, copies: Math.max(...copyCounts), isSettled, damage: await testBed.damage() };
 }
 
 interface MoveOutcome {

@@ -51,10 +51,10 @@ export function start(command: readonly string[], signal: AbortSignal): Running 
 }
 
 export async function until(condition: () => Promise<boolean>, what: string, signal: AbortSignal): Promise<void> {
-  const deadline = performance.now() + limits.patienceMs;
+  const deadline = performance.now() + limits.timeoutMs;
   while (!(await condition())) {
     if (performance.now() > deadline)
-      throw new Error(`timeout after ${limits.patienceMs} ms while waiting until ${what}`);
+      throw new Error(`timeout after ${limits.timeoutMs} ms while waiting until ${what}`);
     await sleep(limits.pauseMs, undefined, { signal });
   }
 }

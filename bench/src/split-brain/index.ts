@@ -67,7 +67,7 @@ function barsOf(ours: readonly TrunklineRun[], virsh: readonly VirshRun[]): read
     ),
     atMost(
       "trunkline: runs in which the moment was missed",
-      countOf(ours, (one) => !one.hasStruck),
+      countOf(ours, (one) => !one.hasInjected),
       "runs",
       0,
     ),

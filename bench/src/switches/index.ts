@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { SwitchBook, adapterLimits } from "@trunkline/adapters";
+import { SwitchRegistry, adapterLimits } from "@trunkline/adapters";
 import { TrunklineError } from "@trunkline/model";
 import { atMost } from "../bench-result.ts";
 import type { BenchOptions, BenchResult } from "../bench-result.ts";
@@ -27,7 +27,7 @@ const macs = 10_000;
 /** One in forty switches answers with this delay, and one in forty never answers. */
 const slowMs = 1_000;
 const [target, minuteS] = [200, 60];
-const lookMs = 500;
+const pollMs = 500;
 
 interface Figures {
   readonly switches: number;
@@ -96,9 +96,9 @@ async function watchAll(switches: number, signal: AbortSignal): Promise<Figures>
     const state = join(folder, "state");
     service = await ServiceProcess.startOver(["--inventory", inventory], state, signal);
     const healthy = new Set(opened.ports.slice(slow, switches));
-    const book = new SwitchBook(state);
+    const registry = new SwitchRegistry(state);
     for (const port of opened.ports)
-      book.set(`leaf${port}`, { address: "127.0.0.1", port, login: { version: "2c", community: "public" } });
+      registry.set(`leaf${port}`, { address: "127.0.0.1", port, login: { version: "2c", community: "public" } });
     return { switches, ...(await costOf(service, healthy, signal)), mostAtOnce: await mostAtOnceOf(child) };
   } finally {
     await service?.stop();
@@ -121,7 +121,7 @@ async function costOf(
     while (elapsedS() * 1_000 < limits.loadMs) {
       const known = (await rows()).filter(isKnown);
       if (known.length === healthy.size) return elapsedS();
-      await pause(lookMs, undefined, { signal });
+      await pause(pollMs, undefined, { signal });
     }
     return Number.NaN;
   };
@@ -133,7 +133,7 @@ async function costOf(
   while (elapsedS() < knownS + minuteS) {
     const now = Date.now();
     for (const { readAt } of await rows()) oldestS = Math.max(oldestS, (now - Date.parse(readAt ?? "")) / 1_000);
-    await pause(lookMs, undefined, { signal });
+    await pause(pollMs, undefined, { signal });
   }
   return {
     portsS,

@@ -8,7 +8,7 @@ import { buildServer, createAdminToken, listen } from "@trunkline/server";
 import { openStore } from "@trunkline/store";
 import { SimulatedCluster } from "@trunkline/simulator";
 import { pagesFolder } from "@trunkline/web";
-import { roomyLimits } from "../http-limits.ts";
+import { generousLimits } from "../http-limits.ts";
 import { serveOrders } from "../server-process.ts";
 import { dataCenter } from "./cluster.ts";
 
@@ -26,7 +26,7 @@ const app = await buildServer({
   clock,
   random: systemRandom,
   logger: createLogger({ clock, level: "warn" }),
-  limits: roomyLimits,
+  limits: generousLimits,
   metrics: new ServiceMetrics({ version: "0", ofProcess: false }),
   about: { version: "0.1.0", isSimulated: true },
   readiness: () => ({ isReady: true, why: "" }),

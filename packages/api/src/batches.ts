@@ -8,7 +8,7 @@ import { hostRef, plainText } from "./names.ts";
 import { wholeNumber } from "./paging.ts";
 import type { Settled } from "./shaped.ts";
 
-export const batchWishSchema = z.strictObject({
+export const batchBodySchema = z.strictObject({
   moves: z
     .array(
       z.strictObject({
@@ -32,7 +32,7 @@ export const batchWishSchema = z.strictObject({
   dryRun: z.boolean().default(false).describe("Returns the plan without starting the batch."),
 });
 
-const batchFileSchema = batchWishSchema.pick({ moves: true, onFailure: true }).extend({
+const batchFileSchema = batchBodySchema.pick({ moves: true, onFailure: true }).extend({
   onFailure: onFailureSchema.optional(),
 });
 

@@ -5,7 +5,7 @@ import { moveOptionFields } from "./moves.ts";
 import { hostRef, plainText } from "./names.ts";
 import { wholeNumber } from "./paging.ts";
 
-export const bulkWishSchema = z.strictObject({
+export const bulkBodySchema = z.strictObject({
   action: bulkActionSchema,
   vms: z.array(plainText(limits.nameChars)).min(1).max(limits.bulkVms).describe("Names or UUIDs."),
   target: hostRef.optional().describe("For `migrate`. Default: the best host for each VM."),

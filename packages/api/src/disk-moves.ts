@@ -18,7 +18,7 @@ import { pageOf } from "./paging.ts";
 
 const { shape: option } = diskMoveOptionsSchema;
 
-export const diskMoveWishSchema = z.strictObject({
+export const diskMoveBodySchema = z.strictObject({
   vm: plainText(limits.nameChars).describe("Name or UUID of the VM."),
   disk: plainText(limits.nameChars).describe("Name of the disk in the guest, such as vda."),
   to: plainText(limits.uriChars).describe("Storage pool of the VM's host, folder of a storage pool, or block device."),

@@ -49,7 +49,7 @@ export const moveOptionFields = {
   priority: priority.default(0),
 };
 
-export const moveWishSchema = z.strictObject({
+export const moveBodySchema = z.strictObject({
   vm: plainText(limits.nameChars).describe("Name or UUID of the VM."),
   target: hostRef.optional().describe("Default: the host with the most free capacity that no check blocks."),
   ...moveOptionFields,

@@ -14,7 +14,7 @@ export const limits = {
    * Maximum duration of one step of this wait. Each step restarts the request timeout, so it must be shorter than that.
    */
   retryAfterStepMs: 10_000,
-  leasePatienceMs: 240_000,
+  leaseTimeoutMs: 240_000,
   standbyAskMs: 1_000,
   /** Remaining validity below which the doctor reports a certificate. Renewal should happen earlier. */
   certificateSoonMs: 14 * 86_400_000,
@@ -50,7 +50,7 @@ export const limits = {
   switchReadMs: 130_000,
   secretBytes: 4_096,
   /** Maximum wait for VMs of a failed host. A storage lock alone may take three minutes. */
-  restartPatienceMs: 600_000,
+  restartTimeoutMs: 600_000,
   /** Maximum wait of a shell for completions, and number of VMs per request (the controller's maximum). */
   completionMs: 1_000,
   completionPage: 1_000,

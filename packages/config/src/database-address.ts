@@ -62,7 +62,7 @@ export function clientConfigOf(
   // Uses the same environment variables as `psql` for missing settings. `pg` itself does so for user and password.
   const host = settings.get("host") ?? environment["PGHOST"] ?? "localhost";
   const mode = settings.get("sslmode") ?? "";
-  const security = isMode(mode) ? mode : isHere(host) ? "disable" : "verify-full";
+  const security = isMode(mode) ? mode : isLocal(host) ? "disable" : "verify-full";
   const user = settings.get("user");
   return {
     host,
@@ -175,7 +175,7 @@ const warn = (text: string): void => {
 
 const isMode = (text: string): text is SecurityMode => securityModes.some((mode) => mode === text);
 
-const isHere = (host: string): boolean => host === "" || /^(?:\/|localhost$|127\.|::1$)/.test(host);
+const isLocal = (host: string): boolean => host === "" || /^(?:\/|localhost$|127\.|::1$)/.test(host);
 
 function readSecret(path: string): string {
   try {

@@ -1,7 +1,7 @@
 export { AlarmList } from "./alarms/alarm-list.ts";
 export { AlarmWatch } from "./alarms/alarm-watch.ts";
 export type { AlarmSending } from "./alarms/alarm-watch.ts";
-export type { LoadThresholds, StoreTrouble } from "./alarms/find-alarms.ts";
+export type { LoadThresholds, StoreProblem } from "./alarms/find-alarms.ts";
 export { followerAlarms } from "./alarms/follower-alarms.ts";
 export type { BalanceSettings } from "./balance/balance-loop.ts";
 export { LoadForecast } from "./balance/load-forecast.ts";

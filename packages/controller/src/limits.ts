@@ -15,7 +15,7 @@ export const controllerLimits = {
    */
   emptiedAtOnce: 4,
   /** Minimum time between two balancing migrations of a VM, so that its load on the new host is measured first. */
-  balanceRestMs: 600_000,
+  balanceCooldownMs: 600_000,
   balanceReturnMs: 3_600_000,
   definitionRoundMs: 60_000,
 } as const;

@@ -11,14 +11,14 @@ import type { HypervisorEvent } from "@trunkline/ports";
 import { isOffByOrder } from "@trunkline/scheduler";
 import { AutomationSwitch } from "./state/automation.ts";
 import { BalanceLoop } from "./balance/balance-loop.ts";
-import { ClusterNews } from "./state/cluster-news.ts";
+import { ClusterEventWriter } from "./state/cluster-news.ts";
 import { ClusterView } from "./hosts/cluster-view.ts";
 import { Signal } from "./concurrency/signal.ts";
 import type { ControlPlane } from "./plane/control-plane.ts";
 import { CurrentIntents } from "./state/current-intents.ts";
 import { manualBalance, manualPower, manualStorage, manualUpdates, restartsNothing } from "./default-settings.ts";
 import { DirtyRateWatch } from "./facts/dirty-rate-watch.ts";
-import { VlanProofBook } from "./facts/vlan-proof-book.ts";
+import { VlanProofCache } from "./facts/vlan-proof-book.ts";
 import { DiskMoveQueue } from "./disks/disk-move-queue.ts";
 import { DiskMoveRequests } from "./disks/disk-move-requests.ts";
 import { Failover } from "./failover/failover.ts";
@@ -52,7 +52,7 @@ import { RuleController } from "./rules/rule-controller.ts";
 import type { ServiceOptions } from "./service-options.ts";
 import { UpdateController } from "./updates/update-controller.ts";
 import { BulkTasks } from "./vms/bulk-tasks.ts";
-import { PlacementBook } from "./vms/placement-book.ts";
+import { PlacementTracker } from "./vms/placement-book.ts";
 import { SecondDefinitions } from "./definitions/second-definitions.ts";
 import { VmController } from "./vms/vm-controller.ts";
 
@@ -79,7 +79,7 @@ export class Service implements ControlPlane {
   readonly #options: ServiceOptions;
   readonly #intents: CurrentIntents;
   readonly #network: NetworkLoop;
-  readonly #news: ClusterNews;
+  readonly #eventWriter: ClusterEventWriter;
   readonly #rates: RateLimiter;
   readonly #queue: MoveQueue;
   readonly #diskQueue: DiskMoveQueue;
@@ -87,20 +87,24 @@ export class Service implements ControlPlane {
   readonly #maintenance: MaintenanceController;
   readonly #quarantine: QuarantineController;
   readonly #cutOff: CutOffHosts;
-  readonly #placements: PlacementBook;
-  readonly #over = new AbortController();
+  readonly #placements: PlacementTracker;
+  readonly #abortController = new AbortController();
 
   constructor(options: ServiceOptions) {
     const { world, store, log } = options;
-    const over = this.#over.signal;
+    const stopSignal = this.#abortController.signal;
     const outlivesProcess = options.as === "service";
-    setMaxListeners(controllerLimits.concurrentQuestions, over);
+    setMaxListeners(controllerLimits.concurrentQuestions, stopSignal);
 
     const moveEvents = new MoveEvents(store.events, log);
     const intents = new CurrentIntents({ store: store.intents, clock: world.clock, moveEvents, log });
     const network = new NetworkLoop(world);
     const isReadOnly = store.journal.readOnly;
-    const news = new ClusterNews({ clock: world.clock, events: isReadOnly ? undefined : store.events, log });
+    const eventWriter = new ClusterEventWriter({
+      clock: world.clock,
+      events: isReadOnly ? undefined : store.events,
+      log,
+    });
     const isOff = (host: HostName): boolean =>
       isOffByOrder(host, { standby: intents.standbys.get(host)?.phase, updates: this.updates.newest });
     const hostEvents = new Signal<{ readonly host: HostName; readonly event: HypervisorEvent }>();
@@ -108,7 +112,7 @@ export class Service implements ControlPlane {
       world,
       intervalMs: options.observeIntervalMs,
       limits: options.observeLimits ?? {},
-      onEvents: (events) => void news.add(events.map((event) => withOrder(event, isOff))),
+      onEvents: (events) => void eventWriter.add(events.map((event) => withOrder(event, isOff))),
       onHostEvent: (host, event) => hostEvents.emit({ host, event }),
       intents,
       links: () => network.links,
@@ -117,7 +121,7 @@ export class Service implements ControlPlane {
     const unfinished = new UnfinishedMoves();
     const batches = new RunningBatches();
     const dirtyRate = new DirtyRateWatch(world);
-    const vlanProofs = new VlanProofBook(world);
+    const vlanProofs = new VlanProofCache(world);
     const rates = new RateLimiter(world);
     const hosts = new HostController({ world, store, moves: { unfinished }, collector, log });
     const cluster = new ClusterView({ collector, hosts, clock: world.clock, isReadOnly });
@@ -131,7 +135,7 @@ export class Service implements ControlPlane {
     const shared = {
       ...known,
       log,
-      over,
+      stopSignal,
       intents,
       cluster,
       unfinished,
@@ -140,7 +144,8 @@ export class Service implements ControlPlane {
       context,
       outlivesProcess,
       snapshot: () => cluster.snapshot(),
-      refreshHosts: async (some: readonly HostName[]) => await collector.lookAt(some, over).catch(() => undefined),
+      refreshHosts: async (some: readonly HostName[]) =>
+        await collector.refreshHosts(some, stopSignal).catch(() => undefined),
       startVerdicts: () => startVerdicts(context()),
       second: new SecondDefinitions(world),
     };
@@ -191,7 +196,7 @@ export class Service implements ControlPlane {
       isOffByOrder: isOff,
       isKeptOn: (host) => this.updates.keepsOn(host),
     });
-    const placements = new PlacementBook(shared);
+    const placements = new PlacementTracker(shared);
     const vms = new VmController({
       ...shared,
       placements,
@@ -221,7 +226,7 @@ export class Service implements ControlPlane {
     this.updates = updates;
     this.hosts = new HostRequests({ ...shared, hosts, maintenance, quarantine, power, returns, updates, cutOff });
     this.hostPlans = new HostPlans({
-      context: async (signal) => (await cluster.look(signal), context()),
+      context: async (signal) => (await cluster.observe(signal), context()),
       arrivals: () => unfinished.all(),
       power,
       failover: outlivesProcess ? failover : undefined,
@@ -244,11 +249,11 @@ export class Service implements ControlPlane {
       diskMoves: this.diskMoves,
       settings: options.storage ?? manualStorage,
     });
-    this.automation = new AutomationSwitch(intents, news, world.clock);
+    this.automation = new AutomationSwitch(intents, eventWriter, world.clock);
     this.#options = options;
     this.#intents = intents;
     this.#network = network;
-    this.#news = news;
+    this.#eventWriter = eventWriter;
     this.#rates = rates;
     this.#queue = queue;
     this.#diskQueue = diskQueue;
@@ -259,7 +264,7 @@ export class Service implements ControlPlane {
     this.#placements = placements;
 
     hostEvents.listen(({ host, event }) => vms.heard(host, event));
-    news.told.listen((events) => this.#observed(events));
+    eventWriter.written.listen((events) => this.#observed(events));
     queue.freed.listen(() => this.#pumpPlans());
     diskQueue.changed.listen(() => {
       queue.pump();
@@ -285,10 +290,10 @@ export class Service implements ControlPlane {
     await this.#diskQueue.load(as);
     const isSettled = this.#queue.settleAllInterrupted();
     if (collector !== undefined) await inTime(isSettled, world.clock);
-    const isLooked = this.cluster.refresh(this.#over.signal);
+    const surveyed = this.cluster.refresh(this.#abortController.signal);
     // Failover starts early, because some interrupted migrations can be settled only after a host is confirmed off.
-    if (as === "service") this.failover.startAfter(isLooked);
-    await Promise.all([takesOver === true ? inTime(isLooked, world.clock) : isLooked, this.#network.first()]);
+    if (as === "service") this.failover.startAfter(surveyed);
+    await Promise.all([takesOver === true ? inTime(surveyed, world.clock) : surveyed, this.#network.first()]);
     if (as === "command") await Promise.all([isSettled, this.#diskQueue.settled()]);
     await this.batches.load();
     this.#queue.open();
@@ -304,8 +309,8 @@ export class Service implements ControlPlane {
     this.#pumpPlans();
   }
 
-  /** Running migrations may finish until `patience` aborts, then they are cancelled if possible. */
-  async stop(patience: AbortSignal): Promise<void> {
+  /** Running migrations may finish until `timeout` aborts, then they are cancelled if possible. */
+  async stop(timeout: AbortSignal): Promise<void> {
     await this.updates.stopSteps();
     await this.bulk.stop();
     await this.balance.stop();
@@ -313,15 +318,15 @@ export class Service implements ControlPlane {
     await this.power.stop();
     await this.failover.stop();
     const planned = Promise.all([this.#maintenance.stop(), this.batches.stop()]);
-    await this.#queue.drain(patience);
+    await this.#queue.drain(timeout);
     await this.#queue.stop();
     await this.#diskQueue.stop();
     await planned;
     this.#rates.close();
-    this.#over.abort();
+    this.#abortController.abort();
     await this.#network.stop();
     await this.collector.stop();
-    await this.#news.end();
+    await this.#eventWriter.end();
   }
 
   #observed(events: readonly ClusterEvent[]): void {
@@ -334,7 +339,8 @@ export class Service implements ControlPlane {
         this.power.controller.heard(event.host);
         this.failover.heard(event.host);
         this.vms.hostCameBack();
-        if (this.cluster.isOpen) void this.#hosts.leaveOutDuplicates(this.#over.signal).catch(() => undefined);
+        if (this.cluster.isOpen)
+          void this.#hosts.leaveOutDuplicates(this.#abortController.signal).catch(() => undefined);
       }
     this.#queue.pump();
     this.#pumpPlans();

@@ -10,13 +10,13 @@ import type { CheckResult, HostName, MovePreview, VmId } from "@trunkline/model"
 import { SeededRandom, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import type { ClusterSpec, HostSpec, VmSpec } from "@trunkline/simulator";
 import { limits } from "./limits.ts";
-import { RunStory } from "./run-story.ts";
+import { RunLog } from "./run-story.ts";
 import type { CrashRun } from "./run-story.ts";
 
 const everything = { kind: "trunk", trunks: "all" } as const;
 const withoutVlan10 = { kind: "trunk", trunks: [20, 30] } as const;
 
-function answersStage(random: SeededRandom): ClusterSpec {
+function answersCluster(random: SeededRandom): ClusterSpec {
   const chance = (ratio: number): boolean => random.next() < ratio;
   const pick = <T>(values: readonly [T, ...T[]]): T => values[random.below(values.length)] ?? values[0];
   const names = Array.from({ length: 3 + random.below(2) }, (_, at) => `h${at + 1}`);
@@ -86,9 +86,9 @@ export async function answersRun(
   tamper: (checks: readonly CheckResult[]) => readonly CheckResult[] = (checks) => checks,
 ): Promise<CrashRun> {
   const clock = new VirtualClock();
-  const run = new RunStory(seed, clock);
+  const run = new RunLog(seed, clock);
   const random = new SeededRandom(seed);
-  const cluster = new SimulatedCluster({ ...answersStage(random), seed, clock });
+  const cluster = new SimulatedCluster({ ...answersCluster(random), seed, clock });
   return await run.toEnd(cluster, {
     lead: async (store) => {
       run.lives = 1;
@@ -108,7 +108,7 @@ export async function answersRun(
 async function compareAnswers(
   service: Service,
   tamper: (checks: readonly CheckResult[]) => readonly CheckResult[],
-  run: RunStory,
+  run: RunLog,
 ): Promise<void> {
   const { hosts, vms } = service.cluster.snapshot();
   const names = hosts.map(({ name }) => name);
@@ -119,7 +119,7 @@ async function compareAnswers(
       const { checks } = await service.moves.preview({ ...options, vm: vm.id, target }, never);
       const reference = referenceOf(tamper(checks));
       references.set(target, reference);
-      run.tell(`${vm.name} to ${target}: ${reference.why === "" ? "yes" : reference.why}`);
+      run.log(`${vm.name} to ${target}: ${reference.why === "" ? "yes" : reference.why}`);
     }
     if (vm.isStopped) await compareStart(service, vm, references, run);
     else {
@@ -148,14 +148,14 @@ const ofRunningVms: ReadonlySet<string> = new Set([
   "migration-network",
 ]);
 
-const differ = (run: RunStory, vm: AskedVm, host: string, said: string, reference: string): void =>
-  run.violate("answers-differ", `${vm.name} on ${host}: ${said}; migrate --to says ${reference}`);
+const differ = (run: RunLog, vm: AskedVm, host: string, text: string, reference: string): void =>
+  run.violate("answers-differ", `${vm.name} on ${host}: ${text}; migrate --to says ${reference}`);
 
 async function compareChoice(
   service: Service,
   vm: AskedVm,
   references: ReadonlyMap<HostName, Reference>,
-  run: RunStory,
+  run: RunLog,
 ): Promise<void> {
   const open = [...references].filter(([, { canMove }]) => canMove).map(([host]) => host);
   let report: MovePreview;
@@ -174,13 +174,13 @@ async function compareHosts(
   service: Service,
   vm: AskedVm,
   references: ReadonlyMap<HostName, Reference>,
-  run: RunStory,
+  run: RunLog,
 ): Promise<void> {
   for (const [target, { canMove, why }] of references) {
     const { obstacles } = await service.hostPlans.compatibility(vm.host, target, never);
     const blocks = obstacles.filter(({ severity, vms }) => severity === "block" && vms.includes(vm.name));
-    const said = blocks.map(({ message }) => message).join("; ");
-    if (canMove !== (blocks.length === 0)) differ(run, vm, target, `host compare says ${said || "yes"}`, why || "yes");
+    const text = blocks.map(({ message }) => message).join("; ");
+    if (canMove !== (blocks.length === 0)) differ(run, vm, target, `host compare says ${text || "yes"}`, why || "yes");
   }
 }
 
@@ -192,7 +192,7 @@ async function compareFailover(
   service: Service,
   vm: AskedVm,
   references: ReadonlyMap<HostName, Reference>,
-  run: RunStory,
+  run: RunLog,
   all: readonly AskedVm[],
 ): Promise<void> {
   const { restarts, lost } = await service.hostPlans.failover(vm.host, never);
@@ -211,7 +211,7 @@ async function compareStart(
   service: Service,
   vm: AskedVm,
   references: ReadonlyMap<HostName, Reference>,
-  run: RunStory,
+  run: RunLog,
 ): Promise<void> {
   for (const [target, { canStart, why }] of references) {
     let refusal: string | undefined;

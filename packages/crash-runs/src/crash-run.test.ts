@@ -5,9 +5,9 @@
 import { describe, expect, it } from "vitest";
 import type { MoveDriver } from "@trunkline/model";
 import { crashRun } from "./crash-run.ts";
-import type { Misfortune } from "./crash-run.ts";
+import type { InjectedFault } from "./crash-run.ts";
 import { crashRuns } from "./crash-runs.ts";
-import { strikesAt } from "./strikes.fixture.ts";
+import { killPointsAt } from "./strikes.fixture.ts";
 
 /** `./test long` runs thousands. */
 const runs = 100;
@@ -47,17 +47,22 @@ describe("a controller that is killed at random moments", () => {
   });
 
   it("would be detected if its record contained the wrong host", async () => {
-    const { violations } = await crashRun(3, { driver: "client", misfortune: "none", strikes: [], lies: true });
+    const { violations } = await crashRun(3, { driver: "client", injectedFault: "none", killPoints: [], lies: true });
     expect(violations.map(({ law }) => law)).toEqual(["untrue"]);
   });
 
   it("would be detected if it lost the snapshots of a VM", async () => {
-    const { violations } = await crashRun(3, { driver: "client", misfortune: "none", strikes: [], forgets: true });
+    const { violations } = await crashRun(3, {
+      driver: "client",
+      injectedFault: "none",
+      killPoints: [],
+      forgets: true,
+    });
     expect(new Set(violations.map(({ law }) => law))).toEqual(new Set(["lost-description"]));
   });
 });
 
-const misfortunes: readonly Misfortune[] = [
+const injectedFaults: readonly InjectedFault[] = [
   "none",
   "finish-answer-lost",
   "perform-refused",
@@ -68,30 +73,30 @@ const misfortunes: readonly Misfortune[] = [
  * Faults that are tested with the peer-to-peer driver. With all others, libvirt itself may run a VM twice
  * (docs/state-machine.md, row 18).
  */
-const safeForPeers: ReadonlySet<Misfortune> = new Set(["none", "called-off"]);
+const safeForPeers: ReadonlySet<InjectedFault> = new Set(["none", "called-off"]);
 
-const staged = misfortunes.flatMap((misfortune) =>
+const fixedCase = injectedFaults.flatMap((injectedFault) =>
   (["client", "peer-to-peer"] as const)
-    .filter((driver) => driver === "client" || safeForPeers.has(misfortune))
-    .map((driver) => ({ misfortune, driver })),
+    .filter((driver) => driver === "client" || safeForPeers.has(injectedFault))
+    .map((driver) => ({ injectedFault, driver })),
 );
 
 describe("a controller that is killed at each moment of one migration", () => {
-  it.each(staged)(
+  it.each(fixedCase)(
     "violates no invariant with the driver $driver and the fault $misfortune",
-    async ({ driver, misfortune }) => {
+    async ({ driver, injectedFault }) => {
       const problems: string[] = [];
       const testedMoments = new Set<string>();
-      const { seen, violations } = await crashRun(1, { driver, misfortune, strikes: [] });
+      const { seen, violations } = await crashRun(1, { driver, injectedFault, killPoints: [] });
       expect(violations).toEqual([]);
-      for (const strike of strikesAt(seen)) {
-        const run = await crashRun(1, { driver, misfortune, strikes: [strike] });
+      for (const killPoint of killPointsAt(seen)) {
+        const run = await crashRun(1, { driver, injectedFault, killPoints: [killPoint] });
         for (const hit of run.hits) testedMoments.add(hit);
         for (const { law, message } of run.violations)
-          problems.push(`${JSON.stringify(strike)} ${law}: ${message}\n${run.story.join("\n")}`);
+          problems.push(`${JSON.stringify(killPoint)} ${law}: ${message}\n${run.story.join("\n")}`);
       }
       expect(problems).toEqual([]);
-      for (const moment of expectedMoments(driver, misfortune)) expect([...testedMoments]).toContain(moment);
+      for (const moment of expectedMoments(driver, injectedFault)) expect([...testedMoments]).toContain(moment);
     },
     timeoutMs,
   );
@@ -103,15 +108,15 @@ it.each([
 ] as const)(
   "a controller that is killed at each moment of the migration of a VM that is %s violates no invariant",
   async (guest, moment) => {
-    const stage = { driver: "client", misfortune: "none", guest } as const;
-    const { seen, violations } = await crashRun(1, { ...stage, strikes: [] });
+    const stage = { driver: "client", injectedFault: "none", guest } as const;
+    const { seen, violations } = await crashRun(1, { ...stage, killPoints: [] });
     expect(violations).toEqual([]);
     const problems: string[] = [];
     const moments = new Set<string>();
-    for (const strike of strikesAt(seen)) {
-      const run = await crashRun(1, { ...stage, strikes: [strike] });
+    for (const killPoint of killPointsAt(seen)) {
+      const run = await crashRun(1, { ...stage, killPoints: [killPoint] });
       for (const hit of run.hits) moments.add(hit);
-      problems.push(...run.violations.map(({ law, message }) => `${JSON.stringify(strike)} ${law}: ${message}`));
+      problems.push(...run.violations.map(({ law, message }) => `${JSON.stringify(killPoint)} ${law}: ${message}`));
     }
     expect(problems).toEqual([]);
     expect([...moments]).toEqual(expect.arrayContaining(["record copying", moment, "record completed"]));
@@ -119,7 +124,7 @@ it.each([
   timeoutMs,
 );
 
-function expectedMoments(driver: MoveDriver, misfortune: Misfortune): readonly string[] {
+function expectedMoments(driver: MoveDriver, injectedFault: InjectedFault): readonly string[] {
   const client = [
     "record queued",
     "record preparing/begin",
@@ -134,7 +139,7 @@ function expectedMoments(driver: MoveDriver, misfortune: Misfortune): readonly s
   ];
   const peers = ["record queued", "record copying", "after forget-snapshot", "before perform-peer-to-peer"];
   const begun = driver === "client" ? client : peers;
-  switch (misfortune) {
+  switch (injectedFault) {
     case "none":
       return driver === "peer-to-peer"
         ? [...begun, "after perform-peer-to-peer", "record announcing", "after restore-snapshot", "record completed"]

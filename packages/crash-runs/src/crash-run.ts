@@ -26,16 +26,16 @@ import type { Call, CallFault, CallName, ClusterSpec, SimulatedProcess } from "@
 import { limits } from "./limits.ts";
 import { drawBatch, drawEvacuation, drawIdle, withSpecialVms } from "./crash-batch.ts";
 import type { DrawnEvacuation } from "./crash-batch.ts";
-import { RunStory } from "./run-story.ts";
+import { RunLog } from "./run-story.ts";
 import type { CrashRun } from "./run-story.ts";
-import { drawStrike } from "./strikes.ts";
-import type { Strike, StrikeWatch } from "./strikes.ts";
+import { drawKillPoint } from "./strikes.ts";
+import type { KillPoint, KillPointWatch } from "./strikes.ts";
 
 /** Replaces the random scenario with one move between two hosts, one additional fault and these kill points. */
-export interface Staged {
+export interface FixedCase {
   readonly driver: MoveDriver;
-  readonly misfortune: Misfortune;
-  readonly strikes: readonly Strike[];
+  readonly injectedFault: InjectedFault;
+  readonly killPoints: readonly KillPoint[];
   /** State of the guest before and after the move. Default: running. */
   readonly guest?: IdleGuest;
   readonly lies?: boolean;
@@ -43,40 +43,40 @@ export interface Staged {
   readonly forgets?: boolean;
 }
 
-export type Misfortune = "none" | "finish-answer-lost" | "perform-refused" | "called-off" | "source-daemon-dies";
+export type InjectedFault = "none" | "finish-answer-lost" | "perform-refused" | "called-off" | "source-daemon-dies";
 
-export async function crashRun(seed: number, staged?: Staged): Promise<CrashRun> {
-  const run = new Run(seed, staged);
+export async function crashRun(seed: number, fixedCase?: FixedCase): Promise<CrashRun> {
+  const run = new Run(seed, fixedCase);
   return await run.toEnd();
 }
 
 class Run {
   readonly #clock = new VirtualClock();
-  readonly #run: RunStory;
+  readonly #run: RunLog;
   readonly #random: SeededRandom;
   readonly #cluster: SimulatedCluster;
-  readonly #strikes: readonly Strike[];
-  readonly #staged: Staged | undefined;
+  readonly #killPoints: readonly KillPoint[];
+  readonly #fixedCase: FixedCase | undefined;
   readonly #begins = new Map<string, number>();
   #faultsEndMs = 0;
-  #hasStruck = false;
+  #hasInjected = false;
   #batch: BatchSpec | undefined;
   #evacuation: DrawnEvacuation | undefined;
   #idle = new Map<string, IdleGuest>();
   #seen: ReadonlyMap<string, number> = new Map();
 
-  constructor(seed: number, staged: Staged | undefined) {
-    this.#run = new RunStory(seed, this.#clock);
-    this.#staged = staged;
+  constructor(seed: number, fixedCase: FixedCase | undefined) {
+    this.#run = new RunLog(seed, this.#clock);
+    this.#fixedCase = fixedCase;
     this.#random = new SeededRandom(seed);
-    const spec = staged === undefined ? withSpecialVms(seed, scenario(seed)) : stage;
+    const spec = fixedCase === undefined ? withSpecialVms(seed, scenario(seed)) : clusterSpec;
     this.#cluster = new SimulatedCluster({ ...spec, seed, clock: this.#clock });
-    this.#strikes = staged?.strikes ?? drawStrikes(this.#random);
-    if (staged === undefined) {
+    this.#killPoints = fixedCase?.killPoints ?? drawKillPoints(this.#random);
+    if (fixedCase === undefined) {
       this.#batch = drawBatch(seed, this.#cluster);
       this.#idle = drawIdle(seed, this.#cluster);
       this.#evacuation = drawEvacuation(seed, this.#cluster);
-    } else if (staged.guest !== undefined) this.#idle.set("vm1", staged.guest);
+    } else if (fixedCase.guest !== undefined) this.#idle.set("vm1", fixedCase.guest);
     for (const [vm, guest] of this.#idle) {
       if (guest === "off") this.#cluster.stopVm(vm);
       else this.#cluster.pauseVm(vm);
@@ -86,7 +86,7 @@ class Run {
   async toEnd(): Promise<CrashRun> {
     const { outcomes } = this.#run;
     const run = await this.#run.toEnd(this.#cluster, {
-      lead: async (store, onHeir) => await this.#lead(store, onHeir),
+      lead: async (store, onSuccessor) => await this.#lead(store, onSuccessor),
       onMoves: (moves) => {
         for (const { state } of moves) outcomes[state.phase] = (outcomes[state.phase] ?? 0) + 1;
       },
@@ -94,19 +94,19 @@ class Run {
     return { ...run, seen: Object.fromEntries(this.#seen) };
   }
 
-  async #lead(first: OpenStore, onHeir: (store: OpenStore) => void): Promise<void> {
+  async #lead(first: OpenStore, onSuccessor: (store: OpenStore) => void): Promise<void> {
     const never = new AbortController().signal;
     let store = first;
-    const specs = this.#staged === undefined ? this.#drawWishes() : [stagedSpec(this.#staged)];
-    if (this.#staged === undefined) this.#planFaults();
-    for (const strike of [...this.#strikes, undefined]) {
+    const specs = this.#fixedCase === undefined ? this.#drawRequests() : [fixedSpec(this.#fixedCase)];
+    if (this.#fixedCase === undefined) this.#planFaults();
+    for (const killPoint of [...this.#killPoints, undefined]) {
       const isDead = new AbortController();
-      const { process, watch } = this.#run.nextController(this.#cluster, strike, () => isDead.abort());
+      const { process, watch } = this.#run.nextController(this.#cluster, killPoint, () => isDead.abort());
       if (this.#run.lives === 1) this.#seen = watch.seen;
       this.#hook(process, watch);
       const service = new Service({
         world: process.world,
-        store: watchedStore(store, process, watch, this.#staged),
+        store: watchedStore(store, process, watch, this.#fixedCase),
         as: "service",
         observeIntervalMs: limits.simulatedObserveMs,
         maxMoves: limits.simulatedMoves,
@@ -116,12 +116,12 @@ class Run {
       life.catch((error: unknown) => {
         if (process.isAlive) this.#run.violate("unsettled", `a controller failed: ${messageOf(error)}`);
       });
-      if (strike === undefined) {
+      if (killPoint === undefined) {
         await life;
         await this.#settle(store, service);
         await service.stop(AbortSignal.abort());
       } else {
-        const bound = strike.kind === "time" ? strike.afterMs : limits.simulatedLifeMs;
+        const bound = killPoint.kind === "time" ? killPoint.afterMs : limits.simulatedLifeMs;
         const idle = new AbortController();
         void life.then(
           async () => await this.#whenIdle(store, process, idle),
@@ -129,12 +129,12 @@ class Run {
         );
         await this.#clock.sleep(bound, AbortSignal.any([isDead.signal, idle.signal])).catch(() => undefined);
         if (process.isAlive) {
-          this.#run.hits.push(strike.kind === "time" ? "at some time" : "missed");
+          this.#run.hits.push(killPoint.kind === "time" ? "at some time" : "missed");
           process.kill();
         }
         await this.#clock.sleep(this.#random.next() * limits.simulatedPauseMs, never);
-        store = store.heir();
-        onHeir(store);
+        store = store.successor();
+        onSuccessor(store);
       }
     }
   }
@@ -142,7 +142,7 @@ class Run {
   async #whenIdle(store: OpenStore, process: SimulatedProcess, idle: AbortController): Promise<void> {
     while (process.isAlive) {
       await process.world.clock.sleep(limits.simulatedAskMs, new AbortController().signal);
-      if (await process.whileAlive(isAllOver(store))) break;
+      if (await process.whileAlive(isAllFinished(store))) break;
     }
     idle.abort();
   }
@@ -156,11 +156,11 @@ class Run {
       specs.shift();
       try {
         const move = await service.moves.request({ ...moveSpec, ...usual }, "operator");
-        this.#run.tell(`requested: ${moveSpec.vm} to ${moveSpec.target}, ${moveSpec.driver}`);
+        this.#run.log(`requested: ${moveSpec.vm} to ${moveSpec.target}, ${moveSpec.driver}`);
         if (moveSpec.cancelled !== undefined) void this.#cancel(service, process, move.request.id, moveSpec.cancelled);
       } catch (error) {
         if (!(error instanceof TrunklineError)) throw error;
-        this.#run.tell(`refused: ${moveSpec.vm} to ${moveSpec.target}: ${error.code}`);
+        this.#run.log(`refused: ${moveSpec.vm} to ${moveSpec.target}: ${error.code}`);
       }
     }
     await this.#askForBatch(service, process);
@@ -175,16 +175,16 @@ class Run {
     const never = new AbortController().signal;
     try {
       await service.hosts.enterMaintenance(host, "operator", { movesStopped: true, shutDown: evacuation.shutDown });
-      this.#run.tell(`maintenance of ${host} begins`);
+      this.#run.log(`maintenance of ${host} begins`);
       if (returnsAfterMs === undefined) return;
       await process.world.clock.sleep(returnsAfterMs, never);
       await service.hosts.exitMaintenance(host, "operator");
       this.#evacuation = undefined;
       await service.hosts.returnVms(host, "operator", never);
-      this.#run.tell(`maintenance of ${host} ends`);
+      this.#run.log(`maintenance of ${host} ends`);
     } catch (error) {
       if (!(error instanceof TrunklineError)) throw error;
-      this.#run.tell(`maintenance of ${host} refused: ${error.code}`);
+      this.#run.log(`maintenance of ${host} refused: ${error.code}`);
     }
   }
 
@@ -196,10 +196,10 @@ class Run {
     const names = moveSpec.moves.map(({ vm, target }) => `${vm} to ${target}`).join(", ");
     try {
       await service.batches.request(moveSpec, "operator", new AbortController().signal);
-      this.#run.tell(`batch requested: ${names}`);
+      this.#run.log(`batch requested: ${names}`);
     } catch (error) {
       if (!(error instanceof TrunklineError)) throw error;
-      this.#run.tell(`batch refused: ${names}: ${error.code}`);
+      this.#run.log(`batch refused: ${names}: ${error.code}`);
     }
   }
 
@@ -209,7 +209,7 @@ class Run {
     if (when !== "while it copies") await clock.sleep(when.afterMs, never);
     else while (process.isAlive && (await isBeforeCopy(service, id))) await clock.sleep(limits.simulatedAskMs, never);
     await service.moves.cancel(id, "operator").catch(() => undefined);
-    this.#run.tell(`cancelled: ${id}`);
+    this.#run.log(`cancelled: ${id}`);
   }
 
   /** All hosts respond now. The last controller has limited time to settle everything, then the records are checked. */
@@ -218,7 +218,7 @@ class Run {
     await this.#clock.sleep(Math.max(0, this.#faultsEndMs - this.#clock.nowMs()), never);
     for (const host of this.#cluster.hosts) if (host.daemon !== "up") this.#cluster.startDaemon(host.name);
     const untilMs = this.#clock.nowMs() + limits.simulatedSettleMs;
-    while (!(await isAllOver(store)) || (await this.#isCarrying(store))) {
+    while (!(await isAllFinished(store)) || (await this.#isCarrying(store))) {
       if (this.#clock.nowMs() > untilMs) break;
       await this.#clock.sleep(limits.simulatedAskMs, never);
     }
@@ -238,22 +238,22 @@ class Run {
       const left = this.#cluster.vms.filter(({ name }) => this.#cluster.runningOn(name).includes(host));
       if (evacuation?.state === "done" && left.length > 0)
         this.#run.violate("left-out", `${left.map(({ name }) => name).join(", ")} still on ${host}`);
-      for (const { state, name, why } of evacuation?.vms ?? []) this.#run.tell(`${name} is ${state}: ${why ?? "-"}`);
+      for (const { state, name, why } of evacuation?.vms ?? []) this.#run.log(`${name} is ${state}: ${why ?? "-"}`);
     }
     for (const { id } of await intents.runningBatches()) this.#run.violate("unsettled", `batch ${id} has not ended`);
     for (const { request, state } of await journal.unfinished())
       this.#run.violate("unsettled", `${request.vmName} to ${request.target} is still ${JSON.stringify(state)}`);
-    const told = new Set<string>();
+    const reported = new Set<string>();
     const moves = await journal.listMoves(limits.simulatedMoves);
     // Only the latest record of a VM describes its current state.
     for (const { request, report, state } of moves.toSorted((left, right) =>
       left.changedAt < right.changedAt ? 1 : -1,
     )) {
       await this.#judgeBegins(journal, request.id, request.vmName);
-      this.#run.tell(
+      this.#run.log(
         `recorded: ${request.vmName} to ${request.target}, ${state.phase}, runs on ${report?.runsOn ?? "?"}, ${request.id}`,
       );
-      if (told.has(request.vm) || state.phase === "queued") continue;
+      if (reported.has(request.vm) || state.phase === "queued") continue;
       const isPaused = this.#idle.get(request.vmName) === "paused";
       const running = isPaused ? this.#hostsWithCopy(request.vmName) : this.#cluster.runningOn(request.vmName);
       if (report === null)
@@ -264,9 +264,9 @@ class Run {
           `${request.vmName} runs on ${running.join(", ") || "no host"}, its record says ${report.runsOn}`,
         );
       // In staged runs every host responds and has room, so a refusal is wrong.
-      if (this.#staged !== undefined && state.phase === "refused")
+      if (this.#fixedCase !== undefined && state.phase === "refused")
         this.#run.violate("refused-unduly", `${request.vmName} to ${request.target}: ${state.failure.message}`);
-      told.add(request.vm);
+      reported.add(request.vm);
     }
     for (const { name } of this.#cluster.vms)
       for (const lost of this.#cluster.lostDescriptions(name))
@@ -296,31 +296,31 @@ class Run {
     if (starts > 1) this.#run.violate("started-twice", `the move ${id} of ${vmName} was started ${starts} times`);
   }
 
-  #hook(process: SimulatedProcess, watch: StrikeWatch): void {
+  #hook(process: SimulatedProcess, watch: KillPointWatch): void {
     const { hooks } = this.#cluster;
     hooks.onCall = (call) => {
       if (call.name === "begin" && call.when === "after" && call.vm !== undefined)
         this.#begins.set(call.vm, (this.#begins.get(call.vm) ?? 0) + 1);
       if (call.process === process.name) watch.call(call.name, call.when);
-      if (this.#staged !== undefined) return this.#misfortune(this.#staged.misfortune, call);
+      if (this.#fixedCase !== undefined) return this.#injectFault(this.#fixedCase.injectedFault, call);
       if (this.#clock.nowMs() > limits.simulatedFaultsMs) return undefined;
       return this.#random.next() < lostAnswerRatio ? "lose" : undefined;
     };
     hooks.onEvent = () =>
-      this.#staged === undefined &&
+      this.#fixedCase === undefined &&
       this.#clock.nowMs() < limits.simulatedFaultsMs &&
       this.#random.next() < lostEventRatio
         ? "lose"
         : undefined;
   }
 
-  #misfortune(misfortune: Misfortune, { name, when, host }: Call): CallFault | undefined {
+  #injectFault(injectedFault: InjectedFault, { name, when, host }: Call): CallFault | undefined {
     const comes = (wanted: CallName, moment: Call["when"]): boolean => {
-      if (this.#hasStruck || name !== wanted || when !== moment) return false;
-      this.#hasStruck = true;
+      if (this.#hasInjected || name !== wanted || when !== moment) return false;
+      this.#hasInjected = true;
       return true;
     };
-    switch (misfortune) {
+    switch (injectedFault) {
       case "finish-answer-lost":
         return comes("finish", "after") ? "lose" : undefined;
       case "perform-refused":
@@ -350,14 +350,14 @@ class Run {
   async #fault(host: string, kind: "kill" | "hang", fromMs: number, forMs: number): Promise<void> {
     const never = new AbortController().signal;
     await this.#clock.sleep(fromMs, never);
-    this.#run.tell(`${host}: libvirtd ${kind === "kill" ? "dies" : "hangs"} for ${Math.round(forMs)} ms`);
+    this.#run.log(`${host}: libvirtd ${kind === "kill" ? "dies" : "hangs"} for ${Math.round(forMs)} ms`);
     if (kind === "kill") this.#cluster.killDaemon(host);
     else this.#cluster.hangDaemon(host);
     await this.#clock.sleep(forMs, never);
     this.#cluster.startDaemon(host);
   }
 
-  #drawWishes(): Spec[] {
+  #drawRequests(): Spec[] {
     return Array.from({ length: 1 + this.#random.below(4) }, (): Spec => {
       const vm = this.#cluster.vms[this.#random.below(this.#cluster.vms.length)]?.name ?? "vm1";
       const draw = this.#random.next();
@@ -382,7 +382,7 @@ class Run {
 const usual = { mode: "auto", handover: false, priority: 0, queue: true, allowOffline: true } as const;
 
 /** The report is written after the last state, because disks and definitions are checked in between. */
-const isAllOver = async ({ journal, intents, disks }: OpenStore): Promise<boolean> =>
+const isAllFinished = async ({ journal, intents, disks }: OpenStore): Promise<boolean> =>
   (await disks.unfinishedMoves()).length === 0 &&
   (await intents.hostRecords()).every(({ evacuation }) => evacuation?.state !== "running") &&
   (await journal.unfinished()).length === 0 &&
@@ -407,7 +407,7 @@ async function isBeforeCopy(service: Service, id: MoveId): Promise<boolean> {
 const sourceDiesAfterMs = 300;
 const sourceIsDeadMs = 20_000;
 
-const stage: ClusterSpec = {
+const clusterSpec: ClusterSpec = {
   hosts: [
     { name: "h1", memoryMiB: 8_192, cpuThreads: 8, migration: { address: "10.20.0.1", vlan: 20 } },
     { name: "h2", memoryMiB: 8_192, cpuThreads: 8, migration: { address: "10.20.0.2", vlan: 20 } },
@@ -427,12 +427,12 @@ const stage: ClusterSpec = {
   ],
 };
 
-const stagedSpec = ({ driver, misfortune }: Staged): Spec => ({
+const fixedSpec = ({ driver, injectedFault }: FixedCase): Spec => ({
   vm: "vm1",
   target: hostName("h2"),
   driver,
   afterMs: 100,
-  ...(misfortune === "called-off" ? { cancelled: "while it copies" as const } : {}),
+  ...(injectedFault === "called-off" ? { cancelled: "while it copies" as const } : {}),
 });
 
 const cancelledWithinMs = 14_000;
@@ -440,8 +440,8 @@ const cancelledWithinMs = 14_000;
 const lostAnswerRatio = 0.01;
 const lostEventRatio = 0.05;
 
-const drawStrikes = (random: SeededRandom): readonly Strike[] =>
-  Array.from({ length: 1 + random.below(3) }, () => drawStrike(random));
+const drawKillPoints = (random: SeededRandom): readonly KillPoint[] =>
+  Array.from({ length: 1 + random.below(3) }, () => drawKillPoint(random));
 
 /**
  * Store of one controller process. Each record of a move is a possible kill point, and a killed process writes nothing.
@@ -449,8 +449,8 @@ const drawStrikes = (random: SeededRandom): readonly Strike[] =>
 function watchedStore(
   store: OpenStore,
   process: SimulatedProcess,
-  watch: StrikeWatch,
-  { lies = false, forgets = false }: Partial<Staged> = {},
+  watch: KillPointWatch,
+  { lies = false, forgets = false }: Partial<FixedCase> = {},
 ): Store {
   const { journal } = store;
   return storeWith(store, {
@@ -470,8 +470,8 @@ function watchedStore(
       },
       addReport: async (id, report) => {
         const { runsOn, source, target } = report;
-        const told = lies ? { ...report, runsOn: runsOn === source ? target : source } : report;
-        await process.whileAlive(journal.addReport(id, told));
+        const reported = lies ? { ...report, runsOn: runsOn === source ? target : source } : report;
+        await process.whileAlive(journal.addReport(id, reported));
       },
       listMoves: async (limit) => await process.whileAlive(journal.listMoves(limit)),
       pageMoves: async (page) => await process.whileAlive(journal.pageMoves(page)),

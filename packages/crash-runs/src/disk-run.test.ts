@@ -6,7 +6,7 @@ import { diskRun } from "./disk-run.ts";
 import type { DiskRunChanges } from "./disk-run.ts";
 import { callsOfDisks } from "./disk-stage.ts";
 import type { DiskFault } from "./disk-stage.ts";
-import type { Strike } from "./strikes.ts";
+import type { KillPoint } from "./strikes.ts";
 
 const timeoutMs = 120_000;
 const vm1: VmSpec = { name: "vm1", host: "h1", memoryMiB: 512, persistent: true };
@@ -23,7 +23,7 @@ const quiet = {
   faults: [],
   autostarted: [],
   removesLeftovers: false,
-  strikes: [],
+  killPoints: [],
 } as const;
 const powerFails: DiskFault = {
   kind: "power",
@@ -51,18 +51,18 @@ describe("runs in which controllers and hosts fail while disks move", () => {
   it(
     "violate no invariant if the controller is killed at any record, or before or after any call",
     async () => {
-      const records = Array.from({ length: 10 }, (_, at): Strike => ({ kind: "record", number: at + 1 }));
+      const records = Array.from({ length: 10 }, (_, at): KillPoint => ({ kind: "record", number: at + 1 }));
       const calls = callsOfDisks.flatMap((name) =>
-        (["before", "after"] as const).map((when): Strike => ({ kind: "call", name, when, number: 1 })),
+        (["before", "after"] as const).map((when): KillPoint => ({ kind: "call", name, when, number: 1 })),
       );
       const hits = new Set<string>();
-      for (const strike of [...records, ...calls]) {
-        const run = await diskRun(1, { ...quiet, strikes: [strike] });
-        expect([strike, run.violations]).toEqual([strike, []]);
+      for (const killPoint of [...records, ...calls]) {
+        const run = await diskRun(1, { ...quiet, killPoints: [killPoint] });
+        expect([killPoint, run.violations]).toEqual([killPoint, []]);
         // A copy that was not ordered yet does not begin again.
         const mayFail = run.hits.some((hit) => /preparing|create-volume|before start-disk-copy/.test(hit));
         const outcomes = mayFail ? ["disk completed", "disk failed"] : ["disk completed"];
-        expect([strike, outcomes]).toEqual([strike, expect.arrayContaining(Object.keys(run.outcomes))]);
+        expect([killPoint, outcomes]).toEqual([killPoint, expect.arrayContaining(Object.keys(run.outcomes))]);
         for (const hit of run.hits) hits.add(hit);
       }
       for (const phase of ["queued", "preparing", "copying", "switching", "proving", "completed"])
@@ -78,7 +78,7 @@ describe("runs in which controllers and hosts fail while disks move", () => {
     const run = await diskRun(1, { ...quiet, spec });
     expect([run.violations, run.outcomes]).toEqual([[], { "disk completed": 1 }]);
     for (let number = 5; number <= 8; number += 1)
-      expect([number, await lawsOf({ spec, strikes: [{ kind: "record", number }] })]).toEqual([number, []]);
+      expect([number, await lawsOf({ spec, killPoints: [{ kind: "record", number }] })]).toEqual([number, []]);
   });
 
   it("keep the checkpoints of a VM that is started while another host has more room", async () => {
@@ -95,10 +95,10 @@ describe("runs in which controllers and hosts fail while disks move", () => {
 
   it("store the new definition before the guest continues, also after a restart of the controller", async () => {
     const at = { call: "resume", when: "before" } as const;
-    const strikes: Strike[] = [{ kind: "call", name: "switch-disk", when: "after", number: 1 }];
+    const killPoints: KillPoint[] = [{ kind: "call", name: "switch-disk", when: "after", number: 1 }];
     // The next controller starts after a random time, and only soon after the switch the definition is not stored yet.
     for (let seed = 1; seed <= 3; seed += 1) {
-      const run = await diskRun(seed, { ...quiet, strikes, faults: [{ ...powerFails, at }] });
+      const run = await diskRun(seed, { ...quiet, killPoints, faults: [{ ...powerFails, at }] });
       expect([seed, run.violations, run.outcomes]).toEqual([seed, [], { "disk completed": 1 }]);
     }
   });

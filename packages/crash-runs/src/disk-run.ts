@@ -15,18 +15,18 @@ import { silentLog } from "@trunkline/ports";
 import type { JournalDiskMove, Store } from "@trunkline/ports";
 import type { OpenStore } from "@trunkline/store";
 import { TrunklineError, hostName, messageOf } from "@trunkline/model";
-import { SeededRandom, SimulatedCluster, VirtualClock, storeOfLife } from "@trunkline/simulator";
+import { SeededRandom, SimulatedCluster, VirtualClock, storeOfProcess } from "@trunkline/simulator";
 import type { Call, CallFault, SimulatedProcess } from "@trunkline/simulator";
 import { limits } from "./limits.ts";
-import { callsOfDisks, diskStage } from "./disk-stage.ts";
-import type { DiskFault, DiskStage, PlannedDiskMove } from "./disk-stage.ts";
-import { RunStory } from "./run-story.ts";
+import { callsOfDisks, drawDiskScenario } from "./disk-stage.ts";
+import type { DiskFault, DiskScenario, PlannedDiskMove } from "./disk-stage.ts";
+import { RunLog } from "./run-story.ts";
 import type { CrashRun } from "./run-story.ts";
-import type { Strike, StrikeWatch } from "./strikes.ts";
+import type { KillPoint, KillPointWatch } from "./strikes.ts";
 
-export interface DiskRunChanges extends Partial<DiskStage> {
+export interface DiskRunChanges extends Partial<DiskScenario> {
   /** Replaces the random kill points. No answers are lost then. */
-  readonly strikes?: readonly Strike[];
+  readonly killPoints?: readonly KillPoint[];
   /** The controller does not record the images that disk moves leave behind, to test the invariants. */
   readonly forgetsLeftovers?: boolean;
   /** The journal loses the snapshots and checkpoints that a migration carries, to test the invariants. */
@@ -39,27 +39,27 @@ export async function diskRun(seed: number, changes: DiskRunChanges = {}): Promi
 
 class Run {
   readonly #clock = new VirtualClock();
-  readonly #run: RunStory;
+  readonly #run: RunLog;
   readonly #random: SeededRandom;
-  readonly #stage: DiskStage;
+  readonly #scenario: DiskScenario;
   readonly #changes: DiskRunChanges;
   readonly #cluster: SimulatedCluster;
   readonly #dueFaults: DiskFault[];
-  readonly #wishes: PlannedDiskMove[];
-  readonly #migrations: DiskStage["migrations"][number][];
+  readonly #plannedMoves: PlannedDiskMove[];
+  readonly #migrations: DiskScenario["migrations"][number][];
   readonly #foreign = new Set<string>();
   #faultsEndMs = 0;
 
   constructor(seed: number, changes: DiskRunChanges) {
-    this.#run = new RunStory(seed, this.#clock);
+    this.#run = new RunLog(seed, this.#clock);
     this.#random = new SeededRandom(seed);
     this.#changes = changes;
-    this.#stage = { ...diskStage(this.#random), ...changes };
-    this.#cluster = new SimulatedCluster({ ...this.#stage.spec, seed, clock: this.#clock });
-    this.#dueFaults = [...this.#stage.faults];
-    this.#wishes = [...this.#stage.moves];
-    this.#migrations = [...this.#stage.migrations];
-    for (const name of this.#stage.autostarted) {
+    this.#scenario = { ...drawDiskScenario(this.#random), ...changes };
+    this.#cluster = new SimulatedCluster({ ...this.#scenario.spec, seed, clock: this.#clock });
+    this.#dueFaults = [...this.#scenario.faults];
+    this.#plannedMoves = [...this.#scenario.moves];
+    this.#migrations = [...this.#scenario.migrations];
+    for (const name of this.#scenario.autostarted) {
       const { id } = this.#cluster.vm(name);
       this.#cluster.hosts.find(({ definitions }) => definitions.has(id))?.autostarted.add(id);
     }
@@ -68,25 +68,25 @@ class Run {
   async toEnd(): Promise<CrashRun> {
     let diskMoves = 0;
     const run = await this.#run.toEnd(this.#cluster, {
-      lead: async (store, onHeir) => {
-        diskMoves = await this.#lead(store, onHeir);
+      lead: async (store, onSuccessor) => {
+        diskMoves = await this.#lead(store, onSuccessor);
       },
     });
     return { ...run, moves: run.moves + diskMoves };
   }
 
-  async #lead(first: OpenStore, onHeir: (store: OpenStore) => void): Promise<number> {
+  async #lead(first: OpenStore, onSuccessor: (store: OpenStore) => void): Promise<number> {
     let store = first;
-    for (const fault of this.#dueFaults) if ("ms" in fault.at) void this.#befall(fault, fault.at.ms);
-    for (const strike of this.#changes.strikes ?? this.#drawStrikes()) {
+    for (const fault of this.#dueFaults) if ("ms" in fault.at) void this.#inject(fault, fault.at.ms);
+    for (const killPoint of this.#changes.killPoints ?? this.#drawKillPoints()) {
       const isDead = new AbortController();
-      const { process } = await this.#begin(store, strike, () => isDead.abort());
-      const lifeMs = strike.kind === "time" ? strike.afterMs : lifeOfControllerMs;
+      const { process } = await this.#begin(store, killPoint, () => isDead.abort());
+      const lifeMs = killPoint.kind === "time" ? killPoint.afterMs : lifeOfControllerMs;
       await this.#clock.sleep(lifeMs, isDead.signal).catch(() => undefined);
       process.kill();
       await this.#clock.sleep(this.#random.next() * limits.simulatedPauseMs, never());
-      store = store.heir();
-      onHeir(store);
+      store = store.successor();
+      onSuccessor(store);
     }
     const { service } = await this.#begin(store, undefined, () => undefined);
     await this.#settle(store);
@@ -99,10 +99,10 @@ class Run {
 
   async #begin(
     store: OpenStore,
-    strike: Strike | undefined,
+    killPoint: KillPoint | undefined,
     onDeath: () => void,
   ): Promise<{ readonly process: SimulatedProcess; readonly service: Service }> {
-    const { process, watch } = this.#run.nextController(this.#cluster, strike, onDeath);
+    const { process, watch } = this.#run.nextController(this.#cluster, killPoint, onDeath);
     this.#cluster.hooks.onCall = (call) => this.#onCall(call, process, watch);
     const watched = this.#watchedStore(store, process, watch);
     const service = new Service({
@@ -116,7 +116,7 @@ class Run {
     const life = service.start().then(() => {
       service.vms.keepDefinitions(never());
       void this.#operate(service, process);
-      void this.#tidy(service, watched, process);
+      void this.#cleanUp(service, watched, process);
     });
     life.catch((error: unknown) => {
       if (process.isAlive) this.#run.violate("unsettled", `a controller failed: ${messageOf(error)}`);
@@ -124,10 +124,10 @@ class Run {
     return { process, service };
   }
 
-  #watchedStore(store: OpenStore, process: SimulatedProcess, watch: StrikeWatch): Store {
-    return storeOfLife(store, process, {
+  #watchedStore(store: OpenStore, process: SimulatedProcess, watch: KillPointWatch): Store {
+    return storeOfProcess(store, process, {
       putMove: ({ request, state }) => {
-        this.#run.tell(`${request.vmName} ${request.disk} to ${request.to}: ${textOf(state)}`);
+        this.#run.log(`${request.vmName} ${request.disk} to ${request.to}: ${textOf(state)}`);
         watch.record(state.phase);
       },
       putLeftover: ({ id }) => {
@@ -139,15 +139,15 @@ class Run {
     });
   }
 
-  #onCall(call: Call, process: SimulatedProcess, watch: StrikeWatch): CallFault | undefined {
+  #onCall(call: Call, process: SimulatedProcess, watch: KillPointWatch): CallFault | undefined {
     if (call.process === process.name) watch.call(call.name, call.when);
     const due = this.#dueFaults.find(({ at }) => "call" in at && at.call === call.name && at.when === call.when);
-    if (due !== undefined) void this.#befall(due, 0);
-    if (this.#changes.strikes !== undefined || this.#clock.nowMs() > limits.simulatedFaultsMs) return undefined;
+    if (due !== undefined) void this.#inject(due, 0);
+    if (this.#changes.killPoints !== undefined || this.#clock.nowMs() > limits.simulatedFaultsMs) return undefined;
     return this.#random.next() < lostAnswerRatio ? "lose" : undefined;
   }
 
-  async #befall(fault: DiskFault, inMs: number): Promise<void> {
+  async #inject(fault: DiskFault, inMs: number): Promise<void> {
     const { kind, vm, forMs, lagMs } = fault;
     const at = this.#dueFaults.indexOf(fault);
     if ("call" in fault.at) this.#dueFaults.splice(at, 1);
@@ -156,7 +156,7 @@ class Run {
     const { id } = this.#cluster.vm(vm);
     const host = this.#cluster.hosts.find(({ copies }) => copies.has(id));
     if (host === undefined) return;
-    this.#run.tell(`fault: ${kind} at ${vm} on ${host.name}`);
+    this.#run.log(`fault: ${kind} at ${vm} on ${host.name}`);
     if (kind === "emulator") this.#cluster.killEmulator(host.name, vm);
     else if (kind === "switched" || kind === "removed") this.#byHand(kind, vm, host.name);
     else {
@@ -165,7 +165,7 @@ class Run {
       else this.#cluster.killDaemon(host.name);
       if (kind === "both") this.#cluster.killEmulator(host.name, vm);
       await this.#clock.sleep(forMs, never());
-      this.#mend(host.name);
+      this.#repair(host.name);
     }
   }
 
@@ -175,7 +175,7 @@ class Run {
     // libvirt accepts no other job before it has stored the last switch.
     const isSwitching = this.#cluster.host(host).copies.get(id)?.disks.get(target)?.unrecorded !== undefined;
     if (kind === "removed") this.#cluster.removeImage(host, path);
-    else if (isSwitching) this.#run.tell(`refused: a copy of ${target} of ${vm} by hand`);
+    else if (isSwitching) this.#run.log(`refused: a copy of ${target} of ${vm} by hand`);
     else {
       const copy = path.replace(/(\.\w+)$/, "-by-hand$1");
       for (const name of [path, copy, `${vm} ${target}`]) this.#foreign.add(name);
@@ -184,55 +184,55 @@ class Run {
     }
   }
 
-  #mend(host: string): void {
+  #repair(host: string): void {
     if (this.#cluster.host(host).power === "on") this.#cluster.startDaemon(host);
     else this.#cluster.turnOn(host);
   }
 
   async #operate(service: Service, process: SimulatedProcess): Promise<void> {
     void this.#startStopped(service, process);
-    for (const wish of this.#migrations.splice(0)) void this.#migrate(service, process, wish);
-    while (process.isAlive && this.#wishes.length > 0) {
-      const [wish] = this.#wishes;
-      if (wish === undefined) break;
-      await process.world.clock.sleep(wish.afterMs, never());
+    for (const request of this.#migrations.splice(0)) void this.#migrate(service, process, request);
+    while (process.isAlive && this.#plannedMoves.length > 0) {
+      const [request] = this.#plannedMoves;
+      if (request === undefined) break;
+      await process.world.clock.sleep(request.afterMs, never());
       // The operator repeats a request if the controller dies before its answer.
-      await this.#move(service, process, wish);
-      this.#wishes.shift();
+      await this.#move(service, process, request);
+      this.#plannedMoves.shift();
     }
   }
 
-  async #move(service: Service, process: SimulatedProcess, wish: PlannedDiskMove): Promise<void> {
-    const { afterMs: _, cancelledAfterMs, ...spec } = wish;
-    const what = `${wish.vm} ${wish.disk} to ${wish.to}`;
+  async #move(service: Service, process: SimulatedProcess, requested: PlannedDiskMove): Promise<void> {
+    const { afterMs: _, cancelledAfterMs, ...spec } = requested;
+    const what = `${requested.vm} ${requested.disk} to ${requested.to}`;
     try {
       const { request } = await service.diskMoves.request({ ...spec, priority: 0 }, "ann", never());
-      this.#run.tell(`requested: ${what}${wish.pause ? "" : " without a pause"}`);
+      this.#run.log(`requested: ${what}${requested.pause ? "" : " without a pause"}`);
       if (cancelledAfterMs === undefined) return;
       void process.world.clock
         .sleep(cancelledAfterMs, never())
         .then(async () => await service.diskMoves.cancel(request.id, "ann"))
         .then(
-          () => this.#run.tell(`cancelled: ${what}`),
+          () => this.#run.log(`cancelled: ${what}`),
           () => undefined,
         );
     } catch (error) {
       if (!(error instanceof TrunklineError)) throw error;
-      this.#run.tell(`refused: ${what}: ${error.code}`);
+      this.#run.log(`refused: ${what}: ${error.code}`);
     }
   }
 
   async #migrate(
     service: Service,
     process: SimulatedProcess,
-    { vm, target, afterMs }: DiskStage["migrations"][number],
+    { vm, target, afterMs }: DiskScenario["migrations"][number],
   ): Promise<void> {
     await process.world.clock.sleep(afterMs, never());
     const options = { driver: "client", mode: "auto", handover: false, priority: 0, queue: true } as const;
     const done = service.moves.request({ vm, target: hostName(target), ...options }, "ann");
     await done.then(
-      () => this.#run.tell(`requested: migration of ${vm} to ${target}`),
-      (error: unknown) => this.#run.tell(`refused: migration of ${vm} to ${target}: ${messageOf(error)}`),
+      () => this.#run.log(`requested: migration of ${vm} to ${target}`),
+      (error: unknown) => this.#run.log(`refused: migration of ${vm} to ${target}: ${messageOf(error)}`),
     );
   }
 
@@ -242,30 +242,30 @@ class Run {
       await process.world.clock.sleep(operatorMs, never());
       for (const { id, name } of this.#cluster.vms.filter((vm) => this.#cluster.copiesOf(vm.name).length === 0))
         await service.vms.power(id, { action: "start" }, "ann", never()).then(
-          ({ host }) => this.#run.tell(`ann starts ${name} on ${host}`),
-          (error: unknown) => this.#run.tell(`${name} is not started: ${messageOf(error)}`),
+          ({ host }) => this.#run.log(`ann starts ${name} on ${host}`),
+          (error: unknown) => this.#run.log(`${name} is not started: ${messageOf(error)}`),
         );
     }
   }
 
-  async #tidy(service: Service, store: Store, process: SimulatedProcess): Promise<void> {
-    while (process.isAlive && this.#stage.removesLeftovers) {
-      await process.world.clock.sleep(tidyMs, never());
+  async #cleanUp(service: Service, store: Store, process: SimulatedProcess): Promise<void> {
+    while (process.isAlive && this.#scenario.removesLeftovers) {
+      await process.world.clock.sleep(cleanUpMs, never());
       await this.#removeLeftovers(service, store);
     }
   }
 
   /** The operator checks nothing, so only the controller's checks protect the images. */
   async #removeLeftovers({ storage }: Service, { disks }: Store): Promise<void> {
-    if (!this.#stage.removesLeftovers) return;
+    if (!this.#scenario.removesLeftovers) return;
     for (const { id, path } of await disks.leftovers())
       try {
         await storage.removeLeftover(id, "ann", never());
-        this.#run.tell(`ann deletes ${path}`);
+        this.#run.log(`ann deletes ${path}`);
         this.#run.outcomes["leftover removed"] = (this.#run.outcomes["leftover removed"] ?? 0) + 1;
       } catch (error) {
         if (!(error instanceof TrunklineError)) throw error;
-        this.#run.tell(`refused: ${error.message}`);
+        this.#run.log(`refused: ${error.message}`);
       }
   }
 
@@ -277,22 +277,22 @@ class Run {
 
   async #isBusy({ disks, journal }: OpenStore): Promise<boolean> {
     const down = this.#cluster.vms.filter(({ name }) => this.#cluster.runningOn(name).length === 0);
-    const doubtful = await this.#doubtfulVms(disks);
+    const doubtful = await this.#vmsInDoubt(disks);
     const open = (await disks.unfinishedMoves()).filter((move) => !mayWait(move, doubtful));
     return (
-      this.#wishes.length + open.length + (await journal.unfinished()).length > 0 ||
+      this.#plannedMoves.length + open.length + (await journal.unfinished()).length > 0 ||
       down.some(({ name }) => !doubtful.has(name))
     );
   }
 
-  async #doubtfulVms(disks: Store["disks"]): Promise<ReadonlySet<string>> {
+  async #vmsInDoubt(disks: Store["disks"]): Promise<ReadonlySet<string>> {
     return new Set((await disks.unfinishedMoves()).filter(isInDoubt).map(({ request }) => request.vmName));
   }
 
   async #judge({ disks, journal }: OpenStore): Promise<number> {
     const { outcomes } = this.#run;
     const moves = await disks.pageMoves({ limit: limits.simulatedMoves });
-    const doubtful = await this.#doubtfulVms(disks);
+    const doubtful = await this.#vmsInDoubt(disks);
     for (const { request } of await journal.unfinished())
       this.#run.violate("unsettled", `the migration of ${request.vmName} has not ended`);
     const judged = new Set<string>();
@@ -322,7 +322,7 @@ class Run {
 
   /** Snapshots are in the first image of vda. The bitmaps of checkpoints survive only copies to qcow2. */
   #judgeDescriptions(moves: readonly JournalDiskMove[]): void {
-    for (const { name, snapshots = 0, checkpoints = 0 } of this.#stage.spec.vms) {
+    for (const { name, snapshots = 0, checkpoints = 0 } of this.#scenario.spec.vms) {
       for (const lost of this.#cluster.lostDescriptions(name))
         this.#run.violate("lost-description", `${name}: ${lost}`);
       for (const { request, report } of moves) {
@@ -336,8 +336,8 @@ class Run {
     }
   }
 
-  #drawStrikes(): readonly Strike[] {
-    return Array.from({ length: this.#random.below(4) }, (): Strike => {
+  #drawKillPoints(): readonly KillPoint[] {
+    return Array.from({ length: this.#random.below(4) }, (): KillPoint => {
       const kind = this.#random.next();
       if (kind < 0.5) return { kind: "record", number: 1 + this.#random.below(12) };
       if (kind > 0.9) return { kind: "time", afterMs: this.#random.next() * 20_000 };
@@ -365,7 +365,7 @@ function textOf(state: JournalDiskMove["state"]): string {
 }
 
 const lostAnswerRatio = 0.01;
-const tidyMs = 9_000;
+const cleanUpMs = 9_000;
 const operatorMs = 15_000;
 const lifeOfControllerMs = 60_000;
 const never = (): AbortSignal => new AbortController().signal;

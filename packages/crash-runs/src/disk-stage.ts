@@ -28,7 +28,7 @@ export interface PlannedDiskMove {
   readonly cancelledAfterMs?: number;
 }
 
-export interface DiskStage {
+export interface DiskScenario {
   readonly spec: ClusterSpec;
   readonly moves: readonly PlannedDiskMove[];
   readonly migrations: readonly { readonly vm: string; readonly target: string; readonly afterMs: number }[];
@@ -53,7 +53,7 @@ export const callsOfDisks = [
 
 const pools = ["san", "fast", "own"] as const;
 
-export function diskStage(random: SeededRandom): DiskStage {
+export function drawDiskScenario(random: SeededRandom): DiskScenario {
   const hosts = Array.from({ length: 2 + random.below(2) }, (_, at) => `h${at + 1}`);
   const names = Array.from({ length: 1 + random.below(3) }, (_, at) => `vm${at + 1}`);
   const oneOf = <T>(values: readonly T[]): T => values[random.below(values.length)] as T;

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { crashRuns } from "./crash-runs.ts";
 import type { CrashRun } from "./run-story.ts";
 import { failoverRun } from "./failover-run.ts";
-import type { FailoverStrikes } from "./failover-run.ts";
+import type { FailoverOverrides } from "./failover-run.ts";
 import type { HostFault } from "./failover-stage.ts";
 
 /** Timeout on a busy machine. The tests themselves need little CPU time. */
@@ -14,10 +14,10 @@ const timeoutMs = 600_000;
 const failing = async (
   kind: HostFault,
   hosts: readonly string[],
-  { losesLease = false, ...given }: Omit<FailoverStrikes, "faults"> & { readonly losesLease?: boolean } = {},
+  { losesLease = false, ...given }: Omit<FailoverOverrides, "faults"> & { readonly losesLease?: boolean } = {},
 ): Promise<CrashRun> => {
   const faults = hosts.map((host) => ({ host, kind, atMs: failsMs, forMs: 300_000, losesLease }));
-  return await failoverRun(1, { strikes: [], isPunctual: true, leases: "none", ...given, faults });
+  return await failoverRun(1, { killPoints: [], isPunctual: true, leases: "none", ...given, faults });
 };
 const failsMs = 60_000;
 
@@ -48,7 +48,9 @@ it(
 it(
   "VMs are restarted even if the controller ran on their host",
   async () => {
-    const { violations, outcomes } = await failing("dies", ["h4"], { strikes: [{ kind: "time", afterMs: failsMs }] });
+    const { violations, outcomes } = await failing("dies", ["h4"], {
+      killPoints: [{ kind: "time", afterMs: failsMs }],
+    });
     expect(violations).toEqual([]);
     expect(outcomes).toMatchObject({ fenced: 1, "vm starting": 1 });
     expect(Object.keys(outcomes)).not.toContain("unproven");
@@ -70,7 +72,7 @@ it(
   timeoutMs,
 );
 
-const withLeases = { strikes: [], isPunctual: true, isUnattended: true, leases: {} } as const;
+const withLeases = { killPoints: [], isPunctual: true, isUnattended: true, leases: {} } as const;
 const isolatedFor = (forMs: number) => ({ host: "h4", kind: "isolated", atMs: failsMs, forMs }) as const;
 
 it(
@@ -140,7 +142,7 @@ const outageOf = (hosts: readonly string[], forMs: number) =>
 it(
   "hosts are not reset if all lose the storage of their leases, and are protected again afterwards",
   async () => {
-    const given = { strikes: [], isPunctual: true, isUnattended: true, leases: {} } as const;
+    const given = { killPoints: [], isPunctual: true, isUnattended: true, leases: {} } as const;
     const hosts = ["h1", "h2", "h3", "h4"];
     const all = await failoverRun(1, { ...given, faults: outageOf(hosts, 600_000) });
     expect([all.violations, all.outcomes]).toEqual([[], {}]);
@@ -162,8 +164,8 @@ it(
       forMs: 500_000,
     } as const;
     const faults = [...outageOf(["h1", "h2", "h3"], 120_000), ...outageOf(["h4"], 570_000), isolated];
-    const strikes = [{ kind: "time", afterMs: isolated.atMs + 5_000 }] as const;
-    const given = { strikes, isPunctual: true, leases: {}, faults } as const;
+    const killPoints = [{ kind: "time", afterMs: isolated.atMs + 5_000 }] as const;
+    const given = { killPoints, isPunctual: true, leases: {}, faults } as const;
     const careful = await failoverRun(1, given);
     expect([careful.violations, Object.keys(careful.outcomes)]).toEqual([[], ["silent", "suspect", "unproven"]]);
     const wrong = await failoverRun(1, { ...given, forgetsReleaseOf: "h4" });
@@ -227,7 +229,7 @@ it(
   async () => {
     const violatedLaws = async (trustsPaths: boolean): Promise<ReadonlySet<string>> => {
       const runs = await Promise.all(
-        Array.from({ length: 12 }, async (_, at) => await failoverRun(at + 1, { strikes: [], trustsPaths })),
+        Array.from({ length: 12 }, async (_, at) => await failoverRun(at + 1, { killPoints: [], trustsPaths })),
       );
       return new Set(runs.flatMap(({ violations }) => violations.map(({ law }) => law)));
     };

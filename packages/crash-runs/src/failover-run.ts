@@ -19,19 +19,19 @@ import { TrunklineError, hostName, messageOf } from "@trunkline/model";
 import type { HostFailure, VmRestart } from "@trunkline/model";
 import { storeWith } from "@trunkline/ports";
 import type { Store } from "@trunkline/ports";
-import { SeededRandom, SimulatedCluster, changesIn, storeOfLife, VirtualClock } from "@trunkline/simulator";
+import { SeededRandom, SimulatedCluster, changesIn, storeOfProcess, VirtualClock } from "@trunkline/simulator";
 import type { LeaseSpec, SimulatedProcess } from "@trunkline/simulator";
 import { limits } from "./limits.ts";
-import { failoverStage } from "./failover-stage.ts";
-import type { FailoverFault, FailoverStage } from "./failover-stage.ts";
-import { RunStory } from "./run-story.ts";
+import { drawFailoverScenario } from "./failover-stage.ts";
+import type { FailoverFault, FailoverScenario } from "./failover-stage.ts";
+import { RunLog } from "./run-story.ts";
 import type { CrashRun } from "./run-story.ts";
-import type { Strike } from "./strikes.ts";
+import type { KillPoint } from "./strikes.ts";
 
-export interface FailoverStrikes {
-  readonly strikes?: readonly Strike[];
+export interface FailoverOverrides {
+  readonly killPoints?: readonly KillPoint[];
   readonly faults?: readonly FailoverFault[];
-  readonly sleeps?: FailoverStage["sleeps"];
+  readonly sleeps?: FailoverScenario["sleeps"];
   /** An operator confirms that silent hosts are off without checking, to test the invariants. */
   readonly isReckless?: boolean;
   /** Nobody confirms that hosts are off. */
@@ -46,16 +46,16 @@ export interface FailoverStrikes {
   readonly isPunctual?: boolean;
 }
 
-export async function failoverRun(seed: number, given: FailoverStrikes = {}): Promise<CrashRun> {
+export async function failoverRun(seed: number, given: FailoverOverrides = {}): Promise<CrashRun> {
   return await new Run(seed, given).toEnd();
 }
 
 class Run {
-  readonly #given: FailoverStrikes;
+  readonly #given: FailoverOverrides;
   readonly #clock = new VirtualClock();
-  readonly #run: RunStory;
+  readonly #run: RunLog;
   readonly #random: SeededRandom;
-  readonly #stage: FailoverStage;
+  readonly #scenario: FailoverScenario;
   readonly #cluster: SimulatedCluster;
   /**
    * Delays answers and loses events in some runs. Uses a separate random sequence, so that the rest of the run stays
@@ -66,44 +66,44 @@ class Run {
   readonly #newFailureOf = changesIn("failure");
   #endsMs = 0;
 
-  constructor(seed: number, given: FailoverStrikes) {
-    this.#run = new RunStory(seed, this.#clock);
+  constructor(seed: number, given: FailoverOverrides) {
+    this.#run = new RunLog(seed, this.#clock);
     this.#given = given;
     this.#random = new SeededRandom(seed);
-    const stage = failoverStage(seed, this.#random, given.leases);
-    const sleeps = given.sleeps ?? (given.faults === undefined ? stage.sleeps : []);
-    this.#stage = { ...stage, faults: given.faults ?? stage.faults, sleeps };
-    this.#cluster = new SimulatedCluster({ ...this.#stage.spec, seed, clock: this.#clock });
+    const scenario = drawFailoverScenario(seed, this.#random, given.leases);
+    const sleeps = given.sleeps ?? (given.faults === undefined ? scenario.sleeps : []);
+    this.#scenario = { ...scenario, faults: given.faults ?? scenario.faults, sleeps };
+    this.#cluster = new SimulatedCluster({ ...this.#scenario.spec, seed, clock: this.#clock });
     const slow = new SeededRandom(seed + apart);
     this.#slow = slow.next() < slowRuns && given.isPunctual !== true ? slow : undefined;
-    for (const name of this.#stage.autostarted) {
+    for (const name of this.#scenario.autostarted) {
       const vm = this.#cluster.vm(name);
       this.#cluster.hosts.find(({ definitions }) => definitions.has(vm.id))?.autostarted.add(vm.id);
     }
     for (const { name } of this.#cluster.hosts) this.#watch(name);
-    for (const name of this.#stage.liars) this.#cluster.supply(name).saysOff = true;
-    this.#endsMs = Math.max(...this.#stage.faults.map(({ atMs, forMs }) => atMs + forMs));
+    for (const name of this.#scenario.misreportingHosts) this.#cluster.supply(name).reportsOff = true;
+    this.#endsMs = Math.max(...this.#scenario.faults.map(({ atMs, forMs }) => atMs + forMs));
   }
 
   async toEnd(): Promise<CrashRun> {
     return await this.#run.toEnd(this.#cluster, {
-      lead: async (store, onHeir) => await this.#lead(store, onHeir),
+      lead: async (store, onSuccessor) => await this.#lead(store, onSuccessor),
     });
   }
 
-  async #lead(first: OpenStore, onHeir: (store: OpenStore) => void): Promise<void> {
+  async #lead(first: OpenStore, onSuccessor: (store: OpenStore) => void): Promise<void> {
     let store = first;
-    for (const fault of this.#stage.faults) void this.#befall(fault);
-    for (const strike of this.#given.strikes ?? this.#drawStrikes()) {
+    for (const fault of this.#scenario.faults) void this.#inject(fault);
+    for (const killPoint of this.#given.killPoints ?? this.#drawKillPoints()) {
       const isDead = new AbortController();
-      const { process } = await this.#begin(store, strike, () => isDead.abort());
+      const { process } = await this.#begin(store, killPoint, () => isDead.abort());
       const leftMs = Math.max(0, this.#endsMs - this.#clock.nowMs());
-      const lifeMs = strike.kind === "time" ? Math.min(strike.afterMs, leftMs) : leftMs;
+      const lifeMs = killPoint.kind === "time" ? Math.min(killPoint.afterMs, leftMs) : leftMs;
       await this.#clock.sleep(lifeMs, isDead.signal).catch(() => undefined);
       process.kill();
       await this.#clock.sleep(this.#random.next() * limits.simulatedPauseMs, never());
-      store = store.heir();
-      onHeir(store);
+      store = store.successor();
+      onSuccessor(store);
     }
     const { service } = await this.#begin(store, undefined, () => undefined);
     await this.#clock.sleep(Math.max(0, this.#endsMs - this.#clock.nowMs()), never());
@@ -113,10 +113,10 @@ class Run {
 
   async #begin(
     store: OpenStore,
-    strike: Strike | undefined,
+    killPoint: KillPoint | undefined,
     onDeath: () => void,
   ): Promise<{ readonly process: SimulatedProcess; readonly service: Service }> {
-    const { process, watch } = this.#run.nextController(this.#cluster, strike, onDeath);
+    const { process, watch } = this.#run.nextController(this.#cluster, killPoint, onDeath);
     this.#cluster.hooks.onCall = (call) => {
       if (call.process === process.name) watch.call(call.name, call.when);
       if (this.#clock.nowMs() >= this.#endsMs || this.#given.isPunctual === true) return undefined;
@@ -131,7 +131,7 @@ class Run {
     const own = trustsPaths === true ? trustingPaths(store) : careless;
     const service = new Service({
       world: process.world,
-      store: storeOfLife(own, process, {
+      store: storeOfProcess(own, process, {
         putHostRecord: (record) => {
           const failure = this.#newFailureOf(record);
           if (failure === undefined) return;
@@ -139,7 +139,7 @@ class Run {
           watch.record(failure.phase);
         },
         putRestart: (restart) => {
-          this.#tellRestart(restart);
+          this.#logRestart(restart);
           watch.record(restart.phase);
         },
       }),
@@ -170,17 +170,17 @@ class Run {
    */
   async #operate(service: Service, process: SimulatedProcess): Promise<void> {
     const { clock } = process.world;
-    for (const { vm, target, atMs } of this.#stage.moves) void this.#ask(service, process, vm, target, atMs);
-    for (const { host, atMs } of this.#stage.sleeps) void this.#putToSleep(service, process, host, atMs);
+    for (const { vm, target, atMs } of this.#scenario.moves) void this.#ask(service, process, vm, target, atMs);
+    for (const { host, atMs } of this.#scenario.sleeps) void this.#putToSleep(service, process, host, atMs);
     while (process.isAlive && this.#given.isUnattended !== true) {
       await clock.sleep(personMs, never());
       for (const { host, phase } of service.failover.status().hosts)
         if (this.#given.isReckless === true || (phase === "unproven" && this.#cluster.host(host).power === "off")) {
-          this.#run.tell(`ann confirms that ${host} is off`);
+          this.#run.log(`ann confirms that ${host} is off`);
           await service.failover
             .confirmOff(host, "ann", this.#given.isReckless === true, never())
             .catch((error: unknown) => {
-              this.#run.tell(`refused: ${messageOf(error)}`);
+              this.#run.log(`refused: ${messageOf(error)}`);
             });
         }
     }
@@ -191,10 +191,10 @@ class Run {
     await process.world.clock.sleep(atMs - this.#clock.nowMs(), never());
     try {
       await service.hosts.changePower(hostName(host), "standby", "ann");
-      this.#run.tell(`${host} is put to sleep`);
+      this.#run.log(`${host} is put to sleep`);
     } catch (error) {
       if (!(error instanceof TrunklineError)) throw error;
-      this.#run.tell(`refused: ${host} to sleep: ${error.code}`);
+      this.#run.log(`refused: ${host} to sleep: ${error.code}`);
     }
   }
 
@@ -212,23 +212,23 @@ class Run {
     } as const;
     try {
       await service.moves.request(spec, "ann");
-      this.#run.tell(`requested: ${vm} to ${target}`);
+      this.#run.log(`requested: ${vm} to ${target}`);
     } catch (error) {
       if (!(error instanceof TrunklineError)) throw error;
-      this.#run.tell(`refused: ${vm} to ${target}: ${error.code}`);
+      this.#run.log(`refused: ${vm} to ${target}: ${error.code}`);
     }
   }
 
-  async #befall({ host, kind, atMs, forMs, controller, losesLease }: FailoverFault): Promise<void> {
+  async #inject({ host, kind, atMs, forMs, controller, losesLease }: FailoverFault): Promise<void> {
     const supply = this.#cluster.supply(host);
     await this.#clock.sleep(atMs, never());
-    this.#run.tell(
+    this.#run.log(
       `${host}: ${kind} for ${Math.round(forMs / 1_000)} s, with ${this.#vmsOn(host).join(", ") || "no VM"}`,
     );
     if (kind === "dies" || kind === "dies-with-its-controller") this.#cluster.turnOff(host);
     // If others can see that the host is alive, its management controller may report any state.
     const isSeen = kind === "cut-off" || kind === "hangs";
-    if (isSeen && controller === "says-off") supply.saysOff = true;
+    if (isSeen && controller === "says-off") supply.reportsOff = true;
     if (kind === "dies-with-its-controller" || (isSeen && controller === "silent"))
       for (const { method } of this.#cluster.host(host).spec.power ?? []) supply.silent.add(method);
     if (kind === "cut-off" || kind === "isolated") this.#cluster.cutManagement(host, true);
@@ -240,20 +240,20 @@ class Run {
     if (losesLease === true || kind === "no-storage") this.#cluster.cutLeases(host, true);
     await this.#clock.sleep(forMs, never());
     if (kind === "no-storage") this.#cluster.cutLeases(host, false);
-    else this.#mend(host);
+    else this.#repair(host);
   }
 
-  #mend(host: string): void {
+  #repair(host: string): void {
     const supply = this.#cluster.supply(host);
-    this.#run.tell(`${host} is repaired`);
+    this.#run.log(`${host} is repaired`);
     supply.silent.clear();
-    supply.saysOff = false;
+    supply.reportsOff = false;
     this.#cluster.cutManagement(host, false);
     this.#cluster.cutLeases(host, false);
     this.#cluster.setLink(host, "s1", true);
     // An order based on earlier observations may still be on its way.
     const { excuse } = supply;
-    void this.#clock.sleep(lastLookMs, never()).then(() => {
+    void this.#clock.sleep(lastPollMs, never()).then(() => {
       if (supply.excuse === excuse) supply.excuse = undefined;
     });
     if (this.#cluster.host(host).power === "on") this.#cluster.startDaemon(host);
@@ -261,13 +261,13 @@ class Run {
   }
 
   async #settle(store: OpenStore): Promise<void> {
-    this.#run.tell("all faults are repaired");
+    this.#run.log("all faults are repaired");
     const untilMs = this.#clock.nowMs() + limits.simulatedSettleMs;
     let open: readonly string[];
     let isFirst = true;
     do {
       // Repair hosts again that are off, because a controller may have cut their power just before the first repair.
-      for (const { name, power } of this.#cluster.hosts) if (power === "off" || isFirst) this.#mend(name);
+      for (const { name, power } of this.#cluster.hosts) if (power === "off" || isFirst) this.#repair(name);
       isFirst = false;
       await this.#clock.sleep(limits.simulatedObserveMs, never());
       open = await this.#openOnes(store);
@@ -280,7 +280,7 @@ class Run {
       // Definitions that a move leaves behind belong to the record of that move. Older definitions have to be removed
       // manually.
       if (interrupted.includes(id) || this.#cluster.hosts.some((host) => host.hasOldDisks(id))) continue;
-      if (!this.#restarted.has(name) || this.#stage.moves.some(({ vm }) => vm === name)) continue;
+      if (!this.#restarted.has(name) || this.#scenario.moves.some(({ vm }) => vm === name)) continue;
       const defined = this.#cluster.hosts.filter(({ name: host, definitions, descriptions, autostarted }) => {
         const isKept = (descriptions.get(id)?.snapshots.length ?? 0) > 0 && !autostarted.has(id);
         return definitions.has(id) && (!isKept || this.#cluster.runningOn(name).includes(host));
@@ -306,7 +306,7 @@ class Run {
   }
 
   #judgeFailure({ host, phase, proof, why }: HostFailure): void {
-    this.#run.tell(`${host} is ${phase}${why === null ? "" : `: ${why}`}`);
+    this.#run.log(`${host} is ${phase}${why === null ? "" : `: ${why}`}`);
     this.#run.outcomes[phase] = (this.#run.outcomes[phase] ?? 0) + 1;
     const { power, lease } = this.#cluster.host(host);
     const wasReset = proof?.by === "lease" && lease?.hasEnded === true;
@@ -314,11 +314,11 @@ class Run {
       this.#run.violate("unproven", `${host} is recorded as off because of ${proof.name}, but is on`);
   }
 
-  #tellRestart({ name, phase, from, target, why }: VmRestart): void {
+  #logRestart({ name, phase, from, target, why }: VmRestart): void {
     if (phase === "starting") this.#restarted.add(name);
     if (why === nothingKnown)
       this.#run.violate("forgotten", `${name} waits for its restart, but the data about it is gone`);
-    this.#run.tell(`${name} from ${from} is ${phase} ${target ?? ""}${why === null ? "" : `: ${why}`}`);
+    this.#run.log(`${name} from ${from} is ${phase} ${target ?? ""}${why === null ? "" : `: ${why}`}`);
     this.#run.outcomes[`vm ${phase}`] = (this.#run.outcomes[`vm ${phase}`] ?? 0) + 1;
   }
 
@@ -334,15 +334,15 @@ class Run {
         );
     };
     supply.onOff = (excuse) => {
-      this.#run.tell(`the power of ${name} is cut`);
+      this.#run.log(`the power of ${name} is cut`);
       judge(excuse);
     };
     supply.host.onResetRequest = () => {
-      this.#run.tell(`${name} is asked to reset itself`);
+      this.#run.log(`${name} is asked to reset itself`);
       this.#run.outcomes["reset"] = (this.#run.outcomes["reset"] ?? 0) + 1;
       judge(supply.excuse);
       return () => {
-        this.#run.tell(`the watchdog resets ${name}`);
+        this.#run.log(`the watchdog resets ${name}`);
         supply.host.turnOff("off", `${name} was asked to reset itself`);
         supply.turnOn();
       };
@@ -353,8 +353,8 @@ class Run {
     return [...this.#cluster.host(host).copies.values()].map(({ vm }) => vm.name);
   }
 
-  #drawStrikes(): readonly Strike[] {
-    return Array.from({ length: this.#random.below(3) }, (): Strike => {
+  #drawKillPoints(): readonly KillPoint[] {
+    return Array.from({ length: this.#random.below(3) }, (): KillPoint => {
       const kind = this.#random.next();
       if (kind < 0.6) return { kind: "record", number: 1 + this.#random.below(10) };
       const name = (["start-vm", "define", "undefine", "power-off", "destroy", "power-read"] as const)[
@@ -409,5 +409,5 @@ const slowEvents = 0.2;
 const lostEvents = 0.3;
 const longestDelayMs = 4_000;
 /** Checks before a power cut take up to 5 s. Then the order is on its way. */
-const lastLookMs = 5_500;
+const lastPollMs = 5_500;
 const personMs = 60_000;

@@ -22,11 +22,11 @@ export interface FailoverFault {
   readonly losesLease?: boolean;
 }
 
-export interface FailoverStage {
+export interface FailoverScenario {
   readonly spec: ClusterSpec;
   readonly faults: readonly FailoverFault[];
   /** Hosts whose management controller always reports that they are off. */
-  readonly liars: ReadonlySet<string>;
+  readonly misreportingHosts: ReadonlySet<string>;
   readonly autostarted: readonly string[];
   readonly moves: readonly { readonly vm: string; readonly target: string; readonly atMs: number }[];
   /** An operator puts these hosts to sleep, most of them just before they fail. */
@@ -36,7 +36,7 @@ export interface FailoverStage {
 /** Time until definitions are saved, power controls are known and hosts have finished their autostart. */
 const quietMs = 40_000;
 
-export function failoverStage(seed: number, random: SeededRandom, given?: LeaseSpec | "none"): FailoverStage {
+export function drawFailoverScenario(seed: number, random: SeededRandom, given?: LeaseSpec | "none"): FailoverScenario {
   const hosts = Array.from({ length: 3 + random.below(3) }, (_, at) => `h${at + 1}`);
   const oneHost = (): string => hosts[random.below(hosts.length)] ?? "h1";
   const vms = Array.from({ length: 3 + random.below(4) }, (_, at) => `vm${at + 1}`);
@@ -85,7 +85,7 @@ export function failoverStage(seed: number, random: SeededRandom, given?: LeaseS
       ...failing.map((one) => ({ ...one, losesLease, forMs: one.forMs + longerMs })),
       ...(outage === null ? [] : withoutStorage.map((host) => ({ host, kind: "no-storage" as const, ...outage }))),
     ],
-    liars: new Set(random.next() < 0.2 ? [first.host] : []),
+    misreportingHosts: new Set(random.next() < 0.2 ? [first.host] : []),
     autostarted: vms.filter(() => random.next() < 0.3),
     moves: Array.from({ length: random.below(4) }, () => ({
       vm: vms[random.below(vms.length)] ?? "vm1",
@@ -96,7 +96,7 @@ export function failoverStage(seed: number, random: SeededRandom, given?: LeaseS
   };
 }
 
-function sleepsOf(hosts: readonly string[], first: FailoverFault, random: SeededRandom): FailoverStage["sleeps"] {
+function sleepsOf(hosts: readonly string[], first: FailoverFault, random: SeededRandom): FailoverScenario["sleeps"] {
   if (random.next() < 0.7) return [];
   const host = random.next() < 0.7 ? first.host : (hosts[random.below(hosts.length)] ?? "h1");
   return [{ host, atMs: first.atMs - 15_000 + random.next() * 20_000 }];

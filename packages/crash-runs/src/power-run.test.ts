@@ -11,7 +11,7 @@ import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator"
 import type { ClusterSpec } from "@trunkline/simulator";
 import { crashRuns } from "./crash-runs.ts";
 import { powerRun } from "./power-run.ts";
-import type { Strike } from "./strikes.ts";
+import type { KillPoint } from "./strikes.ts";
 import { busyThreads, quietThreads, paths } from "./power-stage.ts";
 
 /** A seed in which hosts sleep and wake again. */
@@ -52,7 +52,7 @@ interface Stage {
   readonly untilRest: (host: HostName) => Promise<HostStandby>;
 }
 
-async function withService(play: (stage: Stage) => Promise<void>, hosts = spec.hosts): Promise<void> {
+async function withService(play: (scenario: Stage) => Promise<void>, hosts = spec.hosts): Promise<void> {
   const clock = new VirtualClock();
   const store = await openStore({ path: ":memory:", clock });
   const cluster = new SimulatedCluster({ ...spec, hosts, seed: 1, clock });
@@ -208,13 +208,13 @@ describe("runs in which controllers crash while hosts fall asleep and wake", () 
   it(
     "violate no invariant if the controller crashes at any record, or before or after any power order",
     async () => {
-      const records = Array.from({ length: 12 }, (_, at): Strike => ({ kind: "record", number: at + 1 }));
+      const records = Array.from({ length: 12 }, (_, at): KillPoint => ({ kind: "record", number: at + 1 }));
       const calls = (["power-off", "power-on"] as const).flatMap((name) =>
-        (["before", "after"] as const).map((when): Strike => ({ kind: "call", name, when, number: 1 })),
+        (["before", "after"] as const).map((when): KillPoint => ({ kind: "call", name, when, number: 1 })),
       );
       const hits = new Set<string>();
-      for (const strike of [...records, ...calls]) {
-        const run = await powerRun(nightAndMorning, { strike });
+      for (const killPoint of [...records, ...calls]) {
+        const run = await powerRun(nightAndMorning, { killPoint });
         expect(run.violations).toEqual([]);
         for (const hit of run.hits) hits.add(hit);
       }

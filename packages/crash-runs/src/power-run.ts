@@ -16,41 +16,41 @@ import { silentLog } from "@trunkline/ports";
 import type { OpenStore } from "@trunkline/store";
 import { hostName, messageOf } from "@trunkline/model";
 import type { HostStandby } from "@trunkline/model";
-import { SeededRandom, SimulatedCluster, changesIn, storeOfLife, VirtualClock } from "@trunkline/simulator";
+import { SeededRandom, SimulatedCluster, changesIn, storeOfProcess, VirtualClock } from "@trunkline/simulator";
 import type { SimulatedProcess } from "@trunkline/simulator";
 import { limits } from "./limits.ts";
-import { busyThreads, powerStage, provenRecord, quietThreads } from "./power-stage.ts";
-import type { PowerStage } from "./power-stage.ts";
-import { RunStory } from "./run-story.ts";
+import { busyThreads, drawPowerScenario, provenRecord, quietThreads } from "./power-stage.ts";
+import type { PowerScenario } from "./power-stage.ts";
+import { RunLog } from "./run-story.ts";
 import type { CrashRun } from "./run-story.ts";
-import type { Strike } from "./strikes.ts";
+import type { KillPoint } from "./strikes.ts";
 
-export interface PowerStrikes {
+export interface PowerOverrides {
   /** Replaces the kill point from the seed. The first controller runs until this point. */
-  readonly strike?: Strike;
+  readonly killPoint?: KillPoint;
   /** An operator turns off a host with a VM and a host that serves others, to test the invariants. */
   readonly isReckless?: boolean;
 }
 
-export async function powerRun(seed: number, given: PowerStrikes = {}): Promise<CrashRun> {
+export async function powerRun(seed: number, given: PowerOverrides = {}): Promise<CrashRun> {
   return await new Run(seed, given).toEnd();
 }
 
 class Run {
-  readonly #given: PowerStrikes;
+  readonly #given: PowerOverrides;
   readonly #clock = new VirtualClock();
-  readonly #run: RunStory;
+  readonly #run: RunLog;
   readonly #random: SeededRandom;
-  readonly #stage: PowerStage;
+  readonly #scenario: PowerScenario;
   readonly #cluster: SimulatedCluster;
   readonly #newStandbyOf = changesIn("standby");
 
-  constructor(seed: number, given: PowerStrikes) {
-    this.#run = new RunStory(seed, this.#clock);
+  constructor(seed: number, given: PowerOverrides) {
+    this.#run = new RunLog(seed, this.#clock);
     this.#given = given;
     this.#random = new SeededRandom(seed);
-    this.#stage = powerStage(this.#random);
-    this.#cluster = new SimulatedCluster({ ...this.#stage.spec, seed, clock: this.#clock });
+    this.#scenario = drawPowerScenario(this.#random);
+    this.#cluster = new SimulatedCluster({ ...this.#scenario.spec, seed, clock: this.#clock });
     for (const { name } of this.#cluster.hosts) this.#watch(name);
   }
 
@@ -59,33 +59,33 @@ class Run {
       prepare: async ({ intents }) => {
         for (const { name } of this.#cluster.hosts) await intents.putHostRecord(provenRecord(name, longAgo));
       },
-      lead: async (store, onHeir) => await this.#lead(store, onHeir),
+      lead: async (store, onSuccessor) => await this.#lead(store, onSuccessor),
     });
   }
 
-  async #lead(first: OpenStore, onHeir: (store: OpenStore) => void): Promise<void> {
+  async #lead(first: OpenStore, onSuccessor: (store: OpenStore) => void): Promise<void> {
     let store = first;
     void this.#load();
     if (this.#given.isReckless === true)
-      for (const host of new Set([this.#cluster.runningOn("vm1")[0] ?? "h1", ...this.#stage.serving.keys()]))
+      for (const host of new Set([this.#cluster.runningOn("vm1")[0] ?? "h1", ...this.#scenario.serving.keys()]))
         this.#cluster.supply(host).turnOff("cut");
     void this.#break();
-    const { strike: staged } = this.#given;
-    for (const strike of [...(staged === undefined ? this.#drawStrikes() : [staged]), untilFaultsEnd]) {
+    const { killPoint: given } = this.#given;
+    for (const killPoint of [...(given === undefined ? this.#drawKillPoints() : [given]), untilFaultsEnd]) {
       const isDead = new AbortController();
-      const { process } = await this.#begin(store, strike, () => {
+      const { process } = await this.#begin(store, killPoint, () => {
         isDead.abort();
       });
       const longest =
-        strike === untilFaultsEnd || strike === staged
+        killPoint === untilFaultsEnd || killPoint === given
           ? Math.max(0, faultsMs - this.#clock.nowMs())
           : this.#random.next() * lifeMs;
       await this.#clock.sleep(longest, isDead.signal).catch(() => undefined);
       if (process.isAlive) this.#run.hits.push("at some time");
       process.kill();
       await this.#clock.sleep(this.#random.next() * limits.simulatedPauseMs, never);
-      store = store.heir();
-      onHeir(store);
+      store = store.successor();
+      onSuccessor(store);
     }
     const { service } = await this.#begin(store, undefined, () => undefined);
     this.#heal();
@@ -97,10 +97,10 @@ class Run {
 
   async #begin(
     store: OpenStore,
-    strike: Strike | undefined,
+    killPoint: KillPoint | undefined,
     onDeath: () => void,
   ): Promise<{ readonly process: SimulatedProcess; readonly service: Service }> {
-    const { process, watch } = this.#run.nextController(this.#cluster, strike, onDeath);
+    const { process, watch } = this.#run.nextController(this.#cluster, killPoint, onDeath);
     this.#cluster.hooks.onCall = (call) => {
       if (call.process === process.name) watch.call(call.name, call.when);
       if (this.#clock.nowMs() > faultsMs || !call.name.startsWith("power")) return undefined;
@@ -109,12 +109,12 @@ class Run {
     const { power } = readConfig();
     const service = new Service({
       world: process.world,
-      store: storeOfLife(store, process, {
+      store: storeOfProcess(store, process, {
         putHostRecord: (record) => {
           const standby = this.#newStandbyOf(record);
           if (standby === undefined) return;
           const { host, phase, why } = standby;
-          this.#run.tell(`${host} is ${phase}${why === null ? "" : `: ${why}`}`);
+          this.#run.log(`${host} is ${phase}${why === null ? "" : `: ${why}`}`);
           this.#run.outcomes[phase] = (this.#run.outcomes[phase] ?? 0) + 1;
           watch.record(phase);
         },
@@ -124,7 +124,7 @@ class Run {
       maxMoves: limits.simulatedMoves,
       power: {
         ...power,
-        automation: strike === undefined ? "manual" : "automatic",
+        automation: killPoint === undefined ? "manual" : "automatic",
         sleepWindowMs: 0,
         intervalMs,
         sleepsPerDay: 48,
@@ -146,7 +146,7 @@ class Run {
   }
 
   #ask(threads: number): void {
-    this.#run.tell(`every VM needs ${threads} threads`);
+    this.#run.log(`every VM needs ${threads} threads`);
     for (const { name } of this.#cluster.vms) this.#cluster.setCpuDemand(name, threads);
   }
 
@@ -157,17 +157,17 @@ class Run {
       if (draw < 0.15) supply.wakeFaults.push("no-start");
       else if (draw < 0.3) supply.wakeFaults.push("dies");
       else if (draw < 0.35) supply.wakeFaults.push("no-start", "no-start");
-      if (draw < 0.35) this.#run.tell(`${name} has wake-up faults: ${supply.wakeFaults.join(", ")}`);
+      if (draw < 0.35) this.#run.log(`${name} has wake-up faults: ${supply.wakeFaults.join(", ")}`);
       const [flowPath] = spec.power ?? [];
       if (flowPath === undefined || this.#random.next() >= silentRatio) continue;
       await this.#clock.sleep(this.#random.next() * (faultsMs / 10), never);
-      this.#run.tell(`the ${flowPath.method} controller of ${name} stops responding`);
+      this.#run.log(`the ${flowPath.method} controller of ${name} stops responding`);
       supply.silent.add(flowPath.method);
     }
   }
 
   #heal(): void {
-    this.#run.tell("all faults are repaired, and every host is needed");
+    this.#run.log("all faults are repaired, and every host is needed");
     for (const { name } of this.#cluster.hosts) {
       const supply = this.#cluster.supply(name);
       supply.silent.clear();
@@ -198,13 +198,13 @@ class Run {
   #watch(name: string): void {
     this.#cluster.supply(name).onOff = () => {
       const host = this.#cluster.host(name);
-      this.#run.tell(`${name} goes down`);
+      this.#run.log(`${name} goes down`);
       const there = [...host.copies.values()].map(({ vm }) => vm.name);
       if (there.length > 0)
         this.#run.violate("vm-on-sleeper", `${there.join(", ")} is on ${name}, which is turned off`);
-      const role = this.#stage.needed.get(name);
+      const role = this.#scenario.needed.get(name);
       if (role !== undefined) this.#run.violate("needed", `${name} is turned off, but is the only ${role}`);
-      const serves = this.#stage.serving.get(name);
+      const serves = this.#scenario.serving.get(name);
       if (serves !== undefined) this.#run.violate("serves", `${name} is turned off, although ${serves}`);
       const others = this.#cluster.hosts.filter((other) => other.name !== name && other.power === "on");
       const largest = Math.max(0, ...others.map(({ spec }) => spec.memoryMiB));
@@ -218,8 +218,8 @@ class Run {
     };
   }
 
-  #drawStrikes(): readonly Strike[] {
-    return Array.from({ length: 1 + this.#random.below(3) }, (): Strike => {
+  #drawKillPoints(): readonly KillPoint[] {
+    return Array.from({ length: 1 + this.#random.below(3) }, (): KillPoint => {
       const kind = this.#random.next();
       const number = 1 + this.#random.below(12);
       if (kind < 0.5) return { kind: "record", number };
@@ -235,7 +235,7 @@ const isSettled = ({ phase, lastExit, why }: HostStandby): boolean =>
   (phase === "lost" && lastExit?.outcome === "failed") ||
   (phase === "turning-off" && why !== null);
 
-const untilFaultsEnd: Strike = { kind: "time", afterMs: Infinity };
+const untilFaultsEnd: KillPoint = { kind: "time", afterMs: Infinity };
 
 const never = new AbortController().signal;
 const longAgo = "2025-01-01T00:00:00.000Z";

@@ -6,7 +6,7 @@ import type { HostRecord } from "@trunkline/model";
 import type { ClusterSpec, HostSpec, SeededRandom, SimulatedPowerControl } from "@trunkline/simulator";
 import { oneSwitch } from "@trunkline/simulator";
 
-export interface PowerStage {
+export interface PowerScenario {
   readonly spec: ClusterSpec;
   /** Hosts that running workloads need, with their role. The fabric document contains the same facts. */
   readonly needed: ReadonlyMap<string, string>;
@@ -29,7 +29,7 @@ const choices: readonly (readonly SimulatedPowerControl[])[] = [
   [paths.suspend, paths.lan],
 ];
 
-export function powerStage(random: SeededRandom): PowerStage {
+export function drawPowerScenario(random: SeededRandom): PowerScenario {
   const hosts = Array.from({ length: 4 + random.below(3) }, (_, at) => `h${at + 1}`);
   const carrier = hosts[random.below(hosts.length)] ?? "h1";
   const role = (["gateway", "storage", "way", "none"] as const)[random.below(4)] ?? "none";

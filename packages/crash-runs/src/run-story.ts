@@ -4,8 +4,8 @@ import { messageOf } from "@trunkline/model";
 import type { JournalMove } from "@trunkline/ports";
 import type { SimulatedCluster, SimulatedProcess, VirtualClock } from "@trunkline/simulator";
 import { limits } from "./limits.ts";
-import { StrikeWatch, strikeText } from "./strikes.ts";
-import type { Hit, Strike } from "./strikes.ts";
+import { KillPointWatch, killPointText } from "./strikes.ts";
+import type { Hit, KillPoint } from "./strikes.ts";
 
 export interface CrashRun {
   readonly seed: number;
@@ -19,14 +19,14 @@ export interface CrashRun {
   readonly story: readonly string[];
 }
 
-export interface Course {
-  /** Runs one controller after another on one store. `onHeir` receives the store of the next controller. */
-  readonly lead: (store: OpenStore, onHeir: (store: OpenStore) => void) => Promise<void>;
+export interface RunSteps {
+  /** Runs one controller after another on one store. `onSuccessor` receives the store of the next controller. */
+  readonly lead: (store: OpenStore, onSuccessor: (store: OpenStore) => void) => Promise<void>;
   readonly prepare?: (store: OpenStore) => Promise<void>;
   readonly onMoves?: (moves: readonly JournalMove[]) => void;
 }
 
-export class RunStory {
+export class RunLog {
   readonly hits: Hit[] = [];
   readonly outcomes: Record<string, number> = {};
   lives = 0;
@@ -40,41 +40,43 @@ export class RunStory {
     this.#clock = clock;
   }
 
-  tell(text: string): void {
+  log(text: string): void {
     this.#lines.push(`${(this.#clock.nowMs() / 1000).toFixed(3).padStart(9)} ${text}`);
   }
 
   violate(law: string, message: string): void {
-    this.tell(`VIOLATION ${law}: ${message}`);
+    this.log(`VIOLATION ${law}: ${message}`);
     this.#violations.push({ law, message });
   }
 
   nextController(
     cluster: SimulatedCluster,
-    strike: Strike | undefined,
+    killPoint: KillPoint | undefined,
     onDeath: () => void,
-  ): { readonly process: SimulatedProcess; readonly watch: StrikeWatch } {
+  ): { readonly process: SimulatedProcess; readonly watch: KillPointWatch } {
     this.lives += 1;
-    this.tell(
-      strike === undefined ? "a controller that is not killed" : `a controller that will be ${strikeText(strike)}`,
+    this.log(
+      killPoint === undefined
+        ? "a controller that is not killed"
+        : `a controller that will be ${killPointText(killPoint)}`,
     );
     const process = cluster.connect(`controller-${this.lives}`);
-    const watch = new StrikeWatch(strike, (hit) => {
+    const watch = new KillPointWatch(killPoint, (hit) => {
       this.hits.push(hit);
-      this.tell(`killed: ${hit}`);
+      this.log(`killed: ${hit}`);
       process.kill();
       onDeath();
     });
     return { process, watch };
   }
 
-  async toEnd(cluster: SimulatedCluster, { lead, prepare, onMoves }: Course): Promise<CrashRun> {
+  async toEnd(cluster: SimulatedCluster, { lead, prepare, onMoves }: RunSteps): Promise<CrashRun> {
     let store = await openStore({ path: ":memory:", clock: this.#clock });
     let moves: readonly JournalMove[] = [];
     try {
       await prepare?.(store);
-      const led = lead(store, (heir) => {
-        store = heir;
+      const led = lead(store, (successor) => {
+        store = successor;
       });
       await this.#clock.run(led);
       moves = await store.journal.listMoves(limits.simulatedMoves);

@@ -5,7 +5,7 @@
 import type { Random } from "@trunkline/ports";
 import type { CallName } from "@trunkline/simulator";
 
-export type Strike =
+export type KillPoint =
   | { readonly kind: "record"; readonly number: number }
   | { readonly kind: "call"; readonly name: CallName; readonly when: "before" | "after"; readonly number: number }
   | { readonly kind: "time"; readonly afterMs: number };
@@ -33,7 +33,7 @@ export const callsThatAct = [
 /** Ranges for random kill points. A move writes about ten records, and a process lives about ten seconds. */
 const drawn = { records: 24, calls: 3, lifeMs: 12_000 } as const;
 
-export function drawStrike(random: Random): Strike {
+export function drawKillPoint(random: Random): KillPoint {
   const kind = random.next();
   if (kind < 0.45) return { kind: "record", number: 1 + Math.floor(random.next() * drawn.records) };
   if (kind < 0.9) {
@@ -44,37 +44,37 @@ export function drawStrike(random: Random): Strike {
   return { kind: "time", afterMs: random.next() * drawn.lifeMs };
 }
 
-export function strikeText(strike: Strike): string {
-  switch (strike.kind) {
+export function killPointText(killPoint: KillPoint): string {
+  switch (killPoint.kind) {
     case "record":
-      return `killed at record ${strike.number}`;
+      return `killed at record ${killPoint.number}`;
     case "call":
-      return `killed ${strike.when} call ${strike.number} of ${strike.name}`;
+      return `killed ${killPoint.when} call ${killPoint.number} of ${killPoint.name}`;
     case "time":
-      return `killed after ${Math.round(strike.afterMs)} ms`;
+      return `killed after ${Math.round(killPoint.afterMs)} ms`;
   }
 }
 
-export class StrikeWatch {
+export class KillPointWatch {
   readonly seen = new Map<string, number>();
-  readonly #strike: Strike | undefined;
+  readonly #killPoint: KillPoint | undefined;
   readonly #onHit: (hit: Hit) => void;
 
-  constructor(strike: Strike | undefined, onHit: (hit: Hit) => void) {
-    this.#strike = strike;
+  constructor(killPoint: KillPoint | undefined, onHit: (hit: Hit) => void) {
+    this.#killPoint = killPoint;
     this.#onHit = onHit;
   }
 
   record(state: string): void {
     const number = this.#count("record");
-    if (this.#strike?.kind === "record" && number === this.#strike.number) this.#onHit(`record ${state}`);
+    if (this.#killPoint?.kind === "record" && number === this.#killPoint.number) this.#onHit(`record ${state}`);
   }
 
   call(name: CallName, when: "before" | "after"): void {
     const number = this.#count(`${when} ${name}`);
-    const strike = this.#strike;
-    if (strike?.kind !== "call" || strike.name !== name || strike.when !== when) return;
-    if (number === strike.number) this.#onHit(`${when} ${name}`);
+    const killPoint = this.#killPoint;
+    if (killPoint?.kind !== "call" || killPoint.name !== name || killPoint.when !== when) return;
+    if (number === killPoint.number) this.#onHit(`${when} ${name}`);
   }
 
   #count(moment: string): number {

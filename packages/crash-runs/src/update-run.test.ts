@@ -3,10 +3,10 @@ import { hostName } from "@trunkline/model";
 import type { UpdateRun } from "@trunkline/model";
 import { oneSwitch } from "@trunkline/simulator";
 import { crashRuns } from "./crash-runs.ts";
-import type { Strike } from "./strikes.ts";
+import type { KillPoint } from "./strikes.ts";
 import { updateRun } from "./update-run.ts";
-import type { UpdateStrikes } from "./update-run.ts";
-import type { UpdateStage } from "./update-stage.ts";
+import type { UpdateOverrides } from "./update-run.ts";
+import type { UpdateScenario } from "./update-stage.ts";
 
 /** Timeout on a busy machine. Hours of virtual time need seconds of CPU time. */
 const timeoutMs = 600_000;
@@ -15,7 +15,7 @@ const options = { return: "home", reboot: "needed" } as const;
 const names = ["h1", "h2", "h3", "h4"];
 const vm = { memoryMiB: 512, memoryInUseMiB: 64, dirtyRateBps: 1e6, workingSetMiB: 16, persistent: true };
 /** Four hosts with a newer QEMU among their updates. The last one has no running VM. */
-const plain: UpdateStage = {
+const plain: UpdateScenario = {
   spec: {
     hosts: names.map((name, at) => ({
       name,
@@ -38,7 +38,7 @@ const plain: UpdateStage = {
   asleep: [],
   stopAfterMs: undefined,
 };
-const afterAll: Strike = { kind: "time", afterMs: 1 };
+const afterAll: KillPoint = { kind: "time", afterMs: 1 };
 
 describe("runs in which controllers crash while hosts are updated", () => {
   it(
@@ -67,12 +67,12 @@ describe("runs in which controllers crash while hosts are updated", () => {
     "install and reboot once if the controller crashes before or after either order, or in any phase",
     async () => {
       const calls = (["install", "reboot-host"] as const).flatMap((name) =>
-        (["before", "after"] as const).map((when): Strike => ({ kind: "call", name, when, number: 1 })),
+        (["before", "after"] as const).map((when): KillPoint => ({ kind: "call", name, when, number: 1 })),
       );
-      const records = Array.from({ length: 10 }, (_, at): Strike => ({ kind: "record", number: at + 2 }));
+      const records = Array.from({ length: 10 }, (_, at): KillPoint => ({ kind: "record", number: at + 2 }));
       const hits = new Set<string>();
-      for (const strike of [...calls, ...records]) {
-        const run = await updateRun(seed, { strike, stage: plain });
+      for (const killPoint of [...calls, ...records]) {
+        const run = await updateRun(seed, { killPoint, scenario: plain });
         expect(run.violations).toEqual([]);
         for (const hit of run.hits) hits.add(hit);
       }
@@ -84,17 +84,21 @@ describe("runs in which controllers crash while hosts are updated", () => {
 });
 
 describe("a violation is found", () => {
-  const lawsAfter = async (onRecord: UpdateStrikes["onRecord"], stage: Partial<UpdateStage> = {}) => {
-    const { violations } = await updateRun(seed, { strike: afterAll, stage: { ...plain, ...stage }, onRecord });
+  const lawsAfter = async (onRecord: UpdateOverrides["onRecord"], scenario: Partial<UpdateScenario> = {}) => {
+    const { violations } = await updateRun(seed, {
+      killPoint: afterAll,
+      scenario: { ...plain, ...scenario },
+      onRecord,
+    });
     return new Set(violations.map(({ law }) => law));
   };
   /** Acts once, when a host reaches the phase. */
   const when = (
     phase: string,
-    act: (...given: [host: string, ...Parameters<NonNullable<UpdateStrikes["onRecord"]>>]) => void,
+    act: (...given: [host: string, ...Parameters<NonNullable<UpdateOverrides["onRecord"]>>]) => void,
   ) => {
     let isDone = false;
-    return (...given: Parameters<NonNullable<UpdateStrikes["onRecord"]>>): void => {
+    return (...given: Parameters<NonNullable<UpdateOverrides["onRecord"]>>): void => {
       const host = given[0].hosts.find((one) => one.phase === phase);
       if (host === undefined || isDone) return;
       isDone = true;

@@ -20,37 +20,37 @@ import type { JournalMove } from "@trunkline/ports";
 import type { OpenStore } from "@trunkline/store";
 import { TrunklineError, hostName, messageOf } from "@trunkline/model";
 import type { UpdateRun } from "@trunkline/model";
-import { SeededRandom, SimulatedCluster, VirtualClock, storeOfLife } from "@trunkline/simulator";
+import { SeededRandom, SimulatedCluster, VirtualClock, storeOfProcess } from "@trunkline/simulator";
 import type { Call, SimulatedProcess } from "@trunkline/simulator";
 import { limits } from "./limits.ts";
-import { RunStory } from "./run-story.ts";
+import { RunLog } from "./run-story.ts";
 import type { CrashRun } from "./run-story.ts";
-import type { Strike } from "./strikes.ts";
-import { updateStage } from "./update-stage.ts";
-import type { UpdateStage } from "./update-stage.ts";
+import type { KillPoint } from "./strikes.ts";
+import { drawUpdateScenario } from "./update-stage.ts";
+import type { UpdateScenario } from "./update-stage.ts";
 
-export interface UpdateStrikes {
-  readonly strike?: Strike;
+export interface UpdateOverrides {
+  readonly killPoint?: KillPoint;
   /** Replaces the stage that the seed would draw. */
-  readonly stage?: UpdateStage;
+  readonly scenario?: UpdateScenario;
   /** Called with each record. Tests use it to act against an invariant. */
   readonly onRecord?: (run: UpdateRun, cluster: SimulatedCluster, service: Service) => void;
 }
 
-export async function updateRun(seed: number, given: UpdateStrikes = {}): Promise<CrashRun> {
+export async function updateRun(seed: number, given: UpdateOverrides = {}): Promise<CrashRun> {
   return await new Run(seed, given).toEnd();
 }
 
 class Run {
-  readonly #given: UpdateStrikes;
+  readonly #given: UpdateOverrides;
   readonly #clock = new VirtualClock();
-  readonly #run: RunStory;
+  readonly #run: RunLog;
   readonly #random: SeededRandom;
-  readonly #stage: UpdateStage;
+  readonly #scenario: UpdateScenario;
   readonly #cluster: SimulatedCluster;
   readonly #homes: ReadonlyMap<string, string>;
   readonly #byHand = new Map<string, number>();
-  readonly #befallen = new Set<string>();
+  readonly #injected = new Set<string>();
   readonly #restarts = new Map<string, number>();
   /** Hosts that may install, because they reached this phase before any host failed. */
   readonly #admitted = new Set<string>();
@@ -58,22 +58,22 @@ class Run {
   readonly #completed = new AbortController();
   #updates: UpdateRun | undefined;
 
-  constructor(seed: number, given: UpdateStrikes) {
-    this.#run = new RunStory(seed, this.#clock);
+  constructor(seed: number, given: UpdateOverrides) {
+    this.#run = new RunLog(seed, this.#clock);
     this.#given = given;
     this.#random = new SeededRandom(seed);
-    this.#stage = given.stage ?? updateStage(this.#random, seed % 100 < largePercent);
-    this.#cluster = new SimulatedCluster({ ...this.#stage.spec, seed, clock: this.#clock });
+    this.#scenario = given.scenario ?? drawUpdateScenario(this.#random, seed % 100 < largePercent);
+    this.#cluster = new SimulatedCluster({ ...this.#scenario.spec, seed, clock: this.#clock });
     this.#homes = new Map(
       this.#cluster.vms.flatMap(({ name }) => this.#cluster.runningOn(name).map((host) => [name, host] as const)),
     );
-    for (const name of this.#stage.autostarted) this.#homeOf(name).autostarted.add(this.#cluster.vm(name).id);
+    for (const name of this.#scenario.autostarted) this.#homeOf(name).autostarted.add(this.#cluster.vm(name).id);
     for (const { name } of this.#cluster.hosts) this.#watch(name);
   }
 
   async toEnd(): Promise<CrashRun> {
     return await this.#run.toEnd(this.#cluster, {
-      lead: async (store, onHeir) => await this.#lead(store, onHeir),
+      lead: async (store, onSuccessor) => await this.#lead(store, onSuccessor),
       onMoves: (moves) => {
         for (const move of moves) this.#judgeMove(move);
       },
@@ -81,29 +81,29 @@ class Run {
   }
 
   #scaled(ms: number): number {
-    return ms * (this.#stage.timeRatio ?? 1);
+    return ms * (this.#scenario.timeRatio ?? 1);
   }
 
   #homeOf(stopped: string) {
     return this.#cluster.host(stopped.slice("off-".length));
   }
 
-  async #lead(first: OpenStore, onHeir: (store: OpenStore) => void): Promise<void> {
+  async #lead(first: OpenStore, onSuccessor: (store: OpenStore) => void): Promise<void> {
     let store = first;
-    for (const strike of this.#given.strike === undefined ? this.#drawStrikes() : [this.#given.strike]) {
+    for (const killPoint of this.#given.killPoint === undefined ? this.#drawKillPoints() : [this.#given.killPoint]) {
       const isDead = new AbortController();
-      const { process, service } = await this.#begin(store, strike, () => {
+      const { process, service } = await this.#begin(store, killPoint, () => {
         isDead.abort();
       });
       void this.#operate(service, process);
-      const longestMs = strike.kind === "time" ? strike.afterMs : lifeMs;
+      const longestMs = killPoint.kind === "time" ? killPoint.afterMs : lifeMs;
       await this.#clock
         .sleep(longestMs, AbortSignal.any([isDead.signal, this.#completed.signal]))
         .catch(() => undefined);
       process.kill();
       await this.#clock.sleep(this.#random.next() * limits.simulatedPauseMs, never);
-      store = store.heir();
-      onHeir(store);
+      store = store.successor();
+      onSuccessor(store);
       if (this.#completed.signal.aborted) break;
     }
     const { service, process } = await this.#begin(store, undefined, () => undefined);
@@ -112,28 +112,28 @@ class Run {
     while (this.#updates?.state !== "completed" && this.#clock.nowMs() < untilMs)
       await this.#clock.sleep(personMs, never);
     // The last host may still be on its way to standby.
-    if (this.#stage.asleep.length > 0) await this.#clock.sleep(standbyMs, never);
+    if (this.#scenario.asleep.length > 0) await this.#clock.sleep(standbyMs, never);
     await this.#judgeEnd(store);
     process.kill();
   }
 
   async #begin(
     store: OpenStore,
-    strike: Strike | undefined,
+    killPoint: KillPoint | undefined,
     onDeath: () => void,
   ): Promise<{ readonly process: SimulatedProcess; readonly service: Service }> {
-    const { process, watch } = this.#run.nextController(this.#cluster, strike, onDeath);
+    const { process, watch } = this.#run.nextController(this.#cluster, killPoint, onDeath);
     this.#cluster.hooks.onCall = (call) => {
       if (call.process === process.name) watch.call(call.name, call.when);
       this.#judgeCall(call);
-      const mayBeLost = strike !== undefined && lostCalls.has(call.name);
+      const mayBeLost = killPoint !== undefined && lostCalls.has(call.name);
       return mayBeLost && this.#random.next() < lostRatio ? "lose" : undefined;
     };
     const service = new Service({
       world: process.world,
-      store: storeOfLife(store, process, {
+      store: storeOfProcess(store, process, {
         putUpdateRun: (run) => {
-          this.#heard(run);
+          this.#onUpdate(run);
           this.#given.onRecord?.(run, this.#cluster, service);
           watch.record(run.hosts.find(({ phase }) => !resting.has(phase))?.phase ?? run.state);
         },
@@ -150,12 +150,12 @@ class Run {
     return { process, service };
   }
 
-  #heard(run: UpdateRun): void {
+  #onUpdate(run: UpdateRun): void {
     const away = run.hosts.filter(({ phase }) => !resting.has(phase)).length;
     if (away > this.#atOnce) this.#run.violate("too-many-away", `${away} hosts are being updated`);
     for (const { host, phase, why, wasAsleep, shutDown = [], powerCycle } of run.hosts) {
       if (this.#phaseOf(host) === phase) continue;
-      this.#run.tell(`${host} is ${phase}${why === null ? "" : `: ${why}`}`);
+      this.#run.log(`${host} is ${phase}${why === null ? "" : `: ${why}`}`);
       this.#count(phase);
       if (this.#phaseOf(host) === "rebooting" && powerCycle !== undefined) this.#count("power-cycled");
       this.#admitted.delete(host);
@@ -164,9 +164,9 @@ class Run {
       if (away > 1) this.#count("beside-another");
       if (wasAsleep === true) this.#count("from-standby");
       if (shutDown.length > 0) this.#count("with-shut-down");
-      this.#befall(host);
+      this.#inject(host);
     }
-    if (this.#updates?.state !== run.state) this.#run.tell(`the run is ${run.state}: ${run.why ?? "-"}`);
+    if (this.#updates?.state !== run.state) this.#run.log(`the run is ${run.state}: ${run.why ?? "-"}`);
     this.#updates = run;
     if (run.state === "completed") this.#completed.abort();
   }
@@ -180,15 +180,15 @@ class Run {
   }
 
   get #atOnce(): number {
-    return this.#stage.options.atOnce ?? 1;
+    return this.#scenario.options.atOnce ?? 1;
   }
 
-  #befall(name: string): void {
-    const fault = this.#stage.faults.get(name);
+  #inject(name: string): void {
+    const fault = this.#scenario.faults.get(name);
     const packages = this.#cluster.packages(name);
-    if (fault === undefined || this.#befallen.has(name)) return;
-    this.#befallen.add(name);
-    this.#run.tell(`${name} has the fault ${fault}`);
+    if (fault === undefined || this.#injected.has(name)) return;
+    this.#injected.add(name);
+    this.#run.log(`${name} has the fault ${fault}`);
     if (fault === "fails" || fault === "hangs" || fault === "old-kernel") packages.faults.add(fault);
     else if (fault === "never-boots") this.#cluster.supply(name).wakeFaults.push("no-start");
     else if (fault === "vm-started") this.#startByHand(name);
@@ -212,7 +212,7 @@ class Run {
         if (run === undefined) await this.#beginRun(service);
         else if (this.#isStopDue(run)) {
           this.#wasStopped = true;
-          this.#run.tell("ann stops the run");
+          this.#run.log("ann stops the run");
           await service.updates.stop(run.id, "ann");
         } else if (run.state === "paused" || run.state === "stopped") {
           this.#repair();
@@ -222,34 +222,34 @@ class Run {
         }
       } catch (error) {
         if (!(error instanceof TrunklineError)) throw error;
-        this.#run.tell(`refused: ${error.message}`);
+        this.#run.log(`refused: ${error.message}`);
       }
     }
   }
 
   /** Puts the hosts of the stage into standby first. */
   async #beginRun({ hosts, updates }: Service): Promise<void> {
-    for (const name of this.#stage.asleep.map(hostName)) {
+    for (const name of this.#scenario.asleep.map(hostName)) {
       const { phase } = await hosts.standby(name);
       if (phase === "awake") await hosts.changePower(name, "standby", "ann");
       if (phase !== "asleep") return;
     }
-    await updates.begin({ hosts: [], options: this.#stage.options }, "ann");
+    await updates.begin({ hosts: [], options: this.#scenario.options }, "ann");
   }
 
   #isStopDue({ state, requestedAt }: UpdateRun): boolean {
     const passedMs = Date.parse(this.#clock.timestamp()) - Date.parse(requestedAt);
-    return !this.#wasStopped && state === "running" && passedMs >= (this.#stage.stopAfterMs ?? Infinity);
+    return !this.#wasStopped && state === "running" && passedMs >= (this.#scenario.stopAfterMs ?? Infinity);
   }
 
   #repair(): void {
-    this.#run.tell("ann repairs all hosts");
+    this.#run.log("ann repairs all hosts");
     for (const { name, power } of this.#cluster.hosts) {
       const packages = this.#cluster.packages(name);
       const isHung = packages.faults.has("hangs") || packages.faults.has("old-kernel");
       packages.faults.clear();
       if (this.#cluster.copiesOf(`off-${name}`).length > 0) this.#cluster.stopVm(`off-${name}`);
-      const isInStandby = this.#stage.asleep.includes(name) && this.#phaseOf(name) !== "failed";
+      const isInStandby = this.#scenario.asleep.includes(name) && this.#phaseOf(name) !== "failed";
       if (isInStandby) continue;
       if (power === "off") this.#cluster.turnOn(name);
       else if (isHung && this.#cluster.host(name).copies.size === 0) {
@@ -266,7 +266,7 @@ class Run {
       this.#cluster.supply(name),
     ];
     const judge = (what: string): void => {
-      this.#run.tell(`${name} begins to ${what}`);
+      this.#run.log(`${name} begins to ${what}`);
       const present = [...host.copies.values()].map(({ vm }) => vm.name);
       if (present.length > 0)
         this.#run.violate("vm-on-updating", `${present.join(", ")} is on ${name}, which begins to ${what}`);
@@ -299,7 +299,7 @@ class Run {
     const stopped = this.#cluster.vms.find(({ id }) => id === vm)?.name ?? "";
     // A request may still be on its way when an operator stops the run.
     const isItsTurn = ["emptying", "returning"].includes(this.#phaseOf(host) ?? "");
-    if (name === "power-off-vm" || !isItsTurn || this.#stage.options.shutDown?.includes(stopped) !== true)
+    if (name === "power-off-vm" || !isItsTurn || this.#scenario.options.shutDown?.includes(stopped) !== true)
       this.#run.violate("vm-stopped", `${stopped} is stopped on ${host}`);
   }
 
@@ -321,7 +321,7 @@ class Run {
       this.#run.violate("unsettled", `the run is ${this.#updates?.state ?? "missing"}: ${this.#updates?.why ?? "-"}`);
     for (const [vm, home] of this.#homes) {
       // VMs that use a newer QEMU cannot return to a host whose installation failed.
-      const isPinned = this.#stage.options.shutDown?.includes(vm) === true;
+      const isPinned = this.#scenario.options.shutDown?.includes(vm) === true;
       if (!isPinned && this.#cluster.packages(home).waiting().length > 0) continue;
       const places = this.#cluster.runningOn(vm);
       if (places.join() !== home)
@@ -329,23 +329,23 @@ class Run {
     }
     for (const { host, holds } of await intents.hostRecords())
       for (const { by, why } of holds)
-        if (by !== "power" || !this.#stage.asleep.includes(host))
+        if (by !== "power" || !this.#scenario.asleep.includes(host))
           this.#run.violate("left-closed", `${host} accepts no VMs: ${why}`);
-    for (const host of this.#stage.asleep)
+    for (const host of this.#scenario.asleep)
       if (this.#cluster.supply(host).isOn) this.#run.violate("left-awake", `${host} was in standby, but is on`);
-    for (const vm of this.#stage.autostarted) {
+    for (const vm of this.#scenario.autostarted) {
       if (this.#cluster.runningOn(vm).length > 0) this.#run.violate("not-home", `${vm} was off, but runs`);
       if (!this.#homeOf(vm).autostarted.has(this.#cluster.vm(vm).id))
         this.#run.violate("left-closed", `${vm} has lost its autostart`);
     }
   }
 
-  #drawStrikes(): readonly Strike[] {
-    return Array.from({ length: 1 + this.#random.below(3) }, (): Strike => {
+  #drawKillPoints(): readonly KillPoint[] {
+    return Array.from({ length: 1 + this.#random.below(3) }, (): KillPoint => {
       const kind = this.#random.next();
       if (kind < 0.5) return { kind: "record", number: 1 + this.#random.below(20) };
       if (kind < 0.7) return { kind: "time", afterMs: this.#random.next() * lifeMs };
-      const name = struckCalls[this.#random.below(struckCalls.length)] ?? "install";
+      const name = killableCalls[this.#random.below(killableCalls.length)] ?? "install";
       return {
         kind: "call",
         name,
@@ -358,7 +358,7 @@ class Run {
 
 const resting: ReadonlySet<string> = new Set(["waiting", "done", "failed"]);
 
-const struckCalls = [
+const killableCalls = [
   "install",
   "reboot-host",
   "autostart",

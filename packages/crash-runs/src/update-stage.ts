@@ -3,11 +3,11 @@ import type { ClusterSpec, HostSpec, SeededRandom } from "@trunkline/simulator";
 import { oneSwitch } from "@trunkline/simulator";
 
 const updateFaults = ["fails", "hangs", "old-kernel", "never-boots", "off", "vm-started"] as const;
-export type StagedFault = (typeof updateFaults)[number];
+export type InjectedUpdateFault = (typeof updateFaults)[number];
 
-export interface UpdateStage {
+export interface UpdateScenario {
   readonly spec: ClusterSpec;
-  readonly faults: ReadonlyMap<string, StagedFault>;
+  readonly faults: ReadonlyMap<string, InjectedUpdateFault>;
   readonly autostarted: readonly string[];
   readonly options: UpdateOptions;
   /** Hosts that are in standby when the run begins. */
@@ -26,7 +26,7 @@ const [oldQemu, newQemu] = [
 const powerControl = { method: "ipmi", can: ["tell", "shut-down", "cut", "wake"] } as const;
 
 /** @param isLarge false: few hosts and VMs, and short installations. Such a run takes a third of the time. */
-export function updateStage(random: SeededRandom, isLarge: boolean): UpdateStage {
+export function drawUpdateScenario(random: SeededRandom, isLarge: boolean): UpdateScenario {
   const moreHosts = isLarge ? random.below(3) : Number(random.next() < 0.15);
   const names = Array.from({ length: 3 + moreHosts }, (_, at) => `h${at + 1}`);
   const timeRatio = isLarge ? 1 : 0.3;
@@ -61,7 +61,7 @@ export function updateStage(random: SeededRandom, isLarge: boolean): UpdateStage
     .filter(() => random.next() < 0.15)
     .map((host) => ({ name: `gpu-${host}`, host, memoryMiB: 512, persistent: true, hostDevices: ["0000:01:00.0"] }));
   const off = names.map((host) => ({ name: `off-${host}`, host, memoryMiB: 512, persistent: true, isStopped: true }));
-  const faults = new Map<string, StagedFault>();
+  const faults = new Map<string, InjectedUpdateFault>();
   for (const name of names)
     if (random.next() < 0.3) faults.set(name, updateFaults[random.below(updateFaults.length)] ?? "fails");
   return {

@@ -13,7 +13,7 @@ import { sharedLimits } from "@trunkline/ports";
 
 const limits = {
   /** Time after which a leader that reaches too few hosts gives up the lead. */
-  reachDoubtMs: 15_000,
+  reachGraceMs: 15_000,
 } as const;
 
 const self = `${hostname()} ${process.pid}`;
@@ -26,9 +26,9 @@ function reachOf(service: Service): { readonly up: number; readonly hosts: numbe
   return { up: awake.filter(({ reach }) => reach.kind === "up").length, hosts: awake.length };
 }
 
-export async function tellAndJudge(reader: PostgresStore, service: Service): Promise<boolean> {
+export async function reportReachAndJudge(reader: PostgresStore, service: Service): Promise<boolean> {
   const own = reachOf(service);
-  await reader.tellReach(self, own);
+  await reader.reportReach(self, own);
   return judgeLead(own, await reader.reachOfOthers(self)).mayLead;
 }
 
@@ -45,11 +45,11 @@ export async function unfitToLead(options: LeadWatchOptions, signal: AbortSignal
   let unfitSinceMs: number | undefined;
   let reported: string | null = null;
   while (!signal.aborted) {
-    await clock.sleep(sharedLimits.reachTellMs, signal).catch(() => undefined);
+    await clock.sleep(sharedLimits.reachReportMs, signal).catch(() => undefined);
     try {
       const { mayLead, why } = judgeLead(reachOf(service), await othersReach(self));
       unfitSinceMs = mayLead ? undefined : (unfitSinceMs ?? clock.nowMs());
-      if (unfitSinceMs !== undefined && clock.nowMs() - unfitSinceMs >= limits.reachDoubtMs)
+      if (unfitSinceMs !== undefined && clock.nowMs() - unfitSinceMs >= limits.reachGraceMs)
         return why ?? "this controller cannot reach its hosts";
       if (why !== null && reported === null) logger.warn(why);
       reported = why;

@@ -1,1 +1,1 @@
-export { tellAndJudge, unfitToLead } from "./host-reach.ts";
+export { reportReachAndJudge, unfitToLead } from "./host-reach.ts";

@@ -7,7 +7,7 @@ import { labDown, labUp, openLab } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
 import { hostName } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
-import { hypervisorContract, surroundingsContract, transferContract, vmPowerContract } from "@trunkline/ports";
+import { hypervisorContract, hostEnvironmentContract, transferContract, vmPowerContract } from "@trunkline/ports";
 import type { ContractHarness, World } from "@trunkline/ports";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { expectRunsOnceOn } from "./testing/faults.fixture.ts";
@@ -39,7 +39,7 @@ describe.skipIf(!isRoot)("contract tests on real hosts", () => {
     await world.close();
   });
 
-  const allClauses = [...hypervisorContract, ...vmPowerContract, ...transferContract, ...surroundingsContract];
+  const allClauses = [...hypervisorContract, ...vmPowerContract, ...transferContract, ...hostEnvironmentContract];
   test.each(allClauses)("$duty", async ({ check }) => {
     await expect(check(await harness())).resolves.toBeUndefined();
   });

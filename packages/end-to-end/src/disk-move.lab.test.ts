@@ -449,8 +449,8 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
       await command.says(/copying/);
       await lab.killLibvirtd(host);
       await lab.startLibvirtd(host);
-      const struck = await atSwitch(10, async () => await lab.killLibvirtd(host));
-      await struck();
+      const injected = await atSwitch(10, async () => await lab.killLibvirtd(host));
+      await injected();
       await lab.startLibvirtd(host);
       await endLostVm();
       await repairMissedSwitch(command);
@@ -551,13 +551,13 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
   });
 
   test.each([0, 60, 160])("is whole if libvirtd and QEMU die %i ms after the pause for the switch", async (lagMs) => {
-    const struck = await atSwitch(lagMs, async () => {
+    const injected = await atSwitch(lagMs, async () => {
       await lab.killLibvirtd(host);
       await killEmulator();
     });
     const before = (await lab.guestStatus(vm))?.recordsWritten ?? Number.NaN;
     const command = move(await otherPool());
-    await struck();
+    await injected();
     await lab.startLibvirtd(host);
     const { outcome, uses } = await reportOf(command);
     expect(["completed", "failed"]).toContain(outcome);

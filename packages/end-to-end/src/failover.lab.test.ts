@@ -74,16 +74,16 @@ describe.skipIf(!isRoot)("hosts whose power is cut", { timeout: caseMs }, () => 
       const place = { source, target, third };
       for (const host of [source, target]) await failing.protectedOn(host);
       let cut = new Stopwatch();
-      const strike = (): void => {
+      const inject = (): void => {
         // Stops the controller, which could otherwise send further calls before the power is off.
         service.signal("SIGSTOP");
         lab.switchPower(place[failedHost], "cut");
         cut = new Stopwatch();
       };
       const isCopying = when === "during the copy";
-      const trap = isCopying ? undefined : await setTrap(lab, target, "resumed", strike);
+      const trap = isCopying ? undefined : await setTrap(lab, target, "resumed", inject);
       const id = await service.request("vm1", target, isCopying ? slowRate : {});
-      if (isCopying) await service.reaches(id, "copying").then(strike);
+      if (isCopying) await service.reaches(id, "copying").then(inject);
       await trap?.sprung;
       await failing.isOff(place[failedHost]);
       service.signal("SIGCONT");

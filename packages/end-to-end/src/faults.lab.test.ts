@@ -80,7 +80,7 @@ describe.skipIf(!isRoot)("a migration with a fault", () => {
   }
 
   /** Runs the next command if the VM is already on the target. The command only reports this. */
-  async function expectAlreadyThere(broken: JournalMove): Promise<void> {
+  async function expectAlreadyOnTarget(broken: JournalMove): Promise<void> {
     const next = await migrate().ended;
     expect(next.stderr).toContain(`the migration ${broken.request.id} of ${vm} was interrupted`);
     expect(next).toMatchObject({ exitCode: 0, json: { outcome: "completed", source: target, runsOn: target } });
@@ -143,7 +143,7 @@ describe.skipIf(!isRoot)("a migration with a fault", () => {
     await trap.disarm();
     await until(async () => (await stateOn(lab, source, vm)) === pausedForTheSwitch);
     expect(await runningCopies(lab, vm)).toEqual([target]);
-    await expectAlreadyThere(await newestMove());
+    await expectAlreadyOnTarget(await newestMove());
   });
 
   test("row 2: the target's QEMU is killed during the copy", async () => {
@@ -208,7 +208,7 @@ describe.skipIf(!isRoot)("a migration with a fault", () => {
     expect(await stateOn(lab, target, vm)).toBe("silent");
     expect(await runningCopies(lab, vm)).toEqual([target]);
     await lab.startLibvirtd(target);
-    await expectAlreadyThere(broken);
+    await expectAlreadyOnTarget(broken);
     // Two commands wait for a silent host until their timeouts.
   }, 300_000);
 

@@ -97,13 +97,13 @@ describe.runIf(process.getuid?.() === 0)("an update of the hosts of linux-hosts-
       plan = await dryRun();
       expect(hosts.flatMap((host) => lab.softwareLog(host))).toEqual([]);
       const sessions = vms.map((vm) => new Session(lab, vm));
-      const over = new AbortController();
+      const abortController = new AbortController();
       const clients = sessions.map(async (session) => {
-        for (; !over.signal.aborted; await pause(requestPauseMs)) await session.echoed();
+        for (; !abortController.signal.aborted; await pause(requestPauseMs)) await session.echoed();
         await session.echoed();
       });
       try {
-        const updated = update("run").finally(() => over.abort());
+        const updated = update("run").finally(() => abortController.abort());
         [{ run }] = (await Promise.all([updated, ...clients])) as [{ run: UpdateRun }];
       } finally {
         for (const session of sessions) session.close();

@@ -17,7 +17,7 @@ import type { RunningService } from "./testing/service.fixture.ts";
 const isRoot = process.getuid?.() === 0;
 const name = `leases${process.pid}`;
 const topology = fileURLToPath(new URL("./testing/five-hosts.yaml", import.meta.url));
-const patience = { timeout: 120_000, interval: 250 } as const;
+const timeout = { timeout: 120_000, interval: 250 } as const;
 const containing = (text: string): unknown => expect.stringContaining(text);
 
 describe.skipIf(!isRoot)("hosts with leases", () => {
@@ -67,7 +67,7 @@ describe.skipIf(!isRoot)("hosts with leases", () => {
   test("status and alarms name a missing watchdog, a released lease and a duplicate host number", async () => {
     const [noWatchdog, released] = [containing("without a watchdog"), containing("not marked as used")];
     await expect
-      .poll(protection, patience)
+      .poll(protection, timeout)
       .toEqual([noWatchdog, "lease", released, "lease", containing("h1 has the same host number 1")]);
     const { items } = await running().client.call("alarms.list", {}, running().asked());
     expect(items.flatMap(({ kind, host }) => (kind === "host-lease" ? [host] : []))).toEqual(["h1", "h3", "h5"]);
@@ -77,13 +77,13 @@ describe.skipIf(!isRoot)("hosts with leases", () => {
   test("a dead lease restarts the VM of a host without power, but proves nothing without a watchdog or if released", async () => {
     const held = async () =>
       (await running().client.call("failover.show", running().host("h2"), running().asked())).restarts[0]?.held;
-    await expect.poll(held, patience).toBeNull();
+    await expect.poll(held, timeout).toBeNull();
     lab.switchPower("h2", "cut");
     for (const host of ["h1", "h3"]) {
       leases.setFault(host, "no-storage", true);
       await lab.setPortVlans("sw1", `p-${host}`, []);
     }
-    await expect.poll(() => lab.hostPower("h2"), patience).toBe("off");
+    await expect.poll(() => lab.hostPower("h2"), timeout).toBe("off");
     const confirm = { ...running().host("h2"), body: { force: false } };
     await expect(running().client.call("failover.confirm-off", confirm, running().asked())).rejects.toThrow(
       "its lease",
@@ -93,16 +93,16 @@ describe.skipIf(!isRoot)("hosts with leases", () => {
     const failures = async () =>
       Object.fromEntries((await status()).hosts.map(({ host, proof, why }) => [host, proof?.by ?? why]));
     await expect
-      .poll(failures, patience)
+      .poll(failures, timeout)
       .toEqual({ h1: containing("without a watchdog"), h2: "lease", h3: containing("not marked as used") });
-    await expect.poll(async () => (await status()).vms, patience).toMatchObject([{ name: "vm2", phase: "running" }]);
+    await expect.poll(async () => (await status()).vms, timeout).toMatchObject([{ name: "vm2", phase: "running" }]);
     expect([await copiesOf("vm1"), await copiesOf("vm2")]).toEqual([["h1"], [expect.stringMatching(/h[45]/)]]);
   });
 
   test("the controller releases the leases in an outage of all storage, so that no watchdog fires", async () => {
     for (const host of ["h4", "h5"]) leases.setFault(host, "no-storage", true);
     leases.advance(45);
-    await expect.poll(() => ["h4", "h5"].map((host) => leases.isUsed(host)), patience).toEqual([false, false]);
+    await expect.poll(() => ["h4", "h5"].map((host) => leases.isUsed(host)), timeout).toEqual([false, false]);
     expect((await protection())?.slice(3)).toEqual([containing("is released"), containing("is released")]);
     leases.advance(600);
     expect(leases.resets).toEqual([]);

@@ -27,8 +27,8 @@ import {
   textOf,
 } from "./testing/move-history.fixture.ts";
 import type { MoveHistory } from "./testing/move-history.fixture.ts";
-import { lookOn } from "./testing/onlooker.fixture.ts";
-import type { Onlooker } from "./testing/onlooker.fixture.ts";
+import { startObserver } from "./testing/onlooker.fixture.ts";
+import type { Observer } from "./testing/onlooker.fixture.ts";
 import { hostsOf, placesFor, smallGuestXml, virsh } from "./testing/second-opinion.fixture.ts";
 import { startService, type RunningService } from "./testing/service.fixture.ts";
 
@@ -51,7 +51,7 @@ const soakTimeoutMs = 600_000;
 
 let lab: Lab;
 let service: RunningService;
-let onlooker: Onlooker | undefined;
+let observer: Observer | undefined;
 
 describe.skipIf(!isRoot)("the service", () => {
   beforeAll(async () => {
@@ -61,8 +61,8 @@ describe.skipIf(!isRoot)("the service", () => {
   });
 
   afterEach(async () => {
-    await onlooker?.close();
-    onlooker = undefined;
+    await observer?.close();
+    observer = undefined;
     for (const host of hostsOf(lab)) {
       await lab.startLibvirtd(host);
       for (const extra of (await virsh(lab, host, "list", "--name")).split("\n"))
@@ -83,7 +83,7 @@ describe.skipIf(!isRoot)("the service", () => {
       const draw = randomOf(seed);
       const giant = { name: "giant", memoryMiB: 960 };
       await virsh(lab, "h4", "create", fileOf("giant.xml", smallGuestXml(lab, giant)), "--paused");
-      onlooker = await lookOn(lab);
+      observer = await startObserver(lab);
       const began = performance.now();
       // h4 is full, so a migration to h4 is refused unless the VM is already there.
       const targets = ["h1", "h2", "h3", "h1", "h2", "h3", "h1", "h2", "h3", "h4"];
@@ -110,12 +110,12 @@ describe.skipIf(!isRoot)("the service", () => {
 
       const byJournal = mostAtOnce(histories);
       expect([...byJournal].filter(([, most]) => most > budget)).toEqual([]);
-      expect([...onlooker.most].filter(([, most]) => most > budget)).toEqual([]);
+      expect([...observer.most].filter(([, most]) => most > budget)).toEqual([]);
       // The onlooker has really observed simultaneous migrations.
       expect(Math.max(...byJournal.values())).toBe(budget);
       for (const path of ["in", "out"])
         expect(
-          Math.max(...[...onlooker.most].map(([place, most]) => (place.endsWith(path) ? most : 0))),
+          Math.max(...[...observer.most].map(([place, most]) => (place.endsWith(path) ? most : 0))),
         ).toBeGreaterThan(0);
       expect([...reasons]).toEqual(expect.arrayContaining(["vm", "host-in"]));
       expectNothingTwice(histories);
@@ -123,7 +123,7 @@ describe.skipIf(!isRoot)("the service", () => {
       process.stderr.write(
         `${requestCount} moves in ${seconds.toFixed(1)} s, ${textOf(countsOf(histories.map(({ report }) => report?.outcome ?? "left")))}; ` +
           `${moved.length} real ones, ${(seconds / moved.length).toFixed(1)} s each; at once: ${textOf(byJournal)}; ` +
-          `by libvirt (${onlooker.polls()} polls): ${textOf(onlooker.most)}; waited for: ${[...reasons].join(" ")}\n`,
+          `by libvirt (${observer.polls()} polls): ${textOf(observer.most)}; waited for: ${[...reasons].join(" ")}\n`,
       );
     },
     soakTimeoutMs,
@@ -131,7 +131,7 @@ describe.skipIf(!isRoot)("the service", () => {
 
   test("is killed during a copy: the migration fails, the VM stays on the source, and the next service runs the waiting migration", async () => {
     const [source, target, nextTarget] = await placesFor(lab, "vm1");
-    onlooker = await lookOn(lab);
+    observer = await startObserver(lab);
     const interrupted = await service.request("vm1", target, slowRate);
     const waiting = await service.request("vm1", nextTarget, { queue: true });
     await service.reaches(interrupted, "copying");
@@ -147,7 +147,7 @@ describe.skipIf(!isRoot)("the service", () => {
 
   test("is killed between Perform and Finish: the VM continues on the source", async () => {
     const [source, target, nextTarget] = await placesFor(lab, "vm2");
-    onlooker = await lookOn(lab);
+    observer = await startObserver(lab);
     const trap = await setTrap(lab, source, "suspended", () => service.signal("SIGSTOP"));
     const interrupted = await service.request("vm2", target);
     const waiting = await service.request("vm2", nextTarget, { queue: true });
@@ -164,7 +164,7 @@ describe.skipIf(!isRoot)("the service", () => {
 
   test("is killed between Finish and Confirm: the VM runs on the target", async () => {
     const [source, target, nextTarget] = await placesFor(lab, "vm3");
-    onlooker = await lookOn(lab);
+    observer = await startObserver(lab);
     const trap = await setTrap(lab, target, "resumed", () => service.signal("SIGSTOP"));
     const interrupted = await service.request("vm3", target);
     const waiting = await service.request("vm3", nextTarget, { queue: true });
@@ -184,7 +184,7 @@ describe.skipIf(!isRoot)("the service", () => {
 
   test("is killed while it verifies a migration: the next service completes the report", async () => {
     const [, target, nextTarget] = await placesFor(lab, "vm4");
-    onlooker = await lookOn(lab);
+    observer = await startObserver(lab);
     const interrupted = await service.request("vm4", target);
     const waiting = await service.request("vm4", nextTarget, { queue: true });
     await service.reaches(interrupted, "announcing");
@@ -483,7 +483,7 @@ const recorded = async (): Promise<readonly MoveHistory[]> => await readHistorie
 /** libvirt must not start more copies than the journal contains. A migration that is cancelled early starts none. */
 function expectNothingTwice(histories: readonly MoveHistory[]): void {
   const prepared = preparedCopies(histories);
-  const started = [...countsOf(onlooker?.started ?? [])];
+  const started = [...countsOf(observer?.started ?? [])];
   expect(started).not.toEqual([]);
   expect(started.filter(([copy, times]) => times > (prepared.get(copy) ?? 0))).toEqual([]);
 }

@@ -62,7 +62,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-interface Strike {
+interface KillPoint {
   readonly what: string;
   readonly hit: (leader: Controller) => Promise<void>;
   /** Exit code and signal of the previous leader, if another controller becomes the leader. */
@@ -71,7 +71,7 @@ interface Strike {
   readonly mayKeepAwake?: boolean;
 }
 
-const strikes: readonly Strike[] = [
+const injections: readonly KillPoint[] = [
   {
     what: "killed",
     hit: async ({ child }) => {
@@ -128,8 +128,8 @@ async function threeControllers(vms: readonly string[]): Promise<Three> {
 }
 
 /** Applies the fault to the leader. @returns the next leader. */
-async function leaderAfter({ what, hit, end }: Strike, { leader, follower, witness }: Three): Promise<Controller> {
-  const struckMs = performance.now();
+async function leaderAfter({ what, hit, end }: KillPoint, { leader, follower, witness }: Three): Promise<Controller> {
+  const injectedMs = performance.now();
   await hit(leader);
   const next = end
     ? await soon("another controller is the leader", endMs, async () => {
@@ -137,13 +137,13 @@ async function leaderAfter({ what, hit, end }: Strike, { leader, follower, witne
         return undefined;
       })
     : leader;
-  process.stdout.write(`${what}: ${next.name} leads after ${Math.round(performance.now() - struckMs)} ms\n`);
+  process.stdout.write(`${what}: ${next.name} leads after ${Math.round(performance.now() - injectedMs)} ms\n`);
   // A previous leader that continues must end.
   expect(end && (await endOf(leader))).toEqual(end);
   return next;
 }
 
-it.each(strikes)("no work is repeated or lost if the leader is $what", async (strike) => {
+it.each(injections)("no work is repeated or lost if the leader is $what", async (inject) => {
   const three = await threeControllers(places);
   const { follower, witness } = three;
 
@@ -171,14 +171,14 @@ it.each(strikes)("no work is repeated or lost if the leader is $what", async (st
     return items.some(({ state }) => state.phase === "copying");
   });
 
-  const next = await leaderAfter(strike, three);
+  const next = await leaderAfter(inject, three);
 
   await soon("all requests are complete", endMs, async () => {
     const moves = await next.client.call("moves.list", { query: { isOver: false } }, within()).catch(() => undefined);
     const { evacuation } = (await next.client
       .call("maintenance.show", { params: { name: h1 } }, within())
       .catch(() => undefined)) ?? { evacuation: null };
-    const isAsleep = strike.mayKeepAwake === true || cluster.host("h4").power === "off";
+    const isAsleep = inject.mayKeepAwake === true || cluster.host("h4").power === "off";
     return moves?.items.length === 0 && evacuation?.state === "done" && isAsleep;
   });
   expect(cluster.violations()).toEqual([]);
@@ -203,7 +203,7 @@ it.each(strikes)("no work is repeated or lost if the leader is $what", async (st
 /** Duration of a VM start. When the fault occurs, some VMs are being started and others wait. */
 const startMs = 2_000;
 
-it.each(strikes)("each VM of a failed host is restarted once if the leader is $what", async (strike) => {
+it.each(injections)("each VM of a failed host is restarted once if the leader is $what", async (inject) => {
   const three = await threeControllers(crowded);
   const { leader } = three;
   await soon("the definitions of all VMs are stored", endMs, async () => {
@@ -225,7 +225,7 @@ it.each(strikes)("each VM of a failed host is restarted once if the leader is $w
   process.stdout.write(`${running()} of ${crowded.length} VMs run ${sinceItFailed()}\n`);
   expect(running()).toBeLessThan(crowded.length);
 
-  const next = await leaderAfter(strike, three);
+  const next = await leaderAfter(inject, three);
   await soon("all VMs run again", endMs, async () => running() === crowded.length);
   process.stdout.write(`all run ${sinceItFailed()}\n`);
   const status = async () => await next.client.call("failover.status", {}, within()).catch(() => undefined);

@@ -22,9 +22,9 @@ export interface ReadSheets {
 export function readSheets(paths: readonly string[], wanted: Wanted): ReadSheets {
   const store = new CellStore();
   const files = [...new Map(paths.flatMap(filesIn).map((file) => [resolve(file.path), file])).values()];
-  const namesakes = grouped(files, ({ path }) => basename(path));
+  const sameNamed = grouped(files, ({ path }) => basename(path));
   const found = files.map(({ path, isTable }): ReadSheets => {
-    const file = namesakes.get(basename(path))?.length === 1 ? basename(path) : path;
+    const file = sameNamed.get(basename(path))?.length === 1 ? basename(path) : path;
     if (!isTable || !wanted.isWanted(basename(path))) return { sheets: [], skipped: [file] };
     try {
       return sheetsIn(bytesOf(path), file, wanted, store);

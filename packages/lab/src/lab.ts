@@ -79,7 +79,7 @@ export type Lab = {
     vm: string,
     options?: { readonly verify?: boolean; readonly from?: string },
   ) => Promise<GuestStatus | undefined>;
-  readonly guestComplaints: (vm: string) => readonly string[];
+  readonly guestErrors: (vm: string) => readonly string[];
   readonly loadGuest: (vm: string, load: GuestLoad) => Promise<GuestStatus | undefined>;
   readonly hangGuest: (vm: string) => Promise<void>;
   /**
@@ -146,7 +146,7 @@ export function openLab(name: string, options: LabOptions = {}): Lab {
         ...query,
         signal: options.signal,
       }),
-    guestComplaints: (vm) => damageReportsOf(vmOf(plan, vm)),
+    guestErrors: (vm) => damageReportsOf(vmOf(plan, vm)),
     loadGuest: async (vm, load) =>
       loadGuest(askingClientCommand(plan, vmOf(plan, vm)), vmOf(plan, vm), load, options.signal),
     hangGuest: async (vm) => hangGuest(askingClientCommand(plan, vmOf(plan, vm)), vmOf(plan, vm), options.signal),

@@ -11,9 +11,9 @@ export const limits = {
    * Number of queries before Trunkline removes an incoming copy that libvirt left behind (docs/state-machine.md, row
    * 30: 250 ms).
    */
-  reconcilePatience: 6,
+  reconcileMaxPolls: 6,
   /** Number of queries before a post-copy without its control channel is recovered: ten seconds. */
-  postCopyPatience: 20,
+  postCopyMaxPolls: 20,
   /**
    * Maximum number of recoveries. If the target's QEMU hangs, each one lasts until the call's timeout, and more of
    * them do not help.
@@ -41,10 +41,10 @@ export const limits = {
    */
   stalledMs: 120_000,
   /** Maximum number of samples of a copy that later predictions use: four hours, four per second. */
-  tracedLooks: 57_600,
+  tracedSamples: 57_600,
   curvePoints: 64,
   /** Interval between queries for the progress of a disk copy, and while its host does not answer. */
-  diskLookMs: 1_000,
+  diskPollMs: 1_000,
   diskSilentMs: 15_000,
   diskSwitchAttempts: 3,
   diskStoreAttempts: 10,

@@ -3,21 +3,21 @@ import type { HostName, VmId } from "./ids.ts";
 import type { DiskBacking, KeptDefinition } from "./records/vm-details.ts";
 import type { VmDescription } from "./vm.ts";
 
-export interface KeptVm extends KeptDefinition {
+export interface BackedUpVm extends KeptDefinition {
   readonly description?: VmDescription;
   /** Identity of the VM's disks. Absent in records of earlier releases, so the disks are not verified. */
-  readonly disks?: readonly KeptDisk[];
+  readonly disks?: readonly BackedUpDisk[];
 }
 
-export interface KeptDisk {
+export interface BackedUpDisk {
   readonly target: string;
   /** The disk's own image first, then its backing chain, nearest first. */
-  readonly images: readonly KeptImage[];
+  readonly images: readonly BackedUpImage[];
   /** Why the definition may not name the newest image of this disk. Absent: it does. */
   readonly doubt?: string;
 }
 
-export interface KeptImage {
+export interface BackedUpImage {
   readonly backing: DiskBacking;
   /** Path on the VM's host. Absent for network disks: their address identifies them. */
   readonly path?: string;

@@ -101,14 +101,14 @@ export interface SwitchAnswer {
   /** IDs that neighbours know the switch by: usually one MAC address, and that of its bridge. */
   readonly chassis: readonly string[];
   readonly reading: SwitchReading;
-  readonly heard: readonly HeardNeighbour[];
+  readonly heard: readonly DiscoveredNeighbour[];
   /** Other names of each port: description, alias, MAC address. Neighbours may report any of them. */
   readonly portLabels?: Readonly<Record<string, readonly string[]>>;
   readonly portFaults?: Readonly<Record<string, PortFaults>>;
   readonly remarks: readonly SwitchRemark[];
 }
 
-export interface HeardNeighbour {
+export interface DiscoveredNeighbour {
   /** All names of the neighbour's port, the ID first. Some IDs are numbers without a meaning for other devices. */
   readonly ports: readonly string[];
   /** The neighbour forwards frames for others and is no phone or access point; null: not reported. */

@@ -47,7 +47,7 @@ export const vmSummaryOf = (vm: VmSummary): VmSummary => ({
 });
 
 /** Where the VM runs, as proven by the answers of both hosts. */
-export type Whereabouts = "source" | "target" | "nowhere" | "unknown";
+export type VmLocation = "source" | "target" | "nowhere" | "unknown";
 
 export interface VmDescription {
   readonly id: VmId;

@@ -70,8 +70,8 @@ export function planCluster(cluster: Cluster, options: PlanOptions): ClusterPlan
   const { threshold, nightRatio, takenAt } = options;
   const known = snapshotOf(cluster, takenAt);
   const present = new Set(known.vms.map(({ id }) => id));
-  const homeless = cluster.vms.map((vm) => observationOf(vm, takenAt)).filter(({ id }) => !present.has(id));
-  const first = placed(known, homeless);
+  const unplaced = cluster.vms.map((vm) => observationOf(vm, takenAt)).filter(({ id }) => !present.has(id));
+  const first = placed(known, unplaced);
   const balance = balanceOfSnapshot(first.snapshot, threshold, undefined);
   const after = moved(first.snapshot, balance);
   const second = withoutOverflow(after);

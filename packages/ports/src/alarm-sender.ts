@@ -9,10 +9,10 @@ export interface AlarmSender {
    */
   readonly wants: "changes" | "state";
   /** Sends all alarms or none. @throws if the receiver did not accept them. The caller then retries. */
-  send(news: AlarmNews, signal: AbortSignal): Promise<void>;
+  send(notification: AlarmNotification, signal: AbortSignal): Promise<void>;
 }
 
-export interface AlarmNews {
+export interface AlarmNotification {
   readonly raised: readonly Alarm[];
   readonly ended: readonly Alarm[];
 }

@@ -1,6 +1,6 @@
 export const limits = {
   /** Number of polls for an expected state, and the pause between them: 30 seconds in total, for a busy machine. */
-  contractLooks: 300,
+  contractPolls: 300,
   contractPauseMs: 100,
   /** Copy rate that is so slow that the copy of a small guest is still running when the suite checks it. */
   contractSlowRateBps: 40_000_000,
@@ -38,5 +38,5 @@ export const sharedLimits = {
   /** Events in the store, about 60 MB. Each new event removes the excess. */
   storedEvents: 200_000,
   /** Interval at which controllers report how many hosts they reach. */
-  reachTellMs: 5_000,
+  reachReportMs: 5_000,
 } as const;

@@ -12,7 +12,7 @@ export const neverRan: readonly number[] = [126, 127, 255];
 
 export const noShell = "the inventory gives no way to run a command there (shell)";
 
-export const complaintOf = ({ stderr, status }: Pick<ShellResult, "status" | "stderr">): string =>
+export const errorOutputOf = ({ stderr, status }: Pick<ShellResult, "status" | "stderr">): string =>
   lastLine(stderr) || `the command ended with status ${status} and no message`;
 
 export const lastLine = (text: string): string => text.trim().split("\n").at(-1) ?? "";
@@ -59,7 +59,7 @@ export async function askShell<Found>(
   try {
     const answer = await shell.run(command, { timeoutMs: sharedLimits.shellMs, signal });
     const found = read(answer);
-    return found === undefined ? unknown(complaintOf(answer)) : known(found);
+    return found === undefined ? unknown(errorOutputOf(answer)) : known(found);
   } catch (error) {
     return unknown(messageOf(error));
   }

@@ -25,7 +25,7 @@ import type {
   HostRecord,
   InventoryHost,
   KeptDefinitionEntry,
-  KeptVm,
+  BackedUpVm,
   LastSeenVm,
   LoggedEvent,
   MoveId,
@@ -181,8 +181,8 @@ export interface Intents {
 export interface Definitions {
   /** Returns all stored definitions, sorted by the VM's name. */
   list(): Promise<readonly KeptDefinitionEntry[]>;
-  find(vm: VmId): Promise<KeptVm | undefined>;
-  put(definitions: readonly KeptVm[]): Promise<void>;
+  find(vm: VmId): Promise<BackedUpVm | undefined>;
+  put(definitions: readonly BackedUpVm[]): Promise<void>;
   remove(vms: readonly VmId[]): Promise<void>;
   /** Returns definitions of the VM on other hosts that the current one replaced, newest first. */
   replaced(vm: VmId): Promise<readonly ReplacedDefinition[]>;

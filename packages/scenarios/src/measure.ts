@@ -5,7 +5,7 @@
 import { wattsOf } from "@trunkline/scheduler";
 import type { SimulatedCluster } from "@trunkline/simulator";
 import { playScenario } from "./play-scenario.ts";
-import type { PlayedMove, Stage } from "./play-scenario.ts";
+import type { PlayedMove, Playback } from "./play-scenario.ts";
 import type { Scenario } from "./read-scenario.ts";
 import { minutesOf } from "./time-of-day.ts";
 
@@ -28,19 +28,19 @@ export interface MeasuredPlay {
 export async function measurePlay(scenario: Scenario, seed: number): Promise<MeasuredPlay> {
   const sum = { unmetThreads: 0, busiestRatio: 0, watts: 0 };
   const minutes = minutesOf(scenario.cluster.ends) - minutesOf(scenario.cluster.begins);
-  const watch = ({ clock, cluster, stopped }: Stage): void => {
-    const look = (left: number): void => {
+  const watch = ({ clock, cluster, stopped }: Playback): void => {
+    const measure = (left: number): void => {
       const { unmetThreads, busiestRatio, watts } = momentOf(cluster, stopped, scenario.config.power);
       sum.unmetThreads += unmetThreads;
       sum.busiestRatio += busiestRatio;
       sum.watts += watts;
       if (left > 1)
         clock.after(minuteMs, () => {
-          look(left - 1);
+          measure(left - 1);
         });
     };
     clock.after(minuteMs / 2, () => {
-      look(minutes);
+      measure(minutes);
     });
   };
   const { moves, violations } = await playScenario(scenario, { seed, watch });

@@ -74,7 +74,7 @@ export interface PlayedMove {
   readonly report: MoveReport;
 }
 
-export interface Stage {
+export interface Playback {
   readonly clock: VirtualClock;
   readonly cluster: SimulatedCluster;
   readonly stopped: ReadonlySet<string>;
@@ -83,7 +83,7 @@ export interface Stage {
 export interface PlayOptions {
   readonly seed?: number;
   readonly expected?: Expectations | undefined;
-  readonly watch?: (stage: Stage) => void;
+  readonly watch?: (playback: Playback) => void;
 }
 
 export async function playScenario(scenario: Scenario, options: PlayOptions = {}): Promise<PlayedScenario> {
@@ -98,7 +98,7 @@ export async function playScenario(scenario: Scenario, options: PlayOptions = {}
   }
 }
 
-class Play implements Stage {
+class Play implements Playback {
   readonly clock: VirtualClock;
   readonly cluster: SimulatedCluster;
   readonly stopped = new Set<string>();
@@ -136,7 +136,7 @@ class Play implements Stage {
     });
     store.events.onAppend(({ event }) => {
       const text = event.kind === "host-reach" ? this.#reachText(event) : evacuationText(event);
-      if (text !== undefined) this.#tell(text);
+      if (text !== undefined) this.#logLine(text);
     });
   }
 
@@ -152,7 +152,7 @@ class Play implements Stage {
       await this.#sleepUntil(time);
       for (const state of states.filter(({ at = cluster.ends }) => at === time))
         this.#unmet.push(...stateDifferences(state, await this.#state()).map((text) => `${time} ${text}`));
-      for (const event of events.filter(({ at }) => at === time)) await this.#befall(event);
+      for (const event of events.filter(({ at }) => at === time)) await this.#inject(event);
     }
     await this.#sleepUntil(cluster.ends);
     const { threshold, maxMoves } = config.balance;
@@ -190,9 +190,9 @@ class Play implements Stage {
     };
   }
 
-  async #befall(event: ScenarioEvent): Promise<void> {
-    if (this.#isMoot(event)) return;
-    this.#tell(`> ${eventText(event)}`);
+  async #inject(event: ScenarioEvent): Promise<void> {
+    if (this.#isObsolete(event)) return;
+    this.#logLine(`> ${eventText(event)}`);
     switch (event.kind) {
       case "load":
         for (const [vm, threads] of Object.entries(event.cpuDemand)) this.cluster.setCpuDemand(vm, threads);
@@ -220,7 +220,7 @@ class Play implements Stage {
         return;
       case "lost-vms-start":
         for (const { vm, host } of restartsOf(this.#lost(), this.#scenario.cluster, this.#service.cluster.snapshot())) {
-          this.#tell(`${vm} is started on ${host}`);
+          this.#logLine(`${vm} is started on ${host}`);
           this.#startVm(vm, host);
         }
         return;
@@ -246,7 +246,7 @@ class Play implements Stage {
     }
   }
 
-  #isMoot(event: ScenarioEvent): boolean {
+  #isObsolete(event: ScenarioEvent): boolean {
     if (event.kind === "lost-vms-start") return this.#lost().length === 0;
     if (event.kind === "host-returns") return !this.#failed.has(event.host);
     return event.kind === "host-fails" && this.cluster.host(event.host).power !== "on";
@@ -257,7 +257,7 @@ class Play implements Stage {
     this.stopped.delete(vm);
     const copies = this.cluster.copiesOf(vm);
     if (copies.length === 0) this.cluster.startVm(vm, host);
-    else this.#tell(`${vm} already exists on ${copies.join(", ")}`);
+    else this.#logLine(`${vm} already exists on ${copies.join(", ")}`);
   }
 
   #lost(): readonly string[] {
@@ -268,7 +268,7 @@ class Play implements Stage {
   async #addRule({ hosts, ...rule }: ScenarioCluster["rules"][number]): Promise<void> {
     await this.#ask(async () => {
       const { state, why } = await this.#service.rules.add({ ...rule, hosts: hosts.map(hostName) }, operator);
-      if (state === "suspended") this.#tell(`rule ${rule.name} is suspended: ${why.join("; ")}`);
+      if (state === "suspended") this.#logLine(`rule ${rule.name} is suspended: ${why.join("; ")}`);
     });
   }
 
@@ -276,7 +276,7 @@ class Play implements Stage {
     try {
       await spec();
     } catch (error) {
-      this.#tell(`refused: ${messageOf(error)}`);
+      this.#logLine(`refused: ${messageOf(error)}`);
     }
   }
 
@@ -296,15 +296,15 @@ class Play implements Stage {
   #serviceLog(): ServiceLog {
     return {
       info: (text) => {
-        if (!text.includes(ownShortcoming)) this.#tell(text);
+        if (!text.includes(simulatorLimitation)) this.#logLine(text);
       },
       warn: (text) => {
-        this.#tell(`warning: ${text}`);
+        this.#logLine(`warning: ${text}`);
       },
     };
   }
 
-  #tell(text: string): void {
+  #logLine(text: string): void {
     this.#log.push(`${this.clock.timestamp().slice(11, 16)} ${text}`);
   }
 }
@@ -320,7 +320,7 @@ function evacuationText(event: ClusterEvent): string | undefined {
 const never = new AbortController().signal;
 const operator = "operator";
 /** Every simulated move has this remark, because simulated switches support no hand-over. The log omits the remark. */
-const ownShortcoming = "simulated switches do not support forwarding packets";
+const simulatorLimitation = "simulated switches do not support forwarding packets";
 /** Arbitrary date, because scenarios contain only times. */
 const day = "2026-01-05";
 const longAgo = "2025-12-01T00:00:00.000Z";

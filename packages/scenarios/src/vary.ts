@@ -23,8 +23,8 @@ export function varyScenario(scenario: Scenario, { seed, faults }: Variation): S
   const random = new SeededRandom(seed);
   const [ofDemand, ofFaults] = [random.fork(), random.fork()];
   const written = seed === 1 ? scenario.events : driftingDemand(scenario, ofDemand);
-  const befalls = [...written, ...drawFaults(scenario, faults, ofFaults)];
-  return { ...scenario, events: [...befalls, ...restarts(befalls, scenario)].toSorted(byTime) };
+  const allFaults = [...written, ...drawFaults(scenario, faults, ofFaults)];
+  return { ...scenario, events: [...allFaults, ...restarts(allFaults, scenario)].toSorted(byTime) };
 }
 
 function driftingDemand({ cluster, events }: Scenario, random: SeededRandom): readonly ScenarioEvent[] {

@@ -59,7 +59,7 @@ export function namedIn(subject: string, vms: readonly VmObservation[]): Pick<Au
   return names.size === 0 ? {} : { vms: [...names].map(([id, name]) => ({ id, name })) };
 }
 
-export function isLookOnly({ body }: FastifyRequest, status: number): boolean {
+export function isReadOnly({ body }: FastifyRequest, status: number): boolean {
   if (status === 401 || status === 403 || typeof body !== "object" || body === null) return false;
   const fields = new Map<string, unknown>(Object.entries(body));
   return fields.get("dryRun") === true || fields.get("action") === "preview";

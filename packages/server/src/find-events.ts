@@ -42,7 +42,7 @@ export async function findEvents(
   const matches = matcherOf(filter);
   const events: LoggedEvent[] = [];
   let end = before === undefined ? newest : Math.min(newest, before - 1);
-  for (let looked = 0; end >= oldest && looked < limits.eventsSearched;) {
+  for (let scanned = 0; end >= oldest && scanned < limits.eventsSearched;) {
     const start = Math.max(oldest - 1, end - limits.eventsSearchedAtOnce);
     const batch = (await log.since(start, end - start)).toReversed();
     for (const event of batch) {
@@ -53,7 +53,7 @@ export async function findEvents(
       if (events.length === limit) return { events, before: end >= oldest ? end + 1 : null };
     }
     if (batch.length === 0) end = start;
-    looked += batch.length;
+    scanned += batch.length;
     // Lets other requests run, because a search of a long log takes time.
     await turn();
   }

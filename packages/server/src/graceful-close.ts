@@ -12,7 +12,7 @@ const lasting: ReadonlySet<string | undefined> = new Set(["events.follow", "vms.
 export function closeGracefully(app: FastifyInstance, hub: EventHub, consoles: Consoles): void {
   const underWay = new Set<FastifyRequest>();
   let onQuiet: (() => void) | undefined;
-  const over = (request: FastifyRequest): void => {
+  const onEnd = (request: FastifyRequest): void => {
     underWay.delete(request);
     if (underWay.size === 0) onQuiet?.();
   };
@@ -20,12 +20,12 @@ export function closeGracefully(app: FastifyInstance, hub: EventHub, consoles: C
     if (!lasting.has(request.routeOptions.config.operation)) underWay.add(request);
     // An aborted request has no onResponse event.
     reply.raw.once("close", () => {
-      over(request);
+      onEnd(request);
     });
     done();
   });
   app.addHook("onResponse", (request, _, done) => {
-    over(request);
+    onEnd(request);
     done();
   });
   app.addHook("preClose", async () => {

@@ -17,14 +17,14 @@ export type Effect = "changed" | "unchanged" | "unknown";
 export class Idempotency {
   readonly #answers: AnswerLog;
   readonly #clock: Clock;
-  readonly #keptMs: number;
+  readonly #retentionMs: number;
   readonly #inFlight = new Set<string>();
   #forgotAtMs: number;
 
-  constructor(answers: AnswerLog, clock: Clock, keptMs: number) {
+  constructor(answers: AnswerLog, clock: Clock, retentionMs: number) {
     this.#answers = answers;
     this.#clock = clock;
-    this.#keptMs = keptMs;
+    this.#retentionMs = retentionMs;
     this.#forgotAtMs = Number.NEGATIVE_INFINITY;
   }
 
@@ -44,7 +44,7 @@ export class Idempotency {
     try {
       const begun: Begun = { actor, key, fingerprint: fingerprintOf(request), at: this.#clock.timestamp() };
       const found = await this.#answers.find(actor, key);
-      const isStale = found !== undefined && this.#ageMs(found.at) > this.#keptMs;
+      const isStale = found !== undefined && this.#ageMs(found.at) > this.#retentionMs;
       // Earlier versions also stored refusals.
       const isRefusal = (found?.answer?.status ?? 0) >= 400;
       if (found !== undefined && !isStale && !isRefusal) {
@@ -74,7 +74,7 @@ export class Idempotency {
     const nowMs = this.#clock.nowMs();
     if (nowMs - this.#forgotAtMs < httpLimits.forgetAnswersMs) return;
     this.#forgotAtMs = nowMs;
-    const oldest = Date.parse(this.#clock.timestamp()) - this.#keptMs;
+    const oldest = Date.parse(this.#clock.timestamp()) - this.#retentionMs;
     await this.#answers.removeOlderThan(new Date(oldest).toISOString());
   }
 

@@ -7,7 +7,7 @@ import { LoadAverages } from "@trunkline/controller";
 import { LoadRecord } from "@trunkline/controller";
 import type { ServerOptions } from "./server-options.ts";
 
-export function keptLoads(
+export function addLoadHistory(
   app: FastifyInstance,
   { plane, clock, keepsLoads, store, logger }: ServerOptions,
 ): LoadRecord {
@@ -16,13 +16,13 @@ export function keptLoads(
   const averages = new LoadAverages(store.loads, (error) => {
     logger.warn({ err: error }, "could not store the load history of the last 15 minutes");
   });
-  const over = new AbortController();
+  const abortController = new AbortController();
   app.addHook("onClose", async () => {
-    over.abort();
+    abortController.abort();
   });
-  plane.vms.watchAddresses(over.signal);
-  plane.vms.keepDefinitions(over.signal);
-  plane.storage.watch(over.signal);
+  plane.vms.watchAddresses(abortController.signal);
+  plane.vms.keepDefinitions(abortController.signal);
+  plane.storage.watch(abortController.signal);
   void loads.watch(
     clock,
     () => {
@@ -30,7 +30,7 @@ export function keptLoads(
       void averages.add(snapshot);
       return snapshot;
     },
-    over.signal,
+    abortController.signal,
   );
   return loads;
 }

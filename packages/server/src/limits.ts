@@ -59,7 +59,7 @@ export const httpLimits = {
   socketMessageBytes: 1024 * 1024,
   rateWindowMs: 60_000,
   /** Maximum age of a forwarded request. Allows for small clock differences. */
-  vouchedMs: 60_000,
+  callerSignatureMs: 60_000,
   tlsFileBytes: 1024 * 1024,
 } as const;
 

@@ -22,7 +22,7 @@ export class RefusedReads {
     this.#clock = clock;
   }
 
-  isNews({ id, operation, status, by, isUnknown }: RefusedRead): boolean {
+  isNew({ id, operation, status, by, isUnknown }: RefusedRead): boolean {
     if (operation.acts !== "no" || (status !== 401 && status !== 403)) return false;
     // Browsers send this request to find out whether the user is logged in, so its refusal is normal.
     if (id === "accounts.me" && isUnknown) return false;

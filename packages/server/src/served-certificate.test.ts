@@ -38,27 +38,27 @@ it("uses a renewed certificate for new connections, and keeps the old one if the
     return CN;
   };
 
-  await served.look();
+  await served.observe();
   expect([await receivedName(), messages, announced]).toEqual(["first", [], []]);
   certificates.replace(first, second);
-  await served.look();
+  await served.observe();
   expect([await receivedName(), announced]).toEqual(["second", ["CN=second"]]);
 
   copyFileSync(third.certFile, first.certFile);
-  await served.look();
-  await served.look();
+  await served.observe();
+  await served.observe();
   expect(await receivedName()).toBe("second");
   expect(messages.slice(1)).toEqual([
     expect.stringMatching(/cannot be used, so the previous one stays in use: .*mismatch/),
   ]);
   writeFileSync(first.certFile, "no certificate");
-  await served.look();
+  await served.observe();
   expect([await receivedName(), messages.length]).toEqual(["second", 3]);
 
   certificates.replace(first, third);
   isDatabaseDown = true;
-  await expect(served.look()).rejects.toThrow("silent");
+  await expect(served.observe()).rejects.toThrow("silent");
   isDatabaseDown = false;
-  await served.look();
+  await served.observe();
   expect([await receivedName(), announced]).toEqual(["third", ["CN=second", "CN=third"]]);
 });

@@ -8,7 +8,7 @@ import { repeat } from "@trunkline/ports";
 
 const limits = {
   /** Interval between checks of the certificate files. Renewals happen weeks before the expiry. */
-  certificateLookMs: 30_000,
+  certificatePollMs: 30_000,
 } as const;
 
 export interface ServedCertificateOptions {
@@ -24,7 +24,7 @@ export class ServedCertificate {
   readonly #options: ServedCertificateOptions;
   readonly #read: () => CertificatePair;
   #served: CertificatePair;
-  #isTold = true;
+  #isReported = true;
 
   constructor(options: ServedCertificateOptions) {
     this.#options = options;
@@ -36,25 +36,25 @@ export class ServedCertificate {
   }
 
   /** Compares the content of the files, because renewals may replace files or links. */
-  async look(): Promise<void> {
+  async observe(): Promise<void> {
     const pair = this.#read();
     const { app, logger, onRenewed } = this.#options;
     if (pair.cert !== this.#served.cert || pair.key !== this.#served.key) {
       if (app.server instanceof TlsServer) app.server.setSecureContext({ ...pair, minVersion: "TLSv1.2" });
       this.#served = pair;
-      this.#isTold = false;
+      this.#isReported = false;
       logger.info("the service uses the renewed certificate");
     }
-    if (this.#isTold) return;
+    if (this.#isReported) return;
     await onRenewed(pair);
-    this.#isTold = true;
+    this.#isReported = true;
   }
 
   async watch(signal: AbortSignal): Promise<void> {
     const { clock, logger } = this.#options;
     const onError = (error: unknown): void =>
       logger.warn({ err: error }, "could not announce the renewed certificate to the other controllers");
-    const rhythm = { clock, signal, pauseMs: limits.certificateLookMs, isLater: true, onError };
-    await repeat(async () => await this.look(), rhythm);
+    const rhythm = { clock, signal, pauseMs: limits.certificatePollMs, isLater: true, onError };
+    await repeat(async () => await this.observe(), rhythm);
   }
 }

@@ -1,4 +1,4 @@
-import type { ControlPlane, StoreTrouble, AlarmSending, LoadThresholds, AnsweredRequest } from "@trunkline/controller";
+import type { ControlPlane, StoreProblem, AlarmSending, LoadThresholds, AnsweredRequest } from "@trunkline/controller";
 import type { Store, Clock, Random, CredentialRecord } from "@trunkline/ports";
 import type { FastifyBaseLogger } from "fastify";
 import type { HttpLimits } from "./limits.ts";
@@ -23,7 +23,7 @@ export interface ServerOptions {
   readonly trials?: NonNullable<HandlerContext["trials"]>;
   readonly readiness: () => Readiness;
   /** Reports why the store rejects writes. Without this function, the store is not checked. */
-  readonly storeTrouble?: () => StoreTrouble | undefined;
+  readonly storeProblem?: () => StoreProblem | undefined;
   /** PEM texts. Without them, the server uses plain HTTP, and `listen` allows only loopback addresses. */
   readonly tls?: TlsFiles;
   readonly subscribeProgress?: SubscribeProgress;

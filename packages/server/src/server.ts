@@ -20,7 +20,7 @@ import type { Clock } from "@trunkline/ports";
 import { AlarmList, AlarmWatch } from "@trunkline/controller";
 import type { LoadRecord } from "@trunkline/controller";
 import { actionEventOf } from "./action-event.ts";
-import { auditEntryOf, isLookOnly } from "./audit-trail.ts";
+import { auditEntryOf, isReadOnly } from "./audit-trail.ts";
 import type { ActionNote } from "./audit-trail.ts";
 import { authenticator } from "./auth/caller.ts";
 import type { Identity } from "./auth/caller.ts";
@@ -48,7 +48,7 @@ import { updateHandlers } from "./handlers/updates.ts";
 import { vmHandlers } from "./handlers/vms.ts";
 import { Idempotency, sendAgain } from "./idempotency.ts";
 import type { Begun, Effect } from "./idempotency.ts";
-import { keptLoads } from "./kept-loads.ts";
+import { addLoadHistory } from "./kept-loads.ts";
 import { httpLimits } from "./limits.ts";
 import { madePlaceOf } from "./made-place.ts";
 import { documentOptions, routeSchemaOf } from "./openapi.ts";
@@ -68,24 +68,24 @@ import type { ServerOptions } from "./server-options.ts";
 
 /** Completes the chain of the audit log at the start, and removes old entries once a day. */
 const limits = {
-  auditTidyMs: 86_400_000,
+  auditPruneMs: 86_400_000,
 } as const;
 
 const dayMs = 86_400_000;
 
-function tidyAudit(app: FastifyInstance, { store, clock, logger, auditDays }: ServerOptions): void {
+function pruneAudit(app: FastifyInstance, { store, clock, logger, auditDays }: ServerOptions): void {
   if (auditDays === undefined) return;
-  const over = new AbortController();
+  const abortController = new AbortController();
   const tidy = async (): Promise<void> => {
     const olderThan =
       auditDays === 0 ? null : new Date(Date.parse(clock.timestamp()) - auditDays * dayMs).toISOString();
-    while (!over.signal.aborted && (await store.audit.tidy(olderThan)));
+    while (!abortController.signal.aborted && (await store.audit.tidy(olderThan)));
   };
   const onError = (error: unknown): void =>
     logger.warn({ err: error }, "could not remove old entries from the audit log");
-  const running = repeat(tidy, { clock, signal: over.signal, pauseMs: limits.auditTidyMs, onError });
+  const running = repeat(tidy, { clock, signal: abortController.signal, pauseMs: limits.auditPruneMs, onError });
   app.addHook("onClose", async () => {
-    over.abort();
+    abortController.abort();
     await running;
   });
 }
@@ -137,8 +137,8 @@ export async function buildServer(options: ServerOptions): Promise<FastifyInstan
   const consoles = new Consoles({ vms: options.plane.vms, known: vms, audit: store.audit, clock, logger });
   closeGracefully(app, hub, consoles);
   const sockets = acceptSockets(app);
-  const loads = keptLoads(app, options);
-  tidyAudit(app, options);
+  const loads = addLoadHistory(app, options);
+  pruneAudit(app, options);
   const context: HandlerContext = {
     ...options,
     hub,
@@ -231,13 +231,13 @@ export async function buildServer(options: ServerOptions): Promise<FastifyInstan
     const { caller, address } = identity;
     const status = reply.statusCode;
     const isUnknown = refusal?.error.code === "auth.missing";
-    const isRefusedRead = refusedReads.isNews({ id, operation, status, by: caller?.id ?? address, isUnknown });
+    const isRefusedRead = refusedReads.isNew({ id, operation, status, by: caller?.id ?? address, isUnknown });
     if (operation.acts === "no" && !isRefusedRead) return;
     try {
       if (begun !== null)
         await idempotency.complete(begun, effectOf(request, status, refusal), { status, body: textOf(payload) });
       // Requests over the rate limit are not logged: they could fill the disk.
-      if (status !== 429 && !isLookOnly(request, status)) {
+      if (status !== 429 && !isReadOnly(request, status)) {
         const reason = isExplained(status) ? refusal?.error.message : undefined;
         const audited = { request, caller, action: id, status, address, reason, note };
         await store.audit.append(auditEntryOf(audited, vms(), clock));
@@ -288,7 +288,7 @@ export async function buildServer(options: ServerOptions): Promise<FastifyInstan
 
 function watchedAlarms(
   app: FastifyInstance,
-  { plane, clock, store, logger, alarms, storeTrouble = () => undefined }: ServerOptions,
+  { plane, clock, store, logger, alarms, storeProblem = () => undefined }: ServerOptions,
   loads: LoadRecord,
 ): AlarmWatch {
   const watch = new AlarmWatch({
@@ -296,7 +296,7 @@ function watchedAlarms(
       plane,
       clock,
       { of: (host) => loads.of(host), thresholds: alarms ?? defaultThresholds },
-      storeTrouble,
+      storeProblem,
     ),
     store: store.intents,
     clock,
@@ -316,7 +316,7 @@ const isExplained = (status: number): boolean => [401, 403, 409].includes(status
 
 function effectOf(request: FastifyRequest, status: number, refusal: Refusal | undefined): Effect {
   if (refusal?.isUnsettled === true) return "unknown";
-  return status >= 400 || isLookOnly(request, status) ? "unchanged" : "changed";
+  return status >= 400 || isReadOnly(request, status) ? "unchanged" : "changed";
 }
 
 const textOf = (payload: unknown): string =>

@@ -3,7 +3,7 @@ import {
   diskContract,
   hypervisorContract,
   powerContract,
-  surroundingsContract,
+  hostEnvironmentContract,
   transferContract,
   vmPowerContract,
 } from "@trunkline/ports";
@@ -41,7 +41,7 @@ describe.each([
   ["persistent", true],
   ["transient", false],
 ])("with a %s VM", (_kind, persistent) => {
-  it.each([...hypervisorContract, ...vmPowerContract, ...transferContract, ...surroundingsContract])(
+  it.each([...hypervisorContract, ...vmPowerContract, ...transferContract, ...hostEnvironmentContract])(
     "$duty",
     async ({ check }) => {
       const stage = stageOf(twoHosts({ persistent }));

@@ -61,6 +61,6 @@ export const pace = {
   /** Timeouts of calls, the same as in the libvirt adapter. */
   questionDeadlineMs: 15_000,
   phaseDeadlineMs: 60_000,
-  sightDeadlineMs: 5_000,
+  observeDeadlineMs: 5_000,
   maxDowntimeMs: 300,
 } as const;

@@ -8,5 +8,5 @@ export const storeLimits = {
    * running.
    */
   leaseMarginMs: 3_000,
-  leaseLookMs: 500,
+  leasePollMs: 500,
 } as const;

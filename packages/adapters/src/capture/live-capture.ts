@@ -47,7 +47,7 @@ const plainMessages = [
 const observationFilter = `${plainMessages} or (vlan and (${plainMessages}))`;
 export const lldpFilter = lldp;
 
-const keptLines = 4;
+const maxLines = 4;
 /** Extra time for the local timer, so that the remote `timeout` ends the capture first. */
 const graceMs = 3_000;
 
@@ -55,9 +55,9 @@ export async function captureLive(capture: LiveCapture, signal: AbortSignal): Pr
   const packets = Math.min(capture.bounds.packets, captureLimits.capturePackets);
   const ms = Math.min(capture.bounds.ms, limits.captureMs);
   const child = spawnWith(capture.prefix, commandOf(capture, packets, ms), { stdio: ["ignore", "pipe", "pipe"] });
-  const said: string[] = [];
+  const output: string[] = [];
   linesOf(child.stderr).on("line", (line) => {
-    if (said.length < keptLines) said.push(line.slice(0, limits.captureLineCharacters));
+    if (output.length < maxLines) output.push(line.slice(0, limits.captureLineCharacters));
   });
   let status: number | null | undefined;
   let failure: string | undefined;
@@ -89,7 +89,7 @@ export async function captureLive(capture: LiveCapture, signal: AbortSignal): Pr
     await ended;
     signal.throwIfAborted();
     if (reading === undefined || failure !== undefined || hasFailed(status, reading))
-      throw unable(capture, failure, said);
+      throw unable(capture, failure, output);
     return hasTimedOut(status) && reading.ended === "end" ? withoutProblem(reading) : reading;
   } finally {
     clearTimeout(timer);
@@ -121,9 +121,9 @@ function withoutProblem(reading: CaptureReading): CaptureReading {
   return { observations, packets, ended: "time" };
 }
 
-function unable(capture: LiveCapture, failure: string | undefined, said: readonly string[]): TrunklineError {
+function unable(capture: LiveCapture, failure: string | undefined, output: readonly string[]): TrunklineError {
   const { device } = capture.place;
-  const why = failure ?? (said.length === 0 ? "tcpdump ended immediately" : said.join("; "));
+  const why = failure ?? (output.length === 0 ? "tcpdump ended immediately" : output.join("; "));
   return new TrunklineError(
     "host.unreachable",
     `tcpdump could not capture on ${capture.interface} of ${device}: ${why}`,

@@ -123,7 +123,7 @@ describe.each(["eos", "nx-os", "junos"] as const)("%s", (platform: Platform) => 
   });
 
   it("reports the location of a local and a remote VM", async () => {
-    const evpnTable = await commandLineSwitch("leaf1", platform, shellPrinting(printed[platform])).look(
+    const evpnTable = await commandLineSwitch("leaf1", platform, shellPrinting(printed[platform])).lookUp(
       [own, remote],
       signal,
     );
@@ -140,7 +140,7 @@ describe.each(["eos", "nx-os", "junos"] as const)("%s", (platform: Platform) => 
   });
 
   it("returns nothing for a switch without a tunnel endpoint", async () => {
-    expect(await commandLineSwitch("leaf1", platform, shellPrinting({})).look([own], signal)).toBeUndefined();
+    expect(await commandLineSwitch("leaf1", platform, shellPrinting({})).lookUp([own], signal)).toBeUndefined();
   });
 });
 
@@ -156,7 +156,7 @@ it("pings a VM in the VRF of its address, and never sends an invalid address to 
   const commands: string[] = [];
   for (const platform of ["eos", "nx-os", "junos"] as const) {
     const leaf = commandLineSwitch("leaf1", platform, shellPrinting(printed[platform], commands));
-    await leaf.look([own], signal);
+    await leaf.lookUp([own], signal);
     await leaf.ask(ownAddress, signal);
     await leaf.ask("10.0.0.1; reload", signal);
   }
@@ -173,7 +173,7 @@ it.each([
   ["junos", { "show evpn database state duplicate": `     10110      ${own}  ge-0/0/3.0\n` }],
 ] as const)("%s reports a duplicate MAC address that the switch ignores", async (platform, change) => {
   const leaf = commandLineSwitch("leaf1", platform, shellPrinting({ ...printed[platform], ...change }));
-  expect((await leaf.look([own], signal))?.macs).toMatchObject([{ mac: own, isDuplicate: true, isIgnored: true }]);
+  expect((await leaf.lookUp([own], signal))?.macs).toMatchObject([{ mac: own, isDuplicate: true, isIgnored: true }]);
 });
 
 it("reads the column order of older NX-OS releases", async () => {
@@ -185,7 +185,7 @@ it("reads the column order of older NX-OS releases", async () => {
 `,
   };
   const leaf = commandLineSwitch("leaf1", "nx-os", shellPrinting({ ...nxOs, ...older }));
-  expect((await leaf.look([own, remote], signal))?.addresses).toEqual([
+  expect((await leaf.lookUp([own, remote], signal))?.addresses).toEqual([
     { address: ownAddress, mac: own, vni: 10_110, place: "local" },
     { address: remoteAddress, mac: remote, vni: 10_110, place: "remote" },
   ]);
@@ -194,5 +194,5 @@ it("reads the column order of older NX-OS releases", async () => {
 it("reports a static MAC entry as fixed", async () => {
   const fixed = { "show mac address-table address 5254.0081.1151": " 110    5254.0081.1151    STATIC      Et3\n" };
   const leaf = commandLineSwitch("leaf1", "eos", shellPrinting({ ...eos, ...fixed }));
-  expect((await leaf.look([own], signal))?.macs).toMatchObject([{ mac: own, isFixed: true }]);
+  expect((await leaf.lookUp([own], signal))?.macs).toMatchObject([{ mac: own, isFixed: true }]);
 });

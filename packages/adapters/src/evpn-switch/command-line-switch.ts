@@ -19,19 +19,19 @@ export function commandLineSwitch(name: string, platform: keyof typeof systems, 
     async (command: string): Promise<string> => {
       signal.throwIfAborted();
       const options = { timeoutMs: sharedLimits.shellMs, signal };
-      const said = await shell.run(wordsOf(command), options).catch((error: unknown) => {
+      const output = await shell.run(wordsOf(command), options).catch((error: unknown) => {
         signal.throwIfAborted();
         throw silent(name, messageOf(error));
       });
-      if (said.status === sshFailed) throw silent(name, said.stderr.trim());
-      return said.stdout.replaceAll("\r", "");
+      if (output.status === sshFailed) throw silent(name, output.stderr.trim());
+      return output.stdout.replaceAll("\r", "");
     };
   return {
     name,
-    look: async (macs, signal) => {
-      const told = await system.look(askWith(signal), macs);
-      if (told === undefined) return undefined;
-      const { vrfs: seen, ...evpnTable } = told;
+    lookUp: async (macs, signal) => {
+      const reported = await system.lookUp(askWith(signal), macs);
+      if (reported === undefined) return undefined;
+      const { vrfs: seen, ...evpnTable } = reported;
       for (const [address, vrf] of seen) vrfs.set(address, vrf);
       return { device: name, ...evpnTable };
     },

@@ -7,7 +7,7 @@ import type { Ask, NetworkOs } from "./network-os.ts";
 const vxlan = /^Vx\d/;
 
 export const eos: NetworkOs = {
-  look: async (ask, macs) => {
+  lookUp: async (ask, macs) => {
     const tunnels = await ask("show interfaces vxlan 1");
     const [, vtep] = /is active with ([\d.]+)/.exec(tunnels) ?? [];
     if (vtep === undefined) return undefined;
@@ -19,10 +19,10 @@ export const eos: NetworkOs = {
     return { platform: "eos", vteps: [vtep], macs: found, addresses, vrfs };
   },
   routeTo: async (ask, address) => {
-    const said = await ask(`show ${isIP(address) === 6 ? "ipv6" : "ip"} route vrf all ${address}`);
-    const isAlone = said.includes(`${address}/${isIP(address) === 6 ? 128 : 32} `);
-    if (!isAlone && !said.includes("VRF")) return undefined;
-    return isAlone ? [...said.matchAll(/via VTEP (\S+)/g)].map(([, vtep = ""]) => vtep) : [];
+    const output = await ask(`show ${isIP(address) === 6 ? "ipv6" : "ip"} route vrf all ${address}`);
+    const isAlone = output.includes(`${address}/${isIP(address) === 6 ? 128 : 32} `);
+    if (!isAlone && !output.includes("VRF")) return undefined;
+    return isAlone ? [...output.matchAll(/via VTEP (\S+)/g)].map(([, vtep = ""]) => vtep) : [];
   },
   ping: (address, vrf) => `ping ${vrf === undefined ? "" : `vrf ${vrf} `}${address} repeat 1 timeout 1`,
 };

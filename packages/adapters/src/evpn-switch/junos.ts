@@ -7,15 +7,15 @@ import type { EvpnMac } from "@trunkline/fabric";
 import type { NetworkOs } from "./network-os.ts";
 
 export const junos: NetworkOs = {
-  look: async (ask, macs) => {
+  lookUp: async (ask, macs) => {
     const tunnels = await ask("show ethernet-switching vxlan-tunnel-end-point source");
     const [, vtep] = /^<\S+>\s+\d+\s+([\d.]+)/m.exec(tunnels) ?? [];
     if (vtep === undefined) return undefined;
     const duplicates = (await ask("show evpn database state duplicate")).toLowerCase();
     const entries = [];
     for (const mac of macs) {
-      const said = await ask(`show evpn database extensive mac-address ${mac}`);
-      entries.push(...said.split(/^(?=VN Identifier:)/m).flatMap((text) => entryIn(text, mac, duplicates) ?? []));
+      const output = await ask(`show evpn database extensive mac-address ${mac}`);
+      entries.push(...output.split(/^(?=VN Identifier:)/m).flatMap((text) => entryIn(text, mac, duplicates) ?? []));
     }
     return {
       platform: "junos",

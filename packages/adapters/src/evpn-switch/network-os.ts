@@ -3,12 +3,12 @@ import type { EvpnTable } from "@trunkline/fabric";
 
 export type Ask = (command: string) => Promise<string>;
 
-export interface Told extends Omit<EvpnTable, "device"> {
+export interface EvpnReadout extends Omit<EvpnTable, "device"> {
   readonly vrfs: ReadonlyMap<string, string>;
 }
 
 export interface NetworkOs {
-  look(ask: Ask, macs: readonly string[]): Promise<Told | undefined>;
+  lookUp(ask: Ask, macs: readonly string[]): Promise<EvpnReadout | undefined>;
   routeTo(ask: Ask, address: string): Promise<readonly string[] | undefined>;
   ping(address: string, vrf: string | undefined): string;
 }

@@ -5,7 +5,7 @@ import { withColons, wordsOf } from "./network-os.ts";
 import type { NetworkOs } from "./network-os.ts";
 
 export const nxOs: NetworkOs = {
-  look: async (ask, macs) => {
+  lookUp: async (ask, macs) => {
     const [, primary, secondary] =
       /primary: ([\d.]+), secondary: ([\d.]+)/.exec(await ask("show nve interface nve1 detail")) ?? [];
     if (primary === undefined) return undefined;
@@ -34,11 +34,11 @@ export const nxOs: NetworkOs = {
     };
   },
   routeTo: async (ask, address) => {
-    const said = await ask(routeQuestion(address));
-    if (!/Table for VRF/i.test(said)) return undefined;
+    const output = await ask(routeQuestion(address));
+    if (!/Table for VRF/i.test(output)) return undefined;
     // Format: `*via 10.0.0.2%default, …, segid: 50001 tunnelid: 0x… encap: VXLAN`. Routes to local VMs are attached and
     // have no tunnel.
-    return [...said.matchAll(/\*via ([\da-fA-F.:]+)(?:%\S+?)?,[^*]*?encap: VXLAN/g)].map(([, vtep = ""]) => vtep);
+    return [...output.matchAll(/\*via ([\da-fA-F.:]+)(?:%\S+?)?,[^*]*?encap: VXLAN/g)].map(([, vtep = ""]) => vtep);
   },
   ping: (address, vrf) => `ping ${address}${vrf === undefined ? "" : ` vrf ${vrf}`} count 1 timeout 1`,
 };

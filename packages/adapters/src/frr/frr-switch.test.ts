@@ -45,7 +45,7 @@ describe("an FRR leaf switch", () => {
   });
 
   it("reports locations and move counts of VMs, and the settings of duplicate detection", async () => {
-    const evpnTable = await frrSwitch("leaf1", shellPrinting(recorded.leaf1)).look([mac, remote], signal);
+    const evpnTable = await frrSwitch("leaf1", shellPrinting(recorded.leaf1)).lookUp([mac, remote], signal);
     expect(evpnTable).toEqual({
       device: "leaf1",
       vteps: ["10.81.255.1"],
@@ -73,7 +73,7 @@ describe("an FRR leaf switch", () => {
     const [bridging, routing] = recorded.leaf1["show evpn vni detail json"] as readonly Printed[];
     const prints = { ...recorded.leaf1, "show evpn vni detail json": [{ ...bridging, vrf: "red" }, routing] };
     const leaf = frrSwitch("leaf1", shellPrinting(prints, scripts), "/run/other");
-    await leaf.look([mac], signal);
+    await leaf.lookUp([mac], signal);
     await leaf.ask(address, signal);
     await leaf.ask("10.0.0.1; reboot", signal);
     expect(scripts[0]).toContain("vtysh --vty_socket /run/other -c 'show evpn'");
@@ -90,7 +90,7 @@ describe("an FRR leaf switch", () => {
       "show evpn mac vni all json": { 10110: { macs } },
       "show evpn arp-cache vni all json": { 10110: { numArpNd: 2, ...neighbours } },
     };
-    const evpnTable = await frrSwitch("leaf1", shellPrinting(prints)).look([mac], signal);
+    const evpnTable = await frrSwitch("leaf1", shellPrinting(prints)).lookUp([mac], signal);
     expect(evpnTable?.macs[0]?.sequence).toBe(1);
     expect(evpnTable?.addresses.map((one) => one.address)).toEqual([address]);
   });
@@ -110,7 +110,7 @@ describe("an FRR leaf switch", () => {
       "show evpn mac vni all json": { 10110: { macs } },
       "show evpn es json": segments,
     };
-    expect((await frrSwitch("leaf1", shellPrinting(prints)).look([mac], signal))?.macs).toEqual([
+    expect((await frrSwitch("leaf1", shellPrinting(prints)).lookUp([mac], signal))?.macs).toEqual([
       {
         mac,
         vni: 10_110,
@@ -123,7 +123,7 @@ describe("an FRR leaf switch", () => {
 
   it("reads the switch's time in the C locale, as FRR prints its times", async () => {
     const scripts: string[] = [];
-    await frrSwitch("leaf1", shellPrinting(recorded.leaf1, scripts)).look([mac], signal);
+    await frrSwitch("leaf1", shellPrinting(recorded.leaf1, scripts)).lookUp([mac], signal);
     expect(scripts.at(-1)).toMatch(/^env '?LC_ALL=C'? date /);
   });
 
@@ -138,7 +138,7 @@ describe("an FRR leaf switch", () => {
         [`show evpn mac vni 10110 mac ${mac}`]: text,
         "+%a %b %e %T %Y": "Tue Nov  6 18:56:10 2018",
       };
-      const evpnTable = await frrSwitch("leaf1", shellPrinting(prints)).look([mac], signal);
+      const evpnTable = await frrSwitch("leaf1", shellPrinting(prints)).lookUp([mac], signal);
       return evpnTable?.macs[0]?.recent;
     };
     const counting = " Duplicate detection started at Tue Nov  6 18:55:05 2018\n, detection count 3";
@@ -149,13 +149,13 @@ describe("an FRR leaf switch", () => {
   it("reports a static MAC entry as fixed", async () => {
     const query = `show evpn mac vni 10110 mac ${mac}`;
     const prints = { ...recorded.leaf1, [query]: `MAC: ${mac}\n Intf: h1-web(2) VLAN: 0 Sticky Mac \n` };
-    const evpnTable = await frrSwitch("leaf1", shellPrinting(prints)).look([mac], signal);
+    const evpnTable = await frrSwitch("leaf1", shellPrinting(prints)).lookUp([mac], signal);
     expect(evpnTable?.macs[0]).toMatchObject({ mac, isFixed: true });
   });
 
   it("reads whether duplicates are frozen for some time, permanently, or not detected", async () => {
     const detectionOf = async (detection: string): Promise<unknown> =>
-      (await frrSwitch("leaf1", shellPrinting({ ...recorded.leaf1, "show evpn": detection })).look([mac], signal))
+      (await frrSwitch("leaf1", shellPrinting({ ...recorded.leaf1, "show evpn": detection })).lookUp([mac], signal))
         ?.detection;
     const on = "Duplicate address detection: Enable\n  Detection max-moves 5, time 180\n";
     expect(await detectionOf(`${on}  Detection freeze 30\n`)).toEqual({ moves: 5, withinS: 180, freezeS: 30 });
@@ -172,7 +172,7 @@ describe("an FRR leaf switch", () => {
 describe("other FRR switches", () => {
   it("a border switch has no VMs, but host routes to them", async () => {
     const edge = frrSwitch("edge", shellPrinting(recorded.edge));
-    expect(await edge.look([mac], signal)).toMatchObject({ vteps: ["10.81.255.9"], macs: [], addresses: [] });
+    expect(await edge.lookUp([mac], signal)).toMatchObject({ vteps: ["10.81.255.9"], macs: [], addresses: [] });
     expect(await edge.routesTo([address, "no address"], signal)).toEqual([
       { device: "edge", address, vteps: ["10.81.255.1"] },
     ]);
@@ -198,9 +198,9 @@ describe("other FRR switches", () => {
   });
 
   it("a switch without FRR or without VNIs returns nothing", async () => {
-    expect(await frrSwitch("sw", shellPrinting({})).look([mac], signal)).toBeUndefined();
+    expect(await frrSwitch("sw", shellPrinting({})).lookUp([mac], signal)).toBeUndefined();
     expect(
-      await frrSwitch("sw", shellPrinting({ "show evpn vni detail json": {} })).look([mac], signal),
+      await frrSwitch("sw", shellPrinting({ "show evpn vni detail json": {} })).lookUp([mac], signal),
     ).toBeUndefined();
   });
 });

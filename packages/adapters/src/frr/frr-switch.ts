@@ -27,14 +27,14 @@ export function frrSwitch(name: string, shell: HostShell, vtySocket?: string): E
 
   const run = async (script: string, signal: AbortSignal): Promise<string> => {
     signal.throwIfAborted();
-    const said = await shell
+    const output = await shell
       .run(inSystemPath(["sh", "-c", script]), { timeoutMs: sharedLimits.shellMs, signal })
       .catch((error: unknown) => {
         signal.throwIfAborted();
         throw silent(name, messageOf(error));
       });
-    if (neverRan.includes(said.status)) throw silent(name, said.stderr.trim());
-    return said.stdout;
+    if (neverRan.includes(output.status)) throw silent(name, output.stderr.trim());
+    return output.stdout;
   };
   const answers = async (commands: readonly (readonly string[])[], signal: AbortSignal): Promise<readonly string[]> => {
     const script = commands.map((words) => `${words.map(shellWord).join(" ")} 2>/dev/null; printf '\\n${mark}\\n'`);
@@ -55,7 +55,7 @@ export function frrSwitch(name: string, shell: HostShell, vtySocket?: string): E
 
   return {
     name,
-    look: async (macs, signal) => {
+    lookUp: async (macs, signal) => {
       const [vnis, detection = "", macTables, addressTables, segmentList] = await answers(
         questions.map((question) => [...vtysh, question]),
         signal,
@@ -71,25 +71,25 @@ export function frrSwitch(name: string, shell: HostShell, vtySocket?: string): E
       }
       const tables = macsSchema.safeParse(jsonIn(macTables)).data ?? {};
       const segments = segmentsSchema.safeParse(jsonIn(segmentList)).data ?? [];
-      const said = detectionIn(detection);
+      const output = detectionIn(detection);
       return {
         device: name,
         vteps: [...new Set(vteps)],
         macs: await withDetails(macsOf(tables, wanted, segments), tables, signal),
         addresses,
-        detection: said,
+        detection: output,
       };
     },
     routesTo: async (addresses, signal) => {
       const wanted = addresses.filter((address) => isIP(address) !== 0);
       if (wanted.length === 0) return [];
-      const said = await answers(
+      const output = await answers(
         wanted.map((address) => [...vtysh, routeQuestion(address)]),
         signal,
       );
       return wanted.flatMap((address, at): readonly EvpnRoute[] => {
         // FRR prints one JSON object for each VRF: `{}` without a route, nothing if the routes are unknown.
-        const tables = (said[at] ?? "").split(/\n(?=\{)/).flatMap((text) => {
+        const tables = (output[at] ?? "").split(/\n(?=\{)/).flatMap((text) => {
           const { data } = routesSchema.safeParse(jsonIn(text));
           return data === undefined ? [] : [data];
         });

@@ -96,8 +96,8 @@ export function macsOf(
   segments: Segments,
 ): readonly EvpnMac[] {
   return Object.entries(tables).flatMap(([vni, { macs }]) =>
-    Object.entries(macs).flatMap(([address, said]): readonly EvpnMac[] => {
-      const place = placeOf(said, segments);
+    Object.entries(macs).flatMap(([address, output]): readonly EvpnMac[] => {
+      const place = placeOf(output, segments);
       if (!wanted.has(address.toLowerCase()) || place === undefined) return [];
       return [
         {
@@ -105,8 +105,8 @@ export function macsOf(
           vni: Number(vni),
           place,
           // For remote VMs, the local sequence number applies only after a migration to this switch.
-          sequence: place.kind === "local" ? said.localSequence : said.remoteSequence,
-          isDuplicate: said.isDuplicate,
+          sequence: place.kind === "local" ? output.localSequence : output.remoteSequence,
+          isDuplicate: output.isDuplicate,
         },
       ];
     }),
@@ -141,8 +141,8 @@ export function addressesOf(
   wanted: ReadonlySet<string>,
 ): readonly EvpnAddress[] {
   return Object.entries(tables).flatMap(([vni, entries]) =>
-    Object.entries(entries).flatMap(([address, said]): readonly EvpnAddress[] => {
-      const entry = neighbour.safeParse(said).data;
+    Object.entries(entries).flatMap(([address, output]): readonly EvpnAddress[] => {
+      const entry = neighbour.safeParse(output).data;
       if (entry === undefined || !wanted.has(entry.mac.toLowerCase()) || /^fe[89ab]/i.test(address)) return [];
       const place = entry.type === "local" ? "local" : "remote";
       return [{ address, mac: entry.mac.toLowerCase(), vni: Number(vni), place }];

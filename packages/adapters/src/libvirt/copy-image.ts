@@ -23,24 +23,28 @@ export async function copyImage(
   path: string,
   signal: AbortSignal,
 ): Promise<void> {
-  const before = await lookAt(source, path, signal);
+  const before = await inspectImage(source, path, signal);
   if (before.hasBacking)
     throw new TrunklineError("host.failed", `${path} is layered on another image, so it cannot be copied alone`);
-  const to = await lookAt(target, path, signal);
+  const to = await inspectImage(target, path, signal);
   await copyParts(source, before, target, to, signal);
-  const after = await lookAt(source, path, signal);
+  const after = await inspectImage(source, path, signal);
   if (after.changedAt !== before.changedAt || after.fileBytes !== before.fileBytes)
     throw new TrunklineError("host.failed", `${path} on ${source.host} changed while it was copied`);
 }
 
-interface ImageLook {
+interface ImageState {
   readonly volume: Volume;
   readonly fileBytes: number;
   readonly changedAt: string;
   readonly hasBacking: boolean;
 }
 
-async function lookAt({ host, connection }: DefinitionEnd, path: string, signal: AbortSignal): Promise<ImageLook> {
+async function inspectImage(
+  { host, connection }: DefinitionEnd,
+  path: string,
+  signal: AbortSignal,
+): Promise<ImageState> {
   try {
     const folder = path.slice(0, Math.max(1, path.lastIndexOf("/")));
     const { pool } = await connection.call("storagePoolLookupByTargetPath", { path: folder }, { signal });
@@ -61,9 +65,9 @@ async function lookAt({ host, connection }: DefinitionEnd, path: string, signal:
 /** Leaves out empty parts, except in the new file's own data at its beginning, and at its end, which sets its size. */
 async function copyParts(
   source: DefinitionEnd,
-  { volume, fileBytes }: ImageLook,
+  { volume, fileBytes }: ImageState,
   target: DefinitionEnd,
-  to: ImageLook,
+  to: ImageState,
   signal: AbortSignal,
 ): Promise<void> {
   const zeros = Buffer.alloc(limits.partBytes);

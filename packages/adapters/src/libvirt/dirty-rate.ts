@@ -17,8 +17,8 @@ import type { Ask } from "./monitor.ts";
 
 const limits = {
   dirtyRateSecondsMax: 30,
-  dirtyRateLooks: 80,
-  dirtyRateLookMs: 25,
+  dirtyRatePolls: 80,
+  dirtyRatePollMs: 25,
 } as const;
 
 export async function measureDirtyRate(
@@ -40,11 +40,11 @@ export async function measureDirtyRate(
   await systemClock.sleep(seconds * 1000, signal);
   const after = await ask("domainGetInfo", { dom });
   const cpuShare = cpuShareOf(after.cpuTimeNs - before.cpuTimeNs, after.vcpus, systemClock.nowMs() - beganMs);
-  for (let look = 0; look < limits.dirtyRateLooks; look += 1) {
+  for (let attempt = 0; attempt < limits.dirtyRatePolls; attempt += 1) {
     const rate = await measuredRate(ask, dom);
     // QEMU rounds down to whole MiB/s, so add the average rounding error.
     if (rate !== undefined) return { overMs: seconds * 1000, bytes: (rate + 0.5) * seconds * bytesPerMiB, cpuShare };
-    await systemClock.sleep(limits.dirtyRateLookMs, signal);
+    await systemClock.sleep(limits.dirtyRatePollMs, signal);
   }
   return undefined;
 }
@@ -59,8 +59,8 @@ async function measureMoment(
   const inMs = { "calc-time-unit": "millisecond" } as const;
   const wanted = { ...inMs, "calc-time": Math.round(overMs), "sample-pages": samplesOf(memoryGiB) };
   if ((await askMonitor(ask, dom, "calc-dirty-rate", wanted)).error !== undefined) return undefined;
-  for (let look = 0; look < limits.dirtyRateLooks; look += 1) {
-    await systemClock.sleep(limits.dirtyRateLookMs, signal);
+  for (let attempt = 0; attempt < limits.dirtyRatePolls; attempt += 1) {
+    await systemClock.sleep(limits.dirtyRatePollMs, signal);
     const {
       status,
       "dirty-rate": rate,

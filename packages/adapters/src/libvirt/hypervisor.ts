@@ -137,7 +137,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   }
 
   async listVms(signal: AbortSignal): Promise<readonly VmSummary[]> {
-    return (await this.#afresh("list its VMs", signal)).vms.map(vmSummaryOf);
+    return (await this.#surveyAgain("list its VMs", signal)).vms.map(vmSummaryOf);
   }
 
   /** Drops the connection after a timeout, because more calls would only queue up on the server. */
@@ -204,7 +204,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   }
 
   async facts(signal: AbortSignal): Promise<HostFacts> {
-    const survey = await this.#afresh("list its properties", signal);
+    const survey = await this.#surveyAgain("list its properties", signal);
     return {
       host: this.host,
       hostname: survey.hostname,
@@ -488,7 +488,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     try {
       return await measureDirtyRate(ask, domByUuid(vm), overMs, signal);
     } catch (error) {
-      if (error instanceof TrunklineError && cannotTell.has(remoteCodeOf(error.cause) ?? 0)) return undefined;
+      if (error instanceof TrunklineError && inconclusiveCodes.has(remoteCodeOf(error.cause) ?? 0)) return undefined;
       throw error;
     }
   }
@@ -537,7 +537,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     await Promise.all([this.#control.close(), this.#observation.close()]);
   }
 
-  async #afresh(doing: string, signal: AbortSignal): Promise<HostSurvey> {
+  async #surveyAgain(doing: string, signal: AbortSignal): Promise<HostSurvey> {
     return await this.#on(doing, signal, async (connection) => await this.#facts.survey(connection, nobody, signal));
   }
 
@@ -601,7 +601,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
 const nobody: ReadonlyMap<VmId, VmSummary> = new Map();
 
 /** Errors that mean that the VM does not run, or that QEMU or libvirt is too old. The host itself works. */
-const cannotTell: ReadonlySet<number> = new Set([
+const inconclusiveCodes: ReadonlySet<number> = new Set([
   remoteErrorCode.operationInvalid,
   remoteErrorCode.operationUnsupported,
   remoteErrorCode.noDomain,

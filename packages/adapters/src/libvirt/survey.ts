@@ -42,7 +42,7 @@ export class Surveyor {
     await share.begin();
     const [memory, cpu, records] = await Promise.all([
       callCounted(connection, "nodeGetMemoryStats", { cell: sumOfAll, flags: 0 }, options),
-      session.tellsCpuTime ? askCpuTime(connection, options) : undefined,
+      session.reportsCpuTime ? askCpuTime(connection, options) : undefined,
       session.figures.ask(connection, signal),
     ]);
     const { hugePagesMiB, ...constants } = session.constants;
@@ -55,7 +55,7 @@ export class Surveyor {
     };
   }
 
-  get standing(): Pick<Session, "constants" | "tellsCpuTime"> | undefined {
+  get standing(): Pick<Session, "constants" | "reportsCpuTime"> | undefined {
     return this.#session?.connection.isOpen === true ? this.#session : undefined;
   }
 
@@ -72,11 +72,11 @@ export class Surveyor {
       // Sequential calls, because libvirt serves only five calls per connection at a time.
       const known = this.#other?.standing;
       const constants = known?.constants ?? (await askConstants(connection, options));
-      const tellsCpuTime = known?.tellsCpuTime ?? (await hasCpuTime(connection, options));
+      const reportsCpuTime = known?.reportsCpuTime ?? (await hasCpuTime(connection, options));
       this.#session = {
         connection,
         constants,
-        tellsCpuTime,
+        reportsCpuTime,
         figures: new VmFiguresReader(this.#layouts),
         descriptions: new VmDescriptions(connection),
         undescribed: new Set(),
@@ -154,7 +154,7 @@ interface HostConstants extends Pick<
 interface Session {
   readonly connection: Connection;
   readonly constants: HostConstants;
-  readonly tellsCpuTime: boolean;
+  readonly reportsCpuTime: boolean;
   readonly figures: VmFiguresReader;
   readonly descriptions: VmDescriptions;
   readonly undescribed: Set<string>;

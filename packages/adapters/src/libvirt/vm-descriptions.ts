@@ -47,7 +47,7 @@ export class VmDescriptions {
     afterMs: limits.vmDescriptionMs,
     momentMs: sharedLimits.deadlineMomentMs,
   });
-  #turn: Promise<void> = Promise.resolve();
+  #lastCall: Promise<void> = Promise.resolve();
 
   constructor(connection: Connection) {
     this.#connection = connection;
@@ -57,8 +57,8 @@ export class VmDescriptions {
    * Concurrent calls run one after the other. @returns descriptions by UUID, without the VMs that could not be read.
    */
   async of(wanted: readonly VmRecord[], signal: AbortSignal): Promise<Described> {
-    const answers = this.#turn.then(async () => await this.#askAll(wanted, signal));
-    this.#turn = answers.then(
+    const answers = this.#lastCall.then(async () => await this.#askAll(wanted, signal));
+    this.#lastCall = answers.then(
       () => undefined,
       () => undefined,
     );
@@ -85,16 +85,16 @@ export class VmDescriptions {
     const { uuid } = vm.dom;
     this.#open.add(uuid);
     const answer = this.#ask(vm).finally(() => this.#open.delete(uuid));
-    let callOff = (): void => undefined;
+    let cancelDeadline = (): void => undefined;
     const late = new Promise<Answer>((resolve) => {
-      callOff = this.#deadlines.add(() => {
+      cancelDeadline = this.#deadlines.add(() => {
         resolve("late");
       });
     });
     try {
       return await unlessAborted(Promise.race([answer, late]), signal);
     } finally {
-      callOff();
+      cancelDeadline();
     }
   }
 

@@ -4,7 +4,7 @@
  */
 import { z } from "zod";
 import { TrunklineError, messageOf, shellWord } from "@trunkline/model";
-import type { HeardNeighbour, SwitchAnswer, SwitchNeighbour, SwitchRemark } from "@trunkline/model";
+import type { DiscoveredNeighbour, SwitchAnswer, SwitchNeighbour, SwitchRemark } from "@trunkline/model";
 import type { HostShell } from "@trunkline/ports";
 import { inSystemPath, neverRan, sharedLimits } from "@trunkline/ports";
 import { lldpcliNeighbors } from "../lldpd/lldpcli-json.ts";
@@ -34,49 +34,49 @@ export function linuxSwitchReader(address: string, shell: HostShell): WatchedRea
     const script = Object.values(commands)
       .map((command) => `${command} 2>/dev/null; printf '\\n${mark} %s\\n' $?`)
       .join("; ");
-    const said = await shell
+    const output = await shell
       .run(inSystemPath(["sh", "-c", script]), { timeoutMs: sharedLimits.shellMs, signal })
       .catch((error: unknown) => {
         signal.throwIfAborted();
         throw silent(address, error);
       });
-    if (neverRan.includes(said.status)) throw silent(address, new Error(said.stderr.trim()));
-    const parts = said.stdout.split(new RegExp(`\\n${mark} (\\d+)\\n`));
+    if (neverRan.includes(output.status)) throw silent(address, new Error(output.stderr.trim()));
+    const parts = output.stdout.split(new RegExp(`\\n${mark} (\\d+)\\n`));
     return new Map(
       Object.keys(commands).flatMap((name, at) => (parts[at * 2 + 1] === "0" ? [[name, parts[at * 2] ?? ""]] : [])),
     );
   };
 
   const readPorts = async (signal: AbortSignal): Promise<SwitchAnswer> => {
-    const said = await ask(questions, signal);
-    const links = parsed(said.get("links"), linksSchema);
+    const output = await ask(questions, signal);
+    const links = parsed(output.get("links"), linksSchema);
     if (links === undefined)
       throw new TrunklineError("switch.refused", `the network devices of ${address} could not be listed`, {
         hint: `The switch needs iproute2 with JSON support. Test it there with: ${questions.links}`,
       });
-    const lists = parsed(said.get("vlans"), vlansSchema);
-    const heard = neighboursIn(said.get("neighbours"));
-    const ports = portsOf(links, lists, speedsIn(said.get("speeds")));
+    const lists = parsed(output.get("vlans"), vlansSchema);
+    const received = neighboursIn(output.get("neighbours"));
+    const ports = portsOf(links, lists, speedsIn(output.get("speeds")));
     return {
-      name: said.get("name")?.trim() ?? "",
+      name: output.get("name")?.trim() ?? "",
       chassis: [...new Set(links.flatMap(({ address: mac }) => mac ?? []))].filter((mac) => mac !== noAddress),
       reading: {
-        device: { sysObjectId: "", vendorGuess: said.get("sonic") === undefined ? "Linux" : "SONiC" },
+        device: { sysObjectId: "", vendorGuess: output.get("sonic") === undefined ? "Linux" : "SONiC" },
         sources: { vlans: lists === undefined ? null : "bridge vlan", macs: null },
         ports,
         vlans: lists === undefined ? [] : vlansOf(lists, ports),
         macs: [],
-        neighbours: heard?.map(({ neighbour }) => neighbour) ?? [],
+        neighbours: received?.map(({ neighbour }) => neighbour) ?? [],
         counters: countersOf(links),
       },
-      heard: heard?.map((one) => one.heard) ?? [],
+      heard: received?.map((one) => one.heard) ?? [],
       portLabels: Object.fromEntries(
         links.map(({ ifname, ifalias, address: mac }) => [ifname, [ifalias, mac].flatMap((label) => label ?? [])]),
       ),
       portFaults: faultsOf(links),
       remarks: [
         ...(lists === undefined ? [unread("VLANs", questions.vlans)] : []),
-        ...(heard === undefined ? [unheard] : []),
+        ...(received === undefined ? [unheard] : []),
       ],
     };
   };
@@ -97,8 +97,8 @@ export function linuxSwitchReader(address: string, shell: HostShell): WatchedRea
       return [...(await readMacs(signal)).macs].find(isMeant)?.port ?? undefined;
     },
     macOf: async (ip, signal) => {
-      const said = await ask({ neighbour: `ip -j neigh show to ${shellWord(ip)}` }, signal);
-      return parsed(said.get("neighbour"), neighbourSchema)?.[0]?.lladdr;
+      const output = await ask({ neighbour: `ip -j neigh show to ${shellWord(ip)}` }, signal);
+      return parsed(output.get("neighbour"), neighbourSchema)?.[0]?.lladdr;
     },
   };
 }
@@ -142,7 +142,7 @@ const speedsIn = (text = ""): ReadonlyMap<string, number> =>
 
 function neighboursIn(
   text: string | undefined,
-): readonly { readonly neighbour: SwitchNeighbour; readonly heard: HeardNeighbour }[] | undefined {
+): readonly { readonly neighbour: SwitchNeighbour; readonly heard: DiscoveredNeighbour }[] | undefined {
   const seen = lldpcliNeighbors(jsonIn(text), { device: "", atMs: 0 });
   return seen?.map(({ protocol, where, mac, names, ports, roles }) => {
     const [system = ""] = names;

@@ -20,12 +20,12 @@ export async function hostNeighbours(
   if (prefix === undefined) throw new TrunklineError("host.unreachable", `the inventory has no shell for ${host}`);
   const asked = await readLldpNeighbors(commandShell(host, prefix), { device: host, atMs: Date.now() }, signal);
   if (asked.kind === "read" && asked.observations.length > 0) return asked.observations;
-  const heard = await Promise.all(
+  const received = await Promise.all(
     ports.map(async (port) => {
       const bounds = { packets: limits.lldpPackets, ms: listenMs };
       const place = { device: host, port };
       return (await captureLive({ prefix, interface: port, place, filter: lldpFilter, bounds }, signal)).observations;
     }),
   );
-  return heard.flat();
+  return received.flat();
 }

@@ -1,11 +1,11 @@
 import { createTransport } from "nodemailer";
 import { sharedLimits } from "@trunkline/ports";
-import type { AlarmNews, AlarmSender } from "@trunkline/ports";
+import type { AlarmNotification, AlarmSender } from "@trunkline/ports";
 
 const subjectChars = 160;
 const inOneLine = (text: string): string => text.replaceAll(/\s+/g, " ");
 
-function letterOf({ raised, ended }: AlarmNews): { readonly subject: string; readonly text: string } {
+function letterOf({ raised, ended }: AlarmNotification): { readonly subject: string; readonly text: string } {
   const [worst] = raised;
   const rest = raised.length - 1;
   const about =
@@ -48,8 +48,8 @@ export function mailSender({ server, password, from, to }: MailAccess): AlarmSen
   return {
     name: "mail",
     wants: "changes",
-    send: async (news: AlarmNews) => {
-      await transport.sendMail({ from, to: [...to], ...letterOf(news) });
+    send: async (notification: AlarmNotification) => {
+      await transport.sendMail({ from, to: [...to], ...letterOf(notification) });
     },
   };
 }

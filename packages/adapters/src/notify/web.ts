@@ -1,6 +1,6 @@
 import { TrunklineError } from "@trunkline/model";
 import type { Alarm } from "@trunkline/model";
-import type { AlarmNews, AlarmSender, Clock } from "@trunkline/ports";
+import type { AlarmNotification, AlarmSender, Clock } from "@trunkline/ports";
 
 const limits = {
   alarmAnswerChars: 300,
@@ -26,9 +26,9 @@ export const webhookSender = (access: WebAccess): AlarmSender => ({
 export const alertmanagerSender = (access: WebAccess, clock: Clock, intervalMs: number): AlarmSender => ({
   name: "alertmanager",
   wants: "state",
-  send: async ({ raised, ended }: AlarmNews, signal) => {
+  send: async ({ raised, ended }: AlarmNotification, signal) => {
     const now = clock.timestamp();
-    const later = new Date(Date.parse(now) + looksMissed * intervalMs).toISOString();
+    const later = new Date(Date.parse(now) + missedPolls * intervalMs).toISOString();
     const alerts = [
       ...raised.map((alarm) => alertOf(alarm, now, later)),
       ...ended.map((alarm) => alertOf(alarm, now, now)),
@@ -37,7 +37,7 @@ export const alertmanagerSender = (access: WebAccess, clock: Clock, intervalMs: 
   },
 });
 
-const looksMissed = 4;
+const missedPolls = 4;
 
 const alertOf = (
   { id, kind, severity, title, why, since, host, acknowledged }: Alarm,
@@ -68,9 +68,9 @@ async function post({ token }: WebAccess, url: string, body: unknown, signal: Ab
     signal,
   });
   if (answer.ok) return;
-  const said = (await answer.text()).slice(0, limits.alarmAnswerChars);
+  const output = (await answer.text()).slice(0, limits.alarmAnswerChars);
   throw new TrunklineError(
     "alarm.not-sent",
-    `${new URL(url).host} answered ${answer.status}${said === "" ? "" : `: ${said}`}`,
+    `${new URL(url).host} answered ${answer.status}${output === "" ? "" : `: ${output}`}`,
   );
 }

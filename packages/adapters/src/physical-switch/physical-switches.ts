@@ -4,14 +4,14 @@ import { Slots } from "@trunkline/ports";
 import { frrSwitch } from "../frr/frr-switch.ts";
 import { Pace } from "../snmp/pace.ts";
 import { sshShellOf, switchReader } from "./switch-reader.ts";
-import { SwitchBook, loginText } from "./switch-book.ts";
-import type { KeptSwitch } from "./switch-book.ts";
+import { SwitchRegistry, loginText } from "./switch-book.ts";
+import type { StoredSwitch } from "./switch-book.ts";
 import { WatchedSwitch } from "./watched-switch.ts";
 import type { MacsRead, WatchedReader } from "./watched-switch.ts";
 
 const limits = {
   /** Interval for detecting switches added by a command. */
-  switchBookMs: 5_000,
+  switchRegistryPollMs: 5_000,
   firstReadingMs: 8_000,
   /** Maximum MAC table requests per second, for all switches together. Each needs about 0.1 ms of processor time. */
   snmpMacQuestions: 2_000,
@@ -30,7 +30,7 @@ export interface PhysicalSwitches {
 
 /** @param wholeWithinMs timeout for one complete reading of each switch. Without it, the switches are polled. */
 export function physicalSwitches(stateFolder: string, clock: Clock, wholeWithinMs?: number): PhysicalSwitches {
-  const options = { clock, patienceMs: wholeWithinMs ?? limits.firstReadingMs, isWhole: wholeWithinMs !== undefined };
+  const options = { clock, timeoutMs: wholeWithinMs ?? limits.firstReadingMs, isWhole: wholeWithinMs !== undefined };
   const pace = new Pace(limits.snmpMacQuestions);
   const tables = new Slots(limits.macTablesAtOnce);
   const macsInTurn: MacsInTurn = async (read, signal) => {
@@ -41,24 +41,24 @@ export function physicalSwitches(stateFolder: string, clock: Clock, wholeWithinM
       release();
     }
   };
-  const book = new SwitchBook(stateFolder);
-  const watched = new Map<string, { readonly kept: KeptSwitch; readonly device: WatchedSwitch }>();
+  const registry = new SwitchRegistry(stateFolder);
+  const watched = new Map<string, { readonly kept: StoredSwitch; readonly device: WatchedSwitch }>();
   let rounds: NodeJS.Timeout | undefined;
   const forget = (name: string): void => {
     watched.get(name)?.device.close();
     watched.delete(name);
   };
   const list = (): readonly PhysicalSwitch[] => {
-    rounds ??= setInterval(list, limits.switchBookMs).unref();
+    rounds ??= setInterval(list, limits.switchRegistryPollMs).unref();
     tables.takeBack(clock.nowMs() - limits.macTableMs);
-    const kept = keptIn(book);
+    const kept = storedIn(registry);
     for (const [name, before] of watched) if (!isDeepStrictEqual(kept.get(name), before.kept)) forget(name);
     for (const [name, entry] of kept) {
       if (watched.has(name)) continue;
       const place = { name, address: entry.address, port: entry.port, login: loginText(entry) };
       watched.set(name, {
         kept: entry,
-        device: new WatchedSwitch(place, readerOf(book, name, { pace, macsInTurn }), options),
+        device: new WatchedSwitch(place, readerOf(registry, name, { pace, macsInTurn }), options),
       });
     }
     return [...watched.values()].map(({ device }) => device);
@@ -66,7 +66,7 @@ export function physicalSwitches(stateFolder: string, clock: Clock, wholeWithinM
   return {
     list,
     evpn: () =>
-      [...keptIn(book)].flatMap(([name, { address, port, login }]) =>
+      [...storedIn(registry)].flatMap(([name, { address, port, login }]) =>
         login.version === "ssh" ? [frrSwitch(name, sshShellOf({ address, port, user: login.user }))] : [],
       ),
     close: () => {
@@ -76,9 +76,9 @@ export function physicalSwitches(stateFolder: string, clock: Clock, wholeWithinM
   };
 }
 
-function keptIn(book: SwitchBook): ReadonlyMap<string, KeptSwitch> {
+function storedIn(registry: SwitchRegistry): ReadonlyMap<string, StoredSwitch> {
   try {
-    return book.list();
+    return registry.list();
   } catch {
     return new Map();
   }
@@ -91,9 +91,9 @@ interface Shared {
   readonly macsInTurn: MacsInTurn;
 }
 
-function readerOf(book: SwitchBook, name: string, { pace, macsInTurn }: Shared): WatchedReader {
+function readerOf(registry: SwitchRegistry, name: string, { pace, macsInTurn }: Shared): WatchedReader {
   let reader: WatchedReader | undefined;
-  const opened = (): WatchedReader => (reader ??= switchReader(book.open(name), pace));
+  const opened = (): WatchedReader => (reader ??= switchReader(registry.open(name), pace));
   return {
     address: name,
     read: async (signal) => await opened().read(signal),

@@ -30,14 +30,14 @@ const fileSchema = z.strictObject({
 });
 
 type Entries = z.output<typeof fileSchema>["switches"];
-export type KeptSwitch = Entries[string];
+export type StoredSwitch = Entries[string];
 
-export const loginText = ({ login }: Pick<KeptSwitch, "login">): string =>
+export const loginText = ({ login }: Pick<StoredSwitch, "login">): string =>
   login.version === "2c" ? "SNMP v2c" : `${login.version === "3" ? "SNMP v3" : "ssh"} as ${login.user}`;
 
 type Login = PhysicalSwitchAccess["login"];
 
-function partsOf(login: Login): readonly [KeptSwitch["login"], readonly string[]] {
+function partsOf(login: Login): readonly [StoredSwitch["login"], readonly string[]] {
   switch (login.version) {
     case "2c":
       return [{ version: login.version }, [login.community]];
@@ -59,7 +59,7 @@ function partsOf(login: Login): readonly [KeptSwitch["login"], readonly string[]
   }
 }
 
-export class SwitchBook {
+export class SwitchRegistry {
   readonly #file: string;
   readonly #seals: Seals;
 
@@ -68,7 +68,7 @@ export class SwitchBook {
     this.#seals = new Seals(join(folder, "switches.key"));
   }
 
-  list(): ReadonlyMap<string, KeptSwitch> {
+  list(): ReadonlyMap<string, StoredSwitch> {
     return new Map(Object.entries(this.#read()));
   }
 

@@ -28,7 +28,7 @@ describe("a watched switch", () => {
         portOf: async () => await Promise.resolve("Po1"),
         ...reader,
       },
-      { clock: systemClock, patienceMs: timeoutMs, isWhole },
+      { clock: systemClock, timeoutMs, isWhole },
     );
   const stateOf = async (device: WatchedSwitch): Promise<unknown> => {
     const { answer: current } = await device.status(signal);
@@ -50,7 +50,7 @@ describe("a watched switch", () => {
     } as unknown as WatchedReader;
     const device = new WatchedSwitch(place, reader, {
       clock: { ...systemClock, nowMs: () => nowMs },
-      patienceMs: 60_000,
+      timeoutMs: 60_000,
     });
     await device.status(signal);
     await device.refresh(signal);

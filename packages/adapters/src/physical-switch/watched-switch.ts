@@ -52,7 +52,7 @@ const unreadMacs: MacsRead = {
 
 export interface WatchOptions {
   readonly clock: Clock;
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   readonly isWhole?: boolean;
 }
 
@@ -60,8 +60,8 @@ export class WatchedSwitch implements PhysicalSwitch {
   readonly name: string;
   readonly #reader: WatchedReader;
   readonly #clock: Clock;
-  readonly #patienceMs: number;
-  readonly #over = new AbortController();
+  readonly #timeoutMs: number;
+  readonly #abortController = new AbortController();
   readonly #first: Promise<void>;
   #status: SwitchStatus;
   #counted: Counted | undefined;
@@ -73,12 +73,12 @@ export class WatchedSwitch implements PhysicalSwitch {
   constructor(
     place: Pick<SwitchStatus, "name" | "address" | "port" | "login">,
     reader: WatchedReader,
-    { clock, patienceMs, isWhole = false }: WatchOptions,
+    { clock, timeoutMs, isWhole = false }: WatchOptions,
   ) {
     this.name = place.name;
     this.#reader = reader;
     this.#clock = clock;
-    this.#patienceMs = patienceMs;
+    this.#timeoutMs = timeoutMs;
     this.#isWhole = isWhole;
     this.#status = {
       ...place,
@@ -96,7 +96,7 @@ export class WatchedSwitch implements PhysicalSwitch {
   async status(signal: AbortSignal): Promise<SwitchStatus> {
     signal.throwIfAborted();
     if (this.#status.state === "not-read-yet")
-      await Promise.race([this.#first, sleep(this.#patienceMs, undefined, { signal, ref: false })]);
+      await Promise.race([this.#first, sleep(this.#timeoutMs, undefined, { signal, ref: false })]);
     return this.#status;
   }
 
@@ -104,7 +104,7 @@ export class WatchedSwitch implements PhysicalSwitch {
     const isRecent = this.#clock.nowMs() - this.#readAtMs < limits.refreshPauseMs;
     if (this.#isWhole || isRecent || this.#status.state === "not-read-yet") return;
     const reading = this.#readPorts(true);
-    await Promise.race([reading, sleep(this.#patienceMs, undefined, { signal, ref: false }).catch(() => undefined)]);
+    await Promise.race([reading, sleep(this.#timeoutMs, undefined, { signal, ref: false }).catch(() => undefined)]);
   }
 
   async portsOf(mac: string, vlan: number, signal: AbortSignal): Promise<readonly string[]> {
@@ -118,11 +118,11 @@ export class WatchedSwitch implements PhysicalSwitch {
   }
 
   close(): void {
-    this.#over.abort(new Error("the switch is no longer monitored"));
+    this.#abortController.abort(new Error("the switch is no longer monitored"));
   }
 
   async #watch(): Promise<void> {
-    const { signal } = this.#over;
+    const { signal } = this.#abortController;
     await this.#first;
     let isReadingMacs = false;
     let readings: number = adapterLimits.macReadingEvery;
@@ -153,7 +153,7 @@ export class WatchedSwitch implements PhysicalSwitch {
   /** @param isExtra keeps the loads, because many switches update their counters only every few seconds. */
   async #read(ask: (signal: AbortSignal) => Promise<SwitchAnswer>, isExtra = false): Promise<void> {
     try {
-      const answer = await ask(this.#over.signal);
+      const answer = await ask(this.#abortController.signal);
       const counters = answer.reading.counters.map((one) => withFaults(one, answer.portFaults?.[one.port]));
       const counted = { atMs: this.#clock.nowMs(), counters };
       const loads = isExtra || this.#counted === undefined ? this.#status.loads : loadsBetween(this.#counted, counted);
@@ -161,7 +161,7 @@ export class WatchedSwitch implements PhysicalSwitch {
       const readAt = this.#clock.timestamp();
       this.#status = { ...this.#status, state: "answers", readAt, why: null, fix: null, answer, loads };
     } catch (error) {
-      if (this.#over.signal.aborted) return;
+      if (this.#abortController.signal.aborted) return;
       const fix = error instanceof TrunklineError ? error.hint : null;
       this.#status = { ...this.#status, state: "silent", why: messageOf(error), fix, loads: [] };
     }
@@ -171,7 +171,7 @@ export class WatchedSwitch implements PhysicalSwitch {
   async #readMacs(): Promise<void> {
     const before = this.#macs;
     try {
-      this.#macs = await this.#reader.readMacs(this.#over.signal);
+      this.#macs = await this.#reader.readMacs(this.#abortController.signal);
     } catch (error) {
       const message = `the MAC addresses of the switch could not be read: ${messageOf(error)}`;
       this.#macs = { ...before, remarks: [{ message, fix: "check whether the switch is overloaded" }] };

@@ -38,8 +38,8 @@ export class CommandControl implements PowerControl {
   }
 
   async #ask(signal: AbortSignal): Promise<PowerReading> {
-    const said = await this.#run("status", adapterLimits.powerQuestionMs, signal);
-    const [, state, watts] = /^(on|off)(?:\s+(\d+(?:\.\d+)?))?\s*$/.exec(said) ?? [];
+    const output = await this.#run("status", adapterLimits.powerQuestionMs, signal);
+    const [, state, watts] = /^(on|off)(?:\s+(\d+(?:\.\d+)?))?\s*$/.exec(output) ?? [];
     if (state !== "on" && state !== "off") {
       throw new TrunklineError(
         "power.failed",

@@ -47,9 +47,9 @@ export class IpmiControl implements PowerControl {
   }
 
   /** Some controllers reject a command if the host is already in the requested state. */
-  async #order(wished: "on" | "off", word: string, signal: AbortSignal): Promise<void> {
+  async #order(requested: "on" | "off", word: string, signal: AbortSignal): Promise<void> {
     const bounded = AbortSignal.any([signal, systemClock.deadline(adapterLimits.powerOrderMs)]);
-    if ((await this.#state(bounded)) === wished) return;
+    if ((await this.#state(bounded)) === requested) return;
     await this.#run(["chassis", "power", word], bounded);
   }
 
@@ -66,8 +66,8 @@ export class IpmiControl implements PowerControl {
   }
 
   async #state(signal: AbortSignal): Promise<"on" | "off"> {
-    const said = await this.#run(["chassis", "power", "status"], signal);
-    const state = /Chassis Power is (on|off)/i.exec(said)?.[1]?.toLowerCase();
+    const output = await this.#run(["chassis", "power", "status"], signal);
+    const state = /Chassis Power is (on|off)/i.exec(output)?.[1]?.toLowerCase();
     if (state === "on" || state === "off") return state;
     throw new TrunklineError("power.failed", `the IPMI controller of ${this.host} reports neither on nor off`);
   }
@@ -105,8 +105,8 @@ export class IpmiControl implements PowerControl {
 }
 
 /** Matches the messages of ipmitool 1.8.19, src/plugins/lanplus. */
-function errorOf(host: HostName, error: Error & { readonly code?: unknown }, said: string): TrunklineError {
-  if (error.code === "ENOENT" || /ipmitool.*(not found|No such file)/.test(said)) {
+function errorOf(host: HostName, error: Error & { readonly code?: unknown }, output: string): TrunklineError {
+  if (error.code === "ENOENT" || /ipmitool.*(not found|No such file)/.test(output)) {
     return new TrunklineError(
       "power.failed",
       `the power control of ${host} uses IPMI, which needs the missing program ipmitool`,
@@ -115,7 +115,7 @@ function errorOf(host: HostName, error: Error & { readonly code?: unknown }, sai
       },
     );
   }
-  const words = said
+  const words = output
     .split("\n")
     .map((line) => line.trim())
     .filter((line) => /RAKP|error|fail|invalid|unable|privilege/i.test(line) && !/HPM|VSO|IANA/.test(line))

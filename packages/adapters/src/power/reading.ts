@@ -89,5 +89,5 @@ export async function checksOfAnswer(
 
 const unidentifiedFix = "compare the address in the inventory with the output of ipmitool lan print on the host";
 
-export const without = (secret: string, said: string): string =>
-  secret === "" ? said : said.replaceAll(secret, "(password)");
+export const without = (secret: string, output: string): string =>
+  secret === "" ? output : output.replaceAll(secret, "(password)");

@@ -87,7 +87,7 @@ export class PingProcess implements AddressWatch {
       else if (!isEarly) this.#start(sudo);
     });
     linesOf(child.stdout).on("line", (line) => {
-      if (/^\d+ bytes from .*icmp_seq=/.test(line)) this.#hear();
+      if (/^\d+ bytes from .*icmp_seq=/.test(line)) this.#onReply();
     });
     this.#ended = new Promise((resolve) => {
       child.once("error", () => resolve());
@@ -95,7 +95,7 @@ export class PingProcess implements AddressWatch {
     });
   }
 
-  #hear(): void {
+  #onReply(): void {
     if (this.#isStopped) return;
     if (this.#isProven === undefined) {
       this.#isProven = false;

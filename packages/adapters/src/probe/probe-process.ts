@@ -71,18 +71,18 @@ export class EchoProcess {
   }
 
   reset(): void {
-    this.#say("reset");
+    this.#writeLine("reset");
   }
 
   setPace(pace: keyof typeof intervalsMs): void {
-    this.#say(`every ${intervalsMs[pace]}`);
+    this.#writeLine(`every ${intervalsMs[pace]}`);
   }
 
   async nextEcho(timeoutMs: number): Promise<void> {
     this.#marks += 1;
     const mark = this.#marks;
     const echoed = new Promise<void>((resolve) => this.#waiting.set(mark, resolve));
-    this.#say(`mark ${mark}`);
+    this.#writeLine(`mark ${mark}`);
     await within(
       echoed,
       timeoutMs,
@@ -97,14 +97,14 @@ export class EchoProcess {
   }
 
   async stop(): Promise<EchoFigures> {
-    this.#say("stop");
+    this.#writeLine("stop");
     const late = setTimeout(() => this.#child.kill("SIGKILL"), limits.probeStopMs);
     await this.#ended;
     clearTimeout(late);
     return this.#figures;
   }
 
-  #say(line: string): void {
+  #writeLine(line: string): void {
     this.#child.stdin?.write(`${line}\n`);
   }
 

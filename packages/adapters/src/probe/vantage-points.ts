@@ -49,7 +49,7 @@ export function vantagePointsOf(
   hosts: readonly InventoryHost[],
   prefixOf: (host: InventoryHost) => readonly string[] | undefined,
 ): readonly VantagePoint[] {
-  const names = [hostname(), "localhost", ...addressesHere()];
+  const names = [hostname(), "localhost", ...localAddresses()];
   const here = hosts.find((host) => isThisMachine(host, prefixOf(host), names));
   const others = hosts.flatMap((host) => {
     const prefix = host === here ? undefined : prefixOf(host);
@@ -79,5 +79,5 @@ export function isThisMachine(
 
 const shortName = (name: string): string => (/^[\d.]+$|:/.test(name) ? name : (name.toLowerCase().split(".")[0] ?? ""));
 
-const addressesHere = (): readonly string[] =>
+const localAddresses = (): readonly string[] =>
   Object.values(networkInterfaces()).flatMap((all) => (all ?? []).map(({ address }) => address));

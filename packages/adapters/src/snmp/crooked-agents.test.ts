@@ -13,7 +13,7 @@ import { loopbackAgent } from "./loopback-agent.fixture.ts";
 import type { LoopbackAgent } from "./loopback-agent.fixture.ts";
 import { snmpReader } from "./snmp-reader.ts";
 import { physicalSwitches } from "../physical-switch/physical-switches.ts";
-import { SwitchBook } from "../physical-switch/switch-book.ts";
+import { SwitchRegistry } from "../physical-switch/switch-book.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "trunkline-agents-"));
 const agents: LoopbackAgent[] = [];
@@ -42,7 +42,7 @@ it("agents with wrong order, endless tables or hidden LLDP report their problem 
     endless: await open(device, () => Array.from({ length: 25 }, () => [`${ifType}.${(row += 1)}`, 6] as const)),
     hidden: await open([], () => []),
   };
-  const book = new SwitchBook(folder);
+  const book = new SwitchRegistry(folder);
   for (const [name, { access }] of Object.entries(switches)) book.set(name, access);
   const watched = physicalSwitches(folder, systemClock);
   try {

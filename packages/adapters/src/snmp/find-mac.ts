@@ -52,9 +52,9 @@ const byFilteringDatabase =
   (ports: ColumnName, databaseIds: ColumnName, bridge = ""): Find =>
   async ({ vlan, reading, tables, cell }, octets) => {
     // Force10 uses the ifIndex of the VLAN interface, which ends in the VLAN ID.
-    const told = [...byLast(await tables.column(databaseIds), toNumber)];
-    const database = told.find(([index]) => index % vlanNumbers === vlan)?.[1];
-    const ofJuniper = told.length > 0 ? undefined : await juniperDatabase(tables, vlan);
+    const reported = [...byLast(await tables.column(databaseIds), toNumber)];
+    const database = reported.find(([index]) => index % vlanNumbers === vlan)?.[1];
+    const ofJuniper = reported.length > 0 ? undefined : await juniperDatabase(tables, vlan);
     for (const id of new Set([database ?? ofJuniper ?? vlan, vlan])) {
       const port = portNumbered(reading, await cell(ports, `${bridge}${id}.${octets}`));
       if (port !== undefined) return port;

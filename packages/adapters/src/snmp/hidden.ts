@@ -26,13 +26,13 @@ const viewOf = ({ device }: SwitchReading): string => {
   return `let the SNMP view include ${line === undefined ? "1.3.6.1 and 1.0.8802" : `all: ${line}`}`;
 };
 
-export interface ToldOfItself {
+export interface SelfDescription {
   readonly showsLldp: boolean;
   /** True for a router without layer-2 forwarding, which has no VLAN tables. */
   readonly isRouter: boolean;
 }
 
-export function hiddenParts(reading: SwitchReading, { showsLldp, isRouter }: ToldOfItself): readonly SwitchRemark[] {
+export function hiddenParts(reading: SwitchReading, { showsLldp, isRouter }: SelfDescription): readonly SwitchRemark[] {
   const view = viewOf(reading);
   const hidden: SwitchRemark[] = [];
   if (reading.ports.length === 0) hidden.push({ message: "the switch shows no ports", fix: view });

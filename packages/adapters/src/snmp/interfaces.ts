@@ -78,11 +78,11 @@ export async function readInterfaces(tables: SwitchTables, { isSonic }: Maker): 
     for (const [lag, text] of await texts("dot3adAggPortListPorts"))
       for (const port of ports) if (isLag(lag) && text.split(",").includes(names.get(port) ?? "")) lags.set(port, lag);
 
-  const told = isSonic ? new Map<number, number>() : await bridgePortsOf(numbers);
-  const bridgePorts = new Map([...told].toReversed().map(([bridgePort, ifIndex]) => [ifIndex, bridgePort]));
+  const reported = isSonic ? new Map<number, number>() : await bridgePortsOf(numbers);
+  const bridgePorts = new Map([...reported].toReversed().map(([bridgePort, ifIndex]) => [ifIndex, bridgePort]));
   // Without a bridge port table, bridge port numbers are interface indexes, for example on Extreme and SONiC.
-  const isOwnNumber = told.size === 0 && bridgePortColumns.every((name) => !tables.unread.has(name));
-  const byBridgePort = isOwnNumber ? new Map(ports.map((ifIndex) => [ifIndex, ifIndex])) : told;
+  const isOwnNumber = reported.size === 0 && bridgePortColumns.every((name) => !tables.unread.has(name));
+  const byBridgePort = isOwnNumber ? new Map(ports.map((ifIndex) => [ifIndex, ifIndex])) : reported;
   const trees = await numbers("dot1dStpPortState");
   const qPvids = await numbers("dot1qPvid");
   const pvids = qPvids.size > 0 ? qPvids : await numbers("ieee8021QBridgePvid");

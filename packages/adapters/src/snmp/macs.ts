@@ -129,8 +129,8 @@ async function readByFilteringDatabase(
   const rows = await tables.macs(columns.ports);
   if (rows.size === 0) return undefined;
   const statuses = await tables.macs(columns.statuses);
-  const told = byLast(await tables.column(columns.databases), toNumber);
-  const vlanOf = await vlansOfDatabases(tables, rows.groups(), told, vlans);
+  const reported = byLast(await tables.column(columns.databases), toNumber);
+  const vlanOf = await vlansOfDatabases(tables, rows.groups(), reported, vlans);
   const seen = behindPorts({ rows, statuses }, interfaces, (database) => vlanOf.get(database) ?? null);
   return { source: columns.source, macs: new CompactMacs(seen, rows.size) };
 }
@@ -147,9 +147,13 @@ async function vlansOfDatabases(
 ): Promise<ReadonlyMap<number, number>> {
   const vlans = new Set(table?.vlans.map(({ id }) => id));
   const idOf = (index: number): number => table?.idOf?.(index) ?? index;
-  const told = invert(new Map([...databaseByVlan].map(([index, database]) => [idOf(index), database])));
-  if (told.size > 0 && [...used].every((id) => told.has(id) || !vlans.has(id)) && [...used].some((id) => told.has(id)))
-    return unambiguous(told);
+  const reported = invert(new Map([...databaseByVlan].map(([index, database]) => [idOf(index), database])));
+  if (
+    reported.size > 0 &&
+    [...used].every((id) => reported.has(id) || !vlans.has(id)) &&
+    [...used].some((id) => reported.has(id))
+  )
+    return unambiguous(reported);
   const tags = byLast(await tables.column("jnxL2aldVlanTag"), toNumber);
   const databases = byLast(await tables.column("jnxL2aldVlanFdbId"), toNumber);
   const ofJuniper = invert(
@@ -251,9 +255,9 @@ function* behindPorts(
   let other = others.next();
   for (const [group, mac, bridgePort] of rows.rows()) {
     while (other.done !== true && (other.value[0] - group || other.value[1] - mac) < 0) other = others.next();
-    const isTold = other.done !== true && other.value[0] === group && other.value[1] === mac;
+    const isReported = other.done !== true && other.value[0] === group && other.value[1] === mac;
     // Addresses without a port have number 0 (RFC 4188), or -1 on Huawei.
-    if (bridgePort <= 0 || (isTold && !shown.has(other.value[2]))) continue;
+    if (bridgePort <= 0 || (isReported && !shown.has(other.value[2]))) continue;
     yield { mac, vlan: vlanOf(group), port: names.get(byBridgePort.get(bridgePort) ?? 0) ?? null };
   }
 }

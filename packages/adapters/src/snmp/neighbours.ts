@@ -1,4 +1,4 @@
-import type { HeardNeighbour, SwitchNeighbour } from "@trunkline/model";
+import type { DiscoveredNeighbour, SwitchNeighbour } from "@trunkline/model";
 import type { ColumnName } from "./columns.ts";
 import type { Interfaces } from "./interfaces.ts";
 import { byLast, macText, nameOrMac, toBytes, toNumber, toText } from "./row.ts";
@@ -11,7 +11,7 @@ const portKinds = { mac: 3, address: 4 } as const;
 
 export interface NeighbourFound {
   readonly neighbour: SwitchNeighbour;
-  readonly heard: HeardNeighbour;
+  readonly heard: DiscoveredNeighbour;
 }
 
 export async function readNeighbours(tables: SwitchTables, interfaces: Interfaces): Promise<readonly NeighbourFound[]> {
@@ -59,22 +59,22 @@ async function localPorts(
     const [first, ...others] = [...labels.keys()].filter(isMeant);
     return others.length === 0 ? first : undefined;
   };
-  const called = (name = ""): number | undefined =>
+  const nameOrUndefined = (name = ""): number | undefined =>
     name === "" ? undefined : only((ifIndex) => labels.get(ifIndex)?.includes(name) === true);
   const withMac = (mac: string): number | undefined => only((ifIndex) => addresses.get(ifIndex) === mac.toLowerCase());
   return (lldpPort) => {
     const id = ids.get(lldpPort);
     const text = idText(id, kinds.get(lldpPort), portKinds);
-    const told =
-      called(text) ??
-      called(descriptions.get(lldpPort)) ??
+    const reported =
+      nameOrUndefined(text) ??
+      nameOrUndefined(descriptions.get(lldpPort)) ??
       (kinds.get(lldpPort) === portKinds.mac ? withMac(text) : undefined);
-    if (told !== undefined) return told;
+    if (reported !== undefined) return reported;
     const bridged = byBridgePort.get(lldpPort);
     if (bridged !== undefined && labels.has(bridged)) return bridged;
     if (labels.has(lldpPort)) return lldpPort;
     // On firewalls and older switches, Junos reports the logical unit of a port: ge-0/0/0.0.
-    return called(/^(.+)\.\d+$/.exec(names.get(lldpPort) ?? "")?.[1]);
+    return nameOrUndefined(/^(.+)\.\d+$/.exec(names.get(lldpPort) ?? "")?.[1]);
   };
 }
 

@@ -49,7 +49,7 @@ export function snmpReader(access: SnmpAccess, pace?: Pace): WatchedReader {
         return { ...answer, remarks: [...answer.remarks, ...visit.remarks] };
       }),
     readMacs: async (signal) => {
-      const turn = { inTurn, signal, patienceMs: limits.snmpMacTableMs, ...(pace !== undefined && { pace }) };
+      const turn = { inTurn, signal, timeoutMs: limits.snmpMacTableMs, ...(pace !== undefined && { pace }) };
       return await visitSwitch(access, turn, async (visit) => {
         const found = await macs(visit, last ?? (await portion(visit)));
         return { ...found, remarks: [...found.remarks, ...visit.remarks] };
@@ -105,13 +105,13 @@ async function readPortion(access: SnmpAccess, visit: Visit): Promise<Portion> {
   const name = toText(await value(scalars.sysName)) ?? "";
   const chassis = [await value(scalars.lldpLocChassisId), await value(scalars.dot1dBaseBridgeAddress)];
   const sysDescr = toText(await value(scalars.sysDescr));
-  const { interfaces, vlans, ...said } = await readTables(tables, sysObjectId, sysDescr);
-  const { reading } = said;
+  const { interfaces, vlans, ...output } = await readTables(tables, sysObjectId, sysDescr);
+  const { reading } = output;
   const showsLldp = chassis[0] !== undefined || reading.neighbours.some(({ protocol }) => protocol === "lldp");
-  const isRouter = reading.sources.vlans === null && (await saysRouter(value));
+  const isRouter = reading.sources.vlans === null && (await reportsRouter(value));
   const remarks = [...hiddenParts(reading, { showsLldp, isRouter }), ...unnumberedVlans(vlans)];
   return {
-    answer: { name, chassis: [...new Set(chassis.flatMap(chassisText))], ...said, remarks },
+    answer: { name, chassis: [...new Set(chassis.flatMap(chassisText))], ...output, remarks },
     interfaces,
     vlans,
     isRouter,
@@ -119,9 +119,9 @@ async function readPortion(access: SnmpAccess, visit: Visit): Promise<Portion> {
 }
 
 /** Uses the enabled LLDP capabilities, or else the supported layers (IEEE 802.1AB, 8.5.8; RFC 3418, sysServices). */
-async function saysRouter(value: Visit["value"]): Promise<boolean> {
-  const [told] = toBytes(await value(scalars.lldpLocSysCapEnabled)) ?? [];
-  if (told !== undefined) return (told & capabilities.router) !== 0 && (told & capabilities.bridge) === 0;
+async function reportsRouter(value: Visit["value"]): Promise<boolean> {
+  const [reported] = toBytes(await value(scalars.lldpLocSysCapEnabled)) ?? [];
+  if (reported !== undefined) return (reported & capabilities.router) !== 0 && (reported & capabilities.bridge) === 0;
   const layers = toNumber(await value(scalars.sysServices)) ?? 0;
   return (layers & services.internet) !== 0 && (layers & services.subnetwork) === 0;
 }

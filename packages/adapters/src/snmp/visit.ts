@@ -28,16 +28,16 @@ export interface Visit {
 export interface VisitOptions {
   readonly inTurn: InTurn;
   readonly signal: AbortSignal;
-  readonly patienceMs?: number;
+  readonly timeoutMs?: number;
   readonly pace?: Pace;
 }
 
 export async function visitSwitch<Out>(
   access: SnmpAccess,
-  { inTurn, signal: caller, patienceMs = limits.snmpSwitchMs, pace }: VisitOptions,
+  { inTurn, signal: caller, timeoutMs: limitMs = limits.snmpSwitchMs, pace }: VisitOptions,
   work: (visit: Visit) => Promise<Out>,
 ): Promise<Out> {
-  const tooLong = AbortSignal.timeout(patienceMs);
+  const tooLong = AbortSignal.timeout(limitMs);
   const signal = AbortSignal.any([caller, tooLong]);
   const sessions: AgentSession[] = [];
   const remarks: SwitchRemark[] = [];
@@ -70,7 +70,7 @@ export async function visitSwitch<Out>(
     if (!tooLong.aborted || caller.aborted) throw error;
     throw new TrunklineError(
       "switch.silent",
-      `reading ${access.address} took longer than ${patienceMs / 1_000} s and was stopped`,
+      `reading ${access.address} took longer than ${limitMs / 1_000} s and was stopped`,
       {
         hint: "The CPU of the switch may be overloaded: show processes cpu. The incomplete data was discarded.",
         cause: error,

@@ -1,6 +1,6 @@
 import { commandLine, TrunklineError } from "@trunkline/model";
 import type { HostName, InventoryHost } from "@trunkline/model";
-import { complaintOf, noShell, sharedLimits } from "@trunkline/ports";
+import { errorOutputOf, noShell, sharedLimits } from "@trunkline/ports";
 import type { HostShell, HostSoftware, ShellResult } from "@trunkline/ports";
 import { errorsIn, progressIn } from "./package-messages.ts";
 import { incomplete, obstaclesIn, partsOf, reasonsIn, systemIn, updatesIn } from "./update-answers.ts";
@@ -99,7 +99,7 @@ function failed(host: HostName, doing: string, why: string, hint: string): Trunk
 
 /** The error of a command that failed or gave an incomplete answer. */
 function commandFailed(host: HostName, doing: string, { status, stderr }: ShellResult): TrunklineError {
-  const why = errorsIn(stderr) || (status === 0 ? incomplete : complaintOf({ status, stderr }));
+  const why = errorsIn(stderr) || (status === 0 ? incomplete : errorOutputOf({ status, stderr }));
   if (status === sshFailed)
     return new TrunklineError("host.unreachable", `could not ${doing} ${host}: ${why}`, { details: { host } });
   return failed(host, doing, why, hintFor(host, why));

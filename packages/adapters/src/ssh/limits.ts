@@ -1,3 +1,3 @@
 export const sshLimits = {
-  sshLookMs: 25,
+  sshPollMs: 25,
 } as const;

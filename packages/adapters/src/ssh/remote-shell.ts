@@ -12,7 +12,7 @@ import { systemRandom } from "../system/system-random.ts";
 import { sharedLimits } from "@trunkline/ports";
 
 const limits = {
-  sshComplaintCharacters: 4_096,
+  sshStderrCharacters: 4_096,
 } as const;
 
 export class RemoteShell {
@@ -24,7 +24,7 @@ export class RemoteShell {
   #isOpen = true;
   #status: number | undefined;
   #isBusy = true;
-  #complaint = "";
+  #stderr = "";
   #reading: Reading | undefined;
 
   constructor(program: string, words: readonly string[]) {
@@ -37,7 +37,7 @@ export class RemoteShell {
     this.ended = new Promise((resolve) => {
       const onEnd = (why: string): void => {
         this.#isOpen = false;
-        this.#reading?.fail(new Error(this.#complaint.trim() || why));
+        this.#reading?.fail(new Error(this.#stderr.trim() || why));
         resolve();
       };
       this.#child.once("error", (error) => onEnd(`ssh cannot be started: ${messageOf(error)}`));
@@ -48,7 +48,7 @@ export class RemoteShell {
     });
     stdout.setEncoding("utf8").on("data", (text: string) => this.#reading?.take("stdout", text));
     stderr.setEncoding("utf8").on("data", (text: string) => {
-      this.#complaint = (this.#complaint + text).slice(-limits.sshComplaintCharacters);
+      this.#stderr = (this.#stderr + text).slice(-limits.sshStderrCharacters);
       this.#reading?.take("stderr", text);
     });
     this.ready = this.#next().then(() => undefined);
@@ -103,7 +103,7 @@ export class RemoteShell {
       });
     } finally {
       this.#reading = undefined;
-      this.#complaint = "";
+      this.#stderr = "";
       this.#isBusy = false;
     }
   }

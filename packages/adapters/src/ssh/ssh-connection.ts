@@ -25,7 +25,7 @@ export class SshConnection {
   readonly #program: string;
   readonly #forwards = new Map<string, string>();
   readonly #shells: RemoteShell[] = [];
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   #folder: string | undefined;
   #logins = 0;
   #login: { readonly shell: RemoteShell; readonly socket: string | undefined } | undefined;
@@ -101,7 +101,7 @@ export class SshConnection {
   }
 
   async close(): Promise<void> {
-    this.#over.abort(new Error("the connection is closed"));
+    this.#abortController.abort(new Error("the connection is closed"));
     await this.#opening?.catch(() => undefined);
     this.#login = undefined;
     const shells = this.#shells.splice(0);
@@ -117,7 +117,7 @@ export class SshConnection {
     const sharing = ["-M", "-S", ofPath(socket), "-o", "ControlPersist=no", ...alone];
     const { options, host } = this.#destination;
     const shell = await this.#logIn(
-      () => new RemoteShell(this.#program, [...sharing, ...patience, ...options, "--", host]),
+      () => new RemoteShell(this.#program, [...sharing, ...timeoutOptions, ...options, "--", host]),
       async (started) => await readyOr(started, () => existsSync(socket)),
     );
     this.#keep(shell);
@@ -151,7 +151,7 @@ export class SshConnection {
       }
     };
     try {
-      return await retryDropped(attempt, this.#over.signal);
+      return await retryDropped(attempt, this.#abortController.signal);
     } catch (error) {
       throw sshFailure(this.#name, this.#destination, messageOf(error), shell?.status);
     }
@@ -197,7 +197,7 @@ async function readyOr(shell: RemoteShell, isIn: () => boolean): Promise<void> {
     await new Promise<void>((resolve, reject) => {
       timer = setInterval(() => {
         if (isIn()) resolve();
-      }, sshLimits.sshLookMs);
+      }, sshLimits.sshPollMs);
       shell.ready.then(resolve, reject);
     });
   } finally {
@@ -206,7 +206,7 @@ async function readyOr(shell: RemoteShell, isIn: () => boolean): Promise<void> {
 }
 
 /** Detects a dead connection as fast as libvirt, which sends five keepalives at intervals of 5 s (virkeepalive.c). */
-const patience = [
+const timeoutOptions = [
   "-o",
   `ConnectTimeout=${adapterLimits.sshConnectS}`,
   "-o",

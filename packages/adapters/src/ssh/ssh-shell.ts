@@ -53,7 +53,7 @@ async function freeShell(host: string, connection: SshConnection, signal: AbortS
       });
     if (shells.length === 0 || (waitedMs > limits.sshQueueMs && shells.length < limits.sshShells))
       await unlessAborted(openAnother(connection), signal);
-    else await systemClock.sleep(sshLimits.sshLookMs, signal);
+    else await systemClock.sleep(sshLimits.sshPollMs, signal);
   }
 }
 

@@ -5,10 +5,14 @@ const shell = commandShell("h1", []);
 
 describe("a caller that needs only the first line", () => {
   it("gets the whole line while the command still runs", async () => {
-    const over = new AbortController();
+    const abortController = new AbortController();
     const command = ["sh", "-c", "printf fir; sleep 0.05; echo st; exec sleep 600"];
-    const answer = await shell.run(command, { timeoutMs: 600_000, signal: over.signal, needsFirstLineOnly: true });
-    over.abort();
+    const answer = await shell.run(command, {
+      timeoutMs: 600_000,
+      signal: abortController.signal,
+      needsFirstLineOnly: true,
+    });
+    abortController.abort();
     expect(answer).toEqual({ status: 0, stdout: "first\n", stderr: "" });
   });
 

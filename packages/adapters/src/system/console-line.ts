@@ -39,7 +39,7 @@ export function programStream([program = "", ...args]: readonly string[]): Duple
   const child = spawn(program, args, { stdio: ["pipe", "pipe", "pipe"] });
   let complaint = "";
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
-    complaint = (complaint + text).slice(-complaintCharacters);
+    complaint = (complaint + text).slice(-stderrCharacters);
   });
   const stream = Duplex.from({ writable: child.stdin, readable: child.stdout });
   child.once("error", (error) => stream.destroy(error));
@@ -52,4 +52,4 @@ export function programStream([program = "", ...args]: readonly string[]): Duple
   return stream;
 }
 
-const complaintCharacters = 2_000;
+const stderrCharacters = 2_000;

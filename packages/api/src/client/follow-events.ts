@@ -104,14 +104,14 @@ async function* oneConnection(
       throw new TrunklineError("service.unreachable", `${transport.name} did not answer with an event stream`);
     }
     const messageOf = await reader.messages(answer);
-    const heard = async function* (): AsyncGenerator<Uint8Array, void, void> {
+    const received = async function* (): AsyncGenerator<Uint8Array, void, void> {
       for await (const chunk of answer.chunks()) {
         clearTimeout(watchdog);
         if (!either.aborted) watchdog = watch();
         yield chunk;
       }
     };
-    for await (const raw of readMessages(heard())) {
+    for await (const raw of readMessages(received())) {
       const message = messageOf(raw);
       if (message !== undefined) yield message;
     }

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { batchPlanSchema, batchSchema } from "@trunkline/model/records";
-import { batchListQuery, batchListSchema, batchWishSchema } from "../batches.ts";
+import { batchListQuery, batchListSchema, batchBodySchema } from "../batches.ts";
 import { batchRef } from "../names.ts";
 import { operationsOf } from "../operation.ts";
 
@@ -13,7 +13,7 @@ export const batchOperations = operationsOf({
     role: "operator",
     acts: "once-by-key",
     summary: "Migrates several VMs. Returns 202 and the running batch, or 200 and the plan with `dryRun`.",
-    body: batchWishSchema,
+    body: batchBodySchema,
     answers: { 200: batchPlanSchema, 202: batchSchema },
     errors: [
       "vm.unknown",

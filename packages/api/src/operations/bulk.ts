@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { bulkPlanSchema, bulkTaskSchema } from "@trunkline/model/records";
-import { bulkListQuery, bulkListSchema, bulkWishSchema } from "../bulk.ts";
+import { bulkListQuery, bulkListSchema, bulkBodySchema } from "../bulk.ts";
 import { limits } from "../limits.ts";
 import { plainText } from "../names.ts";
 import { operationsOf } from "../operation.ts";
@@ -15,7 +15,7 @@ export const bulkOperations = operationsOf({
     acts: "once-by-key",
     summary:
       "Migrates many VMs or changes their power state, a few at a time. Returns 202 and the running task, or 200 and the plan with `dryRun`.",
-    body: bulkWishSchema,
+    body: bulkBodySchema,
     bodyBytes: limits.bulkBytes,
     answers: { 200: bulkPlanSchema, 202: bulkTaskSchema },
     errors: ["vm.unknown", "vm.ambiguous", "host.unknown", "service.unavailable"],

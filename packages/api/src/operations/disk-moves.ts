@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { diskMovePreviewSchema } from "@trunkline/model/records";
-import { diskMoveListQuery, diskMoveListSchema, diskMoveSchema, diskMoveWishSchema } from "../disk-moves.ts";
+import { diskMoveListQuery, diskMoveListSchema, diskMoveSchema, diskMoveBodySchema } from "../disk-moves.ts";
 import { priorityBody, rateBody } from "../moves.ts";
 import { moveRef } from "../names.ts";
 import { operationsOf } from "../operation.ts";
@@ -15,7 +15,7 @@ export const diskMoveOperations = operationsOf({
     acts: "once-by-key",
     summary:
       "Moves a disk of a running VM to another place on its host. Returns 202 and the queued disk move, or 200 and the report of the checks with `dryRun`.",
-    body: diskMoveWishSchema,
+    body: diskMoveBodySchema,
     answers: { 200: diskMovePreviewSchema, 202: diskMoveSchema },
     errors: [
       "vm.unknown",

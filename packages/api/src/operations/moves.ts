@@ -6,7 +6,7 @@ import {
   moveListQuery,
   moveListSchema,
   moveSchema,
-  moveWishSchema,
+  moveBodySchema,
   priorityBody,
   rateBody,
   transitionsSchema,
@@ -23,7 +23,7 @@ export const moveOperations = operationsOf({
     acts: "once-by-key",
     summary:
       "Requests a migration. Returns 202 and the queued migration, or 200 and the report of the checks with `dryRun`.",
-    body: moveWishSchema,
+    body: moveBodySchema,
     answers: { 200: movePreviewSchema, 202: moveSchema },
     errors: [
       "vm.unknown",

@@ -31,7 +31,7 @@ export interface AssembleOptions {
   readonly peers?: ServerOptions["peers"];
   readonly trials?: NonNullable<ServerOptions["trials"]>;
   readonly readiness: () => Readiness;
-  readonly storeTrouble?: NonNullable<ServerOptions["storeTrouble"]>;
+  readonly storeProblem?: NonNullable<ServerOptions["storeProblem"]>;
   readonly onReport?: (report: MoveReport) => void;
 }
 
@@ -99,7 +99,7 @@ export async function assemble(options: AssembleOptions): Promise<Controller> {
     settings,
     mailInFile: config.alarms.mail,
     readiness,
-    storeTrouble: options.storeTrouble,
+    storeProblem: options.storeProblem,
     ...(options.as === "service"
       ? {
           pages: fileURLToPath(pagesFolder),

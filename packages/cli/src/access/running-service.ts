@@ -80,7 +80,7 @@ function connectTo(
 ): RunningService {
   if (!/^https?:\/\//.test(url))
     throw new TrunklineError("usage.invalid", `--server ${url} is not a URL such as http://127.0.0.1:8440`);
-  const direct = patientTransport(httpTransport(url, certificate), note);
+  const direct = retryingTransport(httpTransport(url, certificate), note);
   // The token of the state folder identifies the machine, so the user name is sent separately.
   const transport: Transport =
     process.env["TRUNKLINE_TOKEN"] !== undefined
@@ -110,7 +110,7 @@ function localToken(options: GlobalOptions): string | undefined {
  * not executed, so the retry is safe.
  * @param remark receives a message for each wait.
  */
-function patientTransport(transport: Transport, remark: (text: string) => void): Transport {
+function retryingTransport(transport: Transport, remark: (text: string) => void): Transport {
   return {
     name: transport.name,
     send: async (request) => {

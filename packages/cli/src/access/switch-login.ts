@@ -76,14 +76,14 @@ function readLogin(options: LoginOptions): SnmpLogin {
 }
 
 /** Accepts common spellings, such as SHA, SHA-256 and AES128. */
-function protocolOf<Name extends string>(flag: string, said: string, names: readonly Name[]): Name {
-  const plain = said
+function protocolOf<Name extends string>(flag: string, text: string, names: readonly Name[]): Name {
+  const plain = text
     .toLowerCase()
     .replaceAll("-", "")
     .replace(/^sha1$/, "sha")
     .replace(/^aes128$/, "aes");
   const found = names.find((name) => name === plain);
-  if (found === undefined) throw wrong(`${flag} ${said} is not supported`, `Supported values: ${names.join(", ")}`);
+  if (found === undefined) throw wrong(`${flag} ${text} is not supported`, `Supported values: ${names.join(", ")}`);
   return found;
 }
 

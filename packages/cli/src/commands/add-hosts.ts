@@ -9,7 +9,7 @@ import { namesHosts } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { hostProfileLines } from "../output/host-profile-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
-import type { SeenHost } from "./look-at-hosts.ts";
+import type { InspectedHost } from "./look-at-hosts.ts";
 
 interface AddOptions extends GlobalOptions {
   readonly name?: string;
@@ -94,10 +94,10 @@ async function preview(destinations: readonly string[], options: AddOptions): Pr
         hint: "Leave out --server.",
       },
     );
-  const { lookAtHost } = await import("./look-at-hosts.ts");
-  const looks = await Promise.all(destinations.map(async (one) => await lookAtHost(one, options.name)));
-  const seen = looks.flatMap(({ kind, ...rest }) => (kind === "seen" ? [rest as SeenHost] : []));
-  const failed = looks.filter((one) => one.kind === "failed");
+  const { inspectHost } = await import("./look-at-hosts.ts");
+  const inspections = await Promise.all(destinations.map(async (one) => await inspectHost(one, options.name)));
+  const seen = inspections.flatMap(({ kind, ...rest }) => (kind === "seen" ? [rest as InspectedHost] : []));
+  const failed = inspections.filter((one) => one.kind === "failed");
   if (options.json === true)
     printJson({
       dryRun: true,

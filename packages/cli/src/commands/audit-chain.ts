@@ -9,7 +9,7 @@ import { exitCode, printJson, printText } from "../output/print.ts";
 
 type Entry = AnswerOf<"audit.list">["items"][number];
 
-const looking = { acts: false, needsInventory: false } as const;
+const readOnly = { acts: false, needsInventory: false } as const;
 const readAtOnce = 1_000;
 
 export interface ExportOptions extends GlobalOptions {
@@ -20,7 +20,7 @@ export async function exportAudit(options: ExportOptions): Promise<void> {
   const { after = "0" } = options;
   if (!/^\d{1,15}$/.test(after))
     throw new TrunklineError("usage.invalid", `--after ${after} is not the number of an entry`);
-  await withClient(options, looking, async ({ client }) => {
+  await withClient(options, readOnly, async ({ client }) => {
     for await (const entry of entriesOf(client, Number(after))) printText(auditLineOf(entry));
   });
 }
@@ -37,7 +37,7 @@ export async function verifyAudit(file: string | undefined, options: VerifyOptio
   const exported = file === undefined ? [] : entriesIn(file);
   for (const entry of exported) check.add(entry);
   if (file === undefined || options.compare === true)
-    await withClient(options, looking, async ({ client }) => {
+    await withClient(options, readOnly, async ({ client }) => {
       const log = file === undefined ? check : new ChainCheck();
       const newest = exported.at(-1);
       let twin: Entry | undefined;

@@ -13,11 +13,11 @@ export function addAutomationCommands(program: Command): void {
     .description("show whether automation is paused, since when, by whom and why")
     .action(async (_: unknown, command: Command) => {
       const options = command.optsWithGlobals<GlobalOptions>();
-      const looking = { acts: false, needsInventory: false };
+      const readOnly = { acts: false, needsInventory: false };
       print(
         await withClient(
           options,
-          looking,
+          readOnly,
           async ({ client }) => await client.call("automation.show", {}, { signal: requestTimeout() }),
         ),
         options,

@@ -20,7 +20,7 @@ interface RunOptions extends GlobalOptions, BatchOptionTexts {
 }
 
 const listedBatches = 20;
-const looking = { acts: false, needsInventory: false } as const;
+const readOnly = { acts: false, needsInventory: false } as const;
 
 export function addBatchCommands(program: Command): void {
   const batch = program.command("batch").description("move several VMs with one request");
@@ -50,7 +50,7 @@ export function addBatchCommands(program: Command): void {
     .description("show the progress of each move")
     .action(async (id: string, _: unknown, command: Command) => {
       const options = command.optsWithGlobals<GlobalOptions>();
-      show(await withClient(options, looking, async ({ client }) => await showBatch(client, idOf(id))), options);
+      show(await withClient(options, readOnly, async ({ client }) => await showBatch(client, idOf(id))), options);
     });
   batch
     .command("cancel")
@@ -114,7 +114,7 @@ function show(batch: Batch, options: GlobalOptions): void {
 async function list(options: GlobalOptions): Promise<void> {
   const { items } = await withClient(
     options,
-    looking,
+    readOnly,
     async ({ client }) =>
       await client.call("batches.list", { query: { limit: listedBatches } }, { signal: requestTimeout() }),
   );

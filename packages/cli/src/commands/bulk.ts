@@ -32,7 +32,7 @@ const actions: readonly BulkAction[] = [
   "power-off",
 ];
 const listedTasks = 20;
-const looking = { acts: false, needsInventory: false } as const;
+const readOnly = { acts: false, needsInventory: false } as const;
 
 export function addBulkCommands(program: Command): void {
   const bulk = program.command("bulk").description("migrate many VMs or change their power state");
@@ -65,7 +65,7 @@ export function addBulkCommands(program: Command): void {
       const options = command.optsWithGlobals<GlobalOptions>();
       const call = async ({ client }: Access) =>
         await client.call("bulk.show", { params: { id } }, { signal: requestTimeout() });
-      show(await withClient(options, looking, call), options);
+      show(await withClient(options, readOnly, call), options);
     });
   bulk
     .command("cancel")
@@ -111,7 +111,7 @@ async function run(typed: string, named: readonly string[], options: RunOptions)
 async function list(options: GlobalOptions): Promise<void> {
   const { items } = await withClient(
     options,
-    looking,
+    readOnly,
     async ({ client }) =>
       await client.call("bulk.list", { query: { limit: listedTasks } }, { signal: requestTimeout() }),
   );

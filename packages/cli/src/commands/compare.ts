@@ -54,10 +54,10 @@ const replayOf = (folder: string, policy: string, { seed, faults }: Variation): 
   `trunkline simulate ${folder}${policy === "" ? "" : ` --policy ${policy}`} --seed ${seed} --faults ${faults}`;
 
 function progress(): (done: number, ofAll: number) => void {
-  let toldAt = performance.now();
+  let reportedAt = performance.now();
   return (done, ofAll) => {
-    if (performance.now() - toldAt < progressMs || done === ofAll) return;
-    toldAt = performance.now();
+    if (performance.now() - reportedAt < progressMs || done === ofAll) return;
+    reportedAt = performance.now();
     note(`${done} of ${ofAll} runs`);
   };
 }

@@ -67,7 +67,7 @@ async function confirmOff(host: HostName, options: ConfirmOffOptions): Promise<v
 
 /** Polls until no VM of the host is lost or starting. Does not wait for VMs that fit on no other host. */
 async function follow({ client }: Access, host: HostName): Promise<FailoverStatus> {
-  const untilMs = performance.now() + limits.restartPatienceMs;
+  const untilMs = performance.now() + limits.restartTimeoutMs;
   for (;;) {
     const status = await client.call("failover.status", {}, { signal: requestTimeout() });
     const isOpen = status.vms.some(({ from, phase }) => from === host && (phase === "lost" || phase === "starting"));

@@ -27,7 +27,7 @@ export interface TromboneStep {
   readonly agrees: boolean;
 }
 
-const story = { topology: "two-dc-stretched", from: "web1", to: "db1", target: "h2" } as const;
+const demoSetup = { topology: "two-dc-stretched", from: "web1", to: "db1", target: "h2" } as const;
 const packets = 100;
 const intervalMs = 10;
 /** Allowed share of other frames, such as gateway hellos. */
@@ -38,29 +38,32 @@ const tolerance = 0.05;
 const takeOverMs = 30_000;
 const pauseMs = 500;
 
-export const tromboneTopology = story.topology;
+export const tromboneTopology = demoSetup.topology;
 export const evpnTopology = "two-dc-evpn";
 
 type LabCommandOptions = GlobalOptions & { readonly lab: string };
-type Tell = (step: TromboneStep["step"], title: string) => Promise<void>;
+type AnnounceStep = (step: TromboneStep["step"], title: string) => Promise<void>;
 
-function teller({ json }: GlobalOptions, lab: Lab): { readonly steps: readonly TromboneStep[]; readonly tell: Tell } {
+function stepAnnouncer(
+  { json }: GlobalOptions,
+  lab: Lab,
+): { readonly steps: readonly TromboneStep[]; readonly announceStep: AnnounceStep } {
   const steps: TromboneStep[] = [];
-  const tell: Tell = async (step, title) => {
+  const announceStep: AnnounceStep = async (step, title) => {
     const found = await measure(lab, step);
     steps.push(found);
     if (json !== true) printText(textOf(title, found));
   };
-  return { steps, tell };
+  return { steps, announceStep };
 }
 
 export async function runTrombone(options: LabCommandOptions, signal: AbortSignal): Promise<readonly TromboneStep[]> {
   const lab = openLab(options.lab, { signal });
-  const { steps, tell } = teller(options, lab);
+  const { steps, announceStep } = stepAnnouncer(options, lab);
 
-  await tell("before", `${story.from} and ${story.to} are both in the first data centre`);
-  for (const vm of [story.from, story.to]) await moveThere(options, vm);
-  await tell("after", "both VMs have moved to the second data centre, but their gateway has not");
+  await announceStep("before", `${demoSetup.from} and ${demoSetup.to} are both in the first data centre`);
+  for (const vm of [demoSetup.from, demoSetup.to]) await moveThere(options, vm);
+  await announceStep("after", "both VMs have moved to the second data centre, but their gateway has not");
 
   const crossing = await interconnectOf(lab);
   const drops: FilterPlan["drops"] = ["hello", "virtualMac", "gatewayArp"];
@@ -69,7 +72,7 @@ export async function runTrombone(options: LabCommandOptions, signal: AbortSigna
   note(`${linkId(crossing)} now blocks gateway hellos, the virtual MAC address and ARP of gateways`);
   try {
     await bothActive(lab, signal);
-    await tell("mended", "each site has its own gateway");
+    await announceStep("mended", "each site has its own gateway");
   } finally {
     await lab.setFilters(a.device, a.port, undefined);
   }
@@ -77,20 +80,20 @@ export async function runTrombone(options: LabCommandOptions, signal: AbortSigna
 }
 
 export async function runEvpn(options: LabCommandOptions, signal: AbortSignal): Promise<readonly TromboneStep[]> {
-  const { steps, tell } = teller(options, openLab(options.lab, { signal }));
-  for (const vm of [story.from, story.to]) await moveThere(options, vm);
-  await tell("evpn", "the same VMs have moved in an EVPN fabric, where every leaf switch is their gateway");
+  const { steps, announceStep } = stepAnnouncer(options, openLab(options.lab, { signal }));
+  for (const vm of [demoSetup.from, demoSetup.to]) await moveThere(options, vm);
+  await announceStep("evpn", "the same VMs have moved in an EVPN fabric, where every leaf switch is their gateway");
   return steps;
 }
 
 async function moveThere(options: GlobalOptions, vm: string): Promise<void> {
-  note(`\n${vm} moves to ${story.target}`);
+  note(`\n${vm} moves to ${demoSetup.target}`);
   const printer = progressPrinter({ stream: process.stderr, showAllChecks: false, now: () => performance.now() });
   const never = new AbortController().signal;
   const report = await withClient(
     options,
     { acts: true },
-    async ({ client }) => await requestAndFollow(client, { vm, target: hostName(story.target) }, printer, never),
+    async ({ client }) => await requestAndFollow(client, { vm, target: hostName(demoSetup.target) }, printer, never),
   );
   printer.end();
   if (report.outcome === "completed") return;
@@ -104,22 +107,22 @@ async function interconnectOf(lab: Lab): Promise<Fabric["links"][number]> {
   const link = links.find(({ a, b }) => [a, b].every((end) => siteOf(end) !== undefined) && siteOf(a) !== siteOf(b));
   if (link !== undefined) return link;
   throw new TrunklineError("lab.failed", `the lab ${lab.name} has no link between sites`, {
-    hint: `Build it with: trunkline lab up ${story.topology} --lab ${lab.name}`,
+    hint: `Build it with: trunkline lab up ${demoSetup.topology} --lab ${lab.name}`,
   });
 }
 
 async function measure(lab: Lab, step: TromboneStep["step"]): Promise<TromboneStep> {
   const fabric = await lab.fabric();
   const assumed = step === "mended" ? withFilters(fabric) : fabric;
-  const path = flowPath(indexFabric(assumed), { name: "talk", from: story.from, to: story.to, rateBps: 0 });
+  const path = flowPath(indexFabric(assumed), { name: "talk", from: demoSetup.from, to: demoSetup.to, rateBps: 0 });
   const between = linkId(await interconnectOf(lab));
   const crossings = [path.forward, path.reverse].flatMap(linksOf).filter((link) => link === between).length;
-  const to = lab.plan.vms.find(({ name }) => name === story.to)?.address ?? "";
+  const to = lab.plan.vms.find(({ name }) => name === demoSetup.to)?.address ?? "";
   const traffic = { kind: "ping", to, intervalMs } as const;
   // Fill ARP caches and MAC tables before counting.
-  await lab.sendFromVm(story.from, { ...traffic, count: 5 });
+  await lab.sendFromVm(demoSetup.from, { ...traffic, count: 5 });
   const first = await lab.framesBetweenSites();
-  const counted = await lab.sendFromVm(story.from, { ...traffic, count: packets });
+  const counted = await lab.sendFromVm(demoSetup.from, { ...traffic, count: packets });
   const measuredFrames = (await lab.framesBetweenSites()) - first;
   const predictedFrames = crossings * packets;
   const answered = counted?.received ?? 0;

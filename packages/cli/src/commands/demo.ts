@@ -89,7 +89,7 @@ async function moveOnce(lab: Lab, options: GlobalOptions, title: string): Promis
     memoryErrors: after.memoryErrors,
     sanSessionSurvived: after.writeErrors === 0 && after.recordsWritten > before.recordsWritten && sessions.length > 0,
   });
-  if (options.json !== true) printStory(report, move, after.recordsWritten, after.memoryPagesChecked);
+  if (options.json !== true) printSummary(report, move, after.recordsWritten, after.memoryPagesChecked);
   return move;
 }
 
@@ -126,7 +126,7 @@ function demoMove(
   };
 }
 
-function printStory(report: MoveReport, move: DemoMove, records: number, pages: number): void {
+function printSummary(report: MoveReport, move: DemoMove, records: number, pages: number): void {
   printText(reportText(report));
   const results = [
     {

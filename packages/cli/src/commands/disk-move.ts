@@ -7,7 +7,7 @@ import { requestTimeout } from "../access/request-timeout.ts";
 import { interruptSignal } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { followDiskMove, requestDiskMove } from "../follow/follow-disk-move.ts";
-import type { DiskMoveWish } from "../follow/follow-disk-move.ts";
+import type { DiskMoveBody } from "../follow/follow-disk-move.ts";
 import { diskMovePlanText, diskMoveReportText } from "../output/disk-move-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { progressPrinter } from "../output/progress.ts";
@@ -51,9 +51,9 @@ export function addDiskMoveCommand(disk: Command): void {
 }
 
 async function moveDisk(vm: string, disk: string, options: DiskMoveCommandOptions): Promise<void> {
-  const wish = wishOf(vm, disk, options);
-  if (wish.dryRun === true) {
-    const report = await withClient(options, { acts: false }, async ({ client }) => await preview(client, wish));
+  const request = requestBodyOf(vm, disk, options);
+  if (request.dryRun === true) {
+    const report = await withClient(options, { acts: false }, async ({ client }) => await preview(client, request));
     if (options.json === true) printJson(report);
     else printText([checkLines(report.checks, true), diskMovePlanText(report)].join("\n"));
     process.exitCode = report.outcome === "ready" ? exitCode.success : exitCode.failed;
@@ -70,12 +70,12 @@ async function moveDisk(vm: string, disk: string, options: DiskMoveCommandOption
           throw new TrunklineError("service.unreachable", "--no-wait needs a running controller", {
             hint: "Leave out --no-wait, or start a controller with: trunkline serve",
           });
-        const { id } = (await requestDiskMove(client, wish)).request;
+        const { id } = (await requestDiskMove(client, request)).request;
         if (options.json === true) printJson({ moveId: id, outcome: "queued" });
         else printText(`the disk move is queued; see its progress with: trunkline move show ${id}`);
         return;
       }
-      const report = await followDiskMove(client, wish, printer, interrupt.signal);
+      const report = await followDiskMove(client, request, printer, interrupt.signal);
       printer.end();
       if (options.json === true) printJson(report);
       else printText([diskMoveReportText(report), ...blocksIn(report.checks)].join("\n"));
@@ -90,13 +90,13 @@ async function moveDisk(vm: string, disk: string, options: DiskMoveCommandOption
 const blocksIn = (checks: DiskMovePreview["checks"]): readonly string[] =>
   checks.some(({ severity }) => severity === "block") ? [checkLines(checks, false)] : [];
 
-async function preview(client: Client, wish: DiskMoveWish): Promise<DiskMovePreview> {
-  const answer = await client.call("disk-moves.create", { body: wish }, { signal: requestTimeout() });
+async function preview(client: Client, request: DiskMoveBody): Promise<DiskMovePreview> {
+  const answer = await client.call("disk-moves.create", { body: request }, { signal: requestTimeout() });
   if ("request" in answer) throw new TypeError("the controller started a disk move instead of a dry run");
   return answer;
 }
 
-function wishOf(vm: string, disk: string, options: DiskMoveCommandOptions): DiskMoveWish {
+function requestBodyOf(vm: string, disk: string, options: DiskMoveCommandOptions): DiskMoveBody {
   const { to, rate, deadline, pause, accept, priority, dryRun = false } = options;
   return {
     vm,

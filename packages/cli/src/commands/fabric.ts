@@ -5,7 +5,7 @@ import {
   placementOf,
   sprawlReport,
   writeFabricDocument,
-  soundFabricOf,
+  sanitizedImport,
 } from "@trunkline/fabric";
 import type { Fabric, Flow } from "@trunkline/fabric";
 import { TrunklineError, table } from "@trunkline/model";
@@ -233,7 +233,7 @@ async function discover(options: GlobalOptions): Promise<void> {
 }
 
 async function exportFabric(options: ExportOptions): Promise<void> {
-  const { fabric, notes } = soundFabricOf(await openFabric(options));
+  const { fabric, notes } = sanitizedImport(await openFabric(options));
   const document = writeFabricDocument(fabric);
   for (const { path, message } of notes) note(`${path === "" ? "note" : path}: ${message}`);
   if (options.out !== undefined) writeDocument(options.out, document, options.force);

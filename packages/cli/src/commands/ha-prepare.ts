@@ -89,7 +89,7 @@ async function joined(
   host: HostName,
   { path, other }: { readonly path: string | undefined; readonly other: HostName | undefined },
 ): Promise<LeaseSetup> {
-  const untilMs = performance.now() + limits.leasePatienceMs;
+  const untilMs = performance.now() + limits.leaseTimeoutMs;
   for (;;) {
     const setup = await call(access, host, { action: "prepare", path, dryRun: true });
     if (setup.state === "ready" && setup.why === null && (other === undefined || setup.seenBy.length > 0)) return setup;

@@ -29,7 +29,7 @@ import { freshSnapshot } from "../access/fresh-snapshot.ts";
 import { requestTimeout } from "../access/request-timeout.ts";
 import type { GlobalOptions } from "../context.ts";
 import { followEvacuation } from "../follow/follow-evacuation.ts";
-import type { EvacuationWish } from "../follow/follow-evacuation.ts";
+import type { EvacuationRequest } from "../follow/follow-evacuation.ts";
 import { addAddCommand } from "./add-hosts.ts";
 import { addConfirmOffCommand } from "./confirm-off.ts";
 import { endMaintenance } from "./end-maintenance.ts";
@@ -232,8 +232,8 @@ async function enter(name: string, options: MaintenanceOptions): Promise<void> {
   const acting = { acts: options.dryRun !== true };
   const entered = await withClient(options, acting, async (access): Promise<Entered> => {
     const { client, isEmbedded } = access;
-    const wish = { moveStopped: options.leaveStopped !== true, shutDown: options.shutDown };
-    const plan = await planOf(client, name, wish);
+    const request = { moveStopped: options.leaveStopped !== true, shutDown: options.shutDown };
+    const plan = await planOf(client, name, request);
     const warning = await reserveWarning(access, name);
     if (warning !== null) note(`warning: while ${name} is in maintenance: ${warning}`);
     if (options.dryRun === true) return { plan };
@@ -245,7 +245,7 @@ async function enter(name: string, options: MaintenanceOptions): Promise<void> {
       });
     return {
       plan,
-      evacuation: await followEvacuation(client, name, wish, { waits, json: options.json === true }),
+      evacuation: await followEvacuation(client, name, request, { waits, json: options.json === true }),
     };
   });
   showOutcome(entered, options);
@@ -275,8 +275,8 @@ interface Entered {
   readonly evacuation?: Evacuation;
 }
 
-async function planOf(client: Client, name: string, wish: EvacuationWish): Promise<EvacuationPlan> {
-  const input = { params: { name: hostName(name) }, body: { action: "preview" as const, ...wish } };
+async function planOf(client: Client, name: string, request: EvacuationRequest): Promise<EvacuationPlan> {
+  const input = { params: { name: hostName(name) }, body: { action: "preview" as const, ...request } };
   const answer = await client.call("maintenance.change", input, { signal: requestTimeout("long") });
   if (answer.action !== "preview") throw new TypeError("the controller returned an unexpected answer");
   return answer.plan;
@@ -330,8 +330,8 @@ function textOf({ other, vms, movable, obstacles, unknowns = [] }: HostCompatibi
     const message = `${obstacle.message}${others === 0 ? "" : ` (the same for ${countText(others, "more VM")})`}`;
     return findingLines({ ...obstacle, message });
   });
-  const doubt = unknowns.length === 0 ? "" : `, but ${unknownsText(unknowns)}`;
-  return [`${other} can take ${movable} of ${countText(vms, "VM")}${doubt}`, ...lines].join("\n");
+  const uncertainty = unknowns.length === 0 ? "" : `, but ${unknownsText(unknowns)}`;
+  return [`${other} can take ${movable} of ${countText(vms, "VM")}${uncertainty}`, ...lines].join("\n");
 }
 
 interface EnterOptions extends GlobalOptions {

@@ -5,18 +5,18 @@ import { TrunklineError, hostName, noHosts } from "@trunkline/model";
 import type { HostName, HostProfile } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 
-export interface SeenHost {
+export interface InspectedHost {
   readonly name: HostName;
   readonly uri: string;
   readonly memoryMiB: number;
   readonly profile: HostProfile;
 }
 
-export type Look =
-  | ({ readonly kind: "seen" } & SeenHost)
+export type HostInspection =
+  | ({ readonly kind: "seen" } & InspectedHost)
   | { readonly kind: "failed"; readonly destination: string; readonly error: TrunklineError };
 
-export async function lookAtHost(destination: string, called: string | undefined): Promise<Look> {
+export async function inspectHost(destination: string, called: string | undefined): Promise<HostInspection> {
   try {
     const { uri, name = hostName("this-host") } = hostDestination(destination);
     const host = { name: called === undefined ? name : hostName(called), uri };

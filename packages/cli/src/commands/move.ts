@@ -16,7 +16,7 @@ import { accuracyText, checkLines, mbit, reportText } from "../output/text.ts";
 type Move = AnswerOf<"moves.show">;
 
 const listedMoves = 50;
-const looking = { acts: false, needsInventory: false } as const;
+const readOnly = { acts: false, needsInventory: false } as const;
 const changing = { acts: true, needsService: true } as const;
 
 interface AccuracyOptions extends GlobalOptions {
@@ -111,7 +111,7 @@ function noDiskMoves(error: unknown): { readonly items: readonly [] } {
 
 async function list(options: ListOptions): Promise<void> {
   const query = { limit: listedMoves, ...(options.waiting === true ? { isOver: false } : {}) };
-  const items = await withClient(options, looking, async ({ client }) => await listAll(client, query));
+  const items = await withClient(options, readOnly, async ({ client }) => await listAll(client, query));
   if (options.json === true) {
     printJson({ moves: items.filter((move) => !isOfDisk(move)), diskMoves: items.filter(isOfDisk) });
     return;
@@ -146,7 +146,7 @@ async function accuracy({ vm, host, ...options }: AccuracyOptions): Promise<void
   const query = { vm, ...(host === undefined ? {} : { host: hostName(host) }) };
   const found = await withClient(
     options,
-    looking,
+    readOnly,
     async ({ client }) => await client.call("moves.accuracy", { query }, { signal: requestTimeout() }),
   );
   if (options.json === true) printJson(found);
@@ -154,7 +154,7 @@ async function accuracy({ vm, host, ...options }: AccuracyOptions): Promise<void
 }
 
 async function show(text: string, options: GlobalOptions): Promise<void> {
-  const { move, transitions } = await withClient(options, looking, async ({ client }) => {
+  const { move, transitions } = await withClient(options, readOnly, async ({ client }) => {
     const found = await findMove(client, text);
     if (isOfDisk(found)) return { move: found, transitions: [] };
     const params = { id: found.request.id };
@@ -198,7 +198,7 @@ function showDiskMove(move: DiskMove, options: GlobalOptions): void {
 }
 
 async function cancel(text: string, options: GlobalOptions): Promise<void> {
-  await withClient(options, looking, async ({ client, isEmbedded }) => {
+  await withClient(options, readOnly, async ({ client, isEmbedded }) => {
     const move = await findMove(client, text);
     const { id } = move.request;
     if (isEmbedded) {

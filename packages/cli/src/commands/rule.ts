@@ -17,7 +17,7 @@ interface AddOptions extends GlobalOptions {
 }
 
 /** Standard names of rule kinds. The kinds remain valid as aliases. */
-const fieldWords: Partial<Readonly<Record<RuleKind, string>>> = { together: "affinity", apart: "anti-affinity" };
+const fieldTexts: Partial<Readonly<Record<RuleKind, string>>> = { together: "affinity", apart: "anti-affinity" };
 
 const kinds = {
   together: "the VMs share a host",
@@ -63,13 +63,13 @@ export function addRuleCommands(program: Command): void {
 
 function addKind(add: Command, kind: RuleKind, description: string): void {
   const command = add
-    .command(fieldWords[kind] ?? kind)
+    .command(fieldTexts[kind] ?? kind)
     .argument("<name>", "name of the rule")
     .argument("<vms...>", "names or UUIDs")
     .option("--should", "preference only: may be violated for capacity, maintenance or a rule without --should")
     .option("--dry-run", "show the resulting moves and conflicting rules only")
     .description(description);
-  if (fieldWords[kind] !== undefined) command.alias(kind);
+  if (fieldTexts[kind] !== undefined) command.alias(kind);
   if (kind === "on" || kind === "off") command.requiredOption("--host <hosts...>", "hosts");
   if (kind === "apart") command.option("--domains", "also use different fault domains, as defined in the inventory");
   command.action(async (name: string, vms: readonly string[], _: unknown, self: Command) => {
@@ -78,10 +78,10 @@ function addKind(add: Command, kind: RuleKind, description: string): void {
 }
 
 async function list(options: GlobalOptions): Promise<void> {
-  const looking = { acts: false };
+  const readOnly = { acts: false };
   const { items } = await withClient(
     options,
-    looking,
+    readOnly,
     async ({ client }) => await client.call("rules.list", {}, { signal: requestTimeout() }),
   );
   if (options.json === true) printJson({ rules: items });

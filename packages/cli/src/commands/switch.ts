@@ -3,7 +3,7 @@
  * the network. A running controller applies changes at once.
  */
 import type { Command } from "commander";
-import { SwitchBook, openVSwitchReader, physicalSwitches, switchReader, systemClock } from "@trunkline/adapters";
+import { SwitchRegistry, openVSwitchReader, physicalSwitches, switchReader, systemClock } from "@trunkline/adapters";
 import { switchRow } from "@trunkline/controller";
 import { TrunklineError, commandLine } from "@trunkline/model";
 import type { PhysicalSwitchAccess, SwitchAnswer, SwitchStatus } from "@trunkline/model";
@@ -16,7 +16,7 @@ import { limits } from "../limits.ts";
 import { interruptSignal, stateFolder } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
-import { remarkLines, sightText, switchListText, switchText } from "../output/switch-text.ts";
+import { remarkLines, switchStatusText, switchListText, switchText } from "../output/switch-text.ts";
 
 type ReadOptions = GlobalOptions & LoginOptions;
 type AddOptions = ReadOptions & { readonly address?: string; readonly check: boolean };
@@ -87,13 +87,13 @@ function withLogin(command: Command): Command {
     .option("--ssh-user <name>", "use ssh instead of SNMP, for a switch that runs Linux");
 }
 
-const bookOf = (options: GlobalOptions): SwitchBook => new SwitchBook(stateFolder(options));
+const registryOf = (options: GlobalOptions): SwitchRegistry => new SwitchRegistry(stateFolder(options));
 
 async function list(options: GlobalOptions): Promise<void> {
   const running = await runningService(options);
   const rows =
     running === undefined
-      ? (await sightsHere(options)).map(switchRow)
+      ? (await localSwitchStatuses(options)).map(switchRow)
       : (await running.client.call("switches.list", {}, { signal: requestTimeout() })).items;
   if (options.json === true) printJson({ switches: rows });
   else
@@ -104,8 +104,8 @@ async function list(options: GlobalOptions): Promise<void> {
     );
 }
 
-async function sightsHere(options: GlobalOptions): Promise<readonly SwitchStatus[]> {
-  bookOf(options).list();
+async function localSwitchStatuses(options: GlobalOptions): Promise<readonly SwitchStatus[]> {
+  registryOf(options).list();
   const switches = physicalSwitches(stateFolder(options), systemClock, limits.switchReadMs);
   try {
     return await Promise.all(switches.list().map(async (device) => await device.status(requestTimeout("long"))));
@@ -118,22 +118,22 @@ async function show(name: string, options: GlobalOptions): Promise<void> {
   const running = await runningService(options);
   const status =
     running === undefined
-      ? (await sightsHere(options)).find((one) => one.name === name)
+      ? (await localSwitchStatuses(options)).find((one) => one.name === name)
       : await running.client.call("switches.show", { params: { name } }, { signal: requestTimeout() });
   if (status === undefined) throw new TrunklineError("switch.unknown", `there is no switch "${name}"`);
   if (options.json === true) printJson(status);
-  else printText(sightText(status, systemClock.timestamp()));
+  else printText(switchStatusText(status, systemClock.timestamp()));
 }
 
 async function add(name: string, options: AddOptions): Promise<void> {
-  const book = bookOf(options);
-  if (book.list().has(name))
+  const registry = registryOf(options);
+  if (registry.list().has(name))
     throw new TrunklineError("switch.exists", `there is already a switch "${name}"`, {
       hint: `To change its login, remove the switch and add it again: ${commandLine(["trunkline", "switch", "remove", name])}`,
     });
   const access = readSwitchAccess(options.address ?? name, options);
   const answer = options.check ? await ask(access) : undefined;
-  book.set(name, access);
+  registry.set(name, access);
   if (answer !== undefined) for (const line of remarkLines(answer.remarks)) note(line);
   const added = { name, address: access.address, port: access.port };
   if (options.json === true) printJson({ switch: added, remarks: answer?.remarks ?? [] });
@@ -141,13 +141,13 @@ async function add(name: string, options: AddOptions): Promise<void> {
 }
 
 function remove(name: string, options: GlobalOptions): void {
-  if (!bookOf(options).remove(name)) throw new TrunklineError("switch.unknown", `there is no switch "${name}"`);
+  if (!registryOf(options).remove(name)) throw new TrunklineError("switch.unknown", `there is no switch "${name}"`);
   if (options.json === true) printJson({ removed: name });
   else printText(`switch ${name} was removed`);
 }
 
 async function test(name: string, options: ReadOptions): Promise<void> {
-  const access = isLogin(options) ? readSwitchAccess(name, options) : bookOf(options).open(name);
+  const access = isLogin(options) ? readSwitchAccess(name, options) : registryOf(options).open(name);
   const { remarks } = await ask(access);
   if (options.json === true) printJson({ switch: name, hidden: remarks });
   else printText(remarks.length === 0 ? `${name} shows all required data` : remarkLines(remarks).join("\n"));

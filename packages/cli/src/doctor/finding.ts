@@ -32,14 +32,14 @@ export const healthy = (findings: readonly Finding[]): boolean =>
   findings.every(({ state, isNeeded }) => state !== "missing" || !isNeeded);
 
 async function answerTo({ area, name, ask }: Question, deadlineMs: number): Promise<readonly Finding[]> {
-  const over = new AbortController();
+  const abortController = new AbortController();
   const unknown = (message: string): Finding => ({ area, name, state: "unknown", message, isNeeded: false });
   const timers: NodeJS.Timeout[] = [];
   const tooLate = new Promise<readonly Finding[]>((resolve) => {
     const late = `no answer within ${deadlineMs} ms`;
     timers.push(
       setTimeout(() => {
-        over.abort(new Error(late));
+        abortController.abort(new Error(late));
       }, deadlineMs),
       // A check may explain its own timeout. After a grace period, the check is abandoned.
       setTimeout(() => {
@@ -48,7 +48,7 @@ async function answerTo({ area, name, ask }: Question, deadlineMs: number): Prom
     );
   });
   try {
-    return await Promise.race([ask(over.signal), tooLate]);
+    return await Promise.race([ask(abortController.signal), tooLate]);
   } catch (error) {
     return [unknown(`the check failed: ${messageOf(error)}`)];
   } finally {

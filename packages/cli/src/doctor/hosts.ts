@@ -179,8 +179,8 @@ async function clockFinding(host: InventoryHost, shell: HostShell | undefined, s
   if (answer.status !== 0) return { ...about, state: "unknown", message: `not checked: ${whyOf(answer)}` };
   const theirs = Number(answer.stdout.trim());
   if (!Number.isSafeInteger(theirs) || theirs === 0) {
-    const said = JSON.stringify(answer.stdout.slice(0, limits.toolMessageLength));
-    return { ...about, state: "unknown", message: `the date command of the host printed ${said}` };
+    const output = JSON.stringify(answer.stdout.slice(0, limits.toolMessageLength));
+    return { ...about, state: "unknown", message: `the date command of the host printed ${output}` };
   }
   // The host read its clock between askedAt and answeredAt. Only a difference outside this range is skew.
   const skewMs = Math.max(0, askedAt - theirs, theirs - answeredAt);

@@ -14,14 +14,14 @@ export async function followBatch<Begun extends Batch | null>(
   begin: () => Promise<Begun>,
   { waits, json, cancel }: { readonly waits: boolean; readonly json: boolean; readonly cancel: AbortSignal },
 ): Promise<Batch | Begun> {
-  const over = new AbortController();
-  const stream = client.followEvents({ signal: over.signal, onLost: (why) => note(why.message) });
+  const abortController = new AbortController();
+  const stream = client.followEvents({ signal: abortController.signal, onLost: (why) => note(why.message) });
   try {
     await stream.next();
     const begun = await begin();
     // Do not return yet if the user interrupted the command during the request: the batch must still be cancelled.
     if (begun === null || begun.state !== "running" || (!waits && !cancel.aborted)) return begun;
-    const onCancel = (): void => void callOff(client, begun.id);
+    const onCancel = (): void => void cancelledBatch(client, begun.id);
     cancel.addEventListener("abort", onCancel, { once: true });
     if (cancel.aborted) onCancel();
     const moves = new Set<string>();
@@ -40,12 +40,12 @@ export async function followBatch<Begun extends Batch | null>(
         if (!json && counts !== printed) note(counts);
         printed = counts;
         if (event.batch.state !== "running") break;
-      } else if (!json && event.kind === "move" && moves.has(event.move)) teller.tell(event);
+      } else if (!json && event.kind === "move" && moves.has(event.move)) teller.print(event);
     }
     cancel.removeEventListener("abort", onCancel);
     return await showBatch(client, begun.id);
   } finally {
-    over.abort();
+    abortController.abort();
   }
 }
 
@@ -59,7 +59,7 @@ export async function requestBatch(client: Client, body: BatchBody): Promise<Bat
   throw new TypeError("the controller answered a request for a batch with a plan");
 }
 
-async function callOff(client: Client, id: BatchId): Promise<void> {
+async function cancelledBatch(client: Client, id: BatchId): Promise<void> {
   try {
     const callOptions = { signal: requestTimeout(), idempotencyKey: randomUUID() };
     await client.call("batches.cancel", { params: { id } }, callOptions);

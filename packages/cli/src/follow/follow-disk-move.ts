@@ -9,22 +9,22 @@ const limits = {
   unsettledMs: 60_000,
 } as const;
 
-export type DiskMoveWish = InputOf<"disk-moves.create">["body"];
+export type DiskMoveBody = InputOf<"disk-moves.create">["body"];
 
 /** @param cancel when aborted, the controller is asked to cancel the disk move; this still returns its report. */
 export async function followDiskMove(
   client: Client,
-  wish: DiskMoveWish,
+  requested: DiskMoveBody,
   printer: MovePrinter,
   cancel: AbortSignal,
 ): Promise<DiskMoveReport> {
   const ended = new AbortController();
-  let patience: NodeJS.Timeout | undefined;
+  let timeout: NodeJS.Timeout | undefined;
   const stream = client.followEvents({ signal: ended.signal, onLost: (why) => printer.remark(why.message) });
   try {
     // The first message confirms that the stream is open.
     await stream.next();
-    const { request, waitsFor } = await requestDiskMove(client, wish);
+    const { request, waitsFor } = await requestDiskMove(client, requested);
     const { id } = request;
     printer.waits(waitsFor);
     const onCancel = (): void => void cancelDiskMove(client, id, printer);
@@ -42,10 +42,10 @@ export async function followDiskMove(
       }
       const { report, state } = await showDiskMove(client, id);
       if (report !== null) return report;
-      if (state.phase === "unsettled") patience ??= setTimeout(() => ended.abort(), limits.unsettledMs);
+      if (state.phase === "unsettled") timeout ??= setTimeout(() => ended.abort(), limits.unsettledMs);
       else {
-        clearTimeout(patience);
-        patience = undefined;
+        clearTimeout(timeout);
+        timeout = undefined;
       }
     }
     cancel.removeEventListener("abort", onCancel);
@@ -53,14 +53,14 @@ export async function followDiskMove(
       hint: `The controller asks again. See the result with: trunkline move show ${id}`,
     });
   } finally {
-    clearTimeout(patience);
+    clearTimeout(timeout);
     ended.abort();
   }
 }
 
-export async function requestDiskMove(client: Client, wish: DiskMoveWish): Promise<DiskMove> {
+export async function requestDiskMove(client: Client, request: DiskMoveBody): Promise<DiskMove> {
   const options = { signal: requestTimeout(), idempotencyKey: randomUUID() };
-  const created = await client.call("disk-moves.create", { body: wish }, options);
+  const created = await client.call("disk-moves.create", { body: request }, options);
   if ("request" in created) return created;
   throw new TypeError("the controller answered a request for a disk move with a report");
 }

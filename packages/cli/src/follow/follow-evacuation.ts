@@ -6,7 +6,7 @@ import { requestTimeout } from "../access/request-timeout.ts";
 import { note } from "../output/print.ts";
 import { PhasePrinter } from "./phase-printer.ts";
 
-export interface EvacuationWish {
+export interface EvacuationRequest {
   readonly moveStopped: boolean;
   readonly shutDown: readonly string[] | undefined;
 }
@@ -14,14 +14,14 @@ export interface EvacuationWish {
 export async function followEvacuation(
   client: Client,
   name: string,
-  wish: EvacuationWish,
+  request: EvacuationRequest,
   { waits, json }: { readonly waits: boolean; readonly json: boolean },
 ): Promise<Evacuation> {
-  const over = new AbortController();
-  const stream = client.followEvents({ signal: over.signal, onLost: (why) => note(why.message) });
+  const abortController = new AbortController();
+  const stream = client.followEvents({ signal: abortController.signal, onLost: (why) => note(why.message) });
   try {
     await stream.next();
-    const input = { params: { name: hostName(name) }, body: { action: "enter" as const, ...wish } };
+    const input = { params: { name: hostName(name) }, body: { action: "enter" as const, ...request } };
     const answer = await client.call("maintenance.change", input, {
       signal: requestTimeout(),
       idempotencyKey: randomUUID(),
@@ -34,7 +34,7 @@ export async function followEvacuation(
     for await (const message of stream) {
       if (message.kind !== "event") continue;
       const { event } = message.event;
-      if (!json) teller.tell(event);
+      if (!json) teller.print(event);
       if (event.kind === "maintenance" && event.host === host && event.maintenance === "no")
         throw new TrunklineError("move.cancelled", `the evacuation of ${host} was cancelled`);
       if (event.kind === "evacuation" && event.evacuation.host === host && event.evacuation.state !== "running")
@@ -42,6 +42,6 @@ export async function followEvacuation(
     }
     throw new TrunklineError("service.unreachable", "the event stream ended before the evacuation");
   } finally {
-    over.abort();
+    abortController.abort();
   }
 }

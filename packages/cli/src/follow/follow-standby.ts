@@ -16,15 +16,15 @@ export async function followStandby(
   const params = { name: hostName(name) };
   const callOptions = { signal: requestTimeout("long"), idempotencyKey: randomUUID() };
   let standby: HostStandby = await client.call("power.change", { params, body: { action, force } }, callOptions);
-  const tell = ({ phase, why }: HostStandby): void => {
+  const printStatus = ({ phase, why }: HostStandby): void => {
     if (!json) note(`${name} is ${phase}${why === null ? "" : `: ${why}`}`);
   };
-  tell(standby);
+  printStatus(standby);
   if (!waits) return standby;
   while (!isAtRest(standby)) {
     await sleep(limits.standbyAskMs);
     const next = await client.call("power.show", { params }, { signal: requestTimeout() });
-    if (next.phase !== standby.phase || next.why !== standby.why) tell(next);
+    if (next.phase !== standby.phase || next.why !== standby.why) printStatus(next);
     standby = next;
   }
   return standby;

@@ -9,8 +9,8 @@ export async function followUpdates(
   begin: () => Promise<UpdateRun>,
   { waits, json }: { readonly waits: boolean; readonly json: boolean },
 ): Promise<UpdateRun> {
-  const over = new AbortController();
-  const stream = client.followEvents({ signal: over.signal, onLost: (why) => note(why.message) });
+  const abortController = new AbortController();
+  const stream = client.followEvents({ signal: abortController.signal, onLost: (why) => note(why.message) });
   try {
     await stream.next();
     const begun = await begin();
@@ -27,6 +27,6 @@ export async function followUpdates(
     }
     return await show();
   } finally {
-    over.abort();
+    abortController.abort();
   }
 }

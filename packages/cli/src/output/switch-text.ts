@@ -30,7 +30,7 @@ export const switchListText = (rows: readonly SwitchRow[], now: string): string 
 
 const numberText = (count: number | null): string => (count === null ? "–" : String(count));
 
-export function sightText(
+export function switchStatusText(
   { name, address, port, login, readAt, why, fix, answer, loads }: SwitchStatus,
   now: string,
 ): string {

@@ -17,7 +17,7 @@ export async function detach(options: ServeOptions): Promise<void> {
   const { folder, path } = servedJournal(options);
   const before = urlNow(folder, path);
   if (before !== undefined) {
-    tell(options, { url: before, folder, isNew: false });
+    printStarted(options, { url: before, folder, isNew: false });
     return;
   }
   makeFolder(folder);
@@ -42,7 +42,7 @@ export async function detach(options: ServeOptions): Promise<void> {
   });
   try {
     const url = await Promise.race([urlOf(folder, path, logPath), ended]);
-    tell(options, { url, folder, isNew: true });
+    printStarted(options, { url, folder, isNew: true });
   } finally {
     child.removeAllListeners();
     child.unref();
@@ -85,7 +85,10 @@ async function urlOf(folder: string, path: string, logPath: string): Promise<str
   throw new TrunklineError("service.unreachable", `the controller did not start in time:\n${lastLines(logPath)}`);
 }
 
-function tell(options: ServeOptions, { url, folder, isNew }: { url: string; folder: string; isNew: boolean }): void {
+function printStarted(
+  options: ServeOptions,
+  { url, folder, isNew }: { url: string; folder: string; isNew: boolean },
+): void {
   const log = join(folder, "serve.log");
   if (options.json === true) {
     printJson({ url, stateFolder: folder, log, started: isNew });

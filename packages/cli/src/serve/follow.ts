@@ -7,14 +7,14 @@ import { hostname } from "node:os";
 import { systemClock, systemRandom, alarmSenders } from "@trunkline/adapters";
 import { serviceLogOf } from "@trunkline/config";
 import { followerAlarms } from "@trunkline/controller";
-import { ServedCertificate, Voucher, listen } from "@trunkline/server";
+import { ServedCertificate, CallerSigner, listen } from "@trunkline/server";
 import type { Logger, ServiceConfig } from "@trunkline/config";
-import type { Collector, StoreTrouble } from "@trunkline/controller";
+import type { Collector, StoreProblem } from "@trunkline/controller";
 import type { Leader, PostgresStore } from "@trunkline/store";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { tellAndJudge } from "@trunkline/election";
+import { reportReachAndJudge } from "@trunkline/election";
 import { assemble } from "../access/assemble.ts";
 import type { AssembleOptions } from "../access/assemble.ts";
 import { withoutWrites } from "../access/state-store.ts";
@@ -53,10 +53,10 @@ export interface TakenLead {
 
 export async function follow(options: FollowOptions): Promise<TakenLead | undefined> {
   const { config, logger, world, reader, stop, takeOver } = options;
-  const over = new AbortController();
+  const abortController = new AbortController();
   const watch = new LeaderWatch(reader, logger);
-  const voucher = new Voucher(systemRandom.uuid(), systemClock);
-  await reader.introduce(voucher.controller, voucher.publicKey);
+  const callerSigner = new CallerSigner(systemRandom.uuid(), systemClock);
+  await reader.introduce(callerSigner.controller, callerSigner.publicKey);
   const { service, app } = await assemble({
     world,
     store: withoutWrites(reader),
@@ -64,12 +64,12 @@ export async function follow(options: FollowOptions): Promise<TakenLead | undefi
     config: { ...config, observe: { ...config.observe, intervalMs: limits.followObserveMs } },
     logger,
     memoryCredentials: options.memoryCredentials,
-    readiness: () => ({ isReady: watch.trouble === undefined, why: watch.trouble?.why ?? "" }),
-    following: { leader: () => watch.leader, voucher },
+    readiness: () => ({ isReady: watch.problem === undefined, why: watch.problem?.why ?? "" }),
+    following: { leader: () => watch.leader, callerSigner },
     tls: options.tls,
   });
   const alarms = followerAlarms({
-    trouble: () => watch.trouble,
+    problem: () => watch.problem,
     sending: { ...config.alarms, senders: alarmSenders(config.alarms, systemClock) },
     clock: systemClock,
     log: serviceLogOf(logger),
@@ -79,7 +79,7 @@ export async function follow(options: FollowOptions): Promise<TakenLead | undefi
     options.onListening(url);
     const declared = new Set(world.inventory.hosts.map(({ name }) => name));
     await service.start();
-    void reader.listen(over.signal);
+    void reader.listen(abortController.signal);
     if (config.listen.tls !== undefined) {
       const certificate = {
         app,
@@ -90,21 +90,21 @@ export async function follow(options: FollowOptions): Promise<TakenLead | undefi
           options.onRenewed(url, pair);
         },
       };
-      void new ServedCertificate(certificate).watch(over.signal);
+      void new ServedCertificate(certificate).watch(abortController.signal);
     }
     let introducedMs = systemClock.nowMs();
-    let toldMs = -Infinity;
+    let reportedMs = -Infinity;
     let mayLead = true;
     while (!stop.aborted) {
-      if (systemClock.nowMs() - toldMs > sharedLimits.reachTellMs) {
-        toldMs = systemClock.nowMs();
-        mayLead = await tellAndJudge(reader, service).catch(() => true);
+      if (systemClock.nowMs() - reportedMs > sharedLimits.reachReportMs) {
+        reportedMs = systemClock.nowMs();
+        mayLead = await reportReachAndJudge(reader, service).catch(() => true);
       }
       if (systemClock.nowMs() - introducedMs > limits.introduceMs) {
         introducedMs = systemClock.nowMs();
-        await reader.introduce(voucher.controller, voucher.publicKey).catch(() => undefined);
+        await reader.introduce(callerSigner.controller, callerSigner.publicKey).catch(() => undefined);
       }
-      if ((await watch.look()) && mayLead) {
+      if ((await watch.observe()) && mayLead) {
         const store = await unlessLocked(takeOver, logger);
         if (store !== undefined) {
           await forgetRemoved(world, declared, store);
@@ -114,11 +114,11 @@ export async function follow(options: FollowOptions): Promise<TakenLead | undefi
           return { store, collector };
         }
       }
-      await systemClock.sleep(storeLimits.leaseLookMs, stop).catch(() => undefined);
+      await systemClock.sleep(storeLimits.leasePollMs, stop).catch(() => undefined);
     }
     return undefined;
   } finally {
-    over.abort();
+    abortController.abort();
     watch.end();
     await alarms.stop();
     await app.close();
@@ -149,7 +149,7 @@ class LeaderWatch {
   readonly #reader: PostgresStore;
   readonly #logger: Logger;
   #known: Leader | undefined;
-  #trouble: StoreTrouble | undefined;
+  #problem: StoreProblem | undefined;
   #gone = forMany();
 
   constructor(reader: PostgresStore, logger: Logger) {
@@ -157,8 +157,8 @@ class LeaderWatch {
     this.#logger = logger;
   }
 
-  get trouble(): StoreTrouble | undefined {
-    return this.#trouble;
+  get problem(): StoreProblem | undefined {
+    return this.#problem;
   }
 
   get leader(): { readonly url: string; readonly certificate: string | null; readonly gone: AbortSignal } | undefined {
@@ -166,18 +166,18 @@ class LeaderWatch {
     return url === null ? undefined : { url, certificate, gone: this.#gone.signal };
   }
 
-  async look(): Promise<boolean> {
+  async observe(): Promise<boolean> {
     try {
       const leader = await this.#reader.leader();
       if (leader?.url !== this.#known?.url || leader?.since !== this.#known?.since) this.#change(leader);
       // The leader may have renewed its certificate.
       this.#known = leader;
-      this.#trouble = undefined;
+      this.#problem = undefined;
       return leader === undefined;
     } catch (error) {
       const why = `the database does not answer: ${messageOf(error)}`;
-      if (this.#trouble === undefined) this.#logger.warn(why);
-      this.#trouble ??= { machine: hostname(), why, since: systemClock.timestamp() };
+      if (this.#problem === undefined) this.#logger.warn(why);
+      this.#problem ??= { machine: hostname(), why, since: systemClock.timestamp() };
       return false;
     }
   }

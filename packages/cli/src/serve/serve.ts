@@ -30,7 +30,7 @@ import { note, printJson, printText } from "../output/print.ts";
 import { announceFile, fingerprintOf, forgetAnnouncement, writeLocalToken } from "./announcement.ts";
 import { notifyReady } from "./notify-systemd.ts";
 import { policyTrials } from "./policy-trials.ts";
-import { logProcessTroubles, speaksToPerson } from "./service-output.ts";
+import { logProcessErrors, usesPrettyLog } from "./service-output.ts";
 import { giveUpLead, takeLead, urlForOthers } from "./take-lead.ts";
 
 export interface ServeOptions extends GlobalOptions {
@@ -59,7 +59,7 @@ export async function serve(options: ServeOptions, openWorld: OpenWorld = worldO
     systemRandom,
   );
   const stopping = stopSignals(logger);
-  const undoLogging = speaksToPerson(written.log) ? () => undefined : logProcessTroubles(logger);
+  const undoLogging = usesPrettyLog(written.log) ? () => undefined : logProcessErrors(logger);
   try {
     const lead = await takeLead({
       config: written,
@@ -114,7 +114,7 @@ async function run(serving: Serving): Promise<void> {
   const { options, config, folder, logger, store, world, takesOver, collector, local, stopping } = serving;
   let state = { isReady: false, why: "the controller is finishing the interrupted work of an earlier process" };
   const tls = tlsOf(config);
-  const over = new AbortController();
+  const abortController = new AbortController();
   const announce = { url: "", certificate: fingerprintOf(tls) };
   const storeWatch = new StoreWatch({
     clock: systemClock,
@@ -136,10 +136,10 @@ async function run(serving: Serving): Promise<void> {
     memoryCredentials: [local.record],
     trials: policyTrials(),
     readiness: () => {
-      const { trouble } = storeWatch;
-      return trouble === undefined || !state.isReady ? state : { isReady: false, why: trouble.why };
+      const { problem } = storeWatch;
+      return problem === undefined || !state.isReady ? state : { isReady: false, why: problem.why };
     },
-    storeTrouble: () => storeWatch.trouble,
+    storeProblem: () => storeWatch.problem,
     tls,
     ...(store.keyOf === undefined ? {} : { peers: async (controller) => await store.keyOf?.(controller) }),
   });
@@ -153,7 +153,7 @@ async function run(serving: Serving): Promise<void> {
     // Publish the address only after the start, because earlier requests would be rejected.
     announce.url = urlForOthers(url, config.listen);
     await store.announce(announce.url, announce.certificate);
-    void storeWatch.run(over.signal);
+    void storeWatch.run(abortController.signal);
     if (config.listen.tls !== undefined) {
       const onRenewed = async (pair: NonNullable<typeof tls>): Promise<void> => {
         announce.certificate = fingerprintOf(pair);
@@ -161,7 +161,7 @@ async function run(serving: Serving): Promise<void> {
         await store.announce(announce.url, announce.certificate);
       };
       const certificate = { app, files: config.listen.tls, clock: systemClock, logger, onRenewed };
-      void new ServedCertificate(certificate).watch(over.signal);
+      void new ServedCertificate(certificate).watch(abortController.signal);
     }
     announceFile(folder, url, announce.certificate);
     const storedIn = store.keyOf === undefined ? folder : (config.store?.url ?? folder);
@@ -188,7 +188,7 @@ async function run(serving: Serving): Promise<void> {
       // Stop the service even after a failed start, because its work in progress would continue without a store.
       await stopInTurn(service, serving);
     } finally {
-      over.abort();
+      abortController.abort();
       forgetAnnouncement(folder);
       await app.close();
     }
@@ -198,13 +198,13 @@ async function run(serving: Serving): Promise<void> {
 
 async function stopInTurn(service: Service, { config, logger, stopping }: Serving): Promise<void> {
   const left = service.moves.unfinished.admitted();
-  const patienceMs = config.shutdown.waitForMovesMs;
+  const timeoutMs = config.shutdown.waitForMovesMs;
   if (left.length > 0)
     logger.warn(
       { moves: left.map((move) => move.id) },
-      `waiting up to ${patienceMs} ms for the moves of ${left.map((move) => move.vmName).join(", ")}; interrupt again to cancel them`,
+      `waiting up to ${timeoutMs} ms for the moves of ${left.map((move) => move.vmName).join(", ")}; interrupt again to cancel them`,
     );
-  await service.stop(AbortSignal.any([stopping.second, systemClock.deadline(patienceMs)]));
+  await service.stop(AbortSignal.any([stopping.second, systemClock.deadline(timeoutMs)]));
 }
 
 async function freeBytesIn(folder: string): Promise<number | undefined> {
@@ -306,7 +306,7 @@ function printStart({ options, config, folder, storedIn, url, adminToken, world,
     const token = { adminToken: secret, adminTokenFile: file };
     printJson({ url, pid: process.pid, stateFolder: folder, simulated, hosts, ...token });
   }
-  if (options.json === true || !speaksToPerson(config.log)) {
+  if (options.json === true || !usesPrettyLog(config.log)) {
     if (simulated) logger.info("simulated cluster: users, rules and events are deleted when this process stops");
     if (file !== null) logger.info({ file }, "first start: the file contains the token of the first admin");
     return;

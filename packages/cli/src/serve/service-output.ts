@@ -25,14 +25,13 @@ const needsPerson = ({ code, cause }: TrunklineError): boolean =>
   code === "store.foreign" ||
   (code === "listen.refused" && cause === undefined);
 
-export const speaksToPerson = (log: Pick<ServiceConfig["log"], "pretty">): boolean =>
-  process.stderr.isTTY || log.pretty;
+export const usesPrettyLog = (log: Pick<ServiceConfig["log"], "pretty">): boolean => process.stderr.isTTY || log.pretty;
 
 /**
  * Logs Node's warnings and uncaught errors as JSON.
  * @returns a function that restores the previous handlers.
  */
-export function logProcessTroubles(logger: Logger): () => void {
+export function logProcessErrors(logger: Logger): () => void {
   const onWarning = (warning: Error): void => {
     logger.warn({ err: warning }, warning.message);
   };
@@ -54,7 +53,7 @@ export function logProcessTroubles(logger: Logger): () => void {
 export function reportFailure(thrown: unknown, json: boolean): number {
   const error = asKnownError(thrown);
   // The configuration may be broken, so its log settings are not used.
-  if (json || speaksToPerson({ pretty: false })) printError(thrown, json);
+  if (json || usesPrettyLog({ pretty: false })) printError(thrown, json);
   else {
     const { code, message, hint, details } = presentable(thrown);
     const fields = { code, hint, details, ...(code === "internal.defect" ? { err: thrown } : {}) };

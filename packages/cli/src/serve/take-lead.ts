@@ -141,8 +141,8 @@ function endAtOnce(folder: string, logger: Logger, why: unknown): void {
  * Releases the lease and ends the process. Another controller leads within a second and settles the work in progress.
  */
 export async function giveUpLead(folder: string, logger: Logger, store: StateStore, why: string): Promise<void> {
-  const patience = systemClock.sleep(storeLimits.leaseMarginMs, new AbortController().signal);
-  await Promise.race([store.close(), patience]).catch(() => undefined);
+  const timeout = systemClock.sleep(storeLimits.leaseMarginMs, new AbortController().signal);
+  await Promise.race([store.close(), timeout]).catch(() => undefined);
   endAtOnce(folder, logger, new TrunklineError("store.failed", `another controller should take over: ${why}`));
 }
 

@@ -133,8 +133,8 @@ function readAnsibleYaml(data: unknown): AnsibleInventory | undefined {
   if (!members.every((group) => group === null || isGroup(group)) || !members.some(isGroup)) return undefined;
   const found = { hosts: new Map<string, Variables>(), groups: new Map<string, AnsibleGroup>() };
   for (const [name, group] of Object.entries(groups)) addGroup(found, name, group);
-  const toldApart = isMapping(meta) && isMapping(meta["hostvars"]) ? meta["hostvars"] : {};
-  for (const [host, variables] of Object.entries(toldApart))
+  const separateVars = isMapping(meta) && isMapping(meta["hostvars"]) ? meta["hostvars"] : {};
+  for (const [host, variables] of Object.entries(separateVars))
     if (found.hosts.has(host) && isMapping(variables))
       found.hosts.set(host, { ...found.hosts.get(host), ...variables });
   return found;

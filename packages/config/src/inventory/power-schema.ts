@@ -21,7 +21,7 @@ interface Login {
   readonly passwordFile?: string | undefined;
 }
 
-const saysWho = ({ account, user, passwordFile }: Login): boolean =>
+const hasLogin = ({ account, user, passwordFile }: Login): boolean =>
   account === undefined
     ? user !== undefined && passwordFile !== undefined
     : user === undefined && passwordFile === undefined;
@@ -43,7 +43,7 @@ export const powerSchema = z
           cipherSuite: z.int().min(1).max(255).optional(),
           ...login,
         })
-        .refine(saysWho, who),
+        .refine(hasLogin, who),
       z
         .strictObject({
           method: z.literal("redfish"),
@@ -60,7 +60,7 @@ export const powerSchema = z
           system: z.string().min(1).optional(),
           ...login,
         })
-        .refine(saysWho, who),
+        .refine(hasLogin, who),
       z.strictObject({
         method: z.literal("wake-on-lan"),
         mac: z.string().regex(/^([0-9A-Fa-f]{2}:){5}[0-9A-Fa-f]{2}$/, "a MAC address such as 52:54:00:12:34:56"),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Alarm, AlarmRecord } from "@trunkline/model";
-import { acknowledgedRecord, newsFor, recordAfterSending, recordsAfter } from "./alarm-changes.ts";
+import { acknowledgedRecord, notificationFor, recordAfterSending, recordsAfter } from "./alarm-changes.ts";
 
 const alarm = (id: string): Alarm => ({
   id,
@@ -22,9 +22,11 @@ function play(updates: readonly (readonly [second: number, ids: readonly string[
   let records: readonly AlarmRecord[] = [];
   return updates.map(([second, ids]) => {
     records = recordsAfter(records, ids.map(alarm), at(second));
-    const news = newsFor(mail, records, at(second), holdMs);
-    records = records.flatMap((record) => recordAfterSending(record, news, mail.name) ?? []);
-    return [...news.raised.map(({ id }) => `+${id}`), ...news.ended.map(({ id }) => `-${id}`)].join(" ");
+    const notification = notificationFor(mail, records, at(second), holdMs);
+    records = records.flatMap((record) => recordAfterSending(record, notification, mail.name) ?? []);
+    return [...notification.raised.map(({ id }) => `+${id}`), ...notification.ended.map(({ id }) => `-${id}`)].join(
+      " ",
+    );
   });
 }
 
@@ -64,9 +66,9 @@ describe("an alarm", () => {
     const by = { by: "ann", at: at(1), comment: "a new fan is ordered" };
     const [first] = recordsAfter([], [alarm("a")], at(0));
     const records = recordsAfter(first === undefined ? [] : [acknowledgedRecord(first, by)], [alarm("a")], at(120));
-    expect(newsFor(mail, records, at(120), holdMs).raised).toEqual([]);
+    expect(notificationFor(mail, records, at(120), holdMs).raised).toEqual([]);
     expect(records[0]?.alarm.acknowledged).toEqual(by);
     // Alertmanager has its own silences. It treats an alarm as ended if the alarm is not sent again.
-    expect(newsFor({ name: "alertmanager", wants: "state" }, records, at(120), holdMs).raised).toHaveLength(1);
+    expect(notificationFor({ name: "alertmanager", wants: "state" }, records, at(120), holdMs).raised).toHaveLength(1);
   });
 });

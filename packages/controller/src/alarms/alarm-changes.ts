@@ -3,7 +3,7 @@
  * restart of libvirt causes no message.
  */
 import type { Acknowledgement, Alarm, AlarmRecord } from "@trunkline/model";
-import type { AlarmNews, AlarmSender } from "@trunkline/ports";
+import type { AlarmNotification, AlarmSender } from "@trunkline/ports";
 
 export function recordsAfter(
   before: readonly AlarmRecord[],
@@ -24,12 +24,12 @@ export function recordsAfter(
   return [...standing, ...gone];
 }
 
-export function newsFor(
+export function notificationFor(
   { name, wants }: Pick<AlarmSender, "name" | "wants">,
   records: readonly AlarmRecord[],
   at: string,
   holdMs: number,
-): AlarmNews {
+): AlarmNotification {
   const since = (time: string): number => Date.parse(at) - Date.parse(time);
   const held = records.filter(({ raisedAt }) => since(raisedAt) >= holdMs);
   const ended = held.filter(
@@ -45,7 +45,7 @@ export function newsFor(
 
 export function recordAfterSending(
   record: AlarmRecord,
-  { raised, ended }: AlarmNews,
+  { raised, ended }: AlarmNotification,
   name: string,
 ): AlarmRecord | null {
   const isIn = (alarms: readonly Alarm[]): boolean => alarms.some(({ id }) => id === record.alarm.id);

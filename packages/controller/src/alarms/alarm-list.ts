@@ -3,7 +3,7 @@ import { messageOf } from "@trunkline/model";
 import type { Alarm, HostName, LoadSample } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
 import { findAlarms } from "./find-alarms.ts";
-import type { AlarmSources, LoadThresholds, StoreTrouble } from "./find-alarms.ts";
+import type { AlarmSources, LoadThresholds, StoreProblem } from "./find-alarms.ts";
 import type { ControlPlane } from "../plane/control-plane.ts";
 import { sharedLimits } from "@trunkline/ports";
 
@@ -28,15 +28,15 @@ export class AlarmList {
   readonly #plane: Plane;
   readonly #clock: Clock;
   readonly #loads: AlarmLoads;
-  readonly #storeTrouble: () => StoreTrouble | undefined;
+  readonly #storeProblem: () => StoreProblem | undefined;
   /** Network faults are cached, because each check queries all switches. */
   #network: { readonly atMs: number; readonly seen: Promise<Network> } | undefined;
 
-  constructor(plane: Plane, clock: Clock, loads: AlarmLoads, storeTrouble: () => StoreTrouble | undefined) {
+  constructor(plane: Plane, clock: Clock, loads: AlarmLoads, storeProblem: () => StoreProblem | undefined) {
     this.#plane = plane;
     this.#clock = clock;
     this.#loads = loads;
-    this.#storeTrouble = storeTrouble;
+    this.#storeProblem = storeProblem;
   }
 
   async list(signal: AbortSignal): Promise<readonly Alarm[]> {
@@ -51,7 +51,7 @@ export class AlarmList {
       Promise.all(names.map(async (name: HostName) => await plane.hosts.standby(name))),
       plane.updates.list(1),
       plane.rules.list(signal),
-      this.#lookAtNetwork(),
+      this.#currentNetwork(),
     ]);
     const failover = plane.failover.status();
     return findAlarms({
@@ -72,12 +72,12 @@ export class AlarmList {
       thresholds: this.#loads.thresholds,
       rules,
       storage: plane.storage.observed(),
-      storeTrouble: this.#storeTrouble(),
+      storeProblem: this.#storeProblem(),
       ...network,
     });
   }
 
-  async #lookAtNetwork(): Promise<Network> {
+  async #currentNetwork(): Promise<Network> {
     const nowMs = this.#clock.nowMs();
     if (this.#network === undefined || nowMs - this.#network.atMs >= limits.alarmNetworkMs)
       this.#network = { atMs: nowMs, seen: this.#readNetwork(this.#clock.deadline(sharedLimits.questionMs)) };

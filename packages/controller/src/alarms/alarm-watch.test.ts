@@ -112,8 +112,8 @@ it("an alarm is sent once by mail and by webhook, and a line break in its title 
   alertmanager: { url: "http://127.0.0.1:${manager.port}/" }`,
     [silent],
   );
-  await watch.look();
-  await watch.look();
+  await watch.observe();
+  await watch.observe();
   expect(warnings).toEqual([]);
   expect(mail.mails).toHaveLength(1);
   expect(mail.mails[0]).toContain("Subject: Trunkline: critical: kvm1 does not answer");
@@ -138,7 +138,7 @@ it.skipIf(!hasIpv6)("alarms can be mailed through a server with an IPv6 address"
     `alarms: { holdMs: 0, mail: { server: "${server}", from: a@example.org, to: [b@example.org] } }`,
     [silent],
   );
-  await watch.look();
+  await watch.observe();
   expect([warnings, mail.mails.length]).toEqual([[], 1]);
 });
 
@@ -151,7 +151,7 @@ it("no alert for Alertmanager starts in the future, even if the start of the ala
     { ...silent, id: "host-silent:kvm2", since },
     { ...silent, id: "host-silent:kvm3", since: future },
   ]);
-  await watch.look();
+  await watch.observe();
   const alerts = JSON.parse(manager.bodies[0]?.replace("/api/v2/alerts ", "") ?? "[]") as readonly {
     readonly startsAt: string;
     readonly endsAt: string;
@@ -167,9 +167,9 @@ it("an alarm is sent again if the webhook rejected it, and a test of the webhook
     [silent],
   );
   expect(await watch.test()).toEqual([{ name: "webhook", problem: expect.stringContaining("answered 503: not now") }]);
-  await watch.look();
+  await watch.observe();
   expect(warnings).toEqual([expect.stringContaining("trying again later")]);
-  await watch.look();
+  await watch.observe();
   expect(hook.bodies).toHaveLength(1);
   expect(await watch.test()).toEqual([{ name: "webhook", problem: null }]);
 });
@@ -179,11 +179,11 @@ it("an alarm is sent exactly once, even if the store is too full to record it", 
   let isFull = true;
   const config = `alarms: { holdMs: 0, webhook: { url: "http://127.0.0.1:${hook.port}" } }`;
   const { watch } = await watched(config, [silent], () => isFull);
-  await expect(watch.look()).rejects.toThrow("full");
-  await expect(watch.look()).rejects.toThrow("full");
+  await expect(watch.observe()).rejects.toThrow("full");
+  await expect(watch.observe()).rejects.toThrow("full");
   isFull = false;
-  await watch.look();
-  await watch.look();
+  await watch.observe();
+  await watch.observe();
   expect(hook.bodies).toHaveLength(1);
 });
 

@@ -1,7 +1,7 @@
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { Alarm, AlarmRecord } from "@trunkline/model";
 import type { AlarmSender, Clock, Intents, ServiceLog } from "@trunkline/ports";
-import { acknowledgedRecord, newsFor, recordAfterSending, recordsAfter } from "./alarm-changes.ts";
+import { acknowledgedRecord, notificationFor, recordAfterSending, recordsAfter } from "./alarm-changes.ts";
 import type { AlarmList } from "./alarm-list.ts";
 import { repeat, sharedLimits } from "@trunkline/ports";
 
@@ -22,7 +22,7 @@ export interface AlarmSending {
 
 export class AlarmWatch {
   readonly #options: AlarmWatchOptions;
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   /** Runs one check or acknowledgement at a time, because each one reads and then writes the records. */
   #last: Promise<unknown> = Promise.resolve();
   /** Alarm records that could not be stored. Prevents repeated messages about a failed store. */
@@ -37,7 +37,7 @@ export class AlarmWatch {
   }
 
   async stop(): Promise<void> {
-    this.#over.abort();
+    this.#abortController.abort();
     await this.#last;
   }
 
@@ -86,13 +86,13 @@ export class AlarmWatch {
 
   async #run(intervalMs: number): Promise<void> {
     const { clock, log } = this.#options;
-    const { signal } = this.#over;
-    const look = async (): Promise<void> => await this.#oneByOne(async () => await this.look());
+    const { signal } = this.#abortController;
+    const poll = async (): Promise<void> => await this.#oneByOne(async () => await this.observe());
     const onError = (error: unknown): void => log.warn(`could not check for alarms: ${messageOf(error)}`);
-    await repeat(look, { clock, signal, pauseMs: intervalMs, isLater: true, onError });
+    await repeat(poll, { clock, signal, pauseMs: intervalMs, isLater: true, onError });
   }
 
-  async look(): Promise<void> {
+  async observe(): Promise<void> {
     const { list, store, clock, sending, log } = this.#options;
     const { senders = [], holdMs = 0 } = sending ?? {};
     const written = await store.alarms();
@@ -103,11 +103,11 @@ export class AlarmWatch {
       at,
     );
     for (const sender of senders) {
-      const news = newsFor(sender, records, at, holdMs);
-      if (news.raised.length + news.ended.length === 0) continue;
+      const notification = notificationFor(sender, records, at, holdMs);
+      if (notification.raised.length + notification.ended.length === 0) continue;
       try {
-        await this.#send(sender, news);
-        records = records.flatMap((record) => recordAfterSending(record, news, sender.name) ?? []);
+        await this.#send(sender, notification);
+        records = records.flatMap((record) => recordAfterSending(record, notification, sender.name) ?? []);
       } catch (error) {
         log.warn(`could not send alarms through ${sender.name}, trying again later: ${messageOf(error)}`);
       }
@@ -125,9 +125,9 @@ export class AlarmWatch {
     for (const { alarm } of before) if (!ids.has(alarm.id)) await store.removeAlarm(alarm.id);
   }
 
-  async #send(sender: AlarmSender, news: Parameters<AlarmSender["send"]>[0]): Promise<undefined> {
+  async #send(sender: AlarmSender, notification: Parameters<AlarmSender["send"]>[0]): Promise<undefined> {
     const deadline = this.#options.clock.deadline(sharedLimits.alarmSendMs);
-    await sender.send(news, AbortSignal.any([deadline, this.#over.signal]));
+    await sender.send(notification, AbortSignal.any([deadline, this.#abortController.signal]));
     return undefined;
   }
 

@@ -54,11 +54,11 @@ export interface AlarmSources {
   readonly rules: readonly RuleStatus[];
   readonly storage: { readonly pools: readonly StoragePool[]; readonly stopped: readonly StoppedByDisk[] };
   readonly findings: readonly Finding[];
-  readonly storeTrouble?: StoreTrouble | undefined;
+  readonly storeProblem?: StoreProblem | undefined;
   readonly gaps: readonly { readonly subject: string; readonly why: string }[];
 }
 
-export interface StoreTrouble {
+export interface StoreProblem {
   readonly machine: string;
   readonly why: string;
   readonly since: string;
@@ -73,7 +73,7 @@ export interface LoadThresholds {
 export function findAlarms(sources: AlarmSources): readonly Alarm[] {
   const { snapshot, evacuations, standbys, restarts, rules, findings, gaps } = sources;
   const found: readonly Untitled[] = [
-    ...failedStore(sources.storeTrouble),
+    ...failedStore(sources.storeProblem),
     ...movedVms(sources),
     ...movedDisks(sources),
     ...crashedVms(snapshot),
@@ -108,11 +108,11 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
   return found.map(named).toSorted((one, other) => rank(one) - rank(other));
 }
 
-export const storeAlarms = (trouble: StoreTrouble | undefined): readonly Alarm[] => failedStore(trouble).map(named);
+export const storeAlarms = (trouble: StoreProblem | undefined): readonly Alarm[] => failedStore(trouble).map(named);
 
 const named = ({ of, ...alarm }: Untitled): Alarm => ({ id: `${alarm.kind}:${of}`, ...alarm });
 
-function failedStore(trouble: StoreTrouble | undefined): readonly Untitled[] {
+function failedStore(trouble: StoreProblem | undefined): readonly Untitled[] {
   if (trouble === undefined) return [];
   const { machine, why, since } = trouble;
   const title = `the controller on ${machine} cannot use its database, so it starts no migrations`;

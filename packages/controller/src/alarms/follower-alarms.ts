@@ -5,7 +5,7 @@
 import type { AlarmRecord } from "@trunkline/model";
 import type { Clock, Intents } from "@trunkline/ports";
 import { storeAlarms } from "./find-alarms.ts";
-import type { StoreTrouble } from "./find-alarms.ts";
+import type { StoreProblem } from "./find-alarms.ts";
 import type { ServiceLog } from "@trunkline/ports";
 import { AlarmWatch } from "./alarm-watch.ts";
 import type { AlarmSending } from "./alarm-watch.ts";
@@ -17,16 +17,16 @@ export interface FollowerAlarms {
 }
 
 export interface FollowerAlarmOptions {
-  readonly trouble: () => StoreTrouble | undefined;
+  readonly problem: () => StoreProblem | undefined;
   readonly sending: AlarmSending;
   readonly clock: Clock;
   readonly log: Pick<ServiceLog, "warn">;
 }
 
-export function followerAlarms({ trouble, sending, clock, log }: FollowerAlarmOptions): FollowerAlarms {
+export function followerAlarms({ problem, sending, clock, log }: FollowerAlarmOptions): FollowerAlarms {
   const records = new Map<string, AlarmRecord>();
   const watch = new AlarmWatch({
-    list: { list: async () => storeAlarms(trouble()) },
+    list: { list: async () => storeAlarms(problem()) },
     store: {
       alarms: async () => [...records.values()],
       putAlarm: async (record) => void records.set(record.alarm.id, record),

@@ -4,10 +4,10 @@
  */
 import { messageOf } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
-import type { StoreTrouble } from "./find-alarms.ts";
+import type { StoreProblem } from "./find-alarms.ts";
 
 const limits = {
-  storeLookMs: 10_000,
+  storePollMs: 10_000,
   storeRoomBytes: 1024 ** 2,
 } as const;
 
@@ -21,27 +21,28 @@ export interface StoreWatchOptions {
 
 export class StoreWatch {
   readonly #options: StoreWatchOptions;
-  #trouble: StoreTrouble | undefined;
+  #storeProblem: StoreProblem | undefined;
 
   constructor(options: StoreWatchOptions) {
     this.#options = options;
   }
 
-  get trouble(): StoreTrouble | undefined {
-    return this.#trouble;
+  get problem(): StoreProblem | undefined {
+    return this.#storeProblem;
   }
 
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      await this.look();
-      await this.#options.clock.sleep(limits.storeLookMs, signal).catch(() => undefined);
+      await this.observe();
+      await this.#options.clock.sleep(limits.storePollMs, signal).catch(() => undefined);
     }
   }
 
-  async look(): Promise<void> {
+  async observe(): Promise<void> {
     const { clock, machine } = this.#options;
     const why = await this.#problem();
-    this.#trouble = why === undefined ? undefined : { machine, why, since: this.#trouble?.since ?? clock.timestamp() };
+    this.#storeProblem =
+      why === undefined ? undefined : { machine, why, since: this.#storeProblem?.since ?? clock.timestamp() };
   }
 
   async #problem(): Promise<string | undefined> {

@@ -44,7 +44,7 @@ export interface BalanceSettings {
   readonly forecastMs?: number;
 }
 
-export interface KeeperOptions extends Omit<BalanceOptions, "snapshot" | "resting" | "horizonMs"> {
+export interface BalanceLoopOptions extends Omit<BalanceOptions, "snapshot" | "resting" | "horizonMs"> {
   readonly settings: BalanceSettings;
   readonly snapshot: () => Snapshot;
   readonly cluster: ClusterView;
@@ -56,17 +56,17 @@ export interface KeeperOptions extends Omit<BalanceOptions, "snapshot" | "restin
 }
 
 export class BalanceLoop implements BalancePlane {
-  readonly #options: KeeperOptions;
+  readonly #options: BalanceLoopOptions;
   readonly #history: LoadHistory;
   readonly #shadow: BalanceShadow | undefined;
   readonly #asked = new SharedWork<BalancePlan>();
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   readonly #forecast: LoadForecast;
   readonly #diskWaits: DiskWaitWatch;
   #soon = new AbortController();
   #watching: Promise<void> | undefined;
 
-  constructor(options: KeeperOptions) {
+  constructor(options: BalanceLoopOptions) {
     this.#options = options;
     this.#history = LoadHistory.forBalance(options.settings.watchMs);
     this.#forecast = new LoadForecast(options.store.loads, (error) => {
@@ -82,20 +82,20 @@ export class BalanceLoop implements BalancePlane {
   }
 
   async stop(): Promise<void> {
-    this.#over.abort();
+    this.#abortController.abort();
     await this.#watching;
   }
 
-  lookSoon(): void {
+  pollSoon(): void {
     this.#soon.abort();
   }
 
   async plan(spec: BalanceSpec, signal: AbortSignal): Promise<BalancePlan> {
-    await this.#options.cluster.lookAtLoads(signal);
+    await this.#options.cluster.refreshLoads(signal);
     // Plans are shared, because every open balance page requests one after each migration.
     return await this.#asked.ask(
       `${spec.threshold} ${spec.maxMoves}`,
-      async (wanted) => await this.#planOf(spec, AbortSignal.any([wanted, this.#over.signal])),
+      async (wanted) => await this.#planOf(spec, AbortSignal.any([wanted, this.#abortController.signal])),
       signal,
     );
   }
@@ -117,21 +117,21 @@ export class BalanceLoop implements BalancePlane {
 
   async #watch(): Promise<void> {
     const { world, settings, log } = this.#options;
-    const { signal } = this.#over;
+    const { signal } = this.#abortController;
     const onError = (error: unknown): void => log.warn(`could not balance the cluster: ${messageOf(error)}`);
-    const look = async (): Promise<void> => {
+    const poll = async (): Promise<void> => {
       // Changes during the plan start another round.
       this.#soon = new AbortController();
       const snapshot = this.#options.snapshot();
       this.#history.add(snapshot);
-      this.#diskWaits.look(snapshot, signal).catch(onError);
+      this.#diskWaits.observe(snapshot, signal).catch(onError);
       await this.#balance(signal);
     };
     const clock = {
-      sleep: async (ms: number, over: AbortSignal) =>
-        await world.clock.sleep(ms, AbortSignal.any([over, this.#soon.signal])),
+      sleep: async (ms: number, stopSignal: AbortSignal) =>
+        await world.clock.sleep(ms, AbortSignal.any([stopSignal, this.#soon.signal])),
     };
-    await repeat(look, { clock, signal, pauseMs: settings.intervalMs, isLater: true, onError });
+    await repeat(poll, { clock, signal, pauseMs: settings.intervalMs, isLater: true, onError });
   }
 
   async #balance(signal: AbortSignal): Promise<void> {

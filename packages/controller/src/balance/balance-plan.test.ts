@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { hostName, vmId } from "@trunkline/model";
 import type { JournalMove } from "@trunkline/ports";
-import { leftHosts, restingVms } from "./balance-plan.ts";
+import { leftHosts, vmsInCooldown } from "./balance-plan.ts";
 
 const vm = (number: number) => vmId(`00000000-0000-4000-8000-00000000000${number}`);
 const move = (number: number, changedAt: string, outcome: string): JournalMove =>
@@ -18,7 +18,7 @@ it("the balancer does not migrate a VM again within ten minutes, and the reason 
     move(3, "2026-11-26T11:59:00.000Z", "refused"),
     move(1, "2026-11-26T11:51:00.000Z", "completed"),
   ];
-  expect([...restingVms(recent, "2026-11-26T12:00:00.000Z")]).toEqual([
+  expect([...vmsInCooldown(recent, "2026-11-26T12:00:00.000Z")]).toEqual([
     [vm(1), "the VM was migrated 3 min ago; the balancer waits 10 min after a migration"],
   ]);
 });

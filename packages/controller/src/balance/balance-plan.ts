@@ -9,7 +9,7 @@ import { TrunklineError } from "@trunkline/model";
 import type { BalanceAutomation, BalancePlan, HostName, Snapshot, VmId } from "@trunkline/model";
 import type { JournalMove, Store, World } from "@trunkline/ports";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
-import type { VlanProofBook } from "../facts/vlan-proof-book.ts";
+import type { VlanProofCache } from "../facts/vlan-proof-book.ts";
 import { fabricNow, placementsOf } from "../network/fabric-now.ts";
 import type { BalanceSpec } from "../plane/control-plane.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
@@ -32,7 +32,7 @@ export interface BalanceOptions {
   readonly automation?: BalanceAutomation;
   readonly unfinished: UnfinishedMoves;
   readonly dirtyRate: DirtyRateWatch;
-  readonly vlanProofs: VlanProofBook;
+  readonly vlanProofs: VlanProofCache;
   readonly rates: RateLimiter;
 }
 
@@ -52,7 +52,7 @@ export async function balancePlan(
     arrivals: unfinished.all(),
     automation: options.automation,
     leftHosts: leftHosts(recent, world.clock.timestamp()),
-    resting: new Map([...options.resting, ...restingVms(recent, world.clock.timestamp())]),
+    resting: new Map([...options.resting, ...vmsInCooldown(recent, world.clock.timestamp())]),
     verdicts: verdicts.known,
     isApart: await apartNow(world, snapshot, verdicts, signal),
     horizonMs: options.horizonMs,
@@ -77,9 +77,9 @@ async function apartNow(
   verdicts: Verdicts,
   signal: AbortSignal,
 ): Promise<NonNullable<BalanceInput["isApart"]>> {
-  const reading = await verdicts.look.reading(signal);
+  const reading = await verdicts.planView.reading(signal);
   const { inventory } = world;
-  const feet = new Map<string, readonly number[]>(
+  const migrationInterfaces = new Map<string, readonly number[]>(
     inventory.hosts.map(({ name, migration }) => [
       name,
       [migration, ...(migration?.also ?? [])].flatMap((migrationInterface) => migrationInterface?.vlan ?? []),
@@ -88,7 +88,7 @@ async function apartNow(
   try {
     const document = await world.fabricDocument();
     const fabric = fabricNow({ document, inventory, reading, placements: placementsOf(snapshot) });
-    return hostsApart(fabric, (host) => feet.get(host) ?? []);
+    return hostsApart(fabric, (host) => migrationInterfaces.get(host) ?? []);
   } catch (error) {
     if (error instanceof TrunklineError) return () => false;
     throw error;
@@ -96,17 +96,21 @@ async function apartNow(
 }
 
 /** Recently migrated VMs stay where they are, because their measured load may come from the migration. */
-export function restingVms(recent: readonly JournalMove[], now: string): ReadonlyMap<VmId, string> {
+export function vmsInCooldown(recent: readonly JournalMove[], now: string): ReadonlyMap<VmId, string> {
   const resting = new Map<VmId, string>();
   for (const { request, changedAt, report } of recent) {
-    const restedMs = Date.parse(now) - Date.parse(changedAt);
-    if (report?.outcome !== "completed" || restedMs >= controllerLimits.balanceRestMs || resting.has(request.vm))
+    const sinceChangeMs = Date.parse(now) - Date.parse(changedAt);
+    if (
+      report?.outcome !== "completed" ||
+      sinceChangeMs >= controllerLimits.balanceCooldownMs ||
+      resting.has(request.vm)
+    )
       continue;
-    const minutes = Math.max(1, Math.round(restedMs / 60_000));
-    const restMinutes = Math.round(controllerLimits.balanceRestMs / 60_000);
+    const minutes = Math.max(1, Math.round(sinceChangeMs / 60_000));
+    const cooldownMinutes = Math.round(controllerLimits.balanceCooldownMs / 60_000);
     resting.set(
       request.vm,
-      `the VM was migrated ${minutes} min ago; the balancer waits ${restMinutes} min after a migration`,
+      `the VM was migrated ${minutes} min ago; the balancer waits ${cooldownMinutes} min after a migration`,
     );
   }
   return resting;

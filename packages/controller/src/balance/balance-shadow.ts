@@ -5,7 +5,7 @@ import type { ServiceLog } from "@trunkline/ports";
 export class BalanceShadow {
   readonly threshold: BalanceThreshold;
   readonly #log: ServiceLog;
-  #said = "";
+  #lastLogged = "";
 
   constructor(threshold: BalanceThreshold, log: ServiceLog) {
     this.threshold = threshold;
@@ -22,9 +22,9 @@ export class BalanceShadow {
     ];
     // Reasons are not compared, because their values change constantly.
     const moves = [...added, ...missing].map(({ vm, target }) => `${vm} ${target}`);
-    const said = moves.toSorted().join("\n");
-    if (said === this.#said) return;
-    this.#said = said;
+    const text = moves.toSorted().join("\n");
+    if (text === this.#lastLogged) return;
+    this.#lastLogged = text;
     for (const line of lines.length === 0 ? ["would start the same migrations"] : lines)
       this.#log.info(`threshold ${this.threshold} (comparison only) ${line}`);
   }

@@ -19,7 +19,7 @@ async function waitsOf(lines: readonly (readonly [string, number, number | "hang
     return await Promise.resolve({ requests: 99 + reading * requests, waitedNs: 1e12 + reading * requests * ms * 1e6 });
   };
   const watch = new DiskWaitWatch({ clock: new VirtualClock(), hypervisor: () => ({ diskWaits }) }, 0);
-  for (; reading < readings; reading += 1) await watch.look({ vms: vms as VmObservation[] }, signal);
+  for (; reading < readings; reading += 1) await watch.observe({ vms: vms as VmObservation[] }, signal);
   return Object.fromEntries(watch.waitsMs());
 }
 

@@ -3,7 +3,7 @@ import { grouped } from "@trunkline/model";
 import type { HostName, Snapshot, VmId } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { Clock, DiskWaits, Hypervisor } from "@trunkline/ports";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 
 const limits = {
   vmsPerHost: 16,
@@ -43,7 +43,7 @@ export class DiskWaitWatch {
   }
 
   /** Reads one host after the other if a round is due. */
-  async look({ vms }: Pick<Snapshot, "vms">, signal: AbortSignal): Promise<void> {
+  async observe({ vms }: Pick<Snapshot, "vms">, signal: AbortSignal): Promise<void> {
     const { clock } = this.#world;
     if (clock.nowMs() < this.#dueMs) return;
     this.#dueMs = Infinity;
@@ -67,7 +67,7 @@ export class DiskWaitWatch {
     const bounded = AbortSignal.any([signal, this.#world.clock.deadline(sharedLimits.questionMs)]);
     const waitsMs: number[] = [];
     for (const vm of vms) {
-      const now = await tell(hypervisor.diskWaits(vm, bounded));
+      const now = await tryRead(hypervisor.diskWaits(vm, bounded));
       if (!now.known) continue;
       counters.set(vm, now.value);
       const before = this.#readings.get(host)?.counters.get(vm) ?? now.value;

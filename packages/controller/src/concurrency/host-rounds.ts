@@ -18,7 +18,7 @@ export class HostRounds {
     this.#options = options;
   }
 
-  look({ hosts }: Snapshot, signal: AbortSignal): void {
+  observe({ hosts }: Snapshot, signal: AbortSignal): void {
     const { clock, everyMs, atOnce } = this.#options;
     const nowMs = clock.nowMs();
     for (const host of hosts) {

@@ -11,45 +11,45 @@ export interface ReconcilerOptions<Key> {
   readonly onFailure: (key: Key, error: unknown) => AfterStep;
 }
 
-interface Turn {
+interface Pass {
   isDue: boolean;
-  over: Promise<void>;
+  finished: Promise<void>;
 }
 
 export class Reconciler<Key> {
   readonly #options: ReconcilerOptions<Key>;
-  readonly #turns = new Map<Key, Turn>();
-  readonly #over = new AbortController();
+  readonly #passes = new Map<Key, Pass>();
+  readonly #abortController = new AbortController();
 
   constructor(options: ReconcilerOptions<Key>) {
     this.#options = options;
-    setMaxListeners(controllerLimits.concurrentQuestions, this.#over.signal);
+    setMaxListeners(controllerLimits.concurrentQuestions, this.#abortController.signal);
   }
 
   /** Requests a step. Resolves when no work is left for this key. Never rejects. */
   async reconcile(key: Key): Promise<void> {
-    const under = this.#turns.get(key);
+    const under = this.#passes.get(key);
     if (under !== undefined) {
       under.isDue = true;
-      await under.over;
+      await under.finished;
       return;
     }
-    if (this.#over.signal.aborted) return;
-    const turn: Turn = { isDue: true, over: Promise.resolve() };
-    this.#turns.set(key, turn);
-    turn.over = this.#take(key, turn);
-    await turn.over;
+    if (this.#abortController.signal.aborted) return;
+    const turn: Pass = { isDue: true, finished: Promise.resolve() };
+    this.#passes.set(key, turn);
+    turn.finished = this.#take(key, turn);
+    await turn.finished;
   }
 
   async stop(): Promise<void> {
-    this.#over.abort();
-    await Promise.all([...this.#turns.values()].map(async ({ over }) => await over));
+    this.#abortController.abort();
+    await Promise.all([...this.#passes.values()].map(async ({ finished }) => await finished));
   }
 
-  async #take(key: Key, turn: Turn): Promise<void> {
+  async #take(key: Key, turn: Pass): Promise<void> {
     // Delays the first step until the caller has stored the turn.
     await Promise.resolve();
-    const { signal } = this.#over;
+    const { signal } = this.#abortController;
     while (turn.isDue && !signal.aborted) {
       turn.isDue = false;
       const after = await this.#step(key, signal);
@@ -57,7 +57,7 @@ export class Reconciler<Key> {
       turn.isDue = true;
       if (after !== "again") await this.#options.clock.sleep(after.waitMs, signal).catch(() => undefined);
     }
-    this.#turns.delete(key);
+    this.#passes.delete(key);
   }
 
   async #step(key: Key, signal: AbortSignal): Promise<AfterStep> {

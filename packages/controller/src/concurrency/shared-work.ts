@@ -15,21 +15,21 @@ export class SharedWork<T> {
     const newest = this.#rounds.get(key);
     const round = newest?.isOpen === true ? newest : new Round(newest, work);
     this.#rounds.set(key, round);
-    round.askers += 1;
+    round.callers += 1;
     try {
       return await unlessAborted(round.result, signal);
     } finally {
-      round.askers -= 1;
-      if (round.askers === 0 && this.#rounds.get(key) === round) this.#rounds.delete(key);
-      if (round.askers === 0 && signal.aborted) round.giveUp();
+      round.callers -= 1;
+      if (round.callers === 0 && this.#rounds.get(key) === round) this.#rounds.delete(key);
+      if (round.callers === 0 && signal.aborted) round.giveUp();
     }
   }
 }
 
 class Round<T> {
-  askers = 0;
+  callers = 0;
   readonly result: Promise<T>;
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   #hasBegun = false;
 
   constructor(before: Round<T> | undefined, work: Work<T>) {
@@ -39,17 +39,17 @@ class Round<T> {
   }
 
   get isOpen(): boolean {
-    return !this.#hasBegun && !this.#over.signal.aborted;
+    return !this.#hasBegun && !this.#abortController.signal.aborted;
   }
 
   giveUp(): void {
-    this.#over.abort();
+    this.#abortController.abort();
   }
 
   async #begin(before: Round<T> | undefined, work: Work<T>): Promise<T> {
     await before?.result.catch(() => undefined);
-    this.#over.signal.throwIfAborted();
+    this.#abortController.signal.throwIfAborted();
     this.#hasBegun = true;
-    return await work(this.#over.signal);
+    return await work(this.#abortController.signal);
   }
 }

@@ -5,7 +5,7 @@ import { grouped, messageOf } from "@trunkline/model";
 import type {
   HostName,
   KeptDefinitionEntry,
-  KeptVm,
+  BackedUpVm,
   Snapshot,
   UefiVariables,
   VmId,
@@ -14,7 +14,7 @@ import type {
 import type { Definitions, HypervisorEvent, StoredDefinition, World } from "@trunkline/ports";
 import { askHosts, silentLast } from "../facts/ask-hosts.ts";
 import { SharedFolders } from "../facts/disk-folders.ts";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 import { identifyDisks } from "../facts/disk-identity.ts";
 import { SecondDefinitions } from "./second-definitions.ts";
 import { readUefiVariables } from "./uefi-variables.ts";
@@ -27,7 +27,7 @@ const limits = {
   /** Delay between an event and the next read. The snapshot shows the VM's new host by then. */
   definitionEventMs: 1_000,
   /** Time after which the definition of a deleted VM is removed. */
-  definitionKeptMs: 30 * 86_400_000,
+  definitionRetentionMs: 30 * 86_400_000,
   definitionHostsAtOnce: 4,
   definitionsAtOnce: 50,
 } as const;
@@ -53,7 +53,7 @@ export class DefinitionBackup {
   /** Last read of each host. Reads run one after the other, so that an old result never replaces a new one. */
   readonly #reading = new Map<HostName, Promise<void>>();
   #entries: Map<VmId, KeptDefinitionEntry> | undefined;
-  #nap = new AbortController();
+  #wakeUp = new AbortController();
 
   /** @param bringAutostart returns the VMs whose unfinished migration will turn autostart on at its target. */
   constructor(
@@ -166,7 +166,8 @@ export class DefinitionBackup {
     await askHosts(due, { hostsAtOnce: limits.definitionHostsAtOnce, clock: this.#world.clock }, read, signal);
     const present = new Set(vms.map(({ id }) => id));
     const gone = [...entries.values()].filter(
-      ({ vm, host, readAt }) => up.has(host) && !present.has(vm) && !isWithin(readAt, now, limits.definitionKeptMs),
+      ({ vm, host, readAt }) =>
+        up.has(host) && !present.has(vm) && !isWithin(readAt, now, limits.definitionRetentionMs),
     );
     if (gone.length > 0) await this.#store.remove(gone.map(({ vm }) => vm));
     for (const { vm } of gone) entries.delete(vm);
@@ -179,9 +180,9 @@ export class DefinitionBackup {
    */
   async #findSnapshots(vms: readonly VmObservation[], signal: AbortSignal): Promise<void> {
     const { clock } = this.#world;
-    const look = async (host: HostName, own: readonly VmObservation[]): Promise<void> => {
+    const poll = async (host: HostName, own: readonly VmObservation[]): Promise<void> => {
       const bounded = AbortSignal.any([signal, clock.deadline(sharedLimits.questionMs)]);
-      const images = await tell(this.#world.hypervisor(host).activeImages(bounded));
+      const images = await tryRead(this.#world.hypervisor(host).activeImages(bounded));
       if (!images.known) return;
       for (const { id } of own) {
         const current = images.value.get(id)?.join("\n");
@@ -193,7 +194,7 @@ export class DefinitionBackup {
         await this.#record(id, host, "the VM uses other disk images, for example because of a snapshot");
       }
     };
-    await askHosts(vms, { hostsAtOnce: limits.definitionHostsAtOnce, clock }, look, signal);
+    await askHosts(vms, { hostsAtOnce: limits.definitionHostsAtOnce, clock }, poll, signal);
     const present = new Set(vms.map(({ id }) => id));
     for (const id of this.#images.keys()) if (!present.has(id)) this.#images.delete(id);
   }
@@ -216,12 +217,12 @@ export class DefinitionBackup {
 
   #wake(): void {
     this.#events += 1;
-    this.#nap.abort();
+    this.#wakeUp.abort();
   }
 
   async #sleep(ms: number, signal: AbortSignal): Promise<void> {
-    this.#nap = new AbortController();
-    await this.#world.clock.sleep(ms, AbortSignal.any([signal, this.#nap.signal])).catch(() => undefined);
+    this.#wakeUp = new AbortController();
+    await this.#world.clock.sleep(ms, AbortSignal.any([signal, this.#wakeUp.signal])).catch(() => undefined);
   }
 
   async #record(vm: VmId, host: HostName, why: string): Promise<void> {
@@ -240,7 +241,7 @@ export class DefinitionBackup {
   }
 
   async #readHost(host: HostName, vms: readonly VmObservation[], signal: AbortSignal): Promise<void> {
-    const read: KeptVm[] = [];
+    const read: BackedUpVm[] = [];
     const events = this.#events;
     // libvirt sends no event when the migration turns autostart on, and the host may fail before the next read.
     const autostarted = await this.#bringAutostart();
@@ -272,21 +273,21 @@ export class DefinitionBackup {
     }
   }
 
-  async #readVm(vm: VmObservation, signal: AbortSignal): Promise<KeptVm | undefined> {
+  async #readVm(vm: VmObservation, signal: AbortSignal): Promise<BackedUpVm | undefined> {
     const hypervisor = this.#world.hypervisor(vm.host);
     const stored = await hypervisor.storedDefinition(vm.id, signal);
     if (stored?.xml === undefined) return undefined;
     const running = vm.power === "shutoff" ? undefined : await hypervisor.describeVm(vm.id, signal);
     const { description } = stored;
     const disks = await identifyDisks(this.#world.shell(vm.host), description, running, signal);
-    return { ...(await this.#keptOf(vm, { ...stored, xml: stored.xml }, signal)), description, disks };
+    return { ...(await this.#backupOf(vm, { ...stored, xml: stored.xml }, signal)), description, disks };
   }
 
-  async #keptOf(
+  async #backupOf(
     { id, name, host }: VmObservation,
     stored: StoredDefinition & { readonly xml: string },
     signal: AbortSignal,
-  ): Promise<KeptVm> {
+  ): Promise<BackedUpVm> {
     const { xml, isAutostarted, uefiVariables: path } = stored;
     const variables = path === undefined ? null : await this.#variables(host, path, signal);
     return {

@@ -1,15 +1,15 @@
 import type { DiskMoveState } from "@trunkline/migration";
-import type { KeptDisk, KeptVm, VmId } from "@trunkline/model";
+import type { BackedUpDisk, BackedUpVm, VmId } from "@trunkline/model";
 import type { JournalDiskMove, Store } from "@trunkline/ports";
 
 /**
  * Returns the stored definition of a VM. The journal of a disk move that has not ended shows whether the definition
  * contains the newest image. Thus a VM can start on another host while a disk of it is copied.
  */
-export async function findKept(
+export async function findDefinitionBackup(
   { definitions, disks }: Pick<Store, "definitions" | "disks">,
   vm: VmId,
-): Promise<KeptVm | undefined> {
+): Promise<BackedUpVm | undefined> {
   const kept = await definitions.find(vm);
   if (kept?.disks === undefined) return kept;
   const moves = (await disks.unfinishedMoves()).filter(({ request }) => request.vm === vm);
@@ -17,7 +17,7 @@ export async function findKept(
   return { ...kept, disks: kept.disks.map((disk) => moves.reduce(judged, disk)) };
 }
 
-function judged(disk: KeptDisk, { request: { id, disk: target, plan }, state }: JournalDiskMove): KeptDisk {
+function judged(disk: BackedUpDisk, { request: { id, disk: target, plan }, state }: JournalDiskMove): BackedUpDisk {
   const newest = newestOf(state);
   if (disk.target !== target || newest === undefined) return disk;
   const path = disk.images[0]?.path;

@@ -1,9 +1,9 @@
 /** Decides whether a VM may start on another host with that host's copy of its disks. Pure. */
 import type { DiskProof, LayerProof } from "@trunkline/migration";
 import { isLocalType, isWrittenTo } from "../facts/disk-place.ts";
-import type { DiskChange, HostName, KeptDisk, KeptVm, VmDisk } from "@trunkline/model";
+import type { DiskChange, HostName, BackedUpDisk, BackedUpVm, VmDisk } from "@trunkline/model";
 
-export function whyDisksUnverified(vm: KeptVm, change: DiskChange | undefined, lastHost: HostName): string | null {
+export function whyDisksUnverified(vm: BackedUpVm, change: DiskChange | undefined, lastHost: HostName): string | null {
   if (vm.disks === undefined || vm.description === undefined)
     return `the VM's disks have not been identified yet, because ${vm.host} did not answer`;
   if (vm.host !== lastHost)
@@ -13,7 +13,7 @@ export function whyDisksUnverified(vm: KeptVm, change: DiskChange | undefined, l
   return vm.disks.find(({ target, doubt }) => doubt !== undefined && written.has(target))?.doubt ?? null;
 }
 
-export function whyNotItsDisks(vm: KeptVm, proofs: readonly DiskProof[], target: HostName): string | null {
+export function whyNotItsDisks(vm: BackedUpVm, proofs: readonly DiskProof[], target: HostName): string | null {
   for (const disk of vm.description?.disks ?? []) {
     if (!isWrittenTo(disk)) continue;
     const proof = proofs.find((one) => one.target === disk.target);
@@ -30,12 +30,12 @@ export function whyNotItsDisks(vm: KeptVm, proofs: readonly DiskProof[], target:
 
 interface OwnImage {
   readonly disk: VmDisk;
-  readonly kept: KeptDisk | undefined;
+  readonly kept: BackedUpDisk | undefined;
   readonly own: LayerProof;
   readonly target: HostName;
 }
 
-function whyNotOwn({ host }: KeptVm, { disk, kept, own, target }: OwnImage): string | null {
+function whyNotOwn({ host }: BackedUpVm, { disk, kept, own, target }: OwnImage): string | null {
   const { found, image } = own;
   const place = kept?.images[0]?.image?.place;
   const wasLocal = place?.kind === "file" && place.mount !== undefined && isLocalType(place.mount.type);

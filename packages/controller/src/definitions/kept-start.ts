@@ -1,13 +1,13 @@
 /** Starts a VM from its stored definition on a host that lacks the newest one but provably has the VM's own disks. */
 import { TrunklineError } from "@trunkline/model";
-import type { HostName, KeptDefinition, KeptVm } from "@trunkline/model";
+import type { HostName, KeptDefinition, BackedUpVm } from "@trunkline/model";
 import type { HostShell, Journal, Store, StoredDefinition, World } from "@trunkline/ports";
 import { whyDisksUnverified, whyNotItsDisks } from "./kept-disks.ts";
-import { proveKeptDisks } from "../facts/disk-kept.ts";
+import { proveBackedUpDisks } from "../facts/disk-kept.ts";
 import { withNewPasswords } from "./new-passwords.ts";
 import { writeUefiVariables } from "./uefi-variables.ts";
 
-export interface KeptStartOptions {
+export interface StartFromBackupOptions {
   readonly world: Pick<World, "hypervisor" | "shell" | "clock" | "random">;
   readonly store: Pick<Store, "definitions" | "journal" | "disks">;
 }
@@ -17,8 +17,8 @@ export interface KeptStartOptions {
  * @param startedFrom hosts whose definition was used for later starts with the same disks.
  */
 export async function whyNotElsewhere(
-  { definitions, journal }: KeptStartOptions["store"],
-  kept: KeptVm,
+  { definitions, journal }: StartFromBackupOptions["store"],
+  kept: BackedUpVm,
   lastHost: HostName,
   startedFrom: readonly HostName[] = [],
 ): Promise<string | null> {
@@ -31,7 +31,7 @@ export async function whyNotElsewhere(
 /** True if Trunkline's migrations have proved that both hosts share the disks. */
 async function cameWithSharedDisks(
   journal: Journal,
-  { vm, host, readAt }: KeptVm,
+  { vm, host, readAt }: BackedUpVm,
   lastHost: HostName,
 ): Promise<boolean> {
   let place = lastHost;
@@ -49,12 +49,12 @@ async function cameWithSharedDisks(
 const movesSinceReading = 8;
 
 export async function whyNotOnTarget(
-  { world, store: { definitions } }: KeptStartOptions,
-  kept: KeptVm,
+  { world, store: { definitions } }: StartFromBackupOptions,
+  kept: BackedUpVm,
   target: HostName,
   signal: AbortSignal,
 ): Promise<string | null> {
-  return whyNotItsDisks(kept, await proveKeptDisks({ world, definitions }, kept, target, signal), target);
+  return whyNotItsDisks(kept, await proveBackedUpDisks({ world, definitions }, kept, target, signal), target);
 }
 
 /**
@@ -62,9 +62,9 @@ export async function whyNotOnTarget(
  * not run on the target.
  * @returns whether the target had a definition of the VM. @throws host.failed, host.unreachable, store.failed.
  */
-export async function defineKept(
-  { world, store }: KeptStartOptions,
-  kept: KeptVm,
+export async function defineFromBackup(
+  { world, store }: StartFromBackupOptions,
+  kept: BackedUpVm,
   target: HostName,
   signal: AbortSignal,
 ): Promise<boolean> {
@@ -81,7 +81,7 @@ export async function defineKept(
  * @returns the target's definition. @throws host.failed, host.unreachable, store.failed.
  */
 export async function storeReplaced(
-  { world, store }: KeptStartOptions,
+  { world, store }: StartFromBackupOptions,
   { vm, name, xml }: Pick<KeptDefinition, "vm" | "name"> & { readonly xml?: string },
   target: HostName,
   signal: AbortSignal,

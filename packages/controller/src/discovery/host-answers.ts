@@ -10,8 +10,8 @@ export function problemOf(command: readonly string[], { status, stderr }: ShellR
     /password is required|not allowed|not in the sudoers|sudo: not found|not found/i.test(stderr)
   )
     return `${program} requires root, and this user cannot run it with sudo without a password. Test this with: sudo ${commandLine([program ?? "", ...rest])}`;
-  const said = lastLine(stderr);
-  return said === "" ? `${program} failed with exit code ${status}` : said;
+  const text = lastLine(stderr);
+  return text === "" ? `${program} failed with exit code ${status}` : text;
 }
 
 export const linesIn = (text: string): readonly string[] => text.split("\n").filter((line) => line !== "");

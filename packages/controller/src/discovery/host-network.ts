@@ -106,7 +106,7 @@ function addressesIn(text: string): ReadonlyMap<string, readonly HostAddress[]> 
 
 /** The kernel reports no speed, or a wrong one, for bridges, bonds and VLANs. Uses their fastest card instead. */
 function speedsOf(links: readonly HostLink[], text: string): (name: string) => number | undefined {
-  const told = new Map(
+  const reported = new Map(
     [...text.matchAll(/^\/sys\/class\/net\/([^/]+)\/speed:(\d+)$/gm)].map(([, name = "", mbps]) => [
       name,
       Number(mbps) * 1_000_000,
@@ -122,7 +122,7 @@ function speedsOf(links: readonly HostLink[], text: string): (name: string) => n
         : link.kind === "bridge"
           ? uplinksAmong(members).map((port) => port.name)
           : members.map((port) => port.name);
-    if (below.length === 0) return link.kind === "bridge" ? undefined : told.get(name);
+    if (below.length === 0) return link.kind === "bridge" ? undefined : reported.get(name);
     const speeds = below.flatMap((one) => speedOf(one, depth + 1) ?? []);
     return speeds.length === 0 ? undefined : Math.max(...speeds);
   };

@@ -76,8 +76,8 @@ async function controllerOf(shell: HostShell, asRoot: AsRoot, signal: AbortSigna
       "host.failed",
       "ipmitool is not installed on the host, so the management controller cannot be read",
     );
-  const said = await answerOf(shell, asRoot(["ipmitool", "lan", "print"]), signal);
-  const address = /^IP Address\s*:\s*(\S+)/m.exec(said)?.[1];
+  const text = await answerOf(shell, asRoot(["ipmitool", "lan", "print"]), signal);
+  const address = /^IP Address\s*:\s*(\S+)/m.exec(text)?.[1];
   if (address === undefined || address === "0.0.0.0")
     throw new TrunklineError("host.failed", "the host's management controller has no IP address");
   return { kind: "ipmi", address };
@@ -102,13 +102,13 @@ async function neighboursOf(
   const isCable = ({ name, kind, addresses }: NetworkDevice): boolean =>
     addresses.length > 0 && kind !== "bridge" && name !== "lo";
   const uplinks = [...bridges.flatMap((bridge) => bridge.uplinks), ...devices.filter(isCable).map(({ name }) => name)];
-  const heard = await world.neighbours(host, cablesBelow(uplinks, links), listenMs, signal);
-  if (heard.length === 0)
+  const received = await world.neighbours(host, cablesBelow(uplinks, links), listenMs, signal);
+  if (received.length === 0)
     throw new TrunklineError(
       "host.failed",
       "no switch sent LLDP or CDP. Install lldpd on the host to store received messages",
     );
-  return heard.flatMap((seen) =>
+  return received.flatMap((seen) =>
     seen.kind === "neighbor"
       ? [{ port: seen.where.port, device: seen.names[0] ?? seen.mac ?? "", devicePort: seen.ports[0] ?? "" }]
       : [],

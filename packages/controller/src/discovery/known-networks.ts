@@ -3,7 +3,7 @@ import type { Known } from "@trunkline/migration";
 import type { HostName, HostNetwork } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { noShell } from "@trunkline/ports";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 import { readHostNetwork } from "./host-network.ts";
 
 const limits = {
@@ -25,7 +25,7 @@ export async function networkOfHost(world: World, host: HostName, signal: AbortS
   const nowMs = world.clock.nowMs();
   if (last !== undefined && nowMs - last.atMs < limits.hostNetworkMs) return last.network;
   const shell = world.shell(host);
-  const network = shell === undefined ? unknown(noShell) : await tell(readHostNetwork(shell, signal));
+  const network = shell === undefined ? unknown(noShell) : await tryRead(readHostNetwork(shell, signal));
   if (network.known) known.set(host, { atMs: nowMs, network });
   return network;
 }

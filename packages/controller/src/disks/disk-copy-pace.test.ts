@@ -15,7 +15,7 @@ async function spread(remainingBytes: readonly number[]) {
   const pace = new DiskCopyPace(world, request, { spreadMs: 2_000 } as DiskMovePrediction);
   const { order } = pace;
   for (const bytes of remainingBytes) {
-    await pace.look({ totalBytes: 20e9, copiedBytes: 20e9 - bytes, isReady: false } as DiskCopyProgress, never);
+    await pace.observe({ totalBytes: 20e9, copiedBytes: 20e9 - bytes, isReady: false } as DiskCopyProgress, never);
     nowMs += 1_000;
   }
   return { order, rates };

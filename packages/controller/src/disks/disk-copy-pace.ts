@@ -1,7 +1,7 @@
 import { nextCopyRate, scheduledRate, spreadBufferBytes, spreadRate } from "@trunkline/migration";
 import type { DiskMovePrediction, DiskMoveRequest } from "@trunkline/model";
 import type { DiskCopyOrder, DiskCopyProgress, DiskFlushes, World } from "@trunkline/ports";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 
 interface Reading extends DiskFlushes {
   readonly copiedBytes: number;
@@ -51,10 +51,10 @@ export class DiskCopyPace {
   }
 
   /** Call this after each query for the progress. The first call takes the mean since the start of the VM as usual. */
-  async look(progress: DiskCopyProgress | undefined, signal: AbortSignal): Promise<void> {
+  async observe(progress: DiskCopyProgress | undefined, signal: AbortSignal): Promise<void> {
     if (this.#spreadMs !== undefined) return await this.#spread(this.#spreadMs, progress, signal);
     const { host, vm, disk } = this.#request;
-    const flushes = await tell((async () => await this.#world.hypervisor(host).diskFlushes?.(vm, disk, signal))());
+    const flushes = await tryRead((async () => await this.#world.hypervisor(host).diskFlushes?.(vm, disk, signal))());
     if (!flushes.known || flushes.value === undefined) return;
     const { count, totalMs } = flushes.value;
     const before = this.#last;
@@ -78,7 +78,7 @@ export class DiskCopyPace {
       fullSpeedBps: this.#fullSpeedBps,
     });
     if (nextBps === undefined || nextBps === this.#limitBps) return;
-    if ((await tell(this.#set(nextBps, signal))).known) this.#limitBps = nextBps;
+    if ((await tryRead(this.#set(nextBps, signal))).known) this.#limitBps = nextBps;
   }
 
   /** Raises the rate if the copy is late, for example because QEMU counts the empty parts of the disk. */
@@ -88,7 +88,7 @@ export class DiskCopyPace {
     // At first, the remaining bytes include empty parts, which QEMU may skip.
     if (progress === undefined || progress.isReady || leftMs > spreadMs * firstShare) return;
     const nextBps = spreadRate(progress.totalBytes - progress.copiedBytes, leftMs);
-    if (nextBps > (this.#limitBps ?? 0) && (await tell(this.#set(nextBps, signal))).known) this.#limitBps = nextBps;
+    if (nextBps > (this.#limitBps ?? 0) && (await tryRead(this.#set(nextBps, signal))).known) this.#limitBps = nextBps;
   }
 
   /**

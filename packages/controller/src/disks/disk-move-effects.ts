@@ -1,11 +1,11 @@
 import { basename } from "node:path";
-import type { DiskMoveEffect, DiskMoveEvent, DiskSight, ImageName } from "@trunkline/migration";
+import type { DiskMoveEffect, DiskMoveEvent, DiskObservation, ImageName } from "@trunkline/migration";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { DiskMoveRequest, HostName, MoveFailure, Snapshot, VmId } from "@trunkline/model";
 import { askShell, sharedLimits } from "@trunkline/ports";
 import type { DiskCopyOrder, DiskCopyProgress, DiskImageRef, DiskPlaces, Store, World } from "@trunkline/ports";
 import { runAllowed } from "../facts/disk-look.ts";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 import { diskHostOf } from "./disk-move-plan.ts";
 import type { DiskHost } from "./disk-move-plan.ts";
 import { noteLeftover } from "./note-leftover.ts";
@@ -37,7 +37,7 @@ export interface DiskEffectsOptions {
 export class DiskEffects {
   readonly #options: DiskEffectsOptions;
   readonly #host: DiskHost;
-  #nap = new AbortController();
+  #wakeUp = new AbortController();
   #isFlushed = false;
   #pausedAtMs: number | undefined;
   pauseMs: number | undefined;
@@ -48,7 +48,7 @@ export class DiskEffects {
   }
 
   wake(): void {
-    this.#nap.abort();
+    this.#wakeUp.abort();
   }
 
   async run(effect: DiskMoveEffect, pace: Pick<DiskCopyOrder, "rateBps" | "bufferBytes">): Promise<DiskMoveEvent> {
@@ -68,7 +68,7 @@ export class DiskEffects {
         });
       case "look":
         await this.#sleep(effect.afterMs);
-        return { kind: "sighted", sight: await this.#lookAndFlush() };
+        return { kind: "sighted", sight: await this.#observeAndFlush() };
       case "end-copy":
         return await this.#tried(async () => await this.#host.cancelDiskCopy(vm, disk, signal));
       case "switch":
@@ -77,7 +77,7 @@ export class DiskEffects {
         this.#isFlushed = false;
         return await this.#tried(async () => await this.#host.storeLiveDisk(vm, disk, signal));
       case "resume": {
-        const resumed = await tell(this.#host.resume(vm, signal));
+        const resumed = await tryRead(this.#host.resume(vm, signal));
         if (!resumed.known) return await this.#tried(async () => await Promise.reject(new Error(resumed.why)));
         if (this.#pausedAtMs !== undefined)
           this.pauseMs = (this.pauseMs ?? 0) + Math.round(world.clock.nowMs() - this.#pausedAtMs);
@@ -97,31 +97,31 @@ export class DiskEffects {
     await disksChange(host, vm, `the VM was switched to another image of its disk ${disk}`);
     const signal = this.#deadline();
     if (pauses) this.#pausedAtMs = world.clock.nowMs();
-    const done = await tell(
+    const done = await tryRead(
       (async () => {
         if (pauses) await this.#host.suspend(vm, signal);
         await this.#host.switchDisk(vm, disk, signal);
       })(),
     );
-    return { kind: "sighted", sight: await this.#lookAndFlush(), problem: done.known ? undefined : done.why };
+    return { kind: "sighted", sight: await this.#observeAndFlush(), problem: done.known ? undefined : done.why };
   }
 
   /**
    * libvirt does not flush the folder of its definitions, so a loss of power could restore the old definition. So this
    * flushes the folder before the guest continues.
    */
-  async #lookAndFlush(): Promise<DiskSight> {
-    const sight = await this.#look();
-    const isSwitched = sight.kind === "present" && sight.live === "new" && sight.stored === "new";
+  async #observeAndFlush(): Promise<DiskObservation> {
+    const observation = await this.#observe();
+    const isSwitched = observation.kind === "present" && observation.live === "new" && observation.stored === "new";
     if (isSwitched && !this.#isFlushed) await this.#flush();
-    return sight;
+    return observation;
   }
 
   async #flush(): Promise<void> {
     const { world, request } = this.#options;
     const shell = world.shell(request.host);
     if (shell === undefined) return;
-    const answer = await tell(runAllowed(shell, ["sync", "/etc/libvirt/qemu"], this.#deadline(), limits.flushMs));
+    const answer = await tryRead(runAllowed(shell, ["sync", "/etc/libvirt/qemu"], this.#deadline(), limits.flushMs));
     this.#isFlushed = answer.known && answer.value.status === 0;
   }
 
@@ -131,8 +131,8 @@ export class DiskEffects {
     if (!this.#isFlushed) await world.clock.sleep(limits.unflushedMs, leaving);
     await disksChange(host, vm, `the VM uses another image of its disk ${disk}`);
     // After an error, the VM stays protected from a start elsewhere until the next regular read.
-    await Promise.all([tell(readDefinition(host, vm, this.#deadline())), this.#leave(plan.from, plan.to.path)]);
-    return { kind: "proved", sight: await this.#look(), note: null };
+    await Promise.all([tryRead(readDefinition(host, vm, this.#deadline())), this.#leave(plan.from, plan.to.path)]);
+    return { kind: "proved", sight: await this.#observe(), note: null };
   }
 
   /** Somebody may have switched the VM to the new image, or to a third one. */
@@ -140,13 +140,13 @@ export class DiskEffects {
     const { request } = this.#options;
     const { to, from } = request.plan;
     const signal = this.#deadline();
-    const places = await tell(this.#placesOn(request.host));
+    const places = await tryRead(this.#placesOn(request.host));
     const usedPath = (places.known ? (places.value?.live ?? places.value?.stored)?.path : undefined) ?? from.path;
     if (usedPath !== from.path) await this.#leave(from, usedPath, `${request.id}-old`);
     if (usedPath === to.path) return;
-    const room = to.kind === "file" ? await tell(this.#host.roomFor(to.path, signal)) : undefined;
+    const room = to.kind === "file" ? await tryRead(this.#host.roomFor(to.path, signal)) : undefined;
     if (room?.known === true && room.value?.hasFile === false) return;
-    if (removes && (await tell(this.#remove(to.path, signal))).known) return;
+    if (removes && (await tryRead(this.#remove(to.path, signal))).known) return;
     await this.#leave(to, usedPath);
   }
 
@@ -161,38 +161,39 @@ export class DiskEffects {
   async #leave({ kind, path }: DiskImageRef, usedPath: string, id: string = this.#options.request.id): Promise<void> {
     const { world, store, request } = this.#options;
     const { host, vm, vmName, plan } = request;
-    const room = kind === "file" ? await tell(this.#host.roomFor(path, this.#deadline())) : undefined;
+    const room = kind === "file" ? await tryRead(this.#host.roomFor(path, this.#deadline())) : undefined;
     const bytes = (room?.known === true ? room.value?.file?.allocatedBytes : undefined) ?? plan.allocatedBytes;
     const replacedBy = { host, path: usedPath };
     await noteLeftover(world, store.disks, { id, host, path, vm, vmName, replacedBy, bytes });
   }
 
-  async #look(): Promise<DiskSight> {
+  async #observe(): Promise<DiskObservation> {
     const { request } = this.#options;
-    const home = await tell(this.#placesOn(request.host));
+    const home = await tryRead(this.#placesOn(request.host));
     if (home.known && home.value?.live !== undefined) return await this.#confirmed(home.value);
     const host = this.#presentHost();
-    const elsewhere = host === undefined ? undefined : await tell(this.#placesOn(host));
-    if (elsewhere?.known === true && elsewhere.value?.live !== undefined) return this.#sightOf(elsewhere.value);
+    const elsewhere = host === undefined ? undefined : await tryRead(this.#placesOn(host));
+    if (elsewhere?.known === true && elsewhere.value?.live !== undefined) return this.#observationOf(elsewhere.value);
     if (!home.known) return { kind: "silent", why: home.why };
     if (home.value !== undefined) {
       const lost = await this.#lostProcess();
-      return lost === undefined ? this.#sightOf(home.value) : { kind: "silent", why: lost };
+      return lost === undefined ? this.#observationOf(home.value) : { kind: "silent", why: lost };
     }
     const silent = this.#silentHost();
     return silent === undefined ? { kind: "gone" } : { kind: "silent", why: `${silent} does not answer` };
   }
 
   /** A switch counts as failed only if QEMU agrees. */
-  async #confirmed(places: DiskPlaces): Promise<DiskSight> {
+  async #confirmed(places: DiskPlaces): Promise<DiskObservation> {
     const { request, isSwitchOrdered } = this.#options;
-    const sight = this.#sightOf(places);
+    const observation = this.#observationOf(places);
     const mayHaveSwitched = isSwitchOrdered() || places.hasStaleCopy === true;
-    if (sight.kind !== "present" || sight.live !== "old" || sight.copy !== "none" || !mayHaveSwitched) return sight;
-    if (this.#host.usesImage === undefined) return sight;
-    const usesNew = await tell(this.#host.usesImage(request.vm, request.plan.to.path, this.#deadline()));
+    if (observation.kind !== "present" || observation.live !== "old" || observation.copy !== "none" || !mayHaveSwitched)
+      return observation;
+    if (this.#host.usesImage === undefined) return observation;
+    const usesNew = await tryRead(this.#host.usesImage(request.vm, request.plan.to.path, this.#deadline()));
     if (!usesNew.known) return { kind: "silent", why: usesNew.why };
-    return usesNew.value ? { ...sight, isMisreported: true, hasStaleCopy: places.hasStaleCopy } : sight;
+    return usesNew.value ? { ...observation, isMisreported: true, hasStaleCopy: places.hasStaleCopy } : observation;
   }
 
   /** libvirt 9.0 loses a running VM if it is killed while it ends the copy. QEMU then still has the images open. */
@@ -225,7 +226,7 @@ export class DiskEffects {
     return this.#options.snapshot().hosts.find(({ reach }) => reach.kind !== "up")?.name;
   }
 
-  #sightOf({ power, live, stored, copy }: DiskPlaces): DiskSight {
+  #observationOf({ power, live, stored, copy }: DiskPlaces): DiskObservation {
     const { from, to } = this.#options.request.plan;
     const nameOf = (image: DiskImageRef | undefined): ImageName =>
       image === undefined ? "none" : image.path === to.path ? "new" : image.path === from.path ? "old" : "other";
@@ -253,15 +254,15 @@ export class DiskEffects {
 
   /** The next answer of the host shows whether the call had an effect. */
   async #tried(work: () => Promise<void>): Promise<DiskMoveEvent> {
-    const done = await tell(work());
+    const done = await tryRead(work());
     if (!done.known) await this.#sleep(limits.retryMs);
     return { kind: "tried" };
   }
 
   async #sleep(ms: number): Promise<void> {
     const { world, signal } = this.#options;
-    const nap = (this.#nap = new AbortController());
-    if (ms > 0) await world.clock.sleep(ms, AbortSignal.any([signal, nap.signal])).catch(() => undefined);
+    const wakeUp = (this.#wakeUp = new AbortController());
+    if (ms > 0) await world.clock.sleep(ms, AbortSignal.any([signal, wakeUp.signal])).catch(() => undefined);
     signal.throwIfAborted();
   }
 

@@ -2,11 +2,11 @@ import { known, reservedBytes, unknown } from "@trunkline/migration";
 import type { DiskMoveFacts, Known } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
 import type { DiskMovePlan, DiskRoomForecast, VmId, VmObservation } from "@trunkline/model";
-import { askShell, complaintOf, inSystemPath, noShell } from "@trunkline/ports";
+import { askShell, errorOutputOf, inSystemPath, noShell } from "@trunkline/ports";
 import type { HostShell, Hypervisor, StoragePoolReading, World } from "@trunkline/ports";
 import { runAllowed } from "../facts/disk-look.ts";
 import { otherUsersOf } from "../facts/disk-users.ts";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 import { isExistingDevice } from "./disk-move-plan.ts";
 import type { DiskMoveTarget } from "./disk-move-plan.ts";
 
@@ -22,9 +22,9 @@ export async function gatherDiskFacts(
     hypervisor.describeVm(vm.id, signal),
     otherUsersOf(world, { id: vm.id, host: vm.host, path: plan.from.path }, signal),
     contentOf(world, vm, plan, pools, signal),
-    tell(snapshotsOf(hypervisor, vm.id, disk, signal)),
-    tell((async () => (await hypervisor.checkpoints?.(vm.id, signal))?.length ?? 0)()),
-    tell(roomIn(world, vm, plan, pools, signal)),
+    tryRead(snapshotsOf(hypervisor, vm.id, disk, signal)),
+    tryRead((async () => (await hypervisor.checkpoints?.(vm.id, signal))?.length ?? 0)()),
+    tryRead(roomIn(world, vm, plan, pools, signal)),
   ]);
   const own = described?.disks.find(({ target }) => target === disk);
   if (described === undefined || own === undefined)
@@ -90,7 +90,7 @@ async function contentOf(
   signal: AbortSignal,
 ): Promise<Known<string | null>> {
   if (to.kind === "file") {
-    const room = await tell(world.hypervisor(host).roomFor(to.path, signal));
+    const room = await tryRead(world.hypervisor(host).roomFor(to.path, signal));
     if (!room.known) return room;
     return room.value === undefined
       ? unknown("its storage pool is not active")
@@ -112,10 +112,10 @@ async function signatureOn(
   signal: AbortSignal,
 ): Promise<Known<string | null>> {
   if (shell === undefined) return unknown(noShell);
-  const answer = await tell(runAllowed(shell, inSystemPath(["wipefs", "--no-act", "--noheadings", path]), signal));
+  const answer = await tryRead(runAllowed(shell, inSystemPath(["wipefs", "--no-act", "--noheadings", path]), signal));
   if (!answer.known) return answer;
   const { status, stdout } = answer.value;
-  if (status !== 0) return unknown(complaintOf(answer.value));
+  if (status !== 0) return unknown(errorOutputOf(answer.value));
   const kinds = stdout.split("\n").flatMap((line) => line.trim().split(/\s+/)[2] ?? []);
   return known(kinds.length === 0 ? null : `data (${kinds.join(", ")})`);
 }

@@ -60,8 +60,8 @@ async function duringMove(play: (played: Played) => Promise<void>, pause = true)
     service.vms.keepDefinitions(end.signal);
     // The controller trusts the power control of a host only after some minutes.
     await clock.sleep(400_000, never);
-    const wish = { vm: "web1", disk: "vda", to: "nfs", pause, priority: 0 };
-    const { request } = await service.diskMoves.request(wish, "ann", never);
+    const requested = { vm: "web1", disk: "vda", to: "nfs", pause, priority: 0 };
+    const { request } = await service.diskMoves.request(requested, "ann", never);
     const usedDisk = (): string | undefined => {
       const [host] = cluster.runningOn("web1");
       return host === undefined ? undefined : cluster.host(host).copies.get(request.vm)?.disks.get("vda")?.ref.path;

@@ -14,8 +14,8 @@ import type {
 } from "@trunkline/model";
 import { networkOf } from "@trunkline/model";
 import type { Store, World } from "@trunkline/ports";
-import { lookAt } from "../facts/disk-look.ts";
-import { tell } from "../concurrency/tell.ts";
+import { inspectPaths } from "../facts/disk-look.ts";
+import { tryRead } from "../concurrency/tell.ts";
 import { gatherDiskFacts } from "./disk-move-facts.ts";
 import { isExistingDevice, planDiskMove } from "./disk-move-plan.ts";
 
@@ -46,13 +46,13 @@ export interface DiskMoveContext {
 export async function judgeDiskMove(
   { world, store, snapshot }: DiskMoveContext,
   vm: VmObservation,
-  { by, accept, maxRateBps, ...wish }: DiskMoveQuestion,
+  { by, accept, maxRateBps, ...requested }: DiskMoveQuestion,
   signal: AbortSignal,
 ): Promise<JudgedDiskMove> {
-  const target = await planDiskMove(world, { ...wish, vm }, signal);
+  const target = await planDiskMove(world, { ...requested, vm }, signal);
   const { plan, pools } = target;
   const [facts, moves, route] = await Promise.all([
-    gatherDiskFacts(world, vm, wish.disk, target, signal),
+    gatherDiskFacts(world, vm, requested.disk, target, signal),
     store.disks.pageMoves({ host: vm.host, isOver: true, limit: limits.history }),
     routeOf({ world, snapshot }, vm, plan, signal),
   ]);
@@ -79,8 +79,8 @@ export async function routeOf(
   signal: AbortSignal,
 ): Promise<Omit<StorageTraffic, "bps">> {
   const [[old, next], document] = await Promise.all([
-    lookAt(world.shell(host), [dirname(from.path), dirname(to.path)], signal),
-    tell(world.fabricDocument()),
+    inspectPaths(world.shell(host), [dirname(from.path), dirname(to.path)], signal),
+    tryRead(world.fabricDocument()),
   ]);
   const servers = { from: serverOf(old), to: serverOf(next) };
   return { host, servers, links: networkOf(snapshot).links, document: document.known ? document.value : undefined };

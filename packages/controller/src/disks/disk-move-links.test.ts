@@ -24,8 +24,8 @@ it("a disk move on network storage takes a slot and a rate from the budget of it
   const service = new Service({ world, store, as: "service", observeIntervalMs: 10_000, maxMoves: 10, log: silentLog });
   const play = async (): Promise<void> => {
     await service.start();
-    const wish = { vm: "db", disk: "vda", to: "fast", pause: true, priority: 0 };
-    const { id } = (await service.diskMoves.request(wish, "ada", never)).request;
+    const request = { vm: "db", disk: "vda", to: "fast", pause: true, priority: 0 };
+    const { id } = (await service.diskMoves.request(request, "ada", never)).request;
     const options = { driver: "client", mode: "auto", handover: false, priority: 0 } as const;
     const migration = await service.moves.request({ vm: "web", target: hostName("h2"), ...options }, "ada");
     await clock.sleep(60_000, never);

@@ -2,10 +2,10 @@ import { basename, dirname, extname, join } from "node:path";
 import { TrunklineError } from "@trunkline/model";
 import type { DiskFormat, DiskMovePlan, DiskPlace, VmObservation } from "@trunkline/model";
 import type { DiskImageRef, DiskJobs, Hypervisor, StoragePoolReading, World } from "@trunkline/ports";
-import { lookAt, runAllowed } from "../facts/disk-look.ts";
-import { tell } from "../concurrency/tell.ts";
+import { inspectPaths, runAllowed } from "../facts/disk-look.ts";
+import { tryRead } from "../concurrency/tell.ts";
 
-export interface DiskMoveWish {
+export interface DiskMoveBody {
   readonly vm: VmObservation;
   readonly disk: string;
   readonly to: string;
@@ -29,7 +29,7 @@ export function diskHostOf(world: Pick<World, "hypervisor">, host: VmObservation
 /** @throws vm.not-running, disk.unknown, host.unreachable, host.failed. */
 export async function planDiskMove(
   world: World,
-  { vm, disk, to, format }: DiskMoveWish,
+  { vm, disk, to, format }: DiskMoveBody,
   signal: AbortSignal,
 ): Promise<DiskMoveTarget> {
   const host = diskHostOf(world, vm.host);
@@ -65,7 +65,7 @@ async function heldBytesOf(
   signal: AbortSignal,
 ): Promise<number> {
   if (kind !== "file" || format !== "raw") return reportedBytes;
-  const room = await tell(host.roomFor(path, signal));
+  const room = await tryRead(host.roomFor(path, signal));
   return Math.min(reportedBytes, (room.known ? room.value?.file?.allocatedBytes : undefined) ?? reportedBytes);
 }
 
@@ -82,7 +82,7 @@ async function mappedBytes(
 ): Promise<number> {
   const shell = world.shell(host);
   if (format !== "qcow2" || shell === undefined) return 0;
-  const answer = await tell(runAllowed(shell, ["qemu-img", "check", "-U", "--output=json", path], signal));
+  const answer = await tryRead(runAllowed(shell, ["qemu-img", "check", "-U", "--output=json", path], signal));
   if (!answer.known) return 0;
   const countOf = (name: string): number =>
     Number(new RegExp(`"${name}": (\\d+)`).exec(answer.value.stdout)?.[1] ?? Number.NaN);
@@ -96,15 +96,15 @@ async function unknownDisk(host: DiskHost, vm: VmObservation, disk: string, sign
   return new TrunklineError("disk.unknown", `${vm.name} has no disk ${disk}. Its disks: ${names.join(", ")}`);
 }
 
-interface Surroundings {
+interface DiskPlanContext {
   readonly from: DiskImageRef;
   readonly pools: readonly StoragePoolReading[];
 }
 
 async function placeFor(
   world: World,
-  { vm, disk, to, format }: DiskMoveWish & { readonly format: DiskFormat },
-  { from, pools }: Surroundings,
+  { vm, disk, to, format }: DiskMoveBody & { readonly format: DiskFormat },
+  { from, pools }: DiskPlanContext,
   signal: AbortSignal,
 ): Promise<DiskPlace> {
   const pool = pools.find(({ name, path }) => name === to || path === to.replace(/(.)\/$/, "$1"));
@@ -123,7 +123,7 @@ async function placeFor(
       `the storage pool ${pool.name} on ${vm.host} ${pool.isActive ? "has no folder" : "is not active"}`,
     );
   if (to.startsWith("/")) {
-    const [seen] = await lookAt(world.shell(vm.host), [to], signal);
+    const [seen] = await inspectPaths(world.shell(vm.host), [to], signal);
     if (seen?.place.kind === "device")
       return { pool: poolOf(pools, to)?.name ?? null, kind: "block", path: to, format };
   }

@@ -25,7 +25,7 @@ import type { OtherWork } from "../state/other-work.ts";
 import type { DiskEffectsOptions } from "./disk-move-effects.ts";
 import { judgeDiskMove } from "./disk-move-judge.ts";
 import type { JudgedDiskMove } from "./disk-move-judge.ts";
-import type { DiskMoveStanding } from "../plane/disk-move-plane.ts";
+import type { DiskMoveQueueStatus } from "../plane/disk-move-plane.ts";
 import { diskMoveReport, refusalOf } from "./disk-move-report.ts";
 import { DiskMoveRun } from "./disk-move-run.ts";
 
@@ -35,7 +35,7 @@ const limits = {
   switchMs: 15_000,
   /** Time for a command to finish disk moves that another process left. */
   settleMs: 45_000,
-  settleLookMs: 200,
+  settlePollMs: 200,
 } as const;
 
 export interface DiskMoveQueueOptions extends Pick<DiskEffectsOptions, "disksChange" | "readDefinition"> {
@@ -67,7 +67,7 @@ export class DiskMoveQueue implements OtherWork {
   readonly #running = new Map<MoveId, Running>();
   readonly #underWay = new Set<Promise<void>>();
   readonly #leaving = new AbortController();
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   #count = 0;
 
   constructor(options: DiskMoveQueueOptions) {
@@ -126,7 +126,7 @@ export class DiskMoveQueue implements OtherWork {
     return true;
   }
 
-  standingOf({ request }: JournalDiskMove): DiskMoveStanding {
+  queueStatusOf({ request }: JournalDiskMove): DiskMoveQueueStatus {
     const running = this.#running.get(request.id);
     return {
       waitsFor: this.#waiting.get(request.id)?.waitsFor ?? [],
@@ -161,7 +161,7 @@ export class DiskMoveQueue implements OtherWork {
       return state.phase === "unsettled" ? state.isPausedByUs : state.phase !== "copying";
     };
     while (clock.nowMs() < untilMs && [...this.#running.values()].some(isOpen))
-      await clock.sleep(limits.settleLookMs, this.#leaving.signal);
+      await clock.sleep(limits.settlePollMs, this.#leaving.signal);
   }
 
   /** Running copies continue on their hosts. Paused guests are resumed first. */
@@ -169,11 +169,11 @@ export class DiskMoveQueue implements OtherWork {
     this.#leaving.abort();
     for (const { run } of this.#running.values()) run?.wake();
     const done = Promise.all(this.#underWay);
-    const patience = new AbortController();
+    const timeout = new AbortController();
     const { clock } = this.#options.world;
-    await Promise.race([done, clock.sleep(limits.switchMs, patience.signal).catch(() => undefined)]);
-    patience.abort();
-    this.#over.abort();
+    await Promise.race([done, clock.sleep(limits.switchMs, timeout.signal).catch(() => undefined)]);
+    timeout.abort();
+    this.#abortController.abort();
     await done;
   }
 
@@ -259,7 +259,7 @@ export class DiskMoveQueue implements OtherWork {
     const work = this.#execute(running, as).finally(() => {
       this.#running.delete(move.request.id);
       this.#underWay.delete(work);
-      if (!this.#over.signal.aborted) this.changed.emit();
+      if (!this.#abortController.signal.aborted) this.changed.emit();
     });
     this.#underWay.add(work);
   }
@@ -321,7 +321,7 @@ export class DiskMoveQueue implements OtherWork {
   async #runOf(running: Running, judged: JudgedDiskMove | undefined, first: DiskMoveEvent): Promise<DiskMoveReport> {
     const { world, moveEvents } = this.#options;
     const { request } = running.move;
-    const { signal } = this.#over;
+    const { signal } = this.#abortController;
     const begunMs = world.clock.nowMs();
     const run = new DiskMoveRun({
       ...this.#options,

@@ -29,7 +29,7 @@ export class DiskMoveRequests implements DiskMovePlane {
 
   async request(spec: DiskMoveSpec, actor: string, signal: AbortSignal): Promise<DiskMoveView> {
     const { cluster, diskQueue, world } = this.#options;
-    cluster.refuseEarly();
+    cluster.requireReady();
     const vm = chooseVm(cluster.snapshot(), spec.vm, undefined);
     const { plan } = await planDiskMove(world, { ...spec, vm }, signal);
     const route = await routeOf({ world, snapshot: cluster.snapshot() }, vm, plan, signal);
@@ -49,7 +49,7 @@ export class DiskMoveRequests implements DiskMovePlane {
 
   async preview(spec: DiskMoveSpec, signal: AbortSignal): Promise<DiskMovePreview> {
     const { cluster, world, store } = this.#options;
-    await cluster.look(signal);
+    await cluster.observe(signal);
     const vm = chooseVm(cluster.snapshot(), spec.vm, undefined);
     const judged = await judgeDiskMove(
       { world, store, snapshot: cluster.snapshot() },
@@ -127,6 +127,6 @@ export class DiskMoveRequests implements DiskMovePlane {
 
   #viewOf(move: JournalDiskMove): DiskMoveView {
     const { request, state, steps, createdAt, changedAt, report } = move;
-    return { request, state, steps, createdAt, changedAt, report, ...this.#options.diskQueue.standingOf(move) };
+    return { request, state, steps, createdAt, changedAt, report, ...this.#options.diskQueue.queueStatusOf(move) };
   }
 }

@@ -67,10 +67,10 @@ export class DiskMoveRun {
       if (!isDiskMoveAtSwitch(this.move.state)) this.#options.leaving.throwIfAborted();
       this.#cancelLate();
       if (this.move.state.phase === "copying") {
-        const failure = await this.#room.look(this.#options.signal);
+        const failure = await this.#room.observe(this.#options.signal);
         if (failure !== undefined) this.cancel(failure);
-        await this.#pace.look(this.#progress, this.#options.signal);
-        if (await this.#writes.look(this.#progress, this.#options.signal)) await this.#take({ kind: "outrun" });
+        await this.#pace.observe(this.#progress, this.#options.signal);
+        if (await this.#writes.observe(this.#progress, this.#options.signal)) await this.#take({ kind: "outrun" });
       }
       if (this.#cancel !== undefined) {
         const cancel = this.#cancel;
@@ -104,8 +104,8 @@ export class DiskMoveRun {
       const steps = [...this.move.steps, { at, event: event.kind, phase: state.phase }];
       const { pauseMs } = this.#effects;
       const { fullSpeedMs } = this.#pace;
-      const told = { request, state, judged, steps, pauseMs, fullSpeedMs };
-      const report = isDiskMoveOver(state) ? diskMoveReport(told) : null;
+      const reportInput = { request, state, judged, steps, pauseMs, fullSpeedMs };
+      const report = isDiskMoveOver(state) ? diskMoveReport(reportInput) : null;
       const next = { ...this.move, request, state, steps, changedAt: at, report };
       await store.disks.putMove(next);
       this.move = next;

@@ -13,7 +13,7 @@ import type { DiskMoveSpec, DiskMoveView } from "../index.ts";
 import { DiskScript } from "./copying-host.fixture.ts";
 
 const never = new AbortController().signal;
-const wish: DiskMoveSpec = { vm: "web1", disk: "vda", to: "fast", pause: true, priority: 0 };
+const requested: DiskMoveSpec = { vm: "web1", disk: "vda", to: "fast", pause: true, priority: 0 };
 const [old, moved] = ["/srv/san/web1.qcow2", "/srv/fast/web1.qcow2"];
 
 class Controllers {
@@ -91,7 +91,7 @@ describe("a disk move", () => {
   it("copies the disk, pauses the guest for the switch, and keeps the old image in the list of leftovers", async () => {
     await inVirtualTime(async (controllers) => {
       const { service } = await controllers.begin();
-      const { request } = await service.diskMoves.request(wish, "ada", never);
+      const { request } = await service.diskMoves.request(requested, "ada", never);
       const { report, steps } = await controllers.endOf(service, request.id);
       expect(report).toMatchObject({ outcome: "completed", uses: moved, failure: null });
       expect(report?.measured?.copyMs).toBeGreaterThanOrEqual(10_000);
@@ -118,7 +118,7 @@ describe("a disk move", () => {
       await inVirtualTime(async (controllers) => {
         controllers.diesAfter = diesAfter;
         const first = await controllers.begin();
-        void first.service.diskMoves.request(wish, "ada", never);
+        void first.service.diskMoves.request(requested, "ada", never);
         while (
           first.process.isAlive &&
           (await controllers.store.disks.pageMoves({ limit: 1, isOver: true })).length === 0
@@ -126,7 +126,7 @@ describe("a disk move", () => {
           await controllers.clock.sleep(100, never);
         first.process.kill();
         controllers.diesAfter = Infinity;
-        controllers.store = controllers.store.heir();
+        controllers.store = controllers.store.successor();
         const { service } = await controllers.begin();
         const [found] = await controllers.store.disks.pageMoves({ limit: 1 });
         const { report } = await controllers.endOf(service, found?.request.id as MoveId);
@@ -155,7 +155,7 @@ describe("a disk move", () => {
           if (name === "suspend") resolve(service.stop(AbortSignal.abort()));
         };
       });
-      await service.diskMoves.request(wish, "ada", never);
+      await service.diskMoves.request(requested, "ada", never);
       await stopped;
       expect(controllers.disk).toMatchObject({ isPaused: false, live: moved, stored: moved });
     });
@@ -167,11 +167,11 @@ describe("a disk move", () => {
       controllers.disk.onCall = (name) => {
         if (name === "switch") process.kill();
       };
-      const { request } = await service.diskMoves.request(wish, "ada", never);
+      const { request } = await service.diskMoves.request(requested, "ada", never);
       while (process.isAlive) await controllers.clock.sleep(1_000, never);
       expect(controllers.disk.isPaused).toBe(true);
       controllers.disk.onCall = () => undefined;
-      controllers.store = controllers.store.heir();
+      controllers.store = controllers.store.successor();
       const next = await controllers.begin("command");
       expect(controllers.disk.isPaused).toBe(false);
       expect((await next.service.diskMoves.find(request.id)).report?.outcome).toBe("completed");
@@ -187,9 +187,9 @@ describe("a disk move", () => {
         controllers.disk.isLost = true;
         process.kill();
       };
-      await service.diskMoves.request({ ...wish, pause: false }, "ada", never);
+      await service.diskMoves.request({ ...requested, pause: false }, "ada", never);
       while (process.isAlive) await controllers.clock.sleep(1_000, never);
-      controllers.store = controllers.store.heir();
+      controllers.store = controllers.store.successor();
       const begunMs = controllers.clock.nowMs();
       const next = await controllers.begin("command");
       expect(controllers.clock.nowMs() - begunMs).toBeLessThan(10_000);
@@ -200,7 +200,7 @@ describe("a disk move", () => {
   it("can be cancelled during the copy, and leaves no file", async () => {
     await inVirtualTime(async (controllers) => {
       const { service } = await controllers.begin();
-      const { request } = await service.diskMoves.request(wish, "ada", never);
+      const { request } = await service.diskMoves.request(requested, "ada", never);
       await controllers.clock.sleep(4_000, never);
       await service.diskMoves.limitRate(request.id, 80e6, "ada");
       expect((await service.diskMoves.find(request.id)).maxRateBps).toBe(80e6);
@@ -218,7 +218,7 @@ describe("a disk move", () => {
     await inVirtualTime(async (controllers) => {
       const { service } = await controllers.begin();
       controllers.disk.failing.set("switch", "the pool is on fire");
-      const { request } = await service.diskMoves.request(wish, "ada", never);
+      const { request } = await service.diskMoves.request(requested, "ada", never);
       const { report } = await controllers.endOf(service, request.id);
       expect(report).toMatchObject({ outcome: "failed", uses: old });
       expect(report?.failure?.message).toContain("on fire");
@@ -230,7 +230,7 @@ describe("a disk move", () => {
   it("is cancelled at its deadline", async () => {
     await inVirtualTime(async (controllers) => {
       const { service } = await controllers.begin();
-      const { request } = await service.diskMoves.request({ ...wish, deadlineMs: 3_000 }, "ada", never);
+      const { request } = await service.diskMoves.request({ ...requested, deadlineMs: 3_000 }, "ada", never);
       const { report } = await controllers.endOf(service, request.id);
       expect(report).toMatchObject({ outcome: "failed", uses: old, failure: { code: "move.deadline" } });
       await service.stop(AbortSignal.abort());
@@ -240,7 +240,7 @@ describe("a disk move", () => {
   it("slows its copy down while the guest's flushes take too long", async () => {
     await inVirtualTime(async (controllers) => {
       const { service } = await controllers.begin();
-      const { request } = await service.diskMoves.request(wish, "ada", never);
+      const { request } = await service.diskMoves.request(requested, "ada", never);
       await controllers.clock.sleep(4_000, never);
       const limits = (): readonly string[] => controllers.disk.calls.filter((call) => call.startsWith("limit"));
       expect(limits()).toEqual([]);
@@ -258,7 +258,7 @@ describe("a disk move", () => {
       controllers.disk.onCall = (name) => {
         if (name === "switch") controllers.disk.isLost = true;
       };
-      const { request } = await service.diskMoves.request(wish, "ada", never);
+      const { request } = await service.diskMoves.request(requested, "ada", never);
       await controllers.clock.sleep(20_000, never);
       expect((await service.diskMoves.find(request.id)).state).toMatchObject({
         phase: "unsettled",
@@ -272,7 +272,7 @@ describe("a disk move", () => {
     await inVirtualTime(async (controllers) => {
       const { service } = await controllers.begin();
       controllers.disk.mappedShare = 1;
-      const { room, predicted } = await service.diskMoves.preview(wish, never);
+      const { room, predicted } = await service.diskMoves.preview(requested, never);
       expect([room?.neededBytes, predicted?.bytes]).toEqual([4 * 2 ** 30, 4 * 2 ** 30]);
       await service.stop(AbortSignal.abort());
     });
@@ -281,7 +281,7 @@ describe("a disk move", () => {
   it("is cancelled before the storage pool is full, and leaves no file", async () => {
     await inVirtualTime(async (controllers) => {
       const { service } = await controllers.begin();
-      const { request } = await service.diskMoves.request(wish, "ada", never);
+      const { request } = await service.diskMoves.request(requested, "ada", never);
       await controllers.clock.sleep(3_000, never);
       controllers.disk.availableBytes = 2 ** 30;
       const { report } = await controllers.endOf(service, request.id);
@@ -295,7 +295,7 @@ describe("a disk move", () => {
   it("and a migration of the same VM run one after the other", async () => {
     await inVirtualTime(async (controllers) => {
       const { service } = await controllers.begin();
-      const { request } = await service.diskMoves.request(wish, "ada", never);
+      const { request } = await service.diskMoves.request(requested, "ada", never);
       const options = { driver: "client", mode: "auto", handover: false, priority: 0 } as const;
       const migration = await service.moves.request({ vm: "web1", target: hostName("h2"), ...options }, "ada");
       await controllers.clock.sleep(2_000, never);
@@ -316,9 +316,9 @@ describe("a disk move", () => {
   it("is predicted from earlier ones, and refused for unknown disks and places", async () => {
     await inVirtualTime(async (controllers) => {
       const { service } = await controllers.begin();
-      const { request } = await service.diskMoves.request(wish, "ada", never);
+      const { request } = await service.diskMoves.request(requested, "ada", never);
       const { report } = await controllers.endOf(service, request.id);
-      const preview = await service.diskMoves.preview({ ...wish, to: "san" }, never);
+      const preview = await service.diskMoves.preview({ ...requested, to: "san" }, never);
       expect(preview).toMatchObject({
         outcome: "ready",
         from: { pool: "fast" },
@@ -328,16 +328,18 @@ describe("a disk move", () => {
       expect(Math.abs(errorMs)).toBeLessThanOrEqual(2_000);
       controllers.disk.files.add("/srv/san/web1-2.qcow2");
       controllers.disk.live = controllers.disk.stored = "/srv/fast/web1-2.qcow2";
-      expect((await service.diskMoves.preview({ ...wish, to: "san" }, never)).to.path).toBe("/srv/san/web1-3.qcow2");
+      expect((await service.diskMoves.preview({ ...requested, to: "san" }, never)).to.path).toBe(
+        "/srv/san/web1-3.qcow2",
+      );
       controllers.disk.live = controllers.disk.stored = moved;
-      await expect(service.diskMoves.preview({ ...wish, disk: "vdx" }, never)).rejects.toMatchObject({
+      await expect(service.diskMoves.preview({ ...requested, disk: "vdx" }, never)).rejects.toMatchObject({
         code: "disk.unknown",
         message: "web1 has no disk vdx. Its disks: vda",
       });
-      await expect(service.diskMoves.preview({ ...wish, to: "tape" }, never)).rejects.toMatchObject({
+      await expect(service.diskMoves.preview({ ...requested, to: "tape" }, never)).rejects.toMatchObject({
         code: "disk.no-place",
       });
-      expect((await service.diskMoves.preview(wish, never)).checks[0]).toMatchObject({
+      expect((await service.diskMoves.preview(requested, never)).checks[0]).toMatchObject({
         rule: "disk-place",
         severity: "block",
       });

@@ -1,10 +1,10 @@
 import { reservedBytes } from "@trunkline/migration";
 import type { DiskMoveRequest, MoveFailure } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 
 const limits = {
-  lookMs: 5_000,
+  pollMs: 5_000,
   /** Part of the reserve that other VMs may use up before the copy is cancelled. */
   reserveRatio: 0.5,
 } as const;
@@ -13,7 +13,7 @@ const limits = {
 export class DiskRoomWatch {
   readonly #world: World;
   readonly #request: Pick<DiskMoveRequest, "host" | "plan">;
-  #lookedMs = -Infinity;
+  #polledMs = -Infinity;
   #reservedBytes: number | undefined;
 
   constructor(world: World, request: Pick<DiskMoveRequest, "host" | "plan">) {
@@ -21,19 +21,19 @@ export class DiskRoomWatch {
     this.#request = request;
   }
 
-  async look(signal: AbortSignal): Promise<MoveFailure | undefined> {
+  async observe(signal: AbortSignal): Promise<MoveFailure | undefined> {
     const { host, plan } = this.#request;
     const nowMs = this.#world.clock.nowMs();
-    if (plan.to.kind !== "file" || nowMs - this.#lookedMs < limits.lookMs) return undefined;
-    this.#lookedMs = nowMs;
+    if (plan.to.kind !== "file" || nowMs - this.#polledMs < limits.pollMs) return undefined;
+    this.#polledMs = nowMs;
     const hypervisor = this.#world.hypervisor(host);
     if (this.#reservedBytes === undefined) {
-      const pools = await tell((async () => await hypervisor.storagePools?.(signal))());
+      const pools = await tryRead((async () => await hypervisor.storagePools?.(signal))());
       const pool = pools.known ? pools.value?.find(({ name }) => name === plan.to.pool) : undefined;
       if (pool === undefined) return undefined;
       this.#reservedBytes = reservedBytes(pool.capacityBytes) * limits.reserveRatio;
     }
-    const room = await tell(hypervisor.roomFor(plan.to.path, signal));
+    const room = await tryRead(hypervisor.roomFor(plan.to.path, signal));
     if (!room.known || room.value === undefined || room.value.availableBytes >= this.#reservedBytes) return undefined;
     const free = (room.value.availableBytes / 2 ** 30).toFixed(1);
     const message = `the storage pool ${room.value.pool} has only ${free} GiB left, which its other disks need. The VM still uses its old disk`;

@@ -2,7 +2,7 @@ import { firstWith, isOutrun, outrunPeriodMs } from "@trunkline/migration";
 import { isOlder } from "@trunkline/model";
 import type { DiskMoveRequest } from "@trunkline/model";
 import type { DiskCopyProgress, World } from "@trunkline/ports";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 
 /** Detects a guest that writes almost as fast as its disk is copied. */
 export class DiskWriteWatch {
@@ -17,7 +17,7 @@ export class DiskWriteWatch {
   }
 
   /** @returns true if the copy should begin again with synchronous writes. */
-  async look(progress: DiskCopyProgress | undefined, signal: AbortSignal): Promise<boolean> {
+  async observe(progress: DiskCopyProgress | undefined, signal: AbortSignal): Promise<boolean> {
     // QEMU knows the total only after it has begun to copy.
     if (progress === undefined || progress.copiedBytes === 0 || progress.isReady) return false;
     const nowMs = this.#world.clock.nowMs();
@@ -33,7 +33,7 @@ export class DiskWriteWatch {
       allocatedBytes: this.#request.plan.allocatedBytes,
     };
     if (!isOutrun(period)) return false;
-    const host = await tell(this.#world.hypervisor(this.#request.host).facts(signal));
+    const host = await tryRead(this.#world.hypervisor(this.#request.host).facts(signal));
     return host.known && !isOlder(host.value.libvirtVersion, firstWith.synchronousWrites);
   }
 }

@@ -9,10 +9,10 @@ import { lastLine, noShell, sharedLimits } from "@trunkline/ports";
 import type { HostShell, World } from "@trunkline/ports";
 import { compareImages } from "../facts/disk-compare.ts";
 import { pathOf } from "../facts/disk-identity.ts";
-import { lookAt, runAllowed } from "../facts/disk-look.ts";
+import { inspectPaths, runAllowed } from "../facts/disk-look.ts";
 import { otherUsersOf } from "../facts/disk-users.ts";
 import type { AskForImages, ImageUse } from "../facts/disk-users.ts";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 
 export interface LeftoverQuestion {
   readonly world: World;
@@ -26,7 +26,7 @@ const limits = {
   readMs: 600_000,
 } as const;
 
-export async function doubtsAbout(
+export async function reasonsToKeep(
   question: LeftoverQuestion,
   leftover: DiskLeftover,
   signal: AbortSignal,
@@ -36,7 +36,7 @@ export async function doubtsAbout(
   const changed = await whyOtherFile(world.shell(host), leftover, signal);
   if (changed !== undefined) return [changed];
   const [vm, users] = await Promise.all([
-    tell(whyNotReplaced(question, leftover, signal)),
+    tryRead(whyNotReplaced(question, leftover, signal)),
     otherUsersOf(world, { host, path }, signal, ask),
   ]);
   return [
@@ -55,7 +55,7 @@ async function whyOtherFile(
   const before = image?.place;
   if (before?.kind === "device") return "Trunkline does not delete data on block devices";
   if (before?.kind !== "file") return `${host} could not identify the file when the VM left it`;
-  const [current] = await lookAt(shell, [path], signal);
+  const [current] = await inspectPaths(shell, [path], signal);
   const now: ImagePlace = current?.place ?? { kind: "unseen", why: noShell };
   if (now.kind === "unseen") return `${host} could not identify the file: ${now.why}`;
   if (now.kind === "absent")

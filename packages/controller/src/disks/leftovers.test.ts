@@ -5,7 +5,7 @@ import { silentLog } from "@trunkline/ports";
 import type { ImageUser, StorageVolume, World } from "@trunkline/ports";
 import { mounted, shellOf } from "../facts/disk-host.fixture.ts";
 import type { Store } from "../facts/disk-host.fixture.ts";
-import { lookAt } from "../facts/disk-look.ts";
+import { inspectPaths } from "../facts/disk-look.ts";
 import { Leftovers } from "./leftovers.ts";
 
 const never = new AbortController().signal;
@@ -73,7 +73,7 @@ async function staged(stage: Stage) {
       removeVolume: async (path: string) => void removed.push(`${host} ${path}`),
     }),
   } as unknown as World;
-  const [seen] = await lookAt(shell(h1), [old], never);
+  const [seen] = await inspectPaths(shell(h1), [old], never);
   const left: DiskLeftover = {
     id: "m1-vda",
     host: h1,

@@ -2,8 +2,8 @@
 import { TrunklineError } from "@trunkline/model";
 import type { DiskLeftover, LeftoverStatus, Snapshot, VmId } from "@trunkline/model";
 import type { DiskRecords, ServiceLog, World } from "@trunkline/ports";
-import { lookAt } from "../facts/disk-look.ts";
-import { askedOnce, askedWithLayers, doubtsAbout, whyOpen } from "./leftover-doubts.ts";
+import { inspectPaths } from "../facts/disk-look.ts";
+import { askedOnce, askedWithLayers, reasonsToKeep, whyOpen } from "./leftover-doubts.ts";
 
 export interface LeftoversOptions {
   readonly world: World;
@@ -27,7 +27,7 @@ export class Leftovers {
     const leftovers = await store.disks.leftovers();
     const question = { world, snapshot: snapshot(), ask: askedOnce(world, leftovers) };
     const statuses = leftovers.map(async (leftover) => {
-      return statusOf(leftover, this.#whyMoving(leftover) ?? (await doubtsAbout(question, leftover, signal)));
+      return statusOf(leftover, this.#whyMoving(leftover) ?? (await reasonsToKeep(question, leftover, signal)));
     });
     return (await Promise.all(statuses)).toSorted((one, other) => (one.leftAt < other.leftAt ? -1 : 1));
   }
@@ -47,9 +47,9 @@ export class Leftovers {
         return;
       }
       const question = { world, snapshot: snapshot(), ask: askedWithLayers(world), readsFiles: true };
-      const doubts = this.#whyMoving(leftover) ?? (await doubtsAbout(question, leftover, signal));
-      const open = doubts.length > 0 ? undefined : await whyOpen(world.shell(host), path, signal);
-      const reasons = open === undefined ? doubts : [open];
+      const uncertainties = this.#whyMoving(leftover) ?? (await reasonsToKeep(question, leftover, signal));
+      const open = uncertainties.length > 0 ? undefined : await whyOpen(world.shell(host), path, signal);
+      const reasons = open === undefined ? uncertainties : [open];
       if (reasons.length > 0)
         throw new TrunklineError("leftover.needed", `${path} on ${host} was not deleted: ${reasons.join("; ")}`, {
           details: { reasons },
@@ -71,7 +71,7 @@ export class Leftovers {
   /** A person has deleted the file, or the answer to an earlier deletion was lost. A stopped pool proves nothing. */
   async #isGone({ host, path }: DiskLeftover, signal: AbortSignal): Promise<boolean> {
     const { world } = this.#options;
-    const [seen] = await lookAt(world.shell(host), [path], signal);
+    const [seen] = await inspectPaths(world.shell(host), [path], signal);
     return seen?.place.kind === "absent" && (await world.hypervisor(host).roomFor(path, signal)) !== undefined;
   }
 

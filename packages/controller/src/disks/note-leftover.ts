@@ -1,7 +1,7 @@
 import type { DiskLeftover, MoveRequest } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { DiskRecords, World } from "@trunkline/ports";
-import { lookAt } from "../facts/disk-look.ts";
+import { inspectPaths } from "../facts/disk-look.ts";
 
 export type LeftFile = Omit<DiskLeftover, "image" | "leftAt">;
 
@@ -15,7 +15,7 @@ export async function noteLeftover(
   file: LeftFile,
 ): Promise<void> {
   const { host, path, vm, replacedBy } = file;
-  const [image] = await lookAt(world.shell(host), [path], world.clock.deadline(sharedLimits.questionMs));
+  const [image] = await inspectPaths(world.shell(host), [path], world.clock.deadline(sharedLimits.questionMs));
   for (const earlier of await records.leftovers()) {
     if (earlier.vm !== vm || earlier.id === file.id) continue;
     if (earlier.host === replacedBy.host && earlier.path === replacedBy.path) await records.removeLeftover(earlier.id);

@@ -2,7 +2,7 @@ import { basename } from "node:path";
 import type { FolderProof, HostName, ImageObservation } from "@trunkline/model";
 import { askShell, inSystemPath } from "@trunkline/ports";
 import type { HostShell, StoragePoolReading, World } from "@trunkline/ports";
-import { lookAt, runAllowed } from "../facts/disk-look.ts";
+import { inspectPaths, runAllowed } from "../facts/disk-look.ts";
 
 export interface HostPool extends Pick<StoragePoolReading, "name" | "type" | "path" | "isActive"> {
   readonly host: HostName;
@@ -44,7 +44,7 @@ export async function sameFoldersOn(
   signal: AbortSignal,
 ): Promise<readonly HostPool[]> {
   const files = pools.filter(({ type }) => fileSystemTypes.has(type));
-  const found = await lookAt(
+  const found = await inspectPaths(
     world.shell(host),
     files.map(({ path = "" }) => path),
     signal,
@@ -66,7 +66,7 @@ async function folderFigures(
 ): Promise<Partial<HostPool>> {
   const [figures, [folder]] = await Promise.all([
     askShell(shell, ["stat", "-f", "-L", "-c", "%S %b %a", path], signal, ({ stdout }) => fileSystemFigures(stdout)),
-    lookAt(shell, [path], signal),
+    inspectPaths(shell, [path], signal),
   ]);
   return { ...(figures.known ? figures.value : {}), ...(folder === undefined ? {} : placeOf(folder)) };
 }

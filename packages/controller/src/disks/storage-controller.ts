@@ -51,12 +51,12 @@ export class StorageController implements StoragePlane {
   }
 
   async leftovers(signal: AbortSignal): Promise<readonly LeftoverStatus[]> {
-    await this.#options.cluster.look(signal);
+    await this.#options.cluster.observe(signal);
     return await this.#leftovers.list(signal);
   }
 
   async removeLeftover(id: string, actor: string, signal: AbortSignal): Promise<void> {
-    await this.#options.cluster.look(signal);
+    await this.#options.cluster.observe(signal);
     await this.#leftovers.remove(id, actor, signal);
   }
 
@@ -80,7 +80,7 @@ export class StorageController implements StoragePlane {
 
   async #read(signal: AbortSignal): Promise<Storages> {
     const { world, store, snapshot, cluster } = this.#options;
-    await cluster.look(signal);
+    await cluster.observe(signal);
     const read = async (wanted: AbortSignal): Promise<Storages> => {
       const [{ pools, disks, silent }, proofs, histories] = await Promise.all([
         readStorage(world, snapshot(), "all", wanted),

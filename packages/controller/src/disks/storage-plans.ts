@@ -21,7 +21,7 @@ import type { StorageView } from "./storage-view.ts";
 
 const limits = {
   /** A balance moves no disk twice within this time. */
-  diskRestMs: 86_400_000,
+  diskCooldownMs: 86_400_000,
   /** Each preview asks all hosts. Later disk moves are checked only when they start. */
   previews: 40,
   previewsAtOnce: 4,
@@ -117,7 +117,7 @@ export class StoragePlans {
 
   async #movedToday(): Promise<ReadonlySet<string>> {
     const { store, world } = this.#options;
-    const sinceMs = Date.parse(world.clock.timestamp()) - limits.diskRestMs;
+    const sinceMs = Date.parse(world.clock.timestamp()) - limits.diskCooldownMs;
     const moves = await store.disks.pageMoves({ limit: limits.recentMoves });
     const recent = moves.filter(
       ({ state, changedAt }) => state.phase !== "refused" && Date.parse(changedAt) >= sinceMs,
@@ -178,11 +178,15 @@ function stateOf({ pools, disks }: StorageView, { snapshot, resting, leftovers }
   };
 }
 
-function whyFixed({ device, heldBytes, usedBy }: DiskUse, isRunning: boolean, isResting: boolean): string | undefined {
+function whyFixed(
+  { device, heldBytes, usedBy }: DiskUse,
+  isRunning: boolean,
+  isInCooldown: boolean,
+): string | undefined {
   if (device !== "disk" && device !== "lun")
     return `the guest only reads this ${device}. Insert another medium instead`;
   if (!isRunning) return "the VM is off. Start the VM first";
   if (usedBy.length > 0) return `the image is also used by ${usedBy.map(({ vmName }) => vmName).join(", ")}`;
   if (heldBytes === null) return "the host does not report the size of the image";
-  return isResting ? "the disk was moved within the last day" : undefined;
+  return isInCooldown ? "the disk was moved within the last day" : undefined;
 }

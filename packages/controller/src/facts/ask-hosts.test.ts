@@ -21,5 +21,5 @@ it("queries of several hosts pause after each answer for longer than it took, bu
     await Promise.resolve();
   };
   await askHosts(snapshotOf(3, 3).vms, { hostsAtOnce: 1, clock }, ask, new AbortController().signal);
-  expect(pauses).toEqual([10 * factLimits.askRests, factLimits.askRestMaxMs]);
+  expect(pauses).toEqual([10 * factLimits.askRests, factLimits.askPauseMaxMs]);
 });

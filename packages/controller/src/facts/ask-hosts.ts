@@ -18,7 +18,7 @@ export async function askHosts(
     for (let next = waiting.shift(); next !== undefined && !signal.aborted; next = waiting.shift()) {
       const beganMs = clock.nowMs();
       await ask(...next);
-      const restMs = Math.min(factLimits.askRestMaxMs, (clock.nowMs() - beganMs) * factLimits.askRests);
+      const restMs = Math.min(factLimits.askPauseMaxMs, (clock.nowMs() - beganMs) * factLimits.askRests);
       if (waiting.length > 0) await clock.sleep(restMs, signal).catch(() => undefined);
     }
   };

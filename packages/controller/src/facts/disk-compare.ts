@@ -1,7 +1,7 @@
-import type { Sameness } from "@trunkline/migration";
+import type { ImageIdentity } from "@trunkline/migration";
 import type { ImageObservation, ImagePlace } from "@trunkline/model";
 import type { HostShell } from "@trunkline/ports";
-import { folderOf, lookAt, runAllowed } from "./disk-look.ts";
+import { folderOf, inspectPaths, runAllowed } from "./disk-look.ts";
 import { isOneFolder } from "./disk-marker.ts";
 import { compare } from "./disk-place.ts";
 import { sharedLimits } from "@trunkline/ports";
@@ -19,10 +19,10 @@ export async function compareImages(
   target: PlaceOf,
   isWritten: boolean,
   signal: AbortSignal,
-): Promise<Sameness> {
-  const look = async ([shell, path]: PlaceOf): Promise<readonly ImageObservation[]> =>
-    await lookAt(shell, [path, folderOf(path)], signal);
-  const [[there, thereFolder], [here, hereFolder]] = await Promise.all([look(source), look(target)]);
+): Promise<ImageIdentity> {
+  const statImage = async ([shell, path]: PlaceOf): Promise<readonly ImageObservation[]> =>
+    await inspectPaths(shell, [path, folderOf(path)], signal);
+  const [[there, thereFolder], [here, hereFolder]] = await Promise.all([statImage(source), statImage(target)]);
   if (there === undefined || here === undefined) return { kind: "unknown", why: "the host was not queried" };
   const found = compare(there, here) ?? (await byMarker(source, target, there.place, here.place, signal));
   if (found.kind === "absent" && thereFolder !== undefined && hereFolder !== undefined)
@@ -40,20 +40,20 @@ async function byMarker(
   there: ImagePlace,
   here: ImagePlace,
   signal: AbortSignal,
-): Promise<Sameness> {
-  const doubt = (why: string): Sameness => ({ kind: "unknown", why });
-  if (path !== pathThere) return doubt("the path differs between the hosts");
+): Promise<ImageIdentity> {
+  const uncertainty = (why: string): ImageIdentity => ({ kind: "unknown", why });
+  if (path !== pathThere) return uncertainty("the path differs between the hosts");
   const options = { timeoutMs: sharedLimits.shellMs, signal };
   const links = await Promise.all(
     [source, target].map(async (shell) => await shell.run(["test", "-L", path], options)),
   );
-  if (links.some(({ status }) => status !== 1)) return doubt("the path is a symbolic link");
+  if (links.some(({ status }) => status !== 1)) return uncertainty("the path is a symbolic link");
   const isOne = await isOneFolder([source, target], folderOf(path), signal);
-  if (isOne === undefined) return doubt("the hosts may share the folder, but a test file could not be written");
+  if (isOne === undefined) return uncertainty("the hosts may share the folder, but a test file could not be written");
   if (isOne) return { kind: "same", by: "a test file of one host was visible on the other" };
   const isOneInode = there.kind === "file" && here.kind === "file" && there.inode === here.inode;
   return isOneInode
-    ? doubt("the inodes are equal, but a test file of one host was not visible on the other")
+    ? uncertainty("the inodes are equal, but a test file of one host was not visible on the other")
     : { kind: "different", by: "a test file of one host was not visible on the other" };
 }
 
@@ -63,7 +63,7 @@ async function compareContent(
   there: ImagePlace,
   here: ImagePlace,
   signal: AbortSignal,
-): Promise<Sameness> {
+): Promise<ImageIdentity> {
   if (there.kind !== "file" || here.kind !== "file") return { kind: "unknown", why: "the contents were not compared" };
   if (there.bytes !== here.bytes)
     return {

@@ -1,11 +1,11 @@
 import { hostName } from "@trunkline/model";
-import type { FolderProof, HostName, KeptVm } from "@trunkline/model";
+import type { FolderProof, HostName, BackedUpVm } from "@trunkline/model";
 import type { Definitions, HostShell } from "@trunkline/ports";
 import { expect, it } from "vitest";
 import { SharedFolders } from "./disk-folders.ts";
 import { mounted, shellOf } from "./disk-host.fixture.ts";
 import type { DiskHost, Store } from "./disk-host.fixture.ts";
-import { lookAt } from "./disk-look.ts";
+import { inspectPaths } from "./disk-look.ts";
 import { factLimits } from "./limits.ts";
 
 const never = new AbortController().signal;
@@ -35,9 +35,9 @@ it("a shared folder is tested once for all hosts, again when another host answer
   let nowMs = 0;
   const clock = { nowMs: () => nowMs, timestamp: () => `${nowMs}` };
   const folders = new SharedFolders({ shell, clock } as never, store);
-  const [folder] = await lookAt(shell(kvm1), ["/vms"], never);
+  const [folder] = await inspectPaths(shell(kvm1), ["/vms"], never);
   const image = { backing: { kind: "file", path: "/vms/a" }, path: "/vms/a", folder };
-  folders.note({ host: kvm1, disks: [{ target: "vda", images: [image] }] } as unknown as KeptVm);
+  folders.note({ host: kvm1, disks: [{ target: "vda", images: [image] }] } as unknown as BackedUpVm);
 
   for (let round = 0; round < 3; round += 1) await folders.round(new Set([kvm1, kvm2]), never);
   expect(markers).toBe(1);

@@ -2,10 +2,10 @@
  * Tests which disk folders are shared by several hosts, if their mounts do not show it. The results are stored because the test cannot be repeated after a
  * host has failed.
  */
-import type { FolderOnHost, FolderProof, HostName, ImageObservation, KeptVm } from "@trunkline/model";
+import type { FolderOnHost, FolderProof, HostName, ImageObservation, BackedUpVm } from "@trunkline/model";
 import type { Definitions, HostShell, World } from "@trunkline/ports";
 import { isSameMount } from "./disk-kept.ts";
-import { folderOf, lookAt } from "./disk-look.ts";
+import { folderOf, inspectPaths } from "./disk-look.ts";
 import { findMarker } from "./disk-marker.ts";
 import { compare } from "./disk-place.ts";
 import { factLimits } from "./limits.ts";
@@ -34,7 +34,7 @@ export class SharedFolders {
     this.#store = store;
   }
 
-  note({ host, disks }: KeptVm): void {
+  note({ host, disks }: BackedUpVm): void {
     for (const { path, folder } of (disks ?? []).flatMap(({ images }) => images)) {
       if (path === undefined || folder?.place.kind !== "file" || folder.place.mount?.share !== undefined) continue;
       this.#folders.set(keyOf(host, folderOf(path)), { host, folder: folderOf(path) });
@@ -79,7 +79,7 @@ export class SharedFolders {
 
 type Observe = (end: FolderEnd, folder: string, signal: AbortSignal) => Promise<ImageObservation | undefined>;
 
-const observeNow: Observe = async ({ shell }, folder, signal) => (await lookAt(shell, [folder], signal))[0];
+const observeNow: Observe = async ({ shell }, folder, signal) => (await inspectPaths(shell, [folder], signal))[0];
 
 /**
  * @param ends the first host writes the test file.

@@ -1,6 +1,13 @@
-import type { DiskBacking, ImageObservation, KeptDisk, KeptImage, VmDescription, VmDisk } from "@trunkline/model";
+import type {
+  DiskBacking,
+  ImageObservation,
+  BackedUpDisk,
+  BackedUpImage,
+  VmDescription,
+  VmDisk,
+} from "@trunkline/model";
 import type { HostShell } from "@trunkline/ports";
-import { folderOf, lookAt } from "./disk-look.ts";
+import { folderOf, inspectPaths } from "./disk-look.ts";
 import { isWrittenTo } from "./disk-place.ts";
 import { volumePath } from "./disk-volume.ts";
 
@@ -13,13 +20,13 @@ export async function identifyDisks(
   stored: VmDescription,
   running: VmDescription | undefined,
   signal: AbortSignal,
-): Promise<readonly KeptDisk[]> {
+): Promise<readonly BackedUpDisk[]> {
   return await Promise.all(
-    stored.disks.map(async (disk): Promise<KeptDisk> => {
+    stored.disks.map(async (disk): Promise<BackedUpDisk> => {
       const inUse = running?.disks.find(({ target }) => target === disk.target);
       const isSameImage = inUse !== undefined && nameOf(inUse.backing) === nameOf(disk.backing);
       const chain = (isSameImage ? inUse.backingChain : undefined) ?? disk.backingChain ?? [];
-      const doubt = doubtOf(disk, inUse, running);
+      const doubt = uncertaintyOf(disk, inUse, running);
       return {
         target: disk.target,
         images: await Promise.all(
@@ -32,7 +39,11 @@ export async function identifyDisks(
 }
 
 /** The stored definition may name an older image than the one in use. A start from it would roll the VM back. */
-function doubtOf(stored: VmDisk, inUse: VmDisk | undefined, running: VmDescription | undefined): string | undefined {
+function uncertaintyOf(
+  stored: VmDisk,
+  inUse: VmDisk | undefined,
+  running: VmDescription | undefined,
+): string | undefined {
   const { target, backing } = stored;
   if (!isWrittenTo(stored) || inUse === undefined) return undefined;
   if (running?.needs?.blockJobs.includes(target) === true) return `a copy or commit of the disk ${target} was running`;
@@ -46,11 +57,11 @@ async function identifyImage(
   shell: HostShell | undefined,
   backing: DiskBacking,
   signal: AbortSignal,
-): Promise<KeptImage> {
+): Promise<BackedUpImage> {
   const place = await pathOf(shell, backing, signal);
   if (place === undefined) return { backing };
   if (typeof place !== "string") return { backing, image: place };
-  const [image, folder] = await lookAt(shell, [place, folderOf(place)], signal);
+  const [image, folder] = await inspectPaths(shell, [place, folderOf(place)], signal);
   return {
     backing,
     path: place,

@@ -1,11 +1,11 @@
 import { hostName, vmId } from "@trunkline/model";
-import type { DiskBacking, DiskChange, FolderProof, KeptVm, VmDescription } from "@trunkline/model";
+import type { DiskBacking, DiskChange, FolderProof, BackedUpVm, VmDescription } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { whyDisksUnverified, whyNotItsDisks } from "../definitions/kept-disks.ts";
 import { mounted, shellOf } from "./disk-host.fixture.ts";
 import type { DiskHost, Store } from "./disk-host.fixture.ts";
 import { identifyDisks } from "./disk-identity.ts";
-import { proveKeptDisks } from "./disk-kept.ts";
+import { proveBackedUpDisks } from "./disk-kept.ts";
 import { proveFolder } from "./disk-folders.ts";
 
 const never = new AbortController().signal;
@@ -37,7 +37,7 @@ interface Question {
 async function whyNotOnKvm1({ source, target, provenWith, description, changes }: Question): Promise<string | null> {
   const stored = description ?? describing(file);
   const disks = await identifyDisks(shellOf(source), stored, undefined, never);
-  const kept = { vm, name: "web9", host: kvm2, readAt: "", description: stored, disks } as unknown as KeptVm;
+  const kept = { vm, name: "web9", host: kvm2, readAt: "", description: stored, disks } as unknown as BackedUpVm;
   const proofs: FolderProof[] = [];
   if (provenWith !== undefined) {
     const ends = [
@@ -49,7 +49,7 @@ async function whyNotOnKvm1({ source, target, provenWith, description, changes }
   }
   const definitions = { diskChanges: async () => changes ?? [], folderProofs: async () => proofs };
   const world = { shell: () => shellOf(target) };
-  return whyNotItsDisks(kept, await proveKeptDisks({ world, definitions }, kept, kvm1, never), kvm1);
+  return whyNotItsDisks(kept, await proveBackedUpDisks({ world, definitions }, kept, kvm1, never), kvm1);
 }
 
 describe("a VM whose host failed", () => {
@@ -123,7 +123,7 @@ it("a stored record of disks does not allow a restart if it comes from an earlie
     host: kvm2,
     description: describing(file),
     disks: [{ target: "vda", images: [] }],
-  } as unknown as KeptVm;
+  } as unknown as BackedUpVm;
   const { disks: _, ...old } = kept;
   expect(whyDisksUnverified(kept, undefined, kvm2)).toBeNull();
   expect(whyDisksUnverified(old, undefined, kvm2)).toContain(

@@ -1,22 +1,30 @@
 /** Checks whether a host sees the disks of a VM's stored definition, even if the VM's own host does not answer. */
 import { known } from "@trunkline/migration";
-import type { DiskProof, LayerProof, Sameness } from "@trunkline/migration";
-import type { FolderProof, HostName, ImageObservation, KeptDisk, KeptImage, KeptVm, VmDisk } from "@trunkline/model";
+import type { DiskProof, LayerProof, ImageIdentity } from "@trunkline/migration";
+import type {
+  FolderProof,
+  HostName,
+  ImageObservation,
+  BackedUpDisk,
+  BackedUpImage,
+  BackedUpVm,
+  VmDisk,
+} from "@trunkline/model";
 import type { Definitions, HostShell, World } from "@trunkline/ports";
 import { nameOf, pathOf } from "./disk-identity.ts";
-import { folderOf, lookAt } from "./disk-look.ts";
+import { folderOf, inspectPaths } from "./disk-look.ts";
 import { compare } from "./disk-place.ts";
 import { isOwnAddress, openedBy } from "./disk-proofs.ts";
 
-export interface KeptQuestion {
+export interface BackupDiskQuestion {
   readonly world: Pick<World, "shell">;
   readonly definitions: Pick<Definitions, "diskChanges" | "folderProofs">;
 }
 
 /** Returns one proof for each disk, like `tryDisk`. Disks that changed after the definition was read are unknown. Never rejects because of a host. */
-export async function proveKeptDisks(
-  { world, definitions }: KeptQuestion,
-  vm: KeptVm,
+export async function proveBackedUpDisks(
+  { world, definitions }: BackupDiskQuestion,
+  vm: BackedUpVm,
   target: HostName,
   signal: AbortSignal,
 ): Promise<readonly DiskProof[]> {
@@ -26,7 +34,7 @@ export async function proveKeptDisks(
   return await Promise.all(
     (vm.description?.disks ?? []).map(async (disk): Promise<DiskProof> => {
       const kept = vm.disks?.find((one) => one.target === disk.target);
-      const doubt = change?.why ?? kept?.doubt;
+      const uncertainty = change?.why ?? kept?.doubt;
       const [opened, layers] = await Promise.all([
         openedBy(shell, disk, signal),
         layersOn(shell, { vm, target, disk, kept, proofs }, signal),
@@ -37,25 +45,25 @@ export async function proveKeptDisks(
         opens: opened.known ? known(opened.value === "") : opened,
         why: opened.known ? opened.value : opened.why,
         layers:
-          own === undefined || doubt === undefined
+          own === undefined || uncertainty === undefined
             ? layers
-            : [{ ...own, found: { kind: "unknown", why: doubt } }, ...below],
+            : [{ ...own, found: { kind: "unknown", why: uncertainty } }, ...below],
       };
     }),
   );
 }
 
-interface KeptLayers {
-  readonly vm: KeptVm;
+interface BackedUpLayers {
+  readonly vm: BackedUpVm;
   readonly target: HostName;
   readonly disk: VmDisk;
-  readonly kept: KeptDisk | undefined;
+  readonly kept: BackedUpDisk | undefined;
   readonly proofs: readonly FolderProof[];
 }
 
 async function layersOn(
   shell: HostShell | undefined,
-  { vm, target, disk, kept, proofs }: KeptLayers,
+  { vm, target, disk, kept, proofs }: BackedUpLayers,
   signal: AbortSignal,
 ): Promise<readonly LayerProof[]> {
   if (kept === undefined)
@@ -74,7 +82,7 @@ async function layersOn(
 }
 
 interface ImageQuestion {
-  readonly image: KeptImage;
+  readonly image: BackedUpImage;
   readonly hosts: readonly [source: HostName, target: HostName];
   readonly proofs: readonly FolderProof[];
 }
@@ -83,7 +91,7 @@ async function foundOn(
   shell: HostShell | undefined,
   { image, hosts, proofs }: ImageQuestion,
   signal: AbortSignal,
-): Promise<Sameness> {
+): Promise<ImageIdentity> {
   const { backing, path } = image;
   const [source, target] = hosts;
   if (backing.kind === "empty" || source === target) return { kind: "same", by: "" };
@@ -97,12 +105,12 @@ async function foundOn(
       kind: "unknown",
       why: place?.place.kind === "unseen" ? place.place.why : `${target} did not report a path for the disk`,
     };
-  const [file, folder] = await lookAt(shell, [place, folderOf(place)], signal);
+  const [file, folder] = await inspectPaths(shell, [place, folderOf(place)], signal);
   if (file === undefined || folder === undefined) return { kind: "unknown", why: `${target} was not queried` };
   const proof = path === place ? proofs.find((one) => isOf(one, folderOf(place), hosts)) : undefined;
   const folderOn = (name: HostName): ImageObservation | undefined =>
     proof?.hosts.find(({ host }) => host === name)?.observation;
-  return compareWithKept(
+  return compareWithBackup(
     image,
     { file, folder },
     proof && { ...proof, source: folderOn(source), target: folderOn(target) },
@@ -122,12 +130,12 @@ interface ProvenFolder extends Pick<FolderProof, "provenAt" | "hasEqualInodes"> 
  * @param image as reported by the VM's host. @param current as reported by the target.
  * @param proof the last test which showed that both hosts share the folder.
  */
-function compareWithKept(
-  { image, folder }: Pick<KeptImage, "image" | "folder">,
+function compareWithBackup(
+  { image, folder }: Pick<BackedUpImage, "image" | "folder">,
   current: { readonly file: ImageObservation; readonly folder: ImageObservation },
   proof: ProvenFolder | undefined,
   source: HostName,
-): Sameness {
+): ImageIdentity {
   if (image === undefined) return { kind: "unknown", why: `the disk has not been identified on ${source} yet` };
   const found = compare(image, current.file);
   if (found?.kind === "absent")
@@ -139,13 +147,13 @@ function compareWithKept(
   const [kept, now] = [image.place, current.file.place];
   const hasOneInode = kept.kind === "file" && now.kind === "file" && kept.inode === now.inode;
   const share = kept.kind === "file" ? kept.mount?.share : undefined;
-  const other: Sameness = { kind: "different", by: `the inode differs from the file that ${source} used` };
+  const other: ImageIdentity = { kind: "different", by: `the inode differs from the file that ${source} used` };
   // The share is the same, but the inode differs.
   if (share !== undefined && now.kind === "file" && now.mount?.share === share) return other;
-  const cannotTell = "the hosts may share the file system, which can only be tested while both hosts answer";
-  if (proof === undefined || folder === undefined) return { kind: "unknown", why: cannotTell };
+  const inconclusiveCodes = "the hosts may share the file system, which can only be tested while both hosts answer";
+  if (proof === undefined || folder === undefined) return { kind: "unknown", why: inconclusiveCodes };
   if (!isSameMount(proof.source, folder) || !isSameMount(proof.target, current.folder))
-    return { kind: "unknown", why: `${cannotTell}, and the folder was mounted again since the last test` };
+    return { kind: "unknown", why: `${inconclusiveCodes}, and the folder was mounted again since the last test` };
   if (proof.hasEqualInodes && !hasOneInode) return other;
   return { kind: "same", by: `the last test at ${proof.provenAt} showed that both hosts share the folder` };
 }

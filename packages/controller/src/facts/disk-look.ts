@@ -6,7 +6,7 @@ import { asQemuUser, asRoot, isDenied } from "./denied-access.ts";
 import { mountOf } from "./disk-place.ts";
 import { lastLine, neverRan, noShell, sharedLimits } from "@trunkline/ports";
 
-export async function lookAt(
+export async function inspectPaths(
   shell: HostShell | undefined,
   paths: readonly string[],
   signal: AbortSignal,
@@ -137,8 +137,8 @@ const rbdNames = ["cluster_fsid", "pool_id", "image_id", "current_snap"];
 /** @param tree output of lsblk(8) for the device and all devices below it. @param own sysfs attributes, one `path:value` per line. */
 export function deviceIds(tree: string, own: string): DeviceIds | undefined {
   const line = /^\/sys\/dev\/block\/[\d:]+\/(?:dm|device)\/([a-z_]+):(.*)$/gm;
-  const said = new Map([...own.matchAll(line)].map(([, name = "", value = ""]) => [name, value]));
-  const image = rbdNames.map((name) => said.get(name) ?? "");
+  const output = new Map([...own.matchAll(line)].map(([, name = "", value = ""]) => [name, value]));
+  const image = rbdNames.map((name) => output.get(name) ?? "");
   if (image[0] !== "" && image[2] !== "") return { part: image.slice(1).join("/"), disks: [`Ceph ${image[0]}`] };
   const rows = tree
     .split("\n")
@@ -151,7 +151,7 @@ export function deviceIds(tree: string, own: string): DeviceIds | undefined {
   if (rows.some(({ type }) => !plainTypes.has(type))) return undefined;
   const physical = rows.filter(({ type }) => type === "disk");
   if (physical.length === 0 || physical.some(({ wwn }) => wwn === "")) return undefined;
-  const uuid = said.get("uuid") ?? "";
+  const uuid = output.get("uuid") ?? "";
   const part = uuid.startsWith("mpath-") ? "" : uuid;
   return {
     part: part === "" ? (rows[0]?.type === "part" ? (rows[0]?.partition ?? "") : "") : part,

@@ -40,7 +40,7 @@ export async function findMarker(
   if (status !== 0 || !path.startsWith(start) || !/^[\dA-Za-z]{10}$/.test(path.slice(start.length))) return undefined;
   try {
     const [own, ...found] = await Promise.all(
-      [writer, ...readers].map(async (shell) => await look(shell, path, signal)),
+      [writer, ...readers].map(async (shell) => await searchMarker(shell, path, signal)),
     );
     return { inode: own?.inode, readers: found };
   } finally {
@@ -49,9 +49,9 @@ export async function findMarker(
   }
 }
 
-async function look(shell: HostShell, path: string, signal: AbortSignal): Promise<MarkerReading> {
+async function searchMarker(shell: HostShell, path: string, signal: AbortSignal): Promise<MarkerReading> {
   const options = { timeoutMs: sharedLimits.shellMs, signal };
-  for (let tries = 0; tries < looks; tries += 1) {
+  for (let tries = 0; tries < attempts; tries += 1) {
     if (tries > 0) await shell.run(["sleep", "1"], options);
     const found = await runAllowed(shell, ["stat", "-c", "%i", path], signal);
     if (found.status === 0) return { isFound: true, inode: found.stdout.trim() };
@@ -62,4 +62,4 @@ async function look(shell: HostShell, path: string, signal: AbortSignal): Promis
 
 const prefix = ".trunkline-";
 /** Number of attempts, one per second: clients of a shared file system may need a moment to see a new file. */
-const looks = 3;
+const attempts = 3;

@@ -1,4 +1,4 @@
-import type { Sameness } from "@trunkline/migration";
+import type { ImageIdentity } from "@trunkline/migration";
 import type { ImageMount, ImageObservation, ImagePlace, VmDisk } from "@trunkline/model";
 
 /** The guest may write to the disk. A wrong file would roll the VM back or damage another VM. */
@@ -6,7 +6,7 @@ export const isWrittenTo = ({ device, isReadOnly }: Pick<VmDisk, "device" | "isR
   (device === "disk" || device === "lun") && !isReadOnly;
 
 /** @returns undefined if only a test file can give the answer (disk-marker.ts). */
-export function compare(source: ImageObservation, target: ImageObservation): Sameness | undefined {
+export function compare(source: ImageObservation, target: ImageObservation): ImageIdentity | undefined {
   const [there, here] = [source.place, target.place];
   if (here.kind === "absent") return here;
   if (here.kind === "unseen") return { kind: "unknown", why: here.why };
@@ -22,7 +22,7 @@ export function compare(source: ImageObservation, target: ImageObservation): Sam
 type FilePlace = Extract<ImagePlace, { kind: "file" }>;
 type DevicePlace = Extract<ImagePlace, { kind: "device" }>;
 
-function compareFiles(there: FilePlace, here: FilePlace, isOneKernel: boolean): Sameness | undefined {
+function compareFiles(there: FilePlace, here: FilePlace, isOneKernel: boolean): ImageIdentity | undefined {
   const isOneInode = there.inode === here.inode;
   if (isOneKernel)
     return isOneInode && there.device === here.device
@@ -58,7 +58,7 @@ const localTypes = new Set([
 
 export const isLocalType = (type: string): boolean => localTypes.has(type);
 
-function compareDevices(there: DevicePlace, here: DevicePlace, isOneKernel: boolean): Sameness {
+function compareDevices(there: DevicePlace, here: DevicePlace, isOneKernel: boolean): ImageIdentity {
   if (isOneKernel)
     return there.number === here.number
       ? { kind: "same", by: `both hosts run on one kernel and use device ${here.number}` }

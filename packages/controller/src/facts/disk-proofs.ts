@@ -1,5 +1,5 @@
 import { known, unknown } from "@trunkline/migration";
-import type { DiskProof, Known, LayerProof, Sameness } from "@trunkline/migration";
+import type { DiskProof, Known, LayerProof, ImageIdentity } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { DiskBacking, VmDisk } from "@trunkline/model";
 import type { HostShell } from "@trunkline/ports";
@@ -26,7 +26,8 @@ export async function tryDisk(
   const isOnNetwork = disk.backing.kind === "network";
   const [own, ...below] = proofs;
   // Equal network addresses mean the same volume. Only the test on the target shows whether it can be reached.
-  const found: Sameness | undefined = isOnNetwork && !opened.known ? { kind: "unknown", why: opened.why } : own?.found;
+  const found: ImageIdentity | undefined =
+    isOnNetwork && !opened.known ? { kind: "unknown", why: opened.why } : own?.found;
   return {
     target: disk.target,
     opens: opened.known ? known(opened.value === "") : opened,
@@ -70,7 +71,7 @@ async function foundOf(
   backing: DiskBacking,
   isWritten: boolean,
   signal: AbortSignal,
-): Promise<Sameness> {
+): Promise<ImageIdentity> {
   if (backing.kind === "empty") return { kind: "same", by: "" };
   if (backing.kind === "network") {
     return backing.hosts.some(({ name }) => isOwnAddress(name))

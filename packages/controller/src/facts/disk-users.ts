@@ -4,10 +4,10 @@ import type { DiskUsers } from "@trunkline/migration";
 import type { HostName, VmId } from "@trunkline/model";
 import type { VmImages, World } from "@trunkline/ports";
 import { compareImages } from "./disk-compare.ts";
-import { lookAt, runAllowed } from "./disk-look.ts";
+import { inspectPaths, runAllowed } from "./disk-look.ts";
 import { isLocalType } from "./disk-place.ts";
 import { noShell, sharedLimits } from "@trunkline/ports";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 
 export interface UsedDisk {
   readonly id?: VmId;
@@ -55,7 +55,7 @@ interface Question extends UsedDisk {
 
 /** Compares inodes, because links or other mounts may give the disk a second path on the VM's own host. */
 async function usersOnHost(world: World, { id, host, path, ask }: Question, signal: AbortSignal): Promise<DiskUsers> {
-  const asked = await tell(ask(host, signal));
+  const asked = await tryRead(ask(host, signal));
   if (!asked.known) return { vms: [], unasked: [{ host, why: asked.why }] };
   const uses = asked.value
     .filter(({ vm }) => id === undefined || vm !== id)
@@ -64,9 +64,9 @@ async function usersOnHost(world: World, { id, host, path, ask }: Question, sign
   const shell = world.shell(host);
   const same = new Set([path]);
   if (shell !== undefined && others.length > 0) {
-    const looked = await tell(runAllowed(shell, ["stat", "-L", "-c", "%d:%i %n", path, ...others], signal));
+    const stat = await tryRead(runAllowed(shell, ["stat", "-L", "-c", "%d:%i %n", path, ...others], signal));
     const inodes = new Map(
-      (looked.known ? looked.value.stdout : "").split("\n").map((line) => {
+      (stat.known ? stat.value.stdout : "").split("\n").map((line) => {
         const at = line.indexOf(" ");
         return [line.slice(at + 1), line.slice(0, at)] as const;
       }),
@@ -86,7 +86,7 @@ async function usersElsewhere(
 ): Promise<DiskUsers> {
   const bounded = AbortSignal.any([signal, world.clock.deadline(sharedLimits.hostAnswerMs)]);
   const fileName = basename(path);
-  const asked = await tell(ask(other, bounded, fileName));
+  const asked = await tryRead(ask(other, bounded, fileName));
   if (!asked.known) return { vms: [], unasked: [{ host: other, why: asked.why }] };
   const candidates = asked.value.flatMap((one) =>
     id !== undefined && one.vm === id
@@ -112,7 +112,7 @@ async function isOnSharedStorage(
   path: string,
   signal: AbortSignal,
 ): Promise<boolean | undefined> {
-  const [seen] = await lookAt(world.shell(host), [path], signal);
+  const [seen] = await inspectPaths(world.shell(host), [path], signal);
   const type = seen?.place.kind === "file" ? seen.place.mount?.type : undefined;
   return type === undefined ? undefined : !isLocalType(type);
 }

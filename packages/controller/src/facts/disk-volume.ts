@@ -4,7 +4,7 @@ import { messageOf } from "@trunkline/model";
 import type { DiskBacking } from "@trunkline/model";
 import type { HostShell } from "@trunkline/ports";
 import { runAllowed } from "./disk-look.ts";
-import { complaintOf, noShell } from "@trunkline/ports";
+import { errorOutputOf, noShell } from "@trunkline/ports";
 
 /** Never rejects. */
 export async function volumePath(
@@ -16,7 +16,7 @@ export async function volumePath(
   const command = ["virsh", "-c", "qemu:///system", "vol-path", "--pool", pool, volume];
   try {
     const { status, stdout, stderr } = await runAllowed(shell, command, signal);
-    return status === 0 ? known(stdout.trim()) : unknown(complaintOf({ status, stderr }));
+    return status === 0 ? known(stdout.trim()) : unknown(errorOutputOf({ status, stderr }));
   } catch (error) {
     return unknown(messageOf(error));
   }

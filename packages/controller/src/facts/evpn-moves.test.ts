@@ -31,7 +31,7 @@ function leaf(clock: VirtualClock, freezeS: number): EvpnSwitch {
   const firstMs = clock.nowMs() - 100_000;
   return {
     name: "leaf1",
-    look: async (macs) => {
+    lookUp: async (macs) => {
       await Promise.resolve();
       const firstAgoS = Math.round((clock.nowMs() - firstMs) / 1000);
       const recent = firstAgoS > withinS ? {} : { recent: { moves: 4, firstAgoS } };
@@ -94,11 +94,11 @@ async function moved(service: Service, clock: VirtualClock): Promise<MoveReport>
 
 const batchSpec: BatchSpec = { moves: [{ vm: "vm1", target, after: [] }], onFailure: "stop", options };
 
-async function ended(service: Service, clock: VirtualClock, { id }: Batch, look: () => Promise<void>): Promise<Batch> {
+async function ended(service: Service, clock: VirtualClock, { id }: Batch, check: () => Promise<void>): Promise<Batch> {
   for (let seconds = 0; seconds < 600; seconds += 1) {
     const batch = await service.batches.find(id);
     if (batch.state !== "running") return batch;
-    await look();
+    await check();
     await clock.sleep(1_000, never);
   }
   throw new Error("the batch does not end");

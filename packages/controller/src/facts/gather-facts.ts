@@ -25,18 +25,18 @@ import type { Placements } from "../network/fabric-now.ts";
 import { hostNeedsFound } from "./host-needs.ts";
 import { hostSettings } from "./host-settings.ts";
 import { firstPortOf, isPortOpen } from "./migration-port.ts";
-import { lookAtDisks } from "./local-disks.ts";
+import { inspectDisks } from "./local-disks.ts";
 import { chooseMigrationPath, overNetwork } from "./migration-path.ts";
-import { lookAtNics } from "./nic-look.ts";
+import { inspectNics } from "./nic-look.ts";
 import type { PlanView } from "./plan-look.ts";
 import { readFabric } from "../network/read-fabric.ts";
 import { readLinuxHosts } from "../network/read-hosts.ts";
-import { lookAtSnapshots } from "./snapshot-look.ts";
-import { tell } from "../concurrency/tell.ts";
-import type { VlanProofBook } from "./vlan-proof-book.ts";
+import { inspectSnapshots } from "./snapshot-look.ts";
+import { tryRead } from "../concurrency/tell.ts";
+import type { VlanProofCache } from "./vlan-proof-book.ts";
 
 const limits = {
-  sightTries: 4,
+  observeTries: 4,
 } as const;
 
 export interface MoveQuestion {
@@ -47,8 +47,8 @@ export interface MoveQuestion {
   readonly stream?: StreamFacts;
   readonly alongside: readonly MoveRequest[];
   readonly placements: Placements;
-  readonly vlanProofs: VlanProofBook;
-  readonly look?: PlanView;
+  readonly vlanProofs: VlanProofCache;
+  readonly planView?: PlanView;
   /** Stored data of the VM, set if its host does not answer. */
   readonly kept?: { readonly description: VmDescription; readonly disks: Promise<readonly DiskProof[]> };
 }
@@ -61,11 +61,11 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
   const { kept } = spec;
   const silence = `${sourceName} does not answer`;
   const sourceShell = kept === undefined ? world.shell(sourceName) : undefined;
-  const seen = kept === undefined ? spec.look?.described.get(spec.vm.id) : undefined;
-  const switches = spec.look?.reading ?? readFabric(world, signal, { freshAt: [sourceName, spec.target] });
+  const seen = kept === undefined ? spec.planView?.described.get(spec.vm.id) : undefined;
+  const switches = spec.planView?.reading ?? readFabric(world, signal, { freshAt: [sourceName, spec.target] });
   const described = descriptionOf(spec.vm, kept?.description ?? seen, source, signal);
   // The test of the VLANs takes longest, so it starts first.
-  const nicFacts = lookAtNics(
+  const nicFacts = inspectNics(
     world,
     {
       vm: described,
@@ -73,7 +73,7 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
       target: spec.target,
       reading: switches,
       vlanProofs: spec.vlanProofs,
-      isPlanned: spec.look !== undefined,
+      isPlanned: spec.planView !== undefined,
       ...(kept === undefined ? {} : { sourceIsSilent: silence }),
     },
     signal,
@@ -94,44 +94,44 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
     document,
     disks,
     hostNeeds,
-    wayThere,
+    pathToTarget,
     nics,
     equipment,
     settings,
     snapshots,
   ] = await Promise.all([
-    source === undefined ? ({ kind: "unreachable", why: silence } as const) : sightOn(source, vm.id, signal),
-    sightOn(target, vm.id, signal),
-    source === undefined ? unknown(silence) : tell(source.facts(signal)),
-    tell(target.facts(signal)),
-    tell(target.offers(vm.arch, signal)),
+    source === undefined ? ({ kind: "unreachable", why: silence } as const) : observeOn(source, vm.id, signal),
+    observeOn(target, vm.id, signal),
+    source === undefined ? unknown(silence) : tryRead(source.facts(signal)),
+    tryRead(target.facts(signal)),
+    tryRead(target.offers(vm.arch, signal)),
     compareCpu(target, vm, signal),
     switches,
-    spec.look?.document ?? tell(world.fabricDocument()),
+    spec.planView?.document ?? tryRead(world.fabricDocument()),
     kept?.disks ?? Promise.all(vm.disks.map(async (disk) => await tryDisk(sourceShell, shell, disk, signal))),
     hostNeedsFound(sourceShell, shell, vm, signal),
     kept === undefined ? migrationNetwork(world, spec, signal) : noMigrationNetwork(silence),
     nicFacts,
-    tell(target.equipment(vm, signal)),
+    tryRead(target.equipment(vm, signal)),
     hostSettings([sourceShell, shell], vm, spec.stream, signal),
     source === undefined || vm.snapshotCount === 0
       ? undefined
-      : lookAtSnapshots(source, [sourceShell, shell], vm, signal),
+      : inspectSnapshots(source, [sourceShell, shell], vm, signal),
   ]);
 
   const storage =
     spec.copyStorage === undefined
       ? undefined
-      : await lookAtDisks(
+      : await inspectDisks(
           world,
           { copy: spec.copyStorage, vm, source: sourceName, target: spec.target, alongside: spec.alongside },
           signal,
         );
   const targetInventory = hostOf(world, spec.target);
   const budget = targetInventory?.memoryMiB;
-  const over = overNetwork(document.known ? document.value : undefined, world.inventory, wayThere);
+  const over = overNetwork(document.known ? document.value : undefined, world.inventory, pathToTarget);
   const isMainNetwork = over.inventory === world.inventory;
-  const shared = isMainNetwork && seen !== undefined ? spec.look?.fabric : undefined;
+  const shared = isMainNetwork && seen !== undefined ? spec.planView?.fabric : undefined;
   const placed = new Set(targetHost.known ? targetHost.value.vms.map((other) => other.id) : []);
   return {
     vm,
@@ -173,7 +173,7 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
         ),
       }),
     ...(document.known ? {} : { fabricProblem: document.why }),
-    migrationNetwork: wayThere,
+    migrationNetwork: pathToTarget,
     ...nics,
   };
 }
@@ -190,10 +190,10 @@ async function descriptionOf(
 }
 
 /** Retries while the host answers other queries, because a busy VM delays only its own queries. */
-async function sightOn(host: Hypervisor, vm: VmId, signal: AbortSignal): Promise<DomainState> {
+async function observeOn(host: Hypervisor, vm: VmId, signal: AbortSignal): Promise<DomainState> {
   let domainState = await host.domainState(vm, signal);
-  for (let tries = 1; domainState.kind === "unreachable" && tries < limits.sightTries; tries += 1) {
-    if (!(await tell(host.facts(signal))).known) break;
+  for (let tries = 1; domainState.kind === "unreachable" && tries < limits.observeTries; tries += 1) {
+    if (!(await tryRead(host.facts(signal))).known) break;
     domainState = await host.domainState(vm, signal);
   }
   return domainState;
@@ -214,7 +214,7 @@ async function compareCpu(target: Hypervisor, vm: VmDescription, signal: AbortSi
     return unknown(
       `the CPU mode ${mode} gives the guest all features of its first host, but no list of these features exists`,
     );
-  return await tell(target.compareCpu(vm, signal));
+  return await tryRead(target.compareCpu(vm, signal));
 }
 
 const noMigrationNetwork = (why: string): MigrationNetworkFacts => ({
@@ -232,7 +232,7 @@ async function migrationNetwork(
 ): Promise<MigrationNetworkFacts> {
   const [path, port] = await Promise.all([
     chooseMigrationPath(world, vm.host, target, alongside, signal),
-    tell(firstPortOf(world.shell(target), signal)),
+    tryRead(firstPortOf(world.shell(target), signal)),
   ]);
   if (path.targetAddress === undefined || !path.reaches.known || !path.reaches.value) return path;
   if (path.isPortOpen !== undefined) return path;

@@ -3,7 +3,7 @@ import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { HostShell, ShellResult } from "@trunkline/ports";
-import { complaintOf, neverRan, noShell, sharedLimits } from "@trunkline/ports";
+import { errorOutputOf, neverRan, noShell, sharedLimits } from "@trunkline/ports";
 import { asQemuUser, asRoot, isDenied } from "./denied-access.ts";
 
 /**
@@ -24,7 +24,7 @@ export interface HostAnswer {
   readonly text: string;
 }
 
-export const problemIn = ({ status, text }: HostAnswer): string => complaintOf({ status, stderr: text });
+export const problemIn = ({ status, text }: HostAnswer): string => errorOutputOf({ status, stderr: text });
 
 export type HostAnswers = ReadonlyMap<HostQuestion, Known<HostAnswer>>;
 
@@ -58,7 +58,7 @@ export async function askHost(
   const options = { timeoutMs: sharedLimits.shellMs, signal };
   try {
     const result = await shell.run([...questionCommand, ...questions], options);
-    if (neverRan.includes(result.status)) return all(unknown(complaintOf(result)));
+    if (neverRan.includes(result.status)) return all(unknown(errorOutputOf(result)));
     const merged = new Map(answersIn(result));
     const denied = (): readonly string[] => questions.filter((question) => isDenied(merged.get(question)?.text ?? ""));
     const retry = async (command: readonly string[]): Promise<number> => {

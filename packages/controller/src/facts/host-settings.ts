@@ -2,9 +2,9 @@ import { known, unknown } from "@trunkline/migration";
 import type { HostSettings, ImageMount, Known, StreamFacts } from "@trunkline/migration";
 import type { VmDescription } from "@trunkline/model";
 import type { HostShell } from "@trunkline/ports";
-import { lookAt, runAllowed } from "./disk-look.ts";
+import { inspectPaths, runAllowed } from "./disk-look.ts";
 import { askShell, lastLine, noShell, sharedLimits } from "@trunkline/ports";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 
 export async function hostSettings(
   [source, target]: readonly [HostShell | undefined, HostShell | undefined],
@@ -35,8 +35,8 @@ async function imageMountsOf(
   if (source === undefined || target === undefined || files.length === 0) return [];
   const paths = files.map(({ path }) => path);
   const [seen, [there], config] = await Promise.all([
-    lookAt(source, paths, signal),
-    lookAt(target, ["/"], signal),
+    inspectPaths(source, paths, signal),
+    inspectPaths(target, ["/"], signal),
     qemuConfigOf(source, signal),
   ]);
   return files.flatMap(({ disk, path }, at): readonly ImageMount[] => {
@@ -80,7 +80,7 @@ interface QemuConfig {
 
 async function qemuConfigOf(shell: HostShell | undefined, signal: AbortSignal): Promise<Known<QemuConfig>> {
   if (shell === undefined) return unknown(noShell);
-  const answer = await tell(runAllowed(shell, ["cat", "/etc/libvirt/qemu.conf"], signal, sharedLimits.shellMs));
+  const answer = await tryRead(runAllowed(shell, ["cat", "/etc/libvirt/qemu.conf"], signal, sharedLimits.shellMs));
   if (!answer.known) return answer;
   const { status, stdout, stderr } = answer.value;
   return status === 0 ? known(readQemuConfig(stdout)) : unknown(lastLine(stderr));

@@ -5,6 +5,6 @@ export const factLimits = {
   vlanCallMs: 600,
   /** Pause after each queried host: a multiple of its response time, with a maximum. */
   askRests: 9,
-  askRestMaxMs: 1_000,
+  askPauseMaxMs: 1_000,
   folderProofMs: 6 * 3_600_000,
 } as const;

@@ -2,7 +2,7 @@ import { hostName, vmId } from "@trunkline/model";
 import type { MoveRequest, VmDescription } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { expect, it } from "vitest";
-import { lookAtDisks } from "./local-disks.ts";
+import { inspectDisks } from "./local-disks.ts";
 
 const never = new AbortController().signal;
 const ids = ["1", "2", "3"].map((last) => vmId(`00000000-0000-4000-8000-00000000000${last}`));
@@ -49,7 +49,7 @@ it("the disk check includes the space that other migrations to the target still 
     { ...move, vm: app, vmName: "shared", copyStorage: undefined },
   ] as unknown as readonly MoveRequest[];
   const question = { copy: "full", vm: describe("web1"), source: move.source, target: move.target, alongside } as const;
-  const { disks, arriving } = await lookAtDisks(world, question, never);
+  const { disks, arriving } = await inspectDisks(world, question, never);
   expect(disks).toMatchObject([
     { path: "/vms/web1.qcow2", room: { value: { fileSystem: "65024", availableBytes: 500 } } },
   ]);

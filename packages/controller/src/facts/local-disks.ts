@@ -5,7 +5,7 @@ import type { HostName, MoveRequest, StorageCopy, VmDescription } from "@trunkli
 import type { DiskSize, StorageRoom, World } from "@trunkline/ports";
 import { otherUsersOf } from "./disk-users.ts";
 import { askShell } from "@trunkline/ports";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 
 type DiskBytes = Extract<LocalDisk["size"], { known: true }>["value"];
 
@@ -17,7 +17,7 @@ export interface DiskQuestion {
   readonly alongside: readonly MoveRequest[];
 }
 
-export async function lookAtDisks(
+export async function inspectDisks(
   world: World,
   { copy, vm, source, target, alongside }: DiskQuestion,
   signal: AbortSignal,
@@ -26,14 +26,14 @@ export async function lookAtDisks(
   const names = files.map((file) => file.target);
   const others = alongside.filter((move) => move.target === target && move.vm !== vm.id);
   const [sizes, ...arriving] = await Promise.all([
-    tell(world.hypervisor(source).diskSizes(vm.id, names, signal)),
+    tryRead(world.hypervisor(source).diskSizes(vm.id, names, signal)),
     ...others.map(async (move) => await stillToCopy(world, move, signal)),
   ]);
   const overwritten = copy === "incremental" ? { overwrittenOn: target } : {};
   const disks = files.map(async (file): Promise<LocalDisk> => {
     const size = sizes.known ? sizes.value?.find((one) => one.target === file.target) : undefined;
     const [room, users] = await Promise.all([
-      tell(roomOn(world, target, file.path, signal)),
+      tryRead(roomOn(world, target, file.path, signal)),
       otherUsersOf(world, { id: vm.id, host: source, path: file.path, ...overwritten }, signal),
     ]);
     return {
@@ -75,10 +75,10 @@ async function roomOn(
 /** Skips moves whose disks are unknown. They are checked later against the remaining space. */
 async function stillToCopy(world: World, move: MoveRequest, signal: AbortSignal): Promise<readonly ArrivingDisk[]> {
   if (move.copyStorage === undefined) return [];
-  const planned = await tell(plannedDisks(world, move, signal));
+  const planned = await tryRead(plannedDisks(world, move, signal));
   if (!planned.known) return [];
   const disks = planned.value.map(async ({ path, allocatedBytes }): Promise<readonly ArrivingDisk[]> => {
-    const room = await tell(roomOn(world, move.target, path, signal));
+    const room = await tryRead(roomOn(world, move.target, path, signal));
     if (!room.known || room.value === undefined) return [];
     const { fileSystem, file } = room.value;
     const bytes = Math.max(0, allocatedBytes - (file?.allocatedBytes ?? 0));

@@ -6,10 +6,10 @@ import type { HostName, Inventory, MigrationInterface, MoveRequest } from "@trun
 import type { HostShell, World } from "@trunkline/ports";
 import { networkOfHost } from "../discovery/known-networks.ts";
 import { sharedNetworks } from "../discovery/shared-networks.ts";
-import { askShell, complaintOf, noShell, runNetworkTool, sharedLimits } from "@trunkline/ports";
+import { askShell, errorOutputOf, noShell, runNetworkTool, sharedLimits } from "@trunkline/ports";
 import { controllerLimits } from "../limits.ts";
 import { firstPortOf, isPortOpen } from "./migration-port.ts";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 
 /**
  * Chooses among the networks that both hosts share and packets can cross: the one with the fewest running moves to the target, else the first in the
@@ -22,7 +22,7 @@ export async function chooseMigrationPath(
   alongside: readonly MoveRequest[],
   signal: AbortSignal,
 ): Promise<MigrationNetworkFacts> {
-  const [source, target] = [from, to].map((name) => feetOf(world.inventory, name));
+  const [source, target] = [from, to].map((name) => migrationInterfacesOf(world.inventory, name));
   if (target?.length === 0) return await findPath(world, [from, to], source?.[0], signal);
   const pairs = (target ?? []).flatMap((migrationInterface, at) => {
     const own = source?.find(({ vlan }) => vlan !== undefined && vlan === migrationInterface.vlan) ?? source?.[at];
@@ -86,7 +86,7 @@ async function withTcpTests(
 ): Promise<readonly MigrationNetworkFacts[]> {
   const first = paths.findIndex(isReached);
   if (first === 0 || world.shell(from) === undefined) return paths;
-  const port = await tell(firstPortOf(world.shell(to), signal));
+  const port = await tryRead(firstPortOf(world.shell(to), signal));
   if (!port.known) return paths;
   return await Promise.all(
     paths.map(async (path, at) => {
@@ -107,15 +107,17 @@ const noPath = (source: MigrationInterface | undefined, why: string): MigrationN
   reaches: unknown(why),
 });
 
-const feetOf = ({ hosts }: Inventory, name: HostName): readonly MigrationInterface[] => {
+const migrationInterfacesOf = ({ hosts }: Inventory, name: HostName): readonly MigrationInterface[] => {
   const migration = hosts.find((host) => host.name === name)?.migration;
   return migration?.address === undefined
     ? []
     : [{ ...migration, address: migration.address }, ...(migration.also ?? [])];
 };
 
-const addressOf = ({ plan }: MoveRequest, feet: readonly MigrationInterface[] = []): string | undefined =>
-  plan?.targetAddress ?? feet[0]?.address;
+const addressOf = (
+  { plan }: MoveRequest,
+  migrationInterfaces: readonly MigrationInterface[] = [],
+): string | undefined => plan?.targetAddress ?? migrationInterfaces[0]?.address;
 
 export function overNetwork(
   document: Fabric | undefined,
@@ -129,13 +131,13 @@ export function overNetwork(
     return migrationInterface === undefined ? [] : [{ name, migrationInterface }];
   });
   if (others.length === 0) return { document, inventory };
-  const footOf = (name: string): MigrationInterface | undefined =>
+  const migrationInterfaceOf = (name: string): MigrationInterface | undefined =>
     others.find((other) => other.name === name)?.migrationInterface;
   return {
     inventory: {
       ...inventory,
       hosts: inventory.hosts.map((host) => {
-        const migrationInterface = footOf(host.name);
+        const migrationInterface = migrationInterfaceOf(host.name);
         return migrationInterface === undefined ? host : { ...host, migration: migrationInterface };
       }),
     },
@@ -143,7 +145,7 @@ export function overNetwork(
       ...document,
       devices: document.devices.map((device) => {
         const { migration: _main, ...rest } = device;
-        return footOf(device.name) === undefined ? device : rest;
+        return migrationInterfaceOf(device.name) === undefined ? device : rest;
       }),
     },
   };
@@ -235,7 +237,7 @@ async function ping(
     const { status, stdout, stderr } = await runNetworkTool(shell, ["ping", "-n", ...words], options);
     // BusyBox ends with status 1 on all errors, but then prints no statistics.
     const isLost = (status === 1 && (stderr === "" || stdout.includes("transmitted"))) || /unreachable/i.test(stderr);
-    const reaches = status === 0 || isLost ? known(status === 0) : unknown(complaintOf({ status, stderr }));
+    const reaches = status === 0 || isLost ? known(status === 0) : unknown(errorOutputOf({ status, stderr }));
     return { reaches, stdout, stderr };
   } catch (error) {
     return { reaches: unknown(messageOf(error)), stdout: "", stderr: "" };

@@ -4,7 +4,7 @@ import type { HostName, VmDescription } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { networkingOf } from "../network/host-bridges.ts";
 import type { NetworkingReading, StartedReading } from "../network/host-bridges.ts";
-import type { VlanProofBook } from "./vlan-proof-book.ts";
+import type { VlanProofCache } from "./vlan-proof-book.ts";
 
 export type NicFacts = Pick<MoveFacts, "sourceNetworking" | "targetNetworking" | "vlanProofs">;
 
@@ -13,14 +13,14 @@ export interface NicQuestion {
   readonly source: HostName;
   readonly target: HostName;
   readonly reading: StartedReading;
-  readonly vlanProofs?: VlanProofBook;
+  readonly vlanProofs?: VlanProofCache;
   /** Plans use recent results. Migrations always send packets. */
   readonly isPlanned?: boolean;
   readonly isOneWay?: boolean;
   readonly sourceIsSilent?: string;
 }
 
-export async function lookAtNics(world: World, question: NicQuestion, signal: AbortSignal): Promise<NicFacts> {
+export async function inspectNics(world: World, question: NicQuestion, signal: AbortSignal): Promise<NicFacts> {
   const { source, target, reading, sourceIsSilent } = question;
   const [sourceNetworking, targetNetworking] = await Promise.all([
     sourceIsSilent === undefined ? networkingOf(world, source, reading, signal) : unreadNetworking(sourceIsSilent),
@@ -28,10 +28,10 @@ export async function lookAtNics(world: World, question: NicQuestion, signal: Ab
   ]);
   const both = { sourceNetworking, targetNetworking };
   const asked = { ...question, ...both, vm: await question.vm };
-  const { vlanProofs: book, isPlanned } = question;
-  if (book === undefined) return { ...both, vlanProofs: [] };
-  if (sourceIsSilent !== undefined) return { ...both, vlanProofs: book.provenAt(asked) };
-  const proofs = isPlanned === true ? book.recall(asked, signal) : book.prove(asked, signal);
+  const { vlanProofs: proofCache, isPlanned } = question;
+  if (proofCache === undefined) return { ...both, vlanProofs: [] };
+  if (sourceIsSilent !== undefined) return { ...both, vlanProofs: proofCache.provenAt(asked) };
+  const proofs = isPlanned === true ? proofCache.recall(asked, signal) : proofCache.prove(asked, signal);
   return { ...both, vlanProofs: await proofs };
 }
 

@@ -15,7 +15,7 @@ import { readFabric } from "../network/read-fabric.ts";
 import type { FabricReading } from "../network/read-fabric.ts";
 import { readLinuxHosts } from "../network/read-hosts.ts";
 import type { HostReadings } from "../network/read-hosts.ts";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 
 export interface PlanView {
   readonly reading: FabricReading;
@@ -30,7 +30,7 @@ interface DescribedVm {
   readonly host: HostName;
 }
 
-export class PlanLook {
+export class PlanNetwork {
   readonly #world: World;
   readonly #placements: Placements;
   readonly #down: ReadonlySet<string>;
@@ -57,7 +57,7 @@ export class PlanLook {
     const [reading, linuxHosts, document] = await Promise.all([
       this.reading(signal),
       (this.#hosts ??= this.#readHosts(signal)),
-      (this.#document ??= tell(this.#world.fabricDocument())),
+      (this.#document ??= tryRead(this.#world.fabricDocument())),
       Promise.all([...unseen.values()].map(async (vm) => this.#asked.set(vm.id, await this.#describe(vm, signal)))),
     ]);
     const described = [...this.#asked.values()].filter((one) => one !== undefined);

@@ -1,8 +1,8 @@
 import { known, unknown } from "@trunkline/migration";
-import type { Known, MoveFacts, Sameness, Virtiofsd } from "@trunkline/migration";
+import type { Known, MoveFacts, ImageIdentity, Virtiofsd } from "@trunkline/migration";
 import type { VmDescription, VmSharedFolder } from "@trunkline/model";
 import type { HostShell } from "@trunkline/ports";
-import { lookAt } from "./disk-look.ts";
+import { inspectPaths } from "./disk-look.ts";
 import { compare } from "./disk-place.ts";
 import { problemIn } from "./host-questions.ts";
 import type { HostAnswers, HostQuestion } from "./host-questions.ts";
@@ -17,10 +17,10 @@ export async function compareFolders(
 ): Promise<NonNullable<MoveFacts["sharedFolders"]>> {
   const paths = (needs?.sharedFolders ?? []).flatMap(({ path }) => path ?? []);
   if (paths.length === 0) return [];
-  const [there, here] = await Promise.all([lookAt(source, paths, signal), lookAt(target, paths, signal)]);
+  const [there, here] = await Promise.all([inspectPaths(source, paths, signal), inspectPaths(target, paths, signal)]);
   return paths.map((path, at) => {
     const [from, to] = [there[at], here[at]];
-    const notKnown: Sameness = {
+    const notKnown: ImageIdentity = {
       kind: "unknown",
       why: "the file system does not show whether the hosts share the folder",
     };

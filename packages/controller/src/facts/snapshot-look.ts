@@ -5,18 +5,18 @@ import { noShell } from "@trunkline/ports";
 import type { HostShell, Hypervisor } from "@trunkline/ports";
 import { compareImages } from "./disk-compare.ts";
 import { nameOf } from "./disk-identity.ts";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 
 type Shells = readonly [source: HostShell | undefined, target: HostShell | undefined];
 
-export async function lookAtSnapshots(
+export async function inspectSnapshots(
   source: Hypervisor,
   shells: Shells,
   vm: VmDescription,
   signal: AbortSignal,
 ): Promise<Known<SnapshotFacts>> {
   if (source.snapshots === undefined) return unknown(`libvirt on ${source.host} cannot report them`);
-  const read = await tell(source.snapshots(vm.id, signal));
+  const read = await tryRead(source.snapshots(vm.id, signal));
   if (!read.known) return read;
   const found = read.value.map((snapshot) => ({ ...snapshot, passwords: undefined }));
   const compared = new Set(
@@ -31,7 +31,7 @@ export async function lookAtSnapshots(
 
 async function isShared([source, target]: Shells, path: string, signal: AbortSignal): Promise<Known<boolean>> {
   if (source === undefined || target === undefined) return unknown(noShell);
-  const found = await tell(compareImages([source, path], [target, path], true, signal));
+  const found = await tryRead(compareImages([source, path], [target, path], true, signal));
   if (!found.known) return found;
   return found.value.kind === "unknown" ? unknown(found.value.why) : known(found.value.kind === "same");
 }

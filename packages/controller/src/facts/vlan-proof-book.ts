@@ -10,14 +10,14 @@ import { nicsToTry, tryNics } from "./vlan-proof.ts";
 import type { ProofQuestion } from "./vlan-proof.ts";
 
 const limits = {
-  vlanHeardFreshMs: 10 * 60_000,
+  vlanPassedFreshMs: 10 * 60_000,
   /** Maximum age of a failed test for plans. It is short because the switch port may have been corrected. */
-  vlanUnheardFreshMs: 60_000,
+  vlanFailedFreshMs: 60_000,
   /** Maximum age of a test for restarts after a failure, because a stopped VM cannot send packets. */
   vlanAtStartMs: 60 * 60_000,
   /** Number of VMs tested in a network before an inconclusive result is accepted. */
   vlanSpeakers: 3,
-  vlanProofsKept: 10_000,
+  vlanProofsCached: 10_000,
 } as const;
 
 interface Remembered {
@@ -27,7 +27,7 @@ interface Remembered {
   readonly silentVms: number;
 }
 
-export class VlanProofBook {
+export class VlanProofCache {
   readonly #world: ProofWorld;
   readonly #remembered = new Map<string, Remembered>();
   readonly #underWay = new Map<string, Promise<unknown>>();
@@ -106,7 +106,7 @@ export class VlanProofBook {
     this.#remembered.delete(network);
     this.#remembered.set(network, { proof: { ...proof, speaker }, atMs, silentVms });
     const [oldest] = this.#remembered.keys();
-    if (this.#remembered.size > limits.vlanProofsKept && oldest !== undefined) this.#remembered.delete(oldest);
+    if (this.#remembered.size > limits.vlanProofsCached && oldest !== undefined) this.#remembered.delete(oldest);
   }
 
   #recentProof(question: ProofQuestion, one: TriedNic): VlanProof | undefined {
@@ -116,7 +116,7 @@ export class VlanProofBook {
     if (silentVms > 0 && silentVms < limits.vlanSpeakers) return undefined;
     const isHeard = proof.isHeard.known && proof.isHeard.value;
     const isLost = proof.returns?.some(({ hasArrived }) => hasArrived.known && !hasArrived.value) === true;
-    const freshMs = isHeard && !isLost ? limits.vlanHeardFreshMs : limits.vlanUnheardFreshMs;
+    const freshMs = isHeard && !isLost ? limits.vlanPassedFreshMs : limits.vlanFailedFreshMs;
     return this.#world.clock.nowMs() - atMs <= freshMs ? { ...proof, mac: one.nic.mac } : undefined;
   }
 }

@@ -1,20 +1,20 @@
 import type { HostName, VmDescription } from "@trunkline/model";
 import { inSystemPath, runNetworkTool, sharedLimits } from "@trunkline/ports";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 import type { ProofWorld, SendTimes } from "./vlan-proof-hear.ts";
 import type { TriedNic } from "./vlan-proof-place.ts";
 import { factLimits } from "./limits.ts";
 
 const limits = {
   /** Time for the VM's own answer, shortest time for the listeners to start, and maximum number of announcements. */
-  vlanPatienceMs: 700,
+  vlanTimeoutMs: 700,
   vlanReadyMs: 25,
   vlanCalls: 200,
   /** First interval between announcements. It doubles with each of them. */
   vlanRepeatMs: 12,
 } as const;
 
-export interface CalledVm {
+export interface TestedVm {
   readonly vm: VmDescription;
   readonly source: HostName;
   readonly target: HostName;
@@ -25,20 +25,20 @@ export interface CalledVm {
  * Makes the VM send packets until `listen` ends, because slow logins delay the listeners. The VM answers the target's ARP probes, then QEMU sends reverse ARP.
  * libvirt marks the VM as tainted by the latter ("custom monitor control commands").
  */
-export async function whileCalling<T>(
+export async function whileSendingProbes<T>(
   world: ProofWorld,
-  called: CalledVm,
+  called: TestedVm,
   signal: AbortSignal,
   listen: (sendTimes: SendTimes) => Promise<T>,
 ): Promise<T> {
   const done = new AbortController();
   const until = AbortSignal.any([signal, done.signal]);
   let isAsked = true;
-  const asking = tell(probeFrom(world, called, until)).finally(() => {
+  const asking = tryRead(probeFrom(world, called, until)).finally(() => {
     isAsked = false;
   });
   const sendTimes: number[] = [];
-  const calling = tell(callVm(world, called, until, { isAsked: () => isAsked, sendTimes }));
+  const calling = tryRead(callVm(world, called, until, { isAsked: () => isAsked, sendTimes }));
   try {
     return await listen(sendTimes);
   } finally {
@@ -49,13 +49,13 @@ export async function whileCalling<T>(
 
 async function callVm(
   world: ProofWorld,
-  { vm, source }: CalledVm,
+  { vm, source }: TestedVm,
   until: AbortSignal,
   { isAsked, sendTimes }: { readonly isAsked: () => boolean; readonly sendTimes: number[] },
 ): Promise<void> {
   const hypervisor = world.hypervisor(source);
   await world.clock.sleep(limits.vlanReadyMs, until);
-  if (isAsked()) await world.clock.sleep(limits.vlanPatienceMs - limits.vlanReadyMs, until);
+  if (isAsked()) await world.clock.sleep(limits.vlanTimeoutMs - limits.vlanReadyMs, until);
   for (let call = 0; call < limits.vlanCalls && !until.aborted; call += 1) {
     const startMs = world.clock.nowMs();
     // Waits for a running announcement, so that none is sent after the VM's migration.
@@ -68,7 +68,7 @@ async function callVm(
 /** `arping -D` (iputils) sends ARP probes. Its result is ignored: the VM's answer is captured at the uplink. */
 async function probeFrom(
   world: ProofWorld,
-  { vm, source, target, tried }: CalledVm,
+  { vm, source, target, tried }: TestedVm,
   until: AbortSignal,
 ): Promise<void> {
   const bridges = [...new Set(tried.flatMap(({ there }) => (there.hasDevice ? [there.name] : [])))];

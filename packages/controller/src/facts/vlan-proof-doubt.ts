@@ -2,24 +2,24 @@
 import { known, unknown } from "@trunkline/migration";
 import type { Known, VlanProof } from "@trunkline/migration";
 import type { HostName } from "@trunkline/model";
-import { hearAtUplink, hearWhileSent } from "./vlan-proof-hear.ts";
+import { captureAtUplink, captureWhileSent } from "./vlan-proof-hear.ts";
 import type { ProofWorld, SendTimes, UplinkFrame } from "./vlan-proof-hear.ts";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 import { switchPortOf } from "./vlan-proof-neighbour.ts";
 import { forwardingUplinks } from "./vlan-proof-place.ts";
 import type { TriedNic, UplinkPlace } from "./vlan-proof-place.ts";
 import { runNetworkTool, sharedLimits } from "@trunkline/ports";
 
 const limits = {
-  vlanDoubtS: 4,
+  vlanDiagnosisS: 4,
   vlanWitnesses: 4,
 } as const;
 
-type Doubt = Pick<VlanProof, "isHeard" | "strayVlan" | "hasLeft" | "hearsOthers" | "switchPort">;
+type VlanDiagnosis = Pick<VlanProof, "isHeard" | "strayVlan" | "hasLeft" | "hearsOthers" | "switchPort">;
 
-export type Arrival = { readonly frame: UplinkFrame } | Doubt;
+export type Arrival = { readonly frame: UplinkFrame } | VlanDiagnosis;
 
-export interface DoubtfulMove {
+export interface MoveToDiagnose {
   readonly source: HostName;
   readonly target: HostName;
   readonly sendTimes: SendTimes;
@@ -29,35 +29,37 @@ export interface DoubtfulMove {
  * Call this while the VM sends packets. Otherwise its silence proves nothing.
  * @returns the VM's frame if it arrives now, so that only the first packets were lost.
  */
-export async function whyUnheard(
+export async function diagnoseMissingPackets(
   world: ProofWorld,
-  { source, target, sendTimes }: DoubtfulMove,
+  { source, target, sendTimes }: MoveToDiagnose,
   { nic, here, there }: TriedNic,
   signal: AbortSignal,
 ): Promise<Arrival> {
   const about = { mac: nic.mac, port: nic.port };
-  const seconds = limits.vlanDoubtS;
+  const seconds = limits.vlanDiagnosisS;
   const members = await membersOf(world, [source, target], there, signal);
-  const hearsMembers = async (host: HostName, place: UplinkPlace): Promise<Known<boolean>> => {
+  const receivesFromMembers = async (host: HostName, place: UplinkPlace): Promise<Known<boolean>> => {
     if (members.length === 0) return unknown("no other host is known in this network");
     const wanted = { ...about, seconds, kind: "others", members } as const;
     const [frame] = await Promise.all([
-      hearAtUplink(world, host, place, wanted, signal),
+      captureAtUplink(world, host, place, wanted, signal),
       greet(world, host, place, signal),
     ]);
     return isFrame(frame);
   };
-  const hearsAnybody = async (place: UplinkPlace): Promise<Known<boolean>> => {
-    const anybody = hearAtUplink(world, source, place, { ...about, seconds, kind: "others" }, signal);
-    const [others, peers] = await Promise.all([anybody.then(isFrame), hearsMembers(source, place)]);
+  const receivesAnyFrame = async (place: UplinkPlace): Promise<Known<boolean>> => {
+    const anybody = captureAtUplink(world, source, place, { ...about, seconds, kind: "others" }, signal);
+    const [others, peers] = await Promise.all([anybody.then(isFrame), receivesFromMembers(source, place)]);
     return peers.known && peers.value ? peers : others;
   };
   const nowhere = unknown(`the uplink of the VM's network on ${source} is unknown`);
-  const [arrived, left, heardHere, heardThere, switchPort] = await Promise.all([
-    hearWhileSent(world, target, there, { ...about, sendTimes, kind: "arriving", inAnyVlan: true }, signal),
-    here === undefined ? nowhere : hearWhileSent(world, source, here, { ...about, sendTimes, kind: "leaving" }, signal),
-    here === undefined ? nowhere : hearsAnybody(here),
-    hearsMembers(target, there),
+  const [arrived, left, capturedOnSource, capturedOnTarget, switchPort] = await Promise.all([
+    captureWhileSent(world, target, there, { ...about, sendTimes, kind: "arriving", inAnyVlan: true }, signal),
+    here === undefined
+      ? nowhere
+      : captureWhileSent(world, source, here, { ...about, sendTimes, kind: "leaving" }, signal),
+    here === undefined ? nowhere : receivesAnyFrame(here),
+    receivesFromMembers(target, there),
     switchPortOf(world, target, forwardingUplinks(there), signal),
   ]);
   if (!arrived.known) return { isHeard: arrived };
@@ -67,7 +69,7 @@ export async function whyUnheard(
     isHeard: known(false),
     strayVlan: frame?.vlan,
     hasLeft: isFrame(left),
-    hearsOthers: { source: heardHere, target: heardThere },
+    hearsOthers: { source: capturedOnSource, target: capturedOnTarget },
     switchPort,
   };
 }
@@ -83,7 +85,7 @@ async function membersOf(
   const hosts = world.inventory.hosts.filter((host) => !ends.includes(host.name)).slice(0, limits.vlanWitnesses);
   const addresses = hosts.map(async (host): Promise<readonly string[]> => {
     const file = ["cat", `/sys/class/net/${name}/address`];
-    const answer = await tell(
+    const answer = await tryRead(
       Promise.resolve(world.shell(host.name)?.run(file, { timeoutMs: sharedLimits.shellMs, signal })),
     );
     const mac = answer.known && answer.value?.status === 0 ? answer.value.stdout.trim() : "";

@@ -3,7 +3,7 @@ import type { Known } from "@trunkline/migration";
 import type { HostName } from "@trunkline/model";
 import type { Hypervisor, World } from "@trunkline/ports";
 import { noShell } from "@trunkline/ports";
-import { fromMac, fromMembers, fromOthers, hearFrame, inVlans } from "./vlan-proof-listen.ts";
+import { fromMac, fromMembers, fromOthers, captureFrame, inVlans } from "./vlan-proof-listen.ts";
 import { portsOf } from "./vlan-proof-place.ts";
 import type { UplinkPlace, UplinkVlan } from "./vlan-proof-place.ts";
 import { awaitLearned } from "./vlan-proof-table.ts";
@@ -11,7 +11,7 @@ import type { LearnedAddress } from "./vlan-proof-table.ts";
 
 const limits = {
   /** Listening times in seconds. The second is used if the sender was too slow for the first. */
-  patientListenS: [4, 16],
+  listenTimesS: [4, 16],
   /** Frames that must be sent while a host listens, before its silence counts. */
   sentFrames: 2,
 } as const;
@@ -46,7 +46,7 @@ export interface UplinkFrame {
 /** Start times of the requests that have made a host send a frame so far. */
 export type SendTimes = readonly number[];
 
-export async function hearAtUplink(
+export async function captureAtUplink(
   world: ProofWorld,
   host: HostName,
   place: UplinkPlace,
@@ -58,7 +58,7 @@ export async function hearAtUplink(
   const { kind, seconds } = wanted;
   const filter = filterOf(place, wanted);
   const direction = kind === "leaving" ? "out" : "in";
-  const captured = await hearFrame(shell, { devices: portsOf(place.uplinks), direction, filter, seconds }, signal);
+  const captured = await captureFrame(shell, { devices: portsOf(place.uplinks), direction, filter, seconds }, signal);
   if (captured.known) {
     if (captured.value === undefined) return known(undefined);
     const { device, tag } = captured.value;
@@ -77,16 +77,16 @@ export async function hearAtUplink(
   return known({ uplink, tag, vlan: learned.value.vlan ?? 0 });
 }
 
-/** Like `hearAtUplink`, but reports silence only if frames were sent while the host listened. A busy host may send too late. */
-export async function hearWhileSent(
+/** Like `captureAtUplink`, but reports silence only if frames were sent while the host listened. A busy host may send too late. */
+export async function captureWhileSent(
   world: ProofWorld,
   host: HostName,
   place: UplinkPlace,
   { sendTimes, ...wanted }: Omit<WantedFrame, "seconds"> & { readonly sendTimes: SendTimes },
   signal: AbortSignal,
 ): Promise<Known<UplinkFrame | undefined>> {
-  for (const seconds of limits.patientListenS) {
-    const frame = await hearAtUplink(world, host, place, { ...wanted, seconds }, signal);
+  for (const seconds of limits.listenTimesS) {
+    const frame = await captureAtUplink(world, host, place, { ...wanted, seconds }, signal);
     const sinceMs = world.clock.nowMs() - seconds * 1000;
     const sent = sendTimes.filter((atMs) => atMs >= sinceMs).length;
     if (!frame.known || frame.value !== undefined || sent >= limits.sentFrames) return frame;

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { commandShell } from "../../../adapters/src/system/command-shell.ts";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { hearFrame } from "./vlan-proof-listen.ts";
+import { captureFrame } from "./vlan-proof-listen.ts";
 
 const never = new AbortController().signal;
 
@@ -20,7 +20,7 @@ describe.runIf(process.getuid?.() === 0).each([
     for (const applet of applets) symlinkSync(busybox, join(folder, applet));
     const start = 'ip link set lo up && PATH="$0:$PATH" && exec "$@"';
     const shell = commandShell("h1", ["unshare", "--net", "sh", "-c", start, folder]);
-    return await hearFrame(shell, { devices: [device], direction: "in", filter: ["arp"], seconds: 1 }, never);
+    return await captureFrame(shell, { devices: [device], direction: "in", filter: ["arp"], seconds: 1 }, never);
   }
 
   test("reports that no frame arrived", async () => {

@@ -6,7 +6,7 @@ import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { HostShell } from "@trunkline/ports";
-import { complaintOf, runNetworkTool, sharedLimits } from "@trunkline/ports";
+import { errorOutputOf, runNetworkTool, sharedLimits } from "@trunkline/ports";
 
 const limits = {
   vlanUplinks: 8,
@@ -22,28 +22,28 @@ export interface Listening {
   readonly seconds: number;
 }
 
-export interface HeardFrame {
+export interface CapturedFrame {
   readonly device: string;
   /** 0: untagged, or with a tag that carries only a priority. */
   readonly tag: number;
 }
 
 /** @returns the first frame on any device; undefined if none arrived in time. Unknown only if no device could be captured. */
-export async function hearFrame(
+export async function captureFrame(
   shell: HostShell,
   { devices, ...listening }: Listening,
   signal: AbortSignal,
-): Promise<Known<HeardFrame | undefined>> {
+): Promise<Known<CapturedFrame | undefined>> {
   const stop = new AbortController();
-  const ears = devices
+  const captures = devices
     .slice(0, limits.vlanUplinks)
-    .map(async (device) => await hearAt(shell, device, listening, AbortSignal.any([signal, stop.signal])));
+    .map(async (device) => await captureAt(shell, device, listening, AbortSignal.any([signal, stop.signal])));
   try {
-    const heard = await Promise.any(ears.map(async (ear) => frameOf(await ear)));
-    return known(heard);
+    const received = await Promise.any(captures.map(async (capture) => frameOf(await capture)));
+    return known(received);
   } catch {
     signal.throwIfAborted();
-    const answers = await Promise.all(ears);
+    const answers = await Promise.all(captures);
     return (
       answers.find((answer) => answer.known) ?? answers[0] ?? unknown("the network has no device to capture packets on")
     );
@@ -52,17 +52,17 @@ export async function hearFrame(
   }
 }
 
-function frameOf(answer: Known<HeardFrame | undefined>): HeardFrame {
+function frameOf(answer: Known<CapturedFrame | undefined>): CapturedFrame {
   if (answer.known && answer.value !== undefined) return answer.value;
   throw new Error("no packet was captured");
 }
 
-async function hearAt(
+async function captureAt(
   shell: HostShell,
   device: string,
   { direction, filter, seconds }: Omit<Listening, "devices">,
   signal: AbortSignal,
-): Promise<Known<HeardFrame | undefined>> {
+): Promise<Known<CapturedFrame | undefined>> {
   // Without immediate mode, the kernel holds frames back for up to 0.1 s.
   const listen = [
     "tcpdump",
@@ -114,8 +114,8 @@ const tagOf = (line: string): number => Number(/: vlan (\d+), p \d/.exec(line)?.
 
 /** Finds messages such as "tcpdump: eno3: You don't have permission to capture on that device". */
 function whyNot(status: number, stderr: string): string {
-  const said = stderr.split("\n").find((line) => /^tcpdump: (?!verbose|listening)/.test(line));
-  return (said ?? complaintOf({ status, stderr })).replace(/^tcpdump: /, "tcpdump says: ");
+  const output = stderr.split("\n").find((line) => /^tcpdump: (?!verbose|listening)/.test(line));
+  return (output ?? errorOutputOf({ status, stderr })).replace(/^tcpdump: /, "tcpdump says: ");
 }
 
 /** The source address precedes all tags, so the expression also matches tagged frames. */

@@ -1,7 +1,7 @@
 import type { HostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import type { HostLink } from "../discovery/nic-links.ts";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 import { activeCablesOf } from "./vlan-proof-place.ts";
 import type { UplinkVlan } from "./vlan-proof-place.ts";
 
@@ -20,9 +20,9 @@ export async function switchPortOf(
 ): Promise<string | undefined> {
   const groups = uplinks.map((uplink) => (uplink.cables.length === 0 ? [uplink.port] : activeCablesOf(uplink)));
   const cables = [...new Set(groups.flat())].toSorted();
-  const heard = await tell(world.neighbours(host, cables, listenMs, signal));
-  if (!heard.known) return undefined;
-  const ports = heard.value.flatMap((seen) =>
+  const received = await tryRead(world.neighbours(host, cables, listenMs, signal));
+  if (!received.known) return undefined;
+  const ports = received.value.flatMap((seen) =>
     seen.kind === "neighbor" && cables.includes(seen.where.port)
       ? [`port ${seen.ports[0] ?? "of unknown name"} of switch ${seen.names[0] ?? seen.mac ?? "without a name"}`]
       : [],

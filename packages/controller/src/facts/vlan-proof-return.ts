@@ -6,11 +6,11 @@ import { createHash } from "node:crypto";
 import { known, unknown } from "@trunkline/migration";
 import type { Known, ReturnFrame } from "@trunkline/migration";
 import type { HostName } from "@trunkline/model";
-import { complaintOf, noShell, runNetworkTool, sharedLimits } from "@trunkline/ports";
+import { errorOutputOf, noShell, runNetworkTool, sharedLimits } from "@trunkline/ports";
 import type { NetworkingReading } from "../network/host-bridges.ts";
 import { isBond } from "../discovery/link-stack.ts";
-import { tell } from "../concurrency/tell.ts";
-import { hearWhileSent } from "./vlan-proof-hear.ts";
+import { tryRead } from "../concurrency/tell.ts";
+import { captureWhileSent } from "./vlan-proof-hear.ts";
 import type { ProofWorld, UplinkFrame } from "./vlan-proof-hear.ts";
 import type { UplinkPlace, UplinkVlan } from "./vlan-proof-place.ts";
 
@@ -59,12 +59,12 @@ export async function testReturn(
   const first = await send(signal);
   if (!first.known) return all(unknown(`${target} could not send a test frame: ${first.why}`));
   const done = new AbortController();
-  const sending = tell(repeat(world, send, AbortSignal.any([signal, done.signal])));
+  const sending = tryRead(repeat(world, send, AbortSignal.any([signal, done.signal])));
   try {
     const frames = await Promise.all(
       senders.map(async (sender): Promise<ReturnFrame> => {
         const wanted = { kind: "arriving", mac: macOf(target, sender), inAnyVlan: true, sendTimes } as const;
-        const frame = await hearWhileSent(world, source, here, wanted, signal);
+        const frame = await captureWhileSent(world, source, here, wanted, signal);
         const hasArrived = frame.known ? known(frame.value?.uplink !== undefined) : frame;
         return { device: sender.device, isStandby: sender.isStandby, hasArrived };
       }),
@@ -132,9 +132,9 @@ async function sendFrames(
   if (shell === undefined) return unknown(noShell);
   const frames = senders.flatMap((sender) => [sender.device, frameOf(macOf(host, sender), sender.tags)]);
   const command = ["sh", "-c", script, "trunkline-send", perl, python, ...frames];
-  const answer = await tell(runNetworkTool(shell, command, { timeoutMs: sharedLimits.questionMs, signal }));
+  const answer = await tryRead(runNetworkTool(shell, command, { timeoutMs: sharedLimits.questionMs, signal }));
   if (!answer.known) return answer;
-  return answer.value.status === 0 ? known(true) : unknown(complaintOf(answer.value));
+  return answer.value.status === 0 ? known(true) : unknown(errorOutputOf(answer.value));
 }
 
 /** Debian and SUSE always have perl, and Red Hat has Python. Both programs take pairs of device and frame. */

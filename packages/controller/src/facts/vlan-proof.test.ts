@@ -8,7 +8,7 @@ import { fabricNow } from "../network/fabric-now.ts";
 import { readFabric } from "../network/read-fabric.ts";
 import { JumpingClock, VlanNetwork, cableWorks, source, target } from "./vlan-network.fixture.ts";
 import type { PortMode, Wiring } from "./vlan-network.fixture.ts";
-import { VlanProofBook } from "./vlan-proof-book.ts";
+import { VlanProofCache } from "./vlan-proof-book.ts";
 import type { ProofQuestion } from "./vlan-proof.ts";
 
 const clock = new JumpingClock();
@@ -26,7 +26,7 @@ function questionOf(network: VlanNetwork, change: Partial<VmNic> = {}): ProofQue
 }
 
 const prove = async (network: VlanNetwork, change?: Partial<VmNic>): Promise<readonly VlanProof[]> =>
-  await finished(new VlanProofBook(network.world).prove(questionOf(network, change), never));
+  await finished(new VlanProofCache(network.world).prove(questionOf(network, change), never));
 
 /** Runs the packet test and the checks, and returns the results about VLANs, worst first. */
 async function vlanChecks(wiring: Wiring): Promise<readonly CheckResult[]> {
@@ -64,7 +64,7 @@ async function vlanChecks(wiring: Wiring): Promise<readonly CheckResult[]> {
     hostFiles: [],
     fabric,
     migrationNetwork: { sourceAddress: undefined, targetAddress: undefined, vlan: undefined, reaches: unread },
-    vlanProofs: await new VlanProofBook(network.world).prove(question, never),
+    vlanProofs: await new VlanProofCache(network.world).prove(question, never),
   };
   const predicted = { totalMs: 0, downtimeMs: 0, bytes: 0, rounds: 0, converges: true, basis: "" };
   const order = ["block", "unknown", "warn", "pass"];
@@ -182,18 +182,18 @@ describe("stored results of packet tests", () => {
 
   it("apply to other VMs in the same network without new packets", async () => {
     const network = new VlanNetwork(broken, clock);
-    const book = new VlanProofBook(network.world);
-    const [proven] = await finished(book.prove(questionOf(network), never));
+    const proofCache = new VlanProofCache(network.world);
+    const [proven] = await finished(proofCache.prove(questionOf(network), never));
     const before = network.announcements;
-    const recalled = await finished(book.recall(questionOf(network, other), never));
+    const recalled = await finished(proofCache.recall(questionOf(network, other), never));
     expect(recalled).toEqual([{ ...proven, ...other, speaker: "web1" }]);
     expect(network.announcements).toBe(before);
   });
 
   it("are made once, however many VMs need them at the same time", async () => {
     const network = new VlanNetwork(working, clock);
-    const book = new VlanProofBook(network.world);
-    const asked = [{}, other, {}].map(async (change) => await book.recall(questionOf(network, change), never));
+    const proofCache = new VlanProofCache(network.world);
+    const asked = [{}, other, {}].map(async (change) => await proofCache.recall(questionOf(network, change), never));
     const answers = await finished(Promise.all(asked));
     expect(answers.flat().map(({ isHeard }) => isHeard)).toEqual([known(true), known(true), known(true)]);
     expect(network.captures).toBe(1);
@@ -201,10 +201,10 @@ describe("stored results of packet tests", () => {
 
   it("need more than one silent VM, but not a test of every VM", async () => {
     const network = new VlanNetwork({ ...working, isVmSilent: true }, clock);
-    const book = new VlanProofBook(network.world);
+    const proofCache = new VlanProofCache(network.world);
     const captures: number[] = [];
     for (let vm = 0; vm < 4; vm += 1) {
-      await finished(book.recall(questionOf(network), never));
+      await finished(proofCache.recall(questionOf(network), never));
       captures.push(network.captures);
     }
     expect(captures).toEqual([2, 4, 6, 6]);
@@ -212,8 +212,9 @@ describe("stored results of packet tests", () => {
 
   it("are made again after a minute, because a person may have corrected the switch port", async () => {
     const network = new VlanNetwork(broken, clock);
-    const book = new VlanProofBook(network.world);
-    const isHeard = async (): Promise<unknown> => (await finished(book.recall(questionOf(network), never)))[0]?.isHeard;
+    const proofCache = new VlanProofCache(network.world);
+    const isHeard = async (): Promise<unknown> =>
+      (await finished(proofCache.recall(questionOf(network), never)))[0]?.isHeard;
     await isHeard();
     network.wiring = working;
     expect(await isHeard()).toEqual(known(false));
@@ -223,10 +224,10 @@ describe("stored results of packet tests", () => {
 
   it("are not used after the tags of the target's uplink have changed", async () => {
     const network = new VlanNetwork(working, clock);
-    const book = new VlanProofBook(network.world);
-    await finished(book.recall(questionOf(network), never));
+    const proofCache = new VlanProofCache(network.world);
+    await finished(proofCache.recall(questionOf(network), never));
     network.wiring = { ...working, host: "native" };
-    const [proof] = await finished(book.recall(questionOf(network), never));
+    const [proof] = await finished(proofCache.recall(questionOf(network), never));
     expect(proof?.returns).toEqual([{ device: "eth0", isStandby: false, hasArrived: known(false) }]);
   });
 });

@@ -14,10 +14,10 @@ import { assert } from "@trunkline/model";
 import type { HostName, VmDescription, VmNic } from "@trunkline/model";
 import type { NetworkingReading } from "../network/host-bridges.ts";
 import { noShell } from "@trunkline/ports";
-import { whileCalling } from "./vlan-proof-call.ts";
-import { whyUnheard } from "./vlan-proof-doubt.ts";
-import type { Arrival, DoubtfulMove } from "./vlan-proof-doubt.ts";
-import { hearAtUplink } from "./vlan-proof-hear.ts";
+import { whileSendingProbes } from "./vlan-proof-call.ts";
+import { diagnoseMissingPackets } from "./vlan-proof-doubt.ts";
+import type { Arrival, MoveToDiagnose } from "./vlan-proof-doubt.ts";
+import { captureAtUplink } from "./vlan-proof-hear.ts";
 import type { ProofWorld, UplinkFrame } from "./vlan-proof-hear.ts";
 import { switchPortOf } from "./vlan-proof-neighbour.ts";
 import { activeCablesOf, forwardingUplinks, placeOf, portsOf } from "./vlan-proof-place.ts";
@@ -74,7 +74,7 @@ export async function tryNics(
   if (tried.length === 0) return [];
   if (world.shell(target) === undefined)
     return tried.map(({ nic, there }) => ({ ...aboutOf(nic, there), isHeard: unknown(noShell) }));
-  const arrivals = await whileCalling(world, { ...question, tried }, signal, async (sendTimes) =>
+  const arrivals = await whileSendingProbes(world, { ...question, tried }, signal, async (sendTimes) =>
     Promise.all(
       tried.map(async (one) => ({ one, result: await arrivalOf(world, { ...question, sendTimes }, one, signal) })),
     ),
@@ -88,11 +88,18 @@ export async function tryNics(
   );
 }
 
-async function arrivalOf(world: ProofWorld, move: DoubtfulMove, one: TriedNic, signal: AbortSignal): Promise<Arrival> {
+async function arrivalOf(
+  world: ProofWorld,
+  move: MoveToDiagnose,
+  one: TriedNic,
+  signal: AbortSignal,
+): Promise<Arrival> {
   const wanted = { kind: "arriving", mac: one.nic.mac, seconds: limits.vlanListenS } as const;
-  const frame = await hearAtUplink(world, move.target, one.there, wanted, signal);
+  const frame = await captureAtUplink(world, move.target, one.there, wanted, signal);
   if (!frame.known) return { isHeard: frame };
-  return frame.value?.uplink === undefined ? await whyUnheard(world, move, one, signal) : { frame: frame.value };
+  return frame.value?.uplink === undefined
+    ? await diagnoseMissingPackets(world, move, one, signal)
+    : { frame: frame.value };
 }
 
 async function proofOfArrival(

@@ -6,21 +6,21 @@ import { otherManager } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { LastSeenVm, VmId } from "@trunkline/model";
 import type { FailoverOptions } from "./failover-options.ts";
-import type { LastSeenBook } from "./last-seen-book.ts";
+import type { LastSeenTracker } from "./last-seen-book.ts";
 import { controllerLimits } from "../limits.ts";
 import { repeat, sharedLimits } from "@trunkline/ports";
 
 const limits = {
-  autostartLookMs: 5_000,
+  autostartPollMs: 5_000,
 } as const;
 
 export interface AutostartsOptions extends FailoverOptions {
-  readonly seen: LastSeenBook;
+  readonly seen: LastSeenTracker;
 }
 
 export class Autostarts {
   readonly #options: AutostartsOptions;
-  readonly #lookedAt = new Map<VmId, string>();
+  readonly #checked = new Map<VmId, string>();
   #listAgainMs = 0;
 
   constructor(options: AutostartsOptions) {
@@ -42,10 +42,10 @@ export class Autostarts {
 
   async watch(signal: AbortSignal): Promise<void> {
     const { world, config, log } = this.#options;
-    const look = async (): Promise<void> =>
+    const poll = async (): Promise<void> =>
       config.automation === "automatic" ? await this.#take(signal) : await this.#giveBack(signal);
     const onError = (error: unknown): void => log.warn(`could not check the autostart of VMs: ${messageOf(error)}`);
-    await repeat(look, { clock: world.clock, signal, pauseMs: limits.autostartLookMs, onError });
+    await repeat(poll, { clock: world.clock, signal, pauseMs: limits.autostartPollMs, onError });
   }
 
   async #take(signal: AbortSignal): Promise<void> {
@@ -55,7 +55,7 @@ export class Autostarts {
     if (entries.length > 0) this.#listAgainMs = nowMs + controllerLimits.definitionRoundMs / 2;
     for (const { vm, host, readAt } of entries) {
       const known = seen.get(vm);
-      if (this.#lookedAt.get(vm) === readAt || known?.host !== host) continue;
+      if (this.#checked.get(vm) === readAt || known?.host !== host) continue;
       const kept = await store.definitions.find(vm);
       // The VM may have moved during the read.
       const now = seen.get(vm);
@@ -64,13 +64,13 @@ export class Autostarts {
       // safer than neither.
       if (kept?.isAutostarted === true && !this.#isManagedElsewhere(now))
         await seen.put([{ ...now, startsWithHost: true, hostStartsIt: true }]);
-      this.#lookedAt.set(vm, readAt);
+      this.#checked.set(vm, readAt);
     }
     // A VM's other manager may become known only after the controller took over its autostart.
     await this.#returnAutostart((vm) => this.#isManagedElsewhere(vm), signal);
     // A migration may still turn autostart on at its target.
     const moving = new Set(this.#options.moves.unfinished.admitted().map(({ vm }) => vm));
-    await this.#tellEach(
+    await this.#setAutostartOfEach(
       (vm) => vm.hostStartsIt && !moving.has(vm.id) && !this.#isManagedElsewhere(vm),
       false,
       (vm) => ({ ...vm, hostStartsIt: false }),
@@ -102,12 +102,12 @@ export class Autostarts {
   }
 
   async #giveBack(signal: AbortSignal): Promise<void> {
-    this.#lookedAt.clear();
+    this.#checked.clear();
     await this.#returnAutostart(() => true, signal);
   }
 
   async #returnAutostart(isDue: (vm: LastSeenVm) => boolean, signal: AbortSignal): Promise<void> {
-    await this.#tellEach(
+    await this.#setAutostartOfEach(
       (vm) => vm.startsWithHost && isDue(vm),
       true,
       (vm) => ({ ...vm, startsWithHost: false, hostStartsIt: false }),
@@ -120,17 +120,17 @@ export class Autostarts {
     return otherManager(vm, this.#options.world.inventory) !== undefined;
   }
 
-  async #tellEach(
+  async #setAutostartOfEach(
     isDue: (vm: LastSeenVm) => boolean,
     isOn: boolean,
-    told: (vm: LastSeenVm) => LastSeenVm,
+    update: (vm: LastSeenVm) => LastSeenVm,
     signal: AbortSignal,
   ): Promise<void> {
     const { world, log, seen, snapshot } = this.#options;
     const up = new Set(snapshot().hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));
     for (const { id, host, name } of seen.all().filter((vm) => isDue(vm) && up.has(vm.host))) {
       const bounded = AbortSignal.any([signal, world.clock.deadline(sharedLimits.hostAnswerMs)]);
-      const isTold = await world
+      const isReported = await world
         .hypervisor(host)
         .setAutostart(id, isOn, bounded)
         .then(
@@ -139,8 +139,8 @@ export class Autostarts {
         );
       signal.throwIfAborted();
       const now = seen.get(id);
-      if (!isTold || now?.host !== host) continue;
-      await seen.put([told(now)]);
+      if (!isReported || now?.host !== host) continue;
+      await seen.put([update(now)]);
       const who = isOn ? "the host" : "the controller";
       log.info(`${name} will be started by ${who} when ${host} starts`, { vm: id, host });
     }

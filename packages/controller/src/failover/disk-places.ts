@@ -6,9 +6,9 @@ import { messageOf } from "@trunkline/model";
 import type { HostName, VmId, VmObservation } from "@trunkline/model";
 import { placementRule, reservationRule } from "@trunkline/scheduler";
 import { Slots } from "@trunkline/ports";
-import { findKept } from "../definitions/find-kept.ts";
+import { findDefinitionBackup } from "../definitions/find-kept.ts";
 import { whyNotOnTarget } from "../definitions/kept-start.ts";
-import type { KeptStartOptions } from "../definitions/kept-start.ts";
+import type { StartFromBackupOptions } from "../definitions/kept-start.ts";
 import { whyNotStart } from "../moves/planned-verdict.ts";
 import type { Verdicts } from "../moves/planned-verdict.ts";
 
@@ -23,7 +23,7 @@ interface Answer {
   readonly why: string | null | undefined;
 }
 
-export interface DiskPlacesOptions extends KeptStartOptions {
+export interface DiskPlacesOptions extends StartFromBackupOptions {
   readonly startVerdicts: () => Verdicts;
   readonly vmOf: (vm: VmId) => VmObservation | undefined;
 }
@@ -50,7 +50,7 @@ export class DiskPlaces {
     const ageMs = clock.nowMs() - (known?.atMs ?? 0);
     if (known === undefined || ageMs > limits.diskPlaceMs) {
       hosts.set(host, { atMs: clock.nowMs(), why: known?.why });
-      void this.#look(vm, host, signal).then((why) => hosts.set(host, { atMs: clock.nowMs(), why }));
+      void this.#observe(vm, host, signal).then((why) => hosts.set(host, { atMs: clock.nowMs(), why }));
     }
     return known?.why;
   }
@@ -78,12 +78,12 @@ export class DiskPlaces {
     return this.#verdicts.of;
   }
 
-  async #look(vm: VmId, host: HostName, signal: AbortSignal): Promise<string | null> {
+  async #observe(vm: VmId, host: HostName, signal: AbortSignal): Promise<string | null> {
     const { world, store } = this.#options;
     try {
       const release = await this.#slots.take(() => world.clock.nowMs(), signal);
       try {
-        const kept = await findKept(store, vm);
+        const kept = await findDefinitionBackup(store, vm);
         if (kept === undefined) return "the controller has no copy of the VM's definition";
         const lacksDisks = await whyNotOnTarget(this.#options, kept, host, signal);
         const seen = this.#options.vmOf(vm);

@@ -24,7 +24,7 @@ import type { FailoverOptions } from "./failover-options.ts";
 import { GuestMonitor } from "./guest-monitor.ts";
 import { HostFailures } from "./host-failures.ts";
 import type { PowerProblem } from "./host-power.ts";
-import { LastSeenBook } from "./last-seen-book.ts";
+import { LastSeenTracker } from "./last-seen-book.ts";
 import { LeaseSetups } from "./lease-setup/lease-setups.ts";
 import { whyHeld } from "./start-elsewhere.ts";
 import { VmRestarts } from "./vm-restarts.ts";
@@ -33,25 +33,25 @@ import { repeat } from "@trunkline/ports";
 import { isNamed } from "../state/vm-names.ts";
 
 const limits = {
-  restartLookMs: 1_000,
+  restartPollMs: 1_000,
 } as const;
 
 export class Failover implements FailoverPlane {
   readonly #options: FailoverOptions;
-  readonly #seen: LastSeenBook;
+  readonly #seen: LastSeenTracker;
   readonly #hosts: HostFailures;
   readonly #vms: VmRestarts;
   readonly #guests: GuestMonitor;
   readonly #setups: LeaseSetups;
   readonly autostarts: Autostarts;
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   #isLoaded = false;
   #watching: Promise<void> | undefined;
 
   constructor(options: FailoverOptions) {
     this.#options = options;
-    setMaxListeners(controllerLimits.concurrentQuestions, this.#over.signal);
-    const seen = new LastSeenBook(options.store.definitions);
+    setMaxListeners(controllerLimits.concurrentQuestions, this.#abortController.signal);
+    const seen = new LastSeenTracker(options.store.definitions);
     this.#seen = seen;
     this.#vms = new VmRestarts({
       ...options,
@@ -62,20 +62,25 @@ export class Failover implements FailoverPlane {
     this.#hosts = new HostFailures({ ...options, seen, restarts: this.#vms });
     this.#guests = new GuestMonitor(options);
     const { world, snapshot } = options;
-    this.#setups = new LeaseSetups({ world, snapshot, leases: this.#hosts.leases, over: this.#over.signal });
+    this.#setups = new LeaseSetups({
+      world,
+      snapshot,
+      leases: this.#hosts.leases,
+      stopSignal: this.#abortController.signal,
+    });
     this.autostarts = new Autostarts({ ...options, seen });
   }
 
   /** @param looked resolves after every host was surveyed once. */
-  startAfter(looked: Promise<unknown>): void {
+  startAfter(surveyed: Promise<unknown>): void {
     const start = (): void => {
-      if (!this.#over.signal.aborted) this.#watching ??= this.#watch();
+      if (!this.#abortController.signal.aborted) this.#watching ??= this.#watch();
     };
-    looked.then(start, () => undefined);
+    surveyed.then(start, () => undefined);
   }
 
   async stop(): Promise<void> {
-    this.#over.abort();
+    this.#abortController.abort();
     await this.#watching;
     await this.#hosts.stop();
   }
@@ -187,8 +192,8 @@ export class Failover implements FailoverPlane {
 
   async #watch(): Promise<void> {
     const { world, log } = this.#options;
-    const { signal } = this.#over;
-    const look = async (): Promise<void> => {
+    const { signal } = this.#abortController;
+    const poll = async (): Promise<void> => {
       if (!this.#isLoaded) {
         await this.#seen.load();
         await this.#hosts.start();
@@ -196,15 +201,15 @@ export class Failover implements FailoverPlane {
         void this.autostarts.watch(signal);
         void this.#guests.watch(signal);
       }
-      await this.#look(signal);
+      await this.#observe(signal);
     };
     const onError = (error: unknown): void => log.warn(`could not handle failed hosts: ${messageOf(error)}`);
-    await repeat(look, { clock: world.clock, signal, pauseMs: limits.restartLookMs, onError });
+    await repeat(poll, { clock: world.clock, signal, pauseMs: limits.restartPollMs, onError });
   }
 
-  async #look(signal: AbortSignal): Promise<void> {
+  async #observe(signal: AbortSignal): Promise<void> {
     const { snapshot, intents, moves, config } = this.#options;
-    await this.#hosts.look(signal);
+    await this.#hosts.observe(signal);
     if (config.automation !== "off") {
       const failing = new Set(intents.failures.all().map(({ host }) => host));
       const moving = moves.unfinished.admitted().map(({ vm }) => vm);
@@ -212,6 +217,6 @@ export class Failover implements FailoverPlane {
       const waiting = intents.restarts.all().flatMap(({ vm, phase }) => (phase === "running" ? [] : [vm]));
       await this.#seen.note(snapshot(), failing, new Set<VmId>([...moving, ...waiting]));
     }
-    await this.#vms.look(signal);
+    await this.#vms.observe(signal);
   }
 }

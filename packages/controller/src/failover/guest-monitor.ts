@@ -7,7 +7,7 @@ import type { FailoverOptions } from "./failover-options.ts";
 import { repeat } from "@trunkline/ports";
 
 const limits = {
-  guestLookMs: 10_000,
+  guestPollMs: 10_000,
   /** Timeout for one guest. libvirt waits up to 5 s for a guest agent. */
   guestAnswerMs: 9_000,
 } as const;
@@ -22,14 +22,14 @@ export class GuestMonitor {
 
   async watch(signal: AbortSignal): Promise<void> {
     const { world, log } = this.#options;
-    const look = async (): Promise<void> => {
+    const poll = async (): Promise<void> => {
       const vms = this.#monitored();
       const ids = new Set(vms.map(({ id }) => id));
       for (const id of this.#watches.keys()) if (!ids.has(id)) this.#watches.delete(id);
-      await Promise.all(vms.map(async (vm) => await this.#look(vm, signal)));
+      await Promise.all(vms.map(async (vm) => await this.#observe(vm, signal)));
     };
     const onError = (error: unknown): void => log.warn(`could not monitor guests: ${messageOf(error)}`);
-    await repeat(look, { clock: world.clock, signal, pauseMs: limits.guestLookMs, onError });
+    await repeat(poll, { clock: world.clock, signal, pauseMs: limits.guestPollMs, onError });
   }
 
   /** Returns the VMs to check. Omits migrating VMs, because a migration pauses them. */
@@ -46,7 +46,7 @@ export class GuestMonitor {
   }
 
   /** Never rejects. A failed query does not count as a hang. */
-  async #look({ id, name, host }: VmObservation, signal: AbortSignal): Promise<void> {
+  async #observe({ id, name, host }: VmObservation, signal: AbortSignal): Promise<void> {
     const { world, log, moveEvents } = this.#options;
     const bounded = (): AbortSignal => AbortSignal.any([signal, world.clock.deadline(limits.guestAnswerMs)]);
     try {

@@ -31,15 +31,15 @@ import type { FailoverOptions } from "./failover-options.ts";
 import { HostLeases } from "./host-leases.ts";
 import { LeaseOutages } from "./lease-outages.ts";
 import { HostPowerReader } from "./host-power.ts";
-import type { PowerProblem, PowerWord } from "./host-power.ts";
-import type { LastSeenBook } from "./last-seen-book.ts";
+import type { PowerProblem, PowerEvidence } from "./host-power.ts";
+import type { LastSeenTracker } from "./last-seen-book.ts";
 import { mayStartWithHost } from "./start-elsewhere.ts";
 import { protectionOf } from "./protection.ts";
 import type { VmRestarts } from "./vm-restarts.ts";
 import { failoverLimits } from "./limits.ts";
 
 const limits = {
-  failureLookMs: 2_000,
+  failurePollMs: 2_000,
   /** Interval between reads of a host's network configuration, which is needed to ping it later. */
   networkLearnMs: 600_000,
   /** Time within which the snapshot shows a host that has answered as reachable again. */
@@ -47,12 +47,12 @@ const limits = {
 } as const;
 
 export interface HostFailuresOptions extends FailoverOptions {
-  readonly seen: LastSeenBook;
+  readonly seen: LastSeenTracker;
   readonly restarts: VmRestarts;
 }
 
 interface OthersAnswer {
-  readonly word: Pick<PowerWord, "power" | "why">;
+  readonly word: Pick<PowerEvidence, "power" | "why">;
   readonly life: SignsOfLife;
   readonly lease: LeaseVerdict;
 }
@@ -63,7 +63,7 @@ const whileAnswering: OthersAnswer = {
   lease: noLease,
 };
 
-const soon = { waitMs: limits.failureLookMs } as const;
+const soon = { waitMs: limits.failurePollMs } as const;
 
 export class HostFailures {
   readonly #options: HostFailuresOptions;
@@ -77,7 +77,7 @@ export class HostFailures {
 
   /** When each host last ended its failure by an answer, while the snapshot still showed the host as silent. */
   readonly #answered = new Map<HostName, { readonly silentSince: string; readonly at: string }>();
-  readonly #heard = new Map<HostName, number>();
+  readonly #answerCounts = new Map<HostName, number>();
 
   constructor(options: HostFailuresOptions) {
     this.#options = options;
@@ -124,9 +124,9 @@ export class HostFailures {
   }
 
   /** Creates records for silent hosts. Reads the power controls and networks of the others. */
-  async look(signal: AbortSignal): Promise<void> {
+  async observe(signal: AbortSignal): Promise<void> {
     const { snapshot, intents, config, isOffByOrder } = this.#options;
-    this.#outages.look((host) => isOffByOrder(host) || isProvenOff(intents.failures.get(host)), signal);
+    this.#outages.observe((host) => isOffByOrder(host) || isProvenOff(intents.failures.get(host)), signal);
     await this.leases.learn(snapshot(), (host) => intents.failures.get(host) !== undefined, signal);
     if (config.automation === "off") return;
     for (const { name, reach } of snapshot().hosts) {
@@ -140,7 +140,7 @@ export class HostFailures {
       void this.#loop.reconcile(name);
     }
     this.#power.learn(snapshot(), signal);
-    if (config.automation === "automatic") this.#networks.look(snapshot(), signal);
+    if (config.automation === "automatic") this.#networks.observe(snapshot(), signal);
   }
 
   /** Other hosts need these addresses to ping a silent host without a migration address in the inventory. */
@@ -167,7 +167,7 @@ export class HostFailures {
   }
 
   heard(host: HostName): void {
-    this.#heard.set(host, this.#timesHeard(host) + 1);
+    this.#answerCounts.set(host, this.#answerCount(host) + 1);
     if (this.#options.intents.failures.get(host) !== undefined) void this.#loop.reconcile(host);
   }
 
@@ -241,11 +241,11 @@ export class HostFailures {
       await intents.failures.remove(host);
       return "rest";
     }
-    const timesHeard = this.#timesHeard(host);
-    const { failure, action } = nextFailureStep(before, await this.#look(before, signal));
+    const answerCount = this.#answerCount(host);
+    const { failure, action } = nextFailureStep(before, await this.#observe(before, signal));
     // The checks take seconds, and the host may have returned in the meantime.
     if (action !== null && action.kind !== "clear" && (await this.#isAlive(host, signal))) return "again";
-    if (this.#timesHeard(host) !== timesHeard || intents.failures.get(host) !== before) return "again";
+    if (this.#answerCount(host) !== answerCount || intents.failures.get(host) !== before) return "again";
     if (failure === null) {
       await this.#end(before);
       return "rest";
@@ -256,15 +256,15 @@ export class HostFailures {
     if (JSON.stringify(failure) !== JSON.stringify(before)) await this.#put(failure);
     if (action !== null) await this.#carryOut(failure, action, signal);
     if (failure.phase !== before.phase) return "again";
-    return failure.phase === "emptied" ? { waitMs: failoverLimits.failureRestMs } : soon;
+    return failure.phase === "emptied" ? { waitMs: failoverLimits.failureCooldownMs } : soon;
   }
 
   #passedMs(since: string): number {
     return Date.parse(this.#options.world.clock.timestamp()) - Date.parse(since);
   }
 
-  #timesHeard(host: HostName): number {
-    return this.#heard.get(host) ?? 0;
+  #answerCount(host: HostName): number {
+    return this.#answerCounts.get(host) ?? 0;
   }
 
   async #isAlive(host: HostName, signal: AbortSignal): Promise<boolean> {
@@ -276,7 +276,7 @@ export class HostFailures {
     return running !== null || signs.length > 0;
   }
 
-  async #look(failure: HostFailure, signal: AbortSignal): Promise<FailureStatus> {
+  async #observe(failure: HostFailure, signal: AbortSignal): Promise<FailureStatus> {
     const { world, config, restarts } = this.#options;
     const { host, phase } = failure;
     const enough = new AbortController();
@@ -313,18 +313,18 @@ export class HostFailures {
     const { world, snapshot } = this.#options;
     // Renewals before a power cut do not show that the host still runs.
     const since = orders.findLast(({ isRefused }) => !isRefused)?.at ?? silentSince;
-    const look = async (): Promise<SignsOfLife> => await signsOfLife(world, host, snapshot(), signal);
-    let lookedMs = 0;
-    const looking = look().finally(() => {
-      lookedMs = world.clock.nowMs();
+    const poll = async (): Promise<SignsOfLife> => await signsOfLife(world, host, snapshot(), signal);
+    let polledMs = 0;
+    const polling = poll().finally(() => {
+      polledMs = world.clock.nowMs();
     });
     const [word, first, lease] = await Promise.all([
       this.#power.read(host, false, signal),
-      looking,
+      polling,
       this.leases.judge(host, snapshot(), since, signal),
     ]);
     // The power control may have taken long to time out. The pings are then outdated.
-    const life = world.clock.nowMs() - lookedMs > limits.failureLookMs ? await look() : first;
+    const life = world.clock.nowMs() - polledMs > limits.failurePollMs ? await poll() : first;
     return { word, lease, life };
   }
 
@@ -334,7 +334,7 @@ export class HostFailures {
     const { host, vms, silentSince } = failure;
     if (restarts.waitingOf(host) > 0) return true;
     if (config.automation !== "automatic") return false;
-    const own = vms.filter((vm) => !restarts.isSeenTo(vm, failure));
+    const own = vms.filter((vm) => !restarts.isHandled(vm, failure));
     if (own.every((vm) => holds(running, vm))) return false;
     if ((await hasStartedSince(world, host, silentSince, signal)) === true) return true;
     // VMs with autostart and migrating VMs do not prove that the host kept running.

@@ -3,7 +3,7 @@ import { judgeLease, noLease } from "@trunkline/scheduler";
 import type { LeaseVerdict } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
 import type { HostLease, HostName, Snapshot } from "@trunkline/model";
-import { complaintOf, noShell, sharedLimits } from "@trunkline/ports";
+import { errorOutputOf, noShell, sharedLimits } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
 import { HostRounds } from "../concurrency/host-rounds.ts";
 import type { HostParts } from "../state/host-records.ts";
@@ -38,7 +38,7 @@ export class HostLeases {
       clock: world.clock,
       everyMs: limits.leaseReadMs,
       atOnce: failoverLimits.powerAsksAtOnce,
-      ask: async ({ name }, signal) => await this.#learnOrDoubt(name, signal),
+      ask: async ({ name }, signal) => await this.#learnOrMarkUnknown(name, signal),
     });
   }
 
@@ -49,7 +49,7 @@ export class HostLeases {
       if (reach.kind === "unreachable") this.wasSilent(name);
       else if (reach.kind === "up" && this.#silent.has(name)) await this.hasAnswered(name);
     }
-    this.#rounds.look(snapshot, signal);
+    this.#rounds.observe(snapshot, signal);
   }
 
   wasSilent(host: HostName): void {
@@ -63,7 +63,7 @@ export class HostLeases {
    */
   async hasAnswered(host: HostName): Promise<void> {
     if (!this.#silent.has(host)) return;
-    await this.#doubt(host, "the lease was not read since the host was last silent");
+    await this.#markUnknown(host, "the lease was not read since the host was last silent");
     this.#silent.delete(host);
   }
 
@@ -80,9 +80,9 @@ export class HostLeases {
     if (lease === undefined) return noLease;
     const up = snapshot.hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : []));
     const readings = await this.#readingsOf(lease, up, signal);
-    const sights = readings.flatMap(({ seen }) => seen.get(lease.number) ?? []);
+    const observations = readings.flatMap(({ seen }) => seen.get(lease.number) ?? []);
     const silentMs = Date.parse(this.#world.clock.timestamp()) - Date.parse(silentSince);
-    return judgeLease(lease, sights, silentMs / 1_000);
+    return judgeLease(lease, observations, silentMs / 1_000);
   }
 
   /** Returns hosts that see the same lease as alive, which proves that both use the same storage. */
@@ -90,9 +90,9 @@ export class HostLeases {
     const others = this.#known.all().map(({ host }) => host);
     const readings = await this.#readingsOf(lease, others, signal);
     return readings.flatMap(({ own, seen }) => {
-      const sight = seen.get(lease.number);
-      const isSame = sight?.owner === lease.owner && sight.generation === lease.generation;
-      return isSame && sight.state === "LIVE" ? [own.host] : [];
+      const observation = seen.get(lease.number);
+      const isSame = observation?.owner === lease.owner && observation.generation === lease.generation;
+      return isSame && observation.state === "LIVE" ? [own.host] : [];
     });
   }
 
@@ -139,7 +139,7 @@ export class HostLeases {
   /** @throws if the command fails. */
   async run(host: HostName, command: readonly string[], signal: AbortSignal): Promise<void> {
     const answer = await this.#world.shell(host)?.run(command, { timeoutMs: sharedLimits.shellMs, signal });
-    if (answer?.status !== 0) throw new Error(answer === undefined ? noShell : complaintOf(answer));
+    if (answer?.status !== 0) throw new Error(answer === undefined ? noShell : errorOutputOf(answer));
   }
 
   /** The timeout of a command excludes the login, and one silent host must not delay the release of other leases. */
@@ -147,7 +147,7 @@ export class HostLeases {
     return AbortSignal.any([signal, this.#world.clock.deadline(sharedLimits.shellMs)]);
   }
 
-  async #learnOrDoubt(host: HostName, signal: AbortSignal): Promise<void> {
+  async #learnOrMarkUnknown(host: HostName, signal: AbortSignal): Promise<void> {
     try {
       await this.learnNow(host, signal);
     } catch (error) {
@@ -155,11 +155,12 @@ export class HostLeases {
       const nowMs = this.#world.clock.nowMs();
       const sinceMs = this.#unreadSinceMs.get(host) ?? nowMs;
       this.#unreadSinceMs.set(host, sinceMs);
-      if (nowMs - sinceMs >= limits.unreadMs) await this.#doubt(host, `the lease cannot be read: ${messageOf(error)}`);
+      if (nowMs - sinceMs >= limits.unreadMs)
+        await this.#markUnknown(host, `the lease cannot be read: ${messageOf(error)}`);
     }
   }
 
-  async #doubt(host: HostName, problem: string): Promise<void> {
+  async #markUnknown(host: HostName, problem: string): Promise<void> {
     const known = this.#known.get(host);
     if (known?.problem === null && known.releasedAt === undefined) await this.#known.put({ ...known, problem });
   }

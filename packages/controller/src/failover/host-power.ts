@@ -22,10 +22,10 @@ export interface PowerProblem {
   readonly why: string;
 }
 
-export interface PowerWord {
+export interface PowerEvidence {
   readonly power: HostPower;
   readonly why: string;
-  readonly isTold: boolean;
+  readonly isReported: boolean;
   readonly problem?: string;
 }
 
@@ -51,14 +51,14 @@ export class HostPowerReader {
     return this.#trusts.get(host)?.isTrusted === true;
   }
 
-  async read(host: HostName, answers: boolean, signal: AbortSignal): Promise<PowerWord> {
+  async read(host: HostName, answers: boolean, signal: AbortSignal): Promise<PowerEvidence> {
     const controls = this.#world.power(host).filter(({ can }) => can.includes("tell"));
     if (controls.length === 0) return unknown("no power control reports whether the host is off");
     const readings = await Promise.all(controls.map(async (control) => await control.read(signal)));
     const hostUuid = this.#uuidOf(host);
     const verdict = judgePower(readings, { answers, ...(hostUuid === null ? {} : { hostUuid }) });
     if (verdict.power === "unknown") return { ...unknown(verdict.why), problem: verdict.why };
-    const by = controls.filter((_, at) => saysSo(readings[at], verdict.power)).map(({ method }) => method);
+    const by = controls.filter((_, at) => reportsPower(readings[at], verdict.power)).map(({ method }) => method);
     const who = by.length === 0 ? "libvirt" : by.join(" and ");
     const problems = readings.flatMap(({ why, isUnidentified }, at) => {
       const method = controls[at]?.method;
@@ -68,7 +68,7 @@ export class HostPowerReader {
     return {
       power: verdict.power,
       why: `${who} reports the host as ${verdict.power}`,
-      isTold: by.length > 0,
+      isReported: by.length > 0,
       ...problem,
     };
   }
@@ -89,7 +89,7 @@ export class HostPowerReader {
   }
 
   learn(snapshot: Snapshot, signal: AbortSignal): void {
-    this.#rounds.look(snapshot, signal);
+    this.#rounds.observe(snapshot, signal);
   }
 
   #uuidOf(host: HostName): string | null {
@@ -99,11 +99,11 @@ export class HostPowerReader {
   async #learnOf({ name: host, figures }: HostObservation, signal: AbortSignal): Promise<void> {
     if (figures !== null) this.#uuids.set(host, figures.hostUuid);
     if (!this.#world.power(host).some(({ can }) => can.includes("tell"))) return;
-    const { power, isTold, problem } = await this.read(host, true, signal);
+    const { power, isReported, problem } = await this.read(host, true, signal);
     const hostUuid = this.#uuidOf(host);
     const trust: PowerTrust = {
       host,
-      isTrusted: power === "on" && isTold,
+      isTrusted: power === "on" && isReported,
       hostUuid,
       problem,
     };
@@ -114,6 +114,6 @@ export class HostPowerReader {
   }
 }
 
-const saysSo = (reading: PowerReading | undefined, power: HostPower): boolean => reading?.state === power;
+const reportsPower = (reading: PowerReading | undefined, power: HostPower): boolean => reading?.state === power;
 
-const unknown = (why: string): PowerWord => ({ power: "unknown", why, isTold: false });
+const unknown = (why: string): PowerEvidence => ({ power: "unknown", why, isReported: false });

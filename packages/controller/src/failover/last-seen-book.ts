@@ -3,7 +3,7 @@ import type { HostName, LastSeenVm, Snapshot, VmId, VmObservation } from "@trunk
 import type { Definitions } from "@trunkline/ports";
 import { areAsKnown, areAsListed, ran, seenSince } from "./last-seen.ts";
 
-export class LastSeenBook {
+export class LastSeenTracker {
   readonly #store: Definitions;
   readonly #known = new Map<VmId, LastSeenVm>();
   /** Times of arrival of VMs that the last snapshot may still show on another host. */

@@ -16,7 +16,7 @@ import type { LeaseReading } from "./read-lease.ts";
 
 const limits = {
   /** A lease must be released within 80 s of its last renewal. */
-  outageLookMs: 5_000,
+  outagePollMs: 5_000,
   /** Hosts that are asked in each round. If a third of all hosts fails, one of them is among these. */
   sampledHosts: 16,
   /** A command to release the lease may arrive this late. */
@@ -40,8 +40,8 @@ interface Reading {
 export class LeaseOutages {
   readonly #options: LeaseOutagesOptions;
   readonly #joinedMs = new Map<HostName, number>();
-  #lookedMs = -Infinity;
-  #isLooking = false;
+  #polledMs = -Infinity;
+  #isPolling = false;
   #next = 0;
 
   constructor(options: LeaseOutagesOptions) {
@@ -49,20 +49,20 @@ export class LeaseOutages {
   }
 
   /** Also asks hosts with a silent libvirt, which may hang on the failed storage. @param isOff excludes a host. */
-  look(isOff: (host: HostName) => boolean, signal: AbortSignal): void {
+  observe(isOff: (host: HostName) => boolean, signal: AbortSignal): void {
     const { world, known, log } = this.#options;
     const nowMs = world.clock.nowMs();
-    if (this.#isLooking || nowMs - this.#lookedMs < limits.outageLookMs) return;
+    if (this.#isPolling || nowMs - this.#polledMs < limits.outagePollMs) return;
     const leases = known.all().filter(({ host }) => !isOff(host));
     if (leases.length === 0) return;
-    this.#lookedMs = nowMs;
-    this.#isLooking = true;
+    this.#polledMs = nowMs;
+    this.#isPolling = true;
     this.#step(leases, signal)
       .catch((error: unknown) => {
         if (!signal.aborted) log.warn(`could not check the leases of hosts: ${messageOf(error)}`);
       })
       .finally(() => {
-        this.#isLooking = false;
+        this.#isPolling = false;
       });
   }
 

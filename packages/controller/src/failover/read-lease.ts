@@ -2,8 +2,8 @@
 import type { HostLease, HostName } from "@trunkline/model";
 import type { HostShell } from "@trunkline/ports";
 import { isOverdue } from "@trunkline/scheduler";
-import type { LeaseSight } from "@trunkline/scheduler";
-import { complaintOf, sharedLimits } from "@trunkline/ports";
+import type { LeaseObservation } from "@trunkline/scheduler";
+import { errorOutputOf, sharedLimits } from "@trunkline/ports";
 import { leaseFiles, listWatchdogs, trialFile, wantedFile } from "./lease-setup/host-scripts.ts";
 import { softwareWatchdog } from "./lease-setup/plan-lease.ts";
 import { activeWatchdogsIn, resetTimeOf, softdog, trialIn } from "./watchdog-time.ts";
@@ -15,7 +15,7 @@ export interface LeaseReading {
   readonly state: "held" | "waiting" | "missing";
   readonly renewedAgoS: number;
   /** Leases of all hosts by their numbers, as this host sees them. Empty while this host cannot renew its own lease. */
-  readonly seen: ReadonlyMap<number, LeaseSight>;
+  readonly seen: ReadonlyMap<number, LeaseObservation>;
 }
 
 export async function readLease(
@@ -25,7 +25,7 @@ export async function readLease(
 ): Promise<LeaseReading | undefined> {
   const answer = await shell.run(leaseQuestion, { timeoutMs: sharedLimits.shellMs, signal });
   // A connection that breaks must not look like a host without a lease.
-  if (answer.status !== 0) throw new Error(complaintOf(answer));
+  if (answer.status !== 0) throw new Error(errorOutputOf(answer));
   return leaseReadingIn(host, answer.stdout);
 }
 
@@ -213,7 +213,7 @@ function leasesIn(
   by: HostName,
   parts: ReadonlyMap<string, readonly string[]>,
   nowS: number,
-): ReadonlyMap<number, LeaseSight> {
+): ReadonlyMap<number, LeaseObservation> {
   const states = new Map(
     linesAfter(parts.get("states") ?? [], lockspace, /^s /).flatMap((line) => {
       const [, number, generation, state] = /^h (\d+) gen (\d+) timestamp \d+ (\w+)/.exec(line) ?? [];
@@ -242,7 +242,7 @@ function linesAfter(lines: readonly string[], start: RegExp, anyStart: RegExp): 
   return end === -1 ? rest : rest.slice(0, end);
 }
 
-const isState = (text: string | undefined): text is LeaseSight["state"] =>
+const isState = (text: string | undefined): text is LeaseObservation["state"] =>
   text === "LIVE" || text === "FAIL" || text === "DEAD" || text === "FREE" || text === "UNKNOWN";
 
 const numberIn = (fields: Fields, name: string): number => Number(fields.get(name) ?? Number.NaN);

@@ -1,15 +1,23 @@
 /** Starts a VM of a failed host on another host from its stored definition. */
 import { TrunklineError, isStorageLocked, messageOf } from "@trunkline/model";
-import type { HostName, KeptDefinition, KeptVm, LastSeenVm, VmId, VmObservation, VmRestart } from "@trunkline/model";
+import type {
+  HostName,
+  KeptDefinition,
+  BackedUpVm,
+  LastSeenVm,
+  VmId,
+  VmObservation,
+  VmRestart,
+} from "@trunkline/model";
 import type { RestartStatus } from "@trunkline/scheduler";
-import { findKept, whyDisksMoving } from "../definitions/find-kept.ts";
-import { defineKept, whyNotElsewhere, whyNotOnTarget } from "../definitions/kept-start.ts";
+import { findDefinitionBackup, whyDisksMoving } from "../definitions/find-kept.ts";
+import { defineFromBackup, whyNotElsewhere, whyNotOnTarget } from "../definitions/kept-start.ts";
 import { sharedLimits } from "@trunkline/ports";
 import type { FailoverOptions } from "./failover-options.ts";
-import type { LastSeenBook } from "./last-seen-book.ts";
+import type { LastSeenTracker } from "./last-seen-book.ts";
 
 export interface VmRestartsOptions extends FailoverOptions {
-  readonly seen: LastSeenBook;
+  readonly seen: LastSeenTracker;
   readonly isOff: (host: HostName) => boolean;
   readonly isOffNow: (host: HostName, signal: AbortSignal) => Promise<boolean>;
 }
@@ -23,15 +31,15 @@ export async function whyHeld(
   { store, seen }: Pick<VmRestartsOptions, "store" | "seen">,
   { vm, from, despiteAutostart, oldCopies }: HeldQuestion,
 ): Promise<string | null> {
-  const kept = await findKept(store, vm);
+  const kept = await findDefinitionBackup(store, vm);
   if (kept === undefined) return "the controller has no copy of the VM's definition";
   if (kept.lacks.length > 0) return kept.lacks.join("; ");
   const unverified = await whyNotNewest({ store, seen }, kept, { vm, from, oldCopies });
   if (unverified !== null) return unverified;
-  return despiteAutostart !== true && isStartedByHost(kept, seen.get(vm)) ? whyTwice(from) : null;
+  return despiteAutostart !== true && isStartedByHost(kept, seen.get(vm)) ? duplicateRisk(from) : null;
 }
 
-export const whyTwice = (from: HostName): string =>
+export const duplicateRisk = (from: HostName): string =>
   `${from} starts the VM automatically when it returns, so that the VM would run twice`;
 
 /** True if the host may start the VM at boot, or if the VM's definition has not been read yet. */
@@ -39,7 +47,7 @@ export async function mayStartWithHost(
   { store, seen }: Pick<VmRestartsOptions, "store" | "seen">,
   vm: VmId,
 ): Promise<boolean> {
-  const kept = await findKept(store, vm);
+  const kept = await findDefinitionBackup(store, vm);
   return kept === undefined || isStartedByHost(kept, seen.get(vm));
 }
 
@@ -78,9 +86,9 @@ export async function startElsewhere(
     );
     if (there.kind === "present" && there.job === "none" && isLeftByMove(there)) await hypervisor.destroy(vm, signal);
     if (!isHome || (await hypervisor.storedDefinition(vm, signal)) === undefined) {
-      const kept = await findKept(store, vm);
+      const kept = await findDefinitionBackup(store, vm);
       if (kept === undefined) return refused("the controller has no copy of the VM's definition");
-      const hadOne = await defineKept(options, kept, target, signal);
+      const hadOne = await defineFromBackup(options, kept, target, signal);
       if (!hadOne) undo = async () => await hypervisor.undefine(vm, signal);
     }
     await hypervisor.start(vm, signal);
@@ -100,7 +108,7 @@ async function whyNotItself(
   signal: AbortSignal,
 ): Promise<string | null> {
   const { store, seen } = options;
-  const kept = await findKept(store, vm);
+  const kept = await findDefinitionBackup(store, vm);
   if (kept === undefined) return "the controller has no copy of the VM's definition";
   const lastHost = seen.get(vm)?.host ?? from;
   return (
@@ -113,7 +121,7 @@ async function whyNotItself(
  */
 async function whyNotNewest(
   { store, seen }: Pick<VmRestartsOptions, "store" | "seen">,
-  kept: KeptVm,
+  kept: BackedUpVm,
   { vm, from, oldCopies }: HeldQuestion,
 ): Promise<string | null> {
   const why = await whyNotElsewhere(store, kept, from, oldCopies);

@@ -16,7 +16,7 @@ import { needsOf, ranksOf, restartOrder } from "./restart-order.ts";
 import { isNamed } from "../state/vm-names.ts";
 import { disksOnlyOn } from "../definitions/second-definitions.ts";
 import { DiskPlaces } from "./disk-places.ts";
-import { isLeftByMove, startElsewhere, whyHeld, whyTwice } from "./start-elsewhere.ts";
+import { isLeftByMove, startElsewhere, whyHeld, duplicateRisk } from "./start-elsewhere.ts";
 import { failoverLimits } from "./limits.ts";
 import { sharedLimits } from "@trunkline/ports";
 import type { VmRestartsOptions } from "./start-elsewhere.ts";
@@ -41,7 +41,7 @@ export class VmRestarts {
     for (const vm of vms) {
       const before = intents.restarts.get(vm);
       const known = seen.get(vm);
-      if (known === undefined || this.isSeenTo(vm, failure)) continue;
+      if (known === undefined || this.isHandled(vm, failure)) continue;
       const { name, memoryMiB } = known;
       const begun = beginRestart({ vm, name, memoryMiB, from: host }, world.clock.timestamp());
       const oldCopies = [...new Set([...begun.oldCopies, ...(before?.oldCopies ?? [])])];
@@ -50,7 +50,7 @@ export class VmRestarts {
   }
 
   /** True if the VM is queued for restart or was restarted after this host failed. */
-  isSeenTo(vm: VmId, { host, silentSince }: HostFailure): boolean {
+  isHandled(vm: VmId, { host, silentSince }: HostFailure): boolean {
     const restart = this.#options.intents.restarts.get(vm);
     if (restart === undefined) return false;
     // A later migration has brought the VM back to this host, so it has failed again.
@@ -105,7 +105,7 @@ export class VmRestarts {
     await intents.restarts.remove(vm);
   }
 
-  async look(signal: AbortSignal): Promise<void> {
+  async observe(signal: AbortSignal): Promise<void> {
     if (this.#all().length === 0) return;
     const open = this.#all().filter(({ phase }) => phase !== "running");
     this.#disks.keep(new Set(open.map(({ vm }) => vm)));
@@ -290,14 +290,14 @@ export class VmRestarts {
   async #whyHeld(restart: VmRestart): Promise<string | null> {
     const nowMs = this.#options.world.clock.nowMs();
     const known = this.#held.get(restart.vm);
-    if (known !== undefined && nowMs - known.atMs < failoverLimits.failureRestMs) return known.why;
-    const said = await whyHeld(this.#options, restart);
+    if (known !== undefined && nowMs - known.atMs < failoverLimits.failureCooldownMs) return known.why;
+    const text = await whyHeld(this.#options, restart);
     const retry = `trunkline ha retry ${restart.name} --despite-autostart`;
-    const back = `${said ?? ""}. The VM starts when ${restart.from} is back`;
+    const back = `${text ?? ""}. The VM starts when ${restart.from} is back`;
     const why =
-      said === whyTwice(restart.from)
-        ? `${said}. After you have prevented that start, run: ${retry}`
-        : said === null
+      text === duplicateRisk(restart.from)
+        ? `${text}. After you have prevented that start, run: ${retry}`
+        : text === null
           ? null
           : back;
     this.#held.set(restart.vm, { atMs: nowMs, why });

@@ -36,8 +36,8 @@ export function obstaclesOf(judged: readonly JudgedVm[]): readonly Obstacle[] {
     for (const check of checks) {
       if (!isObstacle(check)) continue;
       const key = `${check.severity} ${check.rule}`;
-      const { subject: _, ...said } = check;
-      const { vms, ...known } = found.get(key) ?? { ...said, vms: [] };
+      const { subject: _, ...text } = check;
+      const { vms, ...known } = found.get(key) ?? { ...text, vms: [] };
       if (vms.at(-1) !== name) found.set(key, { ...known, vms: [...vms, name] });
     }
   return [...found.values()].toSorted(

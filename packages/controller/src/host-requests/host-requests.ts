@@ -35,7 +35,7 @@ export interface HostRequestsOptions {
   readonly returns: VmReturns;
   readonly updates: UpdateController;
   readonly cutOff: CutOffHosts;
-  readonly over: AbortSignal;
+  readonly stopSignal: AbortSignal;
 }
 
 export class HostRequests implements HostPlane {
@@ -56,13 +56,13 @@ export class HostRequests implements HostPlane {
   }
 
   async add(host: NewHost, actor: string): Promise<HostObservation> {
-    return await this.#options.hosts.add(host, actor, this.#options.over);
+    return await this.#options.hosts.add(host, actor, this.#options.stopSignal);
   }
 
   async remove(host: HostName, actor: string): Promise<void> {
-    const { hosts, power, quarantine, updates, over } = this.#options;
+    const { hosts, power, quarantine, updates, stopSignal } = this.#options;
     power.controller.refuseExit(host);
-    await updates.takeBack(host, actor, over);
+    await updates.takeBack(host, actor, stopSignal);
     await hosts.remove(host, actor);
     await Promise.all([power.controller.forget(host), quarantine.exit(host, actor)]);
   }
@@ -73,7 +73,7 @@ export class HostRequests implements HostPlane {
     options: MaintenanceOptions = {},
   ): Promise<EvacuationPlan> {
     this.#options.world.hypervisor(host);
-    await this.#options.cluster.look(signal);
+    await this.#options.cluster.observe(signal);
     return await this.#options.maintenance.preview(host, options, signal);
   }
 
@@ -86,10 +86,10 @@ export class HostRequests implements HostPlane {
   }
 
   async exitMaintenance(host: HostName, actor: string): Promise<HostObservation> {
-    const { world, hosts, maintenance, power, updates, over } = this.#options;
+    const { world, hosts, maintenance, power, updates, stopSignal } = this.#options;
     world.hypervisor(host);
     power.controller.refuseExit(host);
-    await updates.takeBack(host, actor, over);
+    await updates.takeBack(host, actor, stopSignal);
     await maintenance.exit(host, actor);
     return hosts.observationOf(host);
   }
@@ -119,7 +119,7 @@ export class HostRequests implements HostPlane {
   }
 
   async planPower(signal: AbortSignal): Promise<PowerOverview> {
-    await this.#options.cluster.lookAtLoads(signal);
+    await this.#options.cluster.refreshLoads(signal);
     return await this.#options.power.overview();
   }
 
@@ -131,7 +131,7 @@ export class HostRequests implements HostPlane {
   async changePower(host: HostName, spec: PowerSpec, actor: string, isForced = false): Promise<HostStandby> {
     const { world, cluster, power } = this.#options;
     world.hypervisor(host);
-    cluster.refuseEarly();
+    cluster.requireReady();
     if (spec === "wake") return await power.controller.wake(host, actor);
     return await power.controller.putToSleep(host, actor, { wakesNext: spec === "test-wake", isForced });
   }

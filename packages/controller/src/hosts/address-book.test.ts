@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { Snapshot } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { snapshotOf } from "../../../server/src/plane.fixture.ts";
-import { AddressBook } from "./address-book.ts";
+import { GuestAddressCache } from "./address-book.ts";
 
 it("the address book reads the addresses of guests soon after the first host has answered, and again later", async () => {
   const end = new AbortController();
@@ -22,9 +22,9 @@ it("the address book reads the addresses of guests soon after the first host has
     },
     hypervisor: () => ({ guestAddresses: async () => await Promise.resolve(["10.0.0.5"]) }),
   } as unknown as World;
-  const book = new AddressBook(world);
-  await book.watch(() => snapshot, end.signal);
-  expect([...book.known().values()]).toEqual([["10.0.0.5"]]);
+  const cache = new GuestAddressCache(world);
+  await cache.watch(() => snapshot, end.signal);
+  expect([...cache.known().values()]).toEqual([["10.0.0.5"]]);
   expect(pauses).toEqual([1_000, 30_000]);
 });
 
@@ -37,7 +37,7 @@ it("the address book contains the addresses of all other guests if one guest han
     return await Promise.resolve(["10.0.0.5"]);
   };
   const clock = { nowMs: () => 0, deadline: () => never, sleep: async () => undefined };
-  const book = new AddressBook({ clock, hypervisor: () => ({ guestAddresses }) } as unknown as World);
-  for (let round = 0; round < 2; round += 1) await book.round(snapshot, never);
-  expect([...book.known().keys()]).toEqual(snapshot.vms.slice(1).map(({ id }) => id));
+  const cache = new GuestAddressCache({ clock, hypervisor: () => ({ guestAddresses }) } as unknown as World);
+  for (let round = 0; round < 2; round += 1) await cache.round(snapshot, never);
+  expect([...cache.known().keys()]).toEqual(snapshot.vms.slice(1).map(({ id }) => id));
 });

@@ -5,7 +5,7 @@ import { askHosts, silentLast } from "../facts/ask-hosts.ts";
 const limits = {
   addressRoundMs: 30_000,
   addressFirstMs: 1_000,
-  addressKeptMs: 900_000,
+  addressCacheMs: 900_000,
   addressHostsAtOnce: 8,
   addressMs: 10_000,
 } as const;
@@ -17,7 +17,7 @@ interface Entry {
 
 type AskedWorld = Pick<World, "hypervisor" | "clock">;
 
-export class AddressBook {
+export class GuestAddressCache {
   readonly #world: AskedWorld;
   readonly #entries = new Map<VmId, Entry>();
   readonly #addresses = new Map<VmId, readonly string[]>();
@@ -59,7 +59,7 @@ export class AddressBook {
     }
     const due = running.filter(({ id, host }) => {
       const entry = this.#entries.get(id);
-      return entry?.host !== host || nowMs - entry.readMs >= limits.addressKeptMs;
+      return entry?.host !== host || nowMs - entry.readMs >= limits.addressCacheMs;
     });
     const ask = async (host: HostName, asked: readonly VmObservation[]): Promise<void> =>
       await this.#ask(host, asked, signal);

@@ -8,7 +8,7 @@ import type { HostController } from "./host-controller.ts";
 
 const limits = {
   /** Time between two surveys that measure a load, which is the difference between two readings. */
-  secondLookMs: 2_000,
+  secondSurveyMs: 2_000,
 } as const;
 
 export interface ClusterViewOptions {
@@ -45,7 +45,7 @@ export class ClusterView implements ClusterPlane {
   }
 
   /** Rejects requests before the first survey, because "no host has this VM" could be wrong. */
-  refuseEarly(): void {
+  requireReady(): void {
     if (this.#isOpen) return;
     throw new TrunklineError(
       "service.unavailable",
@@ -53,17 +53,17 @@ export class ClusterView implements ClusterPlane {
     );
   }
 
-  async look(signal: AbortSignal): Promise<void> {
+  async observe(signal: AbortSignal): Promise<void> {
     if (this.#options.isReadOnly) await this.refresh(signal);
-    else this.refuseEarly();
+    else this.requireReady();
   }
 
   /** Also surveys the hosts a second time if the load of a VM is unknown, because a single command has one reading. */
-  async lookAtLoads(signal: AbortSignal): Promise<void> {
-    await this.look(signal);
+  async refreshLoads(signal: AbortSignal): Promise<void> {
+    await this.observe(signal);
     const { vms } = this.snapshot();
     if (vms.every(({ power, cpuUsedRatio }) => power !== "running" || cpuUsedRatio !== null)) return;
-    await this.#options.clock.sleep(limits.secondLookMs, signal);
+    await this.#options.clock.sleep(limits.secondSurveyMs, signal);
     await this.refresh(signal);
   }
 }

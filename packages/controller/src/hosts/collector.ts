@@ -85,7 +85,7 @@ export class Collector {
   readonly #limits: CollectorLimits;
   readonly #slots: Slots;
   readonly #deadlines: Deadlines;
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   readonly #observers = new Map<HostName, HostObserver>();
   readonly #leaving = new Set<Promise<void>>();
   readonly #rounds = new Rounds();
@@ -97,7 +97,7 @@ export class Collector {
   #hasChanged = true;
   #isStarted = false;
   #outlivesOwner = false;
-  readonly #unheard = new Set<HostName>();
+  readonly #unannounced = new Set<HostName>();
   #housekeeping: Promise<void> | undefined;
 
   constructor(options: CollectorOptions) {
@@ -118,7 +118,7 @@ export class Collector {
     earlier.#options = options;
     earlier.#hasChanged = true;
     for (const [name, observer] of earlier.#observers) {
-      earlier.#unheard.add(name);
+      earlier.#unannounced.add(name);
       observer.continueWith(options);
     }
     return earlier;
@@ -144,7 +144,7 @@ export class Collector {
   }
 
   /** Surveys the given hosts and ignores unknown names. Resolves as `refresh` does. */
-  async lookAt(hosts: readonly HostName[], signal: AbortSignal): Promise<void> {
+  async refreshHosts(hosts: readonly HostName[], signal: AbortSignal): Promise<void> {
     this.hostsChanged();
     await this.#ask(
       hosts.flatMap((host) => this.#observers.get(host) ?? []),
@@ -184,13 +184,13 @@ export class Collector {
   hostsChanged(): void {
     const { world, intervalMs } = this.#options;
     const { inventory } = world;
-    if (this.#over.signal.aborted || inventory === this.#inventory) return;
+    if (this.#abortController.signal.aborted || inventory === this.#inventory) return;
     this.#inventory = inventory;
     const declared = new Map(inventory.hosts.map((host) => [host.name, host]));
     for (const [name, observer] of this.#observers) {
       if (isSameHost(declared.get(name), observer.host)) continue;
       this.#observers.delete(name);
-      this.#seeOff(observer);
+      this.#retire(observer);
     }
     for (const host of inventory.hosts) {
       if (this.#observers.has(host.name)) continue;
@@ -228,8 +228,8 @@ export class Collector {
       this.#outlivesOwner = false;
       return;
     }
-    this.#over.abort();
-    for (const observer of this.#observers.values()) this.#seeOff(observer);
+    this.#abortController.abort();
+    for (const observer of this.#observers.values()) this.#retire(observer);
     await Promise.all([this.#housekeeping, ...this.#leaving]);
   }
 
@@ -253,19 +253,19 @@ export class Collector {
     else this.#usualMs += (observer.questionLastedMs - this.#usualMs) / limits.slotAnswers;
     const nowMs = this.#options.world.clock.nowMs();
     if (this.#rounds.asked(name, nowMs)) this.#rounds.begin(this.#observers.keys(), nowMs);
-    const events = changesOf(this.#unheard.delete(name) ? unasked(observer.host) : before, after);
+    const events = changesOf(this.#unannounced.delete(name) ? unasked(observer.host) : before, after);
     if (events.length > 0) this.#options.onEvents(events);
   }
 
-  #seeOff(observer: HostObserver): void {
+  #retire(observer: HostObserver): void {
     const leaving = observer.stop().finally(() => this.#leaving.delete(leaving));
     this.#leaving.add(leaving);
   }
 
   async #keepHouse(): Promise<void> {
     const { clock } = this.#options.world;
-    while (!this.#over.signal.aborted) {
-      await clock.sleep(limits.housekeepingMs, this.#over.signal).catch(() => undefined);
+    while (!this.#abortController.signal.aborted) {
+      await clock.sleep(limits.housekeepingMs, this.#abortController.signal).catch(() => undefined);
       this.hostsChanged();
       // Hung hosts must not delay the others. The timeout grows with the average duration: if all hosts are slow, more
       // parallel surveys would make it worse.

@@ -5,7 +5,7 @@ import { isSameDaemon } from "@trunkline/config";
 
 const limits = {
   /** Maximum wait for the first survey after a takeover. With the lease, a takeover takes less than 15 s. */
-  firstLookMs: 3_000,
+  firstSurveyMs: 3_000,
 } as const;
 
 /** Attaches added hosts, except those that the inventory contains under any name. Keeps existing connections. */
@@ -28,9 +28,9 @@ export const knownHost = (
  * Limits the wait for the first survey, because a host that failed together with the leader can take longer to time
  * out.
  */
-export async function inTime(looked: Promise<unknown>, clock: Clock): Promise<void> {
-  const patience = clock.deadline(limits.firstLookMs);
-  await unlessAborted(looked, patience).catch((error: unknown) => {
-    if (!patience.aborted) throw error;
+export async function inTime(surveyed: Promise<unknown>, clock: Clock): Promise<void> {
+  const timeout = clock.deadline(limits.firstSurveyMs);
+  await unlessAborted(surveyed, timeout).catch((error: unknown) => {
+    if (!timeout.aborted) throw error;
   });
 }

@@ -22,7 +22,7 @@ export interface HostControllerOptions {
 export class HostController {
   readonly #options: HostControllerOptions;
   /** Hosts are added one at a time, so that two requests for the same host cannot both succeed. */
-  #turn: Promise<unknown> = Promise.resolve();
+  #lastCall: Promise<unknown> = Promise.resolve();
   readonly #identities = new Map<HostName, HostIdentity>();
   readonly #different = new Set<string>();
 
@@ -36,10 +36,12 @@ export class HostController {
     this.#refuseKnown(given, provisional.uri);
     const identity = await this.#identify(provisional, signal);
     const name = given ?? hostName(identity.hostname.split(".")[0] ?? identity.hostname);
-    const turn = this.#turn.then(async () => await this.#takeIn(parseHost({ ...rest, name }), identity, by, signal));
-    this.#turn = turn.catch(() => undefined);
+    const turn = this.#lastCall.then(
+      async () => await this.#takeIn(parseHost({ ...rest, name }), identity, by, signal),
+    );
+    this.#lastCall = turn.catch(() => undefined);
     await turn;
-    await this.#options.collector.lookAt([name], signal);
+    await this.#options.collector.refreshHosts([name], signal);
     return this.observationOf(name);
   }
 

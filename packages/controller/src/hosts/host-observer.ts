@@ -39,18 +39,18 @@ export interface HostObserverOptions {
 export class HostObserver {
   readonly host: InventoryHost;
   #options: HostObserverOptions;
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   readonly #waiting: (() => void)[] = [];
   readonly #changed = new Set<VmId>();
   #reading: HostReading;
   #readMs: number | undefined;
   #questionLastedMs = 0;
   #failures = 0;
-  #hasNews = false;
+  #hasChanges = false;
   #unwatch: (() => void) | undefined;
   #asked: Hypervisor | undefined;
   #known: ReadonlyMap<VmId, VmSummary> = new Map();
-  #nap = new AbortController();
+  #wakeUp = new AbortController();
   #isAsleep = false;
   /** Abort signal of surveys. It is reused until a survey times out, because creating a signal is expensive. */
   #asking: Question;
@@ -60,7 +60,7 @@ export class HostObserver {
     this.host = host;
     this.#options = options;
     this.#reading = unasked(host);
-    this.#asking = new Question(this.#over.signal);
+    this.#asking = new Question(this.#abortController.signal);
   }
 
   get reading(): HostReading {
@@ -84,7 +84,7 @@ export class HostObserver {
   }
 
   async ask(): Promise<void> {
-    if (this.#over.signal.aborted) return;
+    if (this.#abortController.signal.aborted) return;
     await new Promise<void>((resolve) => {
       this.#waiting.push(resolve);
       this.#wake();
@@ -93,7 +93,7 @@ export class HostObserver {
   }
 
   async stop(): Promise<void> {
-    this.#over.abort();
+    this.#abortController.abort();
     this.#wake();
     await this.#loop;
     this.#endWatch();
@@ -101,36 +101,36 @@ export class HostObserver {
   }
 
   async #run(firstDelayMs: number): Promise<void> {
-    await this.#rest(firstDelayMs);
+    await this.#waitForChange(firstDelayMs);
     let isFirst = true;
-    while (!this.#over.signal.aborted) {
+    while (!this.#abortController.signal.aborted) {
       const served = this.#waiting.splice(0);
-      this.#hasNews = false;
+      this.#hasChanges = false;
       await this.#question();
       for (const resolve of served) resolve();
-      await this.#rest(this.#failures === 0 ? this.#nextMs(isFirst) : this.#retryMs());
+      await this.#waitForChange(this.#failures === 0 ? this.#nextMs(isFirst) : this.#retryMs());
       isFirst = false;
     }
   }
 
-  async #rest(ms: number): Promise<void> {
-    if (!this.#hasNews || this.#failures > 0) await this.#sleep(ms);
+  async #waitForChange(ms: number): Promise<void> {
+    if (!this.#hasChanges || this.#failures > 0) await this.#sleep(ms);
     // Frequent events must not keep the host busy, so the wait is usually at least as long as the last survey.
     const gatherMs = Math.min(limits.eventGatherMaxMs, Math.max(limits.eventGatherMs, this.#questionLastedMs));
-    if (this.#hasNews && this.#failures === 0) await this.#sleep(gatherMs);
+    if (this.#hasChanges && this.#failures === 0) await this.#sleep(gatherMs);
   }
 
   async #sleep(ms: number): Promise<void> {
-    if (this.#over.signal.aborted || this.#waiting.length > 0) return;
+    if (this.#abortController.signal.aborted || this.#waiting.length > 0) return;
     this.#isAsleep = true;
-    await this.#options.world.clock.sleep(ms, this.#nap.signal).catch(() => undefined);
+    await this.#options.world.clock.sleep(ms, this.#wakeUp.signal).catch(() => undefined);
     this.#isAsleep = false;
   }
 
   #wake(): void {
     if (!this.#isAsleep) return;
-    this.#nap.abort(awake);
-    this.#nap = new AbortController();
+    this.#wakeUp.abort(awake);
+    this.#wakeUp = new AbortController();
   }
 
   async #question(): Promise<void> {
@@ -139,27 +139,27 @@ export class HostObserver {
     let release: (() => void) | undefined;
     try {
       // A login can take longer than a survey and must not use up its timeout or slot.
-      await world.reach?.(this.host.name, this.#over.signal);
-      release = await slots.take(() => world.clock.nowMs(), this.#over.signal);
+      await world.reach?.(this.host.name, this.#abortController.signal);
+      release = await slots.take(() => world.clock.nowMs(), this.#abortController.signal);
     } catch (error) {
-      if (this.#over.signal.aborted) return;
+      if (this.#abortController.signal.aborted) return;
       this.#failures += 1;
       this.#settle(withSilence(this.#reading, { since, why: messageOf(error), hint: hintOf(error) }));
       return;
     }
     const beganMs = world.clock.nowMs();
-    if (this.#asking.signal.aborted) this.#asking = new Question(this.#over.signal);
+    if (this.#asking.signal.aborted) this.#asking = new Question(this.#abortController.signal);
     const question = this.#asking;
-    let callOff: () => void;
+    let cancelDeadline: () => void;
     const onDeadline = (): void => {
-      const isPatient = world.clock.nowMs() - beganMs < sharedLimits.identifyMs;
-      if (isPatient && this.#asked?.isStartingUp?.() === true) callOff = deadlines.add(onDeadline);
+      const isWithinTimeout = world.clock.nowMs() - beganMs < sharedLimits.identifyMs;
+      if (isWithinTimeout && this.#asked?.isStartingUp?.() === true) cancelDeadline = deadlines.add(onDeadline);
       else question.giveUp();
     };
-    callOff = deadlines.add(onDeadline);
+    cancelDeadline = deadlines.add(onDeadline);
     try {
       const survey = await this.#askHost(question.signal);
-      if (this.#over.signal.aborted) return;
+      if (this.#abortController.signal.aborted) return;
       this.#failures = 0;
       this.#readMs = world.clock.nowMs();
       this.#questionLastedMs = this.#readMs - beganMs;
@@ -167,13 +167,13 @@ export class HostObserver {
       if (!isAsKnown(survey.vms, this.#known)) this.#known = new Map(survey.vms.map((vm) => [vm.id, vm]));
       this.#settle(withAnswer(this.#reading, this.host, answer));
     } catch (error) {
-      if (this.#over.signal.aborted) return;
+      if (this.#abortController.signal.aborted) return;
       this.#failures += 1;
       const lastedMs = Math.round(world.clock.nowMs() - beganMs);
       const why = question.signal.aborted ? `no answer within ${lastedMs} ms` : messageOf(error);
       this.#settle(withSilence(this.#reading, { since, why, hint: hintOf(error) }));
     } finally {
-      callOff();
+      cancelDeadline();
       if (question.signal.aborted) question.end();
       release();
       this.#questionLastedMs = world.clock.nowMs() - beganMs;
@@ -208,9 +208,9 @@ export class HostObserver {
       let isLost = false;
       const stop = await hypervisor.watch((event) => {
         isLost ||= event.kind === "connection-lost";
-        this.#hear(event);
+        this.#onEvent(event);
       }, attempt.signal);
-      if (isLost || this.#over.signal.aborted) stop();
+      if (isLost || this.#abortController.signal.aborted) stop();
       else this.#unwatch = stop;
     } catch {
       this.#unwatch = undefined;
@@ -219,7 +219,7 @@ export class HostObserver {
     }
   }
 
-  #hear(event: HypervisorEvent): void {
+  #onEvent(event: HypervisorEvent): void {
     this.#options.onEvent?.(this.host.name, event);
     switch (event.kind) {
       case "started":
@@ -243,8 +243,8 @@ export class HostObserver {
         event satisfies never;
     }
     // Only the first event ends the wait. Silent hosts keep their retry delay.
-    if (!this.#hasNews && this.#failures === 0) this.#wake();
-    this.#hasNews = true;
+    if (!this.#hasChanges && this.#failures === 0) this.#wake();
+    this.#hasChanges = true;
   }
 
   #endWatch(): void {

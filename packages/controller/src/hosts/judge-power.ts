@@ -6,7 +6,7 @@ import type { HostPower } from "@trunkline/model";
 import type { PowerReading } from "@trunkline/ports";
 import { whyOtherMachine } from "@trunkline/ports";
 
-export interface LibvirtWord {
+export interface LibvirtEvidence {
   readonly answers: boolean;
   readonly hostUuid?: string;
 }
@@ -16,7 +16,7 @@ export type PowerVerdict =
   | { readonly power: "unknown"; readonly why: string };
 
 /** @param readings in order of preference. */
-export function judgePower(readings: readonly PowerReading[], libvirt: LibvirtWord): PowerVerdict {
+export function judgePower(readings: readonly PowerReading[], libvirt: LibvirtEvidence): PowerVerdict {
   const otherMachine = readings
     .map((reading) => whyOtherMachine(reading, libvirt.hostUuid))
     .find((why) => why !== null);

@@ -4,7 +4,7 @@ import type { HostName } from "@trunkline/model";
 import type { ShellResult, World } from "@trunkline/ports";
 import { device } from "../discovery/host-network.fixture.ts";
 import { networkOfHost } from "../discovery/known-networks.ts";
-import { lookFromOthers } from "./look-from-others.ts";
+import { pingFromPeers } from "./look-from-others.ts";
 
 const never = new AbortController().signal;
 const [h1, h2, h3] = [hostName("h1"), hostName("h2"), hostName("h3")];
@@ -62,7 +62,7 @@ async function look({ devices, migration, ping = () => unanswered }: Scene) {
     shell: (host: HostName) => ({ run: async (command: readonly string[]) => await run(host, command) }),
   } as unknown as World;
   if (devices !== undefined) await networkOfHost(world, h1, never);
-  return await lookFromOthers(world, h1, [h2, h3], never);
+  return await pingFromPeers(world, h1, [h2, h3], never);
 }
 
 it("other hosts ping a silent host at its migration address if the inventory contains one", async () => {

@@ -11,7 +11,7 @@ import { sharedNetworks } from "../discovery/shared-networks.ts";
 import { lastLine, noShell, runNetworkTool, sharedLimits } from "@trunkline/ports";
 import { controllerLimits } from "../limits.ts";
 
-export interface LookFromOthers {
+export interface PeerPings {
   /** Messages that each prove that the host is alive. */
   readonly signs: readonly string[];
   readonly witnesses: number;
@@ -19,47 +19,49 @@ export interface LookFromOthers {
   readonly whyBlind: string | null;
 }
 
-interface Look {
+interface PingResult {
   readonly from: HostName;
   readonly address: string;
   /** A string is the reason why the ping could not be sent. */
   readonly isSeen: boolean | string;
 }
 
-export async function lookFromOthers(
+export async function pingFromPeers(
   world: World,
   host: HostName,
   others: readonly HostName[],
   signal: AbortSignal,
-): Promise<LookFromOthers> {
+): Promise<PeerPings> {
   const address = world.inventory.hosts.find(({ name }) => name === host)?.migration?.address;
   if (address !== undefined) {
-    const looks = await Promise.all(others.map(async (from) => await ping(world, from, address, [], signal)));
-    return judged(looks, "in the migration network");
+    const pings = await Promise.all(others.map(async (from) => await ping(world, from, address, [], signal)));
+    return judged(pings, "in the migration network");
   }
   const network = lastNetworkOf(world, host);
   if (network === undefined) return blind("the host's address is unknown. Set migration.address in the inventory");
-  const looks = await Promise.all(others.map(async (from) => await pingShared(world, from, network, signal)));
-  const result = judged(looks.flat(), "through another network");
+  const pings = await Promise.all(others.map(async (from) => await pingShared(world, from, network, signal)));
+  const result = judged(pings.flat(), "through another network");
   if (result.signs.length > 0 || result.witnesses === 0) return result;
-  const unseen = new Set(looks.flat().flatMap(({ address, isSeen }) => (isSeen === false ? [address] : [])));
-  const lookedAt = network.devices.filter(({ addresses }) => addresses.some(({ address }) => unseen.has(address)));
+  const unseen = new Set(pings.flat().flatMap(({ address, isSeen }) => (isSeen === false ? [address] : [])));
+  const checkedDevices = network.devices.filter(({ addresses }) =>
+    addresses.some(({ address }) => unseen.has(address)),
+  );
   // A single silent network may have failed on its own, while VMs still run in another VLAN of the same card.
-  if (lookedAt.length < 2)
+  if (checkedDevices.length < 2)
     return blind("the other hosts share only one network with the host, and this network may have failed");
   // VMs may still be reachable through a card without a tested address.
   const cards = cardsOf(network);
-  const behind = new Set(lookedAt.flatMap(({ name }) => cardsBelow(network, name)));
+  const behind = new Set(checkedDevices.flatMap(({ name }) => cardsBelow(network, name)));
   const hidden = cards.length === 1 ? [] : cards.filter((card) => !behind.has(card));
   return hidden.length === 0
     ? result
     : blind(`no address behind the network card ${hidden.join(", ")} could be checked`);
 }
 
-function judged(looks: readonly Look[], where: string): LookFromOthers {
-  const able = looks.filter(({ isSeen }) => typeof isSeen === "boolean");
-  const [failed] = looks.flatMap(({ from, isSeen }) => (typeof isSeen === "string" ? [`${from}: ${isSeen}`] : []));
-  const seeing = new Set(looks.flatMap(({ from, isSeen }) => (isSeen === true ? [from] : [])));
+function judged(pings: readonly PingResult[], where: string): PeerPings {
+  const able = pings.filter(({ isSeen }) => typeof isSeen === "boolean");
+  const [failed] = pings.flatMap(({ from, isSeen }) => (typeof isSeen === "string" ? [`${from}: ${isSeen}`] : []));
+  const seeing = new Set(pings.flatMap(({ from, isSeen }) => (isSeen === true ? [from] : [])));
   return {
     signs: [...seeing].map((from) => `${from} reaches the host ${where}`),
     witnesses: new Set(able.map(({ from }) => from)).size,
@@ -67,14 +69,14 @@ function judged(looks: readonly Look[], where: string): LookFromOthers {
   };
 }
 
-const blind = (whyBlind: string): LookFromOthers => ({ signs: [], witnesses: 0, whyBlind });
+const blind = (whyBlind: string): PeerPings => ({ signs: [], witnesses: 0, whyBlind });
 
 async function pingShared(
   world: World,
   from: HostName,
   network: HostNetwork,
   signal: AbortSignal,
-): Promise<readonly Look[]> {
+): Promise<readonly PingResult[]> {
   const own = await networkOfHost(world, from, signal);
   if (!own.known) return [{ from, address: "", isSeen: own.why }];
   const shared = sharedNetworks(own.value, network).slice(0, controllerLimits.sharedNetworks);
@@ -91,7 +93,7 @@ async function ping(
   address: string,
   bind: readonly string[],
   signal: AbortSignal,
-): Promise<Look> {
+): Promise<PingResult> {
   const words = ["ping", "-n", "-q", "-c", "3", "-i", "0.2", "-W", "1", ...bind, address];
   try {
     const shell = world.shell(from);

@@ -4,15 +4,15 @@
  */
 import type { HostName, Snapshot } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { lookFromOthers } from "./look-from-others.ts";
-import type { LookFromOthers } from "./look-from-others.ts";
+import { pingFromPeers } from "./look-from-others.ts";
+import type { PeerPings } from "./look-from-others.ts";
 import { sharedLimits } from "@trunkline/ports";
 
 const limits = {
   witnesses: 3,
 } as const;
 
-export type SignsOfLife = LookFromOthers;
+export type SignsOfLife = PeerPings;
 
 export async function signsOfLife(
   world: World,
@@ -32,7 +32,7 @@ export async function signsOfLife(
       (answer) => answer.status,
       () => undefined,
     ),
-    lookFromOthers(world, host, others, signal),
+    pingFromPeers(world, host, others, signal),
   ]);
   signal.throwIfAborted();
   return { ...fromOthers, signs: [...(status === 0 ? ["the host runs commands"] : []), ...fromOthers.signs] };

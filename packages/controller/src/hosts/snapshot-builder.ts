@@ -111,7 +111,7 @@ export function withSilence(before: HostReading, { since, why, hint }: Silence):
   };
 }
 
-export interface Surroundings {
+export interface SnapshotContext {
   readonly sequence: number;
   readonly takenAt: string;
   readonly inventory: Inventory;
@@ -121,7 +121,7 @@ export interface Surroundings {
   readonly pools?: readonly ResourcePool[];
 }
 
-export function snapshotOf(readings: readonly HostReading[], surroundings: Surroundings): Snapshot {
+export function snapshotOf(readings: readonly HostReading[], surroundings: SnapshotContext): Snapshot {
   const vms: VmObservation[] = [];
   for (const reading of readings) for (const vm of reading.vms) vms.push(vm);
   return { version: 1, ...surroundings, hosts: readings.map(({ observation }) => observation), vms };

@@ -18,7 +18,7 @@ import type { MaintenanceController } from "./maintenance-controller.ts";
 const limits = {
   linkReadMs: 10_000,
   linkReadsAtOnce: 16,
-  lookMs: 5_000,
+  pollMs: 5_000,
 } as const;
 
 export interface CutOffHostsOptions {
@@ -33,13 +33,13 @@ export interface CutOffHostsOptions {
 export class CutOffHosts {
   readonly #options: CutOffHostsOptions;
   readonly #rounds: HostRounds;
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   readonly #losses = new Map<HostName, NetworkLoss>();
   #watching: Promise<void> | undefined;
 
   constructor(options: CutOffHostsOptions) {
     this.#options = options;
-    setMaxListeners(controllerLimits.concurrentQuestions, this.#over.signal);
+    setMaxListeners(controllerLimits.concurrentQuestions, this.#abortController.signal);
     this.#rounds = new HostRounds({
       clock: options.world.clock,
       everyMs: limits.linkReadMs,
@@ -50,18 +50,18 @@ export class CutOffHosts {
 
   start(): void {
     const { world, intents, snapshot, log } = this.#options;
-    const { signal } = this.#over;
+    const { signal } = this.#abortController;
     for (const loss of intents.networkLosses.all()) this.#losses.set(loss.host, loss);
-    this.#watching ??= repeat(async () => this.#rounds.look(snapshot(), signal), {
+    this.#watching ??= repeat(async () => this.#rounds.observe(snapshot(), signal), {
       clock: world.clock,
       signal,
-      pauseMs: limits.lookMs,
+      pauseMs: limits.pollMs,
       onError: (error) => log.warn(`could not check the links of the hosts: ${messageOf(error)}`),
     });
   }
 
   async stop(): Promise<void> {
-    this.#over.abort();
+    this.#abortController.abort();
     await this.#watching;
   }
 

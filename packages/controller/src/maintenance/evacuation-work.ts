@@ -21,7 +21,7 @@ export interface EvacuationWorkOptions {
   readonly requestDiskMove: DiskMovePlane["request"];
   readonly diskMoveOf: (vm: VmId) => JournalDiskMove | undefined;
   readonly power: VmPlane["power"];
-  readonly over: AbortSignal;
+  readonly stopSignal: AbortSignal;
 }
 
 export class EvacuationWork {
@@ -108,14 +108,14 @@ export class EvacuationWork {
   }
 
   async #startWhenOff({ vm, name }: EvacuatedVm, actor: string): Promise<void> {
-    const { world, power, log, over } = this.#options;
+    const { world, power, log, stopSignal } = this.#options;
     const endMs = world.clock.nowMs() + limits.shutdownMs;
-    while (!over.aborted)
+    while (!stopSignal.aborted)
       try {
         await power(vm, { action: "start" }, actor, this.#deadline());
         return;
       } catch (error) {
-        if (world.clock.nowMs() < endMs) await world.clock.sleep(limits.repeatMs, over).catch(() => undefined);
+        if (world.clock.nowMs() < endMs) await world.clock.sleep(limits.repeatMs, stopSignal).catch(() => undefined);
         else {
           const isRunning = error instanceof TrunklineError && error.code === "vm.running";
           if (!isRunning)

@@ -53,7 +53,7 @@ import { moveRequest } from "../moves/move-request.ts";
 import { planMoves } from "../moves/plan-moves.ts";
 import type { PlanInput } from "../moves/plan-moves.ts";
 import { defaultMoveOptions, moveVerdicts } from "../moves/planned-verdict.ts";
-import type { EvacuationWays, VerdictOptions } from "../moves/planned-verdict.ts";
+import type { EvacuationMethods, VerdictOptions } from "../moves/planned-verdict.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { EvacuationWork } from "./evacuation-work.ts";
 import type { EvacuationWorkOptions } from "./evacuation-work.ts";
@@ -123,7 +123,7 @@ export class MaintenanceController {
       lastChoices,
       verdictOf: verdicts(input.verdictOf),
     });
-    const evacuation: EvacuationWays = { shutDown: new Set(this.#named(options)), keepsDisks: new Set() };
+    const evacuation: EvacuationMethods = { shutDown: new Set(this.#named(options)), keepsDisks: new Set() };
     return await planMoves(
       { ...context(), arrivals: unfinished.all(), copiesDisks: true, evacuation },
       { options: { ...defaultMoveOptions, allowOffline: movesStopped }, origin: "evacuation" },
@@ -269,7 +269,7 @@ export class MaintenanceController {
     this.#verdicts.set(evacuation.host, known);
     const { copiesDisks, vms } = evacuation;
     this.#work.forgetChanged(known, evacuation, now.snapshot);
-    const ways: EvacuationWays = {
+    const ways: EvacuationMethods = {
       shutDown: new Set(evacuation.shutDown),
       keepsDisks: new Set(vms.flatMap(({ vm, keepsDisks }) => (keepsDisks === true ? [vm] : []))),
     };

@@ -86,6 +86,6 @@ export class QuarantineController {
   async #put(by: "operator" | "quarantine", quarantine: Quarantine): Promise<void> {
     const { intents, balance } = this.#options;
     await intents.hosts.change(quarantine.host, (record) => withHold(record, quarantineHold(by, quarantine)));
-    balance.lookSoon();
+    balance.pollSoon();
   }
 }

@@ -40,8 +40,8 @@ test("VMs return to their host after its maintenance, except for one that was mo
 
       const [from = ""] = cluster.runningOn("vm3");
       const target = hostName(from === "h2" ? "h3" : "h2");
-      const wish = { vm: "vm3", target, driver: "client", mode: "auto", handover: false, priority: 0 } as const;
-      await service.moves.request(wish, "ben");
+      const request = { vm: "vm3", target, driver: "client", mode: "auto", handover: false, priority: 0 } as const;
+      await service.moves.request(request, "ben");
       await until(async () => cluster.runningOn("vm3").includes(target));
       await clock.sleep(10_000, never);
 

@@ -72,7 +72,7 @@ export class VmReturns {
     intents.refuseArrival(host);
     const current = await this.#batchOf(host);
     if (current?.state === "running") return current;
-    await cluster.look(signal);
+    await cluster.observe(signal);
     const vms = returnableVms(intents.away.get(host), cluster.snapshot(), world.clock.timestamp());
     if (vms.length === 0) return null;
     await this.#removeOldDisks(host, vms, actor, signal);

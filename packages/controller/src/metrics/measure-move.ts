@@ -14,12 +14,12 @@ export function measureMove(instruments: Instruments, report: MoveReport): void 
   observeMs(instruments.switchLearned, measured.switchLearnedMs);
   if (measured.bytesSent !== undefined) instruments.moveBytes.observe(measured.bytesSent);
   if (predicted === null || outcome !== "completed") return;
-  for (const [figure, foretold, real] of [
+  for (const [figure, predictedMove, real] of [
     ["total", predicted.totalMs, measured.totalMs],
     ["downtime", predicted.downtimeMs, measured.downtimeMs],
     ["bytes", predicted.bytes, measured.bytesSent],
   ] as const)
-    if (real !== undefined && real > 0) instruments.prediction.observe({ figure }, foretold / real);
+    if (real !== undefined && real > 0) instruments.prediction.observe({ figure }, predictedMove / real);
 }
 
 const msPerSecond = 1_000;

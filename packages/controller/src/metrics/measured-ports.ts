@@ -55,7 +55,7 @@ export const measuredWorld = (world: World, metrics: Pick<ServiceMetrics, "obser
 /** @param told called after each libvirt call. Calls of a migration have no host, because they can go to either one. */
 export function observedWorld(
   world: World,
-  told: (name: string, seconds: number, isFailed: boolean, host?: HostName) => void,
+  record: (name: string, seconds: number, isFailed: boolean, host?: HostName) => void,
 ): World {
   const { clock } = world;
   /** Wrappers are reused, because every query requests its hypervisor again. */
@@ -66,14 +66,14 @@ export function observedWorld(
       const known = hypervisors.get(inner);
       if (known !== undefined) return known;
       const outer = measured(inner, questions, clock, (name, seconds, isFailed) => {
-        told(kebabCase(name), seconds, isFailed, host);
+        record(kebabCase(name), seconds, isFailed, host);
       });
       hypervisors.set(inner, outer);
       return outer;
     },
     openTransfer: async (...spec) =>
       measured(await world.openTransfer(...spec), calls, clock, (name, seconds, isFailed) => {
-        told(kebabCase(name), seconds, isFailed);
+        record(kebabCase(name), seconds, isFailed);
       }),
   });
 }

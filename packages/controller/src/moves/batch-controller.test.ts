@@ -235,7 +235,7 @@ describe("a batch on simulated hosts", () => {
         let last = first.service;
         if (hasDied) {
           await controllers.clock.sleep(3_000, never);
-          controllers.store = controllers.store.heir();
+          controllers.store = controllers.store.successor();
           last = (await controllers.begin()).service;
         }
         const batch = await controllers.endOf(id);

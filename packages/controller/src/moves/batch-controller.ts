@@ -1,18 +1,18 @@
 /**
- * Migrates several VMs as one request. Each batch is a record in the store. The pure function `nextBatchTurn` decides which moves to request and which to
+ * Migrates several VMs as one request. Each batch is a record in the store. The pure function `nextBatchTransition` decides which moves to request and which to
  * cancel. The moves use the normal queue, with its budgets and checks.
  *
  * INVARIANTS
  * - The record contains a move's ID before the move is requested. A move that is missing in the journal is requested again.
  * - Each batch is processed by one turn at a time.
  */
-import { batchQuestions, callOff, nextBatchTurn, planBatch } from "@trunkline/scheduler";
+import { batchQuestions, cancelledBatch, nextBatchTransition, planBatch } from "@trunkline/scheduler";
 import type { BatchMove, BatchRequest, PlacedSpec } from "@trunkline/scheduler";
 import { TrunklineError, batchId, messageOf, moveId } from "@trunkline/model";
 import type { Batch, BatchId, BatchPlan, MoveId, MoveOrigin, Snapshot } from "@trunkline/model";
 import type { Store, World } from "@trunkline/ports";
 import { Reconciler } from "../concurrency/reconciler.ts";
-import { batchOf, placedWishes } from "./batch-request.ts";
+import { batchOf, placedRequests } from "./batch-request.ts";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { BatchPlane, BatchSpec } from "../plane/control-plane.ts";
 import type { MoveQueue } from "./move-queue.ts";
@@ -81,15 +81,15 @@ export class BatchController implements BatchPlane {
   }
 
   async preview(spec: BatchSpec, signal: AbortSignal): Promise<BatchPlan> {
-    await this.#options.cluster.look(signal);
-    const placed = placedWishes(this.#options.world, this.#options.snapshot(), spec);
+    await this.#options.cluster.observe(signal);
+    const placed = placedRequests(this.#options.world, this.#options.snapshot(), spec);
     return await this.#plan(placed, spec, "operator", signal);
   }
 
   async request(spec: BatchSpec, actor: string, signal: AbortSignal, origin?: MoveOrigin): Promise<Batch> {
-    this.#options.cluster.refuseEarly();
+    this.#options.cluster.requireReady();
     const { world, snapshot, outlivesProcess } = this.#options;
-    const placed = placedWishes(world, snapshot(), spec);
+    const placed = placedRequests(world, snapshot(), spec);
     const plan = await this.#plan(placed, spec, origin ?? "operator", signal);
     const id = batchId(world.random.uuid());
     const request = { id, requestedBy: actor, origin, requestedAt: world.clock.timestamp(), outlivesProcess };
@@ -129,9 +129,9 @@ export class BatchController implements BatchPlane {
     const known = this.#running.get(id);
     if (known === undefined) return false;
     const actor = this.#unwanted.get(id);
-    const before = actor === undefined ? known : callOff(known, actor);
+    const before = actor === undefined ? known : cancelledBatch(known, actor);
     const newId = (): MoveId => moveId(world.random.uuid());
-    const { batch, request, takeBack } = nextBatchTurn(before, await this.#movesOf(before), newId);
+    const { batch, request, takeBack } = nextBatchTransition(before, await this.#movesOf(before), newId);
     if (JSON.stringify(batch) !== JSON.stringify(known)) await this.#put(batch);
     if (actor !== undefined) this.#unwanted.delete(id);
     for (const one of request) await this.#ask(batch, one);

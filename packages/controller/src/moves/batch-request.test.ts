@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { TrunklineError, batchId, hostName, vmId } from "@trunkline/model";
 import type { BatchPlan, Snapshot } from "@trunkline/model";
 import { snapshotOf } from "../../../server/src/plane.fixture.ts";
-import { batchOf, placedWishes } from "./batch-request.ts";
+import { batchOf, placedRequests } from "./batch-request.ts";
 import type { BatchMoveSpec, BatchSpec } from "../plane/control-plane.ts";
 import type { RequestWorld } from "./move-request.ts";
 
@@ -30,7 +30,7 @@ function spec(lines: readonly string[], onFailure: BatchSpec["onFailure"] = "sto
   });
   return { moves, onFailure, options: { driver: "client", mode: "auto", handover: true, priority: 0 } };
 }
-const placed = (...lines: readonly string[]) => placedWishes(world, snapshot, spec(lines));
+const placed = (...lines: readonly string[]) => placedRequests(world, snapshot, spec(lines));
 
 describe("a request for several VMs", () => {
   it("accepts names and UUIDs of VMs, also in dependencies", () => {

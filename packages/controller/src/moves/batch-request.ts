@@ -7,7 +7,7 @@ import { moveRequest } from "./move-request.ts";
 import type { RequestWorld } from "./move-request.ts";
 
 /** @throws vm.unknown, vm.ambiguous, host.unknown, usage.invalid. */
-export function placedWishes(
+export function placedRequests(
   world: RequestWorld,
   snapshot: Snapshot,
   { moves, options }: BatchSpec,

@@ -65,7 +65,7 @@ async function chooseTarget(
     });
   const { fit, unfit } = candidatesFor(withoutRoom(vm), context.snapshot, context.arrivals);
   const verdicts = moveVerdicts(context, options, "operator");
-  const { described, fabric } = await verdicts.look.at([vm], signal);
+  const { described, fabric } = await verdicts.planView.at([vm], signal);
   const description = described.get(vm.id);
   const names = context.snapshot.hosts.map(({ name }) => name);
   const withoutVlans = description && new HostsWithoutVlans(names).of(description, fabric);
@@ -103,15 +103,16 @@ async function chooseTarget(
         : "not checked, because the host has less free capacity",
     ],
   }));
-  const told = others.map((other) => (isBlocked(other.checks) ? blockedOther(other) : openOther(other, best)));
-  const choice = { why: reasonFor(best, others), others: [...told, ...unasked, ...closed] };
+  const reported = others.map((other) => (isBlocked(other.checks) ? blockedOther(other) : openOther(other, best)));
+  const choice = { why: reasonFor(best, others), others: [...reported, ...unasked, ...closed] };
   return { target: best.candidate.host, choice };
 }
 
 const isLoadKnown = ({ hosts }: Snapshot, host: HostName): boolean =>
   typeof hosts.find(({ name }) => name === host)?.figures?.cpuUsedRatio === "number";
 
-const doubtsOf = ({ checks }: Judged): readonly CheckResult[] => checks.filter(({ severity }) => severity !== "pass");
+const uncertaintiesOf = ({ checks }: Judged): readonly CheckResult[] =>
+  checks.filter(({ severity }) => severity !== "pass");
 
 const bestFirst = (one: Judged, other: Judged): number =>
   Number(isBlocked(one.checks)) - Number(isBlocked(other.checks)) ||
@@ -124,7 +125,7 @@ const fullness = ({ cpuRatio, candidate }: Judged): number => Math.max(candidate
 const isFull = (judged: Judged): boolean => fullness(judged) >= 0.95;
 
 /** Each warning counts like 1 % of the host's capacity, all of them together like 5 %. */
-const cost = (judged: Judged): number => fullness(judged) + Math.min(doubtsOf(judged).length * 0.01, 0.05);
+const cost = (judged: Judged): number => fullness(judged) + Math.min(uncertaintiesOf(judged).length * 0.01, 0.05);
 
 function roomOf({ cpuRatio, candidate: { memoryLeftMiB, memoryRatio } }: Judged): string {
   const percent = (ratio: number): string => `${Math.round(ratio * 100)} %`;
@@ -147,13 +148,13 @@ const blockedOther = ({ candidate, checks }: Judged): OtherTarget => ({
 });
 
 function openOther(other: Judged, best: Judged): OtherTarget {
-  const rules = new Set(doubtsOf(best).map(({ rule }) => rule));
-  const doubts = doubtsOf(other).filter(({ rule }) => !rules.has(rule));
-  const hasLessRoom = doubts.length === 0 || fullness(other) > fullness(best);
+  const rules = new Set(uncertaintiesOf(best).map(({ rule }) => rule));
+  const uncertainties = uncertaintiesOf(other).filter(({ rule }) => !rules.has(rule));
+  const hasLessRoom = uncertainties.length === 0 || fullness(other) > fullness(best);
   const shared = unknownsOf([{ vm: "the VM", checks: other.checks.filter(({ rule }) => rules.has(rule)) }]);
   const why = [
     ...(hasLessRoom ? [`less free capacity: ${roomOf(other)}`] : []),
-    ...doubts.map(({ message }) => message),
+    ...uncertainties.map(({ message }) => message),
     ...shared.filter(({ topic }) => topic !== "other").map((unknown) => unknownsText([unknown])),
   ];
   return { host: other.candidate.host, canTake: true, why };

@@ -174,8 +174,8 @@ export class EffectRunner {
       this.#source.domainState(vm, signal),
       this.#target.domainState(vm, signal),
     ]);
-    const told = await withOutage(this.#world, this.#journal, this.#request, { source, target }, signal);
-    return { source, target: told, ...(guest === undefined ? {} : { guest }) };
+    const reported = await withOutage(this.#world, this.#journal, this.#request, { source, target }, signal);
+    return { source, target: reported, ...(guest === undefined ? {} : { guest }) };
   }
 
   /** A failed verification does not fail the move: both hosts are still asked where the VM is. */

@@ -19,7 +19,7 @@ import type { MoveObserver } from "./move-observer.ts";
 import { judgeMove } from "./judge-move.ts";
 import type { AutomationPolicy, Expectation, JudgedMove } from "./judged-move.ts";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
-import type { VlanProofBook } from "../facts/vlan-proof-book.ts";
+import type { VlanProofCache } from "../facts/vlan-proof-book.ts";
 import { reportOf } from "./report.ts";
 import { chooseVm } from "../state/choose-vm.ts";
 import type { MoveEvents } from "../state/move-events.ts";
@@ -33,7 +33,7 @@ export interface ExecuteOptions {
   /** Never rejects. */
   readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
   readonly dirtyRate: DirtyRateWatch;
-  readonly vlanProofs: VlanProofBook;
+  readonly vlanProofs: VlanProofCache;
   readonly rates: RateLimiter;
   readonly moveEvents: MoveEvents;
   readonly request: MoveRequest;
@@ -110,7 +110,7 @@ async function judge(options: ExecuteOptions): Promise<JudgedMove | MoveReport |
     if (isThere(vm, request)) {
       // After a crash, the next process writes the report from the stored request.
       await journal.amend(request.id, whereFound(request, vm));
-      return await endBeforeTransfer(journal, { kind: "already-there" }, alreadyThere(request, vm));
+      return await endBeforeTransfer(journal, { kind: "already-there" }, alreadyOnTarget(request, vm));
     }
     const { dirtyRate, vlanProofs, rates, shareBps, policy } = options;
     const share = shareBps === undefined ? {} : { shareBps };
@@ -182,7 +182,7 @@ const whereFound = (request: MoveRequest, { host, power }: VmObservation): MoveR
   ...(power === "shutoff" ? { guest: "off" } : {}),
 });
 
-export function alreadyThere(request: MoveRequest, vm: VmObservation): MoveReport {
+export function alreadyOnTarget(request: MoveRequest, vm: VmObservation): MoveReport {
   const isOff = vm.power === "shutoff";
   const message = `${vm.name} ${isOff ? "is already on" : "already runs on"} ${vm.host}`;
   const checks = [{ rule: "vm-location", severity: "pass", subject: vm.name, message }] as const;

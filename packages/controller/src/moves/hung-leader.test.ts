@@ -6,7 +6,7 @@ import { openStore } from "@trunkline/store";
 import type { OpenStore } from "@trunkline/store";
 import { hostName } from "@trunkline/model";
 import type { MoveId } from "@trunkline/model";
-import { oneSwitch, SimulatedCluster, storeOfLife, VirtualClock } from "@trunkline/simulator";
+import { oneSwitch, SimulatedCluster, storeOfProcess, VirtualClock } from "@trunkline/simulator";
 import type { SimulatedProcess } from "@trunkline/simulator";
 import { plainHosts } from "../plain-hosts.fixture.ts";
 
@@ -25,7 +25,7 @@ it("a new leader starts migrations at once, but waits for the migration that the
   const begin = async (store: OpenStore, process: SimulatedProcess): Promise<Service> => {
     const service = new Service({
       world: process.world,
-      store: storeOfLife(store, process, {}),
+      store: storeOfProcess(store, process, {}),
       as: "service",
       observeIntervalMs: 5_000,
       takesOver: true,
@@ -55,7 +55,7 @@ it("a new leader starts migrations at once, but waits for the migration that the
     while ((await former.moves.find(held)).progress === null) await clock.sleep(100, never);
     // The hung controller sends and receives nothing, but its connections stay open.
     cluster.hooks.onCall = ({ process }) => (process === hung.name ? "lose" : undefined);
-    store = store.heir();
+    store = store.successor();
 
     const next = await begin(store, cluster.connect("next"));
     expect((await next.moves.find(held)).report).toBeNull();

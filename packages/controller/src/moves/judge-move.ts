@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
-import { acceptBlocks, checkMove, firstLookMs, memoryTraffic, networkImpact, olderQemu } from "@trunkline/migration";
-import { HostReservations, RuleBook, whyHeld } from "@trunkline/scheduler";
+import { acceptBlocks, checkMove, firstSampleMs, memoryTraffic, networkImpact, olderQemu } from "@trunkline/migration";
+import { HostReservations, RuleIndex, whyHeld } from "@trunkline/scheduler";
 import type { Arrival } from "@trunkline/scheduler";
 import type { MoveFacts, StreamFacts } from "@trunkline/migration";
 import type {
@@ -42,7 +42,7 @@ export async function judgeMove(
   const placements = placementsOf(context.snapshot);
   const { target, driver, copyStorage } = asked;
   const storage = copyStorage === undefined ? {} : { copyStorage };
-  const seen = context.look === undefined ? {} : { look: context.look };
+  const seen = context.planView === undefined ? {} : { planView: context.planView };
   const { alongside, vlanProofs } = context;
   const question = {
     vm,
@@ -57,7 +57,9 @@ export async function judgeMove(
   };
   const known = isPaused ? [noWrites] : context.dirtyRate.samplesOf(vm.id);
   const isWatched = known.length === 0 && vm.power === "running";
-  const firstLook = isWatched ? context.dirtyRate.measure(vm.host, vm.id, firstLookMs, signal) : Promise.resolve(known);
+  const firstSample = isWatched
+    ? context.dirtyRate.measure(vm.host, vm.id, firstSampleMs, signal)
+    : Promise.resolve(known);
   const facts = withControllerVm(world, await gatherFacts(world, question, signal));
   const request: MoveRequest = {
     ...asked,
@@ -81,7 +83,7 @@ export async function judgeMove(
     facts,
     rateBps,
     dirtyRate: context.dirtyRate,
-    firstLook: isRefused ? undefined : firstLook,
+    firstSample: isRefused ? undefined : firstSample,
     // Guests with idle CPUs write little memory. Guests without a CPU reading may be idle.
     mayGoAhead: context.begins === true && isWatched && (cpuRatio ?? 0) <= lowCpuRatio && facts.driver === "client",
     isQuiet: cpuRatio !== null && cpuRatio <= lowCpuRatio,
@@ -91,12 +93,12 @@ export async function judgeMove(
     evpnMoves(
       world,
       facts,
-      context.look?.evpn ?? (async (macs) => await readEvpnTables(world.evpnSwitches?.() ?? [], macs, signal)),
+      context.planView?.evpn ?? (async (macs) => await readEvpnTables(world.evpnSwitches?.() ?? [], macs, signal)),
     ),
   ]);
   const { checks, network } = networkImpact(facts, predicted);
   const others = context.alongside.filter((move) => move.vm !== request.vm);
-  const rules = new RuleBook(context.snapshot, [...followersOf(context, request), ...others]);
+  const rules = new RuleIndex(context.snapshot, [...followersOf(context, request), ...others]);
   const isAutomatic = request.asked.origin !== "operator";
   const kept = rules.checks({ id: vm.id, name: vm.name }, target, isAutomatic);
   const downgrade = isAutomatic && context.policy?.olderQemu !== true ? olderQemu(facts) : [];

@@ -1,9 +1,9 @@
 import { acceptBlocks, checkStoppedMove, checkStopAndStart, diskCopiesOf, networkImpact } from "@trunkline/migration";
-import { HostReservations, RuleBook, whyHeld } from "@trunkline/scheduler";
+import { HostReservations, RuleIndex, whyHeld } from "@trunkline/scheduler";
 import type { CheckResult, DiskCopy, MoveRequest, Prediction, VmSummary } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { gatherFacts } from "../facts/gather-facts.ts";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 import { placementsOf } from "../network/fabric-now.ts";
 import { readVmFiles } from "../definitions/vm-files.ts";
 import type { JudgedMove, MoveContext } from "./judged-move.ts";
@@ -21,7 +21,7 @@ export async function judgeStopped(
   world: World,
   asked: MoveRequest,
   vm: VmSummary,
-  { snapshot, alongside, vlanProofs, look }: MoveContext,
+  { snapshot, alongside, vlanProofs, planView }: MoveContext,
   signal: AbortSignal,
 ): Promise<JudgedMove> {
   const { target, copyStorage } = asked;
@@ -30,7 +30,7 @@ export async function judgeStopped(
     target,
     alongside,
     vlanProofs,
-    look,
+    planView,
     driver: "client",
     placements: placementsOf(snapshot),
     ...(copyStorage === undefined ? {} : { copyStorage }),
@@ -50,7 +50,7 @@ export async function judgeStopped(
   const found = check(facts, [
     ...checks,
     ...files,
-    ...new RuleBook(snapshot, others).checks(vm, target, asked.asked.origin !== "operator"),
+    ...new RuleIndex(snapshot, others).checks(vm, target, asked.asked.origin !== "operator"),
     ...(reserved === undefined ? [] : [reserved]),
     ...(held === undefined ? [] : [held]),
   ]);
@@ -72,7 +72,7 @@ async function filesMovable(
   target: MoveRequest["target"],
   signal: AbortSignal,
 ): Promise<readonly CheckResult[]> {
-  const stored = await tell(world.hypervisor(host).storedDefinition(id, signal));
+  const stored = await tryRead(world.hypervisor(host).storedDefinition(id, signal));
   if (stored.known && stored.value?.hasSavedMemory === true)
     return [
       {
@@ -83,7 +83,7 @@ async function filesMovable(
         fix: `start ${name}: the guest continues, and can then be migrated with its memory`,
       },
     ];
-  const files = await tell(readVmFiles(world, host, id, signal));
+  const files = await tryRead(readVmFiles(world, host, id, signal));
   const known = { rule: "vm-files", subject: name } as const;
   const fix = `give ${host} and ${target} a shell in the inventory, whose user may run sudo without a password`;
   if (!files.known) return [{ ...known, severity: "block", message: files.why, fix }];

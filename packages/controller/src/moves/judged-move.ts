@@ -14,7 +14,7 @@ import type {
 import type { Arrival } from "@trunkline/scheduler";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
 import type { PlanView } from "../facts/plan-look.ts";
-import type { VlanProofBook } from "../facts/vlan-proof-book.ts";
+import type { VlanProofCache } from "../facts/vlan-proof-book.ts";
 
 export interface JudgedMove {
   readonly request: MoveRequest;
@@ -37,11 +37,11 @@ export interface MoveContext {
   readonly alongside: readonly MoveRequest[];
   readonly planned?: readonly Arrival[];
   readonly dirtyRate: DirtyRateWatch;
-  readonly vlanProofs: VlanProofBook;
+  readonly vlanProofs: VlanProofCache;
   readonly rates: RateOffers;
   readonly shareBps?: number;
   readonly policy?: AutomationPolicy;
-  readonly look?: PlanView;
+  readonly planView?: PlanView;
   /** True if the move starts right after its checks; absent for previews and plans. */
   readonly begins?: boolean;
 }

@@ -10,7 +10,7 @@ const limits = {
   againMs: 15_000,
   againDoublings: 6,
   /** Time after which the descriptions of a deleted VM are removed. */
-  keptMs: 30 * 86_400_000,
+  retentionMs: 30 * 86_400_000,
 } as const;
 
 interface LeftDescriptionsOptions {
@@ -95,7 +95,7 @@ export class LeftDescriptions {
         if (severity === "pass") moveEvents.remark({ id: move, vmName }, message);
       return;
     }
-    const isOld = Date.parse(world.clock.timestamp()) - Date.parse(readAt) > limits.keptMs;
+    const isOld = Date.parse(world.clock.timestamp()) - Date.parse(readAt) > limits.retentionMs;
     if (isOld && hosts.every(({ reach }) => reach.kind === "up")) await journal.removeCarried(move);
   }
 

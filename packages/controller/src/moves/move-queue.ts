@@ -22,7 +22,7 @@ import type { LeftFile } from "../disks/note-leftover.ts";
 import { linkUserOf } from "./judge-move.ts";
 import type { AutomationPolicy } from "./judged-move.ts";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
-import type { VlanProofBook } from "../facts/vlan-proof-book.ts";
+import type { VlanProofCache } from "../facts/vlan-proof-book.ts";
 import { reportOf } from "./report.ts";
 import { executeMove, cancelledReport, endBeforeTransfer, runningOn } from "./execute-move.ts";
 import type { RunningBatches } from "../state/running-batches.ts";
@@ -49,7 +49,7 @@ export interface MoveQueueOptions {
   /** Never rejects. */
   readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
   readonly dirtyRate: DirtyRateWatch;
-  readonly vlanProofs: VlanProofBook;
+  readonly vlanProofs: VlanProofCache;
   readonly rates: RateLimiter;
   readonly moveEvents: MoveEvents;
   readonly unfinished: UnfinishedMoves;
@@ -66,7 +66,7 @@ export class MoveQueue {
   readonly #options: MoveQueueOptions;
   readonly #settling: SettleController;
   readonly #left: LeftDescriptions;
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   readonly #underWay = new Set<Promise<void>>();
   readonly #entering = new Set<MoveRequest>();
   #admits = false;
@@ -83,7 +83,7 @@ export class MoveQueue {
       fileLeft: this.#fileLeft,
     });
     this.#left = new LeftDescriptions({ ...options, journal: options.store.journal });
-    setMaxListeners(controllerLimits.concurrentQuestions, this.#over.signal);
+    setMaxListeners(controllerLimits.concurrentQuestions, this.#abortController.signal);
   }
 
   readonly #fileLeft = async (file: LeftFile): Promise<void> => {
@@ -225,7 +225,7 @@ export class MoveQueue {
 
   /** Starts every move that may start now. Called after every change. */
   pump(): void {
-    if (this.#over.signal.aborted) return;
+    if (this.#abortController.signal.aborted) return;
     this.#settle();
     if (this.#admits) {
       for (const work of this.#left.begin()) this.#track(work);
@@ -240,11 +240,11 @@ export class MoveQueue {
     await Promise.all(this.#underWay);
   }
 
-  async drain(patience: AbortSignal): Promise<void> {
+  async drain(timeout: AbortSignal): Promise<void> {
     this.#admits = false;
     const isOut = new Promise<void>((resolve) => {
-      if (patience.aborted) resolve();
-      patience.addEventListener("abort", () => resolve(), { once: true });
+      if (timeout.aborted) resolve();
+      timeout.addEventListener("abort", () => resolve(), { once: true });
     });
     await Promise.race([Promise.all(this.#underWay), isOut]);
   }
@@ -255,7 +255,7 @@ export class MoveQueue {
     for (const move of [...this.unfinished.running.values(), ...this.unfinished.interrupted.values()])
       move.cancel.abort();
     await Promise.all(this.#underWay);
-    this.#over.abort();
+    this.#abortController.abort();
   }
 
   #settle(): void {
@@ -334,7 +334,7 @@ export class MoveQueue {
     const { request, cancel } = running;
     const events = moveEvents.observerOf(request, (progress) => {
       running.progress = progress;
-      running.curve.look(progress);
+      running.curve.observe(progress);
     });
     const queuesAdded = (ports: readonly string[]): void => rates.queuesAdded(request.source, ports);
     const observer = { ...events, queuesAdded, fileLeft: this.#fileLeft };
@@ -362,7 +362,7 @@ export class MoveQueue {
           rates.begin(user, judged.request.plan?.rateBps, judged.facts.fabric);
           if (running.maxRateBps !== undefined) rates.bound(linkUserOf(judged.request, []), running.maxRateBps);
         },
-        signal: this.#over.signal,
+        signal: this.#abortController.signal,
       });
       if ("postponedMs" in report) {
         this.#waitAgain(waiting, { subject: request.vmName, message: report.why }, report.postponedMs);
@@ -419,7 +419,7 @@ export class MoveQueue {
     if (times.length === 0) return;
     const timer = new AbortController();
     this.#timer = timer;
-    const signal = AbortSignal.any([timer.signal, this.#over.signal]);
+    const signal = AbortSignal.any([timer.signal, this.#abortController.signal]);
     clock.sleep(Math.min(...times) - clock.nowMs(), signal).then(
       () => this.pump(),
       () => undefined,

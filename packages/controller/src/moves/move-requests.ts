@@ -1,5 +1,5 @@
 import { accuracyOf, isCancellable } from "@trunkline/migration";
-import type { Foretold } from "@trunkline/migration";
+import type { PredictedMove } from "@trunkline/migration";
 import { TrunklineError, defined, isBlocked, unknownsOf } from "@trunkline/model";
 import type { Accuracy, ErrorCode, MoveId, MovePreview, MoveReport, MoveRequest, VmId } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
@@ -10,7 +10,7 @@ import type { CurrentIntents } from "../state/current-intents.ts";
 import { cheaperTimeOf } from "./cheaper-time.ts";
 import { requestWithTarget } from "./choose-target.ts";
 import { chooseVm } from "../state/choose-vm.ts";
-import { alreadyThere, isThere } from "./execute-move.ts";
+import { alreadyOnTarget, isThere } from "./execute-move.ts";
 import { judgeMove } from "./judge-move.ts";
 import type { MoveEvents } from "../state/move-events.ts";
 import type { MoveQueue } from "./move-queue.ts";
@@ -25,7 +25,7 @@ export interface MoveRequestsOptions {
   readonly moveEvents: MoveEvents;
   readonly context: () => VerdictOptions;
   readonly outlivesProcess: boolean;
-  readonly over: AbortSignal;
+  readonly stopSignal: AbortSignal;
 }
 
 export class MoveRequests implements MovePlane {
@@ -37,9 +37,9 @@ export class MoveRequests implements MovePlane {
     this.unfinished = options.moves.unfinished;
   }
 
-  async request(spec: MoveSpec, actor: string, signal = this.#options.over): Promise<MoveView> {
+  async request(spec: MoveSpec, actor: string, signal = this.#options.stopSignal): Promise<MoveView> {
     const { cluster, intents, moves } = this.#options;
-    cluster.refuseEarly();
+    cluster.requireReady();
     const request = await this.#requestOf(spec, actor, signal);
     intents.refuseArrival(request.target);
     this.#refuseUnsettled(request.vm);
@@ -48,11 +48,11 @@ export class MoveRequests implements MovePlane {
   }
 
   async preview(spec: MoveSpec, signal: AbortSignal): Promise<MovePreview> {
-    await this.#options.cluster.look(signal);
+    await this.#options.cluster.observe(signal);
     const asked = await this.#requestOf(spec, "preview", signal);
     const { world, store, ...context } = this.#options.context();
     const vm = chooseVm(context.snapshot, asked.vm, asked.target);
-    if (isThere(vm, asked)) return alreadyThere(asked, vm);
+    if (isThere(vm, asked)) return alreadyOnTarget(asked, vm);
     const judged = await judgeMove(world, store.journal, asked, vm, context, signal);
     const report = reportOf({ ...judged, outcome: "refused", runsOn: vm.host });
     const cheaper = await cheaperTimeOf(store.loads, vm, judged, Date.parse(world.clock.timestamp()));
@@ -95,7 +95,7 @@ export class MoveRequests implements MovePlane {
 
   async accuracy(of: Pick<MovePage, "vm" | "host">): Promise<Accuracy> {
     const moves = await this.page({ ...of, isOver: true, limit: sharedLimits.journalRows });
-    return accuracyOf(moves.flatMap(({ report }) => (report === null ? [] : foretold(report))));
+    return accuracyOf(moves.flatMap(({ report }) => (report === null ? [] : predictedMove(report))));
   }
 
   async transitions(id: MoveId): Promise<readonly Transition[]> {
@@ -128,12 +128,12 @@ export class MoveRequests implements MovePlane {
   }
 
   #viewOf(move: JournalMove): MoveView {
-    return { ...move, ...this.unfinished.standingOf(move.request.id) };
+    return { ...move, ...this.unfinished.queueStatusOf(move.request.id) };
   }
 }
 
 /** Excludes cancelled moves: their copy might never have ended. */
-function foretold({ outcome, predicted, measured }: MoveReport): readonly Foretold[] {
+function predictedMove({ outcome, predicted, measured }: MoveReport): readonly PredictedMove[] {
   if (outcome !== "completed" || predicted === null) return [];
   if (measured?.downtimeMs === undefined || measured.bytesSent === undefined) return [];
   const { moveMs: totalMs, downtimeMs, bytesSent: bytes } = measured;

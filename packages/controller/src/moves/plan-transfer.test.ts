@@ -29,7 +29,11 @@ async function waitsOf(memoryMiB: number, cpuRatio: number): Promise<readonly nu
       const spec = { ...defaultMoveOptions, vm: "web", target: hostName(target) };
       const { request } = await service.moves.request(spec, "ann");
       const askedMs = clock.nowMs();
-      for (let look = 0; look < 200 && (await service.moves.find(request.id)).state.phase === "queued"; look += 1)
+      for (
+        let measure = 0;
+        measure < 200 && (await service.moves.find(request.id)).state.phase === "queued";
+        measure += 1
+      )
         await clock.sleep(100, never);
       waits.push(Math.floor((clock.nowMs() - askedMs) / 1_000));
     }

@@ -1,10 +1,10 @@
 import { defined } from "@trunkline/model";
 import {
   chooseTransfer,
-  closerLooks,
+  closerSamples,
   diskCopiesOf,
   isOnEdge,
-  longLookMs,
+  longSampleMs,
   needsSynchronousWrites,
   paceOf,
   predict,
@@ -41,7 +41,7 @@ export async function planTransfer(
     facts,
     rateBps,
     dirtyRate,
-    firstLook,
+    firstSample,
     mayGoAhead,
     isQuiet,
   }: {
@@ -49,7 +49,7 @@ export async function planTransfer(
     readonly rateBps: number | undefined;
     readonly dirtyRate: DirtyRateWatch;
     /** The running first measurement of the dirty rate; absent: use cached samples. */
-    readonly firstLook: Promise<readonly DirtySample[]> | undefined;
+    readonly firstSample: Promise<readonly DirtySample[]> | undefined;
     /** True if the guest seems to write little, so that the move need not wait for the measurement. */
     readonly mayGoAhead: boolean;
     /** True if the guest is known to use little CPU time. */
@@ -91,13 +91,14 @@ export async function planTransfer(
     const choice = chooseTransfer(spec, request.vmName, { ...input, dirtied });
     return { ...choice, plan: { ...choice.plan, ...rest } };
   };
-  if (mayGoAhead && firstLook !== undefined) {
+  if (mayGoAhead && firstSample !== undefined) {
     const ahead = choose([]);
     const isKnown = isQuiet && input.history.length > 0;
-    if (goesAhead(ahead, isKnown)) return { ...ahead, refined: firstLook.then((first) => adviceOf(choose(first))) };
+    if (goesAhead(ahead, isKnown)) return { ...ahead, refined: firstSample.then((first) => adviceOf(choose(first))) };
   }
-  const first = (await firstLook) ?? dirtyRate.samplesOf(request.vm);
-  const dirtied = firstLook === undefined ? first : await dirtyRateOf(first, input, request, facts, dirtyRate, signal);
+  const first = (await firstSample) ?? dirtyRate.samplesOf(request.vm);
+  const dirtied =
+    firstSample === undefined ? first : await dirtyRateOf(first, input, request, facts, dirtyRate, signal);
   if (dirtied.length === 0) return choose(dirtied);
   return {
     ...choose(dirtied),
@@ -124,7 +125,7 @@ const goesAhead = ({ plan, predicted }: TransferChoice, isKnown: boolean): boole
   plan.mode === "precopy" &&
   plan.autoConverge !== undefined &&
   predicted.verdict === "converges" &&
-  (longLookMs(predicted.totalMs) === undefined || (isKnown && predicted.totalMs < limits.knownCopyMs));
+  (longSampleMs(predicted.totalMs) === undefined || (isKnown && predicted.totalMs < limits.knownCopyMs));
 
 /** Turns a block into a warning: the running move throttles the guest if necessary and is cancelled if it cannot converge. */
 const adviceOf = ({ predicted, check }: TransferChoice): Pick<TransferChoice, "predicted" | "check"> => ({
@@ -147,19 +148,19 @@ async function dirtyRateOf(
   const isIdle = sourceState.kind === "present" && sourceState.power === "running" && sourceState.job === "none";
   // Use the existing samples if there are several, because they come from an earlier, complete measurement.
   if (first.length !== 1 || !isIdle) return first;
-  const look = async (overMs: number): Promise<readonly DirtySample[]> =>
+  const measure = async (overMs: number): Promise<readonly DirtySample[]> =>
     await dirtyRate.measure(source, vm, overMs, signal);
-  const longMs = longLookMs(predict({ ...input, dirtied: first }).totalMs);
+  const longMs = longSampleMs(predict({ ...input, dirtied: first }).totalMs);
   if (longMs === undefined) return first;
-  let seen = await look(longMs);
+  let seen = await measure(longMs);
   if (predict({ ...input, dirtied: [...seen, worstOf(seen)] }).verdict === "converges") return seen;
   let cannotMs = 0;
   for (let time = 0; time < limits.dirtyRateTimes; time += 1) {
-    for (const overMs of closerLooks(input.maxDowntimeMs, longMs)) {
+    for (const overMs of closerSamples(input.maxDowntimeMs, longMs)) {
       // Skips intervals that are too short for the hypervisor.
       if (overMs <= cannotMs) continue;
       const before = seen.length;
-      seen = await look(overMs);
+      seen = await measure(overMs);
       if (seen.length === before) cannotMs = overMs;
     }
     if (!isOnEdge({ ...input, dirtied: seen })) break;
@@ -169,8 +170,8 @@ async function dirtyRateOf(
 
 export function postCopyPolicyOf({ hosts }: Inventory, { source, target }: MoveRequest): PostCopyPolicy {
   const ends = hosts.filter(({ name }) => name === source || name === target);
-  const said = new Set(ends.map(({ migration }) => migration?.postCopy ?? "asked"));
-  return said.has("never") ? "never" : said.has("asked") ? "asked" : "allowed";
+  const text = new Set(ends.map(({ migration }) => migration?.postCopy ?? "asked"));
+  return text.has("never") ? "never" : text.has("asked") ? "asked" : "allowed";
 }
 
 /** TCP sends at most one window per round trip (RFC 9293, 3.8.6). */

@@ -3,7 +3,7 @@ import {
   placementRule,
   reservationRule,
   HostReservations,
-  RuleBook,
+  RuleIndex,
   holdsMemory,
   whyHeld,
 } from "@trunkline/scheduler";
@@ -27,23 +27,23 @@ import { judgeMove } from "./judge-move.ts";
 import { judgeStopped } from "./judge-stopped.ts";
 import type { MoveContext } from "./judged-move.ts";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
-import type { VlanProofBook } from "../facts/vlan-proof-book.ts";
-import { PlanLook } from "../facts/plan-look.ts";
+import type { VlanProofCache } from "../facts/vlan-proof-book.ts";
+import { PlanNetwork } from "../facts/plan-look.ts";
 import type { PlanView } from "../facts/plan-look.ts";
 import { HostsWithoutVlans } from "./hosts-without-vlans.ts";
 import { moveRequest } from "./move-request.ts";
 import type { RateLimiter } from "./rate-limiter.ts";
-import { proveKeptDisks } from "../facts/disk-kept.ts";
+import { proveBackedUpDisks } from "../facts/disk-kept.ts";
 import { gatherFacts } from "../facts/gather-facts.ts";
 import type { MoveQuestion } from "../facts/gather-facts.ts";
 import { placementsOf } from "../network/fabric-now.ts";
-import { findKept } from "../definitions/find-kept.ts";
+import { findDefinitionBackup } from "../definitions/find-kept.ts";
 
 /**
  * Checks whether a VM can start on a host, with the checks of a migration. If the VM's own host does not answer, the stored definition provides the VM's
  * requirements and disks.
  */
-type StartContext = Pick<MoveContext, "snapshot" | "alongside" | "vlanProofs" | "look"> & {
+type StartContext = Pick<MoveContext, "snapshot" | "alongside" | "vlanProofs" | "planView"> & {
   readonly world: World;
   readonly store: Pick<Store, "definitions" | "disks">;
 };
@@ -57,14 +57,14 @@ async function judgeStart(
 ): Promise<readonly CheckResult[]> {
   const { snapshot, alongside } = context;
   const facts = await factsOf(context, vm, target, signal);
-  if (facts === undefined) return [notKept(vm)];
+  if (facts === undefined) return [noBackup(vm)];
   const others = alongside.filter((move) => move.vm !== vm.id);
   const reserved = new HostReservations(snapshot, others).check(vm, target);
   const host = snapshot.hosts.find(({ name }) => name === target);
   const held = host === undefined ? undefined : whyHeld(host);
   return checkStart(facts, [
     ...networkImpact(facts, nothingPredicted).checks,
-    ...new RuleBook(snapshot, others).checks(vm, target, false),
+    ...new RuleIndex(snapshot, others).checks(vm, target, false),
     ...(reserved === undefined ? [] : [reserved]),
     ...(held === undefined ? [] : [held]),
   ]);
@@ -72,7 +72,7 @@ async function judgeStart(
 
 /** @returns undefined if the VM's host does not answer and no complete definition is stored. */
 async function factsOf(
-  { world, store, snapshot, alongside, vlanProofs, look }: StartContext,
+  { world, store, snapshot, alongside, vlanProofs, planView }: StartContext,
   vm: VmObservation,
   target: HostName,
   signal: AbortSignal,
@@ -84,21 +84,21 @@ async function factsOf(
     alongside,
     placements: placementsOf(snapshot),
     vlanProofs,
-    look,
+    planView,
   };
   if (!vm.isLastSeen && isUp(snapshot, vm.host)) return await gatherFacts(world, question, signal);
   const { definitions } = store;
-  const kept = await findKept(store, vm.id);
+  const kept = await findDefinitionBackup(store, vm.id);
   if (kept?.description === undefined) return undefined;
   const { description } = kept;
-  const disks = proveKeptDisks({ world, definitions }, kept, target, signal);
+  const disks = proveBackedUpDisks({ world, definitions }, kept, target, signal);
   return await gatherFacts(world, { ...question, kept: { description, disks } }, signal);
 }
 
 const isUp = ({ hosts }: Snapshot, host: HostName): boolean =>
   hosts.some(({ name, reach }) => name === host && reach.kind === "up");
 
-const notKept = ({ name, host }: VmObservation): CheckResult => ({
+const noBackup = ({ name, host }: VmObservation): CheckResult => ({
   rule: "disk-reachable",
   severity: "block",
   subject: name,
@@ -124,16 +124,16 @@ export interface VerdictOptions {
   readonly world: World;
   readonly store: Store;
   readonly dirtyRate: DirtyRateWatch;
-  readonly vlanProofs: VlanProofBook;
+  readonly vlanProofs: VlanProofCache;
   readonly rates: RateLimiter;
   readonly alongside: readonly MoveRequest[];
   readonly snapshot: Snapshot;
   readonly waits?: boolean;
   readonly copiesDisks?: boolean;
-  readonly evacuation?: EvacuationWays;
+  readonly evacuation?: EvacuationMethods;
 }
 
-export interface EvacuationWays {
+export interface EvacuationMethods {
   /** These VMs are shut down and started on another host if they cannot move while they run. */
   readonly shutDown: ReadonlySet<VmId>;
   /** The disks of the other VMs first move to storage that the target shares, if there is some. */
@@ -143,11 +143,11 @@ export interface EvacuationWays {
 export const defaultMoveOptions: MoveOptions = { driver: "client", mode: "auto", handover: true, priority: 0 };
 
 /** Checks one placement. Errors become blocking checks. */
-type Judge = (question: PlacementQuestion, look: PlanView, signal: AbortSignal) => Promise<MoveVerdict>;
+type Judge = (question: PlacementQuestion, planView: PlanView, signal: AbortSignal) => Promise<MoveVerdict>;
 
 export class Verdicts {
   readonly #judge: Judge;
-  readonly look: PlanLook;
+  readonly planView: PlanNetwork;
 
   readonly known: KnownVerdicts;
   readonly #withoutVlans: HostsWithoutVlans | undefined;
@@ -163,7 +163,7 @@ export class Verdicts {
     this.known = known;
     this.#withoutVlans = asksAll ? undefined : new HostsWithoutVlans(snapshot.hosts.map(({ name }) => name));
     this.#judge = judge;
-    this.look = new PlanLook(world, snapshot);
+    this.planView = new PlanNetwork(world, snapshot);
   }
 
   readonly of: VerdictOf = (vm, target) => {
@@ -178,18 +178,18 @@ export class Verdicts {
     for (let round = 0; round < limits.planRounds; round += 1) {
       const questions = questionsNow();
       if (questions.length === 0) return;
-      const look = await this.look.at(
+      const planView = await this.planView.at(
         questions.map(({ vm }) => vm),
         signal,
       );
-      const isNew = look !== this.#view;
-      this.#view = look;
+      const isNew = planView !== this.#view;
+      this.#view = planView;
       // Now that the VLANs of these VMs are known, the plan may leave out the hosts in question.
       if (isNew && this.#withoutVlans !== undefined) continue;
       await Promise.all(
         questions.map(async (question) => {
           const { vm, target } = question;
-          this.known.add(vm.id, target, await refusalAsBlock(this.#judge(question, look, signal), target, signal));
+          this.known.add(vm.id, target, await refusalAsBlock(this.#judge(question, planView, signal), target, signal));
         }),
       );
     }
@@ -218,9 +218,9 @@ export function moveVerdicts(
   origin: MoveOrigin,
   known?: KnownVerdicts,
 ): Verdicts {
-  const judge: Judge = async ({ vm, target }, look, signal) => {
+  const judge: Judge = async ({ vm, target }, planView, signal) => {
     const ask = async (how: MoveOptions): Promise<MoveVerdict> =>
-      await judgePlanned({ ...context, look }, origin, { ...how, vm: vm.id, target }, signal);
+      await judgePlanned({ ...context, planView }, origin, { ...how, vm: vm.id, target }, signal);
     const plain = await ask(options);
     const isCopied = context.copiesDisks === true && isBlockedByDisks(plain.checks);
     const shared = isCopied && holdsMemory(vm) ? await withSharedPlaces(context, vm, target, plain, signal) : undefined;
@@ -230,7 +230,7 @@ export function moveVerdicts(
     const { evacuation } = context;
     if (evacuation === undefined || !isBlocked(checks) || !holdsMemory(vm) || !vm.persistent)
       return { ...verdict, checks };
-    const afterShutDown = withoutPlanned(await judgePlannedStop({ ...context, look }, vm, target, signal));
+    const afterShutDown = withoutPlanned(await judgePlannedStop({ ...context, planView }, vm, target, signal));
     return evacuation.shutDown.has(vm.id) && !isBlocked(afterShutDown)
       ? { checks: afterShutDown, predicted: verdict.predicted, shutsDown: true }
       : { ...verdict, checks, afterShutDown };
@@ -241,8 +241,8 @@ export function moveVerdicts(
 export const startVerdicts = (context: VerdictOptions, known?: KnownVerdicts): Verdicts =>
   new Verdicts(
     context,
-    async ({ vm, target }, look, signal) => ({
-      checks: await judgeStart({ ...context, look }, vm, target, signal),
+    async ({ vm, target }, planView, signal) => ({
+      checks: await judgeStart({ ...context, planView }, vm, target, signal),
       predicted: nothingPredicted,
     }),
     known,
@@ -278,7 +278,7 @@ const withoutPlanned = (checks: readonly CheckResult[]): readonly CheckResult[] 
   checks.filter(({ rule }) => !plannedRules.has(rule));
 
 async function judgePlannedStop(
-  { world, ...context }: VerdictOptions & { readonly look: PlanView },
+  { world, ...context }: VerdictOptions & { readonly planView: PlanView },
   vm: VmObservation,
   target: HostName,
   signal: AbortSignal,
@@ -289,7 +289,7 @@ async function judgePlannedStop(
 }
 
 async function judgePlanned(
-  { world, store, ...context }: VerdictOptions & { readonly look: PlanView },
+  { world, store, ...context }: VerdictOptions & { readonly planView: PlanView },
   origin: MoveOrigin,
   wanted: MoveOptions & { readonly vm: VmId; readonly target: HostName },
   signal: AbortSignal,

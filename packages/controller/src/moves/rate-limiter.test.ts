@@ -80,8 +80,8 @@ class Stage {
   async measure(count: number): Promise<void> {
     for (let look = 0; look < count; look += 1) {
       await settled();
-      this.nowMs += moveLimits.rateLookMs;
-      const seconds = moveLimits.rateLookMs / 1000;
+      this.nowMs += moveLimits.ratePollMs;
+      const seconds = moveLimits.ratePollMs / 1000;
       let offeredBytes = 0;
       for (const [vm, bps] of this.rates) {
         const bytes = ((bps + this.excessBps) / 8) * seconds;
@@ -244,11 +244,11 @@ describe("rates of migrations on a link with a known capacity", () => {
     await stage.measure(3);
     expect(stage.mib(1)).toBe(92);
     stage.othersBps = 60 * MiBps;
-    await stage.measure(Math.floor(2000 / moveLimits.rateLookMs));
+    await stage.measure(Math.floor(2000 / moveLimits.ratePollMs));
     expect(stage.mib(1)).toBeLessThanOrEqual(38);
     expect(stage.mib(1)).toBeGreaterThanOrEqual(30);
     stage.othersBps = 0;
-    await stage.measure(Math.floor(4000 / moveLimits.rateLookMs));
+    await stage.measure(Math.floor(4000 / moveLimits.ratePollMs));
     expect(stage.mib(1)).toBeGreaterThanOrEqual(92);
     stage.limiter.close();
   });

@@ -22,7 +22,7 @@ interface Keeping extends LinkUser {
   askedBps?: number;
   shareBps: number | undefined;
   /** Limit set in the hypervisor. Lower than the share if QEMU exceeds its limit. */
-  toldBps: number | undefined;
+  appliedBps: number | undefined;
   excessBps: number;
   /** False before the copy runs: its rate cannot be changed yet. */
   isCopying: boolean;
@@ -55,8 +55,8 @@ export class RateLimiter implements RateOffers {
   readonly #world: World;
   readonly #moves = new Map<MoveId, Keeping>();
   readonly #links = new Map<string, BoundLink>();
-  readonly #over = new AbortController();
-  #isLooking = false;
+  readonly #abortController = new AbortController();
+  #isPolling = false;
   #diskMoves: () => readonly MoveInFlight[] = () => [];
 
   constructor(world: World) {
@@ -82,9 +82,9 @@ export class RateLimiter implements RateOffers {
 
   #keep(move: LinkUser, grantedBps: number | undefined): void {
     const sent = { bytes: 0, atMs: this.#world.clock.nowMs() };
-    const rates = { shareBps: grantedBps, toldBps: grantedBps, excessBps: 0 };
+    const rates = { shareBps: grantedBps, appliedBps: grantedBps, excessBps: 0 };
     this.#moves.set(move.id, { ...move, ...rates, isCopying: false, sent, sentBefore: undefined });
-    void this.#look();
+    void this.#observe();
   }
 
   /** Limits a running move from the next interval on. Also starts to control a move that had no limit. */
@@ -105,7 +105,7 @@ export class RateLimiter implements RateOffers {
   }
 
   close(): void {
-    this.#over.abort();
+    this.#abortController.abort();
   }
 
   /** Adds links with a capacity or budget. Clears the cache while no move runs, because capacities and budgets change. */
@@ -127,19 +127,19 @@ export class RateLimiter implements RateOffers {
     }
   }
 
-  async #look(): Promise<void> {
-    if (this.#isLooking) return;
-    this.#isLooking = true;
+  async #observe(): Promise<void> {
+    if (this.#isPolling) return;
+    this.#isPolling = true;
     try {
       while (this.#moves.size > 0) {
         await this.#measure();
         await this.#renew();
-        await this.#world.clock.sleep(moveLimits.rateLookMs, this.#over.signal);
+        await this.#world.clock.sleep(moveLimits.ratePollMs, this.#abortController.signal);
       }
     } catch {
       // The limiter was closed or the clock stopped: the rates stay as they are.
     } finally {
-      this.#isLooking = false;
+      this.#isPolling = false;
     }
   }
 
@@ -188,7 +188,7 @@ export class RateLimiter implements RateOffers {
     const movesBps = this.#movesBps(link.path);
     if (movesBps === undefined || link.yielding === undefined) return;
     link.owedBps = stillOwedBps(link, link.yielding.allowedBps, movesBps);
-    link.yielding.look({ carriedBps: bpsBetween(before, { bytes, atMs }), movesBps });
+    link.yielding.observe({ carriedBps: bpsBetween(before, { bytes, atMs }), movesBps });
   }
 
   /**
@@ -214,14 +214,14 @@ export class RateLimiter implements RateOffers {
       .flatMap((move) => {
         if (move.shareBps === undefined) return [];
         const bps = move.shareBps - Math.min(move.excessBps, move.shareBps * mostExcess);
-        return Math.abs(bps - (move.toldBps ?? Infinity)) >= rateStepBps ? [{ move, bps }] : [];
+        return Math.abs(bps - (move.appliedBps ?? Infinity)) >= rateStepBps ? [{ move, bps }] : [];
       })
-      .toSorted((a, b) => a.bps - (a.move.toldBps ?? Infinity) - (b.bps - (b.move.toldBps ?? Infinity)));
+      .toSorted((a, b) => a.bps - (a.move.appliedBps ?? Infinity) - (b.bps - (b.move.appliedBps ?? Infinity)));
     for (const { move, bps } of changes) {
       const deadline = this.#world.clock.deadline(moveLimits.progressDeadlineMs);
       try {
         await this.#world.hypervisor(move.source).tune(move.vm, { maxRateBps: bps }, deadline);
-        move.toldBps = bps;
+        move.appliedBps = bps;
       } catch {
         // Ignore the error: either the move is over, or the next interval sets the rate again.
       }

@@ -9,7 +9,7 @@ import type {
   NetworkReport,
   Outcome,
   Prediction,
-  Whereabouts,
+  VmLocation,
 } from "@trunkline/model";
 import type { MoveState } from "@trunkline/migration";
 import type { HandoverFigures } from "@trunkline/ports";
@@ -58,7 +58,7 @@ export function reportOf(input: ReportInput): MoveReport {
     const evidence = [...placeEvidence(state, request), ...reach.evidence];
     // If the move was cancelled or refused while it waited, the VM's host is unknown.
     const isAsked = state.phase === "completed" || state.phase === "failed";
-    const runsOn = isAsked ? hostOf(whereabouts(state), request) : null;
+    const runsOn = isAsked ? hostOf(locationOf(state), request) : null;
     return { ...base, outcome: outcomeOf(state), runsOn, ...reach.field, measured: null, evidence, failure };
   }
   if (input.run === undefined)
@@ -71,7 +71,7 @@ export function reportOf(input: ReportInput): MoveReport {
       failure: input.failure ?? refusalOf(checks),
     };
   const { run } = input;
-  const runsOn = hostOf(whereabouts(run.state), request);
+  const runsOn = hostOf(locationOf(run.state), request);
   const reach = reachOf(run.state, request, run.verified);
   return {
     ...base,
@@ -151,13 +151,13 @@ function outcomeOf(state: MoveState): Outcome {
   }
 }
 
-function whereabouts(state: MoveState): Whereabouts {
+function locationOf(state: MoveState): VmLocation {
   if (state.phase === "completed") return "target";
   if (state.phase === "cancelled") return "source";
   return state.phase === "failed" ? state.runsOn : "unknown";
 }
 
-function hostOf(where: Whereabouts, request: MoveRequest): HostName | null {
+function hostOf(where: VmLocation, request: MoveRequest): HostName | null {
   if (request.guest === "off") return null;
   if (where === "source") return request.source;
   return where === "target" ? request.target : null;

@@ -89,18 +89,18 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
     () => undefined,
   );
   const effects = new EffectRunner(world, journal, request, verification, options.before);
-  const over = new AbortController();
-  setMaxListeners(controllerLimits.concurrentQuestions, over.signal);
+  const abortController = new AbortController();
+  setMaxListeners(controllerLimits.concurrentQuestions, abortController.signal);
   const timeline = new Timeline(() => world.clock.nowMs());
   const seen: Seen = {
     figures: undefined,
     tracer: new CopyTracer(),
     curve: new CopyCurve(),
-    look: () => undefined,
+    observe: () => undefined,
     nearEnd: () => verifying?.watchClosely(),
   };
 
-  const stopWatching = await watchHosts(options, mailbox, seen, over.signal);
+  const stopWatching = await watchHosts(options, mailbox, seen, abortController.signal);
   const onCancel = (): void => {
     mailbox.put({ kind: "cancel-requested" });
   };
@@ -120,11 +120,11 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
     autoCancel.for = why;
     onCancel();
   };
-  void whenTimeIsUp(options, over.signal).then((isUp) => {
+  void whenTimeIsUp(options, abortController.signal).then((isUp) => {
     if (isUp) endCopy("deadline");
   });
   const sendFramesToBoth = async (): Promise<void> => {
-    if (options.handover !== undefined) await sendToBothInTime(options.handover, world.clock, over.signal);
+    if (options.handover !== undefined) await sendToBothInTime(options.handover, world.clock, abortController.signal);
   };
 
   let state = options.resumeFrom ?? initialState(request.driver);
@@ -147,7 +147,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
         observer.phase(state.phase, state);
       }
       for (const effect of next.effects)
-        void effects.run(effect, over.signal).then(
+        void effects.run(effect, abortController.signal).then(
           (result) => {
             if (result !== undefined) mailbox.put(result);
           },
@@ -157,7 +157,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
         );
       if (state.phase === "copying" && !isPolling && request.guest !== "off") {
         isPolling = true;
-        poller = steerCopy({ ...options, askForPostCopy, endCopy }, seen, over.signal);
+        poller = steerCopy({ ...options, askForPostCopy, endCopy }, seen, abortController.signal);
       }
     } while (!isAtRest(state));
     timeline.leave();
@@ -181,10 +181,10 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
   } catch (error) {
     // The journal failed, or this is a defect: cancels the transfer if possible. If the target was told to run, it keeps the VM, the source stays paused, and
     // both hosts are asked later.
-    if (!mayBeInPostCopy(state)) await effects.run({ kind: "unwind" }, over.signal);
+    if (!mayBeInPostCopy(state)) await effects.run({ kind: "unwind" }, abortController.signal);
     throw error;
   } finally {
-    over.abort();
+    abortController.abort();
     options.cancel.removeEventListener("abort", onCancel);
     stopWatching();
     await Promise.all([effects.close(), poller]);
@@ -195,10 +195,10 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
 const mayBeInPostCopy = (state: MoveState): boolean => "postCopy" in state && state.postCopy === true;
 
 /** @returns false if the move ended first or has no deadline. Settling an interrupted move has no deadline. */
-async function whenTimeIsUp({ world, request, resumeFrom }: RunOptions, over: AbortSignal): Promise<boolean> {
+async function whenTimeIsUp({ world, request, resumeFrom }: RunOptions, stopSignal: AbortSignal): Promise<boolean> {
   if (request.deadlineMs === undefined || resumeFrom !== undefined) return false;
   try {
-    await world.clock.sleep(request.deadlineMs, over);
+    await world.clock.sleep(request.deadlineMs, stopSignal);
     return true;
   } catch {
     return false;
@@ -231,7 +231,7 @@ async function watchHosts(
           if (side === "source" && event.kind === "suspended" && event.byMigration)
             mailbox.put({ kind: "source-suspended" });
           if (side === "target" && event.kind === "resumed") mailbox.put({ kind: "target-resumed" });
-          if (side === "source" && event.kind === "round") seen.look();
+          if (side === "source" && event.kind === "round") seen.observe();
           if (side === "source" && event.kind === "transfer-completed") seen.figures = event.figures;
         }, signal);
       } catch {

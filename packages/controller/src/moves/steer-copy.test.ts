@@ -23,14 +23,14 @@ function progressAt(elapsedMs: number): TransferProgress {
 /** @returns what was done, and when. */
 async function steer(hasHandover: boolean): Promise<readonly string[]> {
   const scripted = scriptedWorld();
-  const over = new AbortController();
+  const abortController = new AbortController();
   const done: string[] = [];
   let nowMs = 0;
   const note = (what: string): void => void done.push(`${nowMs} ms: ${what}`);
   const tune = async (_: unknown, { maxDowntimeMs }: TransferBounds): Promise<void> => note(`limit ${maxDowntimeMs}`);
   const sleep = async (ms: number): Promise<void> => {
     nowMs += ms;
-    if (nowMs > 5_245) over.abort();
+    if (nowMs > 5_245) abortController.abort();
   };
   const world: World = {
     ...scripted.world,
@@ -55,8 +55,8 @@ async function steer(hasHandover: boolean): Promise<readonly string[]> {
   const nearEnd = (): void => note("the end is near");
   await steerCopy(
     copy,
-    { tracer: new CopyTracer(), curve: new CopyCurve(), look: () => undefined, nearEnd },
-    over.signal,
+    { tracer: new CopyTracer(), curve: new CopyCurve(), observe: () => undefined, nearEnd },
+    abortController.signal,
   );
   return done;
 }

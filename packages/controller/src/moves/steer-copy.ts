@@ -28,7 +28,7 @@ const limits = {
 export interface CopyWatch {
   readonly tracer: CopyTracer;
   readonly curve: CopyCurve;
-  look: () => void;
+  observe: () => void;
   /** Called when the guest may be paused before the next poll. */
   readonly nearEnd: () => void;
 }
@@ -53,18 +53,18 @@ export async function steerCopy(copy: SteeredCopy, watch: CopyWatch, signal: Abo
   const stall = new StallWatch();
   while (!signal.aborted) {
     const roundBegan = new AbortController();
-    watch.look = () => {
+    watch.observe = () => {
       roundBegan.abort();
     };
     const bounded = AbortSignal.any([signal, world.clock.deadline(moveLimits.progressDeadlineMs)]);
     const progress = await source.progress(request.vm, bounded);
     if (progress !== undefined && !signal.aborted) {
-      watch.tracer.look(progress);
-      watch.curve.look(progress);
+      watch.tracer.observe(progress);
+      watch.curve.observe(progress);
       observer.progress(progress);
-      await steer.look(progress, bounded);
+      await steer.observe(progress, bounded);
       if (isEndless(progress, watch.tracer.firstRoundBytes)) copy.endCopy("endless");
-      if (stall.look({ elapsedMs: progress.elapsedMs, sentBytes: sentBytes(progress) })) copy.endCopy("stalled");
+      if (stall.observe({ elapsedMs: progress.elapsedMs, sentBytes: sentBytes(progress) })) copy.endCopy("stalled");
     }
     try {
       await world.clock.sleep(steer.takePauseMs(), AbortSignal.any([signal, roundBegan.signal]));
@@ -115,9 +115,9 @@ class Steering {
     if (plan?.postCopy === "after-first-round") this.#askForPostCopy = askForPostCopy;
   }
 
-  async look(progress: TransferProgress, signal: AbortSignal): Promise<void> {
+  async observe(progress: TransferProgress, signal: AbortSignal): Promise<void> {
     const { elapsedMs, round, memoryRemainingBytes } = progress;
-    this.#ladder?.look(elapsedMs, round, memoryRemainingBytes);
+    this.#ladder?.observe(elapsedMs, round, memoryRemainingBytes);
     if (round !== this.#round.number) this.#round = { number: round, beganMs: elapsedMs };
     const leftMs = holdLeftMs(progress, elapsedMs - this.#round.beganMs, this.#limitMs ?? usualDowntimeMs());
     const isTime = this.#askForPostCopy !== undefined && round > 1;

@@ -8,7 +8,7 @@ import { commandLine, messageOf } from "@trunkline/model";
 import type { CheckResult, MoveRequest } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { Hypervisor, Journal, StoredDefinition, World } from "@trunkline/ports";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 import { noteDescriptions, restoreCarried } from "./carried-descriptions.ts";
 import type { DescribedData, HeldDescriptions } from "./carried-descriptions.ts";
 
@@ -29,8 +29,8 @@ export async function noteDefinition(
 ): Promise<{ readonly request: MoveRequest; readonly before: DefinitionBefore }> {
   const source = world.hypervisor(request.source);
   const deadline = world.clock.deadline(sharedLimits.questionMs);
-  const stored = request.isPersistent ? await tell(source.storedDefinition(request.vm, deadline)) : known(undefined);
-  const held = await tell(noteDescriptions(world, journal, request, described));
+  const stored = request.isPersistent ? await tryRead(source.storedDefinition(request.vm, deadline)) : known(undefined);
+  const held = await tryRead(noteDescriptions(world, journal, request, described));
   const before = { stored, held };
   if (!stored.known || stored.value?.isAutostarted !== true) return { request, before };
   const noted = { ...request, autostart: true };
@@ -57,7 +57,7 @@ export async function carryDefinition(
   const { stored } = before;
   if (!stored.known)
     return [...carried, unread(request, `${request.source} did not report it before the migration: ${stored.why}`)];
-  const after = await tell(target.storedDefinition(request.vm, signal));
+  const after = await tryRead(target.storedDefinition(request.vm, signal));
   if (!after.known) return [...carried, unread(request, `${request.target} does not report it: ${after.why}`)];
   // A missing definition means the VM was deleted or migrated again.
   if (stored.value === undefined || after.value === undefined) return carried;
@@ -88,8 +88,8 @@ function comparison(
   const names = [...new Set([...Object.keys(before), ...Object.keys(after)])];
   const changed = names.filter((name) => before[name] !== after[name]);
   if (changed.length === 0) return [];
-  const told = changed.map((name) => `${name} was ${shown(before[name])} and is ${shown(after[name])}`);
-  const message = `the stored definition of ${vmName} changed during the migration, which affects its next start: ${told.join("; ")}`;
+  const reported = changed.map((name) => `${name} was ${shown(before[name])} and is ${shown(after[name])}`);
+  const message = `the stored definition of ${vmName} changed during the migration, which affects its next start: ${reported.join("; ")}`;
   const fix = `on ${target}: ${commandLine(["virsh", "edit", vmName])}`;
   return [{ rule: "stored-definition", subject: vmName, severity: "warn", message, fix }];
 }

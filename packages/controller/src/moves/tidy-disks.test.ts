@@ -3,7 +3,7 @@ import type { MoveRequest, DomainState } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import type { MoveState } from "@trunkline/migration";
 import { mounted, shellOf } from "../facts/disk-host.fixture.ts";
-import { tidyDisks } from "./tidy-disks.ts";
+import { cleanUpDisks } from "./tidy-disks.ts";
 
 const path = "/var/lib/libvirt/images/web 1.raw";
 const failure = { code: "host.failed", message: "it failed" };
@@ -56,7 +56,7 @@ async function tidied(
   ];
   const request = { vm: "1", vmName: "web1", source: "h1", target: "h2", copyStorage: copy, plan: { disks } };
   const volumes = new Map(outcome === "unknown" ? [] : [[path, outcome] as const]);
-  const evidence = await tidyDisks(world, request as unknown as MoveRequest, { state, volumes }, undefined);
+  const evidence = await cleanUpDisks(world, request as unknown as MoveRequest, { state, volumes }, undefined);
   return { removed, severities: evidence.map(({ severity }) => severity), text: JSON.stringify(evidence) };
 }
 
@@ -101,7 +101,7 @@ describe("copied disks after a migration", () => {
     for (const state of [failed("target"), failed("nowhere"), failed("unknown")])
       expect((await tidied(state)).removed).toEqual([]);
     expect((await tidied({ phase: "cancelled" }, { copy: "incremental" })).removed).toEqual([]);
-    const doubts: readonly Stage[] = [
+    const uncertainties: readonly Stage[] = [
       { domainState: { kind: "present", power: "paused", reason: "migration", job: "none" } },
       { domainState: { kind: "unreachable", why: "silent" } },
       { isNew: false },
@@ -113,9 +113,9 @@ describe("copied disks after a migration", () => {
       { outcome: "unknown", fileBytes: 3 },
     ];
     for (const state of stayed)
-      for (const doubt of doubts) {
-        const { removed, severities, text } = await tidied(state, doubt);
-        expect([doubt, removed, severities]).toEqual([doubt, [], ["warn"]]);
+      for (const uncertainty of uncertainties) {
+        const { removed, severities, text } = await tidied(state, uncertainty);
+        expect([uncertainty, removed, severities]).toEqual([uncertainty, [], ["warn"]]);
         expect(text).not.toContain("virsh");
       }
   });

@@ -15,7 +15,7 @@ import type { VolumeOutcomes } from "./make-volumes.ts";
 import type { MoveObserver } from "./move-observer.ts";
 import { sharedLimits } from "@trunkline/ports";
 
-export async function tidyDisks(
+export async function cleanUpDisks(
   world: World,
   request: MoveRequest,
   { state, volumes }: { readonly state: MoveState; readonly volumes: VolumeOutcomes },
@@ -45,8 +45,8 @@ async function removed(
   const known = { rule: "disk-copy", subject: `${vmName}/${disk.target}` } as const;
   const signal = world.clock.deadline(sharedLimits.questionMs);
   try {
-    const doubt = await whyKept(world, request, disk, volumes.get(disk.path) === "made", signal);
-    if (doubt !== undefined) throw new TypeError(doubt);
+    const uncertainty = await whyKept(world, request, disk, volumes.get(disk.path) === "made", signal);
+    if (uncertainty !== undefined) throw new TypeError(uncertainty);
     await world.hypervisor(target).removeVolume(disk.path, signal);
     return { ...known, severity: "pass", message: `${target} has no incomplete copy of ${disk.path}` };
   } catch (error) {

@@ -13,7 +13,7 @@ import { restoreCarried } from "./carried-descriptions.ts";
 import { noteDefinition } from "./stored-definition.ts";
 import type { DefinitionBefore } from "./stored-definition.ts";
 import { withoutEmptyParts } from "./sent-bytes.ts";
-import { tidyDisks } from "./tidy-disks.ts";
+import { cleanUpDisks } from "./tidy-disks.ts";
 import { moveLimits } from "./limits.ts";
 import { sharedLimits } from "@trunkline/ports";
 
@@ -59,20 +59,20 @@ export async function transferAndVerify(
       run.figures ?? figuresFromTarget(world, request, run.state),
       metered.then(async (meter) => await meter(world.clock.deadline(moveLimits.meterMs))),
       run.copy === undefined || run.state.phase !== "completed" ? {} : readArrival(),
-      tidyDisks(world, request, run, observer.fileLeft),
+      cleanUpDisks(world, request, run, observer.fileLeft),
       restoreOnSource(world, journal, request, run.state, before),
     ]);
     const { checks, predicted, network } = (await judged.refined) ?? judged;
     const copy = run.copy === undefined ? undefined : { ...run.copy, ...arrived };
     const measured = { ...network, links };
     const sent = figures === undefined ? undefined : withoutEmptyParts(figures, request.plan?.disks);
-    const told = { ...run, figures: sent, copy };
+    const reportInput = { ...run, figures: sent, copy };
     const report = reportOf({
       request,
       checks,
       predicted,
       network: measured,
-      run: told,
+      run: reportInput,
       handedOver,
       after: [...disks, ...descriptions],
     });
@@ -115,7 +115,7 @@ export async function settleInterrupted(
   const run = await runStateMachine({ world, journal, request, ...none, observer, cancel, resumeFrom: state });
   // `measured` is null because these times do not belong to the move itself.
   const after = [
-    ...(await tidyDisks(world, request, run, observer.fileLeft)),
+    ...(await cleanUpDisks(world, request, run, observer.fileLeft)),
     ...(await restoreOnSource(world, journal, request, run.state)),
   ];
   const report = { ...reportOf({ request, checks: [], predicted, run, after }), measured: null };

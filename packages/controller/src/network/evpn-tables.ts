@@ -16,7 +16,7 @@ export async function readEvpnTables(
   const seen = await Promise.all(
     switches.map(async (device) => {
       try {
-        return { evpnTable: await device.look(macs, signal) };
+        return { evpnTable: await device.lookUp(macs, signal) };
       } catch (error) {
         signal.throwIfAborted();
         const known = { rule: "evpn-switch", severity: "unknown", subject: device.name } as const;

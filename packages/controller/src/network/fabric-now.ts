@@ -43,16 +43,18 @@ export function fabricNow(parts: FabricParts): Fabric {
     ),
   ];
   const segments = segmentsOf(document, inventory, used, reading);
-  const feet = new Map<string, MigrationEndpoint | undefined>(
+  const migrationInterfaces = new Map<string, MigrationEndpoint | undefined>(
     inventory.hosts.map((host) => [host.name, host.migration]),
   );
-  const withFeet = devices.map((device) => withMigrationInterface(device, feet.get(device.name), segments));
+  const withMigrationInterfaces = devices.map((device) =>
+    withMigrationInterface(device, migrationInterfaces.get(device.name), segments),
+  );
   const placed = document.endpoints.map((endpoint): Endpoint => {
     const host = endpoint.kind === "vm" ? placements.get(endpoint.name) : undefined;
     return host === undefined || host === endpoint.device ? endpoint : movedTo(endpoint, host);
   });
   const endpoints = vms.length === 0 ? placed : withDescribed(placed, described, devices, segments);
-  return { ...document, devices: withFeet, links, segments, endpoints };
+  return { ...document, devices: withMigrationInterfaces, links, segments, endpoints };
 }
 
 /** Returns the current host of each VM. If a VM is migrating, the host that runs it counts. */
@@ -122,12 +124,12 @@ function withHosts(
   });
 }
 
-/** @param lastWord source that takes precedence. The last answer of a silent switch is only an assumption. */
-function portsOf(device: Device, seen: FabricDevice, lastWord: "document" | "switch"): readonly Port[] {
+/** @param precedence source that takes precedence. The last answer of a silent switch is only an assumption. */
+function portsOf(device: Device, seen: FabricDevice, precedence: "document" | "switch"): readonly Port[] {
   const documented = new Map(device.ports.map((port) => [port.name, port]));
   const observed = seen.ports.map((port): Port => {
     const known = documented.get(port.name);
-    if (lastWord === "document")
+    if (precedence === "document")
       return known ?? (port.vlans.kind === "unknown" ? port : { ...port, knowledge: "assumed" });
     // Routed ports have no VLAN in the switch's list.
     if (port.vlans.kind === "unknown" && known !== undefined) return { ...port, ...defined(known) };

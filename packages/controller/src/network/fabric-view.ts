@@ -40,7 +40,7 @@ export class FabricAccess implements FabricPlane {
 
   async readWithHosts(signal: AbortSignal): Promise<FabricAnswer> {
     const { world, cluster } = this.#options;
-    await cluster.look(signal);
+    await cluster.observe(signal);
     const snapshot = cluster.snapshot();
     const up = snapshot.hosts.filter(({ reach }) => reach.kind !== "unreachable").map(({ name }) => name);
     const reading = readFabric(world, signal, { freshAt: "all" });
@@ -60,7 +60,7 @@ export class FabricAccess implements FabricPlane {
 
   async read(signal: AbortSignal): Promise<FabricAnswer> {
     const { world, cluster } = this.#options;
-    await cluster.look(signal);
+    await cluster.observe(signal);
     return await askFabric(world, cluster.snapshot(), signal);
   }
 

@@ -16,8 +16,8 @@ import {
 import type { HostLink } from "../discovery/nic-links.ts";
 import { listSwitched } from "./nic-switched.ts";
 import type { FabricReading } from "./read-fabric.ts";
-import { complaintOf, inSystemPath, neverRan, noShell, sharedLimits } from "@trunkline/ports";
-import { tell } from "../concurrency/tell.ts";
+import { errorOutputOf, inSystemPath, neverRan, noShell, sharedLimits } from "@trunkline/ports";
+import { tryRead } from "../concurrency/tell.ts";
 
 export interface NetworkingReading extends HostNetworking {
   readonly links: Known<readonly HostLink[]>;
@@ -32,14 +32,14 @@ export async function networkingOf(
   reading: StartedReading,
   signal: AbortSignal,
 ): Promise<NetworkingReading> {
-  const seen = looked.get(reading) ?? new Map<HostName, Promise<NetworkingReading>>();
-  looked.set(reading, seen);
+  const seen = readings.get(reading) ?? new Map<HostName, Promise<NetworkingReading>>();
+  readings.set(reading, seen);
   const asked = seen.get(host) ?? readNetworking(world, host, reading, signal);
   seen.set(host, asked);
   return await asked;
 }
 
-const looked = new WeakMap<StartedReading, Map<HostName, Promise<NetworkingReading>>>();
+const readings = new WeakMap<StartedReading, Map<HostName, Promise<NetworkingReading>>>();
 
 async function readNetworking(
   world: World,
@@ -49,8 +49,8 @@ async function readNetworking(
 ): Promise<NetworkingReading> {
   const shell = world.shell(host);
   const [networks, links, switched] = await Promise.all([
-    tell(world.hypervisor(host).networks(signal)),
-    shell === undefined ? unknown(noShell) : tell(readLinks(shell, signal)),
+    tryRead(world.hypervisor(host).networks(signal)),
+    shell === undefined ? unknown(noShell) : tryRead(readLinks(shell, signal)),
     switchedBridges(reading, host, shell, signal),
   ]);
   return { ...bridgesOf(host, switched, links, world.inventory.links), networks, devices: devicesOf(links), links };
@@ -78,7 +78,7 @@ export async function readLinks(shell: HostShell, signal: AbortSignal): Promise<
     signal,
   });
   if (neverRan.includes(status) || status !== 0)
-    throw new TrunklineError("host.failed", complaintOf({ status, stderr }));
+    throw new TrunklineError("host.failed", errorOutputOf({ status, stderr }));
   const links = parseLinks(stdout);
   if (links === undefined)
     throw new TrunklineError("host.failed", "the host's ip command does not support JSON output");

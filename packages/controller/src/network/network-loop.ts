@@ -10,11 +10,11 @@ import { repeat, unlessAborted } from "@trunkline/ports";
 import { fabricNow } from "./fabric-now.ts";
 import { PortMeter } from "./port-loads.ts";
 import { readFabric } from "./read-fabric.ts";
-import { tell } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/tell.ts";
 
 const limits = {
   networkCycleMs: 15_000,
-  networkLookMs: 20_000,
+  networkPollMs: 20_000,
   /** Timeout of the first reading. Until then, only the inventory's links are known. */
   networkFirstMs: 2_000,
 } as const;
@@ -22,7 +22,7 @@ const limits = {
 export class NetworkLoop {
   readonly #world: World;
   readonly #meter: PortMeter;
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   #links: readonly NetworkLink[] | undefined;
   #document: Fabric | undefined;
   #cycles: Promise<void> | undefined;
@@ -38,13 +38,13 @@ export class NetworkLoop {
 
   /** Reads the network once before any migration starts. Never rejects. */
   async first(): Promise<void> {
-    await this.#look(limits.networkFirstMs);
+    await this.#observe(limits.networkFirstMs);
   }
 
   start(): void {
-    this.#cycles ??= repeat(async () => await this.#look(limits.networkLookMs), {
+    this.#cycles ??= repeat(async () => await this.#observe(limits.networkPollMs), {
       clock: this.#world.clock,
-      signal: this.#over.signal,
+      signal: this.#abortController.signal,
       pauseMs: limits.networkCycleMs,
       isLater: true,
       onError: () => undefined,
@@ -52,7 +52,7 @@ export class NetworkLoop {
   }
 
   async stop(): Promise<void> {
-    this.#over.abort();
+    this.#abortController.abort();
     await this.#cycles;
   }
 
@@ -60,11 +60,11 @@ export class NetworkLoop {
    * Reads the network. Silent switches keep the ports of their links, and an unreadable fabric document is replaced by
    * the previous one.
    */
-  async look(signal: AbortSignal): Promise<void> {
+  async observe(signal: AbortSignal): Promise<void> {
     const [reading, document, loadOf] = await Promise.all([
       readFabric(this.#world, signal),
-      tell(this.#world.fabricDocument()),
-      this.#meter.look(signal),
+      tryRead(this.#world.fabricDocument()),
+      this.#meter.observe(signal),
     ]);
     if (document.known) this.#document = document.value;
     const { inventory } = this.#world;
@@ -78,8 +78,8 @@ export class NetworkLoop {
   }
 
   /** Never rejects. */
-  async #look(ms: number): Promise<void> {
-    const signal = AbortSignal.any([this.#over.signal, this.#world.clock.deadline(ms)]);
-    await unlessAborted(this.look(signal), signal).catch(() => undefined);
+  async #observe(ms: number): Promise<void> {
+    const signal = AbortSignal.any([this.#abortController.signal, this.#world.clock.deadline(ms)]);
+    await unlessAborted(this.observe(signal), signal).catch(() => undefined);
   }
 }

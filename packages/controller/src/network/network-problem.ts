@@ -10,7 +10,7 @@ import { readLinuxHosts } from "./read-hosts.ts";
 
 const limits = {
   /** Maximum number of VLANs to check, because each one requires a search through the network. */
-  vlansLookedAt: 256,
+  vlansChecked: 256,
 } as const;
 
 export async function vlansOf(world: World, host: HostName, signal: AbortSignal): Promise<readonly number[]> {
@@ -103,7 +103,7 @@ function placesOf({ devices, links }: Fabric, { inventory }: World, host: HostNa
   const uplinks = new Set(links.flatMap(({ a, b }) => [a, b]).map(({ device, port }) => `${device} ${port}`));
   const places = new Map<number, string>();
   const add = (vlan: number, device: string): void => {
-    if (device !== host && !places.has(vlan) && places.size < limits.vlansLookedAt) places.set(vlan, device);
+    if (device !== host && !places.has(vlan) && places.size < limits.vlansChecked) places.set(vlan, device);
   };
   for (const { name, migration } of inventory.hosts) if (migration?.vlan !== undefined) add(migration.vlan, name);
   const hosts = new Set<string>(inventory.hosts.map(({ name }) => name));

@@ -3,7 +3,7 @@ import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { HostShell, ShellResult, SwitchBridge } from "@trunkline/ports";
-import { complaintOf, inSystemPath, sharedLimits } from "@trunkline/ports";
+import { errorOutputOf, inSystemPath, sharedLimits } from "@trunkline/ports";
 
 const limits = {
   switchedBridges: 16,
@@ -16,7 +16,7 @@ export async function listSwitched(shell: HostShell, signal: AbortSignal): Promi
   try {
     const { status, stdout, stderr } = await ask("list-br");
     if (status === notFound && stderr.includes("ovs-vsctl")) return known([]);
-    if (status !== 0) return unknown(complaintOf({ status, stderr }));
+    if (status !== 0) return unknown(errorOutputOf({ status, stderr }));
     const names = linesOf(stdout).slice(0, limits.switchedBridges);
     return known(
       await Promise.all(

@@ -27,20 +27,22 @@ export async function observeFabric(world: World, listenMs: number, signal: Abor
       return [];
     }
   });
-  const heard = (listenMs === 0 ? [] : world.inventory.hosts).map(async ({ name }): Promise<readonly Observation[]> => {
-    const uplinks = world.inventory.links.flatMap(({ a, b }) => [a, b]).filter(({ device }) => device === name);
-    try {
-      return await world.neighbours(
-        name,
-        uplinks.map(({ port }) => port),
-        listenMs,
-        signal,
-      );
-    } catch (error) {
-      unheard.set(name, messageOf(error));
-      return [];
-    }
-  });
-  const seen = await Promise.all([...tables, ...heard]);
+  const received = (listenMs === 0 ? [] : world.inventory.hosts).map(
+    async ({ name }): Promise<readonly Observation[]> => {
+      const uplinks = world.inventory.links.flatMap(({ a, b }) => [a, b]).filter(({ device }) => device === name);
+      try {
+        return await world.neighbours(
+          name,
+          uplinks.map(({ port }) => port),
+          listenMs,
+          signal,
+        );
+      } catch (error) {
+        unheard.set(name, messageOf(error));
+        return [];
+      }
+    },
+  );
+  const seen = await Promise.all([...tables, ...received]);
   return { observations: [...portObservations(devices, { atMs, hosts }), ...seen.flat()], silent: unheard };
 }

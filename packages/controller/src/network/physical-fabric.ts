@@ -26,7 +26,7 @@ export function physicalDevice({ name, answer }: SwitchStatus): PhysicalDevice {
     name,
     ...(platform !== undefined && { platform }),
     vlanNames: new Map(
-      reading.vlans.flatMap(({ id, name: said }) => (isMadeUp(said) ? [] : [[id, segmentName(said)]])),
+      reading.vlans.flatMap(({ id, name: text }) => (isMadeUp(text) ? [] : [[id, segmentName(text)]])),
     ),
     ports: reading.ports
       .filter((port) => !groups.has(port.name))
@@ -174,7 +174,7 @@ function farEnd(
 ): FabricEnd | undefined {
   const known = byChassis.get(plainId(chassis));
   if (known !== undefined) {
-    const end = portCalled(known.answer, farPorts, port);
+    const end = portByName(known.answer, farPorts, port);
     return end === undefined ? undefined : { device: known.name, port: end };
   }
   const device = deviceNamed(
@@ -187,18 +187,18 @@ function farEnd(
 }
 
 /** Finds a port by its name, a unique label or its interface index, which Junos sends. */
-function portCalled(
+function portByName(
   { reading: { ports }, portLabels = {} }: SwitchAnswer,
-  said: readonly string[],
+  text: readonly string[],
   number: string,
 ): string | undefined {
   const names = ports.map(({ name }) => name);
-  const exact = said.find((name) => names.includes(name));
+  const exact = text.find((name) => names.includes(name));
   if (exact !== undefined) return exact;
-  const ids = new Set(said.map(plainId));
+  const ids = new Set(text.map(plainId));
   const [labelled, ...others] = names.filter((name) => portLabels[name]?.some((label) => ids.has(plainId(label))));
   if (labelled !== undefined && others.length === 0) return labelled;
-  return portNamed(names, said) ?? ports.find(({ ifIndex }) => String(ifIndex) === number)?.name;
+  return portNamed(names, text) ?? ports.find(({ ifIndex }) => String(ifIndex) === number)?.name;
 }
 
 /** Normalizes MAC addresses: 0018.ba98.68d4 equals 00:18:ba:98:68:d4. */

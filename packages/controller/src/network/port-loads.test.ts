@@ -127,7 +127,7 @@ it("a device that was silent has no load until it has answered twice", async () 
   answers = [0, 1_000, undefined, 5_000, 6_000];
   const loads: (number | null | undefined)[] = [];
   for (let look = 0; look < 5; look += 1) {
-    const loadOf = await meter.look(signal);
+    const loadOf = await meter.observe(signal);
     loads.push(loadOf({ a: { device: "h1", port: "up0" }, b: { device: "leaf1", port: "Et1" } })?.fromABps);
     clock.ms += 1_000;
   }

@@ -30,7 +30,7 @@ export class PortMeter {
    * Reads the counters. The first call returns only the loads of physical switches, because the others need two
    * readings.
    */
-  async look(signal: AbortSignal): Promise<LoadOfLink> {
+  async observe(signal: AbortSignal): Promise<LoadOfLink> {
     const world = this.#world;
     const switches = world.virtualSwitches();
     const switched = new Set(switches.map(({ name }) => name));

@@ -3,16 +3,16 @@ import type { Fabric } from "@trunkline/fabric";
 import type { SwitchStatus } from "@trunkline/model";
 import { unknownSwitches } from "./unknown-switches.ts";
 
-type Heard = readonly [port: string, chassis: string, system: string, isSwitch: boolean | null];
+type Reception = readonly [port: string, chassis: string, system: string, isSwitch: boolean | null];
 
-const status = (name: string, chassis: string, heard: readonly Heard[]): SwitchStatus =>
+const status = (name: string, chassis: string, received: readonly Reception[]): SwitchStatus =>
   ({
     name,
     answer: {
       chassis: [chassis],
-      heard: heard.map(([, , , isSwitch]) => ({ ports: [], isSwitch })),
+      heard: received.map(([, , , isSwitch]) => ({ ports: [], isSwitch })),
       reading: {
-        neighbours: heard.map(([localPort, far, system]) => ({
+        neighbours: received.map(([localPort, far, system]) => ({
           protocol: "lldp",
           localPort,
           chassis: far,

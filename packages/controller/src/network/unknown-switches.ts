@@ -15,7 +15,7 @@ export function unknownSwitches(
 ): readonly UnknownSwitch[] {
   const known = fabric.devices.map(({ name }) => name);
   const chassisKnown = new Set(statuses.flatMap(({ answer }) => answer?.chassis.map(plainId) ?? []));
-  const heard = statuses.flatMap(({ answer }) => answer?.reading.neighbours ?? []);
+  const received = statuses.flatMap(({ answer }) => answer?.reading.neighbours ?? []);
   const farPort = new Map(
     fabric.links.flatMap(({ a, b }) => [
       [endName(a), b.port],
@@ -24,7 +24,7 @@ export function unknownSwitches(
   );
   // Some CDP implementations send only the chassis ID. LLDP may provide the name.
   const names = new Map(
-    heard.flatMap(({ chassis, system }) => (["", chassis].includes(system) ? [] : [[chassis, system]])),
+    received.flatMap(({ chassis, system }) => (["", chassis].includes(system) ? [] : [[chassis, system]])),
   );
   const unknown: UnknownSwitch[] = [];
   for (const { name: device, answer } of statuses)

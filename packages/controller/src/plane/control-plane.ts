@@ -46,7 +46,7 @@ import type {
 import type { JournalMove, MovePage, Transition } from "@trunkline/ports";
 import type { DiskMovePlane } from "./disk-move-plane.ts";
 import type { FabricObservations } from "../network/observe-fabric.ts";
-import type { MoveStanding } from "../state/unfinished-moves.ts";
+import type { MoveQueueStatus } from "../state/unfinished-moves.ts";
 import type { StoragePlane } from "./storage-plane.ts";
 import type { UpdatePlane } from "./update-plane.ts";
 import type { VmPlane } from "./vm-plane.ts";
@@ -131,7 +131,7 @@ export interface RuleSpec {
 
 export type PoolSpec = Omit<ResourcePool, "vms">;
 
-export interface MoveView extends JournalMove, MoveStanding {}
+export interface MoveView extends JournalMove, MoveQueueStatus {}
 
 export interface HostPlansPlane {
   compatibility(host: HostName, other: HostName, signal: AbortSignal): Promise<HostCompatibility>;

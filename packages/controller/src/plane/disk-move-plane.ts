@@ -1,7 +1,7 @@
 import type { DiskMoveOptions, DiskMovePrediction, DiskMovePreview, MoveId, WaitReason } from "@trunkline/model";
 import type { DiskCopyProgress, JournalDiskMove, MovePage } from "@trunkline/ports";
 
-export interface DiskMoveStanding {
+export interface DiskMoveQueueStatus {
   readonly waitsFor: readonly WaitReason[];
   readonly maxRateBps: number | null;
   readonly progress: DiskCopyProgress | null;
@@ -15,7 +15,7 @@ export interface DiskMoveSpec extends DiskMoveOptions {
   readonly to: string;
 }
 
-export interface DiskMoveView extends JournalDiskMove, DiskMoveStanding {}
+export interface DiskMoveView extends JournalDiskMove, DiskMoveQueueStatus {}
 
 export interface DiskMovePlane {
   /**

@@ -61,7 +61,7 @@ export class PowerLoop {
   readonly services: HostServicesReader;
   readonly #options: PowerLoopOptions;
   readonly #loads = new LoadHistory(controllerLimits.powerWatchMs);
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   readonly #stuck = new Map<HostName, { readonly why: string; readonly untilMs: number }>();
   #demand = new DemandHistory(demandSettings);
   #meter: EnergyMeter;
@@ -91,7 +91,7 @@ export class PowerLoop {
   }
 
   async stop(): Promise<void> {
-    this.#over.abort();
+    this.#abortController.abort();
     await this.#watching;
     await this.controller.stop();
   }
@@ -139,14 +139,14 @@ export class PowerLoop {
 
   async #watch(): Promise<void> {
     const { world, config, log } = this.#options;
-    const { signal } = this.#over;
-    const look = async (): Promise<void> => {
+    const { signal } = this.#abortController;
+    const poll = async (): Promise<void> => {
       await this.#note(signal);
       await this.#switch();
     };
     const onError = (error: unknown): void =>
       log.warn(`could not plan the power states of the hosts: ${messageOf(error)}`);
-    await repeat(look, { clock: world.clock, signal, pauseMs: config.intervalMs, isLater: true, onError });
+    await repeat(poll, { clock: world.clock, signal, pauseMs: config.intervalMs, isLater: true, onError });
   }
 
   async #note(signal: AbortSignal): Promise<void> {
@@ -191,7 +191,7 @@ export class PowerLoop {
     );
     await this.services.refresh(
       candidates.map(({ name }) => name),
-      this.#over.signal,
+      this.#abortController.signal,
     );
   }
 

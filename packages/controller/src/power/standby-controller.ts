@@ -56,7 +56,7 @@ export class StandbyController {
   readonly #options: StandbyControllerOptions;
   readonly #loop: Reconciler<HostName>;
   readonly #given = new Map<HostName, Given>();
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
 
   constructor(options: StandbyControllerOptions) {
     this.#options = options;
@@ -82,7 +82,7 @@ export class StandbyController {
   }
 
   async stop(): Promise<void> {
-    this.#over.abort();
+    this.#abortController.abort();
     await this.#loop.stop();
   }
 
@@ -110,12 +110,14 @@ export class StandbyController {
       throw new TrunklineError("power.no-way", `no power control can turn ${host} off and wake it`);
     const against = await this.#options.power.against(host);
     if (against !== null) throw new TrunklineError("power.needed", `${host} must stay on: ${against}`);
-    const serving = isForced ? null : whyServing(await this.#options.power.services.ask(host, this.#over.signal));
+    const serving = isForced
+      ? null
+      : whyServing(await this.#options.power.services.ask(host, this.#abortController.signal));
     if (serving !== null)
       throw new TrunklineError("power.needed", `${host} must stay on: ${serving}`, {
         hint: "To turn the host off anyway, use: trunkline host standby --force, or `force` in the API.",
       });
-    const vlans = await vlansOf(this.#options.world, host, this.#over.signal);
+    const vlans = await vlansOf(this.#options.world, host, this.#abortController.signal);
     const at = this.#options.world.clock.timestamp();
     const figures = this.#options.snapshot().hosts.find(({ name }) => name === host)?.figures ?? before.size;
     const standby: HostStandby = {
@@ -193,13 +195,13 @@ export class StandbyController {
 
   /** Checks the services first, so that libvirt's list of running VMs is the newest information. */
   async #nextStep(before: HostStandby, signal: AbortSignal): Promise<StandbyStep> {
-    const step = nextStandbyStep(before, await this.#look(before, signal));
+    const step = nextStandbyStep(before, await this.#observe(before, signal));
     if (step.action?.kind !== "ask-services") return step;
     const services = await this.#options.power.services.ask(before.host, signal);
-    return nextStandbyStep(before, { ...(await this.#look(before, signal)), services });
+    return nextStandbyStep(before, { ...(await this.#observe(before, signal)), services });
   }
 
-  async #look(standby: HostStandby, signal: AbortSignal): Promise<StandbyStatus> {
+  async #observe(standby: HostStandby, signal: AbortSignal): Promise<StandbyStatus> {
     const { world, intents, power, moves } = this.#options;
     const { host, phase } = standby;
     const paths = world.power(host);

@@ -36,7 +36,7 @@ export class PoolController implements PoolPlane {
   }
 
   async list(signal: AbortSignal): Promise<readonly PoolStatus[]> {
-    await this.#options.cluster.look(signal);
+    await this.#options.cluster.observe(signal);
     return this.#statuses();
   }
 
@@ -45,7 +45,7 @@ export class PoolController implements PoolPlane {
   }
 
   async set(spec: PoolSpec, actor: string, signal: AbortSignal): Promise<PoolStatus> {
-    await this.#options.cluster.look(signal);
+    await this.#options.cluster.observe(signal);
     return await this.#pools.inTurn(async () => {
       if (spec.parent !== null) this.#find(spec.parent);
       const known = this.#pools.get(spec.name);
@@ -64,7 +64,7 @@ export class PoolController implements PoolPlane {
     actor: string,
     signal: AbortSignal,
   ): Promise<PoolStatus> {
-    await this.#options.cluster.look(signal);
+    await this.#options.cluster.observe(signal);
     return await this.#pools.inTurn(async () => {
       const pool = this.#find(name);
       refuseLimits(claims, "a VM");

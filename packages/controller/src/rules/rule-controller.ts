@@ -1,4 +1,4 @@
-import { RuleBook } from "@trunkline/scheduler";
+import { RuleIndex } from "@trunkline/scheduler";
 import { TrunklineError, assert } from "@trunkline/model";
 import type { Rule, RulePreview, RuleStatus, RuleVm, Snapshot } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
@@ -39,7 +39,7 @@ export class RuleController implements RulePlane {
   }
 
   async list(signal: AbortSignal): Promise<readonly RuleStatus[]> {
-    await this.#options.cluster.look(signal);
+    await this.#options.cluster.observe(signal);
     return this.#statusesWith(this.#rules.all());
   }
 
@@ -88,7 +88,7 @@ export class RuleController implements RulePlane {
   }
 
   async preview(spec: RuleSpec, signal: AbortSignal): Promise<RulePreview> {
-    await this.#options.cluster.look(signal);
+    await this.#options.cluster.observe(signal);
     const rule = this.#ruleOf(spec, "preview");
     const rules = [...this.#rules.all(), rule];
     const before = new Map(this.#statusesWith(this.#rules.all()).map((status) => [status.rule, status.state]));
@@ -106,12 +106,12 @@ export class RuleController implements RulePlane {
   }
 
   async add(spec: RuleSpec, actor: string): Promise<RuleStatus> {
-    this.#options.cluster.refuseEarly();
+    this.#options.cluster.requireReady();
     return await this.#rules.inTurn(async () => await this.#put(this.#ruleOf(spec, actor), "added", actor));
   }
 
   async setEnabled(name: string, isEnabled: boolean, actor: string): Promise<RuleStatus> {
-    this.#options.cluster.refuseEarly();
+    this.#options.cluster.requireReady();
     return await this.#rules.inTurn(async () => {
       const rule = this.#find(name);
       if (rule.isEnabled === isEnabled) return this.#statusOf(name);
@@ -130,7 +130,7 @@ export class RuleController implements RulePlane {
   async #put(rule: Rule, change: "added" | "enabled" | "disabled", by: string): Promise<RuleStatus> {
     await this.#rules.put(rule);
     await this.#options.moveEvents.publish({ kind: "rule", rule: rule.name, change, by });
-    this.#options.balance.lookSoon();
+    this.#options.balance.pollSoon();
     return this.#statusOf(rule.name);
   }
 
@@ -155,6 +155,6 @@ export class RuleController implements RulePlane {
 
   #statusesWith(rules: readonly Rule[]): readonly RuleStatus[] {
     const { snapshot, unfinished } = this.#options;
-    return new RuleBook({ ...snapshot(), rules }, unfinished.all()).statuses();
+    return new RuleIndex({ ...snapshot(), rules }, unfinished.all()).statuses();
   }
 }

@@ -1,17 +1,17 @@
 import type { Automation } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
-import type { ClusterNews } from "./cluster-news.ts";
+import type { ClusterEventWriter } from "./cluster-news.ts";
 import type { AutomationPlane } from "../plane/control-plane.ts";
 import type { CurrentIntents } from "./current-intents.ts";
 
 export class AutomationSwitch implements AutomationPlane {
   readonly #intents: CurrentIntents;
-  readonly #news: ClusterNews;
+  readonly #eventWriter: ClusterEventWriter;
   readonly #clock: Clock;
 
-  constructor(intents: CurrentIntents, news: ClusterNews, clock: Clock) {
+  constructor(intents: CurrentIntents, news: ClusterEventWriter, clock: Clock) {
     this.#intents = intents;
-    this.#news = news;
+    this.#eventWriter = news;
     this.#clock = clock;
   }
 
@@ -29,7 +29,7 @@ export class AutomationSwitch implements AutomationPlane {
 
   async #put(automation: Automation, by: string): Promise<Automation> {
     await this.#intents.putAutomation(automation);
-    await this.#news.add([{ kind: "automation", automation, by }]);
+    await this.#eventWriter.add([{ kind: "automation", automation, by }]);
     return automation;
   }
 }

@@ -3,7 +3,7 @@ import { hostName } from "@trunkline/model";
 import type { ClusterEvent } from "@trunkline/model";
 import type { EventLog } from "@trunkline/ports";
 import { frozenClock } from "../../../store/src/sqlite/store.fixture.ts";
-import { ClusterNews } from "./cluster-news.ts";
+import { ClusterEventWriter } from "./cluster-news.ts";
 import { silentLog } from "@trunkline/ports";
 
 const up = (host: string): ClusterEvent => ({ kind: "host-reach", host: hostName(host), reach: { kind: "up" } });
@@ -12,12 +12,12 @@ it("cluster events that arrive together are stored in one write, and then publis
   const written: number[] = [];
   const published: ClusterEvent[] = [];
   const events = { appendAll: async (some: readonly ClusterEvent[]) => void written.push(some.length) };
-  const news = new ClusterNews({
+  const news = new ClusterEventWriter({
     clock: { ...frozenClock, sleep: async () => undefined },
     events: events as unknown as EventLog,
     log: silentLog,
   });
-  news.told.listen((some) => void published.push(...some));
+  news.written.listen((some) => void published.push(...some));
   const hosts = Array.from({ length: 300 }, (_, at) => up(`h${at}`));
   await news.add(hosts.slice(0, 1));
   expect(written).toEqual([1]);
@@ -30,12 +30,12 @@ it("cluster events are published even if they could not be stored", async () => 
   const published: ClusterEvent[] = [];
   const events = { appendAll: async () => await Promise.reject(new Error("the disk is full")) };
   const warnings: string[] = [];
-  const news = new ClusterNews({
+  const news = new ClusterEventWriter({
     clock: { ...frozenClock, sleep: async () => undefined },
     events: events as unknown as EventLog,
     log: { ...silentLog, warn: (text) => void warnings.push(text) },
   });
-  news.told.listen((some) => void published.push(...some));
+  news.written.listen((some) => void published.push(...some));
   await news.add([up("h1")]);
   expect(published).toEqual([up("h1")]);
   expect(warnings).toEqual(["could not store events: the disk is full"]);
@@ -49,7 +49,7 @@ it("waiting cluster events are stored when the controller stops", async () => {
       signal.addEventListener("abort", () => reject(new Error("over")));
     });
   };
-  const news = new ClusterNews({
+  const news = new ClusterEventWriter({
     clock: { ...frozenClock, sleep },
     events: events as unknown as EventLog,
     log: silentLog,

@@ -7,10 +7,10 @@ import type { Clock, EventLog, ServiceLog } from "@trunkline/ports";
 import { Signal } from "../concurrency/signal.ts";
 
 const limits = {
-  newsPauseMs: 50,
+  eventBatchPauseMs: 50,
 } as const;
 
-export interface ClusterNewsOptions {
+export interface ClusterEventWriterOptions {
   readonly clock: Clock;
   readonly events: EventLog | undefined;
   readonly log: ServiceLog;
@@ -18,45 +18,45 @@ export interface ClusterNewsOptions {
 
 interface Batch {
   readonly events: ClusterEvent[];
-  readonly told: Promise<void>;
+  readonly written: Promise<void>;
 }
 
-export class ClusterNews {
+export class ClusterEventWriter {
   /** Events that were written, or could not be written. */
-  readonly told = new Signal<readonly ClusterEvent[]>();
-  readonly #options: ClusterNewsOptions;
+  readonly written = new Signal<readonly ClusterEvent[]>();
+  readonly #options: ClusterEventWriterOptions;
   #open: Batch | undefined;
   #last: Promise<void> = Promise.resolve();
   #writtenMs = -Infinity;
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
 
-  constructor(options: ClusterNewsOptions) {
+  constructor(options: ClusterEventWriterOptions) {
     this.#options = options;
   }
 
-  /** Resolves after the events were written, or the write has failed, and after `told`. */
+  /** Resolves after the events were written, or the write has failed, and after `written`. */
   async add(events: readonly ClusterEvent[]): Promise<void> {
     this.#open ??= this.#begin();
     this.#open.events.push(...events);
-    await this.#open.told;
+    await this.#open.written;
   }
 
   async end(): Promise<void> {
-    this.#over.abort();
+    this.#abortController.abort();
     await this.#last;
   }
 
   #begin(): Batch {
     const events: ClusterEvent[] = [];
-    const told = this.#last.then(async () => await this.#write(events));
-    this.#last = told;
-    return { events, told };
+    const written = this.#last.then(async () => await this.#write(events));
+    this.#last = written;
+    return { events, written };
   }
 
   async #write(gathered: ClusterEvent[]): Promise<void> {
     const { clock, events, log } = this.#options;
-    const restMs = this.#writtenMs + limits.newsPauseMs - clock.nowMs();
-    if (restMs > 0) await clock.sleep(restMs, this.#over.signal).catch(() => undefined);
+    const restMs = this.#writtenMs + limits.eventBatchPauseMs - clock.nowMs();
+    if (restMs > 0) await clock.sleep(restMs, this.#abortController.signal).catch(() => undefined);
     this.#open = undefined;
     try {
       await events?.appendAll(gathered);
@@ -64,6 +64,6 @@ export class ClusterNews {
       log.warn(`could not store events: ${messageOf(error)}`);
     }
     this.#writtenMs = clock.nowMs();
-    this.told.emit(gathered);
+    this.written.emit(gathered);
   }
 }

@@ -34,7 +34,7 @@ export interface InterruptedMove {
   tries: number;
 }
 
-export interface MoveStanding {
+export interface MoveQueueStatus {
   readonly waitsFor: readonly WaitReason[];
   readonly maxRateBps: number | null;
   readonly progress: TransferProgress | null;
@@ -82,7 +82,7 @@ export class UnfinishedMoves {
     return at < 0 ? admitted : admitted.slice(0, at);
   }
 
-  standingOf(id: MoveId): MoveStanding {
+  queueStatusOf(id: MoveId): MoveQueueStatus {
     const running = this.running.get(id);
     const waiting = this.waiting.get(id);
     return {

@@ -31,17 +31,17 @@ async function startedRuns(hours: readonly string[], last?: Partial<UpdateRun>, 
     begin: async (spec: UpdateSpec) => void started.push(spec),
   } as unknown as UpdatePlane;
   const inventory = { hosts: [{ name: "h4", software: { run: ["bootc", "upgrade"] } }] };
-  const over = new AbortController();
+  const abortController = new AbortController();
   const snapshot = (): Snapshot => ({ automation: { paused } }) as unknown as Snapshot;
   const settings = { ...manualUpdates, automation: "automatic", hours } as const;
   await clock.run(
     (async () => {
       const watching = watchUpdates(
         { world: { clock, inventory } as unknown as World, snapshot, settings, updates, log: silentLog },
-        over.signal,
+        abortController.signal,
       );
-      await clock.sleep(7_200_000, over.signal);
-      over.abort();
+      await clock.sleep(7_200_000, abortController.signal);
+      abortController.abort();
       await watching;
     })(),
   );

@@ -8,7 +8,7 @@ import type { UpdateConfig } from "./update-config.ts";
 import type { UpdatePlane } from "../plane/update-plane.ts";
 
 const limits = {
-  lookMs: 1_800_000,
+  pollMs: 1_800_000,
   /** A run that changed nothing is not repeated in the same night. */
   restMs: 72_000_000,
 } as const;
@@ -27,8 +27,8 @@ export async function watchUpdates(given: UpdateAutomationOptions, signal: Abort
   const { world, settings, log } = given;
   if (settings.automation !== "automatic") return;
   const onError = (error: unknown): void => log.warn(`could not look for host updates: ${messageOf(error)}`);
-  const look = async (): Promise<void> => await startUpdates(given, signal);
-  await repeat(look, { clock: world.clock, signal, pauseMs: limits.lookMs, isLater: true, onError });
+  const poll = async (): Promise<void> => await startUpdates(given, signal);
+  await repeat(poll, { clock: world.clock, signal, pauseMs: limits.pollMs, isLater: true, onError });
 }
 
 async function startUpdates(

@@ -97,7 +97,7 @@ export class UpdateController implements UpdatePlane {
   /** Hosts whose last order was given by this process and answered. */
   readonly #ordered = new Set<HostName>();
   readonly #hooks: UpdateHooks;
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
 
   constructor(options: UpdateControllerOptions) {
     this.#options = options;
@@ -119,11 +119,11 @@ export class UpdateController implements UpdatePlane {
 
   start(): void {
     void this.#loop.reconcile("run");
-    void watchUpdates({ ...this.#options, updates: this }, this.#over.signal);
+    void watchUpdates({ ...this.#options, updates: this }, this.#abortController.signal);
   }
 
   async stopSteps(): Promise<void> {
-    this.#over.abort();
+    this.#abortController.abort();
     await this.#loop.stop();
   }
 
@@ -143,16 +143,16 @@ export class UpdateController implements UpdatePlane {
   }
 
   async preview(spec: UpdateSpec, signal: AbortSignal): Promise<UpdatePlan> {
-    await this.#options.cluster.look(signal);
+    await this.#options.cluster.observe(signal);
     const chosen = await chooseHosts(this.#options, spec.hosts, signal);
     return await planUpdates({ ...this.#options, last: this.#run }, chosen, this.#withVmIds(spec), signal);
   }
 
   async begin(spec: UpdateSpec, actor: string): Promise<UpdateRun> {
     const { world, cluster } = this.#options;
-    cluster.refuseEarly();
+    cluster.requireReady();
     this.#refuseSecondRun();
-    const { hosts, leftOut } = await chooseHosts(this.#options, spec.hosts, this.#over.signal);
+    const { hosts, leftOut } = await chooseHosts(this.#options, spec.hosts, this.#abortController.signal);
     if (hosts.length === 0) {
       const reasons = (leftOut ?? []).map(({ why }) => why);
       throw new TrunklineError("update.refused", ["no host can be updated now", ...reasons].join("; "));
@@ -315,7 +315,7 @@ export class UpdateController implements UpdatePlane {
     if (await this.#release(run)) return "again";
     const { settings } = this.#options;
     const steps = await Promise.all(
-      current.map(async (host) => nextHostUpdateStep(host, await this.#look(run, host, signal), run, settings)),
+      current.map(async (host) => nextHostUpdateStep(host, await this.#observe(run, host, signal), run, settings)),
     );
     const failed = steps.find(({ host }) => host.phase === "failed");
     if (failed !== undefined) {
@@ -403,7 +403,7 @@ export class UpdateController implements UpdatePlane {
     });
   }
 
-  async #look(run: UpdateRun, updated: UpdatedHost, signal: AbortSignal): Promise<UpdateStatus> {
+  async #observe(run: UpdateRun, updated: UpdatedHost, signal: AbortSignal): Promise<UpdateStatus> {
     const { world, intents, store, unfinished, settings, snapshot, isOffByOrder } = this.#options;
     const { host, phase, before } = updated;
     const evacuation = intents.evacuations.get(host);
@@ -518,7 +518,7 @@ export class UpdateController implements UpdatePlane {
   /** @returns why the request failed. null: it was carried out. */
   async #powerVm(vm: VmId, request: VmPowerRequest, actor: string): Promise<string | null> {
     const { power, world, log } = this.#options;
-    const deadline = AbortSignal.any([this.#over.signal, world.clock.deadline(limits.requestMs)]);
+    const deadline = AbortSignal.any([this.#abortController.signal, world.clock.deadline(limits.requestMs)]);
     try {
       await power(vm, request, actor, deadline);
       return null;

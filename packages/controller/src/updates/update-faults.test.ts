@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { UpdatePhase } from "@trunkline/model";
 import type { SimulatedCluster } from "@trunkline/simulator";
-import { UpdateStage, clusterOf, never, options, plainVm, powered } from "./update-stage.fixture.ts";
+import { UpdateScenario, clusterOf, never, options, plainVm, powered } from "./update-stage.fixture.ts";
 import type { StageOptions } from "./update-stage.fixture.ts";
 
 const phases: readonly UpdatePhase[] = ["preparing", "emptying", "installing", "rebooting", "checking", "returning"];
@@ -11,11 +11,11 @@ const home = ["h1a", "h1b"];
 const h1 = hostName("h1");
 
 /** State of the run at its end, the installations and boots of h1, and its VMs. */
-const endOf = async (stage: UpdateStage) => [(await stage.rest()).state, stage.countsOf("h1"), stage.vmsOn("h1")];
+const endOf = async (stage: UpdateScenario) => [(await stage.rest()).state, stage.countsOf("h1"), stage.vmsOn("h1")];
 const updatedOnce = ["completed", [1, 1], home];
 
 /** Checks that h1 has failed after one installation and is empty, and that h2 is untouched. @returns the reason. */
-async function failureOf(stage: UpdateStage): Promise<string | null> {
+async function failureOf(stage: UpdateScenario): Promise<string | null> {
   const { state, hosts, why } = await stage.rest();
   expect([state, ...hosts.map(({ phase }) => phase)]).toEqual(["stopped", "failed", "waiting"]);
   expect([stage.vmsOn("h1"), stage.countsOf("h1")[0], stage.countsOf("h2")]).toEqual([[], 1, [0, 0]]);
@@ -27,7 +27,7 @@ describe("a VM on the host", () => {
   const withSpare = { ...spec, vms: [...spec.vms, { ...plainVm, name: "spare", host: "h1", isStopped: true }] };
 
   it.each(phases)("that somebody starts in phase %s is never stopped by the reboot", async (phase) => {
-    await UpdateStage.play(withSpare, async (stage) => {
+    await UpdateScenario.play(withSpare, async (stage) => {
       await stage.begin(["h1"]);
       await stage.reaches(phase);
       stage.cluster.startVm("spare", "h1");
@@ -46,7 +46,7 @@ describe("a VM on the host", () => {
   });
 
   it("that somebody starts after the others have left pauses the run with nothing installed", async () => {
-    await UpdateStage.play(withSpare, async (stage) => {
+    await UpdateScenario.play(withSpare, async (stage) => {
       await stage.begin(["h1"]);
       await stage.until(async () => (await stage.service.hosts.evacuation(h1))?.state === "done", 10);
       stage.cluster.startVm("spare", "h1");
@@ -58,7 +58,7 @@ describe("a VM on the host", () => {
   it.each(["emptying", "installing", "checking"] as const)(
     "cannot arrive by a migration in phase %s",
     async (phase) => {
-      await UpdateStage.play(spec, async (stage) => {
+      await UpdateScenario.play(spec, async (stage) => {
         await stage.begin(["h1"]);
         await stage.reaches(phase);
         await stage.clock.sleep(2_000, never);
@@ -72,7 +72,7 @@ describe("a VM on the host", () => {
   );
 
   it("keeps an installed host closed if an operator stops the run before the reboot", async () => {
-    await UpdateStage.play(withSpare, async (stage) => {
+    await UpdateScenario.play(withSpare, async (stage) => {
       const { id } = await stage.begin(["h1"]);
       await stage.until(() => stage.cluster.packages("h1").isInstalling);
       stage.cluster.startVm("spare", "h1");
@@ -104,7 +104,7 @@ describe("a host fails and stays empty", () => {
   ];
 
   it.each(losses)("if it returns with this loss: %s", async (why, lose) => {
-    await UpdateStage.play(clusterOf(3, { bridges: [jumbo] }), async (stage) => {
+    await UpdateScenario.play(clusterOf(3, { bridges: [jumbo] }), async (stage) => {
       stage.cluster.supply("h1").onRestart = () => lose(stage.cluster.host("h1"));
       await stage.begin(["h1", "h2"]);
       expect(await failureOf(stage)).toContain(why);
@@ -116,26 +116,26 @@ describe("a host fails and stays empty", () => {
     ["hangs", "still running"],
     ["old-kernel", "kernel 6.1.0-41 runs"],
   ] as const)("with the fault %s", async (fault, why) => {
-    const act = async (stage: UpdateStage): Promise<void> => {
+    const act = async (stage: UpdateScenario): Promise<void> => {
       stage.cluster.packages("h1").faults.add(fault);
       await stage.begin(["h1", "h2"]);
       expect(await failureOf(stage)).toContain(why);
     };
-    await UpdateStage.play(clusterOf(3), act, { updates: { installMs: 300_000 } });
+    await UpdateScenario.play(clusterOf(3), act, { updates: { installMs: 300_000 } });
   });
 
   it("if the reboot does nothing, and cannot be taken back while it may still reboot", async () => {
-    const act = async (stage: UpdateStage): Promise<void> => {
+    const act = async (stage: UpdateScenario): Promise<void> => {
       stage.cluster.supply("h1").restart = () => undefined;
       await stage.begin(["h1", "h2"]);
       expect(await failureOf(stage)).toContain("has not rebooted");
       await expect(stage.service.hosts.exitMaintenance(h1, "ann")).rejects.toThrow("may still do so");
     };
-    await UpdateStage.play(clusterOf(3), act, { updates: { bootMs: 200_000 } });
+    await UpdateScenario.play(clusterOf(3), act, { updates: { bootMs: 200_000 } });
   });
 
   it("if it loses power during the installation, and is not installed again", async () => {
-    await UpdateStage.play(clusterOf(3), async (stage) => {
+    await UpdateScenario.play(clusterOf(3), async (stage) => {
       await stage.begin(["h1", "h2"]);
       await stage.until(() => stage.cluster.packages("h1").isInstalling);
       stage.cluster.turnOff("h1");
@@ -151,13 +151,13 @@ describe("a host that does not boot", () => {
   const updates = { bootMs: 200_000 };
 
   it("is turned off and on once, and then updated", async () => {
-    const act = async (stage: UpdateStage): Promise<void> => {
+    const act = async (stage: UpdateScenario): Promise<void> => {
       stage.cluster.supply("h1").wakeFaults.push("no-start");
       await stage.begin(["h1"]);
       expect(await stage.rest()).toMatchObject({ state: "completed" });
       expect([stage.cluster.supply("h1").switched.off, stage.vmsOn("h1")]).toEqual([1, home]);
     };
-    await UpdateStage.play(clusterOf(3, powered), act, { updates });
+    await UpdateScenario.play(clusterOf(3, powered), act, { updates });
   });
 
   it.each([
@@ -165,17 +165,17 @@ describe("a host that does not boot", () => {
     [
       "keeps its power in maintenance",
       0,
-      async ({ service }: UpdateStage) => await service.hosts.enterMaintenance(h1, "ben"),
+      async ({ service }: UpdateScenario) => await service.hosts.enterMaintenance(h1, "ben"),
     ],
     [
       "keeps its power if no other host answers",
       0,
-      async ({ cluster }: UpdateStage) => {
+      async ({ cluster }: UpdateScenario) => {
         for (const name of ["h2", "h3"]) cluster.cutManagement(name, true);
       },
     ],
   ])("%s", async (_, cuts, meanwhile) => {
-    const act = async (stage: UpdateStage): Promise<void> => {
+    const act = async (stage: UpdateScenario): Promise<void> => {
       stage.cluster.supply("h1").wakeFaults.push("no-start", "no-start");
       await stage.begin(["h1", "h2"]);
       await stage.until(() => stage.cluster.host("h1").power === "off");
@@ -183,13 +183,13 @@ describe("a host that does not boot", () => {
       expect(await failureOf(stage)).toContain("has not answered since it was ordered to reboot");
       expect(stage.cluster.supply("h1").switched.off).toBe(cuts);
     };
-    await UpdateStage.play(clusterOf(3, powered), act, { updates });
+    await UpdateScenario.play(clusterOf(3, powered), act, { updates });
   });
 });
 
 it.each([3, 6])("the VMs of another of %i hosts restart if that host is isolated during the reboot", async (count) => {
   const failover = { automation: "automatic", firstVms: [], startAfter: [], monitoredVms: [] } as const;
-  const act = async (stage: UpdateStage): Promise<void> => {
+  const act = async (stage: UpdateScenario): Promise<void> => {
     const { cluster, clock } = stage;
     stage.service.vms.keepDefinitions(never);
     // Failover first verifies the power controls and stores the definitions.
@@ -206,11 +206,11 @@ it.each([3, 6])("the VMs of another of %i hosts restart if that host is isolated
     expect(cluster.supply("h2").switched.off).toBe(1);
     expect([(await stage.rest()).state, stage.countsOf("h1")]).toEqual(["completed", [1, 1]]);
   };
-  await UpdateStage.play(clusterOf(count, { ...powered, bootMs: 600_000 }), act, { failover });
+  await UpdateScenario.play(clusterOf(count, { ...powered, bootMs: 600_000 }), act, { failover });
 });
 
 describe("a host is installed and rebooted once", () => {
-  const troubles: Readonly<Record<string, (stage: UpdateStage) => Promise<void>>> = {
+  const troubles: Readonly<Record<string, (stage: UpdateScenario) => Promise<void>>> = {
     "is killed": async (stage) => {
       stage.kill();
       await stage.clock.sleep(30_000, never);
@@ -226,7 +226,7 @@ describe("a host is installed and rebooted once", () => {
 
   describe.each(Object.entries(troubles))("if the controller %s", (_, trouble) => {
     it.each(phases)("in phase %s", async (phase) => {
-      await UpdateStage.play(clusterOf(3, powered), async (stage) => {
+      await UpdateScenario.play(clusterOf(3, powered), async (stage) => {
         await stage.begin(["h1"]);
         await stage.reaches(phase);
         await trouble(stage);
@@ -245,24 +245,24 @@ describe("the controller's own host", () => {
   });
 
   it("comes last, and the run continues after its reboot", async () => {
-    const act = async (stage: UpdateStage): Promise<void> => {
+    const act = async (stage: UpdateScenario): Promise<void> => {
       expect((await stage.begin([])).hosts.map(({ host }) => host)).toEqual(["h2", "h3", "h1"]);
       stage.cluster.supply("h1").onRestart = () => stage.kill();
       await stage.until(() => stage.countsOf("h1")[1] === 1 && stage.cluster.host("h1").answers);
       await stage.takeOver();
       expect(await endOf(stage)).toEqual(updatedOnce);
     };
-    await UpdateStage.play(clusterOf(3), act, onFirstHost(true));
+    await UpdateScenario.play(clusterOf(3), act, onFirstHost(true));
   });
 
   it("is not touched if its service would not start again, and the dry run says so", async () => {
-    const act = async (stage: UpdateStage): Promise<void> => {
+    const act = async (stage: UpdateScenario): Promise<void> => {
       const { hosts } = await stage.service.updates.preview({ hosts: [h1], options }, never);
       expect(hosts[0]?.problems).toEqual([expect.stringContaining("systemctl enable trunkline")]);
       await stage.begin(["h1"]);
       expect(await stage.rest()).toMatchObject({ state: "stopped", why: expect.stringContaining("systemctl enable") });
       expect([stage.countsOf("h1"), stage.vmsOn("h1")]).toEqual([[0, 0], home]);
     };
-    await UpdateStage.play(clusterOf(3), act, onFirstHost(false));
+    await UpdateScenario.play(clusterOf(3), act, onFirstHost(false));
   });
 });

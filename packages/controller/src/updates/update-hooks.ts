@@ -1,7 +1,7 @@
 /** Runs an administrator's command before or after the update of a host, for example to set flags of a storage cluster. */
 import { messageOf } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
-import { complaintOf, lastLine } from "@trunkline/ports";
+import { errorOutputOf, lastLine } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
 import type { HookAnswer } from "@trunkline/scheduler";
 
@@ -35,7 +35,7 @@ export class UpdateHooks {
     try {
       const answer = await ownShell.run(words, { timeoutMs: limits.hookMs, signal });
       if (answer.status === 0) return { kind: "passed" };
-      const why = `${program} ${host}: ${lastLine(answer.stdout) || complaintOf(answer)}`;
+      const why = `${program} ${host}: ${lastLine(answer.stdout) || errorOutputOf(answer)}`;
       if (answer.status !== notYet) return { kind: "refused", why };
       this.#later.set(of, { answer: { kind: "later", why }, untilMs: clock.nowMs() + limits.hookAgainMs });
       return { kind: "later", why };

@@ -1,13 +1,13 @@
 /** Damaged packages, removals, inhibitors and refused commands during host updates, with simulated hosts. */
 import { expect, it } from "vitest";
 import { TrunklineError, hostName } from "@trunkline/model";
-import { UpdateStage, clusterOf, never, options } from "./update-stage.fixture.ts";
+import { UpdateScenario, clusterOf, never, options } from "./update-stage.fixture.ts";
 
 const h1 = hostName("h1");
-const reasonOf = async (stage: UpdateStage): Promise<string | null | undefined> => (await stage.run()).hosts[0]?.why;
+const reasonOf = async (stage: UpdateScenario): Promise<string | null | undefined> => (await stage.run()).hosts[0]?.why;
 
 it("continue does not take a host back before its packages are repaired, and names the missing updates", async () => {
-  await UpdateStage.play(clusterOf(3), async (stage) => {
+  await UpdateScenario.play(clusterOf(3), async (stage) => {
     const packages = stage.cluster.packages("h1");
     packages.faults.add("fails");
     packages.onInstall = () => void (packages.problems = ["packages are half installed"]);
@@ -22,7 +22,7 @@ it("continue does not take a host back before its packages are repaired, and nam
 });
 
 it("a removal is in the plan, and pauses the run once before a VM moves", async () => {
-  await UpdateStage.play(clusterOf(3), async (stage) => {
+  await UpdateScenario.play(clusterOf(3), async (stage) => {
     for (const host of ["h1", "h2"]) stage.cluster.packages(host).removes = ["old-tool"];
     const plan = await stage.service.updates.preview({ hosts: [h1], options }, never);
     expect(plan.hosts).toMatchObject([{ removes: ["old-tool"], warnings: [expect.stringContaining("pauses")] }]);
@@ -37,7 +37,7 @@ it("a removal is in the plan, and pauses the run once before a VM moves", async 
 });
 
 it("an inhibitor is named, and its host can be taken back because it got no order to reboot", async () => {
-  await UpdateStage.play(clusterOf(3), async (stage) => {
+  await UpdateScenario.play(clusterOf(3), async (stage) => {
     stage.cluster.packages("h1").inhibitors = ["backup"];
     await stage.begin(["h1"]);
     await stage.until(async () => (await reasonOf(stage)) === "its reboot is blocked by backup");
@@ -48,7 +48,7 @@ it("an inhibitor is named, and its host can be taken back because it got no orde
 });
 
 it("a refused order to reboot is shown until the host accepts one", async () => {
-  await UpdateStage.play(clusterOf(3), async (stage) => {
+  await UpdateScenario.play(clusterOf(3), async (stage) => {
     const supply = stage.cluster.supply("h1");
     const restart = supply.restart.bind(supply);
     supply.restart = () => {
@@ -64,7 +64,7 @@ it("a refused order to reboot is shown until the host accepts one", async () => 
 });
 
 it("a host that needs no reboot never has the phase rebooting", async () => {
-  await UpdateStage.play(clusterOf(3, { updates: { packages: 3, needsReboot: false } }), async (stage) => {
+  await UpdateScenario.play(clusterOf(3, { updates: { packages: 3, needsReboot: false } }), async (stage) => {
     await stage.begin(["h1"]);
     const { state, hosts } = await stage.rest();
     expect([state, hosts[0]?.tookMs.rebooting]).toEqual(["completed", undefined]);
@@ -72,7 +72,7 @@ it("a host that needs no reboot never has the phase rebooting", async () => {
 });
 
 it("the dry run for two hosts warns that no host is left for a failover", async () => {
-  await UpdateStage.play(clusterOf(2), async (stage) => {
+  await UpdateScenario.play(clusterOf(2), async (stage) => {
     const { hosts } = await stage.service.updates.preview({ hosts: [h1], options }, never);
     expect(hosts[0]?.warnings).toEqual([expect.stringContaining("no host is left for a failover")]);
   });

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { InventoryHost } from "@trunkline/model";
-import { UpdateStage, clusterOf, never, options, plainVm, powered } from "./update-stage.fixture.ts";
+import { UpdateScenario, clusterOf, never, options, plainVm, powered } from "./update-stage.fixture.ts";
 import type { StageOptions } from "./update-stage.fixture.ts";
 
 const withInventory = (change: (host: InventoryHost) => Partial<InventoryHost>): StageOptions => ({
@@ -12,7 +12,7 @@ const withInventory = (change: (host: InventoryHost) => Partial<InventoryHost>):
 });
 
 it("the dry run and the run leave out the same hosts, and send no command to a host with `software: none`", async () => {
-  const act = async (stage: UpdateStage): Promise<void> => {
+  const act = async (stage: UpdateScenario): Promise<void> => {
     const { service, cluster } = stage;
     const asked = new Set<string>();
     cluster.hooks.onCall = ({ name, host }) => {
@@ -32,7 +32,7 @@ it("the dry run and the run leave out the same hosts, and send no command to a h
     ]);
     expect([(await stage.rest()).state, [...asked].toSorted()]).toEqual(["completed", ["h1", "h4"]]);
   };
-  await UpdateStage.play(
+  await UpdateScenario.play(
     clusterOf(4),
     act,
     withInventory(({ name }) => (name === "h2" ? { software: "none" } : {})),
@@ -40,7 +40,7 @@ it("the dry run and the run leave out the same hosts, and send no command to a h
 });
 
 it("a dry run that runs out of time says so, instead of blocking VMs for the interrupted checks", async () => {
-  await UpdateStage.play(clusterOf(3), async ({ cluster, service }) => {
+  await UpdateScenario.play(clusterOf(3), async ({ cluster, service }) => {
     cluster.hooks.onCall = ({ name }) => (name === "software" ? undefined : { delayMs: 7_000 });
     const { hosts } = await service.updates.preview({ hosts: [hostName("h1")], options }, never);
     expect(hosts[0]?.problems).toEqual([expect.stringContaining("repeat the dry run")]);
@@ -48,7 +48,7 @@ it("a dry run that runs out of time says so, instead of blocking VMs for the int
 });
 
 it("no host begins during a new critical alarm until an operator acknowledges it", async () => {
-  await UpdateStage.play(clusterOf(3), async (stage) => {
+  await UpdateScenario.play(clusterOf(3), async (stage) => {
     await stage.begin(["h1", "h2"]);
     await stage.reaches("installing");
     const at = stage.clock.timestamp();
@@ -77,7 +77,7 @@ it("no host begins during a new critical alarm until an operator acknowledges it
 });
 
 it("a request to wake a host that reboots for its update changes nothing", async () => {
-  await UpdateStage.play(clusterOf(3, powered), async (stage) => {
+  await UpdateScenario.play(clusterOf(3, powered), async (stage) => {
     await stage.begin(["h1"]);
     await stage.until(() => stage.service.cluster.snapshot().hosts[0]?.reach.kind === "unreachable");
     await stage.service.hosts.changePower(hostName("h1"), "wake", "ben");
@@ -86,7 +86,7 @@ it("a request to wake a host that reboots for its update changes nothing", async
 });
 
 describe("several hosts at once", () => {
-  const mostInstalling = async (stage: UpdateStage): Promise<number> => {
+  const mostInstalling = async (stage: UpdateScenario): Promise<number> => {
     let most = 0;
     await stage.begin(["h1", "h2"], { atOnce: 2 });
     await stage.until(async () => {
@@ -107,13 +107,13 @@ describe("several hosts at once", () => {
     ["in two fault domains", 1, 8_192, (name: string) => name],
     ["without room for the VMs of both", 1, 3_900, () => "rack1"],
   ])("hosts %s are updated %i at a time", async (_, most, memoryMiB, domainOf) => {
-    const act = async (stage: UpdateStage): Promise<void> => expect(await mostInstalling(stage)).toBe(most);
+    const act = async (stage: UpdateScenario): Promise<void> => expect(await mostInstalling(stage)).toBe(most);
     const given = withInventory(({ name }) => ({ domain: domainOf(name) }));
-    await UpdateStage.play(clusterOf(4, { ...slow, memoryMiB }), act, given);
+    await UpdateScenario.play(clusterOf(4, { ...slow, memoryMiB }), act, given);
   });
 
   it("a host that is being emptied gets its VMs back without an installation if another update fails", async () => {
-    await UpdateStage.play(clusterOf(4, { updates: { packages: 3, installMs: 30_000 } }, 1e8), async (stage) => {
+    await UpdateScenario.play(clusterOf(4, { updates: { packages: 3, installMs: 30_000 } }, 1e8), async (stage) => {
       stage.cluster.packages("h1").faults.add("fails");
       await stage.begin(["h1", "h2"], { atOnce: 2 });
       await stage.reaches("emptying", "h2");
@@ -130,13 +130,13 @@ describe("a VM that is shut down for the update", () => {
 
   it("must have a stored definition", async () => {
     const spec = { ...clusterOf(3), vms: [{ ...plainVm, name: "h1a", host: "h1", persistent: false }] };
-    await UpdateStage.play(spec, async (stage) => {
+    await UpdateScenario.play(spec, async (stage) => {
       await expect(stage.begin([], { shutDown })).rejects.toMatchObject({ code: "vm.transient" });
     });
   });
 
   it("starts again if the run is stopped while its guest shuts down", async () => {
-    await UpdateStage.play(clusterOf(3), async (stage) => {
+    await UpdateScenario.play(clusterOf(3), async (stage) => {
       let isAsked = false;
       stage.cluster.hooks.onCall = ({ name }) => {
         isAsked ||= name === "shut-down-vm";
@@ -152,7 +152,7 @@ describe("a VM that is shut down for the update", () => {
   });
 
   it("starts when an operator takes its failed host back", async () => {
-    await UpdateStage.play(clusterOf(3), async (stage) => {
+    await UpdateScenario.play(clusterOf(3), async (stage) => {
       stage.cluster.packages("h1").faults.add("fails");
       await stage.begin(["h1"], { shutDown });
       await stage.rest();
@@ -162,7 +162,7 @@ describe("a VM that is shut down for the update", () => {
   });
 
   it("pauses the run if it does not start", async () => {
-    await UpdateStage.play(clusterOf(3), async (stage) => {
+    await UpdateScenario.play(clusterOf(3), async (stage) => {
       stage.cluster.hooks.onCall = ({ name }) => (name === "start-vm" ? { refuse: "no such device" } : undefined);
       await stage.begin(["h1"], { shutDown });
       expect(await stage.rest()).toMatchObject({ state: "paused", why: expect.stringContaining("no such device") });

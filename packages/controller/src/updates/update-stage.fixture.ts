@@ -4,7 +4,7 @@ import { hostName } from "@trunkline/model";
 import type { UpdateOptions, UpdatePhase, UpdateRun } from "@trunkline/model";
 import { silentLog } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
-import { SimulatedCluster, VirtualClock, oneSwitch, storeOfLife } from "@trunkline/simulator";
+import { SimulatedCluster, VirtualClock, oneSwitch, storeOfProcess } from "@trunkline/simulator";
 import type { ClusterSpec, HostSpec, SimulatedProcess } from "@trunkline/simulator";
 import { openStore } from "@trunkline/store";
 import type { OpenStore } from "@trunkline/store";
@@ -33,9 +33,9 @@ export interface StageOptions extends Partial<Pick<ServiceOptions, "failover" | 
 }
 
 /** Longer than any run of these tests. */
-const patienceMs = 7_200_000;
+const timeoutMs = 7_200_000;
 
-export class UpdateStage {
+export class UpdateScenario {
   readonly clock: VirtualClock;
   readonly cluster: SimulatedCluster;
   readonly #options: StageOptions;
@@ -45,18 +45,18 @@ export class UpdateStage {
   #record: UpdateRun | undefined;
   #onRecord: (() => void) | undefined;
 
-  static async play(spec: ClusterSpec, act: (stage: UpdateStage) => Promise<void>, given: StageOptions = {}) {
+  static async play(spec: ClusterSpec, act: (scenario: UpdateScenario) => Promise<void>, given: StageOptions = {}) {
     const clock = new VirtualClock();
     const cluster = new SimulatedCluster({ ...spec, seed: 1, clock });
-    const stage = new UpdateStage(clock, cluster, await openStore({ path: ":memory:", clock }), given);
+    const scenario = new UpdateScenario(clock, cluster, await openStore({ path: ":memory:", clock }), given);
     await clock.run(
       (async () => {
-        await stage.service.start();
-        await act(stage);
-        stage.kill();
+        await scenario.service.start();
+        await act(scenario);
+        scenario.kill();
       })(),
     );
-    await stage.#store.close();
+    await scenario.#store.close();
     deepStrictEqual(cluster.violations(), []);
   }
 
@@ -82,7 +82,7 @@ export class UpdateStage {
 
   /** Starts another controller. If the last one lives, it continues with a store that refuses it. */
   async takeOver(): Promise<void> {
-    this.#store = this.#store.heir();
+    this.#store = this.#store.successor();
     this.#controller = this.#connect();
     await this.service.start();
   }
@@ -104,7 +104,7 @@ export class UpdateStage {
   }
 
   async until(isMet: () => boolean | Promise<boolean>, everyMs = 1_000): Promise<void> {
-    for (const endMs = this.clock.nowMs() + patienceMs; !(await isMet()); await this.clock.sleep(everyMs, never))
+    for (const endMs = this.clock.nowMs() + timeoutMs; !(await isMet()); await this.clock.sleep(everyMs, never))
       if (this.clock.nowMs() > endMs) throw new Error(`timeout in this run: ${JSON.stringify(await this.run())}`);
   }
 
@@ -115,7 +115,7 @@ export class UpdateStage {
       if (this.#record?.hosts.some((one) => one.host === host && one.phase === phase) === true) isReached.abort();
     };
     this.#onRecord();
-    await this.clock.sleep(patienceMs, isReached.signal).catch(() => undefined);
+    await this.clock.sleep(timeoutMs, isReached.signal).catch(() => undefined);
     ok(isReached.signal.aborted, JSON.stringify(this.#record));
   }
 
@@ -139,7 +139,7 @@ export class UpdateStage {
     const process = this.cluster.connect("controller");
     const replaced = Object.getOwnPropertyDescriptors(parts?.(process.world, this.cluster) ?? {});
     const world: World = Object.create(process.world, replaced);
-    const store = storeOfLife(this.#store, process, {
+    const store = storeOfProcess(this.#store, process, {
       putUpdateRun: (run) => {
         this.#record = run;
         this.#onRecord?.();

@@ -37,7 +37,7 @@ const limits = {
   /** Starting many VMs at the same time would slow down all of them. */
   powerActionsAtOnce: 16,
   powerActionMs: 120_000,
-  migrationLookMs: 1_000,
+  migrationPollMs: 1_000,
   gatherMs: 100,
   storeRetryMs: 5_000,
   stopMs: 10_000,
@@ -47,7 +47,7 @@ const limits = {
 export interface BulkTasksOptions {
   readonly world: Pick<World, "clock" | "random" | "hypervisor" | "inventory">;
   readonly store: Pick<Store, "intents" | "journal">;
-  readonly cluster: Pick<ClusterView, "refuseEarly">;
+  readonly cluster: Pick<ClusterView, "requireReady">;
   readonly snapshot: () => Snapshot;
   readonly unfinished: UnfinishedMoves;
   readonly moves: Pick<MovePlane, "request" | "cancel">;
@@ -69,11 +69,11 @@ export class BulkTasks implements BulkPlane {
   readonly #options: BulkTasksOptions;
   readonly #running = new Map<string, RunningTask>();
   readonly #work = new Set<Promise<void>>();
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
 
   constructor(options: BulkTasksOptions) {
     this.#options = options;
-    setMaxListeners(controllerLimits.concurrentQuestions, this.#over.signal);
+    setMaxListeners(controllerLimits.concurrentQuestions, this.#abortController.signal);
   }
 
   /** Continues the tasks of an earlier process. */
@@ -83,10 +83,10 @@ export class BulkTasks implements BulkPlane {
 
   /** The tasks continue with the next process. Power actions that have begun get some time to end. */
   async stop(): Promise<void> {
-    this.#over.abort();
+    this.#abortController.abort();
     const ended = new AbortController();
-    const patience = this.#options.world.clock.sleep(limits.stopMs, ended.signal).catch(() => undefined);
-    await Promise.race([Promise.all(this.#work), patience]);
+    const timeout = this.#options.world.clock.sleep(limits.stopMs, ended.signal).catch(() => undefined);
+    await Promise.race([Promise.all(this.#work), timeout]);
     ended.abort();
   }
 
@@ -99,7 +99,7 @@ export class BulkTasks implements BulkPlane {
 
   async request(spec: BulkSpec, actor: string): Promise<BulkTask> {
     const { cluster, world, store, log } = this.#options;
-    cluster.refuseEarly();
+    cluster.requireReady();
     const { vms } = this.#choose(spec);
     const { action, target, options, mayVanish } = spec;
     const task: BulkTask = {
@@ -163,7 +163,7 @@ export class BulkTasks implements BulkPlane {
     const task = { record, vms, migrations: new Map(), cancelledBy: null, cancel: new AbortController() };
     this.#running.set(record.task.id, task);
     const work = this.#run(task).catch((error: unknown) => {
-      if (!this.#over.signal.aborted)
+      if (!this.#abortController.signal.aborted)
         this.#options.log.warn(`could not continue the task ${record.task.id}: ${messageOf(error)}`);
     });
     this.#work.add(work);
@@ -183,7 +183,7 @@ export class BulkTasks implements BulkPlane {
       underWay.add(work);
     };
     for (const step of task.record.open) track(step, true);
-    while (!this.#over.signal.aborted) {
+    while (!this.#abortController.signal.aborted) {
       const { next } = task.record;
       const free = task.cancelledBy === null ? Math.max(0, atOnce - underWay.size) : 0;
       const begun = this.#stepsOf(action, task.vms.slice(next, next + free));
@@ -194,10 +194,10 @@ export class BulkTasks implements BulkPlane {
       }
       if (underWay.size === 0) break;
       await Promise.race([...underWay, cancelled]);
-      await clock.sleep(limits.gatherMs, this.#over.signal).catch(() => undefined);
+      await clock.sleep(limits.gatherMs, this.#abortController.signal).catch(() => undefined);
     }
     await Promise.all(underWay);
-    if (this.#over.signal.aborted) await this.#put(task.record);
+    if (this.#abortController.signal.aborted) await this.#put(task.record);
     else await this.#end(task);
   }
 
@@ -231,7 +231,7 @@ export class BulkTasks implements BulkPlane {
       else if (step.move !== undefined) why = await this.#migrate(task, step.vm, step.move);
       else why = await this.#power(task, step.vm);
     } catch (error) {
-      if (this.#over.signal.aborted && step.move !== undefined) return;
+      if (this.#abortController.signal.aborted && step.move !== undefined) return;
       why = messageOf(error);
     }
     task.migrations.delete(step.vm);
@@ -255,14 +255,14 @@ export class BulkTasks implements BulkPlane {
   async #endOf(id: MoveId): Promise<string | null> {
     const { unfinished, store, world } = this.#options;
     for (;;) {
-      this.#over.signal.throwIfAborted();
+      this.#abortController.signal.throwIfAborted();
       if (!unfinished.waiting.has(id) && !unfinished.running.has(id) && !unfinished.interrupted.has(id)) {
         const move = await store.journal.findMove(id);
         const end = move === undefined ? null : endOf(move);
         if (end?.outcome === "completed" && end.isCutOff !== true) return null;
         if (end !== null) return end.why ?? `the migration was ${end.outcome}`;
       }
-      await world.clock.sleep(limits.migrationLookMs, this.#over.signal);
+      await world.clock.sleep(limits.migrationPollMs, this.#abortController.signal);
     }
   }
 
@@ -288,9 +288,9 @@ export class BulkTasks implements BulkPlane {
         await store.intents.putBulkTask(record);
         return;
       } catch (error) {
-        if (this.#over.signal.aborted) throw error;
+        if (this.#abortController.signal.aborted) throw error;
         log.warn(`could not store the task ${record.task.id}: ${messageOf(error)}`);
-        await world.clock.sleep(limits.storeRetryMs, this.#over.signal);
+        await world.clock.sleep(limits.storeRetryMs, this.#abortController.signal);
       }
   }
 }

@@ -31,7 +31,7 @@ const limits = {
   hostsAtOnce: 8,
 } as const;
 
-export interface PlacementBookOptions {
+export interface PlacementTrackerOptions {
   readonly world: Pick<World, "clock" | "shell">;
   readonly store: Pick<Store, "intents" | "journal" | "events">;
   readonly snapshot: () => Snapshot;
@@ -41,8 +41,8 @@ export interface PlacementBookOptions {
 
 type Place = Omit<VmPlacement, "at" | "from"> & { readonly from?: HostName | null };
 
-export class PlacementBook {
-  readonly #options: PlacementBookOptions;
+export class PlacementTracker {
+  readonly #options: PlacementTrackerOptions;
   readonly #since = new Map<VmId, string>();
   /** Start times from the store. They count after the host has confirmed that the VM was not restarted since. */
   readonly #stored = new Map<VmId, string>();
@@ -50,7 +50,7 @@ export class PlacementBook {
   /** Writes run one after the other, because each adds to the stored list. */
   #last: Promise<void> = Promise.resolve();
 
-  constructor(options: PlacementBookOptions) {
+  constructor(options: PlacementTrackerOptions) {
     this.#options = options;
   }
 
@@ -60,7 +60,7 @@ export class PlacementBook {
   }
 
   listen(): () => void {
-    return this.#options.store.events.onAppend((logged) => this.#heard(logged));
+    return this.#options.store.events.onAppend((logged) => this.#onEvent(logged));
   }
 
   runningSince({ id, power }: Pick<VmObservation, "id" | "power">): string | undefined {
@@ -123,7 +123,7 @@ export class PlacementBook {
     }
   }
 
-  #heard({ at, event }: LoggedEvent): void {
+  #onEvent({ at, event }: LoggedEvent): void {
     switch (event.kind) {
       case "vm":
         this.#observed(event, at);

@@ -15,7 +15,7 @@ import type {
   HostName,
   KeptDefinition,
   KeptDefinitionEntry,
-  KeptVm,
+  BackedUpVm,
   PowerReason,
   SecondDefinition,
   Snapshot,
@@ -41,16 +41,16 @@ import type {
 } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { Failover } from "../failover/failover.ts";
-import { AddressBook } from "../hosts/address-book.ts";
+import { GuestAddressCache } from "../hosts/address-book.ts";
 import { guestByAddress } from "../facts/guest-by-address.ts";
 import { whyNotStart } from "../moves/planned-verdict.ts";
 import type { Verdicts } from "../moves/planned-verdict.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { DefinitionBackup } from "../definitions/definition-backup.ts";
-import { findKept } from "../definitions/find-kept.ts";
-import { defineKept, storeReplaced, whyNotElsewhere, whyNotOnTarget } from "../definitions/kept-start.ts";
+import { findDefinitionBackup } from "../definitions/find-kept.ts";
+import { defineFromBackup, storeReplaced, whyNotElsewhere, whyNotOnTarget } from "../definitions/kept-start.ts";
 import { withNewPasswords } from "../definitions/new-passwords.ts";
-import type { PlacementBook } from "./placement-book.ts";
+import type { PlacementTracker } from "./placement-book.ts";
 import type { SecondDefinitions } from "../definitions/second-definitions.ts";
 import type { VmPlane, VmPowerRequest } from "../plane/vm-plane.ts";
 
@@ -67,20 +67,20 @@ export interface VmControllerOptions {
   readonly failover: Pick<Failover, "autostarts" | "lostWith" | "warningsOfStart">;
   readonly second: SecondDefinitions;
   readonly startVerdicts: () => Verdicts;
-  readonly placements: PlacementBook;
+  readonly placements: PlacementTracker;
   readonly diskMoveOf: (vm: VmId) => Pick<DiskMoveRequest, "id" | "vmName" | "disk" | "to"> | undefined;
 }
 
 export class VmController implements VmPlane {
   readonly #options: VmControllerOptions;
   readonly #busy = new Set<VmId>();
-  readonly #book: AddressBook;
+  readonly #addresses: GuestAddressCache;
   readonly #definitions: DefinitionBackup;
   #keepsDefinitions = false;
 
   constructor(options: VmControllerOptions) {
     this.#options = options;
-    this.#book = new AddressBook(options.world);
+    this.#addresses = new GuestAddressCache(options.world);
     const { world, store, failover, second } = options;
     const bringAutostart = async (): Promise<readonly VmId[]> =>
       (await store.journal.unfinished()).flatMap(({ request }) => (request.autostart === true ? [request.vm] : []));
@@ -89,7 +89,7 @@ export class VmController implements VmPlane {
   }
 
   watchAddresses(signal: AbortSignal): void {
-    void this.#book.watch(this.#options.snapshot, signal);
+    void this.#addresses.watch(this.#options.snapshot, signal);
     void this.#options.placements.watch(signal);
   }
 
@@ -154,26 +154,27 @@ export class VmController implements VmPlane {
   }
 
   addresses(): ReadonlyMap<VmId, readonly string[]> {
-    return this.#book.known();
+    return this.#addresses.known();
   }
 
   async lookUpAddress(address: string, signal: AbortSignal): Promise<void> {
     const { world, snapshot } = this.#options;
-    const isKnown = (): boolean => [...this.#book.known().values()].some((addresses) => addresses.includes(address));
+    const isKnown = (): boolean =>
+      [...this.#addresses.known().values()].some((addresses) => addresses.includes(address));
     const seen = snapshot();
-    if (!isKnown()) await this.#book.round(seen, signal);
+    if (!isKnown()) await this.#addresses.round(seen, signal);
     if (isKnown() || signal.aborted) return;
     const found = await guestByAddress(world, seen, address, signal);
     if (found === undefined) return;
-    this.#book.learn(found.id, found.host, [...(this.#book.known().get(found.id) ?? []), address]);
+    this.#addresses.learn(found.id, found.host, [...(this.#addresses.known().get(found.id) ?? []), address]);
   }
 
   async details(vm: VmId, signal: AbortSignal): Promise<VmDetails> {
-    await this.#options.cluster.look(signal);
+    await this.#options.cluster.observe(signal);
     const { name, host } = this.#activeOr(vm, "stopped");
     const details = await gatherVmDetails(this.#options.world.hypervisor(host), vm, signal);
     if (details !== undefined) {
-      this.#book.learn(vm, host, details.addresses);
+      this.#addresses.learn(vm, host, details.addresses);
       return this.#options.failover.autostarts.has(vm) ? { ...details, isAutostarted: true } : details;
     }
     throw new TrunklineError("vm.unknown", `${name} is no longer on ${host}`);
@@ -181,7 +182,7 @@ export class VmController implements VmPlane {
 
   async planStart(vm: VmId, host: HostName | undefined, signal: AbortSignal): Promise<StartPlan> {
     const { world, snapshot, unfinished, isAsleep, startVerdicts, cluster } = this.#options;
-    await cluster.look(signal);
+    await cluster.observe(signal);
     if (host !== undefined) world.hypervisor(host);
     const seen = await this.#withoutOldCopies(vm, snapshot());
     const definition = seen.vms.find((copy) => copy.id === vm && !copy.isLastSeen && copy.power === "shutoff");
@@ -210,7 +211,7 @@ export class VmController implements VmPlane {
   }
 
   async power(vm: VmId, request: VmPowerRequest, actor: string, signal: AbortSignal): Promise<VmPowerResult> {
-    await this.#options.cluster.look(signal);
+    await this.#options.cluster.observe(signal);
     this.#options.log.info(`${actor} requests ${request.action} of VM ${vm}`, { vm });
     return await this.#alone(vm, async () => {
       const { placements } = this.#options;
@@ -227,7 +228,7 @@ export class VmController implements VmPlane {
   }
 
   async setAutostart(vm: VmId, isOn: boolean, actor: string, signal: AbortSignal): Promise<void> {
-    await this.#options.cluster.look(signal);
+    await this.#options.cluster.observe(signal);
     this.#options.log.info(`${actor} turns autostart of VM ${vm} ${isOn ? "on" : "off"}`, { vm });
     await this.#alone(vm, async () => {
       const copy = this.#activeOr(vm, "stopped");
@@ -261,8 +262,8 @@ export class VmController implements VmPlane {
     // Read the VM's hosts again, because another tool may have started the VM.
     await refreshHosts(snapshot().vms.flatMap((copy) => (copy.id === vm ? [copy.host] : [])));
     const plan = await this.planStart(vm, host, signal);
-    const kept = await this.#keptElsewhere(plan, signal);
-    if (kept !== undefined) await defineKept(this.#options, kept, plan.host, signal);
+    const kept = await this.#backupElsewhere(plan, signal);
+    if (kept !== undefined) await defineFromBackup(this.#options, kept, plan.host, signal);
     else if (plan.definitionFrom !== null) {
       const source = world.hypervisor(plan.definitionFrom);
       const stored = await source.storedDefinition(vm, signal);
@@ -280,12 +281,12 @@ export class VmController implements VmPlane {
    * Returns the stored definition if it is newer than the one that the start would use.
    * @throws vm.no-place if the host may lack the VM's disks.
    */
-  async #keptElsewhere(
+  async #backupElsewhere(
     { vm, name, host, definitionFrom }: StartPlan,
     signal: AbortSignal,
-  ): Promise<KeptVm | undefined> {
+  ): Promise<BackedUpVm | undefined> {
     const { store } = this.#options;
-    const kept = await findKept(store, vm);
+    const kept = await findDefinitionBackup(store, vm);
     if (kept === undefined || kept.host === (definitionFrom ?? host)) return undefined;
     const why =
       (await whyNotElsewhere(store, kept, kept.host)) ?? (await whyNotOnTarget(this.#options, kept, host, signal));

@@ -43,14 +43,14 @@ export class RunningCommand {
     });
     child.stderr.setEncoding("utf8").on("data", (text: string) => {
       this.#stderr += text;
-      this.#tell();
+      this.#logLine();
     });
     this.#child = child;
     this.ended = new Promise((resolve, reject) => {
       child.once("error", reject);
       child.once("close", (exitCode, signal) => {
         this.#isOver = true;
-        this.#tell();
+        this.#logLine();
         const [stdout, stderr] = [this.#stdout, this.#stderr];
         resolve({ exitCode, signal, json: documentIn(stdout), stdout, stderr });
       });
@@ -81,7 +81,7 @@ export class RunningCommand {
     }
   }
 
-  #tell(): void {
+  #logLine(): void {
     for (const listener of this.#listeners) listener();
     this.#listeners.clear();
   }

@@ -140,15 +140,15 @@ function announcementIn(state: string): Announcement | undefined {
   }
 }
 
-/** Polls until `look` returns a value. */
+/** Polls until `check` returns a value. */
 export async function soon<Found>(
   what: string,
   withinMs: number,
-  look: () => Promise<Found | undefined | false>,
+  check: () => Promise<Found | undefined | false>,
 ): Promise<Found> {
   const endMs = performance.now() + withinMs;
   for (;;) {
-    const found = await look();
+    const found = await check();
     if (found !== undefined && found !== false) return found;
     assert(performance.now() < endMs, `this did not happen within ${withinMs} ms: ${what}`);
     await delay(pollMs);

@@ -30,7 +30,7 @@ const world = realWorld(openLab(death.lab).inventory());
 const store = await openStore({ path: join(death.state, "journal.db"), clock: systemClock });
 let records = 0;
 
-function strike(when: Death["when"], { state, request }: JournalDiskMove): void {
+function inject(when: Death["when"], { state, request }: JournalDiskMove): void {
   if (when !== death.when || records !== death.record) return;
   process.stderr.write(`${state.phase} ${request.plan.to.path}\n`);
   process.kill(process.pid, death.signal);
@@ -41,9 +41,9 @@ const disks = new Proxy(store.disks, {
     if (name !== "putMove") return (Reflect.get(target, name) as () => unknown).bind(target);
     return async (move: JournalDiskMove): Promise<void> => {
       records += 1;
-      strike("before", move);
+      inject("before", move);
       await target.putMove(move);
-      strike("after", move);
+      inject("after", move);
     };
   },
 });

@@ -25,8 +25,8 @@ export interface Trap {
   disarm(): Promise<void>;
 }
 
-/** Calls `strike` as soon as the host reports that a migration suspended or resumed the VM. */
-export async function setTrap(lab: Lab, host: string, moment: Moment, strike: () => void): Promise<Trap> {
+/** Calls `inject` as soon as the host reports that a migration suspended or resumed the VM. */
+export async function setTrap(lab: Lab, host: string, moment: Moment, inject: () => void): Promise<Trap> {
   const connection = await connect(uriOf(lab, host), {});
   let spring: () => void = () => undefined;
   const sprung = new Promise<void>((resolve) => {
@@ -35,7 +35,7 @@ export async function setTrap(lab: Lab, host: string, moment: Moment, strike: ()
   connection.onEvent((event) => {
     if (event.kind !== "lifecycle" || event.event !== moment) return;
     if (event.detail !== lifecycleDetail[moment].migrated) return;
-    strike();
+    inject();
     spring();
   });
   await connection.registerEvents(["lifecycle"]);
@@ -95,7 +95,7 @@ async function expectNothingLost(lab: Lab, vm: string): Promise<void> {
   const status = await lab.guestStatus(vm, { verify: true });
   // Compared as text, so that the first line of a failed test contains the errors.
   const found = [status?.memoryErrors, status?.diskVerifyErrors, status?.writeErrors, status?.diskFull];
-  expect([`memory, disk, write errors, full: ${found.join(" ")}`, ...lab.guestComplaints(vm)].join("; ")).toBe(
+  expect([`memory, disk, write errors, full: ${found.join(" ")}`, ...lab.guestErrors(vm)].join("; ")).toBe(
     "memory, disk, write errors, full: 0 0 0 false",
   );
   expect(status?.memoryPagesChecked).toBeGreaterThan(0);

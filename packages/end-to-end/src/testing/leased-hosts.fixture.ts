@@ -12,7 +12,7 @@ import { startService } from "./service.fixture.ts";
 import type { RunningService } from "./service.fixture.ts";
 
 export const caseMs = 1_800_000;
-const patienceMs = 900_000;
+const timeoutMs = 900_000;
 /** Emulated hosts on a busy machine answer slowly. */
 const settings = {
   observe: { questionMs: 60_000 },
@@ -171,7 +171,7 @@ export class LeasedHosts {
 
 /** Repeats the step until it succeeds. */
 export async function eventually(step: () => unknown): Promise<void> {
-  const untilMs = performance.now() + patienceMs;
+  const untilMs = performance.now() + timeoutMs;
   for (;;) {
     try {
       await step();

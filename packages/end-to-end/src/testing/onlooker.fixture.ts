@@ -22,7 +22,7 @@ const pauseMs = 150;
 /** libvirt may answer slowly while QEMU sends the last memory. */
 const answerMs = 2_000;
 
-export interface Onlooker {
+export interface Observer {
   /** Maximum number of simultaneous migrations for each host and direction, such as "h1 in" and "h1 out". */
   readonly most: ReadonlyMap<string, number>;
   readonly polls: () => number;
@@ -33,7 +33,7 @@ export interface Onlooker {
 
 type Path = "in" | "out";
 
-export async function lookOn(lab: Lab): Promise<Onlooker> {
+export async function startObserver(lab: Lab): Promise<Observer> {
   const most = new Map<string, number>();
   const started: string[] = [];
   const end = new AbortController();
@@ -46,7 +46,7 @@ export async function lookOn(lab: Lab): Promise<Onlooker> {
       if (event.event === "started" && event.detail === lifecycleDetail.started.migrated) started.push(copy);
     });
     await connection.registerEvents(["lifecycle"]);
-    const looking = (async () => {
+    const polling = (async () => {
       while (!end.signal.aborted) {
         const paths = await migrationsOf(connection);
         for (const path of ["in", "out"] as const) {
@@ -58,7 +58,7 @@ export async function lookOn(lab: Lab): Promise<Onlooker> {
       }
     })();
     return async () => {
-      await looking;
+      await polling;
       await connection.close();
     };
   });

@@ -79,7 +79,7 @@ export class RunningService {
   readonly #child: ChildProcess;
   readonly #ended: Promise<unknown>;
   readonly #log: () => string;
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   readonly #waiting = new Set<() => void>();
 
   constructor(child: ChildProcess, url: string, client: Client, log: () => string) {
@@ -87,7 +87,7 @@ export class RunningService {
     this.#log = log;
     this.url = url;
     this.client = client;
-    this.#ended = once(child, "close").then(() => this.#tell());
+    this.#ended = once(child, "close").then(() => this.#logLine());
     this.isFollowed = new Promise((resolve) => {
       void this.#follow(resolve);
     });
@@ -110,7 +110,7 @@ export class RunningService {
   }
 
   async killed(): Promise<void> {
-    this.#over.abort();
+    this.#abortController.abort();
     this.#child.kill("SIGKILL");
     await this.#ended;
   }
@@ -119,7 +119,7 @@ export class RunningService {
   async stopped(): Promise<number | null> {
     if (!this.isOver) this.#child.kill("SIGTERM");
     await this.#ended;
-    this.#over.abort();
+    this.#abortController.abort();
     return this.#child.exitCode;
   }
 
@@ -168,17 +168,17 @@ export class RunningService {
 
   async #follow(onReady: () => void): Promise<void> {
     try {
-      for await (const message of this.client.followEvents({ signal: this.#over.signal })) {
+      for await (const message of this.client.followEvents({ signal: this.#abortController.signal })) {
         if (message.kind === "ready") onReady();
         if (message.kind === "event") this.events.push(message.event.event);
-        this.#tell();
+        this.#logLine();
       }
     } catch {
       // The service has ended, which also wakes all waiting functions.
     }
   }
 
-  #tell(): void {
+  #logLine(): void {
     for (const resolve of this.#waiting) resolve();
     this.#waiting.clear();
   }

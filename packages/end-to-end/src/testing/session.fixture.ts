@@ -9,14 +9,14 @@ export class Session {
   readonly #child: ChildProcess;
   readonly #port = "7";
   #sent = 0;
-  #heard = "";
+  #onEvent = "";
 
   constructor({ plan, clientCommand }: Lab, vm: string) {
     const address = plan.vms.find((known) => known.name === vm)?.address ?? "";
     const [file, ...words] = [...clientCommand(), "busybox", "nc", address, this.#port];
     this.#child = spawn(file, words, { stdio: ["pipe", "pipe", "ignore"] });
     this.#child.stdout?.setEncoding("utf8").on("data", (text: string) => {
-      this.#heard += text;
+      this.#onEvent += text;
     });
   }
 
@@ -25,7 +25,7 @@ export class Session {
     this.#sent += 1;
     this.#child.stdin?.write(`${this.#sent}\n`);
     const all = Array.from({ length: this.#sent }, (_, at) => `${at + 1}\n`).join("");
-    await until(async () => this.#heard === all);
+    await until(async () => this.#onEvent === all);
   }
 
   close(): void {

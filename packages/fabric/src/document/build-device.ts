@@ -6,7 +6,7 @@ import type { VlanResolver } from "./resolve-vlans.ts";
 import { parseVlanKey } from "./vlan-list.ts";
 import type { VlanItem } from "./vlan-list.ts";
 
-export const unsaid = "missing in the document";
+export const missingInDocument = "missing in the document";
 
 export function buildDevice(part: DevicePart, mtu: number | undefined, resolver: VlanResolver): Device {
   const { migration, vtep } = part;
@@ -66,7 +66,7 @@ function buildPort(part: PortPart, site: string | undefined, mtu: number | undef
 
 function portVlans(part: PortPart, site: string | undefined, resolver: VlanResolver): PortVlans {
   if (part.access !== undefined) return { kind: "access", tag: only(part.access, site, resolver) };
-  if (part.trunk === undefined) return { kind: "unknown", why: part.unread ?? unsaid };
+  if (part.trunk === undefined) return { kind: "unknown", why: part.unread ?? missingInDocument };
   const trunks = part.trunk === "all" ? part.trunk : resolver.all(part.trunk, site).vlans;
   const native = part.native && only(part.native, site, resolver);
   return defined({

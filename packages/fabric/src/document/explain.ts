@@ -3,7 +3,7 @@
  * matches the value.
  */
 import type { z } from "zod";
-import { partsOfLesson, quoted } from "./lesson.ts";
+import { partsOfIssueText, quoted } from "./lesson.ts";
 import { didYouMean, nearestOf } from "./nearest.ts";
 import { showPath } from "./problem.ts";
 import type { DocumentPath, Problem } from "./problem.ts";
@@ -36,29 +36,29 @@ function explainOne(issue: Issue, data: unknown, above: DocumentPath): readonly 
     return issue.keys.map((key) => unknownKey([...path, key], key, known));
   }
   if (issue.code === "invalid_union") {
-    const meant = issue.errors.find((branch) => !branch.some(isBesideThePoint));
+    const meant = issue.errors.find((branch) => !branch.some(isIrrelevant));
     if (meant !== undefined) return meant.flatMap((inner) => explainOne(inner, data, path));
     const misspelled = issue.errors.flat().find(isMisspelled);
     if (misspelled !== undefined) return explainOne(misspelled, data, path);
   }
-  const lesson = partsOfLesson(issue.code === "invalid_key" ? (issue.issues[0]?.message ?? "") : issue.message);
+  const lesson = partsOfIssueText(issue.code === "invalid_key" ? (issue.issues[0]?.message ?? "") : issue.message);
   const key = path.at(-1);
   const isMissing = typeof key === "string" && valueAt(data, path) === undefined;
   return [{ path, message: isMissing ? `"${key}" is missing` : lesson.message, hint: lesson.hint, isMissing }];
 }
 
 function isMisspelled({ code, message }: Issue): boolean {
-  return code === "invalid_value" && partsOfLesson(message).hint.startsWith("Did you mean");
+  return code === "invalid_value" && partsOfIssueText(message).hint.startsWith("Did you mean");
 }
 
-function isBesideThePoint(issue: Issue): boolean {
+function isIrrelevant(issue: Issue): boolean {
   if (issue.path.length > 0) return false;
-  if (issue.code === "invalid_union") return issue.errors.every((branch) => branch.some(isBesideThePoint));
+  if (issue.code === "invalid_union") return issue.errors.every((branch) => branch.some(isIrrelevant));
   return issue.code === "invalid_type" || issue.code === "invalid_value";
 }
 
 /** Synonyms from other tools. The first name that is valid at this position is suggested. */
-const otherWords: ReadonlyMap<string, readonly string[]> = new Map(
+const synonyms: ReadonlyMap<string, readonly string[]> = new Map(
   Object.entries({
     address: ["addresses"],
     bandwidth: ["capacity", "rate"],
@@ -82,7 +82,7 @@ const otherWords: ReadonlyMap<string, readonly string[]> = new Map(
 );
 
 function unknownKey(path: DocumentPath, key: string, known: readonly string[]): Explained {
-  const word = otherWords.get(key.toLowerCase())?.find((candidate) => known.includes(candidate));
+  const word = synonyms.get(key.toLowerCase())?.find((candidate) => known.includes(candidate));
   const meantKey = word ?? nearestOf(key, known);
   const hint = meantKey === undefined ? didYouMean(key, known, "keys here") : `Did you mean "${meantKey}"?`;
   return { path, message: `unknown key ${quoted(key)}`, hint, isAboutKey: true, meantKey };

@@ -3,17 +3,17 @@
  * separates them.
  */
 
-export function lesson(message: string, hint: string): string {
+export function issueText(message: string, hint: string): string {
   return `${message}\n${hint}`;
 }
 
 /** @param what singular name of the expected value, such as rate, VLAN or list of subnets. */
 export function notA(value: unknown, what: string, hint: string): string {
   const article = /^(?:[aeio]|MTU|MST)/.test(what) ? "an" : "a";
-  return lesson(`${quoted(value)} is not ${article} ${what}`, hint);
+  return issueText(`${quoted(value)} is not ${article} ${what}`, hint);
 }
 
-export function partsOfLesson(text: string): { readonly message: string; readonly hint: string } {
+export function partsOfIssueText(text: string): { readonly message: string; readonly hint: string } {
   const [message = "", ...hint] = text.split("\n");
   return { message, hint: hint.join(" ") };
 }

@@ -27,7 +27,7 @@ export function parseFabricDocument(text: string, file: string): Fabric {
   const { data, placeOf } = readSource(text, file, writtenSchema(documentSchema));
   const ledger = openLedger();
   if (data === null) {
-    ledger.complain(
+    ledger.reportProblem(
       [],
       "the document is empty",
       "Describe at least one device. To describe an empty fabric, write {}.",
@@ -41,7 +41,7 @@ export function parseFabricDocument(text: string, file: string): Fabric {
   }
   const document = shaped.data;
   const resolver = vlanResolver(document);
-  const scope = openScope(document, resolver, ledger.complain);
+  const scope = openScope(document, resolver, ledger.reportProblem);
   checkSegments(scope);
   checkDevices(scope);
   checkAggregation(scope);

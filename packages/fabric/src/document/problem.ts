@@ -15,11 +15,11 @@ export interface Problem {
 }
 
 /** A hint may be a function, so that the search for similar names runs only for reported problems. */
-export type Complain = (path: DocumentPath, message: string, hint: string | (() => string)) => void;
+export type ReportProblem = (path: DocumentPath, message: string, hint: string | (() => string)) => void;
 
 export interface Ledger {
   readonly add: (problem: Problem) => void;
-  readonly complain: Complain;
+  readonly reportProblem: ReportProblem;
   readonly problems: readonly Problem[];
   readonly total: () => number;
 }
@@ -37,7 +37,7 @@ export function openLedger(): Ledger {
     add: (problem) => {
       if (!isFull()) problems.push(problem);
     },
-    complain: (path, message, hint) => {
+    reportProblem: (path, message, hint) => {
       if (!isFull()) problems.push({ path, message, hint: typeof hint === "string" ? hint : hint() });
     },
   };
@@ -45,7 +45,7 @@ export function openLedger(): Ledger {
 
 export type Stage = "syntax" | "shape" | "references";
 
-const stageWords: Readonly<Record<Stage, string>> = {
+const stageTexts: Readonly<Record<Stage, string>> = {
   syntax: "in its syntax",
   shape: "in the structure of its entries",
   references: "in the references between its entries",
@@ -77,7 +77,7 @@ export function refusal(
   const count = ledger.total() === 1 ? "1 error" : `${ledger.total()} errors`;
   return new TrunklineError(
     "fabric.invalid",
-    `${file} is not a valid fabric document: ${count} ${stageWords[stage]}\n  ${lines.join("\n  ")}`,
+    `${file} is not a valid fabric document: ${count} ${stageTexts[stage]}\n  ${lines.join("\n  ")}`,
     { details: { path: file, stage, problems } },
   );
 }

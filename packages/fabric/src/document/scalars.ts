@@ -3,7 +3,7 @@ import { formatAddress, formatPrefix } from "../address/format.ts";
 import { addressKey, parseAddress, parsePrefix } from "../address/ip.ts";
 import type { IpAddress, IpPrefix } from "../address/ip.ts";
 import type { Tri } from "../fabric.ts";
-import { lesson, notA, quoted } from "./lesson.ts";
+import { issueText, notA, quoted } from "./lesson.ts";
 import { didYouMean } from "./nearest.ts";
 import { parseRate, parseTimeUs } from "./units.ts";
 import type { Measured } from "./units.ts";
@@ -68,7 +68,8 @@ export function oneOf<const Words extends readonly [string, ...string[]]>(what: 
 /** Accepts yes and no as text (YAML 1.2) and as booleans (YAML 1.1). */
 export const tri = z
   .union([z.enum(["yes", "no", "unknown"]), z.boolean()], {
-    error: ({ input }: Refused) => lesson(`${quoted(input)} is neither yes, no nor unknown`, "Write one of the three."),
+    error: ({ input }: Refused) =>
+      issueText(`${quoted(input)} is neither yes, no nor unknown`, "Write one of the three."),
   })
   .transform((written): Tri => (typeof written === "boolean" ? (written ? "yes" : "no") : written))
   .meta({ description: "yes, no or unknown" });
@@ -76,7 +77,7 @@ export const tri = z
 export const flag = z
   .union([z.enum(["yes", "no"]), z.boolean()], {
     error: ({ input }: Refused) =>
-      lesson(`${quoted(input)} is neither yes nor no`, "Write one of the two, or leave it out."),
+      issueText(`${quoted(input)} is neither yes nor no`, "Write one of the two, or leave it out."),
   })
   .transform((written) => written === true || written === "yes")
   .meta({ description: "yes or no" });

@@ -132,9 +132,9 @@ function offsetOf(document: Document, path: DocumentPath, isAboutKey: boolean): 
   for (const [index, key] of path.entries()) {
     const pair = isMap(node) ? node.items.find(({ key: written }) => String(written) === String(key)) : undefined;
     const inner = isSeq(node) ? node.items[Number(key)] : pair?.value;
-    const told = isAboutKey && index === path.length - 1 ? pair?.key : (inner ?? pair?.key);
-    if (!isNode(told) || isAlias(told)) return offset;
-    offset = told.range?.[0] ?? offset;
+    const reported = isAboutKey && index === path.length - 1 ? pair?.key : (inner ?? pair?.key);
+    if (!isNode(reported) || isAlias(reported)) return offset;
+    offset = reported.range?.[0] ?? offset;
     node = inner;
   }
   return offset;

@@ -22,7 +22,7 @@ import { flowName } from "./build.ts";
 import { emitYaml } from "./emit.ts";
 import type { Plain, PlainMap } from "./emit.ts";
 import { formatRate, formatTimeUs } from "./units.ts";
-import { unsaid } from "./build-device.ts";
+import { missingInDocument } from "./build-device.ts";
 import { contracted } from "./vlan-list.ts";
 
 /** @param format JSON is for large fabrics: reading JSON is a hundred times faster. */
@@ -166,7 +166,7 @@ function documentPort(port: Port): PlainMap {
   const access = vlans.kind === "access" ? vlans.tag : undefined;
   const trunk = vlans.kind === "trunk" ? (vlans.trunks === "all" ? "all" : contracted(vlans.trunks)) : undefined;
   const { native, isNativeTagged } = vlans.kind === "trunk" ? vlans : {};
-  const unread = vlans.kind === "unknown" && vlans.why !== unsaid ? vlans.why : undefined;
+  const unread = vlans.kind === "unknown" && vlans.why !== missingInDocument ? vlans.why : undefined;
   const [enabled, routed, nativeTagged] = [isEnabled, isRouted, isNativeTagged].map(yesOrNo);
   const cable = hasUnknownCable === true ? "unknown" : undefined;
   return defined({

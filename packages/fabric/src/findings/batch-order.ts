@@ -11,7 +11,7 @@ import { limits } from "../limits.ts";
 import { flowLoads, flowsOfEndpoints } from "../load/flow-loads.ts";
 import { linkTable } from "../load/link-table.ts";
 import type { LinkDirection } from "../load/link-table.ts";
-import { waysOf } from "../load/paths.ts";
+import { pathsOf } from "../load/paths.ts";
 import type { PlannedMove, Path } from "../path/path.ts";
 import type { Finding } from "./finding.ts";
 import type { MoveSituation } from "./situation.ts";
@@ -94,7 +94,7 @@ interface BatchLoads {
 }
 
 function batchLoads(index: FabricIndex, moves: readonly PlannedMove[]): BatchLoads | undefined {
-  const paths = waysOf(index);
+  const paths = pathsOf(index);
   const base = flowLoads(index, paths, undefined, undefined);
   const interconnects = linkTable(index).directions.flatMap((direction, at): readonly Interconnect[] => {
     const { capacityBps, link, from } = direction;

@@ -24,13 +24,13 @@ function electionFindings(index: FabricIndex, gateway: Gateway): readonly Findin
   const [first, second] = components;
   if (first === undefined) return [];
   const actives = components.map(({ active }) => active);
-  const doubts = components.flatMap(({ certainty, why, assumes }) => [
+  const uncertainties = components.flatMap(({ certainty, why, assumes }) => [
     ...(certainty === "yes" || why === undefined ? [] : [why]),
     ...(assumes === undefined ? [] : [assumes]),
   ]);
   const base = { rule: "fhrp-election", subjects: [gateway.name, ...actives] } as const;
-  const certainty = doubts.length === 0 ? "yes" : "unknown";
-  const evidence = [...components.map(({ active }) => priorityText(gateway, active)), ...doubts];
+  const certainty = uncertainties.length === 0 ? "yes" : "unknown";
+  const evidence = [...components.map(({ active }) => priorityText(gateway, active)), ...uncertainties];
   const vlan = index.segment(gateway.segment)?.vlan;
   const findings: Finding[] = [];
   const { barriers } = frameReach(index, gateway, "hello");
@@ -62,12 +62,12 @@ function electionFindings(index: FabricIndex, gateway: Gateway): readonly Findin
       advice: `give ${intendedActive} the highest priority and enable preemption`,
     });
   const sites = new Set(gateway.members.map(({ device }) => index.siteOf(device)));
-  if (findings.length === 0 && doubts.length > 0 && sites.size > 1)
+  if (findings.length === 0 && uncertainties.length > 0 && sites.size > 1)
     findings.push({
       ...base,
       severity: "info",
       certainty: "unknown",
-      message: `${first.active} is probably the active router of ${group}: ${doubts[0] ?? ""}`,
+      message: `${first.active} is probably the active router of ${group}: ${uncertainties[0] ?? ""}`,
       evidence,
       advice: "add the active router to the fabric document (incumbent), or let Trunkline read it from the routers",
     });

@@ -27,7 +27,7 @@ function barrierFinding(index: FabricIndex, gateway: Gateway, barrier: GatewayBa
   const actives = electGateway(index, gateway)?.components.map(({ active }) => active) ?? [];
   const parts = partsOf(barrier);
   const filterStates = (["hello", "virtual-mac", "gateway-arp"] as const).map(
-    (part) => `${partNames[part]}: ${dropWords[drops[filterFields[part]]]}`,
+    (part) => `${partNames[part]}: ${dropTexts[drops[filterFields[part]]]}`,
   );
   return [
     {
@@ -51,7 +51,7 @@ const partNames = {
   "virtual-mac": "frames of the virtual MAC",
   "gateway-arp": "gateway ARP",
 } as const;
-const dropWords = { yes: "filtered", no: "not filtered", unknown: "unknown" } as const;
+const dropTexts = { yes: "filtered", no: "not filtered", unknown: "unknown" } as const;
 
 interface Parts {
   readonly filtered: readonly GatewayFilterPart[];

@@ -6,7 +6,7 @@ import type { FabricIndex } from "../fabric-index.ts";
 import type { LinkLoad, LinkLoadReport } from "../load/link-load.ts";
 import { linkLoadsOver } from "../load/link-load.ts";
 import type { MoveLoad } from "../load/move-streams.ts";
-import { waysOf } from "../load/paths.ts";
+import { pathsOf } from "../load/paths.ts";
 import type { Paths } from "../load/paths.ts";
 import type { Finding } from "./finding.ts";
 import type { MoveSituation } from "./situation.ts";
@@ -21,7 +21,7 @@ export function moveBandwidth(index: FabricIndex, situation: MoveSituation): rea
     .map((move): MoveLoad => (moveRateBps === undefined ? move : { ...move, maxRateBps: moveRateBps }));
   const isWhole = moves.length === planned.length;
   const request = { seed: policy.seed, scope: "changed" } as const;
-  const during = linkLoadsOver(index, isWhole ? impactPaths(index, situation) : waysOf(index), { ...request, moves });
+  const during = linkLoadsOver(index, isWhole ? impactPaths(index, situation) : pathsOf(index), { ...request, moves });
   const after = isWhole ? during : linkLoadsOver(index, impactPaths(index, situation), { ...request, moves: planned });
   return [
     ...during.links.flatMap((load) => fullWhileMoving(index, during, load, policy)),
@@ -31,7 +31,7 @@ export function moveBandwidth(index: FabricIndex, situation: MoveSituation): rea
 
 /** Uses the flow paths that the move analysis has already calculated. */
 function impactPaths(index: FabricIndex, { placement, impactOf }: MoveSituation): Paths {
-  const paths = waysOf(index);
+  const paths = pathsOf(index);
   return {
     ...paths,
     flowPaths: (flow, where) => {
@@ -65,12 +65,12 @@ function fullWhileMoving(
     ),
   );
   const lost = load.displacedBps === undefined ? "" : `, other traffic loses ${rateText(load.displacedBps)}`;
-  const doubts = [...load.doubts, ...rates.flatMap((rate) => ("doubts" in rate ? rate.doubts : []))];
+  const uncertainties = [...load.doubts, ...rates.flatMap((rate) => ("doubts" in rate ? rate.doubts : []))];
   return [
     {
       rule: "move-bandwidth",
       severity: "warn",
-      certainty: doubts.length === 0 ? "yes" : "unknown",
+      certainty: uncertainties.length === 0 ? "yes" : "unknown",
       subjects: [load.link, load.from, ...load.moves],
       message: `migrating ${listText(load.moves.map((name) => `${name}${memoryText(index, name)}`))} loads ${load.link} from ${load.from} to ${ratioText(during.value)}, together with ${rateText(baseBps)} of other traffic${lost}${seconds > 0 ? `, for ${figureText(seconds)} s` : ""}; ${roomBps > 0 ? `limit the migration to ${rateText(roomBps)}` : "the link is full even without the migration"}`,
       figures: [
@@ -82,7 +82,7 @@ function fullWhileMoving(
           (rate) =>
             `${rate.endpoint}: ${rate.kind === "unknown" ? rate.why : `${rateText(rate.bps)}, limited by ${rate.limitedBy}`}`,
         ),
-        ...new Set(doubts),
+        ...new Set(uncertainties),
       ],
       advice:
         roomBps > 0

@@ -27,7 +27,7 @@ interface Narrow {
   readonly overheadBytes: number;
   readonly technology: string | undefined;
   /** True if a port of the link has unknown VLANs, so the segment may not use the link. */
-  readonly isDoubtful: boolean;
+  readonly isUncertain: boolean;
 }
 
 export const mtuPathState = (index: FabricIndex): readonly Finding[] =>
@@ -92,12 +92,12 @@ function narrowPorts(
   const overheadBytes = (link.dci?.overheadBytes ?? 0) + (tunnel?.overheadBytes ?? 0);
   const ports = endsOf(link).map((end) => ({ end, port: index.port(end) }));
   // Tunnels do not depend on the VLANs of the ports.
-  const isDoubtful =
+  const isUncertain =
     tunnel === undefined && ports.some(({ port }) => port === undefined || port.vlans.kind === "unknown");
   return ports.flatMap(({ end, port }) =>
     port?.mtu === undefined || port.mtu - overheadBytes >= need
       ? []
-      : [{ end, mtu: port.mtu, overheadBytes, technology: tunnel?.technology ?? link.dci?.technology, isDoubtful }],
+      : [{ end, mtu: port.mtu, overheadBytes, technology: tunnel?.technology ?? link.dci?.technology, isUncertain }],
   );
 }
 
@@ -109,7 +109,7 @@ function narrowFinding(
   consequence: string,
   subjects: readonly string[],
 ): Finding {
-  const isDoubtful = ports.every((port) => port.isDoubtful);
+  const isUncertain = ports.every((port) => port.isUncertain);
   const [first] = ports;
   const vlan = first === undefined ? undefined : index.vlanOf(segment, first.end.device);
   const allowed = ports.map(({ end, mtu }) => `${endName(end)} allows ${mtu}`);
@@ -122,8 +122,8 @@ function narrowFinding(
   ];
   return {
     rule: "mtu-path",
-    severity: isDoubtful ? "warn" : "block",
-    certainty: isDoubtful ? "unknown" : "yes",
+    severity: isUncertain ? "warn" : "block",
+    certainty: isUncertain ? "unknown" : "yes",
     subjects: [...ports.map(({ end }) => endName(end)), segment, ...subjects],
     message: `VLAN ${vlan ?? segment} needs MTU ${need}, ${listText(allowed)}${overheads.length === 0 ? "" : `; ${listText(overheads)}`}: ${consequence}`,
     figures: [
@@ -136,7 +136,7 @@ function narrowFinding(
     ],
     evidence: [
       `${segment} has MTU ${need}`,
-      ...(isDoubtful ? ["it is unknown whether these ports carry the segment"] : []),
+      ...(isUncertain ? ["it is unknown whether these ports carry the segment"] : []),
     ],
     fix: ports.map(({ end, mtu, overheadBytes }): ConfigChange => ({
       kind: "set-mtu",
@@ -180,8 +180,11 @@ function narrowOnPath(index: FabricIndex, segment: string, from: string, to: str
   if (from === to) return [];
   const path = bridgedPath(index, segment, from, to);
   if (path.kind !== "known" || path.mtu === undefined || path.mtu >= need) return [];
-  const isDoubtful = path.certainty !== "yes";
-  return narrowOn(index, path.crossings, need).map((port) => ({ ...port, isDoubtful: port.isDoubtful || isDoubtful }));
+  const isUncertain = path.certainty !== "yes";
+  return narrowOn(index, path.crossings, need).map((port) => ({
+    ...port,
+    isUncertain: port.isUncertain || isUncertain,
+  }));
 }
 
 function narrowOn(index: FabricIndex, crossings: readonly Crossing[], need: number): readonly Narrow[] {
@@ -200,14 +203,14 @@ function memoryFindings(index: FabricIndex, { endpoint, source, target }: Judged
     need,
   );
   if (ports.length === 0) return [];
-  const isDoubtful = (path.doubts ?? []).length > 0;
+  const isUncertain = (path.doubts ?? []).length > 0;
   const consequence = `the memory of ${endpoint.name} could not be sent from ${source} to ${target}`;
   return [
     narrowFinding(
       index,
       segment,
       need,
-      ports.map((port) => ({ ...port, isDoubtful })),
+      ports.map((port) => ({ ...port, isUncertain })),
       consequence,
       [endpoint.name, target],
     ),

@@ -91,18 +91,18 @@ function vlanFindings(
   if (gaps.length === 0) return [];
   const isAssumed = gaps.some((gap) => gap.kind !== "device" && index.port(gap.port)?.knowledge === "assumed");
   const vlans = [...new Set(gaps.map(({ vlan }) => vlan))].toSorted((a, b) => a - b);
-  const lonely = isVpc(index, bridge)
+  const unpaired = isVpc(index, bridge)
     ? []
-    : [...new Set(missing.flatMap(({ domain }) => lonelyDevices(index, domain.name, bridge)))].toSorted();
+    : [...new Set(missing.flatMap(({ domain }) => unpairedDevices(index, domain.name, bridge)))].toSorted();
   const effect = isVpc(index, bridge)
     ? "NX-OS suspends it on all vPC ports"
-    : lonely.length === 0
+    : unpaired.length === 0
       ? "endpoints lose it when a port of their link group fails"
-      : `${listText(lonely)} ${lonely.length === 1 ? "is" : "are"} connected to only one of the two switches, and frames that arrive at the other switch are lost`;
+      : `${listText(unpaired)} ${unpaired.length === 1 ? "is" : "are"} connected to only one of the two switches, and frames that arrive at the other switch are lost`;
   return [
     {
       rule: "peer-link",
-      severity: lonely.length > 0 && !isAssumed ? "block" : "warn",
+      severity: unpaired.length > 0 && !isAssumed ? "block" : "warn",
       certainty: isAssumed ? "unknown" : "yes",
       subjects: [...new Set(gaps.map(gapSubject)), ...missing.map(({ domain }) => domain.name)],
       message: `${vlans.length === 1 ? "VLAN" : "VLANs"} ${vlans.length > vlansSpelledOut ? rangeText(vlans) : vlans.join(", ")} missing on the peer link ${linkNames(links)} of ${listText(bridge.devices)}: ${vlans.length === 1 ? effect : effect.replace(/ it /, " them ")}`,
@@ -116,7 +116,7 @@ function vlanFindings(
  * Finds devices with endpoints that are attached to only one switch of the pair and cannot be reached through the other
  * switch.
  */
-function lonelyDevices(index: FabricIndex, segment: string, { devices }: Bridge): readonly string[] {
+function unpairedDevices(index: FabricIndex, segment: string, { devices }: Bridge): readonly string[] {
   const switchesOf = (device: string): number =>
     new Set(index.linksOf(device).flatMap(({ far }) => (devices.includes(far.device) ? [far.device] : []))).size;
   const members = [...memberDevices(index, segment)].filter((device) => !devices.includes(device)).toSorted();

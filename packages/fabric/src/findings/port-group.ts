@@ -119,12 +119,12 @@ function nicFindings(index: FabricIndex, move: JudgedMove, label: string, segmen
     ];
   const wanted = index.vlanOf(segment, target);
   // The segment of untagged frames depends on the switch port, which vlan-path judges.
-  const isAlike = !isTag(targetNetwork.vlan) && (sourceNetwork ?? targetNetwork).vlan === targetNetwork.vlan;
+  const isSimilar = !isTag(targetNetwork.vlan) && (sourceNetwork ?? targetNetwork).vlan === targetNetwork.vlan;
   const isOpen =
     targetNetwork.vlan === networkVlan.untagged &&
     wanted !== undefined &&
     passesEverywhere(index, target, label, wanted);
-  if (wanted !== undefined && targetNetwork.vlan !== wanted && !isAlike && !isOpen)
+  if (wanted !== undefined && targetNetwork.vlan !== wanted && !isSimilar && !isOpen)
     return [
       {
         ...base,

@@ -25,9 +25,9 @@ export function solePaths(index: FabricIndex, segment: string): SolePaths {
     const found = new Map<string, readonly string[]>();
     const sole = soleEdges(graph.core);
     const parts = partsOf(graph);
-    const footings = footingsOf(parts);
+    const partsByDevice = partsByDeviceOf(parts);
     const cuts = parts.flatMap((part, number) => {
-      const parted: Parted = (here, there) => areParted(footings, number, here, there);
+      const parted: Parted = (here, there) => areParted(partsByDevice, number, here, there);
       return [...uplinks(part, weights, parted), ...between(part, sole, weights, parted)];
     });
     for (const [link, bridges] of [...cuts, ...directLinks(graph, weights)]) found.set(link, devicesOf(index, bridges));
@@ -58,9 +58,9 @@ interface Part {
   }[];
 }
 
-type Footings = ReadonlyMap<string, ReadonlySet<number>>;
+type PartsByDevice = ReadonlyMap<string, ReadonlySet<number>>;
 
-function footingsOf(parts: readonly Part[]): Footings {
+function partsByDeviceOf(parts: readonly Part[]): PartsByDevice {
   const table = new Map<string, Set<number>>();
   parts.forEach(({ hanging }, number) => {
     for (const { node } of hanging) remembered(table, node, () => new Set()).add(number);
@@ -69,13 +69,18 @@ function footingsOf(parts: readonly Part[]): Footings {
 }
 
 /** True if a pair of devices, one from each side, has no connection through another part of the segment. */
-function areParted(footings: Footings, part: number, here: readonly string[], there: readonly string[]): boolean {
+function areParted(
+  partsByDevice: PartsByDevice,
+  part: number,
+  here: readonly string[],
+  there: readonly string[],
+): boolean {
   const others = (node: string): readonly number[] =>
-    [...(footings.get(node) ?? [])].filter((number) => number !== part);
+    [...(partsByDevice.get(node) ?? [])].filter((number) => number !== part);
   if (here.length === 0 || there.length === 0) return false;
   if ([here, there].some((side) => side.some((node) => others(node).length === 0))) return true;
   return here.some((node) =>
-    there.some((far) => others(node).every((number) => footings.get(far)?.has(number) !== true)),
+    there.some((far) => others(node).every((number) => partsByDevice.get(far)?.has(number) !== true)),
   );
 }
 

@@ -7,7 +7,7 @@ import { append, grouped } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { Flow } from "../fabric.ts";
-import { alikeFlow } from "../load/alike-flows.ts";
+import { equivalentFlow } from "../load/alike-flows.ts";
 import type { Break, FlowPath, Path } from "../path/path.ts";
 import { flowPaths } from "../path/flow-path.ts";
 import { knows } from "../path/services.ts";
@@ -23,7 +23,7 @@ interface Loss {
 
 /** Similar flows share one result, so only one flow per group is checked. */
 export function statefulAsymmetryState(index: FabricIndex): readonly Finding[] {
-  const losses = [...alikeFlows(index).values()].flatMap((flows) => {
+  const losses = [...equivalentFlows(index).values()].flatMap((flows) => {
     const [one] = flows;
     const why = one === undefined ? undefined : stateLossOf(flowPaths(index, one, {}));
     return why === undefined ? [] : flows.map((flow): Loss => ({ flow, why }));
@@ -40,7 +40,7 @@ export function statefulAsymmetryState(index: FabricIndex): readonly Finding[] {
 }
 
 /** Groups the flows that may be affected: their path includes devices that do not share all sessions. */
-function alikeFlows(index: FabricIndex): ReadonlyMap<string | number | Flow, readonly Flow[]> {
+function equivalentFlows(index: FabricIndex): ReadonlyMap<string | number | Flow, readonly Flow[]> {
   // Inline firewalls drop unknown sessions even if no flow names them in `via`.
   const isAnyInline = index.fabric.services.some(
     ({ device, isStateful }) =>
@@ -50,7 +50,7 @@ function alikeFlows(index: FabricIndex): ReadonlyMap<string | number | Flow, rea
   for (const flow of ordered(index).flows) {
     const via = flow.via ?? [];
     if (!isAnyInline && !via.some((name) => isForgetful(index, name))) continue;
-    append(kinds, alikeFlow(index, flow)?.key ?? flow, flow);
+    append(kinds, equivalentFlow(index, flow)?.key ?? flow, flow);
   }
   return kinds;
 }
@@ -69,19 +69,19 @@ export function statefulAsymmetryMoves(index: FabricIndex, situation: MoveSituat
   const reportedFlows = new Set<string>();
   return situation.moves.flatMap(({ endpoint, target }) => {
     const losses: Loss[] = [];
-    const doubts: Flow[] = [];
+    const uncertainties: Flow[] = [];
     for (const flow of situation.flowsOf(endpoint.name)) {
       if (reportedFlows.has(flow.name)) continue;
       const impact = situation.impactOf(flow);
       if (stateLossOf(impact.before) !== undefined) continue;
       const why = impact.stateLost?.kind === "state-lost" ? impact.stateLost : stateLossOf(impact.after);
       if (why !== undefined) losses.push({ flow, why });
-      else if ((flow.via ?? []).length > 0 && isDoubtful(impact.before, impact.after)) doubts.push(flow);
+      else if ((flow.via ?? []).length > 0 && isUncertain(impact.before, impact.after)) uncertainties.push(flow);
       if (why !== undefined) reportedFlows.add(flow.name);
     }
     return [
       ...byService(losses).map(([service, group]): Finding => lossFinding(endpoint.name, target, service, group)),
-      ...doubtFinding(index, endpoint.name, target, doubts, situation),
+      ...uncertainFinding(index, endpoint.name, target, uncertainties, situation),
     ];
   });
 }
@@ -93,7 +93,7 @@ function stateLossOf({ forward, reverse }: Pick<FlowPath, "forward" | "reverse">
 }
 
 /** True if the path is unknown only after the move, so the next stateful device may not know the session. */
-function isDoubtful(before: FlowPath, after: FlowPath): boolean {
+function isUncertain(before: FlowPath, after: FlowPath): boolean {
   const isUnknown = (path: Path): boolean => path.kind === "unknown";
   return [after.forward, after.reverse].some(isUnknown) && ![before.forward, before.reverse].some(isUnknown);
 }
@@ -122,7 +122,7 @@ function lossFinding(endpoint: string, target: string, service: string, group: r
   };
 }
 
-function doubtFinding(
+function uncertainFinding(
   index: FabricIndex,
   endpoint: string,
   target: string,

@@ -157,7 +157,7 @@ function finding(
       figures,
       evidence: [
         ...detours.map((detour) => `${detour.flow.name}: ${pathText(index, detour.after)}`),
-        ...doubtsOf(worst.after),
+        ...uncertaintiesOf(worst.after),
       ],
       ...(rule === "trombone-egress" ? egressRepair(index, move, culprit) : { advice: ingressAdvice(index, move) }),
     },
@@ -210,7 +210,7 @@ function pathText(index: FabricIndex, path: Path): string {
     .join(" -> ");
 }
 
-const doubtsOf = (path: Path): readonly string[] => {
+const uncertaintiesOf = (path: Path): readonly string[] => {
   if (path.kind === "known") return path.doubts ?? [];
   return "why" in path && typeof path.why === "string" ? [path.why] : [];
 };

@@ -61,7 +61,7 @@ export function judgeUplinks(index: FabricIndex, question: UplinkQuestion): Upli
     const faults = passing("no").flatMap((exit) =>
       faultsAt({ host, network: found.network, vlan }, exit, usual?.sends),
     );
-    const unknown = passing("unknown").flatMap((exit) => (exit.isStandby ? [] : [doubtAt(host, exit)]));
+    const unknown = passing("unknown").flatMap((exit) => (exit.isStandby ? [] : [unknownAt(host, exit)]));
     const open = passing("yes").flatMap(({ link, isStandby }) => (link === undefined ? [] : [{ link, isStandby }]));
     return {
       faults: distinct(
@@ -120,7 +120,7 @@ function noUplink(host: string, { network = "its network", down }: NicExits): Up
 
 const interfaceOf = ({ name, lag, lagInterface }: Port): string => lagInterface ?? lag?.replace(/^.*:/, "") ?? name;
 
-function doubtAt(host: string, exit: NicExit): UplinkVerdict["unknown"][number] {
+function unknownAt(host: string, exit: NicExit): UplinkVerdict["unknown"][number] {
   const { port, link } = exit;
   const own = `${host}/${interfaceOf(port)}`;
   if (link === undefined) {

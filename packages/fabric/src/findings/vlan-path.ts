@@ -163,7 +163,7 @@ function reachFinding(
   if (reach.kind === "unknown") {
     const ports = listText(reach.unread.map(endName));
     const isCableUnknown = reach.unread.every((end) => index.port(end)?.hasUnknownCable === true);
-    const doubt = isCableUnknown
+    const uncertainty = isCableUnknown
       ? `it is unknown whether the devices connected to ${ports} carry ${segment}`
       : `it is unknown whether ${ports} carries ${segment}`;
     return {
@@ -171,7 +171,7 @@ function reachFinding(
       severity: "warn",
       certainty: "unknown",
       subjects: [...reach.unread.map(endName), segment, ...devices],
-      message: `${doubt}; perhaps ${consequence}`,
+      message: `${uncertainty}; perhaps ${consequence}`,
       evidence: [reach.why],
       advice: isCableUnknown
         ? "add the devices connected to these ports to the fabric document"

@@ -58,7 +58,7 @@ export function uplinkMove(index: FabricIndex, { endpoint, source, target }: Jud
     return isNoWorse ? { ...finding, severity: "warn" } : finding;
   });
   if (isCutOff(verdict)) return findings;
-  const doubts = verdict.unknown.map(({ subject, why, advice }): Finding => ({
+  const uncertainties = verdict.unknown.map(({ subject, why, advice }): Finding => ({
     rule: "vlan-path",
     severity: "warn",
     certainty: "unknown",
@@ -68,7 +68,7 @@ export function uplinkMove(index: FabricIndex, { endpoint, source, target }: Jud
     advice,
   }));
   const beyond = faultsBeyond(index, { nic, source, target }, verdict);
-  return [...findings, ...doubts, ...beyond.map((fault) => findingOf(fault, consequence, subjects))];
+  return [...findings, ...uncertainties, ...beyond.map((fault) => findingOf(fault, consequence, subjects))];
 }
 
 /** True if the NIC's tag is not the VLAN that it is in today, and the host would put it into the VLAN of its tag. */

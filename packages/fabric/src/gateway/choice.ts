@@ -13,7 +13,7 @@ import { memoTable } from "../fabric-index.ts";
 import type { Gateway, GatewayMember, Nic } from "../fabric.ts";
 import { activesIn, isMemberUp } from "./election.ts";
 import type { Domains } from "./frame-reach.ts";
-import { areTogether, frameDoubts, frameReach } from "./frame-reach.ts";
+import { areTogether, frameUncertainties, frameReach } from "./frame-reach.ts";
 import { hiddenWayToMember } from "./hidden-member.ts";
 import { nearestOf } from "./nearest.ts";
 
@@ -77,18 +77,18 @@ function describedChoice(index: FabricIndex, gateway: Gateway, from: string, for
     case "mlag":
     case "central":
     case "static":
-      return certain(frameDoubts(index, gateway, "virtualMac"), (guess) => nearest(index, gateway, from, guess));
+      return certain(frameUncertainties(index, gateway, "virtualMac"), (guess) => nearest(index, gateway, from, guess));
   }
 }
 
 function elected(index: FabricIndex, gateway: Gateway, from: string): GatewayChoice {
   const hellos = frameReach(index, gateway, "hello");
-  const doubts = (["hello", "virtualMac", "gatewayArp"] as const).flatMap(
+  const uncertainties = (["hello", "virtualMac", "gatewayArp"] as const).flatMap(
     (frame) => frameReach(index, gateway, frame).doubts,
   );
-  const heard = (domains: Domains) => (guess: Guess) =>
+  const received = (domains: Domains) => (guess: Guess) =>
     heardActive(index, gateway, from, activesIn(gateway, domains), guess);
-  return certain(doubts, heard(hellos.sure), [heard(hellos.possible)]);
+  return certain(uncertainties, received(hellos.sure), [received(hellos.possible)]);
 }
 
 function heardActive(
@@ -98,10 +98,10 @@ function heardActive(
   actives: readonly string[],
   guess: Guess,
 ): GatewayChoice {
-  const heard = frameReach(index, gateway, "virtualMac");
+  const received = frameReach(index, gateway, "virtualMac");
   const answers = frameReach(index, gateway, "gatewayArp");
-  const reached = actives.filter((device) => areTogether(heard[guess], from, device));
-  if (reached.length === 0) return dropped(gateway, from, actives, heard.barriers);
+  const reached = actives.filter((device) => areTogether(received[guess], from, device));
+  if (reached.length === 0) return dropped(gateway, from, actives, received.barriers);
   const pair = pairOf(index, gateway, reached);
   if (reached.length > 1 && pair.length === 0) return anyOf(reached, lastSpeaker(gateway, reached));
   if (!reached.some((device) => areTogether(answers[guess], from, device)))
@@ -151,11 +151,11 @@ function forwarderOf(
   forwarder: string | undefined,
   guess: Guess,
 ): GatewayChoice {
-  const heard = frameReach(index, gateway, "virtualMac");
+  const received = frameReach(index, gateway, "virtualMac");
   const members = gateway.members.filter(
-    (member) => isMemberUp(member) && areTogether(heard[guess], from, member.device),
+    (member) => isMemberUp(member) && areTogether(received[guess], from, member.device),
   );
-  if (members.length === 0) return dropped(gateway, from, upMembers(gateway), heard.barriers);
+  if (members.length === 0) return dropped(gateway, from, upMembers(gateway), received.barriers);
   const holder = members.find(({ device }) => device === forwarder);
   if (holder !== undefined) return { kind: "known", device: holder.device };
   const total = members.reduce((sum, member) => sum + weightOf(member), 0);
@@ -214,15 +214,15 @@ function oneOf(candidates: readonly GatewayCandidate[], why: string, isHashed = 
 }
 
 function certain(
-  doubts: readonly string[],
+  uncertainties: readonly string[],
   answer: (guess: Guess) => GatewayChoice,
   more: readonly ((guess: Guess) => GatewayChoice)[] = [],
 ): GatewayChoice {
   const first = answer("sure");
-  if (doubts.length === 0) return first;
+  if (uncertainties.length === 0) return first;
   const others = [answer, ...more].flatMap((ask) => [ask("sure"), ask("possible")]);
   if (others.every((other) => isSame(first, other))) return first;
-  return { kind: "unknown", why: listed([...new Set(doubts)].toSorted()) };
+  return { kind: "unknown", why: listed([...new Set(uncertainties)].toSorted()) };
 }
 
 const reasonsShown = 3;

@@ -34,7 +34,7 @@ export interface FilterChange {
   readonly filters: LinkFilters;
 }
 
-const doubtTable = memoTable<readonly string[]>("doubts about frames of a gateway");
+const uncertaintyTable = memoTable<readonly string[]>("doubts about frames of a gateway");
 const reaches = memoTable<FrameReach>("how far frames of a gateway get");
 
 export function frameReach(
@@ -87,8 +87,8 @@ export function dropsFrame(
   return other === undefined ? verdict : "unknown";
 }
 
-export function frameDoubts(index: FabricIndex, gateway: Gateway, frame: GatewayFrame): readonly string[] {
-  return index.remember(doubtTable, keyOf(index, gateway, frame), () => sortEdges(index, gateway, frame).doubts);
+export function frameUncertainties(index: FabricIndex, gateway: Gateway, frame: GatewayFrame): readonly string[] {
+  return index.remember(uncertaintyTable, keyOf(index, gateway, frame), () => sortEdges(index, gateway, frame).doubts);
 }
 
 function findReach(index: FabricIndex, gateway: Gateway, frame: GatewayFrame, change?: FilterChange): FrameReach {
@@ -113,7 +113,7 @@ function sortEdges(
   const surelyOpen: TopologyEdge[] = [];
   const perhapsOpen: TopologyEdge[] = [];
   const barriers: string[] = [];
-  const doubts: string[] = [];
+  const uncertainties: string[] = [];
   for (const edge of topology.edges) {
     const drops = dropsFrame(index, gateway, frame, edge, change);
     if (drops === "yes") {
@@ -126,12 +126,12 @@ function sortEdges(
       continue;
     }
     const links = edge.links.join(", ");
-    if (drops === "unknown") doubts.push(`it is unknown whether ${links} drops ${frameNames[frame]}`);
-    if (edge.carries === "unknown") doubts.push(`it is unknown whether ${links} carries ${gateway.segment}`);
+    if (drops === "unknown") uncertainties.push(`it is unknown whether ${links} drops ${frameNames[frame]}`);
+    if (edge.carries === "unknown") uncertainties.push(`it is unknown whether ${links} carries ${gateway.segment}`);
   }
   // If the spanning tree is uncertain, frames may use a link without the filter.
-  if (barriers.length > 0 && topology.certainty !== "yes") doubts.push(...topology.doubts);
-  return { surelyOpen, perhapsOpen, barriers, doubts: doubts.toSorted() };
+  if (barriers.length > 0 && topology.certainty !== "yes") uncertainties.push(...topology.doubts);
+  return { surelyOpen, perhapsOpen, barriers, doubts: uncertainties.toSorted() };
 }
 
 const frameNames: Readonly<Record<GatewayFrame, string>> = {

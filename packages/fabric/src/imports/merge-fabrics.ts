@@ -8,7 +8,7 @@ import { linkId } from "../migration-path.ts";
 import { noteList, ordered } from "./import-result.ts";
 import type { ImportResult } from "./import-result.ts";
 import { withNamesOf } from "./matched-names.ts";
-import { soundFabric } from "./sound/sound-fabric.ts";
+import { sanitizeFabric } from "./sound/sound-fabric.ts";
 import { withUnread } from "./sound/unread.ts";
 import { mergeFields, mergeKeyed } from "./merge-fields.ts";
 import type { AddNote, MergeRules } from "./merge-fields.ts";
@@ -44,7 +44,7 @@ export function mergeFabrics(base: Fabric, other: Fabric): ImportResult {
   };
   // Two valid fabrics may conflict after the merge, for example if a VLAN has two names.
   const preferred = new Set(base.segments.map(({ name }) => name));
-  return { fabric: ordered(soundFabric(withKnownCables(fabric), notes, preferred)), notes: notes.sorted() };
+  return { fabric: ordered(sanitizeFabric(withKnownCables(fabric), notes, preferred)), notes: notes.sorted() };
 }
 
 const withoutUnread = ({ devices }: Fabric): readonly Device[] =>

@@ -24,7 +24,7 @@ import type { VlanDomain } from "./vlan-domain.ts";
 export interface ForwardingTrees {
   /** Blocked bundles with the bridge that blocks them. Without `root` if the device itself reported the state. */
   readonly blocked: ReadonlyMap<Bundle, Closed>;
-  readonly doubtful: ReadonlyMap<Bundle, DoubtfulRing>;
+  readonly doubtful: ReadonlyMap<Bundle, UncertainRing>;
   /** Bundles in trees of this VLAN only. Blocking one of them never cuts off the VLAN. */
   readonly perVlan: ReadonlySet<Bundle>;
   readonly rootOf: ReadonlyMap<Bridge, Bridge>;
@@ -35,7 +35,7 @@ interface Closed {
   readonly root?: Bridge;
 }
 
-export interface DoubtfulRing {
+export interface UncertainRing {
   readonly doubts: readonly string[];
   readonly bundles: readonly BundleView[];
 }
@@ -55,9 +55,9 @@ export function forwardingTrees(index: FabricIndex, domain: VlanDomain): Forward
 /** Returns undefined if no mode is described, or if the members of the MLAG domain have different modes. */
 export function spanningTreeMode(index: FabricIndex, bridge: Bridge): Mode {
   return index.remember(modes, bridge, () => {
-    const said = new Set(bridge.devices.map((device) => index.device(device)?.spanningTree?.mode));
-    const [mode] = said;
-    return said.size === 1 ? mode : undefined;
+    const declared = new Set(bridge.devices.map((device) => index.device(device)?.spanningTree?.mode));
+    const [mode] = declared;
+    return declared.size === 1 ? mode : undefined;
   });
 }
 
@@ -81,7 +81,7 @@ function treeName(index: FabricIndex, domain: VlanDomain): string {
 function makeTrees(index: FabricIndex, domain: VlanDomain): ForwardingTrees {
   const found = {
     blocked: new Map<Bundle, Closed>(),
-    doubtful: new Map<Bundle, DoubtfulRing>(),
+    doubtful: new Map<Bundle, UncertainRing>(),
     perVlan: new Set<Bundle>(),
     rootOf: new Map<Bridge, Bridge>(),
   };
@@ -141,7 +141,7 @@ function addRegion(
   { bridges, bundles }: Region,
   found: {
     readonly blocked: Map<Bundle, Closed>;
-    readonly doubtful: Map<Bundle, DoubtfulRing>;
+    readonly doubtful: Map<Bundle, UncertainRing>;
     readonly rootOf: Map<Bridge, Bridge>;
   },
 ): void {
@@ -179,36 +179,38 @@ function addRegion(
     );
     const doubts = [
       ...outcome.doubts,
-      ...(isByMethod ? [methodDoubt(undescribed)] : []),
-      ...doubtsAbout(index, domain, bridges, ring),
+      ...(isByMethod ? [costMethodUncertainty(undescribed)] : []),
+      ...uncertaintiesAbout(index, domain, bridges, ring),
     ];
     if (doubts.length > 0) for (const { bundle } of ring) found.doubtful.set(bundle, { doubts, bundles: ring });
   }
 }
 
-function doubtsAbout(
+function uncertaintiesAbout(
   index: FabricIndex,
   domain: VlanDomain,
   bridges: readonly Bridge[],
   ring: readonly BundleView[],
 ): readonly string[] {
-  const doubts: string[] = [];
+  const uncertainties: string[] = [];
   const spoken = new Set(bridges.flatMap((bridge) => spanningTreeMode(index, bridge) ?? []));
   if (spoken.size > 1)
-    doubts.push(`connected bridges use different spanning tree modes: ${[...spoken].sort().join(", ")}`);
+    uncertainties.push(`connected bridges use different spanning tree modes: ${[...spoken].sort().join(", ")}`);
   const instances = new Set(bridges.map((bridge) => instanceOf(index, domain, bridge).id));
   if (spoken.has("mst") && instances.size > 1)
-    doubts.push(`${domain.name} is in different MST instances: ${[...instances].toSorted((a, b) => a - b).join(", ")}`);
+    uncertainties.push(
+      `${domain.name} is in different MST instances: ${[...instances].toSorted((a, b) => a - b).join(", ")}`,
+    );
   for (const view of ring) {
     const { bundle, members } = view;
     if (isPerVlan(index, view) && passesBundle(index, domain, view) === "unknown")
-      doubts.push(`it is unknown whether ${bundle.id} carries ${domain.name} and belongs to its spanning tree`);
+      uncertainties.push(`it is unknown whether ${bundle.id} carries ${domain.name} and belongs to its spanning tree`);
     if (members.some(({ link }) => carriesBpdus(link) === "unknown"))
-      doubts.push(`it is unknown whether ${bundle.id} carries BPDUs`);
+      uncertainties.push(`it is unknown whether ${bundle.id} carries BPDUs`);
     if (members.some(({ capacityBps }) => capacityBps === undefined))
-      doubts.push(`the speed of ${bundle.id}, which determines its path cost, is unknown`);
+      uncertainties.push(`the speed of ${bundle.id}, which determines its path cost, is unknown`);
   }
-  return doubts;
+  return uncertainties;
 }
 
 function treeBridge(index: FabricIndex, domain: VlanDomain, bridge: Bridge): TreeBridge {
@@ -270,5 +272,5 @@ const shortByDefault: ReadonlySet<Platform | undefined> = new Set(["ios", "nx-os
 const defaultMethod = (index: FabricIndex, { devices }: Bridge): CostMethod =>
   devices.some((device) => shortByDefault.has(platformOf(index.device(device)))) ? "short" : "long";
 
-const methodDoubt = (bridges: readonly Bridge[]): string =>
+const costMethodUncertainty = (bridges: readonly Bridge[]): string =>
   `the spanning tree path cost method (short or long) of ${listText(bridges.map(({ name }) => name))} is unknown, so it is unknown which links are blocked: add spanningTree.costMethod to the fabric document`;

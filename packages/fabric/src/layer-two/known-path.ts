@@ -27,7 +27,7 @@ export function knownPath(index: FabricIndex, segment: string, from: string, to:
   const viable = routes.filter(({ paths }) => paths.length > 0);
   if (viable.length === 0) return undefined;
   const stretches: Stretch[] = [];
-  const doubts = new Set<string>(routes.flatMap((route) => route.doubts));
+  const uncertainties = new Set<string>(routes.flatMap((route) => route.doubts));
   const assumed = new Set<FabricEnd>();
   for (const { paths } of viable)
     for (const path of paths) {
@@ -36,11 +36,11 @@ export function knownPath(index: FabricIndex, segment: string, from: string, to:
         stretches.push(share === 1 ? stretch : { ...stretch, share: stretch.share * share });
       for (const hop of path.hops) {
         if (hop.kind !== "bundle") continue;
-        for (const doubt of hop.step.doubts) doubts.add(doubt);
+        for (const uncertainty of hop.step.doubts) uncertainties.add(uncertainty);
         for (const port of hop.step.assumed) assumed.add(port);
       }
     }
-  return summed(stretches, { doubts: [...doubts].toSorted(), assumed: sortedEnds(assumed) });
+  return summed(stretches, { doubts: [...uncertainties].toSorted(), assumed: sortedEnds(assumed) });
 }
 
 /** The paths that start with a given uplink of the source: one per uplink of the destination. */

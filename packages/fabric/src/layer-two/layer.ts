@@ -73,15 +73,15 @@ function makeLayer(index: FabricIndex, domain: VlanDomain): Layer {
   const between = ({ near, far }: BundleView): boolean => near.isForwarding && far.isForwarding;
   const open = bundlesOfVlan(index, domain).filter((view) => between(view) && isOpen(index, domain, view));
   const loops = loopsOf(index, domain, open);
-  const doubtsByLoop = new Map(loops.flatMap((loop) => loop.bundles.map((bundle) => [bundle, loop.message])));
+  const uncertaintiesByLoop = new Map(loops.flatMap((loop) => loop.bundles.map((bundle) => [bundle, loop.message])));
   const steps = new Map<Bridge, readonly Step[]>();
   const stepsAt = (bridge: Bridge): readonly Step[] =>
     bundlesOf(bridge)
       .filter(between)
       .flatMap((view) => stepsOver(index, domain, view))
       .map((step): Step => {
-        const doubt = doubtsByLoop.get(step.view.bundle);
-        return doubt === undefined ? step : { ...step, doubts: [...step.doubts, doubt] };
+        const uncertainty = uncertaintiesByLoop.get(step.view.bundle);
+        return uncertainty === undefined ? step : { ...step, doubts: [...step.doubts, uncertainty] };
       });
   return { domain, loops, stepsOf: (bridge) => remembered(steps, bridge, () => stepsAt(bridge)) };
 }

@@ -150,8 +150,8 @@ function cheapestReach(
   const visit = (place: ReachPlace, previous: Stage | undefined, move: ReachMove | undefined): void => {
     const gaps = move?.gaps ?? databaseGaps(index, place);
     if (settled.has(place.key) || !gaps.every((gap) => isAllowed(gap, options))) return;
-    const doubt = (move?.unread.length ?? 0) + (move?.doubts.length ?? 0);
-    const cost = (previous?.cost ?? 0) + gaps.length * costs.gap + doubt * costs.unread;
+    const uncertainty = (move?.unread.length ?? 0) + (move?.doubts.length ?? 0);
+    const cost = (previous?.cost ?? 0) + gaps.length * costs.gap + uncertainty * costs.unread;
     const length = (previous?.length ?? 0) + 1;
     open.push({
       place,
@@ -213,9 +213,9 @@ function conclusion(index: FabricIndex, domain: VlanDomain, last: Stage): Segmen
     const repair = gaps.map((gap) => changeFor(index, domain, gap));
     return { kind: "missing", path, gaps, unread, repair };
   }
-  const doubts = stages.flatMap(({ move }) => move?.doubts ?? []);
+  const uncertainties = stages.flatMap(({ move }) => move?.doubts ?? []);
   const names = unread.map(({ device, port }) => `${device}/${port}`);
-  const [why] = [...names.map(() => `the VLANs of ${names.join(", ")} are unknown`), ...doubts];
+  const [why] = [...names.map(() => `the VLANs of ${names.join(", ")} are unknown`), ...uncertainties];
   if (why !== undefined) return { kind: "unknown", path, unread, why };
   return { kind: "reached", path, assumed: stages.flatMap(({ move }) => move?.assumed ?? []) };
 }

@@ -85,17 +85,17 @@ function makeTopology(index: FabricIndex, domain: VlanDomain): SegmentTopology {
     ...overlayEdges(index, domain),
   ].toSorted(byLinks);
   const { loops } = layerOf(index, domain);
-  const doubts = new Set([...steps.flatMap((step) => step.doubts), ...loops.map(({ message }) => message)]);
+  const uncertainties = new Set([...steps.flatMap((step) => step.doubts), ...loops.map(({ message }) => message)]);
   return {
     segment: domain.name,
-    components: componentsOf(index, edges, [...footholds(index, domain), ...blocked.flatMap(endsOf(index))]),
+    components: componentsOf(index, edges, [...attachmentPoints(index, domain), ...blocked.flatMap(endsOf(index))]),
     edges,
     blocked: [...blocked, ...joins.flatMap((join) => blockedByMismatch(join))].toSorted(byLinks),
     loops,
     joins: joins.toSorted((left, right) => (left.link < right.link ? -1 : 1)),
     roots: rootsOf(index, domain, edges),
-    certainty: doubts.size === 0 ? "yes" : "unknown",
-    doubts: [...doubts].toSorted(),
+    certainty: uncertainties.size === 0 ? "yes" : "unknown",
+    doubts: [...uncertainties].toSorted(),
   };
 }
 
@@ -207,7 +207,7 @@ const endsOf =
   ({ links }: BlockedEdge): readonly string[] =>
     links.flatMap((id) => index.link(id) ?? []).flatMap(({ a, b }) => [a.device, b.device]);
 
-function footholds(index: FabricIndex, { segment = "", vlanAt }: VlanDomain): readonly string[] {
+function attachmentPoints(index: FabricIndex, { segment = "", vlanAt }: VlanDomain): readonly string[] {
   const devices = [
     ...index.endpointsIn(segment).map(({ device }) => device),
     ...index.gatewaysIn(segment).flatMap((gateway) => gateway.members.map(({ device }) => device)),

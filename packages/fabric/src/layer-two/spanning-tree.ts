@@ -66,10 +66,10 @@ export function spanningTree(
   if (root === undefined) return undefined;
   const incident = incidence(links);
   const costs = costsFrom(root, incident);
-  const doubts = new Set<string>();
+  const uncertainties = new Set<string>();
   const rival = others.find((bridge) => isGuess(root, bridge));
   if (rival !== undefined)
-    doubts.add(
+    uncertainties.add(
       `${root.name} and ${rival.name} have the same priority, and the MAC addresses that decide in this case are unknown`,
     );
   const forwarding = new Set<string>();
@@ -78,11 +78,11 @@ export function spanningTree(
     const [best, ...rest] = offers;
     if (best === undefined) continue;
     forwarding.add(best.link.id);
-    for (const next of rest) if (next.cost === best.cost) addTie(doubts, bridge, best, next);
+    for (const next of rest) if (next.cost === best.cost) addTie(uncertainties, bridge, best, next);
   }
   const blocked = new Map<string, TreeBridge>();
   for (const link of links) if (!forwarding.has(link.id)) blocked.set(link.id, farther(link, costs));
-  return { root, blocked, doubts: [...doubts].toSorted() };
+  return { root, blocked, doubts: [...uncertainties].toSorted() };
 }
 
 /** A bridge adds the cost of the port that receives the root's BPDUs. */
@@ -104,13 +104,13 @@ function compareOffers(left: Offer, right: Offer): number {
   return left.cost - right.cost || compareBridges(left.from, right.from) || (left.link.id < right.link.id ? -1 : 1);
 }
 
-function addTie(doubts: Set<string>, bridge: TreeBridge, best: Offer, next: Offer): void {
+function addTie(uncertainties: Set<string>, bridge: TreeBridge, best: Offer, next: Offer): void {
   if (best.from === next.from)
-    doubts.add(
+    uncertainties.add(
       `${best.link.id} and ${next.link.id} have the same cost for ${bridge.name}, and the port numbers that decide in this case are unknown`,
     );
   else if (isGuess(best.from, next.from))
-    doubts.add(
+    uncertainties.add(
       `${bridge.name} has equal paths to the root through ${best.from.name} and ${next.from.name}, and the MAC addresses that decide in this case are unknown`,
     );
 }

@@ -3,8 +3,8 @@ import { remembered } from "@trunkline/model";
 import type { DeviceKind, Flow, Endpoint, Nic } from "../fabric.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { FabricIndex, Placement } from "../fabric-index.ts";
-import { alikeHost } from "./alike-hosts.ts";
-import type { AlikeHost } from "./alike-hosts.ts";
+import { equivalentHost } from "./alike-hosts.ts";
+import type { EquivalentHost } from "./alike-hosts.ts";
 import { parseInterfaceAddress, parsePrefix, prefixKey, prefixOf } from "../address/ip.ts";
 
 /**
@@ -18,7 +18,7 @@ interface Prefixes {
   readonly lengths: readonly number[];
 }
 
-function alikeEndpoint(index: FabricIndex, { name, kind, nics }: Endpoint): string {
+function equivalentEndpoint(index: FabricIndex, { name, kind, nics }: Endpoint): string {
   const segments = new Set(nics.map(({ segment }) => segment));
   const texts = nics.map((nic) => nicText(index, nic));
   // If several NICs are in the same segment, the choice depends on their MAC addresses.
@@ -57,7 +57,7 @@ function prefixesOf({ fabric }: FabricIndex): Prefixes {
   };
 }
 
-export interface AlikeFlow {
+export interface EquivalentFlow {
   readonly key: string | number;
   /** Key of flows in the opposite direction, which use the same paths with forward and reverse swapped. */
   readonly mirrored?: string | number;
@@ -67,12 +67,12 @@ export interface AlikeFlow {
 
 export interface FlowPlace {
   readonly device: string;
-  readonly host: AlikeHost;
+  readonly host: EquivalentHost;
   readonly kind: number;
   readonly models: readonly string[];
 }
 
-export function alikeFlow(index: FabricIndex, flow: Flow, placement?: Placement): AlikeFlow | undefined {
+export function equivalentFlow(index: FabricIndex, flow: Flow, placement?: Placement): EquivalentFlow | undefined {
   const [fromDevice, toDevice] = [placement?.get(flow.from), placement?.get(flow.to)];
   const { placeOf, isBoxed } = index.remember(memories, "", () => memoryFor(index));
   // An existing session keeps its old gateways and services after a move, so its flow is calculated separately.
@@ -98,7 +98,7 @@ function memoryFor(index: FabricIndex): Memory {
   const places = new Map<string, { readonly text: string; readonly place: FlowPlace | undefined }>();
   const kinds = new Map<string, { readonly kind: number; readonly models: string[] }>();
   const placeAt = (text: string, device: string, model: string | undefined): FlowPlace | undefined => {
-    const host = alikeHost(index, device);
+    const host = equivalentHost(index, device);
     if (host === undefined) return undefined;
     const key = `${host.group} ${text}`;
     let known = kinds.get(key);
@@ -112,7 +112,7 @@ function memoryFor(index: FabricIndex): Memory {
       if (known === undefined) {
         const endpoint = index.endpoint(name);
         if (endpoint === undefined) return undefined;
-        const text = alikeEndpoint(index, endpoint);
+        const text = equivalentEndpoint(index, endpoint);
         places.set(name, (known = { text, place: placeAt(text, endpoint.device, name) }));
       }
       return device === undefined ? known.place : placeAt(known.text, device, undefined);

@@ -11,7 +11,7 @@ import type { FabricIndex, LinkView } from "../fabric-index.ts";
 import type { FabricEnd } from "../ports.ts";
 import { linkTable } from "./link-table.ts";
 
-export interface AlikeHost {
+export interface EquivalentHost {
   readonly group: number;
   /** Two hosts that represent the group. Equal if the group has only one host. */
   readonly first: string;
@@ -23,13 +23,13 @@ export interface AlikeHost {
   readonly own: Int32Array;
 }
 
-const tables = memoTable<ReadonlyMap<string, AlikeHost>>("hosts that are alike");
+const tables = memoTable<ReadonlyMap<string, EquivalentHost>>("hosts that are alike");
 
-export function alikeHost(index: FabricIndex, device: string): AlikeHost | undefined {
+export function equivalentHost(index: FabricIndex, device: string): EquivalentHost | undefined {
   return index.remember(tables, "", () => groupAll(index)).get(device);
 }
 
-function groupAll(index: FabricIndex): ReadonlyMap<string, AlikeHost> {
+function groupAll(index: FabricIndex): ReadonlyMap<string, EquivalentHost> {
   const busy = busyDevices(index);
   const groups = new Map<string, string[]>();
   const links = new Map<string, readonly number[]>();
@@ -38,7 +38,7 @@ function groupAll(index: FabricIndex): ReadonlyMap<string, AlikeHost> {
     append(groups, own === undefined ? `only ${device.name}` : `like ${own.description}`, device.name);
     links.set(device.name, own?.links ?? []);
   }
-  const table = new Map<string, AlikeHost>();
+  const table = new Map<string, EquivalentHost>();
   for (const [number, [, members]] of [...groups].entries())
     for (const name of members) {
       const [first = name, second = first] = members;

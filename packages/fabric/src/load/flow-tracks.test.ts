@@ -5,13 +5,13 @@ import type { FabricSpec } from "../fabric.fixture.ts";
 import { indexFabric } from "../fabric-index.ts";
 import type { Flow } from "../fabric.ts";
 import { flowPath } from "../path/flow-path.ts";
-import { alikeFlow } from "./alike-flows.ts";
-import { alikeHost } from "./alike-hosts.ts";
+import { equivalentFlow } from "./alike-flows.ts";
+import { equivalentHost } from "./alike-hosts.ts";
 import { directionAt } from "./flow-track.ts";
 import type { FlowTrack, Track } from "./flow-track.ts";
 import { sharedTracks, singleTracks } from "./flow-tracks.ts";
 import { linkTable } from "./link-table.ts";
-import { waysOf } from "./paths.ts";
+import { pathsOf } from "./paths.ts";
 
 /** A leaf pair with three hosts, a single leaf with two hosts, a core router above them, and an external device. */
 function specOf(settings: {
@@ -115,7 +115,7 @@ describe("sharedTracks", () => {
     fc.assert(
       fc.property(settingsAny, (settings) => {
         const index = indexFabric(buildFabric(specOf(settings)));
-        const paths = waysOf(index);
+        const paths = pathsOf(index);
         const [shared, single] = [sharedTracks(index, paths, undefined), singleTracks(index, paths, undefined)];
         const different = everyFlow.filter((flow) => loadsText(shared(flow)) !== loadsText(single(flow)));
         expect(different).toEqual([]);
@@ -127,7 +127,7 @@ describe("sharedTracks", () => {
   it("uses the placement of endpoints that are on another host", () => {
     const index = indexFabric(buildFabric(specOf({ ports: {}, isBonded: true, gateway: "hsrp", hasService: false })));
     const placement = new Map([["w0", "h5"]]);
-    const paths = waysOf(index);
+    const paths = pathsOf(index);
     const [shared, single] = [sharedTracks(index, paths, placement), singleTracks(index, paths, placement)];
     expect(everyFlow.filter((flow) => loadsText(shared(flow)) !== loadsText(single(flow)))).toEqual([]);
   });
@@ -140,7 +140,7 @@ describe("flows that share tracks", () => {
         const index = indexFabric(buildFabric(specOf(settings)));
         const fates = new Map<string | number, string>();
         const different = everyFlow.filter((flow) => {
-          const key = alikeFlow(index, flow)?.key;
+          const key = equivalentFlow(index, flow)?.key;
           const { forward, reverse } = flowPath(index, flow);
           const fate = [forward, reverse].map((path) => (path.kind === "broken" ? path.why.kind : path.kind)).join(" ");
           if (key === undefined) return false;
@@ -157,17 +157,19 @@ describe("flows that share tracks", () => {
 
 describe("hosts in the same group of alikeHost", () => {
   const group = (settings: Parameters<typeof specOf>[0], host: string): number | undefined =>
-    alikeHost(indexFabric(buildFabric(specOf(settings))), host)?.group;
+    equivalentHost(indexFabric(buildFabric(specOf(settings))), host)?.group;
   const plain = { ports: {}, isBonded: true, gateway: "hsrp", hasService: false } as const;
 
   it("are connected to the same switches in the same way, regardless of the names of their aggregation groups", () => {
     const index = indexFabric(buildFabric(specOf(plain)));
-    const groups = ["h1", "h2", "h3", "h4", "h5"].map((host) => alikeHost(index, host)?.group);
+    const groups = ["h1", "h2", "h3", "h4", "h5"].map((host) => equivalentHost(index, host)?.group);
     expect(new Set(groups.slice(0, 3)).size).toBe(1);
     expect(groups[3]).toBe(groups[4]);
     expect(groups[0]).not.toBe(groups[3]);
     const { directions } = linkTable(index);
-    const own = [...(alikeHost(index, "h2")?.own ?? [])].map((at) => `${directions[at]?.from}>${directions[at]?.to}`);
+    const own = [...(equivalentHost(index, "h2")?.own ?? [])].map(
+      (at) => `${directions[at]?.from}>${directions[at]?.to}`,
+    );
     expect(own).toEqual(["h2>leaf1", "leaf1>h2", "h2>leaf2", "leaf2>h2"]);
   });
 
@@ -176,7 +178,7 @@ describe("hosts in the same group of alikeHost", () => {
     expect(group(odd, "h2")).not.toBe(group(odd, "h1"));
     expect(group(odd, "h3")).toBe(group(odd, "h1"));
     expect(group({ ...plain, hasService: true }, "h4")).not.toBe(group({ ...plain, hasService: true }, "h5"));
-    expect(alikeHost(indexFabric(buildFabric(specOf(plain))), "h9")).toBeUndefined();
+    expect(equivalentHost(indexFabric(buildFabric(specOf(plain))), "h9")).toBeUndefined();
   });
 });
 

@@ -6,9 +6,9 @@
 import type { Flow } from "../fabric.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { FabricIndex, Placement } from "../fabric-index.ts";
-import { alikeFlow } from "./alike-flows.ts";
-import type { AlikeFlow } from "./alike-flows.ts";
-import { alikeHost } from "./alike-hosts.ts";
+import { equivalentFlow } from "./alike-flows.ts";
+import type { EquivalentFlow } from "./alike-flows.ts";
+import { equivalentHost } from "./alike-hosts.ts";
 import { holeFor, trackOf, withEndsSwapped } from "./flow-track.ts";
 import type { FlowTrack, Track } from "./flow-track.ts";
 import { linkTable } from "./link-table.ts";
@@ -28,7 +28,7 @@ export function sharedTracks(index: FabricIndex, paths: Paths, placement: Placem
   const alone = singleTracks(index, paths, placement);
   const patterns = index.remember(patternTables, "", () => new Map<string | number, Pattern>());
   return (flow) => {
-    const flowClass = alikeFlow(index, flow, placement);
+    const flowClass = equivalentFlow(index, flow, placement);
     if (flowClass === undefined) return alone(flow);
     let pattern = patterns.get(flowClass.key);
     if (pattern === undefined) {
@@ -45,7 +45,7 @@ type Pattern = "lost" | FlowTrack;
 
 const patternTables = memoTable<Map<string | number, Pattern>>("ways of flows that are alike");
 
-function patternOf(index: FabricIndex, paths: Paths, flow: Flow, { from, to }: AlikeFlow): Pattern {
+function patternOf(index: FabricIndex, paths: Paths, flow: Flow, { from, to }: EquivalentFlow): Pattern {
   const isOneHost = from.device === to.device;
   const isOneGroup = from.host.group === to.host.group;
   const source = from.host.first;
@@ -63,7 +63,8 @@ function patternOf(index: FabricIndex, paths: Paths, flow: Flow, { from, to }: A
   if (forward.lost !== undefined || reverse.lost !== undefined) return "lost";
   const holes = new Map<number, number>();
   const open = (device: string, end: 0 | 1): void => {
-    for (const [n, direction] of (alikeHost(index, device)?.own ?? []).entries()) holes.set(direction, holeFor(end, n));
+    for (const [n, direction] of (equivalentHost(index, device)?.own ?? []).entries())
+      holes.set(direction, holeFor(end, n));
   };
   open(target, 1);
   open(source, 0);
@@ -76,7 +77,7 @@ const mirrored = (pattern: Pattern): Pattern =>
     ? pattern
     : { forward: withEndsSwapped(pattern.reverse), reverse: withEndsSwapped(pattern.forward) };
 
-function laid({ forward, reverse }: FlowTrack, { from, to }: AlikeFlow): FlowTrack {
+function laid({ forward, reverse }: FlowTrack, { from, to }: EquivalentFlow): FlowTrack {
   const own = [from.host.own, to.host.own] as const;
   return { forward: laidOn(forward, own), reverse: laidOn(reverse, own) };
 }

@@ -6,9 +6,9 @@ import { limits } from "../limits.ts";
 import type { StreamPath } from "./elephant.ts";
 import type { Bundle, LinkTable } from "./link-table.ts";
 import { streamRates } from "./move-rates.ts";
-import type { LaidStream } from "./move-rates.ts";
+import type { RoutedStream } from "./move-rates.ts";
 import type { MoveBandwidths } from "./move-room.ts";
-import type { LaidMove } from "./move-streams.ts";
+import type { RoutedMove } from "./move-streams.ts";
 import { mixed, nameHash } from "./path-hash.ts";
 
 export interface Spread {
@@ -24,15 +24,15 @@ export interface HashSpread {
   readonly outcomes: number;
   readonly seeds: number;
   readonly byDirection: ReadonlyMap<number, Spread>;
-  readonly byMove: ReadonlyMap<LaidMove, Spread>;
+  readonly byMove: ReadonlyMap<RoutedMove, Spread>;
   readonly byBundle: readonly { readonly bundle: Bundle; readonly members: readonly number[]; readonly load: Spread }[];
 }
 
-type LaidOnly = LaidMove & { readonly kind: "laid" };
+type RoutedOnly = RoutedMove & { readonly kind: "laid" };
 
 interface Outcome {
   readonly byDirection: ReadonlyMap<number, number>;
-  readonly byMove: ReadonlyMap<LaidMove, number>;
+  readonly byMove: ReadonlyMap<RoutedMove, number>;
   seeds: number;
 }
 
@@ -40,7 +40,7 @@ export function hashSpread(
   table: LinkTable,
   roomOf: MoveBandwidths,
   flowsBps: Float64Array,
-  moves: readonly LaidOnly[],
+  moves: readonly RoutedOnly[],
   seed: number,
 ): HashSpread {
   const streams = moves.flatMap((move) =>
@@ -51,7 +51,7 @@ export function hashSpread(
     const key = paths.map(({ name }) => name).join(" ");
     const known = outcomes.get(key);
     if (known !== undefined) return known;
-    const laid = streams.map(({ move }, at): LaidStream => ({ move, path: paths[at]?.directions ?? [] }));
+    const laid = streams.map(({ move }, at): RoutedStream => ({ move, path: paths[at]?.directions ?? [] }));
     const made = outcome(table, roomOf, laid);
     outcomes.set(key, made);
     return made;
@@ -83,18 +83,18 @@ export function hashSpread(
   };
 }
 
-export const pathOfStream = (move: LaidOnly, number: number, seed: number): readonly number[] =>
+export const pathOfStream = (move: RoutedOnly, number: number, seed: number): readonly number[] =>
   move.choices.choose(seed, streamHash(move, number)).directions;
 
 /**
  * Hash of a TCP connection. It replaces the hash of the real addresses and ports, which are unknown before the move.
  */
-const streamHash = ({ move }: LaidOnly, number: number): number =>
+const streamHash = ({ move }: RoutedOnly, number: number): number =>
   mixed(nameHash(move.endpoint), nameHash(move.target), number);
 
-function outcome(table: LinkTable, roomOf: MoveBandwidths, streams: readonly LaidStream[]): Outcome {
+function outcome(table: LinkTable, roomOf: MoveBandwidths, streams: readonly RoutedStream[]): Outcome {
   const byDirection = new Map<number, number>();
-  const byMove = new Map<LaidMove, number>();
+  const byMove = new Map<RoutedMove, number>();
   streamRates(table, roomOf, streams).forEach(({ bps }, at) => {
     const stream = streams[at];
     if (stream === undefined) return;

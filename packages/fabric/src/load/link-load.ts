@@ -21,12 +21,12 @@ import { hashSpread, pathOfStream } from "./hash-spread.ts";
 import type { HashSpread, Spread } from "./hash-spread.ts";
 import { linkTable } from "./link-table.ts";
 import type { Bundle, LinkTable } from "./link-table.ts";
-import { doubtfulStreams, streamRates } from "./move-rates.ts";
-import type { LaidStream, LimitedBy, StreamRate } from "./move-rates.ts";
+import { uncertainStreams, streamRates } from "./move-rates.ts";
+import type { RoutedStream, LimitedBy, StreamRate } from "./move-rates.ts";
 import { moveBandwidths } from "./move-room.ts";
-import { layMove } from "./move-streams.ts";
-import type { LaidMove, MoveLoad } from "./move-streams.ts";
-import { waysOf } from "./paths.ts";
+import { routeMove } from "./move-streams.ts";
+import type { RoutedMove, MoveLoad } from "./move-streams.ts";
+import { pathsOf } from "./paths.ts";
 import type { Paths } from "./paths.ts";
 import { directionAt } from "./flow-track.ts";
 import type { FlowTrack, Track } from "./flow-track.ts";
@@ -166,7 +166,7 @@ export interface BundleLoad extends Bundle {
 }
 
 export function linkLoads(index: FabricIndex, request: LinkLoadRequest): LinkLoadReport {
-  return linkLoadsOver(index, waysOf(index), request);
+  return linkLoadsOver(index, pathsOf(index), request);
 }
 
 /** @param paths must always be the same for an index, because the results are cached in the index. */
@@ -180,7 +180,7 @@ export function linkLoadsOver(index: FabricIndex, paths: Paths, request: LinkLoa
     sharedTracks(index, paths, new Map([...(placement ?? []), ...targets])),
   ];
   const change = loadChange(movingFlows(index, request.flows, moves), tracksBefore, tracksAfter);
-  const laid = moves.map((move) => layMove(index, paths, move, placement));
+  const laid = moves.map((move) => routeMove(index, paths, move, placement));
   const during = duringMoves(index, table, base, laid, seed);
   const shown = scope === "all" ? table.directions.keys() : changedDirections(change, during);
   const { spread } = during;
@@ -250,10 +250,10 @@ function movingFlows(
 }
 
 interface DuringMoves {
-  readonly rates: ReadonlyMap<LaidStream, StreamRate>;
-  readonly streamsByDirection: ReadonlyMap<number, readonly LaidStream[]>;
-  readonly streamsByMove: ReadonlyMap<LaidMove, readonly LaidStream[]>;
-  readonly doubts: ReadonlyMap<LaidStream, readonly string[]>;
+  readonly rates: ReadonlyMap<RoutedStream, StreamRate>;
+  readonly streamsByDirection: ReadonlyMap<number, readonly RoutedStream[]>;
+  readonly streamsByMove: ReadonlyMap<RoutedMove, readonly RoutedStream[]>;
+  readonly doubts: ReadonlyMap<RoutedStream, readonly string[]>;
   readonly spread?: HashSpread;
 }
 
@@ -261,16 +261,19 @@ function duringMoves(
   index: FabricIndex,
   table: LinkTable,
   base: FlowLoads,
-  laid: readonly LaidMove[],
+  laid: readonly RoutedMove[],
   seed: number,
 ): DuringMoves {
   const rooms = moveBandwidths(index, base);
   const moves = laid.flatMap((move) => (move.kind === "laid" ? [move] : []));
   const streams = moves.flatMap((move) =>
-    Array.from({ length: move.streams }, (_, number): LaidStream => ({ move, path: pathOfStream(move, number, seed) })),
+    Array.from({ length: move.streams }, (_, number): RoutedStream => ({
+      move,
+      path: pathOfStream(move, number, seed),
+    })),
   );
   const rates = streamRates(table, rooms, streams);
-  const streamsByDirection = new Map<number, LaidStream[]>();
+  const streamsByDirection = new Map<number, RoutedStream[]>();
   for (const stream of streams)
     for (const direction of stream.path) {
       const own = streamsByDirection.get(direction) ?? [];
@@ -281,7 +284,7 @@ function duringMoves(
     rates: new Map(streams.map((stream, at) => [stream, rates[at] ?? { bps: 0, limitedBy: "nothing" }])),
     streamsByDirection,
     streamsByMove: new Map(moves.map((move) => [move, streams.filter((stream) => stream.move === move)])),
-    doubts: doubtfulStreams(table, rooms, streams),
+    doubts: uncertainStreams(table, rooms, streams),
     ...(moves.length === 0 ? {} : { spread: hashSpread(table, rooms, base.bps, moves, seed) }),
   };
 }
@@ -300,10 +303,12 @@ function linkLoad(table: LinkTable, at: number, base: FlowLoads, change: LoadCha
       ? { known: false, why: `the capacity of ${link} from ${from} to ${to} is unknown` }
       : { known: true, value: bps / capacityBps };
   const displacedBps = capacityBps === undefined || movesBps === 0 ? 0 : tidy(Math.max(0, duringBps - capacityBps));
-  const doubts = new Set(streams.flatMap((stream) => [...(during.doubts.get(stream) ?? []), ...stream.move.doubts]));
+  const uncertainties = new Set(
+    streams.flatMap((stream) => [...(during.doubts.get(stream) ?? []), ...stream.move.doubts]),
+  );
   const uncertain = base.uncertain[at] ?? 0;
   const isUncertain = uncertain > 0 || uncertain + (change.uncertain.get(at) ?? 0) > 0;
-  if (isUncertain) doubts.add("the path of some flows is uncertain");
+  if (isUncertain) uncertainties.add("the path of some flows is uncertain");
   return {
     link,
     from,
@@ -331,11 +336,11 @@ function linkLoad(table: LinkTable, at: number, base: FlowLoads, change: LoadCha
     },
     ...(displacedBps > 0 ? { displacedBps } : {}),
     moves: [...new Set(streams.map(({ move }) => move.move.endpoint))].toSorted(),
-    doubts: [...doubts].toSorted(),
+    doubts: [...uncertainties].toSorted(),
   };
 }
 
-function moveRate(move: LaidMove, during: DuringMoves): MoveRate {
+function moveRate(move: RoutedMove, during: DuringMoves): MoveRate {
   const { endpoint, target } = move.move;
   if (move.kind === "unplaced") return { kind: "unknown", endpoint, target, why: move.why };
   const streams = during.streamsByMove.get(move) ?? [];
@@ -350,15 +355,15 @@ function moveRate(move: LaidMove, during: DuringMoves): MoveRate {
       target,
       why: "neither the capacity of a link on its path nor a bandwidth limit is known",
     };
-  const doubts = new Set([...move.doubts, ...streams.flatMap((stream) => during.doubts.get(stream) ?? [])]);
+  const uncertainties = new Set([...move.doubts, ...streams.flatMap((stream) => during.doubts.get(stream) ?? [])]);
   return {
-    kind: doubts.size === 0 ? "known" : "estimate",
+    kind: uncertainties.size === 0 ? "known" : "estimate",
     endpoint,
     target,
     bps,
     spread: { bestBps: tidy(spread.bestBps), worstBps: tidy(spread.worstBps), p95Bps: tidy(spread.p95Bps) },
     limitedBy: slowest.limitedBy,
-    doubts: [...doubts].toSorted(),
+    doubts: [...uncertainties].toSorted(),
   };
 }
 

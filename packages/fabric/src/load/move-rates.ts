@@ -7,7 +7,7 @@ import type { LinkTable } from "./link-table.ts";
 import { maxMin, stoppedByCap, stoppedByNothing } from "./max-min.ts";
 import type { FairFlow } from "./max-min.ts";
 import type { MoveBandwidths } from "./move-room.ts";
-import type { LaidMove } from "./move-streams.ts";
+import type { RoutedMove } from "./move-streams.ts";
 
 export type LimitedBy = `link:${string}` | `budget:${string}` | "cap" | "shares" | "window" | "nothing";
 
@@ -16,8 +16,8 @@ export interface StreamRate {
   readonly limitedBy: LimitedBy;
 }
 
-export interface LaidStream {
-  readonly move: LaidMove & { readonly kind: "laid" };
+export interface RoutedStream {
+  readonly move: RoutedMove & { readonly kind: "laid" };
   readonly path: readonly number[];
 }
 
@@ -30,7 +30,7 @@ interface Resource {
 export function streamRates(
   table: LinkTable,
   roomOf: MoveBandwidths,
-  streams: readonly LaidStream[],
+  streams: readonly RoutedStream[],
 ): readonly StreamRate[] {
   const problem = new Resources(table, roomOf);
   const flows = streams.map((stream) => problem.flowOf(stream));
@@ -53,14 +53,14 @@ class Resources {
   readonly #roomOf: MoveBandwidths;
   readonly #byDirection = new Map<number, number>();
   readonly #byBudget = new Map<number, number>();
-  readonly #byMove = new Map<LaidMove, number>();
+  readonly #byMove = new Map<RoutedMove, number>();
 
   constructor(table: LinkTable, roomOf: MoveBandwidths) {
     this.#table = table;
     this.#roomOf = roomOf;
   }
 
-  flowOf({ move, path }: LaidStream): FairFlow {
+  flowOf({ move, path }: RoutedStream): FairFlow {
     const crossed: number[] = [];
     for (const direction of path) {
       const { link = "", moveBudgetBps } = this.#table.directions[direction] ?? {};
@@ -106,25 +106,26 @@ function numbered<Key>(numbers: Map<Key, number>, key: Key, resources: Resource[
  * Returns the streams with uncertain rates and the reasons: streams over a link with unknown capacity, and all streams
  * that share a link with them.
  */
-export function doubtfulStreams(
+export function uncertainStreams(
   table: LinkTable,
   roomOf: MoveBandwidths,
-  streams: readonly LaidStream[],
-): ReadonlyMap<LaidStream, readonly string[]> {
-  const doubts = new Map<LaidStream, readonly string[]>();
-  const byDirection = new Map<number, LaidStream[]>();
+  streams: readonly RoutedStream[],
+): ReadonlyMap<RoutedStream, readonly string[]> {
+  const uncertainties = new Map<RoutedStream, readonly string[]>();
+  const byDirection = new Map<number, RoutedStream[]>();
   for (const stream of streams)
     for (const direction of stream.path) {
       const sharing = byDirection.get(direction) ?? [];
       byDirection.set(direction, sharing);
       sharing.push(stream);
       const { link, from, to } = table.directions[direction] ?? { link: "", from: "", to: "" };
-      if (doubts.has(stream) || roomOf(direction).isCapacityKnown) continue;
-      doubts.set(stream, [`the capacity of ${link} from ${from} to ${to} is unknown`]);
+      if (uncertainties.has(stream) || roomOf(direction).isCapacityKnown) continue;
+      uncertainties.set(stream, [`the capacity of ${link} from ${from} to ${to} is unknown`]);
     }
   // Iterating over a Map includes entries that are added during the loop.
-  for (const [stream, why] of doubts)
+  for (const [stream, why] of uncertainties)
     for (const direction of stream.path)
-      for (const other of byDirection.get(direction) ?? []) if (!doubts.has(other)) doubts.set(other, why);
-  return doubts;
+      for (const other of byDirection.get(direction) ?? [])
+        if (!uncertainties.has(other)) uncertainties.set(other, why);
+  return uncertainties;
 }

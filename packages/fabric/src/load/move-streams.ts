@@ -19,7 +19,7 @@ export interface MoveLoad extends PlannedMove {
   readonly weight?: number;
 }
 
-export type LaidMove =
+export type RoutedMove =
   | {
       readonly kind: "laid";
       readonly move: MoveLoad;
@@ -30,8 +30,13 @@ export type LaidMove =
     }
   | { readonly kind: "unplaced"; readonly move: MoveLoad; readonly why: string };
 
-export function layMove(index: FabricIndex, paths: Paths, move: MoveLoad, placement: Placement | undefined): LaidMove {
-  const unplaced = (why: string): LaidMove => ({ kind: "unplaced", move, why });
+export function routeMove(
+  index: FabricIndex,
+  paths: Paths,
+  move: MoveLoad,
+  placement: Placement | undefined,
+): RoutedMove {
+  const unplaced = (why: string): RoutedMove => ({ kind: "unplaced", move, why });
   const source = attachedTo(index, placement, move.endpoint);
   if (source === undefined) return unplaced(`the fabric has no endpoint ${move.endpoint}`);
   if (source === move.target) return unplaced(`${move.endpoint} is already on ${move.target}`);

@@ -10,7 +10,7 @@ export interface Paths {
   readonly memoryPath: (sourceHost: string, targetHost: string) => Path;
 }
 
-export const waysOf = (index: FabricIndex): Paths => ({
+export const pathsOf = (index: FabricIndex): Paths => ({
   flowPaths: (flow, placement) => flowPaths(index, flow, placement === undefined ? {} : { placement }),
   memoryPath: (source, target) => memoryPath(index, source, target),
 });

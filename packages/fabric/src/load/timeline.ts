@@ -15,12 +15,12 @@ import { linkTable } from "./link-table.ts";
 import type { LinkTable } from "./link-table.ts";
 import { LoadMeter } from "./load-meter.ts";
 import type { LinkOverTime } from "./load-meter.ts";
-import { doubtfulStreams, streamRates } from "./move-rates.ts";
-import type { LaidStream } from "./move-rates.ts";
+import { uncertainStreams, streamRates } from "./move-rates.ts";
+import type { RoutedStream } from "./move-rates.ts";
 import { moveBandwidths } from "./move-room.ts";
-import { layMove } from "./move-streams.ts";
+import { routeMove } from "./move-streams.ts";
 import type { MoveLoad } from "./move-streams.ts";
-import { waysOf } from "./paths.ts";
+import { pathsOf } from "./paths.ts";
 import type { Paths } from "./paths.ts";
 
 export interface TimedMove extends MoveLoad {
@@ -66,7 +66,7 @@ export type MoveOverTime =
   | { readonly kind: "unknown"; readonly endpoint: string; readonly target: string; readonly why: string };
 
 export function loadOverTime(index: FabricIndex, request: TimelineRequest): LoadTimeline {
-  return loadOverTimeOver(index, waysOf(index), request);
+  return loadOverTimeOver(index, pathsOf(index), request);
 }
 
 /** @param paths must always be the same for an index, because the results are cached in the index. */
@@ -76,7 +76,7 @@ export function loadOverTimeOver(index: FabricIndex, paths: Paths, request: Time
 
 interface Running {
   readonly at: number;
-  readonly streams: readonly LaidStream[];
+  readonly streams: readonly RoutedStream[];
   readonly bytes: number;
   readonly startMs: number;
   readonly doubts: Set<string>;
@@ -177,9 +177,9 @@ class Simulation {
     const memoryMiB = this.#index.endpoint(move.endpoint)?.memoryMiB;
     const bytes = move.bytes ?? (memoryMiB === undefined ? undefined : memoryMiB * bytesPerMiB);
     if (bytes === undefined) return unknown("its memory size is unknown");
-    const laid = layMove(this.#index, this.#paths, move, this.#placement);
+    const laid = routeMove(this.#index, this.#paths, move, this.#placement);
     if (laid.kind === "unplaced") return unknown(laid.why);
-    const streams = Array.from({ length: laid.streams }, (_, number): LaidStream => ({
+    const streams = Array.from({ length: laid.streams }, (_, number): RoutedStream => ({
       move: laid,
       path: pathOfStream(laid, number, this.#request.seed ?? 0),
     }));
@@ -191,11 +191,11 @@ class Simulation {
     const rooms = moveBandwidths(this.#index, this.#loads);
     const streams = this.#running.flatMap((one) => one.streams);
     const rates = new Map(streamRates(this.#table, rooms, streams).map(({ bps }, at) => [streams[at], bps]));
-    const doubts = doubtfulStreams(this.#table, rooms, streams);
+    const uncertainties = uncertainStreams(this.#table, rooms, streams);
     const kept: Running[] = [];
     for (const one of this.#running) {
       one.bps = one.streams.reduce((sum, stream) => sum + (rates.get(stream) ?? 0), 0);
-      for (const stream of one.streams) for (const why of doubts.get(stream) ?? []) one.doubts.add(why);
+      for (const stream of one.streams) for (const why of uncertainties.get(stream) ?? []) one.doubts.add(why);
       if (one.bps < Infinity) kept.push(one);
       else this.#results.set(one.at, { ...this.#nameOf(one.at), kind: "unknown", why: unbounded });
     }

@@ -90,12 +90,12 @@ function cableDifferences(lookup: Lookup, group: readonly Identified[]): readonl
     .toSorted()
     .join(", ");
   const isCertain = last.device !== undefined && last.port !== undefined;
-  const doubt = isCertain ? "" : ` ${doubtText(last)}`;
+  const uncertainty = isCertain ? "" : ` ${uncertaintyText(last)}`;
   return [
     {
       kind: "link",
       subjects: [near, ...links.map(({ id }) => id).toSorted()],
-      message: `${near} is connected to ${observed}, but the document says ${document}.${doubt}`,
+      message: `${near} is connected to ${observed}, but the document says ${document}.${uncertainty}`,
       document,
       observed,
       certainty: isCertain ? "yes" : "unknown",
@@ -104,7 +104,7 @@ function cableDifferences(lookup: Lookup, group: readonly Identified[]): readonl
   ];
 }
 
-function doubtText({ neighbor, device }: Identified): string {
+function uncertaintyText({ neighbor, device }: Identified): string {
   if (device === undefined)
     return `The document has no device ${neighbor.names[0] ?? neighbor.mac ?? "of that name"}, or has it under another name.`;
   return `The document has no port ${neighbor.ports[0] ?? "of that name"} of ${device}, or has it or its group under another name.`;

@@ -8,7 +8,7 @@ import type { Device, DeviceKind, Fabric, Link, Port, Segment, Gateway, GatewayM
 import { rangeText } from "../fix/vlan-sets.ts";
 import { noteList, ordered, sortedBy } from "../imports/import-result.ts";
 import type { ImportResult, NoteList } from "../imports/import-result.ts";
-import { soundFabric } from "../imports/sound/sound-fabric.ts";
+import { sanitizeFabric } from "../imports/sound/sound-fabric.ts";
 import { linkId } from "../migration-path.ts";
 import type { FabricEnd, PortVlans } from "../ports.ts";
 import { ofKind } from "./diff-fabric.ts";
@@ -52,7 +52,7 @@ export function fabricOf(seen: readonly Observation[], document: Fabric = emptyF
       `${macs.size} MAC addresses were found, but not the names of their machines: add the machines to the document`,
     );
   const fabric = { ...drafted, segments, gateways, devices: [...drafted.devices, ...routers] };
-  return { fabric: ordered(soundFabric(fabric, notes)), notes: notes.sorted() };
+  return { fabric: ordered(sanitizeFabric(fabric, notes)), notes: notes.sorted() };
 }
 
 interface Draft extends Omit<Device, "ports"> {
@@ -127,7 +127,7 @@ function linksOf(
 ): readonly Link[] {
   const links = new Map<string, Link>();
   // LLDP and CDP can use different names for one port. The first name reported for a device at a port is used.
-  const heard = new Map<string, string>();
+  const received = new Map<string, string>();
   for (const neighbor of neighbors) {
     const name =
       deviceNamed([...described.keys()], neighbor.names) ??
@@ -148,11 +148,11 @@ function linksOf(
     devices.set(name, known);
     const spot = `${endText(neighbor.where)} ${name}`;
     const port =
-      heard.get(spot) ??
+      received.get(spot) ??
       portNamed(inDocument?.ports.map((one) => one.name) ?? [], neighbor.ports) ??
       portNamed([...known.ports.keys()], neighbor.ports) ??
       wanted;
-    heard.set(spot, port);
+    received.set(spot, port);
     const before = known.ports.get(port);
     if (before === undefined || before.vlans.kind === "unknown") known.ports.set(port, farPort(port, neighbor, before));
     const link = { a: neighbor.where, b: { device: name, port } };

@@ -15,9 +15,9 @@ export interface WayPart {
 
 /** Shared zero latency. `sum` compares it by identity. */
 const nothing: Known<number> = { known: true, value: 0 };
-export const standing: KnownPath = { kind: "known", waypoints: [], legs: [], latencyUs: nothing };
+export const emptyPath: KnownPath = { kind: "known", waypoints: [], legs: [], latencyUs: nothing };
 
-export const at = (waypoint: Waypoint): KnownPath => ({ ...standing, waypoints: [waypoint] });
+export const at = (waypoint: Waypoint): KnownPath => ({ ...emptyPath, waypoints: [waypoint] });
 
 export function andThen(path: Path, next: (soFar: KnownPath) => Path): Path {
   switch (path.kind) {
@@ -71,7 +71,7 @@ export function sum(left: Known<number>, right: Known<number>): Known<number> {
 }
 
 function joined(path: KnownPath, rest: Path): Path {
-  if (path === standing) return rest;
+  if (path === emptyPath) return rest;
   switch (rest.kind) {
     case "known":
       return chained([path, rest]);

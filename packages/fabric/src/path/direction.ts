@@ -10,7 +10,7 @@ import type { FabricIndex } from "../fabric-index.ts";
 import { areApart } from "./apart.ts";
 import { bridged } from "./bridged-stretch.ts";
 import type { KnownPath, WayPart } from "./compose.ts";
-import { alternatives, andThen, at, inRow, standing } from "./compose.ts";
+import { alternatives, andThen, at, inRow, emptyPath } from "./compose.ts";
 import { deviceDestination } from "./destination.ts";
 import { firstRouters } from "./first-router.ts";
 import type { FlowEnd } from "./flow-ends.ts";
@@ -44,7 +44,7 @@ export function direction(
     const served = stages.reduce<Path>(
       (path, stage) =>
         andThen(path, (soFar) => throughStage(index, faceAfter(index, soFar, face), stage, owners, reach)),
-      standing,
+      emptyPath,
     );
     return [andThen(served, (soFar) => inRow(toGoal(faceAfter(index, soFar, face))))];
   };

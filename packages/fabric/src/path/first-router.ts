@@ -57,8 +57,8 @@ function find(index: FabricIndex, from: FlowEnd): FirstRouters {
       };
     }
     case "none": {
-      const doubt = unreadGateway(index, segment, device);
-      if (doubt !== undefined) return { kind: "unknown", why: `${choice.why}, but ${doubt}` };
+      const uncertainty = unreadGateway(index, segment, device);
+      if (uncertainty !== undefined) return { kind: "unknown", why: `${choice.why}, but ${uncertainty}` };
       return {
         kind: "broken",
         why: { kind: "no-gateway", gateway: gateway?.name ?? segment, message: choice.why },

@@ -12,7 +12,7 @@ import type { Destination } from "./destination.ts";
 import { deviceDestination, endpointDestination, policyOf } from "./destination.ts";
 import { interfaceSegments } from "./routers.ts";
 import type { Family, NicFacts } from "./speaking-nics.ts";
-import { speakingNics } from "./speaking-nics.ts";
+import { communicatingNics } from "./speaking-nics.ts";
 
 export interface Situation {
   readonly placement?: Placement;
@@ -41,7 +41,7 @@ export function flowEnds(index: FabricIndex, flow: Pick<Flow, "from" | "to">, si
   const [from, to] = [index.endpoint(flow.from), index.endpoint(flow.to)];
   if (from === undefined || to === undefined)
     return { kind: "unknown", why: `the fabric has no endpoint ${from === undefined ? flow.from : flow.to}` };
-  const pair = speakingNics(index, from, to);
+  const pair = communicatingNics(index, from, to);
   return {
     kind: "known",
     from: endOf(index, from, pair.from, pair.family, situation),

@@ -46,9 +46,9 @@ function find(index: FabricIndex, segment: string, from: string, members: readon
     });
     const { latencyUs } = summed(stretches, { doubts: [], assumed: [] });
     const size = path.mtu === undefined ? {} : { mtu: path.mtu };
-    const doubts = path.doubts === undefined ? {} : { doubts: path.doubts };
+    const uncertainties = path.doubts === undefined ? {} : { doubts: path.doubts };
     const part = { kind: "known", waypoints: [], legs: [{ ...leg, to: device, crossings: own }], latencyUs } as const;
-    return [{ device, probability, path: { ...part, ...size, ...doubts } }];
+    return [{ device, probability, path: { ...part, ...size, ...uncertainties } }];
   });
 }
 

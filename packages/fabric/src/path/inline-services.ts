@@ -8,7 +8,7 @@ import { grouped } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { Service } from "../fabric.ts";
-import { doubt, knows, stateLost } from "./services.ts";
+import { uncertainty, knows, stateLost } from "./services.ts";
 import type { Stage } from "./services.ts";
 import type { Path, Waypoint } from "./path.ts";
 
@@ -43,7 +43,7 @@ export function throughKnownBoxes(index: FabricIndex, path: Path, boxes: Session
         return { kind: "unknown", why: `it is unknown whether ${service.name} knows the session` };
       const verdict = knows(service, boxes.seen);
       if (verdict === "yes") continue;
-      if (verdict === "unknown") return { kind: "unknown", why: doubt(service, boxes.seen) };
+      if (verdict === "unknown") return { kind: "unknown", why: uncertainty(service, boxes.seen) };
       const lost = stateLost(
         service,
         boxes.seen.find(({ cluster }) => cluster !== undefined && cluster === service.cluster),

@@ -39,8 +39,10 @@ export function owner(index: FabricIndex, face: Face, via: string, segments: rea
     if (device !== undefined) return hop(index, face, via, segment, device);
   }
   const message = `${face.device} uses the next hop ${via}, an address that no described device has`;
-  const doubt = segments.map((segment) => unreadGateway(index, segment, face.device)).find((why) => why !== undefined);
-  if (doubt !== undefined) return { kind: "unknown", why: `${message}, but ${doubt}` };
+  const uncertainty = segments
+    .map((segment) => unreadGateway(index, segment, face.device))
+    .find((why) => why !== undefined);
+  if (uncertainty !== undefined) return { kind: "unknown", why: `${message}, but ${uncertainty}` };
   return { kind: "broken", why: { kind: "no-route", device: face.device, message } };
 }
 

@@ -61,8 +61,10 @@ export function nextStep(index: FabricIndex, face: Face, destination: Destinatio
   const unread = undescribedRoute(index, face, destination);
   if (unread !== undefined) return { kind: "unknown", why: unread };
   const why = dropped === undefined ? noRoute(index, face, destination) : dropping(face, dropped.text);
-  const doubt = unreadRoute(index, face.device, destination.device);
-  return doubt === undefined ? { kind: "broken", why } : { kind: "unknown", why: `${why.message}, but ${doubt}` };
+  const uncertainty = unreadRoute(index, face.device, destination.device);
+  return uncertainty === undefined
+    ? { kind: "broken", why }
+    : { kind: "unknown", why: `${why.message}, but ${uncertainty}` };
 }
 
 function hostRouteHops(index: FabricIndex, face: Face, { hostRoute }: Destination): readonly Neighbour[] {

@@ -5,7 +5,7 @@ import { layersOf } from "./split.ts";
 export function hopLines(path: Path): readonly string[] {
   switch (path.kind) {
     case "known":
-      return [...hops(path.waypoints, path.legs), ...(path.doubts ?? []).map((doubt) => `? ${doubt}`)];
+      return [...hops(path.waypoints, path.legs), ...(path.doubts ?? []).map((uncertainty) => `? ${uncertainty}`)];
     case "broken":
       return [...hops(path.waypoints, path.legs), `✗ ${path.why.message}`];
     case "open":

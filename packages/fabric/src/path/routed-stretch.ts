@@ -6,7 +6,7 @@ import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import { limits } from "../limits.ts";
 import { bridged } from "./bridged-stretch.ts";
-import { alternatives, andThen, at, standing } from "./compose.ts";
+import { alternatives, andThen, at, emptyPath } from "./compose.ts";
 import type { Destination } from "./destination.ts";
 import { nextStep } from "./next-hop.ts";
 import type { Face, Neighbour } from "./routers.ts";
@@ -49,7 +49,7 @@ function walk(index: FabricIndex, from: Face, destination: Destination): Path {
     const decision = nextStep(index, face, destination);
     switch (decision.kind) {
       case "arrived":
-        return standing;
+        return emptyPath;
       case "deliver":
         return bridged(index, decision.segment, face.device, destination.device);
       case "forward":
@@ -74,7 +74,7 @@ function walk(index: FabricIndex, from: Face, destination: Destination): Path {
 
   const beyond = (next: Face): Path =>
     destination.segment === undefined && next.device === destination.device
-      ? standing
+      ? emptyPath
       : andThen(at({ device: next.device, role: "router" }), () => onward(next));
 
   return onward(from);

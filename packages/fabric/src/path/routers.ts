@@ -99,7 +99,7 @@ export function interfaceSegments(index: FabricIndex, name: string): readonly st
 }
 
 export function routersIn(index: FabricIndex, segment: string): readonly string[] {
-  return index.remember(routersTable, segment, () => footTable(index).get(segment) ?? []);
+  return index.remember(routersTable, segment, () => routersBySegment(index).get(segment) ?? []);
 }
 
 export function faceOf(index: FabricIndex, name: string, segment: string): Face {
@@ -216,7 +216,7 @@ function latencyOf(path: Path): number {
 }
 
 const membershipTable = memoTable<ReadonlyMap<string, readonly string[]>>("gateway memberships");
-const footing = memoTable<ReadonlyMap<string, readonly string[]>>("feet in segments");
+const routersBySegmentTable = memoTable<ReadonlyMap<string, readonly string[]>>("feet in segments");
 
 function memberships(index: FabricIndex): ReadonlyMap<string, readonly string[]> {
   return index.remember(membershipTable, "", () =>
@@ -231,8 +231,8 @@ function memberships(index: FabricIndex): ReadonlyMap<string, readonly string[]>
   );
 }
 
-function footTable(index: FabricIndex): ReadonlyMap<string, readonly string[]> {
-  return index.remember(footing, "", () =>
+function routersBySegment(index: FabricIndex): ReadonlyMap<string, readonly string[]> {
+  return index.remember(routersBySegmentTable, "", () =>
     gathered(
       index.fabric.devices.flatMap(({ name }) =>
         interfaceSegments(index, name).map((segment) => [segment, name] as const),

@@ -53,7 +53,7 @@ export function throughStage(index: FabricIndex, face: Face, stage: Stage, owner
     case "no":
       return andThen(pass(face, natural), () => stateLost(natural, owner));
     case "unknown":
-      return { kind: "unknown", why: doubt(natural, [owner]) };
+      return { kind: "unknown", why: uncertainty(natural, [owner]) };
   }
 }
 
@@ -65,7 +65,7 @@ export function knows(service: Service, owners: readonly Service[]): Tri {
   return service.isStateful === "unknown" || shared.includes("unknown") ? "unknown" : "no";
 }
 
-export function doubt(service: Service, owners: readonly Service[]): string {
+export function uncertainty(service: Service, owners: readonly Service[]): string {
   const names = owners.map(({ name }) => name).join(", ");
   return service.isStateful === "unknown"
     ? `it is unknown whether ${service.name} keeps sessions, and this one began ${names === "" ? "without it" : `with ${names}`}`

@@ -30,7 +30,7 @@ export interface NicPair {
 
 const factsTable = memoTable<readonly NicFacts[]>("NICs of an endpoint");
 
-export function speakingNics(index: FabricIndex, from: Endpoint, to: Endpoint): NicPair {
+export function communicatingNics(index: FabricIndex, from: Endpoint, to: Endpoint): NicPair {
   let best: RankedPair | undefined;
   for (const fromNic of nicsOf(index, from))
     for (const toNic of nicsOf(index, to)) {
@@ -42,18 +42,18 @@ export function speakingNics(index: FabricIndex, from: Endpoint, to: Endpoint): 
 }
 
 interface RankedPair extends NicPair {
-  readonly merit: number;
+  readonly rank: number;
 }
 
 function rankedPair(from: NicFacts, to: NicFacts): RankedPair {
   const family = commonFamily(from, to);
   const isOneSegment = from.nic !== undefined && from.nic.segment === to.nic?.segment;
-  const merit = (family === "none" ? 8 : 0) + (isOneSegment ? 0 : from.isRouted && to.isRouted ? 2 : 4);
-  return { from, to, family: family === "none" ? undefined : family, merit };
+  const rank = (family === "none" ? 8 : 0) + (isOneSegment ? 0 : from.isRouted && to.isRouted ? 2 : 4);
+  return { from, to, family: family === "none" ? undefined : family, rank };
 }
 
 function isBefore(left: RankedPair, right: RankedPair): boolean {
-  if (left.merit !== right.merit) return left.merit < right.merit;
+  if (left.rank !== right.rank) return left.rank < right.rank;
   if (left.from.order !== right.from.order) return left.from.order < right.from.order;
   return left.to.order < right.to.order;
 }

@@ -15,11 +15,11 @@ export function split(parts: readonly WayPart[], why: string): Path {
   if (known.length < parts.length || hops.size > 1) return alternatives(parts, why);
   let latencyUs: Known<number> = { known: true, value: 0 };
   let mtu: number | undefined;
-  const doubts = new Set<string>();
+  const uncertainties = new Set<string>();
   for (const { probability, path } of known) {
     latencyUs = sum(latencyUs, scaled(path.latencyUs, probability));
     mtu = smallest(mtu, path.mtu);
-    for (const doubt of path.doubts ?? []) doubts.add(doubt);
+    for (const uncertainty of path.doubts ?? []) uncertainties.add(uncertainty);
   }
   return {
     kind: "known",
@@ -27,7 +27,7 @@ export function split(parts: readonly WayPart[], why: string): Path {
     legs: legsOf(known),
     latencyUs,
     mtu,
-    ...(doubts.size === 0 ? {} : { doubts: [...doubts].toSorted() }),
+    ...(uncertainties.size === 0 ? {} : { doubts: [...uncertainties].toSorted() }),
   };
 }
 

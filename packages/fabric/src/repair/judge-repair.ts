@@ -143,8 +143,8 @@ function groundOf(index: FabricIndex, change: ConfigChange): readonly Objection[
   const opposite = index.linksOf(change.port.device).find(({ near }) => !isAtHost && near.port === change.port.port);
   return [
     ...routedGround(index, change.port),
-    ...doubtsAbout(at, port),
-    ...(opposite === undefined ? [] : doubtsAbout(endName(opposite.far), opposite.farPort)),
+    ...uncertaintiesAbout(at, port),
+    ...(opposite === undefined ? [] : uncertaintiesAbout(endName(opposite.far), opposite.farPort)),
     ...(isSamePortVlans(port.vlans, change.before) ? [] : [{ at, why: "its VLANs have changed since they were read" }]),
   ];
 }
@@ -184,7 +184,7 @@ const routingKinds: ReadonlySet<DeviceKind> = new Set(["router", "firewall", "lo
 
 const undescribed = (at: string): Objection => ({ at, why: "it is not in the fabric document" });
 
-function doubtsAbout(at: string, port: ReturnType<FabricIndex["port"]>): readonly Objection[] {
+function uncertaintiesAbout(at: string, port: ReturnType<FabricIndex["port"]>): readonly Objection[] {
   if (port === undefined) return [undescribed(at)];
   if (port.vlans.kind === "unknown") return [{ at, why: `its VLANs are unknown (${port.vlans.why})` }];
   return port.knowledge === "assumed" ? [{ at, why: "its VLANs are assumed, not read" }] : [];

@@ -30,10 +30,10 @@ function networkVerdict(index: FabricIndex, nic: Pick<Nic, "segment" | "network"
   const active = faults.find(({ isStandby }) => !isStandby);
   if (active !== undefined) return { state: "cut", why: active.problem, subject: active.subject };
   const path = pathVerdict(index, nic, host);
-  const [[standby], [doubt]] = [faults, unknown];
+  const [[standby], [uncertainty]] = [faults, unknown];
   if (path.state !== "ok") return path;
   if (standby !== undefined) return { state: "standby", why: standby.problem, subject: standby.subject };
-  return doubt === undefined ? ok : { state: "unknown", why: doubt.why };
+  return uncertainty === undefined ? ok : { state: "unknown", why: uncertainty.why };
 }
 
 function portGroupVerdict(

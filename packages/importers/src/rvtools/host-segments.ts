@@ -39,15 +39,15 @@ export class HostSegments {
     if (!/^\d+$/.test(group.vlan)) return "trunk";
     const vlan = group.vlan === "0" ? nativeVlan(group, host) : Number(group.vlan);
     if (vlan === undefined) return "untagged";
-    const namesakes = this.#byVlan.get(vlan) ?? [];
+    const sameNamed = this.#byVlan.get(vlan) ?? [];
     const isAt = (site: string) => (segment: Segment) =>
       (segment.vlanBySite?.[site] ?? segment.vlan) === vlan && (segment.sites?.includes(site) ?? true);
-    const known = host.site === undefined ? namesakes[0] : namesakes.find(isAt(host.site));
+    const known = host.site === undefined ? sameNamed[0] : sameNamed.find(isAt(host.site));
     if (known !== undefined) return known;
     let name = segmentName(group.name);
     for (let number = 1; this.#names.has(name); number += 1) name = `vlan-${vlan}${number === 1 ? "" : `-${number}`}`;
-    const sites = this.#sites.filter((site) => !namesakes.some(isAt(site)));
-    const segment = { name, vlan, subnets: [], ...(namesakes.length > 0 && { sites }) };
+    const sites = this.#sites.filter((site) => !sameNamed.some(isAt(site)));
+    const segment = { name, vlan, subnets: [], ...(sameNamed.length > 0 && { sites }) };
     this.#names.add(name);
     this.#changed.set(name, segment);
     append(this.#byVlan, vlan, segment);

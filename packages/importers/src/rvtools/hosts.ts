@@ -66,18 +66,18 @@ export class EsxHosts {
     const groups = new Map<string, Group[]>();
     for (const host of this.#all) {
       const group = this.#groupOf(host);
-      const namesakes = remembered(groups, group.name, () => []);
-      const known = namesakes.find(
+      const sameNamed = remembered(groups, group.name, () => []);
+      const known = sameNamed.find(
         (other) => !group.isSingleHost && !other.isSingleHost && mayShareDatacenter(other.location, group.location),
       );
-      if (known === undefined) namesakes.push(group);
+      if (known === undefined) sameNamed.push(group);
       else known.hosts.push(host);
       if (known !== undefined && !group.isKnown && host.row !== undefined)
         notes.add("the export has no column Cluster, so the hosts of each datacenter count as one cluster");
     }
-    return [...groups.values()].flatMap((namesakes) => {
-      const names = uniqueNames(namesakes);
-      return namesakes.map(({ isSingleHost, hosts }, at) => ({ name: names[at] ?? "", isSingleHost, hosts }));
+    return [...groups.values()].flatMap((sameNamed) => {
+      const names = uniqueNames(sameNamed);
+      return sameNamed.map(({ isSingleHost, hosts }, at) => ({ name: names[at] ?? "", isSingleHost, hosts }));
     });
   }
 
@@ -108,11 +108,11 @@ interface Group extends Named {
 }
 
 /** Adds the datacenter, the vCenter or a number to equal names, whichever first makes them differ: `prod (dc1)`. */
-export function uniqueNames(namesakes: readonly Named[]): readonly string[] {
-  if (namesakes.length === 1) return namesakes.map(({ name }) => name);
+export function uniqueNames(sameNamed: readonly Named[]): readonly string[] {
+  if (sameNamed.length === 1) return sameNamed.map(({ name }) => name);
   const additions = [
-    namesakes.map(({ location }) => location.datacenter),
-    namesakes.map(({ location }) => [location.datacenter, location.server].filter((part) => part !== "").join(", ")),
+    sameNamed.map(({ location }) => location.datacenter),
+    sameNamed.map(({ location }) => [location.datacenter, location.server].filter((part) => part !== "").join(", ")),
   ].find((texts) => !texts.includes("") && new Set(texts).size === texts.length);
-  return namesakes.map(({ name }, at) => `${name} (${additions?.[at] ?? at + 1})`);
+  return sameNamed.map(({ name }, at) => `${name} (${additions?.[at] ?? at + 1})`);
 }

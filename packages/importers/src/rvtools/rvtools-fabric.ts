@@ -117,9 +117,9 @@ function namesOf<Thing>(
   });
   const groups = [...grouped(described, ({ name }) => name).values()];
   return new Map(
-    groups.flatMap((namesakes) => {
-      const names = uniqueNames(namesakes);
-      return namesakes.map(({ thing }, at) => [thing, deviceName(names[at] ?? "")] as const);
+    groups.flatMap((sameNamed) => {
+      const names = uniqueNames(sameNamed);
+      return sameNamed.map(({ thing }, at) => [thing, deviceName(names[at] ?? "")] as const);
     }),
   );
 }

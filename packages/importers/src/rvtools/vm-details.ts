@@ -39,7 +39,7 @@ export class VmDetails {
           (vm === undefined ? unknown : unclear).add(row.text("name"));
           continue;
         }
-        const misfits = clues.filter((fits) => !fits(vm, row)).length;
+        const misfits = distinguishers.filter((fits) => !fits(vm, row)).length;
         const known = joined.get(vm);
         if (known?.rows[0]?.sheet !== sheet || misfits < known.misfits) joined.set(vm, { misfits, rows: [row] });
         else if (misfits === known.misfits) known.rows.push(row);
@@ -67,7 +67,7 @@ export class VmDetails {
       among(this.#byNameAndHost.get(nameAndHostOf(row))) ??
       among(this.#byName.get(nameOf(row))) ??
       [];
-    return clues.reduce((vms, fits) => narrowed(vms, (vm) => fits(vm, row)), found);
+    return distinguishers.reduce((vms, fits) => narrowed(vms, (vm) => fits(vm, row)), found);
   }
 }
 
@@ -76,7 +76,7 @@ const nameOf = (row: DetailRow): string => row.text("name").replaceAll(/\s+/g, "
 const nameAndHostOf = (row: DetailRow): string => `${nameOf(row)}\n${plainName(row.text("host"))}`;
 
 /** What distinguishes VMs of one name, strongest first. */
-const clues: readonly ((vm: DetailRow, row: DetailRow) => boolean)[] = [
+const distinguishers: readonly ((vm: DetailRow, row: DetailRow) => boolean)[] = [
   (vm, row) => vm.text("name") === row.text("name"),
   ...(["id", "host", "datacenter", "cluster", "power"] as const).map(
     (column) => (vm: DetailRow, row: DetailRow) => agree(vm.text(column), row.text(column)),

@@ -25,11 +25,11 @@ export function readWorkbook(
   store: CellStore,
 ): readonly Sheet[] {
   const files = new Map(packed.map((part) => [part.path, part]));
-  const book = files.get(relationsOf(files, "").find(({ type }) => type.endsWith("/officeDocument"))?.target ?? "");
-  if (book === undefined) throw notReadable(file, "it contains no workbook");
-  const parts = relationsOf(files, book.path);
+  const workbook = files.get(relationsOf(files, "").find(({ type }) => type.endsWith("/officeDocument"))?.target ?? "");
+  if (workbook === undefined) throw notReadable(file, "it contains no workbook");
+  const parts = relationsOf(files, workbook.path);
   const strings = files.get(parts.find(({ type }) => type.endsWith("/sharedStrings"))?.target ?? "");
-  const sheets = sheetsOf(book).flatMap(({ name, id }) => {
+  const sheets = sheetsOf(workbook).flatMap(({ name, id }) => {
     const part = files.get(parts.find((one) => one.id === id && one.type.endsWith("/worksheet"))?.target ?? "");
     return part === undefined || !isWanted(name) ? [] : [{ name, part }];
   });
@@ -66,7 +66,7 @@ function small(index: PackedFile | undefined): PackedFile | undefined {
   throw new Error(`its part ${index.path} has more than ${sizeText(limits.wholeTextBytes)}`);
 }
 
-function sheetsOf(book: PackedFile): readonly { readonly name: string; readonly id: string }[] {
+function sheetsOf(workbook: PackedFile): readonly { readonly name: string; readonly id: string }[] {
   const sheets: { name: string; id: string }[] = [];
   const open = (tag: string, attributes: () => Attributes, decode: (text: string) => string): void => {
     if (tag !== "sheet") return;
@@ -74,7 +74,7 @@ function sheetsOf(book: PackedFile): readonly { readonly name: string; readonly 
     const id = Object.entries(fields).find(([key]) => key.endsWith(":id"))?.[1] ?? "";
     sheets.push({ name: decode(fields["name"] ?? ""), id });
   };
-  parse(small(book), { open });
+  parse(small(workbook), { open });
   return sheets;
 }
 

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { answer, dueMs, forwardedBy, initialMember, isAsking, REQUEST, step } from "./member.ts";
 import { priorityOf } from "./forwarders.ts";
 import type { Speaker } from "./forwarders.ts";
-import type { Heard, Member, MemberEffect, MemberEvent, MemberSettings } from "./member.ts";
+import type { ReceivedHello, Member, MemberEffect, MemberEvent, MemberSettings } from "./member.ts";
 
 const settings = {
   priority: 100,
@@ -119,7 +119,7 @@ class Wire {
             ...(isAsking(own, member) ? [{ forwarder: REQUEST, isActive: false, priority: 0, weight }] : []),
           ];
     const state = gateway.state === "initial" || gateway.state === "learn" ? "listen" : gateway.state;
-    const heard: Heard = {
+    const heard: ReceivedHello = {
       speaker: speakerOf(from),
       hello: { state, priority, holdTimeMs },
       forwarders: advertised,
@@ -188,9 +188,9 @@ test("a stopped member takes over no forwarders", () => {
   const left = step(own, started, { kind: "stop" }, 10);
   const forwarders = [{ forwarder: 1, isActive: true, priority: 167, weight: 100 }];
   const hello = { state: "active", priority: 100, holdTimeMs: 3000 } as const;
-  const heard = { kind: "heard", heard: { speaker: speakerOf(1), hello, forwarders } } as const;
-  expect(step(own, left.member, heard, 20)).toEqual({ member: initialMember, effects: [] });
-  expect(dueMs(own, step(own, left.member, heard, 20).member)).toBe(Infinity);
+  const received = { kind: "heard", heard: { speaker: speakerOf(1), hello, forwarders } } as const;
+  expect(step(own, left.member, received, 20)).toEqual({ member: initialMember, effects: [] });
+  expect(dueMs(own, step(own, left.member, received, 20).member)).toBe(Infinity);
 });
 
 test("a gateway that returns and preempts gets its previous forwarder", () => {

@@ -76,7 +76,7 @@ export type Member = {
   readonly given: Given;
 };
 
-export type Heard = {
+export type ReceivedHello = {
   readonly speaker: Speaker;
   readonly hello: Pick<GlbpHello, "state" | "priority" | "holdTimeMs">;
   readonly forwarders: readonly AdvertisedForwarder[];
@@ -86,7 +86,7 @@ export type MemberEvent =
   | { readonly kind: "start" }
   | { readonly kind: "stop" }
   | { readonly kind: "time" }
-  | { readonly kind: "heard"; readonly heard: Heard }
+  | { readonly kind: "heard"; readonly heard: ReceivedHello }
   | { readonly kind: "given"; readonly forwarder: Assignment };
 
 export type MemberEffect =
@@ -118,14 +118,14 @@ export function step(settings: MemberSettings, before: Member, event: MemberEven
   const after = onForwarders(settings, member, event, nowMs);
   const changed = bearing(before.forwarders, after.member.forwarders);
   const isHelloDue = member.helloTimerMs === undefined || member.helloTimerMs <= nowMs;
-  const isNews = isHelloDue || changed.length > 0 || effects.some(({ kind }) => kind === "send");
+  const hasChanges = isHelloDue || changed.length > 0 || effects.some(({ kind }) => kind === "send");
   const address = effects.flatMap(({ kind }): readonly MemberEffect[] => {
     if (kind === "take-over") return [{ kind: "take-address" }];
     return kind === "step-back" ? [{ kind: "release-address" }] : [];
   });
   return {
-    member: isNews ? { ...after.member, helloTimerMs: nowMs + settings.helloTimeMs } : after.member,
-    effects: [...address, ...changed, ...after.effects, ...(isNews ? [{ kind: "hello" } as const] : [])],
+    member: hasChanges ? { ...after.member, helloTimerMs: nowMs + settings.helloTimeMs } : after.member,
+    effects: [...address, ...changed, ...after.effects, ...(hasChanges ? [{ kind: "hello" } as const] : [])],
   };
 }
 

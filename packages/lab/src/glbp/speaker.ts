@@ -127,7 +127,7 @@ class GroupSpeaker {
     for (const { address, ...client } of before?.clients ?? []) speaker.#clients.set(address, client);
     for (let forwarder = 1; forwarder <= FORWARDERS_MAX; forwarder += 1) await speaker.#stopForwarding(forwarder);
     await speaker.#releaseAddress();
-    speaker.#channel = await FrameChannel.open(program, group.device, (frame) => speaker.#hear(decodeFrame(frame)));
+    speaker.#channel = await FrameChannel.open(program, group.device, (frame) => speaker.#receive(decodeFrame(frame)));
     return speaker;
   }
 
@@ -161,9 +161,9 @@ class GroupSpeaker {
     await this.#channel?.close();
   }
 
-  #hear(frame: Frame): void {
+  #receive(frame: Frame): void {
     const [arp, glbp] = [layerOf(frame, "arp"), layerOf(frame, "glbp")];
-    if (arp !== undefined) this.#hearArp(arp, layerOf(frame, "ethernet")?.target ?? "");
+    if (arp !== undefined) this.#receiveArp(arp, layerOf(frame, "ethernet")?.target ?? "");
     const ip = layerOf(frame, "ipv4");
     if (glbp === undefined || ip === undefined) return;
     const { group, ownAddress, memberAddresses, virtualAddress } = this.#group;
@@ -182,7 +182,7 @@ class GroupSpeaker {
     this.handle({ kind: "heard", heard: heardFrom({ mac: glbp.owner, address: ip.source }, glbp, glbp.hello) });
   }
 
-  #hearArp({ operation, senderMac, senderAddress, targetAddress }: Arp, target: string): void {
+  #receiveArp({ operation, senderMac, senderAddress, targetAddress }: Arp, target: string): void {
     const { virtualAddress, memberAddresses, group } = this.#group;
     if (operation !== "request" || targetAddress !== virtualAddress || senderAddress === virtualAddress) return;
     const host = { mac: senderMac, address: senderAddress };

@@ -121,9 +121,13 @@ async function waitForGuest(context: LabContext, vm: VmPlan): Promise<void> {
     context.log(`${vm.name}: answers at ${vm.address}`);
     return;
   }
-  const said = tailOf(vm.console);
-  throw new LabError("lab.guest", `The guest ${vm.name} does not answer at ${vm.address}. Its console says:\n${said}`, {
-    hint: `Read ${vm.console}. Check with \`trunkline lab status\` that the VM is running, and that its VLAN reaches the client.`,
-    details: { vm: vm.name, console: vm.console },
-  });
+  const output = tailOf(vm.console);
+  throw new LabError(
+    "lab.guest",
+    `The guest ${vm.name} does not answer at ${vm.address}. Its console says:\n${output}`,
+    {
+      hint: `Read ${vm.console}. Check with \`trunkline lab status\` that the VM is running, and that its VLAN reaches the client.`,
+      details: { vm: vm.name, console: vm.console },
+    },
+  );
 }

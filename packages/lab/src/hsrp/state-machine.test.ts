@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { HsrpState } from "@trunkline/packets";
 import { dueMs, initialGroup, step } from "./state-machine.ts";
-import type { Effect, Event, Group, GroupSettings, Heard } from "./state-machine.ts";
+import type { Effect, Event, Group, GroupSettings, ReceivedHello } from "./state-machine.ts";
 
 const settings = { priority: 100, preempts: false, ownAddress: "10.0.0.2", helloTimeMs: 1000, holdTimeMs: 3000 };
 
@@ -68,7 +68,7 @@ class Wire {
     if (effect.kind !== "send") return;
     const state = effect.message === "resign" ? before : group.state;
     this.sent.push(`${this.nowMs} ${ownAddress} ${effect.message} ${state}`);
-    const heard: Heard = { message: effect.message, state, priority, sender: ownAddress, holdTimeMs };
+    const heard: ReceivedHello = { message: effect.message, state, priority, sender: ownAddress, holdTimeMs };
     for (const other of this.#routers.keys()) {
       const isReached = !this.isCut || (other === 0) === (from === 0);
       if (other !== from && isReached) this.#handle(other, { kind: "heard", heard });
@@ -124,7 +124,13 @@ test.each([
 ] as const)("a higher router that comes late: preempts %s, becomes %s", (preempts, state, expected) => {
   const higher = { ...settings, priority: 110, preempts };
   const listening = step(higher, initialGroup, { kind: "start" }, 0).group;
-  const heard: Heard = { message: "hello", state: "active", priority: 100, sender: "10.0.0.3", holdTimeMs: 3000 };
+  const heard: ReceivedHello = {
+    message: "hello",
+    state: "active",
+    priority: 100,
+    sender: "10.0.0.3",
+    holdTimeMs: 3000,
+  };
   const { group, effects } = step(higher, listening, { kind: "heard", heard }, 500);
   expect(group.state).toBe(state);
   expect(effects).toEqual(expected);
@@ -132,7 +138,7 @@ test.each([
 
 test("the active router resigns after a coup of a router with higher priority", () => {
   const active: Group = { ...initialGroup, state: "active", helloTimerMs: 1000 };
-  const coup: Heard = { message: "coup", state: "active", priority: 110, sender: "10.0.0.3", holdTimeMs: 3000 };
+  const coup: ReceivedHello = { message: "coup", state: "active", priority: 110, sender: "10.0.0.3", holdTimeMs: 3000 };
   const { group, effects } = step(settings, active, { kind: "heard", heard: coup }, 500);
   expect(group).toMatchObject({ state: "speak", activeTimerMs: 3500 });
   expect(effects).toEqual([
@@ -158,7 +164,13 @@ test("both routers are active during a network split, and the lower one steps ba
 
 test("an active router answers a lower active one with a coup", () => {
   const active: Group = { ...initialGroup, state: "active", helloTimerMs: 1000 };
-  const heard: Heard = { message: "hello", state: "active", priority: 90, sender: "10.0.0.3", holdTimeMs: 3000 };
+  const heard: ReceivedHello = {
+    message: "hello",
+    state: "active",
+    priority: 90,
+    sender: "10.0.0.3",
+    holdTimeMs: 3000,
+  };
   expect(step(settings, active, { kind: "heard", heard }, 500)).toEqual({
     group: active,
     effects: [{ kind: "send", message: "coup" }],
@@ -166,7 +178,13 @@ test("an active router answers a lower active one with a coup", () => {
 });
 
 test("ignores events before the start, and has no timers after the stop", () => {
-  const heard: Heard = { message: "resign", state: "active", priority: 100, sender: "10.0.0.3", holdTimeMs: 3000 };
+  const heard: ReceivedHello = {
+    message: "resign",
+    state: "active",
+    priority: 100,
+    sender: "10.0.0.3",
+    holdTimeMs: 3000,
+  };
   expect(step(settings, initialGroup, { kind: "heard", heard }, 0)).toEqual({ group: initialGroup, effects: [] });
   const started = step(settings, initialGroup, { kind: "start" }, 0).group;
   expect(dueMs(step(settings, started, { kind: "stop" }, 10).group)).toBeUndefined();

@@ -27,7 +27,7 @@ export type Group = {
   readonly helloTimerMs: number | undefined;
 };
 
-export type Heard = {
+export type ReceivedHello = {
   readonly message: HsrpMessage;
   readonly state: HsrpState;
   readonly priority: number;
@@ -39,7 +39,7 @@ export type Event =
   | { readonly kind: "start" }
   | { readonly kind: "stop" }
   | { readonly kind: "time" }
-  | { readonly kind: "heard"; readonly heard: Heard };
+  | { readonly kind: "heard"; readonly heard: ReceivedHello };
 
 export type Effect =
   | { readonly kind: "send"; readonly message: HsrpMessage }
@@ -64,7 +64,7 @@ export function step(settings: GroupSettings, group: Group, event: Event, nowMs:
     case "time":
       return onTime(settings, group, nowMs);
     case "heard":
-      return onHeard(settings, group, event.heard, nowMs);
+      return onReceived(settings, group, event.heard, nowMs);
   }
 }
 
@@ -100,11 +100,11 @@ function onTime(settings: GroupSettings, group: Group, nowMs: number): Step {
   return stay(group);
 }
 
-function onHeard(settings: GroupSettings, group: Group, heard: Heard, nowMs: number): Step {
+function onReceived(settings: GroupSettings, group: Group, received: ReceivedHello, nowMs: number): Step {
   if (group.state === "initial" || group.state === "learn") return stay(group);
-  const isHigher = isHigherThan(settings, heard);
-  const senderHoldEndsMs = nowMs + heard.holdTimeMs;
-  switch (heard.message) {
+  const isHigher = isHigherThan(settings, received);
+  const senderHoldEndsMs = nowMs + received.holdTimeMs;
+  switch (received.message) {
     case "resign":
       return onResign(settings, group, nowMs);
     case "coup":
@@ -114,7 +114,7 @@ function onHeard(settings: GroupSettings, group: Group, heard: Heard, nowMs: num
     case "hello":
       break;
   }
-  switch (heard.state) {
+  switch (received.state) {
     case "active":
       return isHigher
         ? onHigherActive(settings, group, senderHoldEndsMs, nowMs)
@@ -232,9 +232,9 @@ function holdEnds(settings: GroupSettings, nowMs: number): number {
 }
 
 /** Compares priorities, then addresses (RFC 2281, 5.1). */
-function isHigherThan(settings: GroupSettings, heard: Heard): boolean {
-  if (heard.priority !== settings.priority) return heard.priority > settings.priority;
-  return isHigherAddress(heard.sender, settings.ownAddress);
+function isHigherThan(settings: GroupSettings, received: ReceivedHello): boolean {
+  if (received.priority !== settings.priority) return received.priority > settings.priority;
+  return isHigherAddress(received.sender, settings.ownAddress);
 }
 
 export function isHigherAddress(one: string, other: string): boolean {

@@ -54,10 +54,10 @@ export function writeAtomically(path: string, content: string): void {
 
 export function takeOrder(controller: NodePlan): HostOrder | undefined {
   const { order } = filesOf(controller);
-  const said = textOf(order);
-  if (said === undefined) return undefined;
+  const text = textOf(order);
+  if (text === undefined) return undefined;
   rmSync(order, { force: true });
-  return said === "on" || said === "shut-down" || said === "cut" ? said : undefined;
+  return text === "on" || text === "shut-down" || text === "cut" ? text : undefined;
 }
 
 /** True if the operating system of the host has ordered a reboot since the last call (host/software.sh). */

@@ -12,19 +12,19 @@ export interface KeepaliveOptions {
 export class SilenceCounter {
   readonly #count: number;
   #pings = 0;
-  #hasHeard = true;
+  #hasReceived = true;
 
   constructor(count: number) {
     this.#count = count;
   }
 
   heard(): void {
-    this.#hasHeard = true;
+    this.#hasReceived = true;
   }
 
   tick(): KeepaliveStep {
-    if (this.#hasHeard) {
-      this.#hasHeard = false;
+    if (this.#hasReceived) {
+      this.#hasReceived = false;
       this.#pings = 0;
       return "rest";
     }

@@ -8,16 +8,16 @@ import { controllerVm } from "./controller-vm.ts";
 import { disksCopied, disksNotShared } from "./disk-copy.ts";
 import { distance } from "./distance.ts";
 import type { MoveFacts } from "./facts.ts";
-import { equipmentThere } from "./host-equipment.ts";
+import { equipmentOnTarget } from "./host-equipment.ts";
 import { hostBoundParts } from "./host-needs.ts";
-import { hostPathsThere } from "./host-paths.ts";
+import { hostPathsOnTarget } from "./host-paths.ts";
 import { listenersOpen } from "./listening.ts";
 import { migrationNetwork } from "./migration-network.ts";
 import { nicsAttachable } from "./nic-attachment.ts";
 import { notChecked } from "./not-checked.ts";
 import { notElsewhereManaged } from "./ownership.ts";
 import { definitionLocation, identityCollisions, noOtherJob, targetReachable, vmLocation } from "./placement.ts";
-import { sharedFoldersThere } from "./shared-folders.ts";
+import { sharedFoldersOnTarget } from "./shared-folders.ts";
 import { snapshotsTravel } from "./snapshots.ts";
 import { disksReachable } from "./storage.ts";
 import { knownProblems } from "./version-checks.ts";
@@ -63,10 +63,10 @@ const checkPlace = (facts: MoveFacts): readonly CheckResult[] => [
   memoryFits(facts),
   ...disksReachable(facts),
   ...hostBoundParts(facts),
-  ...hostPathsThere(facts),
+  ...hostPathsOnTarget(facts),
   ...listenersOpen(facts),
-  ...equipmentThere(facts),
-  ...sharedFoldersThere(facts),
+  ...equipmentOnTarget(facts),
+  ...sharedFoldersOnTarget(facts),
   ...nicsAttachable(facts),
   ...vlansReachTarget(facts),
 ];

@@ -1,9 +1,9 @@
 import { commandLine, countText } from "@trunkline/model";
 import type { CheckResult, DiskCopy } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
-import type { DiskRoom, LocalDisk, Sameness } from "./storage-facts.ts";
+import type { DiskRoom, LocalDisk, ImageIdentity } from "./storage-facts.ts";
 
-export function foundOnTarget({ disks, storage }: Pick<MoveFacts, "disks" | "storage">, target: string): Sameness {
+export function foundOnTarget({ disks, storage }: Pick<MoveFacts, "disks" | "storage">, target: string): ImageIdentity {
   const found = disks.find((proof) => proof.target === target)?.layers[0]?.found;
   if (found !== undefined && found.kind !== "unknown") return found;
   // Ask the storage pool too: libvirt may read its folder even if Trunkline's user may not.
@@ -66,9 +66,9 @@ function whyShared({ vm, source, target }: MoveFacts, { target: name, path, user
   }
   if (unasked.length === 0) return undefined;
   const message = `it is unknown whether another VM uses ${path}. ${unasked.map(({ host, why }) => `${host}: ${why}`).join("; ")}`;
-  const isDoubtful = mayBeShared === true || unasked.some(({ host }) => host === source);
+  const isUncertain = mayBeShared === true || unasked.some(({ host }) => host === source);
   const hosts = [...new Set(unasked.map(({ host }) => host))].join(", ");
-  return isDoubtful
+  return isUncertain
     ? block(message, `try again when libvirt on ${hosts} answers`)
     : { severity: "unknown", message, fix: `on ${hosts}: virsh domblklist VM, for each VM of virsh list --all` };
 }
@@ -115,7 +115,7 @@ function verdictOn(facts: MoveFacts, disk: LocalDisk): Verdict {
 function placeFor(
   { target, storage }: MoveFacts,
   { path }: LocalDisk,
-  found: Sameness,
+  found: ImageIdentity,
   { hasFile }: DiskRoom,
 ): Verdict | undefined {
   const isThere = found.kind !== "absent" || hasFile;

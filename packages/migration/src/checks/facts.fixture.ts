@@ -6,7 +6,7 @@ import type { HostFacts, VmDescription, VmDisk, VmNeeds, VmNic, VmSummary } from
 import type { MoveFacts } from "./facts.ts";
 import { known } from "./known.ts";
 import type { HostNetworking } from "./nic-facts.ts";
-import type { DiskProof, Sameness } from "./storage-facts.ts";
+import type { DiskProof, ImageIdentity } from "./storage-facts.ts";
 
 export const facts = (change: Partial<MoveFacts> = {}): MoveFacts => ({
   vm: vm(),
@@ -84,7 +84,7 @@ export const disk = (change: Partial<VmDisk> = {}): VmDisk => ({
 });
 
 /** The comparison of vda. If the target has the disk, it can open it. */
-export const proof = (found: Sameness, change: Partial<DiskProof> = {}): DiskProof => ({
+export const proof = (found: ImageIdentity, change: Partial<DiskProof> = {}): DiskProof => ({
   target: "vda",
   opens: known(found.kind !== "absent"),
   why: "",

@@ -14,7 +14,7 @@ import type {
 } from "@trunkline/model";
 import type { Known } from "./known.ts";
 import type { HostNetworking, VlanProof } from "./nic-facts.ts";
-import type { DiskProof, Sameness, StorageFacts } from "./storage-facts.ts";
+import type { DiskProof, ImageIdentity, StorageFacts } from "./storage-facts.ts";
 
 export interface MoveFacts {
   readonly vm: VmDescription;
@@ -43,7 +43,7 @@ export interface MoveFacts {
     readonly udpPorts?: readonly number[];
   }>;
   readonly targetVsockIds?: Known<readonly number[]>;
-  readonly sharedFolders?: readonly { readonly path: string; readonly found: Sameness }[];
+  readonly sharedFolders?: readonly { readonly path: string; readonly found: ImageIdentity }[];
   readonly virtiofsd?: Readonly<Record<"source" | "target", Known<Virtiofsd>>>;
   /** Free memory, including caches that can be freed. */
   readonly targetAvailableMiB: Known<number>;

@@ -17,7 +17,7 @@ import { diskCopiesOf } from "./disk-copy.ts";
 import type { MoveFacts } from "./facts.ts";
 import { disk, facts, proof, vm } from "./facts.fixture.ts";
 import { known, unknown } from "./known.ts";
-import type { LocalDisk, Sameness } from "./storage-facts.ts";
+import type { LocalDisk, ImageIdentity } from "./storage-facts.ts";
 
 /**
  * These commands read, create something new (libvirt refuses to overwrite existing objects), or change settings that
@@ -43,7 +43,7 @@ function harmIn(text: string): readonly string[] {
   return [...virsh, ...(text.match(others) ?? [])];
 }
 
-const sameness: fc.Arbitrary<Sameness> = fc.oneof(
+const sameness: fc.Arbitrary<ImageIdentity> = fc.oneof(
   fc
     .constantFrom("same" as const, "copy" as const, "different" as const, "absent" as const)
     .map((kind) => ({ kind, by: "seen" })),

@@ -6,7 +6,7 @@ import { shellWord } from "@trunkline/model";
 import type { CheckResult, HostEquipment, HostSecret, VmNeeds, VmReferenceKind, VmSecret } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 
-export function equipmentThere(facts: MoveFacts): readonly CheckResult[] {
+export function equipmentOnTarget(facts: MoveFacts): readonly CheckResult[] {
   const { needs } = facts.vm;
   if (needs === undefined) return [];
   return [
@@ -31,11 +31,11 @@ interface Question {
 const questionsOf = (needs: VmNeeds): readonly Question[] => [
   ...(needs.tpmBackend === undefined ? [] : [{ rule: "tpm", judge: tpmOffered }]),
   ...(needs.securityLabels === undefined ? [] : [{ rule: "security-driver", judge: securityDriversActive }]),
-  ...(needs.hostCpus.length === 0 ? [] : [{ rule: "cpu-pinning", judge: cpusThere }]),
-  ...(needs.hostNumaNodes.length === 0 ? [] : [{ rule: "numa-nodes", judge: numaNodesThere }]),
+  ...(needs.hostCpus.length === 0 ? [] : [{ rule: "cpu-pinning", judge: cpusOnTarget }]),
+  ...(needs.hostNumaNodes.length === 0 ? [] : [{ rule: "numa-nodes", judge: numaNodesOnTarget }]),
   ...(needs.hugePageKiB === undefined ? [] : [{ rule: "huge-pages", judge: hugePagesFree }]),
-  ...(needs.secrets.length === 0 ? [] : [{ rule: "libvirt-secret", judge: secretsThere }]),
-  ...(valuesOf(needs, "network-filter").length === 0 ? [] : [{ rule: "network-filter", judge: filtersThere }]),
+  ...(needs.secrets.length === 0 ? [] : [{ rule: "libvirt-secret", judge: secretsOnTarget }]),
+  ...(valuesOf(needs, "network-filter").length === 0 ? [] : [{ rule: "network-filter", judge: filtersOnTarget }]),
 ];
 
 const valuesOf = ({ references = [] }: VmNeeds, kind: VmReferenceKind): readonly string[] => [
@@ -70,7 +70,7 @@ function securityDriversActive({ target }: MoveFacts, needs: VmNeeds, { security
   };
 }
 
-function cpusThere({ vm, target }: MoveFacts, { hostCpus }: VmNeeds, { cpus = [] }: HostEquipment): Verdict {
+function cpusOnTarget({ vm, target }: MoveFacts, { hostCpus }: VmNeeds, { cpus = [] }: HostEquipment): Verdict {
   const missing = hostCpus.filter((cpu) => !cpus.includes(cpu));
   if (missing.length === 0)
     return {
@@ -84,7 +84,11 @@ function cpusThere({ vm, target }: MoveFacts, { hostCpus }: VmNeeds, { cpus = []
   };
 }
 
-function numaNodesThere({ target }: MoveFacts, { hostNumaNodes }: VmNeeds, { numaNodes = [] }: HostEquipment): Verdict {
+function numaNodesOnTarget(
+  { target }: MoveFacts,
+  { hostNumaNodes }: VmNeeds,
+  { numaNodes = [] }: HostEquipment,
+): Verdict {
   const missing = hostNumaNodes.filter((node) => !numaNodes.some(({ id }) => id === node));
   if (missing.length === 0)
     return {
@@ -120,7 +124,7 @@ function hugePagesFree({ vm, target }: MoveFacts, needs: VmNeeds, { numaNodes = 
   };
 }
 
-function secretsThere({ target }: MoveFacts, needs: VmNeeds, { secrets, unanswered }: HostEquipment): Verdict {
+function secretsOnTarget({ target }: MoveFacts, needs: VmNeeds, { secrets, unanswered }: HostEquipment): Verdict {
   const all = needs.secrets.map(secretText).join(", ");
   if (secrets === undefined)
     return {
@@ -149,7 +153,7 @@ const secretTypes: readonly string[] = ["volume", "ceph", "iscsi", "tls", "vtpm"
 
 const secretText = ({ type, uuid, usage }: VmSecret): string => `${type} ${uuid ?? usage ?? ""}`.trim();
 
-function filtersThere({ target }: MoveFacts, needs: VmNeeds, equipment: HostEquipment): Verdict {
+function filtersOnTarget({ target }: MoveFacts, needs: VmNeeds, equipment: HostEquipment): Verdict {
   const filters = valuesOf(needs, "network-filter");
   const { networkFilters, unanswered } = equipment;
   if (networkFilters === undefined)

@@ -5,7 +5,7 @@ import type { MoveFacts } from "./facts.ts";
 type HostFile = MoveFacts["hostFiles"][number];
 type Verdict = Pick<CheckResult, "severity" | "message" | "fix">;
 
-export const hostPathsThere = (facts: MoveFacts): readonly CheckResult[] =>
+export const hostPathsOnTarget = (facts: MoveFacts): readonly CheckResult[] =>
   facts.hostFiles.map((file) => ({
     rule: "host-file",
     subject: `${facts.vm.name}/${file.role}`,

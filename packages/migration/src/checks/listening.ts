@@ -25,7 +25,7 @@ function verdictOn(facts: MoveFacts, reference: VmReference): Verdict | undefine
     case "udp-port":
       return portFree(facts, reference, reference.kind === "tcp-port" ? "TCP" : "UDP");
     case "listen-network":
-      return networkThere(facts, reference);
+      return networkOnTarget(facts, reference);
     case "new-device-name":
       return nameFree(facts, reference);
     default:
@@ -72,7 +72,7 @@ function portFree(
   };
 }
 
-function networkThere({ target, targetNetworking }: MoveFacts, { owner, value }: VmReference): Verdict {
+function networkOnTarget({ target, targetNetworking }: MoveFacts, { owner, value }: VmReference): Verdict {
   const { networks } = targetNetworking;
   const word = shellWord(value);
   if (!networks.known)

@@ -41,7 +41,7 @@ export function bridgeAttachment(facts: MoveFacts, nic: VmNic, name: string): re
         severity: "unknown",
         subject,
         message: `it is unknown whether ${target} has the bridge ${name}: ${why}`,
-        fix: lookForBridge(facts, name, make),
+        fix: showBridgeCommand(facts, name, make),
       },
     ];
   const uplinks = now?.uplinks ?? [];
@@ -223,7 +223,7 @@ function addBridge(facts: MoveFacts, name: string, make: BridgeMake): string {
   return `${ovsVsctl(facts)} add-br ${word}${likeThem}`;
 }
 
-function lookForBridge(facts: MoveFacts, name: string, make: BridgeMake | undefined): string {
+function showBridgeCommand(facts: MoveFacts, name: string, make: BridgeMake | undefined): string {
   const word = shellWord(name);
   return make === "openvswitch"
     ? `on ${facts.target}: ovs-vsctl br-exists ${word}`

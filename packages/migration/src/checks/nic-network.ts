@@ -41,7 +41,7 @@ export function networkAttachment(facts: MoveFacts, nic: VmNic, name: string): r
   const results: CheckResult[] = [
     { ...about, severity: "pass", message: `${target} has the libvirt network ${name}, and it is active` },
     ...sameKind(facts, now, network),
-    ...portGroupThere(facts, nic, now, network),
+    ...portGroupOnTarget(facts, nic, now, network),
     ...lostConnections(facts, now, network),
   ];
   if (network.forward !== "bridge" || network.bridge === undefined) return results;
@@ -83,7 +83,7 @@ const forwardNames: Readonly<Record<NetworkForward, string>> = {
 };
 
 /** libvirt ignores a port group that it does not find, and with it the VLAN (networkAllocatePort). */
-function portGroupThere(
+function portGroupOnTarget(
   { vm, source, target }: MoveFacts,
   { portGroup }: VmNic,
   now: VirtualNetwork | undefined,

@@ -3,14 +3,14 @@ import type { CheckResult, Version, VmSharedFolder } from "@trunkline/model";
 import { howToCompare } from "./disk-copy.ts";
 import type { MoveFacts } from "./facts.ts";
 
-export function sharedFoldersThere(facts: MoveFacts): readonly CheckResult[] {
+export function sharedFoldersOnTarget(facts: MoveFacts): readonly CheckResult[] {
   const folders = facts.vm.needs?.sharedFolders ?? [];
   if (folders.length === 0) return [];
-  return [...folders.flatMap((folder) => folderThere(facts, folder)), versionsMigrate(facts, folders)];
+  return [...folders.flatMap((folder) => folderOnTarget(facts, folder)), versionsMigrate(facts, folders)];
 }
 
 /** virtiofsd copies no files, so both hosts must use the same folder (virtiofsd, doc/migration.md). */
-function folderThere(facts: MoveFacts, { tag, path }: VmSharedFolder): readonly CheckResult[] {
+function folderOnTarget(facts: MoveFacts, { tag, path }: VmSharedFolder): readonly CheckResult[] {
   const { vm, source, target, sharedFolders = [] } = facts;
   if (path === undefined) return [];
   const about = { rule: "shared-folder", subject: `${vm.name}/${tag}` };

@@ -5,7 +5,7 @@ import type { Known } from "./known.ts";
  * Compares an image of the source with the image under the same name on the target. `unknown`: it may be the VM's own
  * file.
  */
-export type Sameness =
+export type ImageIdentity =
   | { readonly kind: "same"; readonly by: string }
   /** Another image with the same content. This is sufficient if nothing writes to it. */
   | { readonly kind: "copy"; readonly by: string }
@@ -24,7 +24,7 @@ export interface DiskProof {
 
 export interface LayerProof {
   readonly image: string;
-  readonly found: Sameness;
+  readonly found: ImageIdentity;
 }
 
 export interface StorageFacts {

@@ -9,7 +9,7 @@ import type { VlanProof } from "./nic-facts.ts";
 
 type Verdict = Pick<CheckResult, "severity" | "message" | "fix">;
 
-export function vlanHeard(facts: MoveFacts, proof: VlanProof): CheckResult {
+export function vlanPacketTest(facts: MoveFacts, proof: VlanProof): CheckResult {
   const about = { rule: "vlan-heard", subject: `${facts.vm.name}/${proof.mac}` };
   const { isHeard } = proof;
   if (isHeard.known) return { ...about, ...(isHeard.value ? afterArrival(facts, proof) : afterSilence(facts, proof)) };
@@ -106,13 +106,13 @@ function afterSilence(facts: MoveFacts, proof: VlanProof): Verdict {
       message: `${vm.name} is already cut off: ${source} receives nothing from others in ${network}, but ${target} does. So the migration is allowed`,
       fix: `allow ${network} on the switch port of ${source}, for the VMs that stay there`,
     };
-  const doubt =
+  const uncertainty =
     onSource?.known === true && !onSource.value
       ? ` (${source} receives nothing from others there either, so the fault may be on its side)`
       : "";
   return {
     severity: "block",
-    message: `${silence}, although its packets leave ${source}: the VM would have no network on ${target}${doubt}`,
+    message: `${silence}, although its packets leave ${source}: the VM would have no network on ${target}${uncertainty}`,
     fix: `allow ${network} on ${port}`,
   };
 }

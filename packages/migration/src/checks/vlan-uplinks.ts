@@ -67,14 +67,14 @@ export function uplinkResults(facts: MoveFacts, { place, vlan, uplinks }: NicVla
     return { rule, severity: isStandby || isNoWorse ? "warn" : "block", subject, message, fix };
   });
   if (isCutOff(uplinks)) return faults;
-  const doubts = uplinks.unknown.map(({ subject, why, advice }): CheckResult => ({
+  const uncertainties = uplinks.unknown.map(({ subject, why, advice }): CheckResult => ({
     rule,
     severity: "unknown",
     subject,
     message: `${why}, so it is unknown whether it carries VLAN ${vlan}`,
     fix: advice,
   }));
-  return [...faults, ...doubts];
+  return [...faults, ...uncertainties];
 }
 
 /** A VLAN-aware bridge may drop the frames of an untagged NIC, whatever VLAN the switches would put them in. */

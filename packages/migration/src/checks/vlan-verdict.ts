@@ -6,7 +6,7 @@ import { indexFabric, isRoutedAcross } from "@trunkline/fabric";
 import type { CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 import type { VlanProof } from "./nic-facts.ts";
-import { vlanHeard } from "./vlan-heard.ts";
+import { vlanPacketTest } from "./vlan-heard.ts";
 import { vlansTrunked } from "./vlan-trunked.ts";
 
 export function vlansReachTarget(facts: MoveFacts): readonly CheckResult[] {
@@ -26,7 +26,7 @@ function comparedWithConfiguration(
   proof: VlanProof,
   configured: readonly CheckResult[],
 ): readonly CheckResult[] {
-  const result = vlanHeard(facts, proof);
+  const result = vlanPacketTest(facts, proof);
   const fault = configured.find((one) => one.severity === "block" && (wasHeard(proof) !== true || wasRead(facts, one)));
   if (fault !== undefined) return result.severity === "block" ? [{ ...result, fix: fault.fix ?? result.fix }] : [];
   const isComplete =

@@ -23,7 +23,7 @@ export const checkDiskMove = (facts: DiskMoveFacts): readonly CheckResult[] => {
     jobInProgress(facts),
     notShared(facts),
     placeIsFree(facts),
-    roomThere(facts),
+    roomOnTarget(facts),
     snapshotsLost(facts),
     ...checkpointsLost(facts),
     ...notEncrypted(facts),
@@ -71,10 +71,10 @@ function notShared({ vm, disk, plan, users, host }: DiskMoveFacts): Verdict {
   if (users.unasked.length === 0) return { rule, severity: "pass", message: `only ${vm.name} uses ${path}` };
   const hosts = [...new Set(users.unasked.map((one) => one.host))].join(", ");
   const why = users.unasked.map((one) => `${one.host}: ${one.why}`).join("; ");
-  const isDoubtful = users.mayBeShared !== false || users.unasked.some((one) => one.host === host);
+  const isUncertain = users.mayBeShared !== false || users.unasked.some((one) => one.host === host);
   return {
     rule,
-    severity: isDoubtful ? "block" : "unknown",
+    severity: isUncertain ? "block" : "unknown",
     message: `it is unknown whether another VM uses ${path}. ${why}`,
     fix: `try again when libvirt on ${hosts} answers`,
   };
@@ -83,7 +83,7 @@ function notShared({ vm, disk, plan, users, host }: DiskMoveFacts): Verdict {
 function placeIsFree({ host, plan: { from, to }, content }: DiskMoveFacts): Verdict {
   const rule = "disk-place";
   const command = to.kind === "file" ? ["qemu-img", "info", "-U", to.path] : ["wipefs", "--no-act", to.path];
-  const look = `on ${host}: ${commandLine(command)}`;
+  const fix = `on ${host}: ${commandLine(command)}`;
   if (from.path === to.path || (from.pool !== null && from.pool === to.pool && from.format === to.format))
     return {
       rule,
@@ -96,18 +96,18 @@ function placeIsFree({ host, plan: { from, to }, content }: DiskMoveFacts): Verd
       rule,
       severity: "block",
       message: `it is unknown whether ${to.path} is unused: ${content.why}`,
-      fix: look,
+      fix,
     };
   if (content.value === null) return { rule, severity: "pass", message: `${to.path} is unused` };
   return {
     rule,
     severity: "block",
     message: `${to.path} contains ${content.value}, which the move would overwrite`,
-    fix: `choose another place. To see the content, ${look}`,
+    fix: `choose another place. To see the content, ${fix}`,
   };
 }
 
-function roomThere({ host, plan: { to }, room }: DiskMoveFacts): Verdict {
+function roomOnTarget({ host, plan: { to }, room }: DiskMoveFacts): Verdict {
   const rule = "disk-room";
   const pool = to.pool ?? to.path;
   const fix = `free space on ${host}: ${commandLine(["virsh", "vol-list", pool, "--details"])}`;

@@ -3,12 +3,12 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { stepDiskMove } from "./machine.ts";
 import { isDiskMoveOver } from "./state.ts";
-import type { DiskMoveEvent, DiskMoveState, DiskMoveTurn } from "./state.ts";
+import type { DiskMoveEvent, DiskMoveState, DiskMoveStepResult } from "./state.ts";
 
 const text = fc.string({ maxLength: 4 });
 const failure = fc.record({ code: text, message: text });
 const image = fc.constantFrom("old" as const, "new" as const, "other" as const, "none" as const);
-const sight = fc.oneof(
+const observation = fc.oneof(
   fc.constant({ kind: "gone" as const }),
   fc.record({ kind: fc.constant("silent" as const), why: text }),
   fc.record({
@@ -40,8 +40,8 @@ const anyEvent: fc.Arbitrary<DiskMoveEvent> = fc.oneof(
   }),
   fc.record({ kind: fc.constant("refused" as const), failure }),
   fc.record({ kind: fc.constant("call-failed" as const), failure, isCertain: fc.boolean() }),
-  fc.record({ kind: fc.constant("sighted" as const), sight }),
-  fc.record({ kind: fc.constant("proved" as const), sight, note: fc.constant(null) }),
+  fc.record({ kind: fc.constant("sighted" as const), sight: observation }),
+  fc.record({ kind: fc.constant("proved" as const), sight: observation, note: fc.constant(null) }),
 );
 
 const anyState: fc.Arbitrary<DiskMoveState> = fc.oneof(
@@ -72,10 +72,10 @@ const anyState: fc.Arbitrary<DiskMoveState> = fc.oneof(
   },
 );
 
-type Law = (before: DiskMoveState, event: DiskMoveEvent, taken: DiskMoveTurn) => boolean;
+type Law = (before: DiskMoveState, event: DiskMoveEvent, taken: DiskMoveStepResult) => boolean;
 
 const isSame = (left: unknown, right: unknown): boolean => JSON.stringify(left) === JSON.stringify(right);
-const effectOf = ({ effects }: DiskMoveTurn): string | undefined => effects[0]?.kind;
+const effectOf = ({ effects }: DiskMoveStepResult): string | undefined => effects[0]?.kind;
 const seen = (event: DiskMoveEvent) =>
   (event.kind === "sighted" || event.kind === "proved") && event.sight.kind === "present" ? event.sight : undefined;
 

@@ -20,12 +20,12 @@ import type {
   DiskMoveEffect,
   DiskMoveEvent,
   DiskMoveState,
-  DiskMoveTurn,
+  DiskMoveStepResult,
   DiskMoveUnderWay,
-  DiskSight,
+  DiskObservation,
 } from "./state.ts";
 
-export function stepDiskMove(state: DiskMoveState, event: DiskMoveEvent): DiskMoveTurn {
+export function stepDiskMove(state: DiskMoveState, event: DiskMoveEvent): DiskMoveStepResult {
   switch (state.phase) {
     case "queued":
       return fromQueued(state, event);
@@ -44,7 +44,7 @@ export function stepDiskMove(state: DiskMoveState, event: DiskMoveEvent): DiskMo
   }
 }
 
-function fromQueued(state: DiskMoveState, event: DiskMoveEvent): DiskMoveTurn {
+function fromQueued(state: DiskMoveState, event: DiskMoveEvent): DiskMoveStepResult {
   if (event.kind === "cancel-requested") return to({ phase: "cancelled" });
   if (event.kind === "refused") return to({ phase: "refused", failure: event.failure });
   if (event.kind !== "start") return to(state);
@@ -64,7 +64,7 @@ function fromQueued(state: DiskMoveState, event: DiskMoveEvent): DiskMoveTurn {
   return to(begun, { kind: isGiven ? "start-copy" : "make-volume" });
 }
 
-function underWay(state: DiskMoveUnderWay, event: DiskMoveEvent): DiskMoveTurn {
+function underWay(state: DiskMoveUnderWay, event: DiskMoveEvent): DiskMoveStepResult {
   switch (event.kind) {
     case "cancel-requested":
       if (state.cancelRequested || !isDiskMoveCancellable(state)) return to(state);
@@ -75,9 +75,9 @@ function underWay(state: DiskMoveUnderWay, event: DiskMoveEvent): DiskMoveTurn {
       );
     case "made":
       if (state.phase !== "preparing" || state.volume !== "maybe") return to(state);
-      return to({ ...state, volume: "ours" }, state.cancelRequested ? lookNow : { kind: "start-copy" });
+      return to({ ...state, volume: "ours" }, state.cancelRequested ? pollNow : { kind: "start-copy" });
     case "copy-started":
-      return state.phase === "preparing" ? to({ ...state, phase: "copying" }, lookNow) : to(state);
+      return state.phase === "preparing" ? to({ ...state, phase: "copying" }, pollNow) : to(state);
     case "call-failed":
       return afterFailedCall(state, event.failure, event.isCertain);
     case "sighted":
@@ -87,12 +87,12 @@ function underWay(state: DiskMoveUnderWay, event: DiskMoveEvent): DiskMoveTurn {
         ? to({ phase: "completed", note: event.note })
         : judge(state, event.sight);
     case "resumed":
-      return to({ ...state, isPausedByUs: false }, state.phase === "proving" ? { kind: "prove" } : lookNow);
+      return to({ ...state, isPausedByUs: false }, state.phase === "proving" ? { kind: "prove" } : pollNow);
     case "cleaned":
       return state.phase === "cleaning" ? to(endOf(state)) : to(state);
     case "tried":
     case "restarted":
-      return to(state, lookNow);
+      return to(state, pollNow);
     case "start":
     case "refused":
       return to(state);
@@ -100,29 +100,29 @@ function underWay(state: DiskMoveUnderWay, event: DiskMoveEvent): DiskMoveTurn {
 }
 
 /** An image that the host refused to create belongs to somebody else, so it is not removed. */
-function afterFailedCall(state: DiskMoveUnderWay, failure: MoveFailure, isCertain: boolean): DiskMoveTurn {
+function afterFailedCall(state: DiskMoveUnderWay, failure: MoveFailure, isCertain: boolean): DiskMoveStepResult {
   if (state.phase !== "preparing") return to(state);
   const failed = { ...state, failure: state.failure ?? failure };
-  return isCertain && state.volume === "maybe" ? to({ phase: "failed", uses: "old", failure }) : to(failed, lookNow);
+  return isCertain && state.volume === "maybe" ? to({ phase: "failed", uses: "old", failure }) : to(failed, pollNow);
 }
 
 /** Applies the recovery table of `settle.ts`, during the normal course as well as after a crash. */
-function judge(before: DiskMoveUnderWay, sight: DiskSight): DiskMoveTurn {
-  const isPaused = sight.kind !== "present" || sight.power === "paused";
+function judge(before: DiskMoveUnderWay, observation: DiskObservation): DiskMoveStepResult {
+  const isPaused = observation.kind !== "present" || observation.power === "paused";
   const state = before.isPausedByUs && !isPaused ? { ...before, isPausedByUs: false } : before;
-  const verdict = settleDisk(sight, state);
+  const verdict = settleDisk(observation, state);
   switch (verdict.kind) {
     case "wait":
       // A copy continues without the controller.
-      return state.phase === "copying" ? to(state, lookLater) : unsettled(state, verdict.why);
+      return state.phase === "copying" ? to(state, pollLater) : unsettled(state, verdict.why);
     case "doubt":
       return unsettled(state, verdict.why, true);
     case "misreported":
-      if (state.phase === "unsettled" && state.why === verdict.why) return to(state, lookLater);
+      if (state.phase === "unsettled" && state.why === verdict.why) return to(state, pollLater);
       // A person takes over the pause.
       return unsettled({ ...state, newest: verdict.newest, isPausedByUs: false }, verdict.why, true);
     case "copying":
-      return duringCopy(state, verdict.isReady, sight);
+      return duringCopy(state, verdict.isReady, observation);
     case "moved": {
       const moved = { ...state, phase: "proving", newest: "new", uses: "new", why: null } as const;
       return to(moved, { kind: state.isPausedByUs ? "resume" : "prove" });
@@ -135,7 +135,7 @@ function judge(before: DiskMoveUnderWay, sight: DiskSight): DiskMoveTurn {
     }
     case "stayed": {
       if (state.isPausedByUs) return to({ ...state, newest: "old" }, { kind: "resume" });
-      if (beginsAgain(state, sight))
+      if (beginsAgain(state, observation))
         return to(
           { ...state, phase: "preparing", synchronousWrites: "used", why: null },
           { kind: "start-copy", synchronousWrites: true },
@@ -144,23 +144,23 @@ function judge(before: DiskMoveUnderWay, sight: DiskSight): DiskMoveTurn {
       return clean({ ...state, uses: "old", failure }, verdict.mayRemove);
     }
     case "changed":
-      if (state.isPausedByUs && sight.kind === "present") return to(state, { kind: "resume" });
+      if (state.isPausedByUs && observation.kind === "present") return to(state, { kind: "resume" });
       return clean({ ...state, uses: verdict.uses, failure: ended(verdict.why) }, false);
   }
 }
 
-function duringCopy(before: DiskMoveUnderWay, isReady: boolean, sight: DiskSight): DiskMoveTurn {
+function duringCopy(before: DiskMoveUnderWay, isReady: boolean, observation: DiskObservation): DiskMoveStepResult {
   const state = { ...before, newest: "old", why: before.phase === "unsettled" ? null : before.why } as const;
   if (state.isPausedByUs) return to(state, { kind: "resume" });
   if (state.cancelRequested || state.failure !== null) return to({ ...state, phase: "copying" }, { kind: "end-copy" });
   if (!isReady && state.synchronousWrites === "due") return to({ ...state, phase: "copying" }, { kind: "end-copy" });
-  if (!isReady) return to(isCopying(before) ? before : { ...state, phase: "copying" }, lookSoon);
+  if (!isReady) return to(isCopying(before) ? before : { ...state, phase: "copying" }, pollSoon);
   if (state.attempt >= limits.diskSwitchAttempts) {
     const why = state.why ?? "the host reported no reason";
     const failure = { code: "move.failed", message: `the host did not switch the VM to the new image: ${why}` };
     return to({ ...state, phase: "copying", failure }, { kind: "end-copy" });
   }
-  const isRunning = sight.kind === "present" && sight.power === "running";
+  const isRunning = observation.kind === "present" && observation.power === "running";
   const pauses = state.pauses && isRunning;
   const next = { phase: "switching", newest: pauses || !isRunning ? "equal" : "either", isPausedByUs: pauses } as const;
   return to({ ...state, ...next, attempt: state.attempt + 1 }, { kind: "switch", pauses });
@@ -169,21 +169,21 @@ function duringCopy(before: DiskMoveUnderWay, isReady: boolean, sight: DiskSight
 const isCopying = ({ phase, newest }: DiskMoveUnderWay): boolean => phase === "copying" && newest === "old";
 
 /** Only an image that no guest has used is overwritten. */
-const beginsAgain = (state: DiskMoveUnderWay, sight: DiskSight): boolean =>
+const beginsAgain = (state: DiskMoveUnderWay, observation: DiskObservation): boolean =>
   state.synchronousWrites === "due" &&
   isCopying(state) &&
   !state.cancelRequested &&
   state.failure === null &&
-  sight.kind === "present" &&
-  sight.power !== "off";
+  observation.kind === "present" &&
+  observation.power !== "off";
 
-const clean = (state: DiskMoveUnderWay, mayRemove: boolean): DiskMoveTurn =>
+const clean = (state: DiskMoveUnderWay, mayRemove: boolean): DiskMoveStepResult =>
   to({ ...state, phase: "cleaning", why: null }, { kind: "clean", removes: mayRemove && state.volume === "ours" });
 
-const unsettled = (state: DiskMoveUnderWay, why: string, needsPerson = false): DiskMoveTurn =>
+const unsettled = (state: DiskMoveUnderWay, why: string, needsPerson = false): DiskMoveStepResult =>
   to(
     state.phase === "unsettled" && state.why === why ? state : { ...state, phase: "unsettled", why, needsPerson },
-    state.isPausedByUs ? lookSoon : lookLater,
+    state.isPausedByUs ? pollSoon : pollLater,
   );
 
 const endOf = ({ failure, uses }: DiskMoveUnderWay): DiskMoveState =>
@@ -191,8 +191,8 @@ const endOf = ({ failure, uses }: DiskMoveUnderWay): DiskMoveState =>
 
 const ended = (message: string): MoveFailure => ({ code: "move.failed", message });
 
-const to = (state: DiskMoveState, ...effects: DiskMoveEffect[]): DiskMoveTurn => ({ state, effects });
+const to = (state: DiskMoveState, ...effects: DiskMoveEffect[]): DiskMoveStepResult => ({ state, effects });
 
-const lookNow: DiskMoveEffect = { kind: "look", afterMs: 0 };
-const lookSoon: DiskMoveEffect = { kind: "look", afterMs: limits.diskLookMs };
-const lookLater: DiskMoveEffect = { kind: "look", afterMs: limits.diskSilentMs };
+const pollNow: DiskMoveEffect = { kind: "look", afterMs: 0 };
+const pollSoon: DiskMoveEffect = { kind: "look", afterMs: limits.diskPollMs };
+const pollLater: DiskMoveEffect = { kind: "look", afterMs: limits.diskSilentMs };

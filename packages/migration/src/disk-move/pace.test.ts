@@ -2,19 +2,19 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { copyReserveMs, isOutrun, nextCopyRate, scheduledRate } from "./pace.ts";
 
-const look = { flushMs: 5, usualFlushMs: 6, copiedBps: 1.5e9, limitBps: undefined, askedBps: undefined } as const;
+const sample = { flushMs: 5, usualFlushMs: 6, copiedBps: 1.5e9, limitBps: undefined, askedBps: undefined } as const;
 
 it("a copy without a limit stays so while the guest's flushes are fast", () => {
-  expect(nextCopyRate(look)).toBeUndefined();
-  expect(nextCopyRate({ ...look, flushMs: undefined })).toBeUndefined();
+  expect(nextCopyRate(sample)).toBeUndefined();
+  expect(nextCopyRate({ ...sample, flushMs: undefined })).toBeUndefined();
 });
 
 it("a copy slows down by a third when flushes take too long, and recovers afterwards", () => {
-  expect(nextCopyRate({ ...look, flushMs: 20 })).toBe(1e9);
-  expect(nextCopyRate({ ...look, flushMs: 9, usualFlushMs: 3 })).toBe(1e9);
-  expect(nextCopyRate({ ...look, flushMs: 14, limitBps: 1e9 })).toBe(1e9);
-  expect(nextCopyRate({ ...look, limitBps: 1e9 })).toBe(1.25e9);
-  expect(nextCopyRate({ ...look, flushMs: 99, limitBps: 1e9, fullSpeedBps: 2e9 })).toBe(1.2e9);
+  expect(nextCopyRate({ ...sample, flushMs: 20 })).toBe(1e9);
+  expect(nextCopyRate({ ...sample, flushMs: 9, usualFlushMs: 3 })).toBe(1e9);
+  expect(nextCopyRate({ ...sample, flushMs: 14, limitBps: 1e9 })).toBe(1e9);
+  expect(nextCopyRate({ ...sample, limitBps: 1e9 })).toBe(1.25e9);
+  expect(nextCopyRate({ ...sample, flushMs: 99, limitBps: 1e9, fullSpeedBps: 2e9 })).toBe(1.2e9);
 });
 
 it("the rate never exceeds the requested one, and never reaches zero", () => {
@@ -32,9 +32,9 @@ it("the rate never exceeds the requested one, and never reaches zero", () => {
 it("a copy that is ahead of its prediction slows down by at most 2 s", () => {
   const schedule = { predictedMs: 6_000, fullSpeedMs: 5_000, elapsedMs: 1_000, remainingBytes: 1e9 };
   expect(scheduledRate(schedule)).toBe(1.6e9);
-  expect(nextCopyRate({ ...look, scheduledBps: scheduledRate(schedule) })).toBe(1.6e9);
+  expect(nextCopyRate({ ...sample, scheduledBps: scheduledRate(schedule) })).toBe(1.6e9);
   expect(scheduledRate({ ...schedule, predictedMs: 60_000 })).toBe(Math.round(8e12 / 6_000));
-  expect(nextCopyRate({ ...look, scheduledBps: scheduledRate({ ...schedule, elapsedMs: 6_000 }) })).toBeUndefined();
+  expect(nextCopyRate({ ...sample, scheduledBps: scheduledRate({ ...schedule, elapsedMs: 6_000 }) })).toBeUndefined();
 });
 
 it("a copy begins again only if the guest rewrites most of it, and a new copy would end sooner", () => {

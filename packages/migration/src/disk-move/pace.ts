@@ -27,7 +27,7 @@ const limits = {
   outrunShare: 0.25,
 } as const;
 
-export interface DiskCopyLook {
+export interface DiskCopySample {
   /** Mean duration of the guest's flushes since the last look. Undefined: there were none. */
   readonly flushMs: number | undefined;
   readonly usualFlushMs: number | undefined;
@@ -88,10 +88,10 @@ export function isOutrun({ copiedBytes, rewrittenBytes, remainingBytes, allocate
   return remainingBytes * copiedBytes >= allocatedBytes * (copiedBytes - rewrittenBytes);
 }
 
-export function nextCopyRate(look: DiskCopyLook): number | undefined {
-  const { flushMs, usualFlushMs = 0, copiedBps, limitBps } = look;
-  const mostBps = Math.min(look.askedBps ?? Infinity, look.scheduledBps ?? Infinity);
-  const leastBps = Math.max(limits.leastBps, limits.leastRatio * (look.fullSpeedBps ?? 0));
+export function nextCopyRate(sample: DiskCopySample): number | undefined {
+  const { flushMs, usualFlushMs = 0, copiedBps, limitBps } = sample;
+  const mostBps = Math.min(sample.askedBps ?? Infinity, sample.scheduledBps ?? Infinity);
+  const leastBps = Math.max(limits.leastBps, limits.leastRatio * (sample.fullSpeedBps ?? 0));
   const mostMs = Math.max(limits.flushMs, limits.slowerRatio * usualFlushMs);
   if (flushMs !== undefined && flushMs > mostMs) {
     const presentBps = Math.min(limitBps ?? Infinity, copiedBps);

@@ -51,12 +51,12 @@ export function predictDiskMove({ plan, maxRateBps, qemu, history }: DiskMoveFor
   };
   const durationAt = (bytesPerS: number): number => Math.round(restMs + copyMsAt(bytesPerS));
   // Without a measurement between these pools, the storage may be several times faster or slower.
-  const doubt = same.length > 1 ? 1.2 : same.length === 1 ? 1.5 : 4;
+  const errorFactor = same.length > 1 ? 1.2 : same.length === 1 ? 1.5 : 4;
   const isLimited = limitedMs > (1_000 * bytes) / speed;
   const basis = `${known.length} disk moves ${same.length > 0 ? "between these storage pools" : "on this host"}`;
   return {
     totalMs: durationAt(speed),
-    range: { low: durationAt(speed * doubt), high: durationAt(speed / doubt) },
+    range: { low: durationAt(speed * errorFactor), high: durationAt(speed / errorFactor) },
     ...(known.length === 0 ? {} : { copyMs: Math.round(copyMsAt(speed)) }),
     ...(spreadMs === undefined ? {} : { spreadMs }),
     pauseMs: medianOf(history.flatMap(({ measured }) => measured?.pauseMs ?? [])) ?? usual.pauseMs,

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { settleDisk } from "./settle.ts";
-import type { DiskMoveUnderWay, DiskSight } from "./state.ts";
+import type { DiskMoveUnderWay, DiskObservation } from "./state.ts";
 
-type Present = Extract<DiskSight, { readonly kind: "present" }>;
+type Present = Extract<DiskObservation, { readonly kind: "present" }>;
 type Row = readonly [
   Present["power"],
   Present["live"],
@@ -56,13 +56,20 @@ it.each([
 ] as const)(
   "a %s VM whose switch libvirt has missed waits for a person; newest data: %s → %s",
   (power, newest, after) => {
-    const sight = { kind: "present", power, live: "old", stored: "old", copy: "none", isMisreported: true } as const;
-    expect(settleDisk(sight, { newest })).toMatchObject({ kind: "misreported", newest: after });
+    const observation = {
+      kind: "present",
+      power,
+      live: "old",
+      stored: "old",
+      copy: "none",
+      isMisreported: true,
+    } as const;
+    expect(settleDisk(observation, { newest })).toMatchObject({ kind: "misreported", newest: after });
   },
 );
 
 it("does not advise to save a VM whose copy libvirt still lists", () => {
-  const sight = { kind: "present", power: "paused", live: "old", stored: "old", copy: "none" } as const;
-  const verdict = settleDisk({ ...sight, isMisreported: true, hasStaleCopy: true }, { newest: "equal" });
+  const observation = { kind: "present", power: "paused", live: "old", stored: "old", copy: "none" } as const;
+  const verdict = settleDisk({ ...observation, isMisreported: true, hasStaleCopy: true }, { newest: "equal" });
   expect(verdict).toMatchObject({ newest: "new", why: expect.stringContaining("choose the new image") as string });
 });

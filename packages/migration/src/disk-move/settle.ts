@@ -2,7 +2,7 @@
  * The recovery table of disk moves: which image a VM uses, from the answer of its host and the journal. The files alone
  * do not show which one is newer.
  */
-import type { DiskMoveUnderWay, DiskSight } from "./state.ts";
+import type { DiskMoveUnderWay, DiskObservation } from "./state.ts";
 
 export type DiskVerdict =
   | { readonly kind: "wait"; readonly why: string }
@@ -18,13 +18,13 @@ export type DiskVerdict =
   /** Somebody else changed the disk. Both images are kept. */
   | { readonly kind: "changed"; readonly uses: "old" | "new" | "unknown"; readonly why: string };
 
-export function settleDisk(sight: DiskSight, { newest }: Pick<DiskMoveUnderWay, "newest">): DiskVerdict {
-  if (sight.kind === "silent") return { kind: "wait", why: sight.why };
-  if (sight.kind === "gone") return { kind: "changed", uses: "unknown", why: "no host has a VM with this disk" };
-  const { power, live, stored, copy } = sight;
+export function settleDisk(observation: DiskObservation, { newest }: Pick<DiskMoveUnderWay, "newest">): DiskVerdict {
+  if (observation.kind === "silent") return { kind: "wait", why: observation.why };
+  if (observation.kind === "gone") return { kind: "changed", uses: "unknown", why: "no host has a VM with this disk" };
+  const { power, live, stored, copy } = observation;
   if (power === "off") return settleOff(stored, newest);
-  if (sight.isMisreported === true)
-    return misreported[power === "paused" && newest === "equal" && sight.hasStaleCopy !== true ? "equal" : "new"];
+  if (observation.isMisreported === true)
+    return misreported[power === "paused" && newest === "equal" && observation.hasStaleCopy !== true ? "equal" : "new"];
   if (live === "old" && newest === "new") return rolledBack;
   if (copy !== "none" && live === "old") return { kind: "copying", isReady: copy === "ready" };
   switch (live) {
@@ -68,7 +68,7 @@ const rolledBack: DiskVerdict = {
 };
 
 function settleOff(
-  stored: Extract<DiskSight, { kind: "present" }>["stored"],
+  stored: Extract<DiskObservation, { kind: "present" }>["stored"],
   newest: DiskMoveUnderWay["newest"],
 ): DiskVerdict {
   const isComplete = newest !== "old";

@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { stepDiskMove } from "./machine.ts";
 import { isDiskMoveOver } from "./state.ts";
-import type { DiskMoveEffect, DiskMoveEvent, DiskMoveState, DiskSight } from "./state.ts";
+import type { DiskMoveEffect, DiskMoveEvent, DiskMoveState, DiskObservation } from "./state.ts";
 
 type Image = "old" | "new";
 
@@ -58,14 +58,14 @@ class Host {
         this.copy = "running";
         return { kind: "copy-started" };
       case "look":
-        return { kind: "sighted", sight: this.look() };
+        return { kind: "sighted", sight: this.observe() };
       case "end-copy":
         this.copy = "none";
         return { kind: "tried" };
       case "switch":
         if (effect.pauses && this.power === "running") this.power = "paused";
         if (this.copy === "ready") [this.live, this.stored, this.isFlushed, this.copy] = ["new", "new", false, "none"];
-        return { kind: "sighted", sight: this.look() };
+        return { kind: "sighted", sight: this.observe() };
       case "store-live":
         if (this.power !== "off") this.stored = this.live;
         return { kind: "tried" };
@@ -77,7 +77,7 @@ class Host {
         return { kind: "resumed" };
       case "prove":
         this.isFlushed = true;
-        return { kind: "proved", sight: this.look(), note: null };
+        return { kind: "proved", sight: this.observe(), note: null };
       case "clean":
         if (effect.removes) {
           const isUsed = (this.power === "off" ? this.stored : this.live) === "new";
@@ -88,7 +88,7 @@ class Host {
     }
   }
 
-  look(): DiskSight {
+  observe(): DiskObservation {
     const { power, live, stored, copy } = this;
     return { kind: "present", power, live: power === "off" ? "none" : live, stored, copy };
   }
@@ -135,11 +135,11 @@ it("a disk move always ends, and reports if the VM may have lost writes", () => 
     fc.property(fc.boolean(), course, (pauses, troubles) => {
       const { state, host } = run(pauses, troubles);
       const image = host.power === "off" ? host.stored : host.live;
-      const said = new Map<string, Image>([
+      const text = new Map<string, Image>([
         ["completed", "new"],
         ["cancelled", "old"],
       ]).get(state.phase);
-      expect([isDiskMoveOver(state), host.hasRemovedNewest, said ?? image]).toEqual([true, false, image]);
+      expect([isDiskMoveOver(state), host.hasRemovedNewest, text ?? image]).toEqual([true, false, image]);
       losses += Number(host.hasLostWrites);
       const isReported = !pauses && state.phase === "failed" && host.data.new !== undefined;
       expect(host.hasLostWrites && !isReported).toBe(false);

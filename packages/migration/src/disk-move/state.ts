@@ -42,7 +42,7 @@ export interface DiskMoveUnderWay {
 export type ImageName = "old" | "new" | "other" | "none";
 
 /** Answer of the host about the disk. The VM's present host answers if the VM has left its host. */
-export type DiskSight =
+export type DiskObservation =
   | { readonly kind: "silent"; readonly why: string }
   | { readonly kind: "gone" }
   | {
@@ -67,11 +67,11 @@ export type DiskMoveEvent =
   | { readonly kind: "copy-started" }
   /** `isCertain`: the host reported the error, so the call had no effect. */
   | { readonly kind: "call-failed"; readonly failure: MoveFailure; readonly isCertain: boolean }
-  | { readonly kind: "sighted"; readonly sight: DiskSight; readonly problem?: string }
+  | { readonly kind: "sighted"; readonly sight: DiskObservation; readonly problem?: string }
   /** A call has ended, with or without an error. The host is asked again, because only its answer counts. */
   | { readonly kind: "tried" }
   | { readonly kind: "resumed" }
-  | { readonly kind: "proved"; readonly sight: DiskSight; readonly note: string | null }
+  | { readonly kind: "proved"; readonly sight: DiskObservation; readonly note: string | null }
   | { readonly kind: "cleaned" }
   | { readonly kind: "restarted" };
 
@@ -87,7 +87,7 @@ export type DiskMoveEffect =
   /** Removes the new image if nothing uses it. `removes: false` only records it as left behind. */
   | { readonly kind: "clean"; readonly removes: boolean };
 
-export interface DiskMoveTurn {
+export interface DiskMoveStepResult {
   readonly state: DiskMoveState;
   readonly effects: readonly DiskMoveEffect[];
 }

@@ -17,7 +17,7 @@
  *   resumed once the VM has run on the target, or may have run there before the target lost its power.
  * - A post-copy that may have begun is not cancelled, unless the source reports that its guest still runs.
  */
-import type { MoveDriver, MoveFailure, Whereabouts } from "@trunkline/model";
+import type { MoveDriver, MoveFailure, VmLocation } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { settleIdle } from "../settle/settle-idle.ts";
 import { settle } from "../settle/settle.ts";
@@ -234,7 +234,7 @@ const recoveryFailed = (why: string): string =>
   `recovery failed ${limits.postCopyRecoveries} times (${why}). If the target is off for good, the VM's memory is lost: ` +
   "make sure that it is off, then destroy the copy on the source and start the VM from disk";
 
-function endOn(state: Reconciling, runsOn: Whereabouts, why?: string): Step {
+function endOn(state: Reconciling, runsOn: VmLocation, why?: string): Step {
   if (state.cause.kind === "cancel" && runsOn === "source") return to({ phase: "cancelled" });
   const failure = failureOf(state.cause);
   const message = why === undefined ? failure.message : `${failure.message}; ${why}`;

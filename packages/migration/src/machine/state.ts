@@ -1,5 +1,5 @@
 /** States, events and effects of a move. The journal stores them as JSON, so their names must not change. */
-import type { DomainState, IdleGuest, MoveDriver, MoveFailure, Whereabouts } from "@trunkline/model";
+import type { DomainState, IdleGuest, MoveDriver, MoveFailure, VmLocation } from "@trunkline/model";
 
 export type Cause =
   | { readonly kind: "failure"; readonly failure: MoveFailure }
@@ -38,7 +38,7 @@ export type MoveState =
   | { readonly phase: "completed"; readonly alarm: string | null; readonly note: string | null }
   | {
       readonly phase: "failed";
-      readonly runsOn: Whereabouts;
+      readonly runsOn: VmLocation;
       readonly failure: MoveFailure;
       readonly alarm: string | null;
     }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { accuracyOf } from "./accuracy.ts";
-import type { Foretold } from "./accuracy.ts";
+import type { PredictedMove } from "./accuracy.ts";
 
-const move = (totalMs: number, measuredMs: number | null, converges = true): Foretold => ({
+const move = (totalMs: number, measuredMs: number | null, converges = true): PredictedMove => ({
   predicted: {
     totalMs,
     downtimeMs: 100,

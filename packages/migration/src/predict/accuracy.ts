@@ -1,13 +1,13 @@
 /** Errors of the predictions for finished moves. They are relative to the measured value, except for the downtime. */
 import type { Accuracy, ErrorSpread, Prediction } from "@trunkline/model";
 
-export interface Foretold {
+export interface PredictedMove {
   readonly predicted: Pick<Prediction, "totalMs" | "downtimeMs" | "bytes" | "converges" | "ranges" | "verdict">;
   /** Measured values. null: the copy did not end and was cancelled. */
   readonly measured: { readonly totalMs: number; readonly downtimeMs: number; readonly bytes: number } | null;
 }
 
-export function accuracyOf(moves: readonly Foretold[]): Accuracy {
+export function accuracyOf(moves: readonly PredictedMove[]): Accuracy {
   const ended = moves.flatMap(({ predicted, measured }) =>
     measured === null || !predicted.converges ? [] : [{ predicted, measured }],
   );

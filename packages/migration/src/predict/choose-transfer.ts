@@ -84,7 +84,7 @@ export function chooseTransfer(
     if (choice.predicted.verdict === "converges") return judged(choice, "pass", `${ends} with ${mode}, as requested`);
     const isSure = choice.predicted.verdict === "does-not-converge";
     const message = `${isSure ? doesNotEnd : mayNotEnd} with ${mode}, as requested`;
-    return judged(choice, isSure ? "warn" : "unknown", message, waysOut(mode));
+    return judged(choice, isSure ? "warn" : "unknown", message, remedies(mode));
   }
   if (allowPostCopy && plain.verdict !== "converges")
     return judged(
@@ -115,7 +115,7 @@ export function chooseTransfer(
     // The copy itself will show whether throttling is needed, so an uncertain prediction is no warning.
     return judged(choice, plain.verdict === "uncertain" ? "pass" : "warn", message);
   }
-  return judged(choices["auto-converge"], "block", `${doesNotEnd}, even if the guest is slowed down`, waysOut("auto"));
+  return judged(choices["auto-converge"], "block", `${doesNotEnd}, even if the guest is slowed down`, remedies("auto"));
 }
 
 const tooLate = ({ totalMs }: Prediction, deadlineMs: number): string =>
@@ -128,7 +128,7 @@ const postCopyRisk =
 const mayNotEnd = "the copy may not finish";
 const doesNotEnd = "the guest changes its memory faster than it can be sent, so the copy does not finish";
 
-const waysOut = (mode: MoveMode): string =>
+const remedies = (mode: MoveMode): string =>
   [
     "use a higher --rate, or a longer --max-downtime",
     ...(mode === "precopy" ? ["use --mode auto, which slows the guest down"] : []),

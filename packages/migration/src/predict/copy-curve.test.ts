@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { limits } from "../limits.ts";
 import { CopyCurve } from "./copy-curve.ts";
 
-const look = (second: number) => ({
+const sample = (second: number) => ({
   elapsedMs: second * 1000,
   memoryRemainingBytes: 10_000 - second,
   memorySentBytes: second,
@@ -12,17 +12,17 @@ const look = (second: number) => ({
 test("keeps every sample of a short copy, without values that the chart does not need", () => {
   const curve = new CopyCurve();
   const rest = { rateBps: 5, memoryTotalBytes: 10_000 };
-  for (const second of [0, 1, 2]) curve.look({ ...look(second), ...rest });
-  expect(curve.points()).toEqual([look(0), look(1), look(2)]);
+  for (const second of [0, 1, 2]) curve.observe({ ...sample(second), ...rest });
+  expect(curve.points()).toEqual([sample(0), sample(1), sample(2)]);
 });
 
 test("thins out a long copy evenly, and keeps the first and the latest sample", () => {
   const curve = new CopyCurve();
-  for (let second = 0; second < 9_999; second += 1) curve.look(look(second));
+  for (let second = 0; second < 9_999; second += 1) curve.observe(sample(second));
   const points = curve.points();
   expect(points.length).toBeGreaterThan(limits.curvePoints / 2);
   expect(points.length).toBeLessThanOrEqual(limits.curvePoints + 1);
-  expect([points[0], points.at(-1)]).toEqual([look(0), look(9_998)]);
+  expect([points[0], points.at(-1)]).toEqual([sample(0), sample(9_998)]);
   const gaps = new Set(points.slice(1, -1).map(({ elapsedMs }, at) => elapsedMs - (points[at]?.elapsedMs ?? 0)));
   expect(gaps.size).toBe(1);
 });

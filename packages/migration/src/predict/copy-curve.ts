@@ -1,20 +1,20 @@
 import type { CopyPoint } from "@trunkline/model";
 import { limits } from "../limits.ts";
 
-type Look = Omit<CopyPoint, "dirtyRateBps"> & { readonly dirtyRateBps?: number | undefined };
+type CurveSample = Omit<CopyPoint, "dirtyRateBps"> & { readonly dirtyRateBps?: number | undefined };
 
 export class CopyCurve {
   #points: CopyPoint[] = [];
-  #looks = 0;
+  #samples = 0;
   #every = 1;
   #last: CopyPoint | undefined;
 
-  look(look: Look): void {
-    const { elapsedMs, memoryRemainingBytes, memorySentBytes, round, dirtyRateBps } = look;
+  observe(sample: CurveSample): void {
+    const { elapsedMs, memoryRemainingBytes, memorySentBytes, round, dirtyRateBps } = sample;
     const known = { elapsedMs, memoryRemainingBytes, memorySentBytes, round };
     this.#last = dirtyRateBps === undefined ? known : { ...known, dirtyRateBps };
-    if (this.#looks % this.#every === 0) this.#points.push(this.#last);
-    this.#looks += 1;
+    if (this.#samples % this.#every === 0) this.#points.push(this.#last);
+    this.#samples += 1;
     if (this.#points.length <= limits.curvePoints) return;
     this.#points = this.#points.filter((_, at) => at % 2 === 0);
     this.#every *= 2;

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { CopyTracer } from "./copy-trace.ts";
-import type { CopyLook } from "./copy-trace.ts";
+import type { CopySample } from "./copy-trace.ts";
 
 const MiB = 1024 * 1024;
-const traceOf = (looks: readonly CopyLook[]): ReturnType<CopyTracer["trace"]> => {
+const traceOf = (looks: readonly CopySample[]): ReturnType<CopyTracer["trace"]> => {
   const tracer = new CopyTracer();
-  for (const look of looks) tracer.look(look);
+  for (const look of looks) tracer.observe(look);
   return tracer.trace();
 };
-const at = (elapsedMs: number, round: number, sentMiB: number, dirtyMiBps?: number): CopyLook => ({
+const at = (elapsedMs: number, round: number, sentMiB: number, dirtyMiBps?: number): CopySample => ({
   elapsedMs,
   round,
   memorySentBytes: sentMiB * MiB,

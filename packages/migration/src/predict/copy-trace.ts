@@ -8,7 +8,7 @@
 import type { CopyTrace, DirtySample } from "@trunkline/model";
 import { limits } from "../limits.ts";
 
-export interface CopyLook {
+export interface CopySample {
   readonly elapsedMs: number;
   readonly memorySentBytes: number;
   readonly round: number;
@@ -16,16 +16,16 @@ export interface CopyLook {
 }
 
 export class CopyTracer {
-  #looks = 0;
+  #samples = 0;
   #started: { readonly bytes: number; readonly ms: number } | undefined;
   #round = 0;
   #sumsSinceMs = 0;
   #first: { readonly bytes: number; readonly ms: number } | undefined;
   readonly #dirtied: DirtySample[] = [];
 
-  look({ elapsedMs, memorySentBytes, round, dirtyRateBps }: CopyLook): void {
-    this.#looks += 1;
-    if (round < 1 || this.#looks > limits.tracedLooks) return;
+  observe({ elapsedMs, memorySentBytes, round, dirtyRateBps }: CopySample): void {
+    this.#samples += 1;
+    if (round < 1 || this.#samples > limits.tracedSamples) return;
     if (this.#started === undefined)
       [this.#started, this.#sumsSinceMs] = [{ bytes: memorySentBytes, ms: elapsedMs }, elapsedMs];
     const isNewRound = round > this.#round && this.#round > 0;
@@ -47,7 +47,7 @@ export class CopyTracer {
     return {
       firstRoundBytes: this.#first.bytes,
       firstRoundMs: this.#first.ms,
-      dirtied: this.#dirtied.slice(0, samplesKept),
+      dirtied: this.#dirtied.slice(0, maxSamples),
     };
   }
 }
@@ -62,4 +62,4 @@ const sumsMs = 1000;
 const bitsPerByte = 8;
 const msPerS = 1000;
 /** Later samples of a long copy repeat the first ones. */
-const samplesKept = 16;
+const maxSamples = 16;

@@ -11,16 +11,16 @@ import { predict } from "./predict.ts";
 import type { PredictionInput } from "./predict.ts";
 import { shareMs } from "./rate-shares.ts";
 
-export const firstLookMs = 1_000;
+export const firstSampleMs = 1_000;
 
 /**
  * Duration of the second measurement: the writes within a second do not show the writes within a minute.
  *
  * @param totalMs duration of the copy, as predicted after the first measurement. @returns undefined for a short copy.
  */
-export function longLookMs(totalMs: number): number | undefined {
+export function longSampleMs(totalMs: number): number | undefined {
   const longMs = Math.min(totalMs / 3, longestMs);
-  return longMs < 2 * firstLookMs ? undefined : longMs;
+  return longMs < 2 * firstSampleMs ? undefined : longMs;
 }
 
 /**
@@ -33,15 +33,15 @@ export function worstOf(samples: readonly DirtySample[]): DirtySample {
   return { overMs: Math.min(shareMs, shortest.overMs), bytes: shortest.bytes };
 }
 
-export function closerLooks(maxDowntimeMs: number, longMs: number): readonly number[] {
-  const downtimeLookMs = Math.min(Math.max(maxDowntimeMs, shareMs), firstLookMs);
+export function closerSamples(maxDowntimeMs: number, longMs: number): readonly number[] {
+  const downtimeSampleMs = Math.min(Math.max(maxDowntimeMs, shareMs), firstSampleMs);
   return [
-    ...Array.from({ length: shortLooks }, () => shareMs),
+    ...Array.from({ length: shortSamples }, () => shareMs),
     ...Array.from(
-      { length: Math.min(downtimeLooks, Math.ceil(downtimeLooksMs / downtimeLookMs)) },
-      () => downtimeLookMs,
+      { length: Math.min(downtimeSamples, Math.ceil(downtimeSamplesMs / downtimeSampleMs)) },
+      () => downtimeSampleMs,
     ),
-    Math.sqrt(firstLookMs * longMs),
+    Math.sqrt(firstSampleMs * longMs),
   ];
 }
 
@@ -57,8 +57,8 @@ export function isOnEdge(input: PredictionInput): boolean {
 }
 
 const typicalError = 0.1;
-const shortLooks = 8;
+const shortSamples = 8;
 /** Number of measurements that last as long as the allowed downtime. Long ones are limited by their total time. */
-const downtimeLooks = 4;
-const downtimeLooksMs = 1_200;
+const downtimeSamples = 4;
+const downtimeSamplesMs = 1_200;
 const longestMs = 8_000;

@@ -29,7 +29,7 @@ export class DowntimeLadder {
    * @param round the current round; only new rounds count. @param dirtyBytes memory that the round has to send.
    * @returns whether the limit has changed.
    */
-  look(atMs: number, round: number, dirtyBytes: number): boolean {
+  observe(atMs: number, round: number, dirtyBytes: number): boolean {
     if (round <= this.#round) return false;
     const isStuck = this.#round > 1 && dirtyBytes >= this.#dirtyBytes * progressRatio;
     [this.#round, this.#dirtyBytes] = [round, dirtyBytes];

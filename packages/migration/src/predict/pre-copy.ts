@@ -108,8 +108,8 @@ export function runPreCopy(input: PreCopyInput): PreCopyRun {
     sent += round.bytes;
     copyMs += round.ms;
     rounds += 1;
-    const hasSlowed = cpu.look(round.ms, dirtied, round.bytes);
-    const hasStepped = downtimeRises && ladder.look(copyMs, rounds, memory.dirtyBytes);
+    const hasSlowed = cpu.observe(round.ms, dirtied, round.bytes);
+    const hasStepped = downtimeRises && ladder.observe(copyMs, rounds, memory.dirtyBytes);
     const mayChange = hasSlowed || cpu.canGrow || hasStepped || (downtimeRises && ladder.canGrow);
     if (mayChange || memory.dirtyBytes < leastDirty * progressRatio)
       [leastDirty, leastAt] = [memory.dirtyBytes, rounds];
@@ -146,7 +146,7 @@ export function runPostCopy(input: PreCopyInput): PreCopyRun {
 export class CpuThrottle {
   readonly #settings: AutoConverge | undefined;
   readonly #cpuShare: number;
-  #sinceLookMs = 0;
+  #sinceSampleMs = 0;
   #dirtied = 0;
   #sent = 0;
   #times = 0;
@@ -166,13 +166,13 @@ export class CpuThrottle {
     return this.#settings !== undefined && this.throttle < throttleMax;
   }
 
-  look(ms: number, dirtied: number, sent: number): boolean {
-    this.#sinceLookMs += ms;
+  observe(ms: number, dirtied: number, sent: number): boolean {
+    this.#sinceSampleMs += ms;
     this.#dirtied += dirtied;
     this.#sent += sent;
-    if (this.#settings === undefined || this.#sinceLookMs < lookMs) return false;
+    if (this.#settings === undefined || this.#sinceSampleMs < pollMs) return false;
     const isTooMuch = this.#dirtied > (this.#sent * (this.#settings.share ?? defaultThrottleTrigger)) / 100;
-    [this.#sinceLookMs, this.#dirtied, this.#sent] = [0, 0, 0];
+    [this.#sinceSampleMs, this.#dirtied, this.#sent] = [0, 0, 0];
     this.#times = isTooMuch ? this.#times + 1 : this.#times;
     if (this.#times < readingsBeforeThrottle || !this.canGrow) return false;
     this.#times = 0;
@@ -193,4 +193,4 @@ export const defaultThrottleTrigger = 50;
 /** QEMU throttles after two measurements above the threshold, a second apart, to 99 % at most (`max-cpu-throttle`). */
 const readingsBeforeThrottle = 2;
 const throttleMax = 99;
-const lookMs = 1000;
+const pollMs = 1000;

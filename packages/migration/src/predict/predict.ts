@@ -56,13 +56,13 @@ export function predict(input: PredictionInput): Prediction {
   const memory = memoryOf(input);
   const dirty = dirtyOf(input);
   const rate = rateOf(pace, input);
-  const fixed = pace.moves > 0 ? doubt.learnedCosts : doubt.assumedCosts;
+  const fixed = pace.moves > 0 ? uncertainty.learnedCosts : uncertainty.assumedCosts;
   const outcome = (off: -1 | 0 | 1): Outcome => {
     const run = (input.postCopy === true ? runPostCopy : runPreCopy)({
       memoryBytes: Math.min(memory.bytes * (1 + off * memory.doubt), input.memoryMiB * bytesPerMiB),
       dirty: scaledCurve(dirty.curve, 1 + off * dirty.doubt),
       bytesPerMs: bytesPerMs(rate.bps * (1 - off * rate.doubt)),
-      stoppedBytesPerMs: bytesPerMs(Math.max(pace.stoppedBps, rate.bps) * (1 - off * doubt.stoppedRate)),
+      stoppedBytesPerMs: bytesPerMs(Math.max(pace.stoppedBps, rate.bps) * (1 - off * uncertainty.stoppedRate)),
       maxDowntimeMs: input.maxDowntimeMs,
       downtimeRises: input.downtimeRises === true,
       firstDowntimeMs: firstDowntimeMs(input.roundTripMs),
@@ -149,12 +149,16 @@ function memoryOf(input: PredictionInput): Known & { readonly bytes: number } {
     const isKnown = last.isLatest === true && memoryInUseBytes !== undefined && arrivedBytes !== undefined;
     const grown = isKnown ? Math.max(0, memoryInUseBytes - arrivedBytes) : 0;
     const bytes = Math.min(total, firstRoundBytes + grown);
-    const uncertain = isKnown ? doubt.learnedMemory : doubt.residentMemory;
+    const uncertain = isKnown ? uncertainty.learnedMemory : uncertainty.residentMemory;
     return { bytes, doubt: uncertain, basis: `${mib(bytes)} MiB of memory, as in its last migration` };
   }
   if (memoryInUseBytes !== undefined)
-    return { bytes: memoryInUseBytes, doubt: doubt.residentMemory, basis: `${mib(memoryInUseBytes)} MiB resident` };
-  return { bytes: total, doubt: doubt.allMemory, basis: `all ${memoryMiB} MiB of its memory` };
+    return {
+      bytes: memoryInUseBytes,
+      doubt: uncertainty.residentMemory,
+      basis: `${mib(memoryInUseBytes)} MiB resident`,
+    };
+  return { bytes: total, doubt: uncertainty.allMemory, basis: `all ${memoryMiB} MiB of its memory` };
 }
 
 function dirtyOf({ dirtied = [], history }: PredictionInput): Known & { readonly curve: DirtyCurve } {
@@ -164,12 +168,12 @@ function dirtyOf({ dirtied = [], history }: PredictionInput): Known & { readonly
   if (samples.length === 0) {
     const bytes = assumedDirtyBytesPerS;
     const basis = `${mib(bytes)} MiB/s changed (assumed)`;
-    return { curve: dirtyCurve([{ overMs: 1000, bytes }]), doubt: doubt.assumedDirtyRate, basis };
+    return { curve: dirtyCurve([{ overMs: 1000, bytes }]), doubt: uncertainty.assumedDirtyRate, basis };
   }
   const curve = dirtyCurve(samples);
   return {
     curve: withPulse(curve),
-    doubt: doubt.seenDirtyRate,
+    doubt: uncertainty.seenDirtyRate,
     basis: `${(dirtiedWithin(curve, 1000) / bytesPerMiB).toFixed(1)} MiB/s changed (${isMeasured ? "measured" : "learned from earlier migrations"})`,
   };
 }
@@ -202,7 +206,7 @@ function rateOf(pace: Pace, input: PredictionInput): KnownRate {
   const windowBps = (input.windowBps ?? Infinity) * (input.connections ?? 1);
   if (windowBps >= rate.bps) return rate;
   const basis = `${mbit(windowBps)} Mbit/s, the limit of ${countText(input.connections ?? 1, "TCP window")} per round trip`;
-  return { bps: windowBps, doubt: doubt.window, basis, limitedBy: "window" };
+  return { bps: windowBps, doubt: uncertainty.window, basis, limitedBy: "window" };
 }
 
 function rateWithin(pace: Pace, { rateBps: boundBps, isShare = false }: PredictionInput): KnownRate {
@@ -211,14 +215,14 @@ function rateWithin(pace: Pace, { rateBps: boundBps, isShare = false }: Predicti
   if (bound <= pace.rateBps || (!isLearned && boundBps !== undefined))
     return {
       bps: bound,
-      doubt: pace.moves > 0 ? doubt.learnedBound : doubt.givenBound,
+      doubt: pace.moves > 0 ? uncertainty.learnedBound : uncertainty.givenBound,
       basis: `${mbit(boundBps ?? 0)} Mbit/s ${isShare ? "available on the links" : "as configured"}`,
       limitedBy: isShare ? "share" : "bound",
     };
   if (!isLearned)
-    return { bps: pace.rateBps, doubt: doubt.assumedRate, basis: `${mbit(pace.rateBps)} Mbit/s (assumed)` };
+    return { bps: pace.rateBps, doubt: uncertainty.assumedRate, basis: `${mbit(pace.rateBps)} Mbit/s (assumed)` };
   const basis = `${mbit(pace.rateBps)} Mbit/s, as in earlier migrations`;
-  return { bps: pace.rateBps, doubt: doubt.learnedRate, basis, limitedBy: "way" };
+  return { bps: pace.rateBps, doubt: uncertainty.learnedRate, basis, limitedBy: "way" };
 }
 
 const costsBasis = ({ moves }: Pace): string =>
@@ -241,7 +245,7 @@ const learnedMoves = 3;
  * Relative uncertainty of each input. With these values, 84 % of the durations in bench/prediction were in their
  * ranges.
  */
-const doubt = {
+const uncertainty = {
   learnedMemory: 0.05,
   residentMemory: 0.25,
   allMemory: 0.6,

@@ -7,7 +7,7 @@ const secondMs = 1_000;
 function cancelledAt(sentBytes: (second: number) => number): number | undefined {
   const watch = new StallWatch();
   for (let second = 0; second < 600; second += 1)
-    if (watch.look({ elapsedMs: second * secondMs, sentBytes: sentBytes(second) })) return second;
+    if (watch.observe({ elapsedMs: second * secondMs, sentBytes: sentBytes(second) })) return second;
   return undefined;
 }
 

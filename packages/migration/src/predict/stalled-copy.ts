@@ -14,7 +14,7 @@ export interface CopyAdvance {
 export class StallWatch {
   #last: CopyAdvance | undefined;
 
-  look(now: CopyAdvance): boolean {
+  observe(now: CopyAdvance): boolean {
     if (this.#last === undefined || now.sentBytes !== this.#last.sentBytes) this.#last = now;
     return now.elapsedMs - this.#last.elapsedMs > limits.stalledMs;
   }

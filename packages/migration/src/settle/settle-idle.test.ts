@@ -23,7 +23,7 @@ it.each(paused)("a VM that was paused: (%s, %s) is %s", (source, target, verdict
 });
 
 it("removes a paused VM's unfinished copy that stays on the target", () => {
-  const unfinished = { ...context, mayRunOnTarget: false, attempt: limits.reconcilePatience };
+  const unfinished = { ...context, mayRunOnTarget: false, attempt: limits.reconcileMaxPolls };
   const verdict = settleIdle("paused", domainState("paused/user"), domainState("paused/migration"), unfinished);
   expect(verdict.kind).toBe("discard-target");
 });

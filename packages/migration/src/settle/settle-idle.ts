@@ -25,7 +25,7 @@ function settlePaused(source: DomainState, target: DomainState, context: SettleC
       why: "the target has the whole paused VM, and the source keeps a copy",
       alarm: false,
     };
-  if (context.mayRunOnTarget || context.attempt < limits.reconcilePatience)
+  if (context.mayRunOnTarget || context.attempt < limits.reconcileMaxPolls)
     return { kind: "wait", why: "the VM is paused on both hosts: the target has not removed or completed its copy" };
   return {
     kind: "discard-target",

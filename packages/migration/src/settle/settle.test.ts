@@ -6,8 +6,8 @@ import { settle } from "./settle.ts";
 import type { SettleContext, Verdict } from "./settle.ts";
 
 const defaults: SettleContext = { mayRunOnTarget: true, ranOnTarget: false, transferIsOurs: false, attempt: 0 };
-const patient: Partial<SettleContext> = { attempt: limits.reconcilePatience };
-const late: Partial<SettleContext> = { attempt: limits.postCopyPatience };
+const patient: Partial<SettleContext> = { attempt: limits.reconcileMaxPolls };
+const late: Partial<SettleContext> = { attempt: limits.postCopyMaxPolls };
 const ours: Partial<SettleContext> = { transferIsOurs: true };
 const neverOnTarget: Partial<SettleContext> = { mayRunOnTarget: false };
 const ran: Partial<SettleContext> = { ranOnTarget: true };
@@ -178,7 +178,7 @@ const either = [false, true];
 const everyContext: readonly SettleContext[] = either.flatMap((mayRunOnTarget) =>
   either.flatMap((ranOnTarget) =>
     either.flatMap((transferIsOurs) =>
-      [0, limits.reconcilePatience - 1, limits.reconcilePatience, limits.reconcileAttempts].map(
+      [0, limits.reconcileMaxPolls - 1, limits.reconcileMaxPolls, limits.reconcileAttempts].map(
         (attempt): SettleContext => ({ mayRunOnTarget, ranOnTarget, transferIsOurs, attempt }),
       ),
     ),

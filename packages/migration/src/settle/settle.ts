@@ -88,7 +88,7 @@ function withLiveSource(source: Present, target: Answer, context: SettleContext)
   }
   if (!holdsVm(target)) return { kind: "stayed", why: `the VM ${how} on the source, and the target has no copy` };
   if (isWaitingCopy(target)) {
-    if (context.attempt < limits.reconcilePatience)
+    if (context.attempt < limits.reconcileMaxPolls)
       return { kind: "wait", why: "the target has not removed its waiting copy yet" };
     if (source.power === "running")
       return { kind: "discard-target", why: "the VM runs on the source, and a waiting copy is left on the target" };
@@ -165,7 +165,7 @@ function inPostCopy(source: Present, target: Answer, { transferIsOurs, attempt }
     };
   if (target.reason === "migrated" && target.power === "running") {
     // The client of the transfer releases the source. If it is gone, libvirt does this, or Trunkline after some time.
-    if (transferIsOurs || attempt >= limits.reconcilePatience)
+    if (transferIsOurs || attempt >= limits.reconcileMaxPolls)
       return {
         kind: "release-source",
         why: "the target has its last page, and the source keeps a paused copy",
@@ -182,7 +182,7 @@ function inPostCopy(source: Present, target: Answer, { transferIsOurs, attempt }
     return { kind: "stuck", why: "post-copy was interrupted: the VM's memory is spread over both hosts" };
   if (source.reason === "postcopy") return { kind: "adopt", why: "post-copy is still transferring pages" };
   // Rows 26 and 28: pages may still be sent, or the transfer hangs and neither QEMU has noticed.
-  if (attempt < limits.postCopyPatience)
+  if (attempt < limits.postCopyMaxPolls)
     return { kind: "wait", why: "post-copy lost its control connection, but pages may still be transferred" };
   return { kind: "recover-post-copy", why: "post-copy lost its control connection and did not finish" };
 }

@@ -59,7 +59,7 @@ export class RpcConnection {
   #resolveClosed: (reason: OvsdbError) => void = () => {};
   #endReason: OvsdbError | undefined;
   #nextId = 1;
-  #hasHeardSinceProbe = true;
+  #hasReceivedSinceProbe = true;
 
   constructor(socket: Socket, address: string, options: RpcOptions = {}) {
     this.#socket = socket;
@@ -159,7 +159,7 @@ export class RpcConnection {
 
   #receive(chunk: Buffer): void {
     if (this.#endReason !== undefined) return;
-    this.#hasHeardSinceProbe = true;
+    this.#hasReceivedSinceProbe = true;
     try {
       for (const text of this.#splitter.push(chunk)) {
         this.#dispatch(parseMessage(text));
@@ -210,8 +210,8 @@ export class RpcConnection {
   }
 
   #probe(probeIntervalMs: number): void {
-    if (this.#hasHeardSinceProbe) {
-      this.#hasHeardSinceProbe = false;
+    if (this.#hasReceivedSinceProbe) {
+      this.#hasReceivedSinceProbe = false;
       return;
     }
     this.call("echo", [], { timeoutMs: probeIntervalMs }).catch((error: unknown) => {
@@ -219,7 +219,7 @@ export class RpcConnection {
       // After a long pause of this process, timers run before sockets are read, so the answer may still be in the
       // socket.
       setImmediate(() => {
-        if (this.#hasHeardSinceProbe) return;
+        if (this.#hasReceivedSinceProbe) return;
         this.#end(
           this.#failure(
             "ovsdb.timeout",

@@ -74,10 +74,10 @@ function readTlv(type: number, value: Cursor): Partial<Udld> {
 
 function readHeard(value: Cursor): readonly UdldNeighbor[] {
   const count = value.u32("echo count");
-  const heard: UdldNeighbor[] = [];
+  const received: UdldNeighbor[] = [];
   for (let index = 0; index < count; index++) {
     const deviceId = value.text(value.u16("echo device length"), "echo device");
-    heard.push({ deviceId, portId: value.text(value.u16("echo port length"), "echo port") });
+    received.push({ deviceId, portId: value.text(value.u16("echo port length"), "echo port") });
   }
-  return heard;
+  return received;
 }

@@ -1,6 +1,6 @@
 import type { Clock } from "../clock.ts";
 
-export interface Rhythm {
+export interface RepeatOptions {
   readonly clock: Pick<Clock, "sleep">;
   readonly signal: AbortSignal;
   readonly pauseMs: number | (() => number);
@@ -11,7 +11,7 @@ export interface Rhythm {
 }
 
 /** Repeats work with pauses in between until the signal aborts. Never rejects. */
-export async function repeat(work: () => unknown, rhythm: Rhythm): Promise<void> {
+export async function repeat(work: () => unknown, rhythm: RepeatOptions): Promise<void> {
   const { clock, signal, pauseMs, isLater = false, onError } = rhythm;
   const pause = async (): Promise<void> => {
     await clock.sleep(typeof pauseMs === "number" ? pauseMs : pauseMs(), signal).catch(() => undefined);

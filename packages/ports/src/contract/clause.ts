@@ -56,7 +56,7 @@ export async function demandSoon(
   expectation: string,
   isTrue: () => Promise<boolean>,
 ): Promise<void> {
-  for (let at = 0; at < limits.contractLooks; at += 1) {
+  for (let at = 0; at < limits.contractPolls; at += 1) {
     if (await isTrue()) return;
     await world.clock.sleep(limits.contractPauseMs, never);
   }

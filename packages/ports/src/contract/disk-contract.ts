@@ -113,7 +113,7 @@ async function demandPlaces(
   expectation: string,
   isTrue: (places: DiskPlaces) => boolean,
 ): Promise<void> {
-  for (let at = 0; at < limits.contractLooks; at += 1) {
+  for (let at = 0; at < limits.contractPolls; at += 1) {
     if (isTrue(await placesOf(harness))) return;
     await harness.world.clock.sleep(limits.contractPauseMs, never);
   }

@@ -21,7 +21,7 @@ export const evpnContract: readonly EvpnClause[] = [
   {
     duty: "the leaf lists a VM behind one of its ports as local, with its address, and lists its own tunnel endpoints",
     check: async ({ leaf, mac, address }) => {
-      const evpnTable = await leaf.look([mac], never);
+      const evpnTable = await leaf.lookUp([mac], never);
       demandEqual(evpnTable?.device, leaf.name, "the name of the device");
       demand((evpnTable?.vteps.length ?? 0) > 0, "the leaf has tunnel endpoints");
       const found = evpnTable?.macs.find((one) => one.mac === mac);
@@ -37,7 +37,7 @@ export const evpnContract: readonly EvpnClause[] = [
     duty: "the leaf returns only the requested addresses",
     check: async ({ leaf, mac }) => {
       const macs = async (asked: readonly string[]): Promise<readonly string[]> => [
-        ...new Set((await leaf.look(asked, never))?.macs.map((one) => one.mac)),
+        ...new Set((await leaf.lookUp(asked, never))?.macs.map((one) => one.mac)),
       ];
       demandEqual(await macs([unknownMac]), [], "the result for an unknown address");
       demandEqual(await macs([unknownMac, mac]), [mac], "the result for the VM and an unknown address");
@@ -46,11 +46,11 @@ export const evpnContract: readonly EvpnClause[] = [
   {
     duty: "a VM behind the leaf needs no tunnel, and an ARP request to the VM changes neither its route nor its location",
     check: async ({ leaf, mac, address }) => {
-      const look = async () => [await leaf.look([mac], never), await leaf.routesTo([address], never)] as const;
-      const [before, routes] = await look();
+      const poll = async () => [await leaf.lookUp([mac], never), await leaf.routesTo([address], never)] as const;
+      const [before, routes] = await poll();
       demandEqual(routes, [{ device: leaf.name, address, vteps: [] }], "the route to the VM");
       await leaf.ask(address, never);
-      const [after, routesAfter] = await look();
+      const [after, routesAfter] = await poll();
       demandEqual(after?.macs, before?.macs, "the addresses afterwards");
       demandEqual(routesAfter, routes, "the route afterwards");
     },
@@ -60,11 +60,11 @@ export const evpnContract: readonly EvpnClause[] = [
     check: async ({ leaf, mac, silence, restore }) => {
       await silence();
       try {
-        await demandRefusal(leaf.look([mac], never), "switch.silent", "reading a silent leaf");
+        await demandRefusal(leaf.lookUp([mac], never), "switch.silent", "reading a silent leaf");
       } finally {
         await restore();
       }
-      const end = await leaf.look([mac], AbortSignal.abort(new Error("cancelled"))).then(
+      const end = await leaf.lookUp([mac], AbortSignal.abort(new Error("cancelled"))).then(
         () => "resolved",
         () => "rejected",
       );

@@ -86,7 +86,7 @@ export const powerContract: readonly PowerClause[] = [
 
 async function becomes({ power, clock, isOn }: PowerHarness, expected: Exclude<HostPower, "unknown">): Promise<void> {
   let observed = "";
-  for (let at = 0; at < limits.contractLooks; at += 1) {
+  for (let at = 0; at < limits.contractPolls; at += 1) {
     const [{ state }, isReallyOn] = [await power.read(never), await isOn()];
     if (state === expected && isReallyOn === (expected === "on")) return;
     observed = `its power control reports ${state}, and it is ${isReallyOn ? "on" : "off"}`;

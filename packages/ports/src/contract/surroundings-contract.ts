@@ -2,7 +2,7 @@ import { moveId } from "@trunkline/model";
 import { demand, demandEqual, demandSoon, never } from "./clause.ts";
 import type { ContractClause } from "./clause.ts";
 
-export const surroundingsContract: readonly ContractClause[] = [
+export const hostEnvironmentContract: readonly ContractClause[] = [
   {
     duty: "the host's virtual switch lists the VM's port with its VLAN, and learns the VM's MAC address on this port",
     check: async (harness) => {

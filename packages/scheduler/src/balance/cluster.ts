@@ -20,7 +20,7 @@ import type { Arrival } from "../evacuation/arrival.ts";
 import { HostReservations } from "../pools/host-reservations.ts";
 import { demandWeightsOf } from "../pools/demand-weights.ts";
 import { countedRules } from "../rules/counted-rules.ts";
-import type { RuleBook } from "../rules/rule-book.ts";
+import type { RuleIndex } from "../rules/rule-book.ts";
 import type { CountedRule } from "../rules/rule-counts.ts";
 import { sumOf } from "../sum-of.ts";
 import type { Bursts } from "./burst-risk.ts";
@@ -89,7 +89,7 @@ export interface BalanceCluster {
   readonly vms: readonly BalanceVm[];
   readonly left: readonly LeftVm[];
   /** All rules and the place of each VM. Belongs to this cluster, so callers may place VMs in it. */
-  readonly book: RuleBook;
+  readonly ruleIndex: RuleIndex;
   readonly rules: readonly Rule[];
   /** VMs in `left` have the indexes after those in `vms`. */
   readonly vmIndexes: ReadonlyMap<VmId, number>;
@@ -132,7 +132,7 @@ export function clusterOf(input: ClusterInput): BalanceCluster {
   const known = snapshot.hosts.filter(({ figures }) => figures !== null).toSorted(byName);
   const hostIndexes = new Map(known.map(({ name }, index) => [name, index]));
   const running = snapshot.vms.filter((vm) => holdsMemory(vm) && hostIndexes.has(vm.host)).sort(byName);
-  const { book } = freeMemory;
+  const { ruleIndex } = freeMemory;
   const demand = new Demand(known, running, input.bursts?.ofVms);
   const demandWeights = demandWeightsOf(
     snapshot.pools ?? [],
@@ -141,7 +141,7 @@ export function clusterOf(input: ClusterInput): BalanceCluster {
   );
   const { weightOf, minDemandWeight, totals } = weights(running, demand, demandWeights);
   const reservations = new HostReservations(snapshot, arrivals);
-  const context = { known, hostIndexes, book, demand, weightOf, reservations };
+  const context = { known, hostIndexes, ruleIndex, demand, weightOf, reservations };
   const { vms, left } = vmsOf(running, input, context);
   const linksOn = linksByHost(networkOf(snapshot).links);
   const movedFrom = grouped(vms, ({ host }) => host);
@@ -161,17 +161,17 @@ export function clusterOf(input: ClusterInput): BalanceCluster {
     }),
   );
   const [threads, memoryMiB] = [sumOf(hosts, (host) => host.threads), sumOf(hosts, (host) => host.memoryMiB)];
-  const rules = book.holding();
+  const rules = ruleIndex.holding();
   const vmIndexes = vmIndexesOf(vms, left);
   return {
     hosts,
     vms,
     left,
-    book,
+    ruleIndex,
     rules,
     vmIndexes,
     hostIndexes,
-    counted: countedRules(rules, vmIndexes, [...hostIndexes.keys()], book.domains),
+    counted: countedRules(rules, vmIndexes, [...hostIndexes.keys()], ruleIndex.domains),
     vmCount: running.length,
     minDemandWeight,
     cpuRatio: totals.threads / Math.max(1, threads),
@@ -194,7 +194,7 @@ export function vmIndexesOf(vms: readonly BalanceVm[], left: readonly LeftVm[]):
 interface Context {
   readonly known: readonly HostObservation[];
   readonly hostIndexes: ReadonlyMap<HostName, number>;
-  readonly book: RuleBook;
+  readonly ruleIndex: RuleIndex;
   readonly demand: Demand;
   readonly weightOf: (vm: VmObservation) => number;
   readonly reservations: HostReservations;
@@ -203,7 +203,7 @@ interface Context {
 function vmsOf(
   running: readonly VmObservation[],
   { snapshot, arrivals, resting, automation }: ClusterInput,
-  { known, hostIndexes, book, demand, weightOf, reservations }: Context,
+  { known, hostIndexes, ruleIndex, demand, weightOf, reservations }: Context,
 ): Pick<BalanceCluster, "vms" | "left"> {
   const onTheirWay = new Map(arrivals.map(({ vm, target }) => [vm, target]));
   const vms: BalanceVm[] = [];
@@ -215,8 +215,8 @@ function vmsOf(
     const why =
       whyLeft(vm, known[host], target) ??
       (manager === undefined ? undefined : otherManagerText(manager)) ??
-      whyStaying(vm, book) ??
-      manualText(vm, book, automation);
+      whyStaying(vm, ruleIndex) ??
+      manualText(vm, ruleIndex, automation);
     if (why !== undefined) {
       const place = (target === undefined ? undefined : hostIndexes.get(target)) ?? host;
       left.push({ vm, host: known[place]?.maintenance === "no" ? place : -1, why });
@@ -234,7 +234,7 @@ function vmsOf(
       weight: weightOf(vm),
       reservedThreads: reservations.of(vm.id),
       traffic: { txBps: vm.txBps ?? 0, rxBps: vm.rxBps ?? 0 },
-      resting: whyResting(vm, book, resting) ?? partialText(vm, book, automation),
+      resting: whyHeldBack(vm, ruleIndex, resting) ?? partialText(vm, ruleIndex, automation),
     });
   }
   return { vms, left };
@@ -339,34 +339,38 @@ function whyLeft(
   return undefined;
 }
 
-function whyStaying({ id }: VmObservation, book: RuleBook): string | undefined {
-  const rule = book.staysBy(id);
+function whyStaying({ id }: VmObservation, ruleIndex: RuleIndex): string | undefined {
+  const rule = ruleIndex.staysBy(id);
   return rule?.level === "must" ? stayText(rule) : undefined;
 }
 
-function whyResting(
+function whyHeldBack(
   { id, cpuUsedRatio, hasHugePages }: VmObservation,
-  book: RuleBook,
+  ruleIndex: RuleIndex,
   resting: ReadonlyMap<VmId, string>,
 ) {
-  const rule = book.staysBy(id);
+  const rule = ruleIndex.staysBy(id);
   if (rule !== undefined) return stayText(rule);
   if (hasHugePages === true) return "it uses huge pages, and the free huge pages of other hosts are unknown";
   return cpuUsedRatio === null ? "its CPU use is not known yet" : (resting.get(id) ?? null);
 }
 
-function manualText({ id }: VmObservation, book: RuleBook, usual: BalanceAutomation | undefined): string | undefined {
-  if (usual === undefined || automationOf(id, book, usual) !== "manual") return undefined;
+function manualText(
+  { id }: VmObservation,
+  ruleIndex: RuleIndex,
+  usual: BalanceAutomation | undefined,
+): string | undefined {
+  if (usual === undefined || automationOf(id, ruleIndex, usual) !== "manual") return undefined;
   return "load balancing is manual for it and only recommends moves";
 }
 
-function partialText({ id }: VmObservation, book: RuleBook, usual: BalanceAutomation | undefined): string | null {
-  if (usual === undefined || automationOf(id, book, usual) !== "partial") return null;
+function partialText({ id }: VmObservation, ruleIndex: RuleIndex, usual: BalanceAutomation | undefined): string | null {
+  if (usual === undefined || automationOf(id, ruleIndex, usual) !== "partial") return null;
   return "load balancing is partially automatic for it and moves it only for rules";
 }
 
-const automationOf = (vm: VmId, book: RuleBook, usual: BalanceAutomation): BalanceAutomation =>
-  book.automationBy(vm)?.automation ?? usual;
+const automationOf = (vm: VmId, ruleIndex: RuleIndex, usual: BalanceAutomation): BalanceAutomation =>
+  ruleIndex.automationBy(vm)?.automation ?? usual;
 
 const stayText = ({ name }: Rule): string => `rule ${name} keeps it on its host`;
 

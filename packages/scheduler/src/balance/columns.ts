@@ -18,7 +18,7 @@ export interface Columns {
   readonly vms: Loads & {
     readonly freesMiB: Float64Array;
     readonly reservedThreads: Float64Array;
-    readonly isResting: Uint8Array;
+    readonly isHeldBack: Uint8Array;
   };
   readonly hosts: {
     readonly threads: Float64Array;
@@ -55,7 +55,7 @@ function newColumns({ hosts, vms, left }: BalanceCluster): Columns {
     rxBps: new Float64Array(vms.map(({ traffic }) => traffic.rxBps)),
     freesMiB: new Float64Array(vms.map(({ freesMiB }) => freesMiB)),
     reservedThreads: new Float64Array(vms.map(({ reservedThreads }) => reservedThreads)),
-    isResting: new Uint8Array(vms.map(({ resting }) => Number(resting !== null))),
+    isHeldBack: new Uint8Array(vms.map(({ resting }) => Number(resting !== null))),
   };
   const withVms = (fixed: readonly number[], values: Float64Array, sign: 1 | -1 = 1): Float64Array => {
     const sums = new Float64Array(fixed);

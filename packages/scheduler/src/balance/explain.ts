@@ -110,7 +110,7 @@ export function hostsWithoutImprovement(
     .filter(({ lost, host }) => lost >= minExplainedLoss && table.weightOf(host) > 0)
     .toSorted((one, other) => other.lost - one.lost)
     .map(({ name, host }) => {
-      const movable = [...byHost.of(host)].filter((vm) => !isResting(cluster, vm));
+      const movable = [...byHost.of(host)].filter((vm) => !isHeldBack(cluster, vm));
       evaluations += movable.length * table.hostCount;
       if (evaluations > limits.explanationEvaluations)
         return { host: name, move: null, why: "it was not analysed, because too many other hosts are busier" };
@@ -150,7 +150,7 @@ function explainHost(
   return { host: name, move, why: `${what}; the plan already has the maximum number of migrations` };
 }
 
-const isResting = ({ vms }: BalanceCluster, vm: number): boolean => (vms[vm]?.resting ?? null) !== null;
+const isHeldBack = ({ vms }: BalanceCluster, vm: number): boolean => (vms[vm]?.resting ?? null) !== null;
 
 function nothingMovable({ left, vms }: BalanceCluster, name: HostName): string {
   const resting = vms.flatMap(({ vm, resting: why }) => (why === null ? [] : [{ vm, why }]));

@@ -3,7 +3,7 @@ import type { HostObservation, Recommendation, Rule, RuleStatus, VmObservation }
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { host, predicted, snapshot, vm } from "../evacuation/snapshot.fixture.ts";
-import { RuleBook } from "../rules/rule-book.ts";
+import { RuleIndex } from "../rules/rule-book.ts";
 import { rulePoints } from "../rules/rule-counts.ts";
 import { rulesOf } from "../rules/rules.fixture.ts";
 import { boundOf, pointsLost } from "./points-lost.ts";
@@ -102,9 +102,9 @@ describe("every balance plan", () => {
     fc.assert(
       fc.property(clusters, anyThreshold, (cluster, threshold) => {
         const input = inputOf(cluster, threshold);
-        const book = new RuleBook(input.snapshot, []);
+        const ruleIndex = new RuleIndex(input.snapshot, []);
         const broken = (): readonly string[] =>
-          book
+          ruleIndex
             .statuses()
             .filter(isBroken)
             .map(({ rule }) => rule.name);
@@ -112,11 +112,11 @@ describe("every balance plan", () => {
         for (const group of inGroups(planBalance(input).moves)) {
           const [only] = group;
           const isAlone = group.length === 1 && only !== undefined;
-          const forbidden = isAlone ? book.forbids({ id: only.vm, name: only.name }, only.target) : undefined;
+          const forbidden = isAlone ? ruleIndex.forbids({ id: only.vm, name: only.name }, only.target) : undefined;
           expect(forbidden).toBeUndefined();
           for (const { vm: id, target } of group) {
-            expect(book.staysBy(id)?.level).not.toBe("must");
-            book.place(id, target);
+            expect(ruleIndex.staysBy(id)?.level).not.toBe("must");
+            ruleIndex.place(id, target);
           }
           const after = broken();
           expect(before).toEqual(expect.arrayContaining([...after]));

@@ -33,9 +33,9 @@ export function moveCost({ predicted, checks }: Pick<MoveVerdict, "predicted" | 
 /** Costs of targets on which a VM runs worse than now, whatever their load. undefined: all hosts are equally good. */
 export function targetCostsOf({ hosts, vms }: BalanceCluster): ((vm: number, host: number) => number) | undefined {
   const [first] = hosts;
-  const isAlike = ({ node, slowDisks }: BalanceHost): boolean =>
+  const isSimilar = ({ node, slowDisks }: BalanceHost): boolean =>
     slowDisks === null && node.threads === first?.node.threads && node.memoryMiB === first.node.memoryMiB;
-  if (hosts.every(isAlike)) return undefined;
+  if (hosts.every(isSimilar)) return undefined;
   return (index, host) => {
     const vm = vms[index];
     const source = hosts[vm?.host ?? host];

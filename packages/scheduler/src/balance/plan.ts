@@ -233,10 +233,10 @@ function ruleOutcomes(
   moves: readonly Recommendation[],
   { before, after }: Tables,
 ): readonly RuleOutcome[] {
-  const { book } = cluster;
-  for (const { vm, target } of moves) book.place(vm, target);
+  const { ruleIndex } = cluster;
+  for (const { vm, target } of moves) ruleIndex.place(vm, target);
   const numbers = new Map(cluster.rules.map((rule, index) => [rule.name, index]));
-  return book.statuses().flatMap(({ rule, state, why }): RuleOutcome[] => {
+  return ruleIndex.statuses().flatMap(({ rule, state, why }): RuleOutcome[] => {
     const number = numbers.get(rule.name);
     const breaches = {
       before: number === undefined ? 0 : before.breaches(number),

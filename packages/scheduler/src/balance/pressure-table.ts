@@ -22,7 +22,7 @@ export class PressureTable implements ScoreTable {
   readonly #hosts: Int32Array;
   readonly #origins: Int32Array;
   readonly #isClosed: Uint8Array;
-  readonly #isResting: Uint8Array;
+  readonly #isHeldBack: Uint8Array;
   readonly #rules: RuleCounts;
   readonly #constraints: MoveConstraints;
   readonly #vmThreads: Float64Array;
@@ -63,7 +63,7 @@ export class PressureTable implements ScoreTable {
     this.#origins = places;
     this.#hosts = places.slice(0, this.vmCount);
     this.#rules = new RuleCounts(cluster.counted, places, this.hostCount);
-    this.#isResting = vms.isResting;
+    this.#isHeldBack = vms.isHeldBack;
     this.#vmThreads = vms.threads;
     this.#vmBursts = vms.burstThreads;
     this.#vmMemory = vms.assignedMiB;
@@ -131,10 +131,10 @@ export class PressureTable implements ScoreTable {
     const hasRules = this.#rules.concerns(vm);
     const score = this.#scoreWithout(vm) - (this.#points[target] ?? 0) + this.#pointsWith(vm, target, 1);
     // Without rules, only costs are added, so the other checks are not needed.
-    if (!hasRules && (score >= below || this.#isResting[vm] === 1)) return Infinity;
+    if (!hasRules && (score >= below || this.#isHeldBack[vm] === 1)) return Infinity;
     if (!this.#hasRoom(vm, target) || !this.#hasUplink(vm, target)) return Infinity;
     const ruleChange = hasRules ? this.#rules.changeBy(vm, target) : 0;
-    if (ruleChange === Infinity || (this.#isResting[vm] === 1 && ruleChange >= 0)) return Infinity;
+    if (ruleChange === Infinity || (this.#isHeldBack[vm] === 1 && ruleChange >= 0)) return Infinity;
     if (this.#constraints.isForbidden(vm, target) || (ruleChange >= 0 && this.#constraints.isReturn(vm, target)))
       return Infinity;
     return score + ruleChange + this.#cost(vm, target);
@@ -156,7 +156,7 @@ export class PressureTable implements ScoreTable {
     const source = this.hostOf(one);
     const target = this.hostOf(other);
     if (this.#isClosed[source] === 1 || this.#isClosed[target] === 1) return Infinity;
-    if (this.#isResting[one] === 1 || this.#isResting[other] === 1) return Infinity;
+    if (this.#isHeldBack[one] === 1 || this.#isHeldBack[other] === 1) return Infinity;
     if (!this.#hasRoom(one, target, other) || !this.#hasUplink(one, target, other)) return Infinity;
     if (!this.#hasRoom(other, source, one) || !this.#hasUplink(other, source, one)) return Infinity;
     if (this.#constraints.isForbidden(one, target) || this.#constraints.isForbidden(other, source)) return Infinity;
@@ -211,11 +211,11 @@ export class PressureTable implements ScoreTable {
   mostGain(vm: number): number {
     const source = this.hostOf(vm);
     const byRules = this.#rules.concerns(vm) ? this.#rules.mostGain(vm) : 0;
-    if (byRules === 0 && (this.#points[source] === 0 || this.#isResting[vm] === 1)) return 0;
+    if (byRules === 0 && (this.#points[source] === 0 || this.#isHeldBack[vm] === 1)) return 0;
     return byRules + (this.#points[source] ?? 0) - this.#pointsWith(vm, source, -1);
   }
 
-  appeal(host: number): number {
+  preference(host: number): number {
     if (this.#isClosed[host] === 1) return -Infinity;
     return -this.#lossOn(host) * lossWeight - this.cpuRatioOf(host) - this.memoryRatioOf(host);
   }

@@ -56,8 +56,8 @@ function obstaclesOf({ vms, left }: BalanceCluster, id: VmId): readonly string[]
   return why === undefined ? [] : [`load balancing does not migrate it: ${why}`];
 }
 
-function rulesOf({ book }: BalanceCluster, id: VmId): readonly string[] {
-  return book
+function rulesOf({ ruleIndex }: BalanceCluster, id: VmId): readonly string[] {
+  return ruleIndex
     .statuses()
     .filter(({ rule }) => rule.isEnabled && rule.vms.some((vm) => vm.id === id))
     .map(({ rule, state }) => `rule ${rule.name}, ${state}: ${ruleText(rule)}`);

@@ -7,7 +7,7 @@ import { describe, expect, it } from "vitest";
 import { batchId, hostName, moveId } from "@trunkline/model";
 import type { Batch, BatchPlan, BatchStep, HostName, Snapshot, VmObservation } from "@trunkline/model";
 import { host, predicted, snapshot, vm } from "../evacuation/snapshot.fixture.ts";
-import { nextBatchTurn } from "./next-steps.ts";
+import { nextBatchTransition } from "./next-steps.ts";
 import type { BatchMove } from "./next-steps.ts";
 import { planBatch } from "./plan.ts";
 import type { BatchInput, PlacedSpec } from "./plan.ts";
@@ -22,7 +22,7 @@ const cluster = fc.record({
       on: fc.nat(3),
       gib: fc.integer({ min: 1, max: 3 }),
       to: fc.option(fc.nat(3), { freq: 6 }),
-      isWished: fc.constantFrom(true, true, true, false),
+      isRequested: fc.constantFrom(true, true, true, false),
       after: fc.option(fc.nat(9), { freq: 1, nil: undefined }),
     }),
     { minLength: 3, maxLength: 9 },
@@ -44,9 +44,9 @@ function inputOf({ hosts, vms }: Cluster): BatchInput {
     hosts.map((gib, at) => host(nameAt(at), gib * 1024)),
     placed.map((one) => one.vm),
   );
-  const wished = placed.filter(({ isWished }) => isWished);
-  const specs = wished.map(({ vm: one, to, after }, at): PlacedSpec => {
-    const before = after === undefined || after === null || at === 0 ? undefined : wished[after % at];
+  const requested = placed.filter(({ isRequested }) => isRequested);
+  const specs = requested.map(({ vm: one, to, after }, at): PlacedSpec => {
+    const before = after === undefined || after === null || at === 0 ? undefined : requested[after % at];
     return {
       vm: one,
       ...(to === null ? {} : { target: hostName(nameAt(to)) }),
@@ -131,7 +131,7 @@ function play(input: BatchInput, onFailure: Batch["onFailure"], draws: readonly 
   let batch = batchOf(planBatch(input), onFailure);
   let count = 0;
   for (let turn = 0; ; turn += 1) {
-    const next = nextBatchTurn(batch, [...moves.values()], () => moveId(`m${(count += 1)}`));
+    const next = nextBatchTransition(batch, [...moves.values()], () => moveId(`m${(count += 1)}`));
     ({ batch } = next);
     for (const { step, move } of next.request) {
       moves.set(move, { id: move, isWaiting: false, end: null });

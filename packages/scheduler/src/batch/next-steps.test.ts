@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { batchId, hostName, moveId } from "@trunkline/model";
 import type { Batch, BatchStep } from "@trunkline/model";
 import { vmNumber } from "../admission/cluster.fixture.ts";
-import { callOff, nextBatchTurn } from "./next-steps.ts";
+import { cancelledBatch, nextBatchTransition } from "./next-steps.ts";
 import type { BatchMove } from "./next-steps.ts";
 
 /** `waiting`, `waiting after 0`, `waiting room 0 1`, `moving m1`. */
@@ -61,7 +61,7 @@ function moves(...lines: readonly string[]): readonly BatchMove[] {
 
 function turn(before: Batch, ...lines: readonly string[]) {
   let count = 0;
-  const next = nextBatchTurn(before, moves(...lines), () => moveId(`new${(count += 1)}`));
+  const next = nextBatchTransition(before, moves(...lines), () => moveId(`new${(count += 1)}`));
   return {
     state: next.batch.state,
     steps: next.batch.steps.map(({ state, move }) => (move === null ? state : `${state} ${move}`)),
@@ -148,7 +148,7 @@ describe("run of a batch", () => {
   });
 
   it("is cancelled as a whole: nothing starts, including moves that are not in the journal yet", () => {
-    const off = callOff(batch(["moving m1", "moving m2", "moving m3", "waiting"]), "ada");
+    const off = cancelledBatch(batch(["moving m1", "moving m2", "moving m3", "waiting"]), "ada");
     const next = turn(off, "m1 runs", "m2 waits");
     expect(next).toMatchObject({
       state: "running",
@@ -166,6 +166,6 @@ describe("run of a batch", () => {
   });
 
   it("is completed if it was cancelled too late to have an effect", () => {
-    expect(turn(callOff(batch(["moving m1"]), "ada"), "m1 completed").state).toBe("completed");
+    expect(turn(cancelledBatch(batch(["moving m1"]), "ada"), "m1 completed").state).toBe("completed");
   });
 });

@@ -30,13 +30,13 @@ export interface BatchRequest {
   readonly target: HostName;
 }
 
-export interface BatchTurn {
+export interface BatchTransition {
   readonly batch: Batch;
   readonly request: readonly BatchRequest[];
   readonly takeBack: readonly MoveId[];
 }
 
-export function nextBatchTurn(before: Batch, moves: readonly BatchMove[], newId: () => MoveId): BatchTurn {
+export function nextBatchTransition(before: Batch, moves: readonly BatchMove[], newId: () => MoveId): BatchTransition {
   if (before.state !== "running") return { batch: before, request: [], takeBack: [] };
   const known = new Map(moves.map((move) => [move.id, move]));
   const updated = withoutCutOffTargets(
@@ -63,7 +63,7 @@ export function nextBatchTurn(before: Batch, moves: readonly BatchMove[], newId:
   return { batch, request: calledOff === null ? request : [], takeBack };
 }
 
-export const callOff = (batch: Batch, by: string): Batch => ({
+export const cancelledBatch = (batch: Batch, by: string): Batch => ({
   ...batch,
   calledOff: batch.calledOff ?? { kind: "cancel", why: `the batch was cancelled by ${by}` },
 });

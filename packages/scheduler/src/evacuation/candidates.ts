@@ -9,7 +9,7 @@ import type { CheckResult, HostName, HostObservation, Snapshot, VmId, VmObservat
 import { HostMemory } from "../batch/host-memory.ts";
 import { whyUnavailable } from "../host/availability.ts";
 import { HostReservations } from "../pools/host-reservations.ts";
-import { RuleBook } from "../rules/rule-book.ts";
+import { RuleIndex } from "../rules/rule-book.ts";
 import { holdsMemory } from "./arrival.ts";
 import type { Arrival } from "./arrival.ts";
 
@@ -59,14 +59,14 @@ export function candidatesFor(vm: VmObservation, snapshot: Snapshot, arrivals: r
 
 /** Free capacity of all hosts, counting present, arriving and planned VMs. */
 export class FreeMemory {
-  readonly book: RuleBook;
+  readonly ruleIndex: RuleIndex;
   readonly #reservations: HostReservations;
   readonly #hosts: readonly HostObservation[];
   readonly #freeMemory = new Map<HostName, Room>();
 
   constructor(snapshot: Snapshot, arrivals: readonly Arrival[]) {
     this.#hosts = snapshot.hosts.toSorted((left, right) => (left.name < right.name ? -1 : 1));
-    this.book = new RuleBook(snapshot, arrivals);
+    this.ruleIndex = new RuleIndex(snapshot, arrivals);
     this.#reservations = new HostReservations(snapshot, arrivals);
     const present = new Map<HostName, Map<VmId, VmObservation>>();
     const anywhere = new Map<VmId, VmObservation>();
@@ -92,16 +92,16 @@ export class FreeMemory {
   candidatesFor(vm: VmObservation, placing: Placing): Candidates {
     const fit: Candidate[] = [];
     // VMs that must be together with this one will follow it, and need room as well.
-    const neededMiB = [vm, ...this.book.followersOf(vm.id)].reduce((sum, one) => sum + ordinaryMemoryMiB(one), 0);
+    const neededMiB = [vm, ...this.ruleIndex.followersOf(vm.id)].reduce((sum, one) => sum + ordinaryMemoryMiB(one), 0);
     const unfit: UnfitHost[] = [];
     for (const host of this.#hosts) {
       if (host.name === vm.host) continue;
       const room = this.#freeMemory.get(host.name);
       const full = room === undefined ? undefined : fullCheck(room, vm, neededMiB);
       const forbidden =
-        whyUnavailable(host) ?? this.#reservations.forbids(vm, host.name) ?? this.book.forbids(vm, host.name);
+        whyUnavailable(host) ?? this.#reservations.forbids(vm, host.name) ?? this.ruleIndex.forbids(vm, host.name);
       const check = forbidden ?? full;
-      const candidate = room === undefined ? undefined : candidateOf(room, vm, this.book.costOf(vm.id, host.name));
+      const candidate = room === undefined ? undefined : candidateOf(room, vm, this.ruleIndex.costOf(vm.id, host.name));
       if (check === undefined) fit.push(...(candidate === undefined ? [] : [candidate]));
       else {
         const hasBudget = room !== undefined && room.capacityMiB - room.usedMiB >= neededMiB;
@@ -130,7 +130,7 @@ export class FreeMemory {
 
   place(vm: VmObservation, target: HostName): void {
     this.#occupy(target, ordinaryMemoryMiB(vm), threadsOf(vm));
-    this.book.place(vm.id, target);
+    this.ruleIndex.place(vm.id, target);
     this.#reservations.place(vm.id, target);
   }
 
@@ -159,7 +159,7 @@ export class FreeMemory {
       whyUnavailable(room.host) === undefined &&
       leftMiB(room) >= ordinaryMemoryMiB(vm) &&
       this.#reservations.forbids(vm, host) === undefined &&
-      this.book.forbids(vm, host) === undefined
+      this.ruleIndex.forbids(vm, host) === undefined
     );
   }
 

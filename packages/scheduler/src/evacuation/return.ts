@@ -1,6 +1,6 @@
 import type { AwayVm, AwayVms, HostRecord, Snapshot } from "@trunkline/model";
 import { limits } from "../limits.ts";
-import { RuleBook } from "../rules/rule-book.ts";
+import { RuleIndex } from "../rules/rule-book.ts";
 import { holdsMemory } from "./arrival.ts";
 
 /**
@@ -53,7 +53,7 @@ export function returnableVms(away: AwayVms | undefined, snapshot: Snapshot, at:
 
 function brokenRules(snapshot: Snapshot, { host }: AwayVms, returned: readonly AwayVm[]): readonly string[] {
   const arrivals = returned.map(({ vm }) => ({ vm, target: host, memoryMiB: 0 }));
-  return new RuleBook(snapshot, arrivals)
+  return new RuleIndex(snapshot, arrivals)
     .statuses()
     .flatMap(({ rule, state }) => (rule.level === "must" && state === "broken" ? [rule.name] : []));
 }

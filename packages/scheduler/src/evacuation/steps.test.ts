@@ -305,12 +305,12 @@ describe("a running evacuation", () => {
       verdictOf,
       movesStopped: true,
     });
-    const told = (vms: readonly Pick<BlockedVm, "name" | "why" | "options">[]) =>
+    const reported = (vms: readonly Pick<BlockedVm, "name" | "why" | "options">[]) =>
       vms.map(({ name, why, options }) => ({ name, why, options }));
     const staying = evacuation.vms.filter(({ state }) => state !== "moved");
     expect(staying.map(({ name, state }) => `${name} ${state}`)).toEqual(["vm1 stuck", "vm3 stays", "vm4 stays"]);
     expect(staying.map(({ name, why, options }) => ({ name, why: why ?? "", options }))).toEqual(
-      told([...plan.blocked, ...plan.stays]),
+      reported([...plan.blocked, ...plan.stays]),
     );
     expect(plan.blocked[0]?.options?.map(({ kind }) => kind)).toEqual(["detach", "shut-down", "leave"]);
   });

@@ -251,8 +251,8 @@ function withProof(before: HostFailure, status: FailureStatus): HostFailure {
   const proof = proofOf(failure, status);
   const isPowerOff = status.power === "off" && signs.length === 0;
   if (proof === null && !(isPowerOff && before.proof?.by !== "lease")) {
-    const doubt = before.proof?.by === "lease" ? (status.lease.why ?? status.powerWhy) : status.powerWhy;
-    return { ...failure, proof: null, why: `it was off, and may be on again: ${signs[0] ?? doubt}` };
+    const uncertainty = before.proof?.by === "lease" ? (status.lease.why ?? status.powerWhy) : status.powerWhy;
+    return { ...failure, proof: null, why: `it was off, and may be on again: ${signs[0] ?? uncertainty}` };
   }
   if (proof === null || failure.proof?.by === proof.by) return failure;
   return { ...failure, proof, why: null };

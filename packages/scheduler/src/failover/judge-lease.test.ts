@@ -2,7 +2,7 @@ import { hostName } from "@trunkline/model";
 import type { HostLease } from "@trunkline/model";
 import { expect, it } from "vitest";
 import { judgeLease } from "./judge-lease.ts";
-import type { LeaseSight } from "./judge-lease.ts";
+import type { LeaseObservation } from "./judge-lease.ts";
 
 const lease: HostLease = {
   host: hostName("kvm1"),
@@ -13,7 +13,7 @@ const lease: HostLease = {
   deadAfterS: 140,
   problem: null,
 };
-const dead: LeaseSight = {
+const dead: LeaseObservation = {
   by: hostName("kvm2"),
   state: "DEAD",
   generation: 3,

@@ -1,6 +1,6 @@
 import type { HostLease, HostName } from "@trunkline/model";
 
-export interface LeaseSight {
+export interface LeaseObservation {
   readonly by: HostName;
   /** States of sanlock. Only `DEAD` means that the watchdog has reset the host. */
   readonly state: "LIVE" | "FAIL" | "DEAD" | "FREE" | "UNKNOWN";
@@ -23,16 +23,20 @@ export interface LeaseVerdict {
 
 export const noLease: LeaseVerdict = { state: "unknown", why: null };
 
-export function judgeLease(lease: HostLease | undefined, sights: readonly LeaseSight[], silentS: number): LeaseVerdict {
+export function judgeLease(
+  lease: HostLease | undefined,
+  observations: readonly LeaseObservation[],
+  silentS: number,
+): LeaseVerdict {
   if (lease === undefined) return noLease;
-  const verdict = verdictOf(lease, sights, silentS);
-  return sights.some(({ state, owner }) => state === "LIVE" && owner === lease.owner)
+  const verdict = verdictOf(lease, observations, silentS);
+  return observations.some(({ state, owner }) => state === "LIVE" && owner === lease.owner)
     ? { ...verdict, isLive: true }
     : verdict;
 }
 
-function verdictOf(lease: HostLease, sights: readonly LeaseSight[], silentS: number): LeaseVerdict {
-  const renewed = sights.find((sight) => isRenewed(lease, sight, silentS));
+function verdictOf(lease: HostLease, observations: readonly LeaseObservation[], silentS: number): LeaseVerdict {
+  const renewed = observations.find((observation) => isRenewed(lease, observation, silentS));
   if (renewed !== undefined) {
     const why = `${renewed.by} sees that the host renews its lease on the shared storage`;
     return {
@@ -43,18 +47,18 @@ function verdictOf(lease: HostLease, sights: readonly LeaseSight[], silentS: num
   }
   const invalid = whyNoProof(lease);
   if (invalid !== null) return { state: "unknown", why: invalid };
-  const [first] = sights;
+  const [first] = observations;
   if (first === undefined) return { state: "unknown", why: "no other host can read its lease" };
-  const other = sights.find(({ generation, owner }) => generation !== lease.generation || owner !== lease.owner);
+  const other = observations.find(({ generation, owner }) => generation !== lease.generation || owner !== lease.owner);
   if (other !== undefined)
     return { state: "unknown", why: `${other.by} sees another lease than the one that the host had` };
   // sanlock reports DEAD by its own timers, even if it has not read the storage since the lease could be renewed.
-  if (sights.every(({ state, unchangedS }) => state === "DEAD" && unchangedS >= lease.deadAfterS))
+  if (observations.every(({ state, unchangedS }) => state === "DEAD" && unchangedS >= lease.deadAfterS))
     return { state: "dead", why: `${first.by} reports its lease on the shared storage as dead` };
-  const useless = sights.find(({ state }) => state === "FREE" || state === "UNKNOWN");
+  const useless = observations.find(({ state }) => state === "FREE" || state === "UNKNOWN");
   if (useless !== undefined)
     return { state: "unknown", why: `${useless.by} reports its lease as ${useless.state}, which proves nothing` };
-  const leftS = Math.max(1, ...sights.map(({ renewedAgoS }) => lease.deadAfterS - renewedAgoS));
+  const leftS = Math.max(1, ...observations.map(({ renewedAgoS }) => lease.deadAfterS - renewedAgoS));
   return { state: "unknown", why: `its lease on the shared storage ends in ${Math.ceil(leftS)} s` };
 }
 
@@ -64,11 +68,15 @@ function whyNoProof({ releasedAt, problem }: HostLease): string | null {
 }
 
 /** A reset only helps if the dead lease proves it afterwards. */
-function whyNoReset(lease: HostLease, { generation }: LeaseSight): string | null {
+function whyNoReset(lease: HostLease, { generation }: LeaseObservation): string | null {
   if (generation !== lease.generation) return "it has taken a new lease since it last answered";
   return whyNoProof(lease) ?? (lease.acceptsReset === true ? null : "sanlk-resetd does not run on the host");
 }
 
 /** Other hosts notice a renewal up to one interval after it. Another owner is another host with the same number. */
-const isRenewed = (lease: HostLease, { state, generation, owner, renewedAgoS }: LeaseSight, silentS: number): boolean =>
+const isRenewed = (
+  lease: HostLease,
+  { state, generation, owner, renewedAgoS }: LeaseObservation,
+  silentS: number,
+): boolean =>
   state === "LIVE" && owner === lease.owner && generation >= lease.generation && renewedAgoS + lease.renewS < silentS;

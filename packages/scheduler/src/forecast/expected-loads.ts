@@ -17,7 +17,7 @@ export function withExpectedLoads(snapshot: Snapshot, past: ReadonlyMap<VmId, Pa
   const vms = snapshot.vms.map((vm): VmObservation => {
     const { cpuUsedRatio: now, host, vcpus } = vm;
     const last = past.get(vm.id);
-    if (now === null || last === undefined || !isAlike(now, last)) return vm;
+    if (now === null || last === undefined || !isSimilar(now, last)) return vm;
     const peak = provenPeak(last);
     if (peak - Math.max(now, last.before) < leastRise) return vm;
     more.set(host, (more.get(host) ?? 0) + vcpus * (peak - now));
@@ -37,13 +37,13 @@ export function withExpectedLoads(snapshot: Snapshot, past: ReadonlyMap<VmId, Pa
 }
 
 /** A VM that differs from the last time now, for example on a holiday, will probably differ later too. */
-const isAlike = (now: number, { before }: PastLoad): boolean => Math.abs(now - before) <= alikeRatio;
+const isSimilar = (now: number, { before }: PastLoad): boolean => Math.abs(now - before) <= similarRatio;
 
 /** A peak counts as far as the other days confirm it. A weekly job has no other days, so it must stand out. */
 const provenPeak = ({ before, next, of, usual }: PastLoad): number =>
   of === "week" && next - before >= leastWeeklyRise ? next : Math.min(next, usual ?? before);
 
-const alikeRatio = 0.15;
+const similarRatio = 0.15;
 /** The balance follows smaller rises as they happen. */
 const leastRise = 0.2;
 const leastWeeklyRise = 0.5;

@@ -159,9 +159,12 @@ describe("reservations", () => {
       pools,
     };
     const [first, second, third] = [vm("vm1 h1 512"), vm("vm2 h2 512"), vm("vm3 h2 512")];
-    const book = new HostReservations(cluster, []);
-    expect(book.check(first, second.host)).toMatchObject({ severity: "block", message: /h2 has only 6 unreserved/ });
-    expect(book.check(third, first.host)).toBeUndefined();
+    const ruleIndex = new HostReservations(cluster, []);
+    expect(ruleIndex.check(first, second.host)).toMatchObject({
+      severity: "block",
+      message: /h2 has only 6 unreserved/,
+    });
+    expect(ruleIndex.check(third, first.host)).toBeUndefined();
     const arriving = { vm: second.id, target: first.host, memoryMiB: 512 };
     expect(new HostReservations(cluster, [arriving, arriving]).left(first.host)).toBe(-4);
   });

@@ -342,9 +342,9 @@ class Planner {
   /** Sorts hosts to wake: first those that slept least often today, then those with the most threads per watt. */
   #byWake(one: number, other: number): number {
     const slept = (host: number): number => this.#input.hosts.get(this.#nameOf(host))?.standby?.slept.length ?? 0;
-    const thrift = (host: number): number =>
+    const threadsPerWatt = (host: number): number =>
       (this.#cluster.hosts[host]?.threads ?? 0) / Math.max(1, this.#poweredAt(host).figures.peakWatts);
-    return slept(one) - slept(other) || thrift(other) - thrift(one) || one - other;
+    return slept(one) - slept(other) || threadsPerWatt(other) - threadsPerWatt(one) || one - other;
   }
 
   #poweredAt(host: number): { readonly figures: PowerFigures } {

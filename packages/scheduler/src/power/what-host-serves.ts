@@ -60,11 +60,11 @@ export function whatHostServes(answers: Known<HostAnswers>): HostServices {
     ...foreignVms(value),
     ...value.targets.map((target) => `the target ${target}`),
   ];
-  const doubts: string[] = [];
+  const uncertainties: string[] = [];
   const { addresses, sockets } = value;
-  if (!sockets.known) doubts.push(`its connections are not known: ${sockets.why}`);
+  if (!sockets.known) uncertainties.push(`its connections are not known: ${sockets.why}`);
   if (value.isForwarding && value.gatewayAddresses.length > 0 && !addresses.known)
-    doubts.push(`it forwards packets, and may have the address of a default gateway: ${addresses.why}`);
+    uncertainties.push(`it forwards packets, and may have the address of a default gateway: ${addresses.why}`);
   const storage = [
     { server: "nfsd", role: "NFS export", list: value.nfsExports },
     { server: "glusterd", role: "Gluster volume", list: value.glusterVolumes },
@@ -72,15 +72,15 @@ export function whatHostServes(answers: Known<HostAnswers>): HostServices {
   for (const { server, role, list } of storage) {
     if (!value.processes.some(({ name }) => name === server)) continue;
     if (list.known) what.push(...list.value.map((item) => `the ${role} ${item}`));
-    else doubts.push(`${server} runs, and its ${role}s are not known: ${list.why}`);
+    else uncertainties.push(`${server} runs, and its ${role}s are not known: ${list.why}`);
   }
   if (sockets.known) {
     const vdsm = value.managedSystems.includes("oVirt") ? [vdsmPort] : [];
     what.push(...connectedServices(sockets.value, [...value.harmlessServices, ...vdsm]));
   }
   if (what.length > 0) return { kind: "serves", what: [...new Set(what)] };
-  const [doubt] = doubts;
-  return doubt === undefined ? { kind: "nothing" } : { kind: "unknown", why: doubt };
+  const [uncertainty] = uncertainties;
+  return uncertainty === undefined ? { kind: "nothing" } : { kind: "unknown", why: uncertainty };
 }
 
 /** oVirt's engine stays connected to its agent. */

@@ -6,7 +6,7 @@ import { LinkYield } from "./link-yield.ts";
 function course(link: LinkYield, othersBps: readonly number[]): readonly number[] {
   return othersBps.map((others) => {
     const movesBps = link.allowedBps;
-    return link.look({ carriedBps: others + movesBps * 1.05, movesBps });
+    return link.observe({ carriedBps: others + movesBps * 1.05, movesBps });
   });
 }
 
@@ -23,7 +23,7 @@ describe("a link that migrations share with other traffic", () => {
 
   it("is used more by migrations after three measurements without other traffic, at most twice as much each time", () => {
     const link = new LinkYield(1e9, undefined);
-    for (const carriedBps of Array.from({ length: 12 }, () => 1e9)) link.look({ carriedBps, movesBps: 0 });
+    for (const carriedBps of Array.from({ length: 12 }, () => 1e9)) link.observe({ carriedBps, movesBps: 0 });
     expect(link.allowedBps).toBe(50e6);
     const after = course(link, [0, 0, 0, 0, 0, 0, 0, 0]).map((bps) => Math.round(bps / 1e6));
     expect(after).toEqual([50, 50, 100, 200, 400, 800, 924, 924]);
@@ -31,16 +31,16 @@ describe("a link that migrations share with other traffic", () => {
 
   it("leaves at least nine tenths to traffic that uses all available bandwidth", () => {
     const link = new LinkYield(1e9, undefined);
-    const measurements = [1, 2, 3, 4, 5].map(() => link.look({ carriedBps: 1e9, movesBps: link.allowedBps }));
+    const measurements = [1, 2, 3, 4, 5].map(() => link.observe({ carriedBps: 1e9, movesBps: link.allowedBps }));
     expect(measurements.map((bps) => Math.round(bps / 1e6))).toEqual([895, 627, 439, 307, 215]);
-    for (let look = 0; look < 20; look += 1) link.look({ carriedBps: 1e9, movesBps: link.allowedBps });
+    for (let look = 0; look < 20; look += 1) link.observe({ carriedBps: 1e9, movesBps: link.allowedBps });
     expect(link.allowedBps).toBe(50e6);
   });
 
   it("is not used less because a single measurement shows a full link", () => {
     const link = new LinkYield(1e9, undefined);
     const measurements = [0.95e9, 1e9, 0.92e9, 1e9].map((carriedBps) =>
-      link.look({ carriedBps, movesBps: (carriedBps - 400e6) / 1.05 }),
+      link.observe({ carriedBps, movesBps: (carriedBps - 400e6) / 1.05 }),
     );
     for (const bps of measurements) expect(bps).toBeCloseTo(570e6 / 1.05, -3);
   });
@@ -55,7 +55,7 @@ describe("a link that migrations share with other traffic", () => {
       isEarly = (look * look) % 7 < 3;
       const burstBps = (movesBps / 4) * (Number(isEarly) - Number(wasEarly));
       const carriedBps = Math.min(200e6, 80e6 + movesBps * 1.05);
-      sumBps += link.look({ carriedBps, movesBps: movesBps + burstBps });
+      sumBps += link.observe({ carriedBps, movesBps: movesBps + burstBps });
     }
     const mostBps = (0.97 * 200e6 - 80e6) / 1.05;
     expect(sumBps / measurements / mostBps).toBeGreaterThan(0.96);
@@ -71,7 +71,7 @@ describe("a link that migrations share with other traffic", () => {
         (measurements, budget) => {
           const link = new LinkYield(1e9, budget);
           for (const [carriedBps, movesBps] of measurements) {
-            const allowed = link.look({ carriedBps, movesBps });
+            const allowed = link.observe({ carriedBps, movesBps });
             expect(allowed).toBeLessThanOrEqual(Math.min(budget, 970e6 / 1.05));
             expect(allowed).toBeGreaterThanOrEqual(Math.min(budget, 50e6));
           }

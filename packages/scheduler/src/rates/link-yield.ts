@@ -10,7 +10,7 @@
  */
 import { assert } from "@trunkline/model";
 
-export interface LinkLook {
+export interface LinkSample {
   /** Traffic in the busier direction since the last measurement, and the part of it that migrations sent. */
   readonly carriedBps: number;
   readonly movesBps: number;
@@ -22,7 +22,7 @@ export class LinkYield {
   #wasContested = false;
   #othersBefore: readonly number[] = [];
   #carriedBefore: readonly number[] = [];
-  #looksOfSilence = 0;
+  #silentSamples = 0;
   allowedBps: number;
 
   /** @param budgetBps configured maximum for migrations; undefined: all free bandwidth. */
@@ -39,14 +39,14 @@ export class LinkYield {
     this.allowedBps = Math.min(Math.max(freeBps, this.#capacityBps * floorShare), this.#maxBps);
   }
 
-  look({ carriedBps, movesBps }: LinkLook): number {
+  observe({ carriedBps, movesBps }: LinkSample): number {
     // Ignore readings above the capacity of the link. They are late and include traffic of the previous interval.
     if (carriedBps > this.#capacityBps * possibleShare) return this.allowedBps;
     const othersBps = this.#smoothed(Math.max(0, carriedBps - movesBps * withHeaders));
     const floorBps = Math.min(this.#capacityBps * floorShare, this.#maxBps);
     const freeBps = (this.#capacityBps * usedShare - othersBps) / withHeaders;
     const carried = [...this.#carriedBefore, carriedBps];
-    this.#carriedBefore = carried.slice(-(looksTogether - 1));
+    this.#carriedBefore = carried.slice(-(averagedSamples - 1));
     const isContested = mean(carried) >= this.#capacityBps * fullShare && othersBps >= this.#capacityBps * noticedShare;
     const step = !isContested ? growth : this.#wasContested ? retreat : 1;
     this.#wasContested = isContested;
@@ -62,13 +62,13 @@ export class LinkYield {
   #smoothed(othersBps: number): number {
     const usualBps = mean(this.#othersBefore.length === 0 ? [othersBps] : this.#othersBefore);
     const jumpBps = Math.max(this.#capacityBps * jumpShare, this.allowedBps * burstShare);
-    if (usualBps - othersBps > jumpBps && this.#looksOfSilence < looksUntilOver) {
-      this.#looksOfSilence += 1;
+    if (usualBps - othersBps > jumpBps && this.#silentSamples < samplesUntilOverload) {
+      this.#silentSamples += 1;
       return usualBps;
     }
-    this.#looksOfSilence = 0;
+    this.#silentSamples = 0;
     const isOther = Math.abs(othersBps - usualBps) > jumpBps;
-    this.#othersBefore = [...(isOther ? [] : this.#othersBefore), othersBps].slice(-looksTogether);
+    this.#othersBefore = [...(isOther ? [] : this.#othersBefore), othersBps].slice(-averagedSamples);
     return mean(this.#othersBefore);
   }
 }
@@ -92,8 +92,8 @@ const jumpShare = 0.1;
  * third of that.
  */
 const burstShare = 0.4;
-const looksUntilOver = 2;
-const looksTogether = 3;
+const samplesUntilOverload = 2;
+const averagedSamples = 3;
 const floorShare = 0.05;
 const growth = 2;
 const retreat = 0.7;

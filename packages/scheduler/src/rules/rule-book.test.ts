@@ -6,17 +6,17 @@ import { vmNumber } from "../admission/cluster.fixture.ts";
 import { host, snapshot, vm } from "../evacuation/snapshot.fixture.ts";
 import { eachHost } from "./domains.ts";
 import { countedRules } from "./counted-rules.ts";
-import { RuleBook } from "./rule-book.ts";
+import { RuleIndex } from "./rule-book.ts";
 import { RuleCounts, rulePoints } from "./rule-counts.ts";
 import { ruleOf, rulesOf } from "./rules.fixture.ts";
 
 const hosts = ["h1", "h2", "h3"].map((name) => host(name, 8_192));
 const placed = ["vm1 h1 512", "vm2 h1 512", "vm3 h2 512"];
-const book = (rules: readonly Rule[], cluster = snapshot(hosts, placed)): RuleBook =>
-  new RuleBook({ ...cluster, rules }, []);
+const ruleIndex = (rules: readonly Rule[], cluster = snapshot(hosts, placed)): RuleIndex =>
+  new RuleIndex({ ...cluster, rules }, []);
 const vmOf = (number: number) => ({ id: vmNumber(number), name: `vm${number}` });
 const verdict = (rule: string, number: number, target: string, isAutomatic = true): readonly string[] =>
-  book([ruleOf("r", rule)])
+  ruleIndex([ruleOf("r", rule)])
     .checks(vmOf(number), hostName(target), isAutomatic)
     .map(({ severity, message }) => `${severity}: ${message}`);
 
@@ -43,13 +43,13 @@ describe("effect of a move on rules", () => {
   it("counts a migrating VM on its target", () => {
     const cluster = { ...snapshot(hosts, placed), rules: [ruleOf("r", "apart must 1,3")] };
     const arrivals = [{ vm: vmNumber(3), target: hostName("h3"), memoryMiB: 512 }];
-    expect(new RuleBook(cluster, arrivals).forbids(vmOf(1), hostName("h2"))).toBeUndefined();
-    expect(new RuleBook(cluster, arrivals).forbids(vmOf(1), hostName("h3"))).toBeDefined();
+    expect(new RuleIndex(cluster, arrivals).forbids(vmOf(1), hostName("h2"))).toBeUndefined();
+    expect(new RuleIndex(cluster, arrivals).forbids(vmOf(1), hostName("h3"))).toBeDefined();
   });
 
   it("ignores VMs on a host in maintenance, but lets their group follow the first one that leaves", () => {
     const emptied = hosts.map((each) => (each.name === "h1" ? { ...each, maintenance: "entering" as const } : each));
-    const pair = book([ruleOf("pair", "together must 1,2")], snapshot(emptied, placed));
+    const pair = ruleIndex([ruleOf("pair", "together must 1,2")], snapshot(emptied, placed));
     expect(pair.forbids(vmOf(1), hostName("h2"))).toBeUndefined();
     expect(pair.followersOf(vmNumber(1)).map(({ name }) => name)).toEqual(["vm2"]);
     pair.place(vmNumber(1), hostName("h2"));
@@ -67,7 +67,7 @@ describe("fault domains", () => {
     hosts: Object.entries(racks).map(([name, domain]) => ({ name: hostName(name), uri: "qemu:///system", domain })),
   };
   const perDomain = (line: string): Rule => ({ ...ruleOf("racks", line), per: "domain" });
-  const withRacks = (...rules: readonly Rule[]): RuleBook => book(rules, { ...cluster, inventory });
+  const withRacks = (...rules: readonly Rule[]): RuleIndex => ruleIndex(rules, { ...cluster, inventory });
 
   it("are not shared by VMs that must be apart, and moves within one of them change nothing", () => {
     const racked = withRacks(perDomain("apart must 1,3"));
@@ -95,7 +95,7 @@ describe("states of rules", () => {
       { ...ruleOf("off", "off must 1 h1"), isEnabled: false },
     ];
     expect(
-      book(rules)
+      ruleIndex(rules)
         .statuses()
         .map(({ state, why, conflictsWith }) => [state, ...why, ...conflictsWith]),
     ).toEqual([
@@ -163,5 +163,5 @@ describe("counts of breaches", () => {
 
 it("a VM that is shut off breaks no rule", () => {
   const cluster = snapshot(hosts, [vm("vm1 h1 512 shutoff")]);
-  expect(book([ruleOf("r", "on must 1 h2")], cluster).statuses()[0]?.state).toBe("kept");
+  expect(ruleIndex([ruleOf("r", "on must 1 h2")], cluster).statuses()[0]?.state).toBe("kept");
 });

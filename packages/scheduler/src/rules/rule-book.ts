@@ -25,7 +25,7 @@ import { RuleCounts } from "./rule-counts.ts";
 
 export const placementRule = "placement-rules";
 
-export class RuleBook {
+export class RuleIndex {
   readonly domains: PlaceOf;
   readonly #rules: readonly Rule[];
   readonly #effects: readonly Effect[];

@@ -8,9 +8,9 @@ export interface PlacesView {
   readonly domains: PlaceOf;
 }
 
-export const isAutomation = (kind: RuleKind): kind is BalanceAutomation => kind in automationWords;
+export const isAutomation = (kind: RuleKind): kind is BalanceAutomation => kind in automationTexts;
 
-const automationWords: Readonly<Record<BalanceAutomation, string>> = {
+const automationTexts: Readonly<Record<BalanceAutomation, string>> = {
   manual: "manual",
   partial: "partially automatic",
   full: "automatic",
@@ -28,7 +28,7 @@ export function ruleText({
   if (kind === "apart")
     return `${vmNames} ${level} run ${per === "domain" ? "in separate fault domains" : "on separate hosts"}`;
   if (kind === "stay") return `${vmNames} ${level === "must" ? "stay" : "should stay"} where they are`;
-  if (isAutomation(kind)) return `load balancing is ${automationWords[kind]} for ${vmNames}`;
+  if (isAutomation(kind)) return `load balancing is ${automationTexts[kind]} for ${vmNames}`;
   return `${vmNames} ${level} ${kind === "on" ? "run on" : "not run on"} ${listed(hosts)}`;
 }
 

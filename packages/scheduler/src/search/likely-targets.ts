@@ -6,20 +6,20 @@ import type { ScoreTable } from "./score-table.ts";
 
 export class LikelyTargets {
   readonly count = likelyCount;
-  readonly #appealOf: (host: number) => number;
+  readonly #preferenceOf: (host: number) => number;
   readonly #order: Int32Array;
-  readonly #appeals: Float64Array;
+  readonly #preferences: Float64Array;
 
   static of(table: ScoreTable): LikelyTargets | undefined {
     const { hostCount } = table;
-    if (table.appeal === undefined || hostCount < 2 * likelyCount) return undefined;
-    return new LikelyTargets(hostCount, (host) => table.appeal?.(host) ?? 0);
+    if (table.preference === undefined || hostCount < 2 * likelyCount) return undefined;
+    return new LikelyTargets(hostCount, (host) => table.preference?.(host) ?? 0);
   }
 
-  private constructor(hostCount: number, appealOf: (host: number) => number) {
-    this.#appealOf = appealOf;
+  private constructor(hostCount: number, preferenceOf: (host: number) => number) {
+    this.#preferenceOf = preferenceOf;
     this.#order = Int32Array.from({ length: hostCount }, (_, host) => host);
-    this.#appeals = new Float64Array(hostCount);
+    this.#preferences = new Float64Array(hostCount);
     this.allChanged();
   }
 
@@ -35,7 +35,7 @@ export class LikelyTargets {
     for (const host of hosts) {
       const before = this.#rankOf(host, this.#order.length);
       this.#order.copyWithin(before, before + 1);
-      this.#appeals[host] = this.#appealOf(host);
+      this.#preferences[host] = this.#preferenceOf(host);
       const rank = this.#rankOf(host, this.#order.length - 1);
       this.#order.copyWithin(rank + 1, rank);
       this.#order[rank] = host;
@@ -43,7 +43,7 @@ export class LikelyTargets {
   }
 
   allChanged(): void {
-    for (let host = 0; host < this.#appeals.length; host += 1) this.#appeals[host] = this.#appealOf(host);
+    for (let host = 0; host < this.#preferences.length; host += 1) this.#preferences[host] = this.#preferenceOf(host);
     this.#order.sort((one, other) => this.#compare(one, other));
   }
 
@@ -61,7 +61,7 @@ export class LikelyTargets {
 
   /** Hosts with equal appeal are ordered by index, so that the order does not depend on earlier moves. */
   #compare(one: number, other: number): number {
-    return (this.#appeals[other] ?? 0) - (this.#appeals[one] ?? 0) || one - other;
+    return (this.#preferences[other] ?? 0) - (this.#preferences[one] ?? 0) || one - other;
   }
 }
 

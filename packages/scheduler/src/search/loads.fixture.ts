@@ -67,7 +67,7 @@ export class LoadsTable implements ScoreTable {
   }
 
   /** Prefers hosts with a low load, whether or not a VM fits there. */
-  appeal(host: number): number {
+  preference(host: number): number {
     return -(this.used[host] ?? 0);
   }
 

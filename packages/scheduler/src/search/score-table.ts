@@ -13,7 +13,7 @@ export interface ScoreTable {
   /** Upper bound for the gain of any move of this VM, which can save evaluating all targets. Infinite if unknown. */
   mostGain(vm: number): number;
   /** How attractive the host is as a target for any VM; higher is better. Absent: every host is evaluated each time. */
-  appeal?(host: number): number;
+  preference?(host: number): number;
   /**
    * Score after two VMs on different hosts have swapped places, including the room that they make for each other.
    * Infinite if a constraint forbids it. Absent: the search tries no swaps.

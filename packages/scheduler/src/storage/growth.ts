@@ -30,8 +30,8 @@ export function growthPerDay(samples: readonly SpaceSample[], nowMs: number): nu
 export function fullAt(freeBytes: number, growth: number | null, nowMs: number): string | null {
   if (growth === null || growth <= 0) return null;
   const days = freeBytes / growth;
-  return days > foreseeableDays ? null : new Date(nowMs + days * dayMs).toISOString();
+  return days > maxForecastDays ? null : new Date(nowMs + days * dayMs).toISOString();
 }
 
 /** A forecast from one week is meaningless beyond a year. */
-const foreseeableDays = 365;
+const maxForecastDays = 365;

@@ -93,7 +93,7 @@ describe("an update of a host", () => {
   it.each(["emptying", "installing", "rebooting"] as const)(
     "never installs or reboots a host in phase %s that is not proven empty",
     (phase) => {
-      const doubts: readonly Partial<UpdateStatus>[] = [
+      const uncertainties: readonly Partial<UpdateStatus>[] = [
         { running: null },
         { running: ["vm1"] },
         { isHeld: false },
@@ -102,8 +102,8 @@ describe("an update of a host", () => {
         { evacuation: "none" },
         { bootId: null },
       ];
-      for (const doubt of doubts) {
-        const { action } = step(inPhase(phase), doubt);
+      for (const uncertainty of uncertainties) {
+        const { action } = step(inPhase(phase), uncertainty);
         expect(action === "install" || action === "reboot").toBe(false);
       }
       expect(step(inPhase("installing")).action).toBe("install");

@@ -8,7 +8,7 @@ import { TrunklineError } from "@trunkline/model";
 import type { Accounts, Clock, CredentialRecord } from "@trunkline/ports";
 import { httpLimits } from "../limits.ts";
 import { isExpired } from "./credentials.ts";
-import { callerHeader, vouchedFor } from "../leader/vouching.ts";
+import { callerHeader, verifiedCaller } from "../leader/vouching.ts";
 import type { KeyOf } from "../leader/vouching.ts";
 import { hashOfSecret } from "./secrets.ts";
 import type { Caller } from "./credentials.ts";
@@ -56,7 +56,7 @@ export function authenticator(
     try {
       if (peers === undefined || typeof vouched !== "string") return { ...own, caller: await presentedCaller(request) };
       const asked = { method: request.method, url: request.raw.url ?? "/" };
-      const { caller, address = request.ip, refusal } = await vouchedFor(vouched, asked, peers, clock);
+      const { caller, address = request.ip, refusal } = await verifiedCaller(vouched, asked, peers, clock);
       return { caller, address, isPassedOn: true, failure: refusal };
     } catch (failure) {
       return { ...own, failure };

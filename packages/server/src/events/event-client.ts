@@ -16,16 +16,16 @@ export class EventClient {
   readonly stream: Readable;
   readonly caller: Caller;
   readonly #log: EventLog;
-  readonly #newestHeard: () => number;
+  readonly #newestReceived: () => number;
   #cursor: number;
   #isLive = false;
   #isOver = false;
   #onRoom: (() => void) | undefined;
 
-  constructor(log: EventLog, caller: Caller, newestHeard: () => number, onGone: () => void) {
+  constructor(log: EventLog, caller: Caller, newestReceived: () => number, onGone: () => void) {
     this.#log = log;
     this.caller = caller;
-    this.#newestHeard = newestHeard;
+    this.#newestReceived = newestReceived;
     this.#cursor = 0;
     this.stream = new Readable({
       read: () => this.#onRoom?.(),
@@ -75,7 +75,7 @@ export class EventClient {
     if (this.#isOver) return;
     const first = batch[0];
     if (first === undefined) {
-      this.#isLive = this.#newestHeard() <= this.#cursor;
+      this.#isLive = this.#newestReceived() <= this.#cursor;
       return;
     }
     // Old events may have been removed while a slow client was reading.

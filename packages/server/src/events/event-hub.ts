@@ -23,7 +23,7 @@ export class EventHub {
   readonly #options: EventHubOptions;
   readonly #clients = new Set<EventClient>();
   readonly #endings: (() => void)[];
-  #newestHeard = 0;
+  #newestReceived = 0;
   #isClosed = false;
 
   constructor(options: EventHubOptions) {
@@ -36,7 +36,7 @@ export class EventHub {
         clearInterval(heartbeat);
       },
       options.log.onAppend((event) => {
-        this.#newestHeard = event.sequence;
+        this.#newestReceived = event.sequence;
         if (this.#clients.size === 0) return;
         const frame = eventFrame(event);
         for (const client of this.#clients) client.offer(event, frame);
@@ -70,7 +70,7 @@ export class EventHub {
     const client: EventClient = new EventClient(
       log,
       caller,
-      () => this.#newestHeard,
+      () => this.#newestReceived,
       () => this.#clients.delete(client),
     );
     this.#clients.add(client);

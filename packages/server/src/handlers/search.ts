@@ -11,7 +11,7 @@ const limits = {
   addressSearchedMs: 30_000,
   /** Maximum age of network data in searches, and maximum wait of the first search for this data. */
   searchedNetworkMs: 30_000,
-  searchPatienceMs: 2_000,
+  searchTimeoutMs: 2_000,
 } as const;
 
 export function searchHandlers({ plane, clock }: HandlerContext): HandlersOf<"search"> {
@@ -44,7 +44,7 @@ export function searchHandlers({ plane, clock }: HandlerContext): HandlersOf<"se
       if (fabric === null && network !== undefined)
         await Promise.race([
           network.seen,
-          clock.sleep(limits.searchPatienceMs, clock.deadline(sharedLimits.questionMs)),
+          clock.sleep(limits.searchTimeoutMs, clock.deadline(sharedLimits.questionMs)),
         ]);
       const find = (): readonly SearchHit[] =>
         findAnything({ snapshot: plane.cluster.snapshot(), addresses: plane.vms.addresses(), fabric }, text, limit);

@@ -11,7 +11,7 @@ import { systemClock } from "@trunkline/adapters";
 import { listen } from "../listen.ts";
 import { bearer, problemIn, startService } from "../service.fixture.ts";
 import type { LeaderAddress } from "./pass-on.ts";
-import { Voucher, callerHeader, vouchedFor } from "./vouching.ts";
+import { CallerSigner, callerHeader, verifiedCaller } from "./vouching.ts";
 import type { Caller } from "../auth/credentials.ts";
 
 const ann: Caller = { id: "t1", kind: "token", actor: "ann", role: "operator", expiresAt: null, scopes: ["moves"] };
@@ -19,31 +19,31 @@ const identified = { caller: ann, address: "192.0.2.1", refusal: undefined };
 const movesRequest = { method: "GET", url: "/api/v1/moves?limit=1" };
 
 it("accepts requests signed by a known controller, only for this request and for a limited time", async () => {
-  const voucher = new Voucher("c1", systemClock);
-  const keyOf = async (controller: string) => (controller === "c1" ? voucher.publicKey : undefined);
-  const header = voucher.vouch(movesRequest, identified);
-  expect(await vouchedFor(header, movesRequest, keyOf, systemClock)).toEqual(identified);
+  const callerSigner = new CallerSigner("c1", systemClock);
+  const keyOf = async (controller: string) => (controller === "c1" ? callerSigner.publicKey : undefined);
+  const header = callerSigner.sign(movesRequest, identified);
+  expect(await verifiedCaller(header, movesRequest, keyOf, systemClock)).toEqual(identified);
   const refusal = new TrunklineError("auth.forbidden", "not this one", { details: { needed: "admin" } });
-  const refused = voucher.vouch(movesRequest, { ...identified, refusal });
-  expect(await vouchedFor(refused, movesRequest, keyOf, systemClock)).toEqual({ ...identified, refusal });
-  const stranger = new Voucher("c1", systemClock).vouch(movesRequest, {
+  const refused = callerSigner.sign(movesRequest, { ...identified, refusal });
+  expect(await verifiedCaller(refused, movesRequest, keyOf, systemClock)).toEqual({ ...identified, refusal });
+  const stranger = new CallerSigner("c1", systemClock).sign(movesRequest, {
     ...identified,
     caller: { ...ann, role: "admin" },
   });
   const later = { ...systemClock, timestamp: () => new Date(Date.now() + 120_000).toISOString() };
   for (const work of [
-    vouchedFor(header, { ...movesRequest, method: "POST" }, keyOf, systemClock),
-    vouchedFor(header, movesRequest, async () => undefined, systemClock),
-    vouchedFor(stranger, movesRequest, keyOf, systemClock),
-    vouchedFor(header, movesRequest, keyOf, later),
-    vouchedFor("no.thing", movesRequest, keyOf, systemClock),
+    verifiedCaller(header, { ...movesRequest, method: "POST" }, keyOf, systemClock),
+    verifiedCaller(header, movesRequest, async () => undefined, systemClock),
+    verifiedCaller(stranger, movesRequest, keyOf, systemClock),
+    verifiedCaller(header, movesRequest, keyOf, later),
+    verifiedCaller("no.thing", movesRequest, keyOf, systemClock),
   ])
     await expect(work).rejects.toMatchObject({ code: "auth.invalid" });
 });
 
 it("forwards changes to the leader with the name of the caller but without secrets, and answers reads itself", async () => {
-  const voucher = new Voucher("c1", systemClock);
-  await using leading = await startService({ peers: async () => voucher.publicKey });
+  const callerSigner = new CallerSigner("c1", systemClock);
+  await using leading = await startService({ peers: async () => callerSigner.publicKey });
   const receivedHeaders: unknown[] = [];
   leading.app.server.on("request", ({ headers }: { readonly headers: object }) => receivedHeaders.push(headers));
   const gone = new AbortController();
@@ -52,7 +52,7 @@ it("forwards changes to the leader with the name of the caller but without secre
     certificate: null,
     gone: gone.signal,
   };
-  await using follower = await startService({ following: { leader: () => leader, voucher } });
+  await using follower = await startService({ following: { leader: () => leader, callerSigner } });
   const url = await follower.app.listen({ host: "127.0.0.1", port: 0 });
   const pause = async (token: string): Promise<Response> =>
     await fetch(`${url}/api/v1/automation/pause`, {
@@ -89,14 +89,14 @@ it("forwards changes to the leader with the name of the caller but without secre
 });
 
 it("reports an unavailable service if the leader does not answer", async () => {
-  const voucher = new Voucher("c1", systemClock);
+  const callerSigner = new CallerSigner("c1", systemClock);
   const gone = new AbortController();
   // A port without a listener.
   await using former = await startService();
   const url = await former.app.listen({ host: "127.0.0.1", port: 0 });
   await former.app.close();
   const leader = { url, certificate: null, gone: gone.signal };
-  await using follower = await startService({ following: { leader: () => leader, voucher } });
+  await using follower = await startService({ following: { leader: () => leader, callerSigner } });
   const headers = bearer(follower.tokens.operator);
   const request = { method: "POST", url: "/api/v1/automation/pause", payload: { reason: "a test" }, headers } as const;
   expect(problemIn(await follower.app.inject(request))).toMatchObject({ code: "service.unavailable" });
@@ -104,11 +104,11 @@ it("reports an unavailable service if the leader does not answer", async () => {
 });
 
 it("forwards a console to the leader", async () => {
-  const voucher = new Voucher("c1", systemClock);
-  await using leading = await startService({ peers: async () => voucher.publicKey });
+  const callerSigner = new CallerSigner("c1", systemClock);
+  await using leading = await startService({ peers: async () => callerSigner.publicKey });
   const url = await listen(leading.app, { host: "127.0.0.1", port: 0 });
   const leader = { url, certificate: null, gone: new AbortController().signal };
-  await using follower = await startService({ following: { leader: () => leader, voucher } });
+  await using follower = await startService({ following: { leader: () => leader, callerSigner } });
   const followerUrl = (await listen(follower.app, { host: "127.0.0.1", port: 0 })).replace("http", "ws");
   const path = `/api/v1/vms/${leading.plane.current.vms[0]?.id ?? ""}/console?kind=serial`;
   const socket = new WebSocket(`${followerUrl}${path}`, { headers: bearer(follower.tokens.operator) });
@@ -133,14 +133,14 @@ it("connects with TLS only to the certificate that the leader has announced", as
     const subject = ["-subj", "/CN=some-name", "-keyout", keyFile, "-out", certFile];
     execFileSync("openssl", [...asking, ...subject], { stdio: "ignore" });
     const tls = { key: readFileSync(keyFile, "utf8"), cert: readFileSync(certFile, "utf8") };
-    const voucher = new Voucher("c1", systemClock);
-    await using leading = await startService({ tls, peers: async () => voucher.publicKey });
+    const callerSigner = new CallerSigner("c1", systemClock);
+    await using leading = await startService({ tls, peers: async () => callerSigner.publicKey });
     const url = await listen(leading.app, { host: "127.0.0.1", port: 0 });
     const receivedRequests: unknown[] = [];
     leading.app.server.on("request", (request) => receivedRequests.push(request));
     let certificate = new X509Certificate(tls.cert).fingerprint256;
     const leader = (): LeaderAddress => ({ url, certificate, gone: new AbortController().signal });
-    await using follower = await startService({ following: { leader, voucher } });
+    await using follower = await startService({ following: { leader, callerSigner } });
     const followerUrl = await follower.app.listen({ host: "127.0.0.1", port: 0 });
     const listMoves = async (): Promise<number> =>
       (await fetch(`${followerUrl}/api/v1/moves`, { headers: bearer(follower.tokens.viewer) })).status;

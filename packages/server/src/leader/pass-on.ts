@@ -12,7 +12,7 @@ import { pinnedConnection } from "@trunkline/config";
 import { TrunklineError } from "@trunkline/model";
 import type { Identity } from "../auth/caller.ts";
 import { callerHeader } from "./vouching.ts";
-import type { Voucher } from "./vouching.ts";
+import type { CallerSigner } from "./vouching.ts";
 
 export interface LeaderAddress {
   readonly url: string;
@@ -24,7 +24,7 @@ export interface LeaderAddress {
 
 export interface Following {
   readonly leader: () => LeaderAddress | undefined;
-  readonly voucher: Voucher;
+  readonly callerSigner: CallerSigner;
 }
 
 const own: ReadonlySet<OperationId> = new Set([
@@ -40,7 +40,7 @@ const own: ReadonlySet<OperationId> = new Set([
  * @throws service.unavailable for changes while there is no leader.
  */
 export async function passOn(
-  { leader, voucher }: Following,
+  { leader, callerSigner }: Following,
   [id, operation]: readonly [OperationId, Operation],
   [request, reply]: readonly [FastifyRequest, FastifyReply],
   { identity: { caller, address }, refusal }: { readonly identity: Identity; readonly refusal: unknown },
@@ -55,7 +55,7 @@ export async function passOn(
   }
   const { authorization: _, cookie: __, [callerHeader]: ___, ...headers } = request.raw.headers;
   const asked = { method: request.method, url: request.raw.url ?? "/" };
-  const vouched = voucher.vouch(asked, { caller, address, refusal });
+  const vouched = callerSigner.sign(asked, { caller, address, refusal });
   try {
     await relay(send(leading, asked, { ...headers, [callerHeader]: vouched }), request, reply);
     return true;

@@ -41,7 +41,7 @@ interface Statement extends Asked {
 
 export type KeyOf = (controller: string) => Promise<string | undefined>;
 
-export class Voucher {
+export class CallerSigner {
   readonly controller: string;
   readonly publicKey: string;
   readonly #privateKey: KeyObject;
@@ -55,18 +55,18 @@ export class Voucher {
     this.#clock = clock;
   }
 
-  vouch({ method, url }: Asked, { caller, address, refusal }: Found): string {
+  sign({ method, url }: Asked, { caller, address, refusal }: Found): string {
     const known = caller === null ? null : withoutSecret(caller);
-    const said = refusal === undefined ? { caller: known } : { caller: null, refused: refusedBy(refusal, known) };
+    const reported = refusal === undefined ? { caller: known } : { caller: null, refused: refusedBy(refusal, known) };
     const at = this.#clock.timestamp();
-    const statement: Statement = { ...said, address, controller: this.controller, method, url, at };
+    const statement: Statement = { ...reported, address, controller: this.controller, method, url, at };
     const text = Buffer.from(JSON.stringify(statement));
     return `${text.toString("base64url")}.${sign(null, text, this.#privateKey).toString("base64url")}`;
   }
 }
 
 /** @throws auth.invalid for an unknown controller, a different request or an old signature. */
-export async function vouchedFor(
+export async function verifiedCaller(
   header: string,
   asked: Asked,
   keyOf: KeyOf,
@@ -78,7 +78,7 @@ export async function vouchedFor(
   if (statement === undefined || key === undefined || !verify(null, Buffer.from(text), key, Buffer.from(signature)))
     throw invalid("was forwarded by an unknown controller");
   const ageMs = Math.abs(Date.parse(clock.timestamp()) - Date.parse(statement.at));
-  if (statement.method !== asked.method || statement.url !== asked.url || !(ageMs <= httpLimits.vouchedMs))
+  if (statement.method !== asked.method || statement.url !== asked.url || !(ageMs <= httpLimits.callerSignatureMs))
     throw invalid("was forwarded with a signature for another request, or the clocks of the controllers differ");
   const { caller, refused, address } = statement;
   const from = address === undefined ? {} : { address };

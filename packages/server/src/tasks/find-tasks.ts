@@ -57,7 +57,7 @@ export async function findTasks(
   const spans = new Spans(filter.about === undefined);
   const tasks: Task[] = [];
   let end = before === undefined ? newest : Math.min(newest, before - 1);
-  for (let looked = 0; end >= oldest && looked < limits.eventsSearched;) {
+  for (let scanned = 0; end >= oldest && scanned < limits.eventsSearched;) {
     const start = Math.max(oldest - 1, end - limits.eventsSearchedAtOnce);
     const batch = (await log.since(start, end - start)).toReversed();
     spans.add(batch);
@@ -75,7 +75,7 @@ export async function findTasks(
     }
     // The events were removed during the search.
     if (batch.length === 0) end = start;
-    looked += batch.length;
+    scanned += batch.length;
     await turn();
   }
   return { tasks, before: end >= oldest ? end + 1 : null };

@@ -15,15 +15,15 @@ export function timersOn(clock: Clock): Timers {
   return {
     nowMs: () => clock.nowMs(),
     after: (ms, run) => {
-      const over = new AbortController();
-      clock.sleep(Math.max(0, ms), over.signal).then(
+      const abortController = new AbortController();
+      clock.sleep(Math.max(0, ms), abortController.signal).then(
         () => {
-          if (!over.signal.aborted) run();
+          if (!abortController.signal.aborted) run();
         },
         () => undefined,
       );
       return () => {
-        over.abort();
+        abortController.abort();
       };
     },
   };

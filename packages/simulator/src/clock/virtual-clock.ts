@@ -87,10 +87,10 @@ export class VirtualClock implements Clock, Timers {
   /** Lets time pass until `work` has settled. @throws if no timer is left that could settle it. */
   async run<T>(work: Promise<T>): Promise<T> {
     let isOver = false;
-    const over = (): void => {
+    const onEnd = (): void => {
       isOver = true;
     };
-    work.then(over, over);
+    work.then(onEnd, onEnd);
     await this.#advance(
       () => isOver,
       () => {

@@ -350,15 +350,15 @@ export class SimulatedCluster {
     const { id } = this.vm(vm);
     const running = this.hosts.filter(({ copies }) => copies.has(id));
     const places = running.length > 0 ? running : this.hosts.filter(({ definitions }) => definitions.has(id));
-    const told = ({ snapshots, checkpoints }: Descriptions): readonly string[] => [
+    const reported = ({ snapshots, checkpoints }: Descriptions): readonly string[] => [
       ...snapshots.map(
         ({ name, parent, isCurrent }) => `${name} of ${parent ?? "none"}${isCurrent ? ", current" : ""}`,
       ),
       ...checkpoints.map(({ name }) => name),
     ];
     return places.flatMap(({ name, descriptions }) => {
-      const known = told(descriptions.get(id) ?? noDescriptions);
-      const lost = told(this.#described.get(id) ?? noDescriptions).filter((one) => !known.includes(one));
+      const known = reported(descriptions.get(id) ?? noDescriptions);
+      const lost = reported(this.#described.get(id) ?? noDescriptions).filter((one) => !known.includes(one));
       return lost.map((one) => `${one} on ${name}`);
     });
   }

@@ -18,7 +18,7 @@ describe.each([
     const { clock, cluster } = stageOf(twoHosts(guest));
     const { id: vm } = cluster.vm("vm1");
     const [process, observer] = [cluster.connect("c1"), cluster.connect("observer")];
-    const struck = strikeAt(at, cluster, clock);
+    const injected = injectAt(at, cluster, clock);
     const drive = async (transfer: Transfer): Promise<void> => {
       try {
         if (driver === "client-driven") await moveAll(transfer);
@@ -36,7 +36,7 @@ describe.each([
           }, never);
         }
         void drive(await open(process.world, cluster));
-        await struck;
+        await injected;
       })(),
     );
     fault({ cluster, process, after: (ms, act) => clock.after(ms, act) });
@@ -70,7 +70,7 @@ describe.each([
 });
 
 /** Resolves at this moment of the migration. */
-async function strikeAt(
+async function injectAt(
   moment: Moment,
   cluster: SimulatedCluster,
   clock: { after(ms: number, run: () => void): unknown },

@@ -7,7 +7,7 @@ import { scenario } from "./scenario.ts";
 
 const seeds = Array.from({ length: 50 }, (_, seed) => seed);
 
-function expectSound(spec: ClusterSpec): void {
+function expectValid(spec: ClusterSpec): void {
   const cluster = new SimulatedCluster({ seed: 1, clock: new VirtualClock(), ...spec });
   for (const host of cluster.hosts) expect(host.memoryUsedMiB).toBeLessThanOrEqual(host.spec.memoryMiB);
   for (const vm of cluster.vms) {
@@ -31,8 +31,8 @@ describe("predefined clusters", () => {
     expect(scenario(3)).toEqual(scenario(3));
     expect(scenario(3)).not.toEqual(scenario(4));
     for (const seed of seeds) {
-      expectSound(demoCluster(seed));
-      expectSound(scenario(seed));
+      expectValid(demoCluster(seed));
+      expectValid(scenario(seed));
     }
   });
 });

@@ -132,17 +132,17 @@ export class DiskLedger {
   }
 
   loses(image: DiskImage, path: string): void {
-    const accuse = ({ vm, host }: Use, why: string): void =>
+    const reportViolation = ({ vm, host }: Use, why: string): void =>
       this.#ledger.violate("removed-in-use", vm.id, `${path} was removed on ${host}, but ${vm.name} ${why}`);
     const opened = [...this.#open].find(([live]) => live.image === image || live.copy?.image === image)?.[1];
     const stored = [...this.#stored.values()].flat();
     const named = stored.find((use) => use.image === image);
-    if (opened !== undefined) accuse(opened, "has it open");
-    else if (named !== undefined) accuse(named, "is defined with it");
+    if (opened !== undefined) reportViolation(opened, "has it open");
+    else if (named !== undefined) reportViolation(named, "is defined with it");
     else if (this.#newest.get(image.holds) === image) {
       const others = stored.filter((use) => use.image?.holds === image.holds);
       const isWhole = others.some((use) => use.image !== undefined && this.#ageOf(use.image) >= this.#ageOf(image));
-      if (others[0] !== undefined && !isWhole) accuse(others[0], "has no other image with its last writes");
+      if (others[0] !== undefined && !isWhole) reportViolation(others[0], "has no other image with its last writes");
     }
   }
 

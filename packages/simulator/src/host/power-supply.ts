@@ -13,7 +13,7 @@ export class PowerSupply {
   readonly host: Host;
   readonly silent = new Set<PowerMethod>();
   /** All power controls report "off" in any state, and accept orders without executing them. */
-  saysOff = false;
+  reportsOff = false;
   /** Why cutting the power while VMs run is no violation; undefined: it is one. */
   excuse: string | undefined;
   readonly wakeFaults: WakeFault[] = [];
@@ -38,7 +38,7 @@ export class PowerSupply {
   #isStarting = false;
 
   turnOff(how: "shut-down" | "cut"): void {
-    if (!this.isOn || this.saysOff) return;
+    if (!this.isOn || this.reportsOff) return;
     const order = this.#nextOrder();
     // Keep the excuse from the time of the order, because the state may change before the order takes effect.
     const { excuse } = this;

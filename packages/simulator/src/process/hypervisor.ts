@@ -118,7 +118,7 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
   async domainState(vm: VmId, signal: AbortSignal): Promise<DomainState> {
     const question = { name: "domainState", doing: "report the state of its copy", vm, signal } as const;
     try {
-      return await this.#answered<DomainState>({ ...question, deadlineMs: pace.sightDeadlineMs }, (host, answer) => {
+      return await this.#answered<DomainState>({ ...question, deadlineMs: pace.observeDeadlineMs }, (host, answer) => {
         if (migrationOf(host.copies.get(vm))?.isMonitorHung !== true) answer.done(host.domainState(vm));
       });
     } catch (error) {

@@ -38,7 +38,7 @@ export function simulatedPower(
       if (!can.includes("tell")) return { state: "unknown", why: `${method} does not report the power state` };
       try {
         return await ask("power-read", signal, () => ({
-          state: supply.isOn && !supply.saysOff ? "on" : "off",
+          state: supply.isOn && !supply.reportsOff ? "on" : "off",
           machineUuid: supply.host.uuid,
         }));
       } catch (error) {

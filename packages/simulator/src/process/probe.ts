@@ -60,7 +60,7 @@ class Session {
     this.#forget = view.ledger.onChange((changed, change) => {
       if (changed !== vm.id) return;
       if (change === "announced") this.#announceFrames += vm.nics.length;
-      this.#look();
+      this.#observe();
     });
     life.onDeath(this.#forget);
   }
@@ -111,7 +111,7 @@ class Session {
     return this.#stopped;
   }
 
-  #look(): void {
+  #observe(): void {
     const now = this.#life.clock.nowMs();
     const isReached = this.#view.isReached(this.#vm);
     if (!isReached) this.#silentSinceMs ??= now;

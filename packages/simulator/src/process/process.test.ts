@@ -4,13 +4,13 @@ import { h1, h2, moveAll, never, open, stageOf, twoHosts } from "../cluster/clus
 import type { Stage } from "../cluster/cluster.fixture.ts";
 import type { Call, CallName } from "./faults.ts";
 
-/** Runs `strike` once, at this moment of the first such call. */
-function strikeOn({ cluster }: Stage, name: CallName, when: Call["when"], strike: () => void): void {
+/** Runs `inject` once, at this moment of the first such call. */
+function injectOn({ cluster }: Stage, name: CallName, when: Call["when"], inject: () => void): void {
   let isOver = false;
   cluster.hooks.onCall = (call) => {
     if (isOver || call.name !== name || call.when !== when) return undefined;
     isOver = true;
-    strike();
+    inject();
     return undefined;
   };
 }
@@ -24,7 +24,7 @@ describe("a process that is killed", () => {
       const { clock, cluster } = stage;
       const process = cluster.connect("c1");
       let isSettled = false;
-      strikeOn(stage, name, when, () => {
+      injectOn(stage, name, when, () => {
         process.kill();
       });
       void open(process.world, cluster)
@@ -89,7 +89,7 @@ describe("a process that is killed", () => {
     const stage = stageOf(twoHosts({ persistent: false }));
     const { clock, cluster } = stage;
     const [first, second] = [cluster.connect("c1"), cluster.connect("c2")];
-    strikeOn(stage, "finish", "after", () => {
+    injectOn(stage, "finish", "after", () => {
       first.kill();
     });
     void open(first.world, cluster).then(moveAll);

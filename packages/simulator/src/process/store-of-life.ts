@@ -25,7 +25,7 @@ export function changesIn<Part extends "standby" | "failure">(part: Part): (reco
   };
 }
 
-export function storeOfLife(store: Store, process: SimulatedProcess, watched: Watched): Store {
+export function storeOfProcess(store: Store, process: SimulatedProcess, watched: Watched): Store {
   return storeWith(store, {
     journal: whileAlive(store.journal, process, watched),
     intents: whileAlive(store.intents, process, watched),

@@ -1,5 +1,13 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { closerLooks, dirtyCurve, firstLookMs, longLookMs, runPreCopy, withPulse, worstOf } from "@trunkline/migration";
+import {
+  closerSamples,
+  dirtyCurve,
+  firstSampleMs,
+  longSampleMs,
+  runPreCopy,
+  withPulse,
+  worstOf,
+} from "@trunkline/migration";
 import type { DirtyCurve, PreCopyRun } from "@trunkline/migration";
 import type { DirtySample } from "@trunkline/model";
 import { SeededRandom } from "../clock/seeded-random.ts";
@@ -70,8 +78,8 @@ describe("a simulated copy page by page", () => {
     (canMeasureShortly: boolean) =>
     (copy: PageCopy, at: number): DirtyCurve => {
       const random = new SeededRandom(copies.length + at);
-      const longMs = longLookMs((copy.memoryMiB * 1000) / copy.sendsMiBps) ?? firstLookMs;
-      const samples = [firstLookMs, longMs, ...closerLooks(copy.maxDowntimeMs, longMs)]
+      const longMs = longSampleMs((copy.memoryMiB * 1000) / copy.sendsMiBps) ?? firstSampleMs;
+      const samples = [firstSampleMs, longMs, ...closerSamples(copy.maxDowntimeMs, longMs)]
         .filter((ms) => canMeasureShortly || ms >= 1000)
         .map((ms) => measure(copy, ms < 1000 ? ms : 1000 * Math.round(ms / 1000), random));
       const few = samples.slice(0, 2);

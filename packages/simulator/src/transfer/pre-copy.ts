@@ -111,7 +111,7 @@ export class PreCopy {
   #endRound(bytes: number): void {
     const tookMs = this.#timers.nowMs() - this.#roundSinceMs;
     const dirtied = this.#dirtied(tookMs);
-    this.#cpuThrottle.look(tookMs, dirtied, bytes);
+    this.#cpuThrottle.observe(tookMs, dirtied, bytes);
     const bytesPerMs = tookMs === 0 ? Number.POSITIVE_INFINITY : bytes / tookMs;
     if (tookMs > 0) this.#lastRateBps = bytesPerMs * bitsPerByte * msPerS;
     if (dirtied / bytesPerMs > this.#bounds.maxDowntimeMs) {

@@ -11,7 +11,7 @@ import type {
   FolderProof,
   HostRecord,
   InventoryHost,
-  KeptVm,
+  BackedUpVm,
   LastSeenVm,
   VmPlacements,
   VmRestart,
@@ -182,7 +182,7 @@ export function recordsSuite(create: NewDatabase): void {
     const [h1, h2] = [hostName("h1"), hostName("h2")];
 
     it("keep their identity, which is missing in records of earlier releases", async () => {
-      const before: KeptVm = {
+      const before: BackedUpVm = {
         vm: web,
         name: "web",
         host: h1,

@@ -112,7 +112,7 @@ it("keeps the lease during a write that lasts longer than the lease", async () =
   const leader = await open(address);
   const restMs = postgresLimits.databaseQueryMs - 1_000;
   await leader.access.write(function* () {
-    for (let restedMs = 0; restedMs < postgresLimits.leaseMs; restedMs += restMs)
+    for (let sinceChangeMs = 0; sinceChangeMs < postgresLimits.leaseMs; sinceChangeMs += restMs)
       yield* all(sqlOf.selectNoFrom(sql`pg_sleep(${sql.lit(restMs / 1_000)})`.as("rest")));
   });
   expect(leader.lost.aborted).toBe(false);
@@ -128,7 +128,7 @@ it("refuses a write that had to wait for a takeover", async () => {
   const write = former.events
     .append({ kind: "automation", automation: { paused: false } })
     .catch((error: unknown) => error);
-  await systemClock.sleep(storeLimits.leaseLookMs, new AbortController().signal);
+  await systemClock.sleep(storeLimits.leasePollMs, new AbortController().signal);
   await next.query("commit");
   expect(await write).toMatchObject({ code: "store.failed" });
   expect((await next.query("select * from event")).rows).toEqual([]);
@@ -183,8 +183,8 @@ it("tells controllers how many hosts the others can reach", async () => {
   const address = await server.schema();
   const leader = await open(address);
   const follower = await open(address, true);
-  await follower.tellReach("b", { up: 4, hosts: 6 });
-  await follower.tellReach("b", { up: 5, hosts: 6 });
+  await follower.reportReach("b", { up: 4, hosts: 6 });
+  await follower.reportReach("b", { up: 5, hosts: 6 });
   expect(await leader.reachOfOthers("a")).toEqual([{ up: 5, hosts: 6 }]);
   expect(await follower.reachOfOthers("b")).toEqual([]);
   await follower.close();

@@ -68,7 +68,7 @@ export class Lease {
   readonly lastHolder: LastHolder | null;
   readonly lost: AbortSignal;
   readonly #lost = new AbortController();
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   readonly #pool: Pool;
   readonly #clock: Clock;
   readonly #mine: string;
@@ -142,7 +142,7 @@ export class Lease {
   }
 
   async release(): Promise<void> {
-    this.#over.abort();
+    this.#abortController.abort();
     if (this.lost.aborted) return;
     await this.#pool
       .query(`update lease set until = '-infinity', url = null, released_at = $1 where ${this.#mine}`, [
@@ -152,14 +152,14 @@ export class Lease {
   }
 
   async #renew(): Promise<void> {
-    while (!this.lost.aborted && !this.#over.signal.aborted) {
+    while (!this.lost.aborted && !this.#abortController.signal.aborted) {
       const askedMs = this.#clock.nowMs();
       const isRenewed = await this.#extend();
       if (isRenewed === false) this.#lose("another controller is the leader now");
       if (isRenewed === true) this.#endMs = askedMs + postgresLimits.leaseMs - storeLimits.leaseMarginMs;
       else if (this.#clock.nowMs() >= this.#endMs) this.#lose("the lease could not be renewed in time");
       const pauseMs = isRenewed === true ? limits.leaseRenewMs : postgresLimits.databaseRetryMs;
-      await this.#clock.sleep(pauseMs, this.#over.signal).catch(() => undefined);
+      await this.#clock.sleep(pauseMs, this.#abortController.signal).catch(() => undefined);
     }
   }
 
@@ -176,7 +176,7 @@ export class Lease {
     const error = new TrunklineError("store.failed", `this controller is no longer the leader: ${why}`, {
       hint: "It no longer writes to the database. Restart it, and it will follow the leader.",
     });
-    if (!this.#over.signal.aborted) this.#lost.abort(error);
+    if (!this.#abortController.signal.aborted) this.#lost.abort(error);
     return error;
   }
 }

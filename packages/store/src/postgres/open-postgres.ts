@@ -17,14 +17,14 @@ import type { Connections } from "./connections.ts";
 import { Lease, leaderOf } from "./lease.ts";
 import type { Leader } from "./lease.ts";
 import { PostgresAccess } from "./postgres-access.ts";
-import { reachOfOthers, tellReach } from "./reach.ts";
+import { reachOfOthers, reportReach } from "./reach.ts";
 import type { HostReachCount } from "./reach.ts";
 import { migrate, refuseOlder } from "./schema.ts";
 import { storeLimits } from "../limits.ts";
 import { postgresLimits } from "./limits.ts";
 
 const limits = {
-  eventLookMs: 250,
+  eventPollMs: 250,
 } as const;
 
 export interface PostgresOptions {
@@ -43,7 +43,7 @@ export interface PostgresStore extends Store {
   leader(): Promise<Leader | undefined>;
   introduce(controller: string, publicKey: string): Promise<void>;
   keyOf(controller: string): Promise<string | undefined>;
-  tellReach(controller: string, reach: HostReachCount): Promise<void>;
+  reportReach(controller: string, reach: HostReachCount): Promise<void>;
   reachOfOthers(controller: string): Promise<readonly HostReachCount[]>;
   /** Passes events of other controllers to a reader's listeners until the signal aborts. */
   listen(signal: AbortSignal): Promise<void>;
@@ -126,8 +126,8 @@ class OpenedStore extends SqlStore<PostgresAccess> implements PostgresStore {
     return rows[0]?.public_key;
   }
 
-  async tellReach(controller: string, reach: HostReachCount): Promise<void> {
-    await tellReach(this.#connections.readers, controller, reach);
+  async reportReach(controller: string, reach: HostReachCount): Promise<void> {
+    await reportReach(this.#connections.readers, controller, reach);
   }
 
   async reachOfOthers(controller: string): Promise<readonly HostReachCount[]> {
@@ -141,7 +141,7 @@ class OpenedStore extends SqlStore<PostgresAccess> implements PostgresStore {
       const news = await this.events.since(last, storeLimits.eventRows).catch(() => []);
       this.events.deliver(news);
       last = news.at(-1)?.sequence ?? last;
-      await this.#clock.sleep(limits.eventLookMs, signal).catch(() => undefined);
+      await this.#clock.sleep(limits.eventPollMs, signal).catch(() => undefined);
     }
   }
 

@@ -18,14 +18,14 @@ const limits = {
   /** Maximum number of pending replies in a transaction. Each query must be answered within `databaseQueryMs`. */
   databaseUnanswered: 8,
   /** Total time for retries after connection errors. A server restart takes seconds. */
-  databasePatienceMs: 8_000,
+  databaseTimeoutMs: 8_000,
 } as const;
 
 export class PostgresAccess implements Access {
   readonly clock: Clock;
   readonly #connections: Connections;
   readonly #lease: Lease | undefined;
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   #lastWrite: Promise<unknown> = Promise.resolve();
 
   constructor(connections: Connections, clock: Clock, lease: Lease | undefined) {
@@ -56,21 +56,21 @@ export class PostgresAccess implements Access {
   }
 
   async end(): Promise<void> {
-    this.#over.abort(new TrunklineError("store.failed", "the store was closed"));
+    this.#abortController.abort(new TrunklineError("store.failed", "the store was closed"));
     await this.#lastWrite;
   }
 
   async #persist<Result>(verb: string, work: () => Promise<Result>): Promise<Result> {
-    const endMs = this.clock.nowMs() + limits.databasePatienceMs;
+    const endMs = this.clock.nowMs() + limits.databaseTimeoutMs;
     for (;;) {
-      this.#over.signal.throwIfAborted();
+      this.#abortController.signal.throwIfAborted();
       try {
         return await work();
       } catch (error) {
         if (error instanceof InvariantError) throw error;
         if (!isPassing(error) || this.clock.nowMs() > endMs)
           throw databaseFailed(`the store could not be ${verb}`, error);
-        await this.clock.sleep(postgresLimits.databaseRetryMs, this.#over.signal);
+        await this.clock.sleep(postgresLimits.databaseRetryMs, this.#abortController.signal);
       }
     }
   }
@@ -110,14 +110,14 @@ export class PostgresAccess implements Access {
    */
   async #isCommitted(lease: Lease, number: string): Promise<boolean> {
     for (;;) {
-      this.#over.signal.throwIfAborted();
+      this.#abortController.signal.throwIfAborted();
       lease.check();
       const status = await this.#statusOf(lease, number).catch((error: unknown) => {
         if (isPassing(error)) return "in progress";
         throw error;
       });
       if (status !== "in progress") return status === "committed";
-      await this.clock.sleep(postgresLimits.databaseRetryMs, this.#over.signal);
+      await this.clock.sleep(postgresLimits.databaseRetryMs, this.#abortController.signal);
     }
   }
 

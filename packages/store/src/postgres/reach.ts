@@ -17,7 +17,7 @@ export interface HostReachCount {
 export const reachTable = `create table if not exists reach (
   controller text primary key, up bigint not null, hosts bigint not null, at timestamptz not null)`;
 
-export async function tellReach(pool: Pool, controller: string, { up, hosts }: HostReachCount): Promise<void> {
+export async function reportReach(pool: Pool, controller: string, { up, hosts }: HostReachCount): Promise<void> {
   await pool.query(
     `with forgotten as (delete from reach where at < clock_timestamp() - interval '${postgresLimits.controllerKeyMs} ms')
      insert into reach values ($1, $2, $3, clock_timestamp())

@@ -5,7 +5,7 @@ import type {
   FolderProof,
   HostName,
   KeptDefinitionEntry,
-  KeptVm,
+  BackedUpVm,
   LastSeenVm,
   ReplacedDefinition,
   VmId,
@@ -41,12 +41,12 @@ export class SqlDefinitions implements Definitions {
     }));
   }
 
-  async find(vm: VmId): Promise<KeptVm | undefined> {
+  async find(vm: VmId): Promise<BackedUpVm | undefined> {
     const [row] = await this.#access.all(sqlOf.selectFrom("definition").select("packed").where("vm", "=", vm));
-    return row && (JSON.parse(gunzipSync(Buffer.from(row.packed, "base64")).toString("utf8")) as KeptVm);
+    return row && (JSON.parse(gunzipSync(Buffer.from(row.packed, "base64")).toString("utf8")) as BackedUpVm);
   }
 
-  async put(definitions: readonly KeptVm[]): Promise<void> {
+  async put(definitions: readonly BackedUpVm[]): Promise<void> {
     const rows = definitions.map((definition) => ({
       vm: definition.vm,
       name: definition.name,

@@ -98,7 +98,7 @@ describe("a store in a file", () => {
     store.events.onAppend(({ sequence }) => received.push(sequence));
     await store.journal.addMove(requestOf("a"), queued);
 
-    const successor = store.heir();
+    const successor = store.successor();
     expect(successor.lastHolder).toMatchObject({ pid: process.pid, releasedAt: null });
     await expect(store.journal.append(moveId("a"), { kind: "start" }, queued)).rejects.toMatchObject({
       code: "store.failed",
@@ -116,7 +116,7 @@ describe("a store in a file", () => {
   it("is held by the successor until the successor closes it", async () => {
     const store = await openStore({ path: folder.path, clock: frozenClock });
     await store.announce("http://127.0.0.1:7443");
-    const successor = store.heir();
+    const successor = store.successor();
     await store.close();
     expect(journalHolder(folder.path)).toMatchObject({ pid: process.pid });
     expect(journalHolder(folder.path)).not.toHaveProperty("url");

@@ -4,7 +4,7 @@
  * Opening for writing upgrades the schema and takes the lease. Opening for reading changes nothing and returns an empty
  * store if the file does not exist.
  *
- * `heir` simulates a restart of the process: the database remains, and the old store refuses all further calls.
+ * `successor` simulates a restart of the process: the database remains, and the old store refuses all further calls.
  */
 import { closeSync, existsSync, openSync } from "node:fs";
 import { dirname } from "node:path";
@@ -33,7 +33,7 @@ export interface OpenStore extends Store {
   readonly access: Access;
   readonly lastHolder: LastHolder | null;
   announce(url: string): Promise<void>;
-  heir(clock?: Clock): OpenStore;
+  successor(clock?: Clock): OpenStore;
 }
 
 export async function openStore(options: StoreOptions): Promise<OpenStore> {
@@ -53,13 +53,13 @@ class SqliteStore extends SqlStore<SqliteAccess> implements OpenStore {
   readonly #connection: Connection;
   readonly #options: StoreOptions;
 
-  constructor(database: Database.Database, connection: Connection, options: StoreOptions, isHeir: boolean) {
+  constructor(database: Database.Database, connection: Connection, options: StoreOptions, isSuccessor: boolean) {
     const { clock, path, readOnly = false } = options;
     super(new SqliteAccess(connection, clock, readOnly), options.keptEvents);
     this.#database = database;
     this.#connection = connection;
     this.#options = options;
-    this.lastHolder = readOnly ? null : seat(database, path, clock.timestamp(), isHeir);
+    this.lastHolder = readOnly ? null : takeOwnership(database, path, clock.timestamp(), isSuccessor);
   }
 
   async announce(url: string): Promise<void> {
@@ -68,7 +68,7 @@ class SqliteStore extends SqlStore<SqliteAccess> implements OpenStore {
     });
   }
 
-  heir(clock?: Clock): OpenStore {
+  successor(clock?: Clock): OpenStore {
     this.#end("another process has taken over this store");
     return new SqliteStore(this.#database, this.#connection, { ...this.#options, ...(clock && { clock }) }, true);
   }
@@ -108,9 +108,9 @@ class SqliteStore extends SqlStore<SqliteAccess> implements OpenStore {
 }
 
 /** Upgrades the schema and takes the lease. For an heir, the lease already names this process. */
-function seat(database: Database.Database, path: string, at: string, isHeir: boolean): LastHolder | null {
+function takeOwnership(database: Database.Database, path: string, at: string, isSuccessor: boolean): LastHolder | null {
   const check = (): void => {
-    if (!isHeir) refuseHeld(database, path);
+    if (!isSuccessor) refuseHeld(database, path);
   };
   migrate(database, path, check);
   return inTransaction(database, () => {

@@ -13,7 +13,7 @@ import { runSteps } from "./sqlite-access.ts";
 /** "trnk" in the file header identifies a store of Trunkline (sqlite.org/fileformat.html, offset 68). */
 const applicationId = 0x74726e6b;
 
-const unknownAsker = `{"by":"unknown","origin":"operator","priority":0,"outlivesProcess":false}`;
+const unknownRequester = `{"by":"unknown","origin":"operator","priority":0,"outlivesProcess":false}`;
 
 /** Migrations by version, also used for PostgreSQL. */
 export const migrations: readonly (readonly string[])[] = [
@@ -37,7 +37,7 @@ export const migrations: readonly (readonly string[])[] = [
        source text generated always as (request ->> '$.source') virtual,
        target text generated always as (request ->> '$.target') virtual) strict`,
     `insert into move_numbered (id, request, state, is_over, created_at, changed_at, report)
-       select id, json_insert(request, '$.handover', json('false'), '$.asked', json('${unknownAsker}')),
+       select id, json_insert(request, '$.handover', json('false'), '$.asked', json('${unknownRequester}')),
          state, is_over, created_at, changed_at, report
        from move order by created_at, rowid`,
     "drop table move",

@@ -62,14 +62,14 @@ if (folder === undefined) copyFileSync(join(target, "topology-light.png"), join(
 
 /** Waits until link loads are measured, because the predictions in the pictures depend on them. */
 async function portsCounted(): Promise<void> {
-  for (let look = 0; look < mostLooks; look += 1) {
+  for (let attempt = 0; attempt < maxPolls; attempt += 1) {
     const { fabric } = await service.client.call("fabric.show", {}, { signal: AbortSignal.timeout(30_000) });
     if (fabric.links.some(({ measured }) => measured !== undefined)) return;
     await pause(1_000);
   }
 }
 
-const mostLooks = 60;
+const maxPolls = 60;
 
 function nameOf(address: string): string {
   return address === "/" ? "overview" : address.replaceAll(/[^a-z0-9]+/gi, "-").replace(/^-|-$/g, "");

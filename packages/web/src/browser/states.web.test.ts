@@ -39,11 +39,11 @@ const timeoutMs = 30_000;
 async function screensWithout(
   page: Page,
   state: string,
-  look: (address: string) => Promise<unknown>,
+  check: (address: string) => Promise<unknown>,
 ): Promise<string[]> {
   const missing: string[] = [];
   for (const { address } of screens) {
-    await look(address);
+    await check(address);
     // The heading appears as soon as the screen's script is loaded, before its data.
     await page.getByRole("heading", { level: 1 }).waitFor();
     const shown = page.locator(`.tl-screen [data-state="${state}"]`).first();

@@ -7,7 +7,7 @@ import { setStage } from "./stage.fixture.ts";
 
 const stage = setStage();
 /** Timeout for booting and evacuating hosts. */
-const patience = { timeout: 200_000 };
+const timeout = { timeout: 200_000 };
 
 test.each(["by keyboard alone", "by mouse"])(
   "an administrator's day %s",
@@ -33,7 +33,7 @@ test.each(["by keyboard alone", "by mouse"])(
         await press(page.getByText("Advanced options"));
         await choose(page.getByLabel("Bandwidth limit"), rate);
       }
-      await page.getByText("Converges", { exact: true }).waitFor(patience);
+      await page.getByText("Converges", { exact: true }).waitFor(timeout);
       await press(page.getByRole("button", { name: /^Migrate to /, disabled: false }));
       await page.waitForURL(/\/moves\/[0-9a-f-]{36}$/);
     };
@@ -55,9 +55,9 @@ test.each(["by keyboard alone", "by mouse"])(
     const hedy = page.getByRole("row", { name: /^hedy / });
     await press(hedy.getByRole("button", { name: "Enter standby" }));
     await press(page.getByRole("dialog").getByRole("button", { name: "Enter standby" }));
-    await hedy.getByText("Standby", { exact: true }).waitFor(patience);
+    await hedy.getByText("Standby", { exact: true }).waitFor(timeout);
     await press(hedy.getByRole("button", { name: "Wake up" }));
-    await hedy.getByText("On", { exact: true }).waitFor(patience);
+    await hedy.getByText("On", { exact: true }).waitFor(timeout);
 
     // Dismiss, restore and accept recommendations. This comes first because VMs that were just migrated are not
     // recommended.
@@ -70,24 +70,24 @@ test.each(["by keyboard alone", "by mouse"])(
     await press(button("Accept all"));
     await heading("Migrations");
     const history = page.getByRole("region", { name: "History" });
-    await history.getByText("Completed", { exact: true }).first().waitFor(patience);
-    await button("No migrations running").waitFor(patience);
+    await history.getByText("Completed", { exact: true }).first().waitFor(timeout);
+    await button("No migrations running").waitFor(timeout);
 
     // Complete one migration and cancel another.
     await migrate("web-01");
-    await page.getByText("Completed", { exact: true }).waitFor(patience);
+    await page.getByText("Completed", { exact: true }).waitFor(timeout);
     await page.getByRole("region", { name: "Predicted and measured" }).waitFor();
     await migrate("db-03", "1,000 Mbit/s");
-    await page.getByText("Copying", { exact: true }).first().waitFor(patience);
+    await page.getByText("Copying", { exact: true }).first().waitFor(timeout);
     await press(button("Cancel migration"));
-    await page.getByText("Cancelled", { exact: true }).waitFor(patience);
+    await page.getByText("Cancelled", { exact: true }).waitFor(timeout);
 
     // Put a host into maintenance mode and take it out again.
     await openScreen("Hosts");
     await press(link("edsger"));
     await press(button("Maintenance mode"));
     await press(button("Enter maintenance mode"));
-    await page.getByText("edsger is in maintenance mode").waitFor(patience);
+    await page.getByText("edsger is in maintenance mode").waitFor(timeout);
     await press(button("Exit maintenance mode"));
     await button("Enter maintenance mode").waitFor();
 

@@ -4,12 +4,12 @@ import { expectAccessible } from "./browser.fixture.ts";
 
 const widths = [390, 1_024, 1_440] as const;
 
-async function inBothThemes(page: Page, look: (theme: string) => Promise<void>): Promise<void> {
+async function inBothThemes(page: Page, check: (theme: string) => Promise<void>): Promise<void> {
   for (const theme of ["light", "dark"] as const) {
     await page.emulateMedia({ colorScheme: theme });
     const root = theme === "dark" ? "html.pf-v6-theme-dark" : "html:not(.pf-v6-theme-dark)";
     await page.locator(root).waitFor({ state: "attached" });
-    await look(theme);
+    await check(theme);
   }
 }
 
@@ -21,7 +21,7 @@ export async function expectAccessibleInBothThemes(page: Page): Promise<void> {
 }
 
 /** Makes the window as high as the page. */
-export async function inAllViews(page: Page, look: (view: string) => Promise<void>): Promise<void> {
+export async function inAllViews(page: Page, check: (view: string) => Promise<void>): Promise<void> {
   for (const width of widths) {
     await page.setViewportSize({ width, height: 900 });
     // Charts and the map adapt to the width after a moment.
@@ -30,6 +30,6 @@ export async function inAllViews(page: Page, look: (view: string) => Promise<voi
       "Math.max(0, ...[...document.querySelectorAll('main')].map((main) => main.scrollHeight - main.clientHeight))",
     );
     await page.setViewportSize({ width, height: 900 + hidden });
-    await inBothThemes(page, async (theme) => await look(`${width}-${theme}`));
+    await inBothThemes(page, async (theme) => await check(`${width}-${theme}`));
   }
 }

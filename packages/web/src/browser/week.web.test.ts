@@ -14,7 +14,7 @@ import { setStage } from "./stage.fixture.ts";
 
 const stage = setStage();
 /** Timeout for evacuating a host and migrating twenty VMs. */
-const patience = { timeout: 300_000 };
+const timeout = { timeout: 300_000 };
 const requestTimeout = (): { readonly signal: AbortSignal } => ({ signal: AbortSignal.timeout(60_000) });
 
 const configFor = (mailServer: string): string => `
@@ -36,7 +36,7 @@ async function failMove({ client }: ServiceFixture): Promise<void> {
   if (!("request" in answer)) throw new TypeError("a request for a move was answered with a preview");
   const params = { id: answer.request.id };
   await expect
-    .poll(async () => (await client.call("moves.show", { params }, requestTimeout())).state.phase, patience)
+    .poll(async () => (await client.call("moves.show", { params }, requestTimeout())).state.phase, timeout)
     .toBe("refused");
 }
 
@@ -94,7 +94,7 @@ test.each(["by keyboard alone", "by mouse"])(
     await search("migrate web-02");
     await heading("Migrate web-02");
     await press(page.getByRole("button", { name: /^Migrate to /, disabled: false }));
-    await page.getByText("Completed", { exact: true }).waitFor(patience);
+    await page.getByText("Completed", { exact: true }).waitFor(timeout);
     await openScreen("Virtual machines");
     await tick(page.getByLabel("Select all on this page"));
     for (const name of ["cache-01", "db-01", "db-02", "db-03"]) await tick(page.getByLabel(`Select ${name}`));
@@ -110,8 +110,8 @@ test.each(["by keyboard alone", "by mouse"])(
       );
       return items.filter(({ state }) => state.phase === "completed").length;
     };
-    await expect.poll(done, { ...patience, interval: 2_000 }).toBeGreaterThan(20);
-    await button("No migrations running").waitFor(patience);
+    await expect.poll(done, { ...timeout, interval: 2_000 }).toBeGreaterThan(20);
+    await button("No migrations running").waitFor(timeout);
 
     // Wednesday: evacuate a host with a VM that must stay there because of its licence.
     const { host = hostName("ada") } = (await runningVms(service)).find(({ name }) => name === "vpn") ?? {};
@@ -126,7 +126,7 @@ test.each(["by keyboard alone", "by mouse"])(
     await search(`evacuate ${host}`);
     await press(button("Enter maintenance mode"));
     const blocked = page.getByRole("row", { name: /^vpn Blocked/ });
-    await blocked.waitFor(patience);
+    await blocked.waitFor(timeout);
     expect((await runningVms(service)).filter((vm) => vm.host === host).map(({ name }) => name)).toEqual(["vpn"]);
 
     // Send a test alarm.
@@ -135,7 +135,7 @@ test.each(["by keyboard alone", "by mouse"])(
     await page.getByText("Test alarm accepted").waitFor();
 
     // The stuck evacuation causes an alarm by mail. Acknowledge it.
-    await expect.poll(() => mail.messages.some((message) => message.includes(host)), patience).toBe(true);
+    await expect.poll(() => mail.messages.some((message) => message.includes(host)), timeout).toBe(true);
     await openScreen("Overview");
     const trouble = page.getByRole("listitem").filter({ has: page.getByRole("link", { name: new RegExp(host) }) });
     await press(trouble.getByRole("button", { name: "Acknowledge" }).first());
@@ -155,7 +155,7 @@ test.each(["by keyboard alone", "by mouse"])(
     await press(button("Add rule …"));
     await write(page.getByLabel("Name", { exact: true }), "pair");
     await press(button("Save rule"));
-    await page.getByRole("row", { name: /^pair Violated/ }).waitFor(patience);
+    await page.getByRole("row", { name: /^pair Violated/ }).waitFor(timeout);
 
     // Friday: find yesterday's failed migration.
     await openScreen("Tasks and events");
@@ -178,7 +178,7 @@ test.each(["by keyboard alone", "by mouse"])(
     await press(level.getByRole("button", { name: "Apply" }));
     await level.waitFor({ state: "detached" });
     await openScreen("Rules");
-    await page.getByRole("row", { name: /^pair OK/ }).waitFor(patience);
+    await page.getByRole("row", { name: /^pair OK/ }).waitFor(timeout);
     // The rule is kept as soon as the VM runs on its target, which is before the migration ends.
     const { items } = await service.client.call("moves.list", { query: { limit: 100 } }, requestTimeout());
     expect(items.map(({ request }) => request.asked.origin)).toContain("drs");

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { byTurn } from "./by-turn.ts";
+import { byQueueOrder } from "./by-turn.ts";
 
 const move = (phase: string, minute: number, priority = 0) => ({
   state: { phase },
@@ -14,5 +14,5 @@ test("running migrations come first, then the queue by priority and age", () => 
     move("queued", 4, 5),
     move("copying", 2),
   ];
-  expect([last, next, urgent, running].toSorted(byTurn)).toEqual([running, urgent, next, last]);
+  expect([last, next, urgent, running].toSorted(byQueueOrder)).toEqual([running, urgent, next, last]);
 });

@@ -12,7 +12,7 @@ import { refusalNotice, useNotices } from "../notices/notices.tsx";
 import { useMay } from "../session/session.ts";
 import { useCommand } from "../commands/commands.tsx";
 import { ScreenLink } from "../controls/screen-link.tsx";
-import { byTurn } from "./by-turn.ts";
+import { byQueueOrder } from "./by-turn.ts";
 import { copiedRatio } from "./copied-ratio.ts";
 import { percent } from "../show/units.ts";
 import "./task-bar.css";
@@ -22,9 +22,9 @@ type Move = AnswerOf<"moves.show">;
 export function TaskBar() {
   const [isOpen, setOpen] = useState(false);
   const { data } = useAnswer("moves.list", { query: { isOver: false, limit: 100 } });
-  const moves = (data?.items ?? []).toSorted(byTurn);
+  const moves = (data?.items ?? []).toSorted(byQueueOrder);
   const disks = useAnswer("disk-moves.list", { query: { isOver: false, limit: 100 } });
-  const diskMoves = (disks.data?.items ?? []).toSorted(byTurn);
+  const diskMoves = (disks.data?.items ?? []).toSorted(byQueueOrder);
   const summary = summaryOf([...moves, ...diskMoves]);
   useCommand({ keys: ".", label: "Show or hide running migrations", run: () => setOpen((was) => !was) });
   return (

@@ -1,5 +1,5 @@
 import type { ConvergenceVerdict, Prediction, Range } from "@trunkline/model";
-import { duration, plural, traffic } from "../show/units.ts";
+import { duration, plural, dataSize } from "../show/units.ts";
 import { Facts } from "../controls/facts.tsx";
 import { StateLabel } from "../controls/state-label.tsx";
 
@@ -10,7 +10,7 @@ export function Forecast({ predicted, isOff }: { readonly predicted: Prediction;
       <Facts
         rows={[
           ["Duration", duration(totalMs)],
-          ["Disks to copy", bytes === 0 ? "None" : traffic(bytes)],
+          ["Disks to copy", bytes === 0 ? "None" : dataSize(bytes)],
           ["Afterwards", "The VM stays powered off"],
         ]}
       />
@@ -28,7 +28,7 @@ export function Forecast({ predicted, isOff }: { readonly predicted: Prediction;
         ],
         ["Duration", within(totalMs, ranges?.totalMs, duration)],
         ["Downtime", within(downtimeMs, ranges?.downtimeMs, duration)],
-        ["Traffic", within(bytes, ranges?.bytes, traffic)],
+        ["Traffic", within(bytes, ranges?.bytes, dataSize)],
         ["Based on", basis],
       ]}
     />

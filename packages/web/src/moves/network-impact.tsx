@@ -1,7 +1,7 @@
 import "./network-impact.css";
 import type { FlowChange, LinkTraffic, NetworkReport } from "@trunkline/model";
 import type { ReactNode } from "react";
-import { duration, megabits, percent, plural, traffic } from "../show/units.ts";
+import { duration, megabits, percent, plural, dataSize } from "../show/units.ts";
 import { flowLanes } from "./flow-lanes.ts";
 import type { FlowLanes } from "./flow-lanes.ts";
 
@@ -140,8 +140,8 @@ function linkSentence(
   if (bytes === null) return "load unknown";
   const amount =
     measuredBytes === null
-      ? `carries ${traffic(bytes)}`
-      : `carried ${traffic(bytes)} including other traffic (predicted: ${traffic(predictedBytes)})`;
+      ? `carries ${dataSize(bytes)}`
+      : `carried ${dataSize(bytes)} including other traffic (predicted: ${dataSize(predictedBytes)})`;
   if (overMs === null || overMs <= 0) return amount;
   const rateBps = (bytes * bitsPerByte * msPerS) / overMs;
   const share = capacityBps === undefined ? "" : `, ${percent(rateBps / capacityBps)} of its capacity`;

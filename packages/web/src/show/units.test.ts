@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ago, duration, gibibytes, megabits, percent, plural, traffic } from "./units.ts";
+import { ago, duration, gibibytes, megabits, percent, plural, dataSize } from "./units.ts";
 
 test("counts have the right noun and thousands separators", () => {
   expect([0, 1, 36_815].map((count) => plural(count, "VLAN"))).toEqual(["0 VLANs", "1 VLAN", "36,815 VLANs"]);
@@ -13,7 +13,7 @@ test("unknown values are a dash, never zero", () => {
 
 test("each quantity has one unit; durations have the most readable one", () => {
   expect([percent(0.426), gibibytes(4_608), megabits(1_234_000_000)]).toEqual(["43 %", "4.5 GiB", "1,234 Mbit/s"]);
-  expect([traffic(3 * 2 ** 29), traffic(null)]).toEqual(["1.5 GiB", "–"]);
+  expect([dataSize(3 * 2 ** 29), dataSize(null)]).toEqual(["1.5 GiB", "–"]);
   expect([999, 12_340, 754_000, 7_500_000].map(duration)).toEqual(["999 ms", "12.3 s", "12 min 34 s", "2 h 5 min"]);
   expect([400, 59_999, 60_000, 3_600_000, 172_800_000].map(ago)).toEqual([
     "now",

@@ -91,10 +91,10 @@ export class RedfishControl implements PowerControl {
   }
 
   /** Some services reject a command if the host is already in the requested state. */
-  async #order(wished: "on" | "off", duty: keyof typeof resetTypes, signal: AbortSignal): Promise<void> {
+  async #order(requested: "on" | "off", duty: keyof typeof resetTypes, signal: AbortSignal): Promise<void> {
     await this.#inSession(adapterLimits.powerOrderMs, signal, async (session) => {
       const system = await this.#system(session);
-      if (this.#stateOf(system) === wished) return;
+      if (this.#stateOf(system) === requested) return;
       const { target, allowed } = await this.#resetsOf(session, system);
       await session.post(target, { ResetType: this.#resetFor(duty, allowed) });
     });
@@ -191,12 +191,12 @@ export class RedfishControl implements PowerControl {
   }
 
   /** A host that is powering on or off may run its operating system, so it counts as on. */
-  #stateOf({ PowerState: said }: System): "on" | "off" {
-    if (said === "On" || said === "PoweringOn" || said === "PoweringOff") return "on";
-    if (said === "Off") return "off";
+  #stateOf({ PowerState: output }: System): "on" | "off" {
+    if (output === "On" || output === "PoweringOn" || output === "PoweringOff") return "on";
+    if (output === "Off") return "off";
     throw new TrunklineError(
       "power.failed",
-      `the Redfish service of ${this.host} reports the unknown power state "${said ?? ""}"`,
+      `the Redfish service of ${this.host} reports the unknown power state "${output ?? ""}"`,
     );
   }
 

@@ -147,8 +147,8 @@ async function ask({ agent, host, credentials, signal }: Asks, question: Questio
   }
   if (answer.status < 300) return answer;
   const words = without(credentials.password, wordsOf(answer.body));
-  const said = `the Redfish service of ${host} answered ${method} ${path} with HTTP status ${answer.status}${words === "" ? "" : `: ${words}`}`;
-  throw new TrunklineError([401, 403].includes(answer.status) ? "power.refused" : "power.failed", said);
+  const output = `the Redfish service of ${host} answered ${method} ${path} with HTTP status ${answer.status}${words === "" ? "" : `: ${words}`}`;
+  throw new TrunklineError([401, 403].includes(answer.status) ? "power.refused" : "power.failed", output);
 }
 
 async function read(response: IncomingMessage): Promise<Answer> {

@@ -1,7 +1,7 @@
 /** Configures the leases of hosts: `trunkline ha prepare`. */
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { HostLease, HostName, LeaseSetup, Snapshot } from "@trunkline/model";
-import { complaintOf, noShell, sharedLimits } from "@trunkline/ports";
+import { errorOutputOf, noShell, sharedLimits } from "@trunkline/ports";
 import type { HostShell, World } from "@trunkline/ports";
 import type { LeaseChange } from "../../plane/control-plane.ts";
 import type { HostLeases } from "../host-leases.ts";
@@ -28,9 +28,9 @@ const limits = {
   undoMs: 120_000,
   /** The default of sanlock. A shorter time would reset hosts while a disk array fails over. */
   ioTimeoutS: 10,
-  watchdogLookMs: 2_000,
+  watchdogPollMs: 2_000,
   /** A busy host may miss one question. */
-  silentLooks: 3,
+  silentPolls: 3,
 } as const;
 
 const bootIdCommand = ["cat", "/proc/sys/kernel/random/boot_id"];
@@ -39,7 +39,7 @@ export interface LeaseSetupsOptions {
   readonly world: Pick<World, "shell" | "clock" | "inventory">;
   readonly snapshot: () => Snapshot;
   readonly leases: HostLeases;
-  readonly over: AbortSignal;
+  readonly stopSignal: AbortSignal;
   /** Root folder of the hosts, for tests. */
   readonly root?: string;
 }
@@ -83,8 +83,8 @@ export class LeaseSetups {
   }
 
   #begin(host: HostName, change: LeaseChange): Task {
-    const { over, world } = this.#options;
-    const result = this.#carryOut(host, change, over);
+    const { stopSignal, world } = this.#options;
+    const result = this.#carryOut(host, change, stopSignal);
     const task = { action: change.action, result, isOver: false, validUntilMs: 0 };
     const end = (): void => {
       task.isOver = true;
@@ -159,12 +159,12 @@ export class LeaseSetups {
       signal.throwIfAborted();
       missed = answer === undefined ? missed + 1 : 0;
       if (answer === bootId) answeredMs = world.clock.nowMs();
-      if (missed >= limits.silentLooks || (answer !== undefined && answer !== bootId)) {
+      if (missed >= limits.silentPolls || (answer !== undefined && answer !== bootId)) {
         await leases.keep({ ...(leases.get(host) ?? lease), watchdogTriedAt: world.clock.timestamp() });
         const seconds = Math.round((answeredMs - beganMs) / 1_000);
         return { ...setup, state: "none", warnings: [`its watchdog reset ${host} after about ${seconds} s`] };
       }
-      await world.clock.sleep(limits.watchdogLookMs, signal);
+      await world.clock.sleep(limits.watchdogPollMs, signal);
     }
     throw refused(host, [
       `its watchdog did not reset it within ${trialS} s, so its lease is no proof. Reboot the host to start wdmd and sanlock again`,
@@ -221,7 +221,7 @@ export class LeaseSetups {
 
   async #run(host: HostName, command: readonly string[], timeoutMs: number, signal: AbortSignal): Promise<string> {
     const answer = await this.#shell(host).run(command, { timeoutMs, signal });
-    if (answer.status !== 0) throw refused(host, [complaintOf(answer)]);
+    if (answer.status !== 0) throw refused(host, [errorOutputOf(answer)]);
     return answer.stdout;
   }
 

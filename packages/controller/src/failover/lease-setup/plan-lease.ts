@@ -49,7 +49,7 @@ export function leaseSurveyIn(text: string): LeaseSurvey | undefined {
   };
 }
 
-export interface LeaseWish {
+export interface LeaseRequest {
   readonly number: number;
   readonly path: string;
   /** Timeout of one access to the storage. The lease is renewed twice as rarely. */
@@ -66,14 +66,14 @@ export interface LeasePlan {
   readonly warnings: readonly string[];
 }
 
-export function planLease(survey: LeaseSurvey, wish: LeaseWish): LeasePlan {
+export function planLease(survey: LeaseSurvey, request: LeaseRequest): LeasePlan {
   const wanted: readonly WrittenFile[] = [
     { file: leaseFiles.names, text: namesText(survey) },
     ...optionsText(survey),
     ...modulesText(survey),
-    { file: leaseFiles.lease, text: leaseText(wish) },
+    { file: leaseFiles.lease, text: leaseText(request) },
     { file: leaseFiles.script, text: scriptText },
-    { file: leaseFiles.unit, text: unitText(wish.path) },
+    { file: leaseFiles.unit, text: unitText(request.path) },
     { file: leaseFiles.watchdogWait, text: watchdogWaitText },
   ];
   const files = wanted.filter(({ file, text }) => survey.files.get(file) !== text);
@@ -84,13 +84,13 @@ export function planLease(survey: LeaseSurvey, wish: LeaseWish): LeasePlan {
     files,
     changes: files.map(({ file, text }) => ({ file, before: survey.files.get(file) ?? null, after: text })),
     packages,
-    createsLeases: wish.others.length === 0 && survey.storage.content === "empty",
-    obstacles: obstaclesOf(survey, wish),
+    createsLeases: request.others.length === 0 && survey.storage.content === "empty",
+    obstacles: obstaclesOf(survey, request),
     warnings: warningsOf(survey, packages),
   };
 }
 
-function obstaclesOf(survey: LeaseSurvey, { path, others, number }: LeaseWish): readonly string[] {
+function obstaclesOf(survey: LeaseSurvey, { path, others, number }: LeaseRequest): readonly string[] {
   const { storage, vms, lockspaces, running, watchdogs, files } = survey;
   const found: string[] = [];
   if (!/^\/[\w./+@-]+$/.test(path)) found.push(`${path} is not an absolute path without special characters`);
@@ -157,7 +157,7 @@ function modulesText({ watchdogs }: LeaseSurvey): readonly WrittenFile[] {
 
 const isWithoutWatchdog = (options = ""): boolean => /^\s*sanlock_opts=.*-w\s*0\b/m.test(options);
 
-const leaseText = ({ number, path, ioTimeoutS }: LeaseWish): string =>
+const leaseText = ({ number, path, ioTimeoutS }: LeaseRequest): string =>
   `LOCKSPACE=trunkline:${number}:${path}:0\nIO_TIMEOUT=${ioTimeoutS}\n`;
 
 export function keptNumber({ files }: LeaseSurvey): number | undefined {

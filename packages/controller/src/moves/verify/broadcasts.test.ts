@@ -4,7 +4,7 @@ import type { MoveFacts, VlanProof } from "@trunkline/migration";
 import type { HostName, VmDescription } from "@trunkline/model";
 import type { HostShell, World } from "@trunkline/ports";
 import { scriptedWorld } from "../scripted-world.fixture.ts";
-import { broadcastsHeard } from "./broadcasts.ts";
+import { broadcastsReceived } from "./broadcasts.ts";
 import { judgeBroadcasts } from "./reach.ts";
 
 const mac = "52:54:00:81:6d:98";
@@ -45,7 +45,7 @@ async function resultAfter(before: VlanProof["isHeard"], isCarried: boolean) {
     }),
   };
   const facts: Pick<MoveFacts, "vlanProofs"> = { vlanProofs: [{ mac, bridge: "br-vm", isHeard: before }] };
-  const results = await broadcastsHeard(world, request, facts, never);
+  const results = await broadcastsReceived(world, request, facts, never);
   return results.map(({ hasArrived }) => hasArrived);
 }
 

@@ -5,13 +5,13 @@
 import type { MoveRequest } from "@trunkline/model";
 import type { MoveFacts } from "@trunkline/migration";
 import type { World } from "@trunkline/ports";
-import { lookAtNics } from "../../facts/nic-look.ts";
+import { inspectNics } from "../../facts/nic-look.ts";
 import { readFabric } from "../../network/read-fabric.ts";
-import { VlanProofBook, isConclusive } from "../../facts/vlan-proof-book.ts";
+import { VlanProofCache, isConclusive } from "../../facts/vlan-proof-book.ts";
 import type { Broadcast } from "./reach.ts";
 
 /** Never rejects. */
-export async function broadcastsHeard(
+export async function broadcastsReceived(
   world: World,
   { vm, source, target }: MoveRequest,
   { vlanProofs }: Pick<MoveFacts, "vlanProofs">,
@@ -24,9 +24,9 @@ export async function broadcastsHeard(
     if (arrived === undefined) return [];
     const nics = arrived.nics.filter(({ mac }) => carried.has(mac));
     const ends = { source: target, target: source, isOneWay: true };
-    const book = new VlanProofBook(world);
-    const question = { vm: { ...arrived, nics }, ...ends, reading: readFabric(world, signal), vlanProofs: book };
-    const { vlanProofs: proofs } = await lookAtNics(world, question, signal);
+    const proofCache = new VlanProofCache(world);
+    const question = { vm: { ...arrived, nics }, ...ends, reading: readFabric(world, signal), vlanProofs: proofCache };
+    const { vlanProofs: proofs } = await inspectNics(world, question, signal);
     return proofs.flatMap((proof) => {
       const { mac: nic, isHeard } = proof;
       return isHeard.known && isConclusive(proof) ? [{ nic, hasArrived: isHeard.value }] : [];

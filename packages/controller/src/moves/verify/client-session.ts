@@ -3,12 +3,12 @@ import type { MoveFacts } from "@trunkline/migration";
 import { countText, messageOf } from "@trunkline/model";
 import type { CheckResult, ClientFigures } from "@trunkline/model";
 import type { ProbeFigures, ProbeWatch, World } from "@trunkline/ports";
-import type { Listener, WhatWasHeard } from "./listener.ts";
+import type { Listener, ListenerResult } from "./listener.ts";
 
 const limits = {
   /** Timeout and polling interval for an announcement. QEMU announces a guest five times within 550 ms by default (announce-max 550, announce-rounds 5). */
   announceMs: 800,
-  announceLookMs: 50,
+  announcePollMs: 50,
   answerMs: 20_000,
 } as const;
 
@@ -51,7 +51,7 @@ interface Watched {
 
 class ClientSession implements Listener {
   readonly wasHeard = true;
-  readonly patienceMs = limits.answerMs;
+  readonly timeoutMs = limits.answerMs;
   readonly #world: World;
   readonly #watched: Watched;
   readonly #watch: ProbeWatch;
@@ -82,14 +82,14 @@ class ClientSession implements Listener {
     return this.#silence === undefined;
   }
 
-  async end(): Promise<WhatWasHeard> {
+  async end(): Promise<ListenerResult> {
     const { clock } = this.#world;
     const { subject, nic, hearsAnnouncements } = this.#watched;
     const untilMs = hearsAnnouncements ? (this.#resumedMs ?? 0) + limits.announceMs : 0;
     while (this.#watch.figures().announceFrames === 0 && clock.nowMs() < untilMs)
-      await clock.sleep(limits.announceLookMs, new AbortController().signal);
+      await clock.sleep(limits.announcePollMs, new AbortController().signal);
     const figures = await this.#watch.stop();
-    const heard = {
+    const received = {
       by: subject,
       from: "elsewhere",
       nic,
@@ -99,7 +99,7 @@ class ClientSession implements Listener {
       lastAnswerAt: new Date(Date.parse(clock.timestamp()) - figures.silentMs).toISOString(),
     } as const;
     const evidence = evidenceOf(this.#watched, figures, this.#silence);
-    return { heard: [heard], client: clientFigures(figures), evidence };
+    return { heard: [received], client: clientFigures(figures), evidence };
   }
 }
 

@@ -31,7 +31,7 @@ async function follow(requests: number, isEdgeSilent = false) {
   });
   const device = (name: string): EvpnSwitch => ({
     name,
-    look: async () => {
+    lookUp: async () => {
       if (name === "edge" && isEdgeSilent) throw new TrunklineError("switch.silent", "edge takes no command");
       const isLeaf = name !== "edge";
       return {

@@ -84,7 +84,7 @@ export async function watchEvpn(
     expected: [...new Set(vlans.flatMap((vlan) => leavesOf(index, request.target, vlan, names)))],
   }));
 
-  const look = async (asksAll: boolean): Promise<readonly EvpnSign[]> => {
+  const poll = async (asksAll: boolean): Promise<readonly EvpnSign[]> => {
     const now = await viewOf(switches, macs, [...addresses.values()].flat(), signal);
     const signs = await Promise.all(
       moves.map(async (move) => {
@@ -111,7 +111,7 @@ export async function watchEvpn(
       const elapsedMs = (): number => world.clock.nowMs() - beganMs;
       // The leaf loses addresses that it learns before the old route is withdrawn.
       await world.clock.sleep(limits.evpnSettleMs, until);
-      let signs = await look(true);
+      let signs = await poll(true);
       let isAnnounced = false;
       while (signs.some(({ severity }) => severity === "warn") && elapsedMs() < limits.evpnFollowMs) {
         if (!isAnnounced && elapsedMs() > limits.evpnFollowMs / 2) {
@@ -122,7 +122,7 @@ export async function watchEvpn(
             .catch(() => undefined);
         }
         await world.clock.sleep(limits.evpnPauseMs, until);
-        signs = await look(false);
+        signs = await poll(false);
       }
       return signs.map(plainCheck);
     },

@@ -1,19 +1,19 @@
 import type { CheckResult, ClientFigures } from "@trunkline/model";
-import type { Heard } from "./reach.ts";
+import type { Reception } from "./reach.ts";
 
 export interface Listener {
   readonly wasHeard: boolean;
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   watchClosely(): void;
   /** Answers after this call come from the target. */
   guestResumed(): void;
   isAnswered(timeoutMs: number): Promise<boolean>;
   /** Never rejects. */
-  end(): Promise<WhatWasHeard>;
+  end(): Promise<ListenerResult>;
 }
 
-export interface WhatWasHeard {
-  readonly heard: readonly Heard[];
+export interface ListenerResult {
+  readonly heard: readonly Reception[];
   readonly client?: ClientFigures;
   readonly evidence: readonly CheckResult[];
 }

@@ -2,8 +2,8 @@
 import type { MoveRequest, VmDescription, VmNic } from "@trunkline/model";
 import type { AddressWatch, Neighbour, VantagePoint, World } from "@trunkline/ports";
 import { linkLocalOf } from "./link-local.ts";
-import type { Listener, WhatWasHeard } from "./listener.ts";
-import type { Heard } from "./reach.ts";
+import type { Listener, ListenerResult } from "./listener.ts";
+import type { Reception } from "./reach.ts";
 import { controllerLimits } from "../../limits.ts";
 
 const limits = {
@@ -13,9 +13,9 @@ const limits = {
   watches: 16,
 } as const;
 
-interface Ear {
+interface ListeningPoint {
   readonly by: string;
-  readonly from: Heard["from"];
+  readonly from: Reception["from"];
   readonly nic: string;
   readonly watch: AddressWatch;
   answeredBefore: boolean;
@@ -23,12 +23,12 @@ interface Ear {
 }
 
 export class NetworkWatch implements Listener {
-  readonly patienceMs = limits.reachAgainMs;
+  readonly timeoutMs = limits.reachAgainMs;
   readonly #world: World;
   readonly #request: MoveRequest;
   readonly #nics: readonly VmNic[];
-  readonly #over = new AbortController();
-  readonly #ears: Ear[] = [];
+  readonly #abortController = new AbortController();
+  readonly #listeningPoints: ListeningPoint[] = [];
   readonly #found: Promise<void>;
   #hasResumed = false;
 
@@ -47,36 +47,36 @@ export class NetworkWatch implements Listener {
   guestResumed(): void {
     if (this.#hasResumed) return;
     this.#hasResumed = true;
-    for (const ear of this.#ears) ear.answeredBefore = ear.watch.figures().answers > 0;
+    for (const capture of this.#listeningPoints) capture.answeredBefore = capture.watch.figures().answers > 0;
   }
 
   get wasHeard(): boolean {
-    return this.#ears.some(({ from, answeredBefore }) => from !== "target" && answeredBefore);
+    return this.#listeningPoints.some(({ from, answeredBefore }) => from !== "target" && answeredBefore);
   }
 
   /** @returns true if every NIC that answered before the move answers outside the target. If none did, one answering NIC is enough. */
   async isAnswered(timeoutMs: number): Promise<boolean> {
-    const outside = this.#ears.filter(({ from }) => from !== "target");
-    const heard = outside.filter(({ answeredBefore }) => answeredBefore);
-    const asked = heard.length > 0 ? heard : outside;
+    const outside = this.#listeningPoints.filter(({ from }) => from !== "target");
+    const received = outside.filter(({ answeredBefore }) => answeredBefore);
+    const asked = received.length > 0 ? received : outside;
     const nics = [...new Set(asked.map(({ nic }) => nic))];
     const answers = await Promise.all(
       nics.map(
         async (nic) =>
           await anyAnswer(
-            asked.filter((ear) => ear.nic === nic),
+            asked.filter((capture) => capture.nic === nic),
             timeoutMs,
           ),
       ),
     );
-    return heard.length > 0 ? answers.every(Boolean) : answers.some(Boolean);
+    return received.length > 0 ? answers.every(Boolean) : answers.some(Boolean);
   }
 
-  async end(): Promise<WhatWasHeard> {
-    this.#over.abort();
+  async end(): Promise<ListenerResult> {
+    this.#abortController.abort();
     await this.#found;
-    await Promise.all(this.#ears.map(async ({ watch }) => await watch.stop()));
-    const heard = this.#ears.map(({ by, from, nic, watch, answeredBefore, answeredAfter }) => {
+    await Promise.all(this.#listeningPoints.map(async ({ watch }) => await watch.stop()));
+    const heard = this.#listeningPoints.map(({ by, from, nic, watch, answeredBefore, answeredAfter }) => {
       const { silenceMs, lastAnswerAt } = watch.figures();
       return { by, from, nic, answeredBefore, answeredAfter, silenceMs, lastAnswerAt };
     });
@@ -89,19 +89,21 @@ export class NetworkWatch implements Listener {
       for (const { mac, bridge } of this.#nics)
         if (point.host !== null && bridge !== undefined) this.#ask(point, `${linkLocalOf(mac)}%${bridge}`, mac);
     for (const { address, mac } of await this.#addresses(points))
-      for (const point of points) if (!this.#hears(point, mac)) this.#ask(point, address, mac);
+      for (const point of points) if (!this.#receives(point, mac)) this.#ask(point, address, mac);
   }
 
-  #hears(point: VantagePoint, nic: string): boolean {
-    return this.#ears.some((ear) => ear.by === nameOf(point) && ear.nic === nic && ear.watch.figures().answers > 0);
+  #receives(point: VantagePoint, nic: string): boolean {
+    return this.#listeningPoints.some(
+      (capture) => capture.by === nameOf(point) && capture.nic === nic && capture.watch.figures().answers > 0,
+    );
   }
 
   #ask(point: VantagePoint, address: string, nic: string): void {
-    if (this.#over.signal.aborted || this.#ears.length >= limits.watches) return;
+    if (this.#abortController.signal.aborted || this.#listeningPoints.length >= limits.watches) return;
     const { source, target } = this.#request;
     const from = point.host === source ? "source" : point.host === target ? "target" : "elsewhere";
     const watch = point.ask(address, nic);
-    this.#ears.push({ by: nameOf(point), from, nic, watch, answeredBefore: false, answeredAfter: false });
+    this.#listeningPoints.push({ by: nameOf(point), from, nic, watch, answeredBefore: false, answeredAfter: false });
   }
 
   #points(): readonly VantagePoint[] {
@@ -116,9 +118,9 @@ export class NetworkWatch implements Listener {
 
   /** Finds one address for each NIC in the neighbour tables, else from the guest, its DHCP server or its host. */
   async #addresses(points: readonly VantagePoint[]): Promise<readonly Neighbour[]> {
-    const { signal } = this.#over;
+    const { signal } = this.#abortController;
     const macs = this.#nics.map(({ mac }) => mac);
-    const [said, ...tables] = await Promise.all([
+    const [text, ...tables] = await Promise.all([
       this.#world
         .hypervisor(this.#request.source)
         .guestAddresses(this.#request.vm, signal)
@@ -127,19 +129,19 @@ export class NetworkWatch implements Listener {
     ]);
     const [only] = macs;
     // These addresses have no MAC address, so they are used only for VMs with one NIC.
-    const told = macs.length === 1 && only !== undefined ? said.map((address) => ({ address, mac: only })) : [];
-    const known = [...tables.flat(), ...told].filter(({ address }) => isRoutable(address));
+    const reported = macs.length === 1 && only !== undefined ? text.map((address) => ({ address, mac: only })) : [];
+    const known = [...tables.flat(), ...reported].filter(({ address }) => isRoutable(address));
     return macs.flatMap((mac) => known.find((one) => one.mac === mac) ?? []);
   }
 }
 
 const nameOf = ({ host }: VantagePoint): string => host ?? "the controller's machine";
 
-async function anyAnswer(ears: readonly Ear[], timeoutMs: number): Promise<boolean> {
+async function anyAnswer(captures: readonly ListeningPoint[], timeoutMs: number): Promise<boolean> {
   return await new Promise<boolean>((resolve) => {
-    const asked = ears.map(async (ear) => {
-      if (!(await ear.watch.nextAnswer(timeoutMs))) return;
-      ear.answeredAfter = true;
+    const asked = captures.map(async (capture) => {
+      if (!(await capture.watch.nextAnswer(timeoutMs))) return;
+      capture.answeredAfter = true;
       resolve(true);
     });
     void Promise.all(asked).then(() => resolve(false));

@@ -2,11 +2,11 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import { judgeReach, wayBack } from "./reach.ts";
-import type { Heard } from "./reach.ts";
+import type { Reception } from "./reach.ts";
 
 const move = { vmName: "app 1", source: hostName("kvm1"), target: hostName("kvm2") } as const;
 
-const observation: fc.Arbitrary<Heard> = fc.record({
+const observation: fc.Arbitrary<Reception> = fc.record({
   by: fc.constantFrom("kvm1", "kvm3", "client"),
   from: fc.constantFrom("source", "target", "elsewhere"),
   nic: fc.constantFrom("52:54:00:00:00:01", "52:54:00:00:00:02"),

@@ -5,7 +5,7 @@
 import { commandLine } from "@trunkline/model";
 import type { CheckResult, MoveRequest } from "@trunkline/model";
 
-export interface Heard {
+export interface Reception {
   readonly by: string;
   /** Before the move the source reaches the VM locally, afterwards the target does. Such answers do not prove that the VLAN works. */
   readonly from: "source" | "target" | "elsewhere";
@@ -33,9 +33,9 @@ export interface Reach {
 
 type Moved = Pick<MoveRequest, "vmName" | "source" | "target" | "copyStorage" | "plan">;
 
-export function judgeReach(move: Moved, heard: readonly Heard[], missing: string): Reach {
+export function judgeReach(move: Moved, received: readonly Reception[], missing: string): Reach {
   const known = { rule: "reached", subject: move.vmName } as const;
-  const nics = [...new Set(heard.map(({ nic }) => nic))].map((nic) => heard.filter((one) => one.nic === nic));
+  const nics = [...new Set(received.map(({ nic }) => nic))].map((nic) => received.filter((one) => one.nic === nic));
   const lost = nics.filter((nic) => isReached(nic) === false);
   if (lost.length > 0) {
     const missed = lost.flat().filter(({ from, answeredBefore }) => from !== "target" && answeredBefore);
@@ -43,7 +43,7 @@ export function judgeReach(move: Moved, heard: readonly Heard[], missing: string
     const message = `${move.vmName} runs on ${move.target}, but is unreachable from ${namesOf(missed)}${which}${sinceText(missed)}`;
     return { reached: false, check: { ...known, severity: "warn", message, fix: wayBack(move) } };
   }
-  const reaching = heard.filter(({ from, answeredAfter }) => from !== "target" && answeredAfter);
+  const reaching = received.filter(({ from, answeredAfter }) => from !== "target" && answeredAfter);
   if (reaching.length > 0) {
     const silences = reaching.flatMap(({ silenceMs }) => silenceMs ?? []);
     const silence =
@@ -53,7 +53,7 @@ export function judgeReach(move: Moved, heard: readonly Heard[], missing: string
     const message = `${move.vmName} is reachable from ${namesOf(reaching)}${silence}${untested}`;
     return { reached: true, check: { ...known, severity: "pass", message } };
   }
-  const message = `could not check whether ${move.vmName} is reachable on ${move.target}: ${whyUnknown(move, heard, missing)}`;
+  const message = `could not check whether ${move.vmName} is reachable on ${move.target}: ${whyUnknown(move, received, missing)}`;
   return { reached: null, check: { ...known, severity: "unknown", message } };
 }
 
@@ -76,18 +76,18 @@ export function judgeBroadcasts(move: Moved, broadcasts: readonly Broadcast[]): 
  * Returns whether the network reaches one NIC after the move. Null if the NIC is silent, but perhaps for another reason
  * than the move.
  */
-function isReached(heard: readonly Heard[]): boolean | null {
-  const outside = heard.filter(({ from }) => from !== "target");
+function isReached(received: readonly Reception[]): boolean | null {
+  const outside = received.filter(({ from }) => from !== "target");
   if (outside.some(({ answeredAfter }) => answeredAfter)) return true;
   const wasHeard = outside.some(({ answeredBefore }) => answeredBefore);
-  const wasCarried = heard.some(({ from, answeredBefore }) => from !== "source" && answeredBefore);
+  const wasCarried = received.some(({ from, answeredBefore }) => from !== "source" && answeredBefore);
   return wasHeard && wasCarried ? false : null;
 }
 
-function whyUnknown({ source }: Moved, heard: readonly Heard[], missing: string): string {
-  if (heard.length === 0) return missing;
-  const before = heard.filter(({ answeredBefore }) => answeredBefore);
-  if (before.length === 0) return `the VM was unreachable from ${namesOf(heard)} before the migration, too`;
+function whyUnknown({ source }: Moved, received: readonly Reception[], missing: string): string {
+  if (received.length === 0) return missing;
+  const before = received.filter(({ answeredBefore }) => answeredBefore);
+  if (before.length === 0) return `the VM was unreachable from ${namesOf(received)} before the migration, too`;
   return before.every(({ from }) => from === "source")
     ? `before the migration, the VM was reachable only from its host ${source}, and now it is not`
     : `only ${namesOf(before)} could monitor the VM`;
@@ -99,10 +99,10 @@ export function wayBack({ vmName, source, copyStorage, plan }: Moved): string {
   return commandLine(["trunkline", "migrate", vmName, "--to", source, ...storage]);
 }
 
-const namesOf = (heard: readonly Heard[]): string => [...new Set(heard.map(({ by }) => by))].join(", ");
+const namesOf = (received: readonly Reception[]): string => [...new Set(received.map(({ by }) => by))].join(", ");
 
-function sinceText(heard: readonly Heard[]): string {
-  const last = heard
+function sinceText(received: readonly Reception[]): string {
+  const last = received
     .flatMap(({ lastAnswerAt }) => lastAnswerAt ?? [])
     .toSorted()
     .at(-1);

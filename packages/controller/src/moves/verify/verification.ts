@@ -2,7 +2,7 @@ import { hostName, messageOf } from "@trunkline/model";
 import type { CheckResult, ClientFigures, MoveRequest } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import type { JudgedMove } from "../judged-move.ts";
-import { broadcastsHeard } from "./broadcasts.ts";
+import { broadcastsReceived } from "./broadcasts.ts";
 import { openSession } from "./client-session.ts";
 import { watchEvpn } from "./evpn-watch.ts";
 import { watchLearning } from "./mac-learning.ts";
@@ -72,7 +72,7 @@ export async function startVerification(
         const again = await announceAgain(world, request, isMissed, askSignal);
         const [second] = await Promise.all([
           hasLearned ? first : learn(askSignal),
-          isMissed && listener.isAnswered(listener.patienceMs),
+          isMissed && listener.isAnswered(listener.timeoutMs),
         ]);
         learned = { learnedMs: hasLearned ? first.learnedMs : undefined, evidence: [...second.evidence, again] };
       }
@@ -80,7 +80,7 @@ export async function startVerification(
       const { heard, client, evidence } = await listener.end();
       const missing = "no host or client could monitor the VM";
       const seen = judgeReach(request, heard, missing);
-      const broadcasts = seen.reached === null ? await broadcastsHeard(world, request, facts, askSignal) : [];
+      const broadcasts = seen.reached === null ? await broadcastsReceived(world, request, facts, askSignal) : [];
       const { reached, check } = broadcasts.length === 0 ? seen : judgeBroadcasts(request, broadcasts);
       return {
         client,

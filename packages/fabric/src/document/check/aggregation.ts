@@ -8,7 +8,7 @@ export function checkAggregation(scope: Scope): void {
   for (const { mlag } of devices) if (mlag !== undefined) sizes.set(mlag, (sizes.get(mlag) ?? 0) + 1);
   for (const [index, { name, mlag }] of devices.entries()) {
     if (mlag === undefined || sizes.get(mlag) !== 1) continue;
-    scope.complain(["devices", index, "mlag"], `${name} is the only device of the MLAG domain ${mlag}`, () => {
+    scope.reportProblem(["devices", index, "mlag"], `${name} is the only device of the MLAG domain ${mlag}`, () => {
       const others = [...sizes.keys()].filter((domain) => domain !== mlag);
       const nearest = nearestOf(mlag, others);
       return nearest === undefined ? "Use the same mlag value on its peer." : `Did you mean "${nearest}"?`;

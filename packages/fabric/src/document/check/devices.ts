@@ -43,22 +43,22 @@ function checkPort(scope: Scope, path: DocumentPath, port: PortPart, device: Dev
   if (access !== undefined && (trunk !== undefined || native !== undefined)) {
     const key = trunk === undefined ? "native" : "trunk";
     const hint = "Use access for a single untagged VLAN. For a trunk with an untagged VLAN, use trunk and native.";
-    scope.complain([...path, key], `port ${port.name} is an access port but also has ${key}`, hint);
+    scope.reportProblem([...path, key], `port ${port.name} is an access port but also has ${key}`, hint);
   }
   if (native !== undefined && trunk === undefined && access === undefined)
-    scope.complain(
+    scope.reportProblem(
       [...path, "native"],
       `port ${port.name} has a native VLAN but is not a trunk`,
       "Add trunk with the tagged VLANs, or use access if the port carries only this VLAN.",
     );
   if (nativeTagged !== undefined && native === undefined)
-    scope.complain(
+    scope.reportProblem(
       [...path, "nativeTagged"],
       `port ${port.name} has nativeTagged but no native VLAN`,
       "Add native, or remove nativeTagged.",
     );
   if (unread !== undefined && (access !== undefined || trunk !== undefined))
-    scope.complain(
+    scope.reportProblem(
       [...path, "unread"],
       `port ${port.name} has VLANs but is also marked as unread`,
       "Keep only one of the two.",
@@ -80,7 +80,7 @@ function checkNetworks(scope: Scope, path: DocumentPath, device: DevicePart): vo
     for (const uplink of listed) {
       const other = refer(scope, uplink.path, uplink.value, ports, "port")?.bridge;
       if (bridge !== undefined && other !== undefined && other !== bridge)
-        scope.complain(
+        scope.reportProblem(
           uplink.path,
           `network ${name} is on ${bridge}, but its uplink ${uplink.value} belongs to ${other}`,
           "A network can only use the uplinks of its own bridge.",
@@ -93,19 +93,19 @@ function checkSpanningTree(scope: Scope, path: DocumentPath, device: DevicePart)
   const tree = device.spanningTree;
   if (tree === undefined) return;
   if (tree.priorityByVlan !== undefined && tree.mode !== "rpvst")
-    scope.complain(
+    scope.reportProblem(
       [...path, "priorityByVlan"],
       `${tree.mode} has no spanning tree per VLAN`,
       "Only rpvst supports priorityByVlan.",
     );
   if (tree.instances !== undefined && tree.mode !== "mst")
-    scope.complain([...path, "instances"], `${tree.mode} has no instances`, "Only mst supports instances.");
+    scope.reportProblem([...path, "instances"], `${tree.mode} has no instances`, "Only mst supports instances.");
   const numbers: { path: DocumentPath; value: string }[] = [];
   for (const key of Object.keys(tree.priorityByVlan ?? {})) {
     const item = parseVlanKey(key);
     const at = [...path, "priorityByVlan", key];
     if (item === undefined)
-      scope.complain(at, `"${key}" is not a VLAN`, "Write a number from 1 to 4094, or the name of a segment.");
+      scope.reportProblem(at, `"${key}" is not a VLAN`, "Write a number from 1 to 4094, or the name of a segment.");
     else for (const vlan of resolved(scope, at, [item], device)) numbers.push({ path: at, value: String(vlan) });
   }
   unique(scope, "VLAN", numbers);

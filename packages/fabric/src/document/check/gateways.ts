@@ -36,13 +36,13 @@ function checkGroup(scope: Scope, path: DocumentPath, { kind, group }: GatewayPa
   if (group === undefined) return;
   const bounds = groups[kind];
   if (bounds === undefined)
-    scope.complain(
+    scope.reportProblem(
       [...path, "group"],
       `gateways of kind ${kind} have no group`,
       "Only hsrp, vrrp, glbp and mlag support a group.",
     );
   else if (group < bounds.min || group > bounds.max)
-    scope.complain(
+    scope.reportProblem(
       [...path, "group"],
       `${group} is not a valid group number for ${kind}`,
       `Use a whole number from ${bounds.min} to ${bounds.max}.`,
@@ -63,14 +63,14 @@ function checkMembers(scope: Scope, path: DocumentPath, gateway: GatewayPart): v
       .filter((interfaceOf) => interfaceOf.segment === segment)
       .map(({ address }) => address.split("/")[0] ?? address);
     if (member.address !== undefined && addresses.length > 0 && !addresses.includes(member.address))
-      scope.complain(
+      scope.reportProblem(
         [...at, index, "address"],
         `${member.device} has ${addresses.join(", ")} in segment ${segment}, not ${member.address}`,
         "Correct one of the two addresses, or leave it out here.",
       );
   }
   if (kind === "static" && members.length > 1)
-    scope.complain(
+    scope.reportProblem(
       at,
       "a static gateway can have only one member",
       "Keep one member, or use the kind that matches how the members share the address.",
@@ -81,7 +81,7 @@ function checkMembers(scope: Scope, path: DocumentPath, gateway: GatewayPart): v
     members.every(({ device }) => scope.devices.has(device)) &&
     (domains.size > 1 || domains.has(""))
   )
-    scope.complain(
+    scope.reportProblem(
       at,
       "the members of a gateway of kind mlag must be in the same MLAG domain",
       "Use the same mlag value for them, or use kind hsrp or vrrp, where both switches of an MLAG pair forward traffic.",

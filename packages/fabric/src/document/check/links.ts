@@ -23,7 +23,7 @@ export function checkLinks(scope: Scope): void {
     const earlier = port === undefined ? undefined : plugged.get(`${device}/${port}`);
     if (earlier === undefined) continue;
     const message = `port ${port} of ${device} already has a link, so nothing else can be connected to it`;
-    scope.complain(["endpoints", index, "port"], message, `The link is at ${showPath(earlier)}.`);
+    scope.reportProblem(["endpoints", index, "port"], message, `The link is at ${showPath(earlier)}.`);
   }
 }
 
@@ -41,7 +41,7 @@ function checkEnd(scope: Scope, path: DocumentPath, end: LinkPart["a"], ports: P
   if (device === undefined) return false;
   const known = ports(device);
   if (known.has(end.port)) return true;
-  scope.complain(path, `there is no port "${end.port}" on ${end.device}`, () =>
+  scope.reportProblem(path, `there is no port "${end.port}" on ${end.device}`, () =>
     didYouMean(end.port, [...known], `ports of ${end.device}`),
   );
   return false;
@@ -52,7 +52,7 @@ function plug(scope: Scope, path: DocumentPath, end: LinkPart["a"], plugged: Map
   const earlier = plugged.get(key);
   if (earlier === undefined) plugged.set(key, path);
   else
-    scope.complain(
+    scope.reportProblem(
       path,
       `port ${key} is used by two links`,
       `The other link is at ${showPath(earlier)}. If several devices share a cable, describe the device that connects them as a switch.`,
@@ -64,16 +64,16 @@ function checkKind(scope: Scope, path: DocumentPath, link: LinkPart): void {
   const isInterconnect = link.kind === "dci" || link.dci !== undefined;
   if (link.dci !== undefined && link.kind !== undefined && link.kind !== "dci") {
     const message = `the link has kind ${link.kind} but also dci`;
-    scope.complain([...path, "kind"], message, "Remove kind: dci already defines it.");
+    scope.reportProblem([...path, "kind"], message, "Remove kind: dci already defines it.");
   }
   if (isInterconnect && a?.site !== undefined && a.site === b?.site)
-    scope.complain(
+    scope.reportProblem(
       [...path, link.dci === undefined ? "kind" : "dci"],
       `a link of kind dci connects two sites, but both of its ends are in ${a.site}`,
       "Correct the site of one device, or the kind of the link.",
     );
   if (link.kind === "peer-link" && a !== undefined && b !== undefined && (a.mlag === undefined || a.mlag !== b.mlag))
-    scope.complain(
+    scope.reportProblem(
       [...path, "kind"],
       `${a.name} and ${b.name} have a peer link but are not in the same MLAG domain`,
       "Use the same mlag value for both devices.",

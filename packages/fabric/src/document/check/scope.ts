@@ -1,14 +1,14 @@
 import type { DevicePart } from "../device-schema.ts";
 import { didYouMean } from "../nearest.ts";
 import { showPath } from "../problem.ts";
-import type { Complain, DocumentPath } from "../problem.ts";
+import type { ReportProblem, DocumentPath } from "../problem.ts";
 import type { VlanResolver } from "../resolve-vlans.ts";
 import type { EndpointPart, FabricDocument, GatewayPart, SegmentPart, ServicePart } from "../schema.ts";
 import type { VlanItem } from "../vlan-list.ts";
 
 export interface Scope {
   readonly document: FabricDocument;
-  readonly complain: Complain;
+  readonly reportProblem: ReportProblem;
   readonly resolver: VlanResolver;
   readonly sites: ReadonlyMap<string, unknown>;
   readonly segments: ReadonlyMap<string, SegmentPart>;
@@ -18,11 +18,11 @@ export interface Scope {
   readonly endpoints: ReadonlyMap<string, EndpointPart>;
 }
 
-export function openScope(document: FabricDocument, resolver: VlanResolver, complain: Complain): Scope {
+export function openScope(document: FabricDocument, resolver: VlanResolver, reportProblem: ReportProblem): Scope {
   const segments = document.segments ?? [];
   return {
     document,
-    complain,
+    reportProblem,
     resolver,
     sites: byName(document.sites ?? []),
     segments: byName(segments),
@@ -47,7 +47,7 @@ export function refer<Part>(
   if (name === undefined) return undefined;
   const found = known.get(name);
   if (found === undefined && !known.has(name))
-    scope.complain(path, `there is no ${what} "${name}"`, () => didYouMean(name, [...known.keys()], `${what}s`));
+    scope.reportProblem(path, `there is no ${what} "${name}"`, () => didYouMean(name, [...known.keys()], `${what}s`));
   return found;
 }
 
@@ -62,7 +62,7 @@ export function unique(scope: Scope, what: string, claims: readonly Claim[]): vo
     const earlier = first.get(value);
     if (earlier === undefined) first.set(value, path);
     else
-      scope.complain(
+      scope.reportProblem(
         path,
         `the ${what} "${value}" is defined twice`,
         `The first definition is at ${showPath(earlier)}.`,
@@ -86,11 +86,12 @@ export function resolved(
   device: DevicePart,
 ): readonly number[] {
   const { vlans, problems } = scope.resolver.all(items, device.site);
-  for (const { index, message, hint } of problems) scope.complain([...path, index], message, hint);
+  for (const { index, message, hint } of problems) scope.reportProblem([...path, index], message, hint);
   return vlans;
 }
 
 export function resolvedOne(scope: Scope, path: DocumentPath, item: VlanItem | undefined, device: DevicePart): void {
   if (item === undefined) return;
-  for (const { message, hint } of scope.resolver.one(item, device.site).problems) scope.complain(path, message, hint);
+  for (const { message, hint } of scope.resolver.one(item, device.site).problems)
+    scope.reportProblem(path, message, hint);
 }

@@ -30,7 +30,7 @@ function checkSiteNumber(scope: Scope, index: number, segment: SegmentPart, site
   const path = ["segments", index, "vlanBySite", site];
   refer(scope, path, site, scope.sites, "site");
   if (segment.sites !== undefined && scope.sites.has(site) && !segment.sites.includes(site))
-    scope.complain(
+    scope.reportProblem(
       path,
       `segment ${segment.name} has a VLAN number for ${site} but does not exist there`,
       `Add ${site} to its sites, or remove the number.`,
@@ -51,7 +51,7 @@ function checkNumbers(scope: Scope, segments: readonly SegmentPart[]): void {
       else if (!isReported && other !== segment.name) {
         isReported = true;
         const path = segment.vlanBySite?.[site] === undefined ? ["vlan"] : ["vlanBySite", site];
-        scope.complain(
+        scope.reportProblem(
           ["segments", index, ...path],
           `segments ${other} and ${segment.name} both use VLAN ${vlan}${site === "" ? "" : ` in site ${site}`}`,
           site === ""

@@ -44,7 +44,7 @@ function checkServices(scope: Scope): void {
   for (const [index, { device, cluster }] of services.entries()) {
     refer(scope, ["services", index, "device"], device, scope.devices, "device");
     if (cluster !== undefined && scope.services.has(cluster))
-      scope.complain(
+      scope.reportProblem(
         ["services", index, "cluster"],
         `"${cluster}" is the name of a service and of a cluster of services`,
         "Rename the cluster: flows use both names in via.",
@@ -75,11 +75,11 @@ function checkAttachment(scope: Scope, path: DocumentPath, { kind = "vm", device
   const device = refer(scope, [...path, "device"], on, scope.devices, "device");
   if (device === undefined) return;
   if (kind === "vm" && device.kind !== "host")
-    scope.complain([...path, "device"], `a VM must run on a host, but ${on} is a ${device.kind}`, () =>
+    scope.reportProblem([...path, "device"], `a VM must run on a host, but ${on} is a ${device.kind}`, () =>
       didYouMean(on, hostsOf(scope), "hosts"),
     );
   if (port === undefined || (device.ports ?? []).some(({ name }) => name === port)) return;
-  scope.complain([...path, "port"], `there is no port "${port}" on ${on}`, () => {
+  scope.reportProblem([...path, "port"], `there is no port "${port}" on ${on}`, () => {
     const ports = (device.ports ?? []).map(({ name }) => name);
     return didYouMean(port, ports, `ports of ${on}`);
   });
@@ -90,7 +90,7 @@ type NicPart = NonNullable<EndpointPart["nics"]>[number];
 function checkGateway(scope: Scope, path: DocumentPath, nic: NicPart, inSegment: readonly GatewayPart[]): void {
   const named = refer(scope, [...path, "gateway"], nic.gateway, scope.gateways, "gateway");
   if (named !== undefined && named.segment !== nic.segment)
-    scope.complain(
+    scope.reportProblem(
       [...path, "gateway"],
       `gateway ${named.name} is in segment ${named.segment}, not in ${nic.segment}`,
       () => {
@@ -116,7 +116,8 @@ function checkFlows(scope: Scope): void {
     const path = ["flows", index];
     refer(scope, [...path, "from"], from, scope.endpoints, "endpoint");
     refer(scope, [...path, "to"], to, scope.endpoints, "endpoint");
-    if (from === to) scope.complain([...path, "to"], `the flow leads from ${from} to itself`, "Name another endpoint.");
+    if (from === to)
+      scope.reportProblem([...path, "to"], `the flow leads from ${from} to itself`, "Name another endpoint.");
     for (const [at, service] of (via ?? []).entries()) refer(scope, [...path, "via", at], service, services, "service");
   }
 }
@@ -135,7 +136,7 @@ function checkClusters(scope: Scope): void {
     for (const { path, value } of places) {
       const device = refer(scope, path, value, scope.devices, "device");
       if (device === undefined || device.kind === "host") continue;
-      scope.complain(path, `a cluster consists of hosts, but ${value} is a ${device.kind}`, () =>
+      scope.reportProblem(path, `a cluster consists of hosts, but ${value} is a ${device.kind}`, () =>
         didYouMean(value, hostsOf(scope), "hosts"),
       );
     }

@@ -9,7 +9,7 @@ import { importError, noteList, ordered, sortedBy } from "../import-result.ts";
 import type { NoteList } from "../import-result.ts";
 import { withKnownCables } from "../merge-fabrics.ts";
 import { deviceName } from "../sound/clean-names.ts";
-import { soundFabric } from "../sound/sound-fabric.ts";
+import { sanitizeFabric } from "../sound/sound-fabric.ts";
 import type { ConfigImport, DevicePlaces, FileUse, PortHint, SavedFile } from "./config-import.ts";
 import { Cabling } from "./network/cabling.ts";
 import { deviceOf } from "./network/devices.ts";
@@ -102,7 +102,7 @@ export function importConfigs(files: readonly SavedFile[]): ConfigImport {
   const uses = fileUses(contents, switches, facts);
   for (const { name, why } of uses) if (why !== undefined) notes.add(name, `is not used: ${why}`);
   return {
-    fabric: ordered(soundFabric(fabric, notes)),
+    fabric: ordered(sanitizeFabric(fabric, notes)),
     notes: notes.sorted(),
     places: new Map(places),
     portHints: portHints(switches, cabling, facts),

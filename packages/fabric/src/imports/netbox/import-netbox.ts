@@ -10,7 +10,7 @@ import { emptyFabric } from "../../fabric.ts";
 import type { Link } from "../../fabric.ts";
 import { importError, noteList, ordered } from "../import-result.ts";
 import type { ImportResult } from "../import-result.ts";
-import { soundFabric } from "../sound/sound-fabric.ts";
+import { sanitizeFabric } from "../sound/sound-fabric.ts";
 import { withUnread } from "../sound/unread.ts";
 import { at, maybeNumber, sourceOf, textOf } from "../source.ts";
 import { cablingOf } from "./netbox-cables.ts";
@@ -72,7 +72,7 @@ export function importNetbox(data: unknown): ImportResult {
     endpoints,
     clusters: clustersOf(netbox, devices),
   };
-  return { fabric: ordered(soundFabric(fabric, notes)), notes: notes.sorted() };
+  return { fabric: ordered(sanitizeFabric(fabric, notes)), notes: notes.sorted() };
 }
 
 function addressTable(netbox: NetboxExport): ReadonlyMap<string, readonly string[]> {

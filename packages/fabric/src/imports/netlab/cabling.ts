@@ -128,13 +128,13 @@ export function cablingOf(topology: NetlabTopology, segments: SegmentTable, note
     return node === undefined || name === undefined ? undefined : segments.ofVlan(node, name, group?.path ?? end.path);
   }
 
-  function carriedBy(node: NetlabNode, said: NetlabPortVlans, path: string): Carried {
-    if (said.access !== undefined) {
-      const segment = segments.ofVlan(node, said.access, path);
+  function carriedBy(node: NetlabNode, declared: NetlabPortVlans, path: string): Carried {
+    if (declared.access !== undefined) {
+      const segment = segments.ofVlan(node, declared.access, path);
       return { vlans: { kind: "access", tag: segment.vlan }, untagged: segment };
     }
-    const untaggedSegment = said.native === undefined ? undefined : segments.ofVlan(node, said.native, path);
-    const trunks = (said.trunk ?? [])
+    const untaggedSegment = declared.native === undefined ? undefined : segments.ofVlan(node, declared.native, path);
+    const trunks = (declared.trunk ?? [])
       .map((name) => segments.ofVlan(node, name, path).vlan)
       .filter((vlan) => vlan !== untaggedSegment?.vlan)
       .toSorted((a, b) => a - b);

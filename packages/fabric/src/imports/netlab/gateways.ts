@@ -54,15 +54,15 @@ export function gatewayTable(
     kind: Gateway["kind"],
     address: string,
     node: NetlabNode,
-    said: NetlabGateway,
+    declared: NetlabGateway,
   ): Gateway {
-    const group = said.group ?? node.vrrpGroup ?? topology.vrrpGroup ?? defaultGroup;
+    const group = declared.group ?? node.vrrpGroup ?? topology.vrrpGroup ?? defaultGroup;
     return {
       name,
       segment,
       kind,
       address: bareAddress(address),
-      ...(kind === "anycast" && said.mac !== undefined ? { mac: said.mac } : {}),
+      ...(kind === "anycast" && declared.mac !== undefined ? { mac: declared.mac } : {}),
       ...(kind === "vrrp" ? { group } : {}),
       members: [],
     };

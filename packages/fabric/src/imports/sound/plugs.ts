@@ -14,7 +14,7 @@ import type { NoteList } from "../import-result.ts";
 const mtuMin = 68;
 const mtuMax = 65_535;
 
-export function withSoundPlugs(fabric: Fabric, notes: NoteList): Fabric {
+export function withValidCabling(fabric: Fabric, notes: NoteList): Fabric {
   const plugged = onePlugAPort(fabric, notes);
   const kept = endsOf(plugged);
   const lost = new Set([...endsOf(fabric)].filter((end) => !kept.has(end)));
@@ -22,10 +22,10 @@ export function withSoundPlugs(fabric: Fabric, notes: NoteList): Fabric {
     ...device,
     ports: device.ports.map((port) => {
       const isLost = lost.has(text({ device: device.name, port: port.name }));
-      return { ...soundPort(port), ...(isLost ? { hasUnknownCable: true as const } : {}) };
+      return { ...validPort(port), ...(isLost ? { hasUnknownCable: true as const } : {}) };
     }),
   }));
-  return withSoundGroups({ ...plugged, devices: withPairs({ ...plugged, devices }, notes) }, notes);
+  return withValidGroups({ ...plugged, devices: withPairs({ ...plugged, devices }, notes) }, notes);
 }
 
 const endsOf = ({ links }: Fabric): ReadonlySet<string> =>
@@ -64,13 +64,13 @@ function onePlugAPort(fabric: Fabric, notes: NoteList): Fabric {
 }
 
 /** Switches report VLAN 0 or 4095 for ports without a VLAN. */
-function soundPort(port: Port): Port {
+function validPort(port: Port): Port {
   const { mtu, ...rest } = port;
   const isMtu = mtu !== undefined && Number.isInteger(mtu) && mtu >= mtuMin && mtu <= mtuMax;
-  return { ...rest, vlans: soundVlans(port.vlans), ...(isMtu ? { mtu } : {}) };
+  return { ...rest, vlans: validVlans(port.vlans), ...(isMtu ? { mtu } : {}) };
 }
 
-function soundVlans(vlans: PortVlans): PortVlans {
+function validVlans(vlans: PortVlans): PortVlans {
   switch (vlans.kind) {
     case "access":
       return isVlan(vlans.tag)
@@ -78,7 +78,7 @@ function soundVlans(vlans: PortVlans): PortVlans {
         : { kind: "unknown", why: `an access port of VLAN ${vlans.tag}, which is not a valid number` };
     case "trunk": {
       const { native, trunks } = vlans;
-      const list = trunks === "all" ? trunks : soundList(trunks);
+      const list = trunks === "all" ? trunks : validList(trunks);
       if (native === undefined || !isVlan(native)) return { kind: "trunk", trunks: list };
       return { ...vlans, trunks: list };
     }
@@ -88,11 +88,11 @@ function soundVlans(vlans: PortVlans): PortVlans {
 }
 
 /** Thousands of ports can share one list of thousands of VLANs. */
-const soundLists = new WeakMap<readonly number[], readonly number[]>();
+const validLists = new WeakMap<readonly number[], readonly number[]>();
 
-function soundList(trunks: readonly number[]): readonly number[] {
-  const list = soundLists.get(trunks) ?? [...new Set(trunks.filter(isVlan))].toSorted((a, b) => a - b);
-  soundLists.set(trunks, list);
+function validList(trunks: readonly number[]): readonly number[] {
+  const list = validLists.get(trunks) ?? [...new Set(trunks.filter(isVlan))].toSorted((a, b) => a - b);
+  validLists.set(trunks, list);
   return list;
 }
 
@@ -120,7 +120,7 @@ function withPairs(fabric: Fabric, notes: NoteList): readonly Device[] {
   const sizes = new Map<string, number>();
   for (const domain of domains.values()) sizes.set(domain, (sizes.get(domain) ?? 0) + 1);
   return fabric.devices.map((device) => {
-    const { mlag: _told, ...rest } = device;
+    const { mlag: _ignored, ...rest } = device;
     const domain = domains.get(device.name);
     if (domain === undefined) return rest;
     if ((sizes.get(domain) ?? 0) > 1) return { ...rest, mlag: domain };
@@ -153,7 +153,7 @@ function groupsOf(fabric: Fabric): readonly Group[] {
   }));
 }
 
-function withSoundGroups(fabric: Fabric, notes: NoteList): Fabric {
+function withValidGroups(fabric: Fabric, notes: NoteList): Fabric {
   const domains = new Map(fabric.devices.map(({ name, mlag }) => [name, mlag ?? name] as const));
   const neighbours = ({ far }: Group): number => new Set(far.map(({ device }) => domains.get(device))).size;
   const apart = withPorts(fabric, (group) => {

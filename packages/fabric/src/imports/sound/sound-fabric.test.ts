@@ -5,11 +5,11 @@ import { emptyFabric } from "../../fabric.ts";
 import type { Device, Fabric, Gateway, Port, Segment } from "../../fabric.ts";
 import { throughDocument } from "../golden.fixture.ts";
 import { noteList, ordered } from "../import-result.ts";
-import { soundFabric } from "./sound-fabric.ts";
+import { sanitizeFabric } from "./sound-fabric.ts";
 
 function cleaned(parts: Partial<Fabric>): { readonly fabric: Fabric; readonly notes: readonly string[] } {
   const notes = noteList();
-  const fabric = ordered(soundFabric({ ...emptyFabric, ...parts }, notes));
+  const fabric = ordered(sanitizeFabric({ ...emptyFabric, ...parts }, notes));
   expect(throughDocument(fabric)).toEqual(fabric);
   return { fabric, notes: notes.sorted().map(({ path, message }) => `${path}: ${message}`) };
 }
@@ -46,7 +46,7 @@ describe("soundFabric", () => {
     fc.assert(
       fc.property(arbitraryFabric, (fabric) => {
         const notes = noteList();
-        expect(ordered(soundFabric(fabric, notes))).toEqual(ordered(fabric));
+        expect(ordered(sanitizeFabric(fabric, notes))).toEqual(ordered(fabric));
         expect(notes.sorted()).toEqual([]);
       }),
       { numRuns: 50 },

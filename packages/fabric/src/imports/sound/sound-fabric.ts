@@ -8,15 +8,15 @@ import type { ImportResult, NoteList } from "../import-result.ts";
 import { withAddressesInPlace } from "./addresses-in-place.ts";
 import { withCleanNames } from "./clean-names.ts";
 import { withOneSegmentANumber } from "./one-segment-a-number.ts";
-import { withSoundPlugs } from "./plugs.ts";
+import { withValidCabling } from "./plugs.ts";
 
-export function soundFabric(fabric: Fabric, notes: NoteList, preferred: ReadonlySet<string> = new Set()): Fabric {
+export function sanitizeFabric(fabric: Fabric, notes: NoteList, preferred: ReadonlySet<string> = new Set()): Fabric {
   const named = withCleanNames(fabric, notes);
   const numbered = withOneSegmentANumber(named, preferred, notes);
-  return withAddressesInPlace(withSoundPlugs(numbered, notes), notes);
+  return withAddressesInPlace(withValidCabling(numbered, notes), notes);
 }
 
-export function soundFabricOf(fabric: Fabric): ImportResult {
+export function sanitizedImport(fabric: Fabric): ImportResult {
   const notes = noteList();
-  return { fabric: ordered(soundFabric(fabric, notes)), notes: notes.sorted() };
+  return { fabric: ordered(sanitizeFabric(fabric, notes)), notes: notes.sorted() };
 }

@@ -3,7 +3,7 @@ import type { StorageCopy } from "@trunkline/model";
 import type { MoveFacts } from "../facts.ts";
 import { disk, noNeeds, proof, vm } from "../facts.fixture.ts";
 import { known, unknown } from "../known.ts";
-import type { DiskProof, LocalDisk, Sameness } from "../storage-facts.ts";
+import type { DiskProof, LocalDisk, ImageIdentity } from "../storage-facts.ts";
 import type { CheckCase } from "./check-case.fixture.ts";
 
 export const storageCases = (): readonly CheckCase[] => [
@@ -137,11 +137,11 @@ export const storageCases = (): readonly CheckCase[] => [
 const silent = unknown("connection refused");
 const noUsers = { vms: [], unasked: [] };
 const noAnswer = [{ host: "h3", why: "connection refused" }];
-const same: Sameness = { kind: "same", by: "one inode of one NFS export" };
-const copy: Sameness = { kind: "copy", by: "as many bytes, one checksum" };
-const different: Sameness = { kind: "different", by: "another inode" };
-const absent: Sameness = { kind: "absent", by: "no such file" };
-const notCompared: Sameness = { kind: "unknown", why: "permission denied" };
+const same: ImageIdentity = { kind: "same", by: "one inode of one NFS export" };
+const copy: ImageIdentity = { kind: "copy", by: "as many bytes, one checksum" };
+const different: ImageIdentity = { kind: "different", by: "another inode" };
+const absent: ImageIdentity = { kind: "absent", by: "no such file" };
+const notCompared: ImageIdentity = { kind: "unknown", why: "permission denied" };
 
 const onTemplate = [proof(absent, { layers: ["/vm.img", "/template.img"].map((image) => ({ image, found: absent })) })];
 
@@ -152,15 +152,15 @@ const shareable = disk({ backing: { kind: "file", path }, isShareable: true });
 const readOnly = disk({ backing: { kind: "file", path }, isReadOnly: true });
 const cd = disk({ target: "sda", device: "cdrom", backing: { kind: "file", path: "/iso/debian.iso" } });
 
-function file(found: Sameness, change: Partial<DiskProof> = {}): Partial<MoveFacts> {
+function file(found: ImageIdentity, change: Partial<DiskProof> = {}): Partial<MoveFacts> {
   return { vm: vm({ disks: [local] }), disks: [proof(found, change)] };
 }
 
-function device(found: Sameness, name = "/dev/vg0/x"): Partial<MoveFacts> {
+function device(found: ImageIdentity, name = "/dev/vg0/x"): Partial<MoveFacts> {
   return { vm: vm({ disks: [disk({ backing: { kind: "block", path: name } })] }), disks: [proof(found)] };
 }
 
-function layered(found: Sameness): Partial<MoveFacts> {
+function layered(found: ImageIdentity): Partial<MoveFacts> {
   const layers = [
     { image: path, found: same },
     { image: "/var/lib/template.qcow2", found },
@@ -168,11 +168,11 @@ function layered(found: Sameness): Partial<MoveFacts> {
   return file(same, { layers });
 }
 
-function cdIs(found: Sameness): Partial<MoveFacts> {
+function cdIs(found: ImageIdentity): Partial<MoveFacts> {
   return { vm: vm({ disks: [cd] }), disks: [proof(found, { target: "sda" })] };
 }
 
-function optionalCdIs(found: Sameness): Partial<MoveFacts> {
+function optionalCdIs(found: ImageIdentity): Partial<MoveFacts> {
   const needs = { ...noNeeds, optionalMedia: [{ target: "sda", policy: "optional" } as const] };
   return { ...cdIs(found), vm: vm({ disks: [cd], needs }) };
 }

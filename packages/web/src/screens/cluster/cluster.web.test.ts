@@ -11,7 +11,7 @@ import { setStage } from "../../browser/stage.fixture.ts";
 const stage = setStage();
 
 /** Timeout for a change to appear on a busy machine. */
-const patience = { timeout: 60_000 };
+const timeout = { timeout: 60_000 };
 const once = () => ({ signal: AbortSignal.timeout(30_000), idempotencyKey: crypto.randomUUID() });
 
 const settingOf = async (path: string): Promise<unknown> => {
@@ -54,7 +54,7 @@ test("the switch of DRS shows which migrations start, and changes nothing before
   await expectAccessible(page);
   await toggle(page, "DRS automation");
   await dialog.getByRole("button", { name: "Apply" }).click();
-  await expect.poll(async () => await settingOf("balance.automation"), patience).toBe("manual");
+  await expect.poll(async () => await settingOf("balance.automation"), timeout).toBe("manual");
   expect(faults).toEqual([]);
 });
 
@@ -71,7 +71,7 @@ test("HA and DPM explain their levels before they change", async () => {
   await dpm.getByRole("radio", { name: "Automatic" }).check();
   await dpm.getByText("No host changes its power state at the moment.").waitFor();
   await dpm.getByRole("button", { name: "Apply" }).click();
-  await expect.poll(async () => await settingOf("power.automation"), patience).toBe("automatic");
+  await expect.poll(async () => await settingOf("power.automation"), timeout).toBe("automatic");
   // The same function on its own page.
   await page.goto("/power");
   await page.getByText("DPM: Automatic").waitFor();
@@ -141,11 +141,11 @@ test("high availability shows where and in which order the VMs of a host restart
   const plan = await client.call("failover.show", { params: { name: home } }, once());
   const shown = async (): Promise<readonly (string | undefined)[]> =>
     (await rows.locator("td:nth-child(2)").allTextContents()).slice();
-  await expect.poll(shown, patience).toEqual(plan.restarts.map(({ name }) => name));
+  await expect.poll(shown, timeout).toEqual(plan.restarts.map(({ name }) => name));
   const last = plan.restarts.at(-1);
   await page.getByLabel("Start first").fill(last?.name ?? "");
   await page.getByRole("button", { name: "Save" }).click();
-  await expect.poll(async () => (await shown())[0], patience).toBe(last?.name);
+  await expect.poll(async () => (await shown())[0], timeout).toBe(last?.name);
   await rows.filter({ hasText: "Restart after confirmation" }).first().waitFor();
   const proofs = page.getByRole("table", { name: "Protection of hosts" });
   await proofs

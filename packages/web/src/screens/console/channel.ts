@@ -6,14 +6,14 @@ import type { ConsoleKind, VmId } from "@trunkline/model";
 export type Channel = WebSocket;
 
 /**
- * @param onOver called once when the console closes, with the reason.
+ * @param onEnd called once when the console closes, with the reason.
  * @returns undefined if the console was refused or the page was left.
  */
 export async function openChannel(
   vm: VmId,
   kind: ConsoleKind,
   closing: AbortSignal,
-  onOver: (why: string, problem?: Problem) => void,
+  onEnd: (why: string, problem?: Problem) => void,
 ): Promise<Channel | undefined> {
   const address = new URL(`/api/v1/vms/${vm}/console?kind=${kind}`, window.location.href);
   address.protocol = address.protocol === "https:" ? "wss:" : "ws:";
@@ -24,7 +24,7 @@ export async function openChannel(
     let isRefused = false;
     socket.addEventListener("close", ({ reason }) => {
       resolve(undefined);
-      if (!isRefused) onOver(reason === "" ? "Connection to the server lost" : reason);
+      if (!isRefused) onEnd(reason === "" ? "Connection to the server lost" : reason);
     });
     socket.addEventListener(
       "message",
@@ -35,7 +35,7 @@ export async function openChannel(
           return;
         }
         isRefused = true;
-        onOver(problem.detail, problem);
+        onEnd(problem.detail, problem);
       },
       { once: true },
     );

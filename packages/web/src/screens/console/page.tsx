@@ -107,7 +107,7 @@ function ConsoleView({ vm, kind }: { readonly vm: VmId; readonly kind: ConsoleKi
   useEffect(() => {
     const closing = new AbortController();
     let reason: string | undefined;
-    const over = (why: string, problem?: Problem): void => {
+    const onEnd = (why: string, problem?: Problem): void => {
       if (closing.signal.aborted) return;
       setPasswordRequest(undefined);
       setConnection({ is: "over", why: reason ?? why, hint: problem?.hint });
@@ -121,12 +121,12 @@ function ConsoleView({ vm, kind }: { readonly vm: VmId; readonly kind: ConsoleKi
     const begin = async (): Promise<void> => {
       setConnection({ is: "opening" });
       const { show } = kind === "vnc" ? await import("./screen-viewer.ts") : await import("./serial-viewer.ts");
-      const channel = await openChannel(vm, kind, closing.signal, over);
+      const channel = await openChannel(vm, kind, closing.signal, onEnd);
       if (channel === undefined || container.current === null) return;
       viewer.current = show(container.current, channel, callbacks);
       setConnection({ is: "open" });
     };
-    begin().catch((error: unknown) => over(String(error)));
+    begin().catch((error: unknown) => onEnd(String(error)));
     return () => {
       closing.abort();
       viewer.current?.close();

@@ -7,7 +7,7 @@ import { setStage } from "../../browser/stage.fixture.ts";
 
 const stage = setStage();
 /** Timeout for evacuating a host. */
-const patience = { timeout: 200_000 };
+const timeout = { timeout: 200_000 };
 const requestTimeout = (): { readonly signal: AbortSignal } => ({ signal: AbortSignal.timeout(60_000) });
 
 const rowsOf = (page: Page, name: RegExp) => page.getByRole("row", { name });
@@ -35,7 +35,7 @@ test("an evacuation has one row, which shows its progress and then its result", 
   await stage.service.client.call("maintenance.change", { params, body: { action: "enter" } }, requestTimeout());
   const rows = rowsOf(page, /Enter maintenance mode grace first-admin/);
   await rows.getByText("Running", { exact: true }).waitFor();
-  await rows.getByText("Completed", { exact: true }).waitFor(patience);
+  await rows.getByText("Completed", { exact: true }).waitFor(timeout);
   expect(await rows.count()).toBe(1);
   await rows.getByText(/^\d+ VMs migrated$/).waitFor();
   await stage.service.client.call("maintenance.change", { params, body: { action: "exit" } }, requestTimeout());

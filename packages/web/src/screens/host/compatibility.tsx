@@ -84,10 +84,10 @@ function CompatibilityCell({ host, other, show }: CompatibilityCellProps) {
 }
 
 function compatibleVms({ vms, movable, unknowns }: HostCompatibility) {
-  const doubts = unknownLabels(unknowns);
-  const allMovable = doubts.length === 0 ? "success" : "info";
+  const uncertainties = unknownLabels(unknowns);
+  const allMovable = uncertainties.length === 0 ? "success" : "info";
   const status: Status = movable === vms ? allMovable : movable === 0 ? "danger" : "warning";
-  const text = vms === 0 ? "No VMs" : [`${movable} of ${plural(vms, "VM")}`, ...doubts].join(", ");
+  const text = vms === 0 ? "No VMs" : [`${movable} of ${plural(vms, "VM")}`, ...uncertainties].join(", ");
   return <StateLabel status={status}>{text}</StateLabel>;
 }
 

@@ -24,7 +24,7 @@ export function Page() {
   const hosts = useAnswer("hosts.list", {});
   const address = useAddress();
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
-  const rows = useMemo(() => hosts.data?.items.toSorted(byTrouble) ?? [], [hosts.data]);
+  const rows = useMemo(() => hosts.data?.items.toSorted(byProblem) ?? [], [hosts.data]);
   return (
     <>
       <ScreenHead title="Hosts" beside={hosts.data?.items.length}>
@@ -72,10 +72,10 @@ const actionsOf = (host: HostObservation) => [
 ];
 
 /** Hosts with the same state are sorted by name, so that rows do not move while figures change. */
-const byTrouble = (one: HostObservation, other: HostObservation): number =>
-  troubleOf(other) - troubleOf(one) || one.name.localeCompare(other.name);
+const byProblem = (one: HostObservation, other: HostObservation): number =>
+  problemRank(other) - problemRank(one) || one.name.localeCompare(other.name);
 
-const troubleOf = ({ reach, quarantine, maintenance }: HostObservation): number =>
+const problemRank = ({ reach, quarantine, maintenance }: HostObservation): number =>
   reach.kind === "unreachable" ? 3 : quarantine !== undefined ? 2 : maintenance === "no" ? 0 : 1;
 
 const columns: readonly Column<HostObservation>[] = [

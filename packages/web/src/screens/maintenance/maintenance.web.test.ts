@@ -7,7 +7,7 @@ import { setStage } from "../../browser/stage.fixture.ts";
 const stage = setStage();
 const name = hostName("ada");
 const address = "/hosts/ada/maintenance";
-const patience = { timeout: 200_000 };
+const timeout = { timeout: 200_000 };
 
 const vmsOnHost = async (): Promise<readonly string[]> => {
   const options = { signal: AbortSignal.timeout(60_000) };
@@ -22,7 +22,7 @@ test("the plan has one line for a warning that concerns several VMs", async () =
   await impact
     .getByText(/\d+ VMs? will /)
     .first()
-    .waitFor(patience);
+    .waitFor(timeout);
   const lines = await impact.locator(".tl-warnings > li > details > summary").allTextContents();
   expect(new Set(lines).size).toBe(lines.length);
   await expectAccessible(page);
@@ -38,7 +38,7 @@ test("the second click of a double click does not start the evacuation", async (
   await page.getByRole("button", { name: "Enter maintenance mode" }).waitFor();
   await page.mouse.down({ clickCount: 2 });
   await page.mouse.up({ clickCount: 2 });
-  await page.getByRole("table", { name: "Planned migrations" }).waitFor(patience);
+  await page.getByRole("table", { name: "Planned migrations" }).waitFor(timeout);
   expect(actions.filter((body) => body.includes('"enter"'))).toEqual([]);
 });
 
@@ -50,20 +50,20 @@ test("VMs are queued or show their progress, with the remaining time of the evac
   await vms
     .getByRole("row", { name: /Copying \d+ %/ })
     .first()
-    .waitFor(patience);
+    .waitFor(timeout);
   await vms
     .getByRole("row", { name: /Queued/ })
     .first()
     .waitFor();
   await page.getByRole("progressbar", { name: "Evacuation of ada" }).waitFor();
-  await page.getByText(/\d+ of \d+ VMs migrated, about .+ left/).waitFor(patience);
+  await page.getByText(/\d+ of \d+ VMs migrated, about .+ left/).waitFor(timeout);
   await expectAccessible(page);
   await page.goto("/moves");
   const queue = page.getByRole("table", { name: "Running and queued migrations" }).getByRole("row");
   await queue.last().getByText("Queued", { exact: true }).waitFor();
   expect(await queue.nth(1).textContent()).not.toContain("Queued");
   await page.goto(address);
-  await page.getByText(/^[1-9]\d* of \d+ VMs migrated\./).waitFor(patience);
+  await page.getByText(/^[1-9]\d* of \d+ VMs migrated\./).waitFor(timeout);
   await page.getByRole("button", { name: "Cancel evacuation" }).click();
   await page.getByRole("button", { name: "Enter maintenance mode" }).waitFor();
   await page.goto("/events?about=ada");
@@ -78,19 +78,19 @@ test("after maintenance, the VMs return on request", async () => {
     const query = { host: name, isOver: false };
     return (await stage.service.client.call("moves.list", { query }, options)).items.length;
   };
-  await expect.poll(running, patience).toBe(0);
+  await expect.poll(running, timeout).toBe(0);
   const staying = await vmsOnHost();
   await using open = await stage.openAsAdmin("/hosts/ada");
   const { page, faults } = open;
   const offer = page.getByRole("button", { name: /^Move \d+ VMs? back$/ });
-  await offer.waitFor(patience);
+  await offer.waitFor(timeout);
   await expectAccessible(page);
   await offer.click();
   await page.getByRole("progressbar", { name: "VMs moved back to ada" }).waitFor();
   await page
     .getByText(/Moving \d+ VMs? back to ada/)
     .first()
-    .waitFor({ state: "detached", ...patience });
-  await expect.poll(async () => (await vmsOnHost()).length, patience).toBeGreaterThan(staying.length);
+    .waitFor({ state: "detached", ...timeout });
+  await expect.poll(async () => (await vmsOnHost()).length, timeout).toBeGreaterThan(staying.length);
   expect(faults).toEqual([]);
 });

@@ -32,7 +32,7 @@ import { SkippedVms } from "../../vms/skipped-vms.tsx";
 import { useBulkPlan } from "../../vms/use-bulk-plan.ts";
 import { AdvancedOptions } from "./advanced-options.tsx";
 import { useClose } from "./use-close.ts";
-import { optionWords, optionsOf } from "./move-spec.ts";
+import { optionTexts, optionsOf } from "./move-spec.ts";
 import "./migrate.css";
 
 interface ManyProps {
@@ -175,7 +175,7 @@ function useShowMigrations(): () => void {
 }
 
 const commandOf = (command: string, names: readonly string[], options: Options): string =>
-  [`trunkline ${command}`, ...names, ...optionWords(options)].join(" ");
+  [`trunkline ${command}`, ...names, ...optionTexts(options)].join(" ");
 
 interface FormProps extends ManyProps {
   readonly going: number | undefined;

@@ -28,7 +28,7 @@ import { useMay, useCaller } from "../../session/session.ts";
 import { useCommand } from "../../commands/commands.tsx";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { AdvancedOptions } from "./advanced-options.tsx";
-import { optionWords, optionsOf } from "./move-spec.ts";
+import { optionTexts, optionsOf } from "./move-spec.ts";
 import { useClose } from "./use-close.ts";
 import type { Options } from "../../moves/options.ts";
 import { TargetTable, usePreviewTo } from "../../moves/target-table.tsx";
@@ -125,7 +125,7 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
       </>
     );
   }
-  const command = ["trunkline migrate", shellWord(name), "--to", target ?? "HOST", ...optionWords(options)].join(" ");
+  const command = ["trunkline migrate", shellWord(name), "--to", target ?? "HOST", ...optionTexts(options)].join(" ");
   const isRisky = options.allowPostCopy === true || options.mode === "postcopy";
   return (
     <form onSubmit={submit} onKeyDown={onKeyDown}>

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { optionWords, optionsOf } from "./move-spec.ts";
+import { optionTexts, optionsOf } from "./move-spec.ts";
 
 test("the address and the command say the same", () => {
   const search = new URLSearchParams(
@@ -15,7 +15,7 @@ test("the address and the command say the same", () => {
     handover: false,
     accept: ["placement"],
   });
-  expect(optionWords(options).join(" ")).toBe(
+  expect(optionTexts(options).join(" ")).toBe(
     "--mode precopy --rate 200M --max-downtime 300 --copy-storage full --allow-postcopy --no-handover --accept placement",
   );
 });
@@ -26,5 +26,5 @@ test("an address that makes no sense asks for nothing", () => {
 
 test("a VM that is off needs --allow-offline", () => {
   const options = optionsOf(new URLSearchParams(), [{ power: "running" }, { power: "shutoff" }]);
-  expect(optionWords(options)).toEqual(["--allow-offline"]);
+  expect(optionTexts(options)).toEqual(["--allow-offline"]);
 });

@@ -26,7 +26,7 @@ export function optionsOf(search: URLSearchParams, vms: Iterable<{ readonly powe
 const positive = (text: string | null): number | undefined =>
   text !== null && /^[1-9]\d{0,8}$/.test(text) ? Number(text) : undefined;
 
-export function optionWords(options: Options): readonly string[] {
+export function optionTexts(options: Options): readonly string[] {
   const { mode, maxRateBps, maxDowntimeMs, copyStorage, allowPostCopy, handover, accept = [] } = options;
   return [
     ...(mode === undefined ? [] : [`--mode ${mode}`]),

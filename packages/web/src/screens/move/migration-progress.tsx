@@ -5,7 +5,7 @@ import { copiedRatio } from "../../frame/copied-ratio.ts";
 import { useLive } from "../../live/live-provider.tsx";
 import { phaseTexts } from "../../moves/outcome-label.tsx";
 import { Facts } from "../../controls/facts.tsx";
-import { duration, megabits, percent, traffic } from "../../show/units.ts";
+import { duration, megabits, percent, dataSize } from "../../show/units.ts";
 import { useAct } from "../../data/use-act.ts";
 import { ratesMbps } from "../../moves/rates.ts";
 import { refusalNotice, useNotices } from "../../notices/notices.tsx";
@@ -47,9 +47,9 @@ export function MigrationProgress({ move }: { readonly move: AnswerOf<"moves.sho
       </p>
       <Facts
         rows={[
-          ["Copied", `${percent(ratio)} of ${traffic(progress?.memoryTotalBytes)}`],
+          ["Copied", `${percent(ratio)} of ${dataSize(progress?.memoryTotalBytes)}`],
           ["Round", progress === null ? "–" : String(progress.round)],
-          ["Transferred", traffic(progress?.memorySentBytes)],
+          ["Transferred", dataSize(progress?.memorySentBytes)],
           ["Memory change rate", megabits(progress?.dirtyRateBps)],
           ["Bandwidth limit", <Bandwidth key="bandwidth" move={move} />],
           ["Maximum downtime", duration(request.plan?.maxDowntimeMs)],

@@ -4,7 +4,7 @@ import { Panel } from "../../controls/panel.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { Facts } from "../../controls/facts.tsx";
 import { within } from "../../moves/forecast.tsx";
-import { duration, traffic, unknown } from "../../show/units.ts";
+import { duration, dataSize, unknown } from "../../show/units.ts";
 import { DataTable } from "../../table/data-table.tsx";
 import type { Column } from "../../table/data-table.tsx";
 
@@ -104,7 +104,7 @@ function rowsOf({ predicted, measured }: MoveReport): readonly Row[] {
   return [
     row("Duration", predicted?.totalMs, ranges?.totalMs, measured?.totalMs, duration),
     row("Downtime", predicted?.downtimeMs, ranges?.downtimeMs, measured?.downtimeMs, duration),
-    row("Traffic", predicted?.bytes, ranges?.bytes, measured?.bytesSent, traffic),
+    row("Traffic", predicted?.bytes, ranges?.bytes, measured?.bytesSent, dataSize),
     row("Rounds", predicted?.rounds, undefined, measured?.rounds, (value) =>
       value === undefined ? unknown : String(value),
     ),

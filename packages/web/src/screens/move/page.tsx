@@ -22,7 +22,7 @@ import { MigrationResult } from "./migration-result.tsx";
 import { MigrationProgress } from "./migration-progress.tsx";
 import { Path } from "./path.tsx";
 import { Chart } from "../../charts/chart.tsx";
-import { duration, gibibytes, megabits, traffic } from "../../show/units.ts";
+import { duration, gibibytes, megabits, dataSize } from "../../show/units.ts";
 import { ratesOf, remainingCurve } from "./curve.ts";
 
 type Move = AnswerOf<"moves.show">;
@@ -156,7 +156,7 @@ function CopyCharts({ points, predicted, isOver }: CopyChartsProps) {
     <Panel title="Copy">
       <Chart
         title="Memory left to copy"
-        summary={`${traffic(last.memoryRemainingBytes)} left after ${duration(last.elapsedMs)}, in round ${last.round}${expected}.`}
+        summary={`${dataSize(last.memoryRemainingBytes)} left after ${duration(last.elapsedMs)}, in round ${last.round}${expected}.`}
         x={{ ...x, values: atMs.map(seconds) }}
         y={{ title: "Remaining", format: (gib) => gibibytes(gib * 1_024) }}
         lines={[{ title: "Remaining", tone: "main", values: remainingBytes.map((bytes) => bytes && inGib(bytes)) }]}

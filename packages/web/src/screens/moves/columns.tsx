@@ -9,7 +9,7 @@ import { OutcomeLabel } from "../../moves/outcome-label.tsx";
 import { refusalNotice, useNotices } from "../../notices/notices.tsx";
 import { useMay } from "../../session/session.ts";
 import { Age } from "../../show/age.tsx";
-import { duration, percent, traffic } from "../../show/units.ts";
+import { duration, percent, dataSize } from "../../show/units.ts";
 import type { Column } from "../../table/data-table.tsx";
 
 export type Move = AnswerOf<"moves.show">;
@@ -52,7 +52,7 @@ export const pastColumns: readonly Column<Move>[] = [
   { title: "Predicted", isNumber: true, cell: ({ report }) => duration(report?.predicted?.totalMs) },
   { title: "Downtime", isNumber: true, cell: ({ report }) => duration(report?.measured?.downtimeMs) },
   { title: "Client outage", isNumber: true, cell: ({ report }) => duration(report?.measured?.clientGapMs) },
-  { title: "Traffic", isNumber: true, cell: ({ report }) => traffic(report?.measured?.bytesSent) },
+  { title: "Traffic", isNumber: true, cell: ({ report }) => dataSize(report?.measured?.bytesSent) },
   askedBy,
   { title: "Ended", isNumber: true, cell: ({ changedAt }) => <Age at={changedAt} /> },
 ];

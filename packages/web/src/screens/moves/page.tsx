@@ -7,7 +7,7 @@ import { Panel } from "../../controls/panel.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAnswer } from "../../data/use-answer.ts";
-import { byTurn } from "../../frame/by-turn.ts";
+import { byQueueOrder } from "../../frame/by-turn.ts";
 import { limits } from "../../limits.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
@@ -97,7 +97,7 @@ export function Page() {
                 <DataTable
                   caption="Running and queued migrations"
                   columns={currentColumns}
-                  rows={items.toSorted(byTurn)}
+                  rows={items.toSorted(byQueueOrder)}
                   keyOf={({ request }) => request.id}
                   pageOf={pageOf}
                 />

@@ -10,7 +10,7 @@ import { FirstSteps } from "./first-steps.tsx";
 import { LatestPanel } from "./latest-panel.tsx";
 import { LoadPanel } from "./load-panel.tsx";
 import { SizePanel } from "./size-panel.tsx";
-import { TroublePanel } from "./trouble-panel.tsx";
+import { ProblemsPanel } from "./trouble-panel.tsx";
 
 export function Page() {
   const hosts = useAnswer("hosts.list", {});
@@ -40,7 +40,7 @@ export function Page() {
               <FailoverPanel />
               <Columns>
                 <Stack>
-                  <TroublePanel hosts={items} />
+                  <ProblemsPanel hosts={items} />
                   <LoadPanel hosts={items} pressures={balance.data?.hosts ?? []} />
                   <BalancePanel balance={balance} />
                 </Stack>

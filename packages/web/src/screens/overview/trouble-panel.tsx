@@ -29,7 +29,7 @@ const pageOf = ({ kind, move, vm, host }: Alarm): string => {
   return kind === "rule-broken" ? "/rules" : "/fabric";
 };
 
-export function TroublePanel({ hosts }: { readonly hosts: readonly HostObservation[] }) {
+export function ProblemsPanel({ hosts }: { readonly hosts: readonly HostObservation[] }) {
   const alarms = useAnswer("alarms.list", {}, { everyMs: limits.slowRefreshMs });
   const up = hosts.filter(({ reach }) => reach.kind === "up").length;
   return (

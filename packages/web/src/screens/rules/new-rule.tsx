@@ -23,7 +23,7 @@ const kinds: readonly { readonly kind: RuleKind; readonly label: string }[] = [
   { kind: "full", label: "Full balancing (automatic)" },
 ];
 
-const fieldWords: Partial<Readonly<Record<RuleKind, string>>> = { together: "affinity", apart: "anti-affinity" };
+const fieldTexts: Partial<Readonly<Record<RuleKind, string>>> = { together: "affinity", apart: "anti-affinity" };
 
 export interface NewRuleProps {
   readonly vms: readonly string[];
@@ -54,7 +54,7 @@ export function NewRule({ vms: picked, onClose }: NewRuleProps) {
   };
   const command = [
     "trunkline rule add",
-    fieldWords[kind] ?? kind,
+    fieldTexts[kind] ?? kind,
     ...[name === "" ? "NAME" : name, ...body.vms].map(shellWord),
     ...(body.hosts.length > 0 ? ["--host", ...body.hosts.map(shellWord)] : []),
     ...(level === "should" ? ["--should"] : []),

@@ -5,7 +5,7 @@ import { useAddress } from "../../data/use-address.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { useTyped } from "../../data/use-typed.ts";
 import { limits } from "../../limits.ts";
-import { plural, traffic, unknown } from "../../show/units.ts";
+import { plural, dataSize, unknown } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
@@ -100,8 +100,8 @@ const columns: readonly Column<DiskUse>[] = [
   { title: "VM", cell: ({ vm, vmName }) => <ScreenLink to={`/vms/${vm}`}>{vmName}</ScreenLink> },
   { title: "Disk", cell: ({ target, device }) => (device === "disk" ? target : `${target} (${device})`) },
   { title: "Pool", cell: ({ pool, host }) => pool ?? `${unknown} (${host})` },
-  { title: "Size", isNumber: true, cell: ({ capacityBytes }) => traffic(capacityBytes) },
-  { title: "Allocated", isNumber: true, cell: ({ heldBytes }) => traffic(heldBytes) },
+  { title: "Size", isNumber: true, cell: ({ capacityBytes }) => dataSize(capacityBytes) },
+  { title: "Allocated", isNumber: true, cell: ({ heldBytes }) => dataSize(heldBytes) },
   { title: "Snapshots", isNumber: true, cell: ({ snapshots }) => snapshots ?? unknown },
   { title: "Checkpoints", isNumber: true, cell: ({ checkpoints }) => checkpoints ?? unknown },
   { title: "Also used by", cell: ({ usedBy }) => usedBy.map(({ vmName }) => vmName).join(", ") || "Nobody" },

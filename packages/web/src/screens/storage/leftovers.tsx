@@ -6,7 +6,7 @@ import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
 import { refusalNotice, useNotices } from "../../notices/notices.tsx";
 import { Age } from "../../show/age.tsx";
-import { traffic } from "../../show/units.ts";
+import { dataSize } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
@@ -41,7 +41,7 @@ const columns: readonly Column<LeftoverStatus>[] = [
       </>
     ),
   },
-  { title: "Size", isNumber: true, cell: ({ bytes }) => traffic(bytes) },
+  { title: "Size", isNumber: true, cell: ({ bytes }) => dataSize(bytes) },
   {
     title: "Former disk of",
     cell: ({ vmName, replacedBy }) => <span title={`Now uses ${replacedBy.path} on ${replacedBy.host}`}>{vmName}</span>,

@@ -21,7 +21,7 @@ import { ratesMbps } from "../../moves/rates.ts";
 import { refusalNotice, useNotices } from "../../notices/notices.tsx";
 import { curlOf } from "../../show/curl.ts";
 import { shellWord } from "../../show/shell-word.ts";
-import { duration, megabits, traffic } from "../../show/units.ts";
+import { duration, megabits, dataSize } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 
 interface MoveDialogProps {
@@ -82,7 +82,7 @@ export function MoveDialog({ disk, pools, close }: MoveDialogProps) {
             <FormGroup label="Storage pool" fieldId="disk-to">
               <FormSelect id="disk-to" value={to} onChange={(_, value) => choose(value)}>
                 {others.map(({ id, name, freeBytes }) => (
-                  <FormSelectOption key={id} value={name} label={`${name} (${traffic(freeBytes)} free)`} />
+                  <FormSelectOption key={id} value={name} label={`${name} (${dataSize(freeBytes)} free)`} />
                 ))}
               </FormSelect>
             </FormGroup>
@@ -148,12 +148,12 @@ function Preview({ preview: { checks, predicted, room, to } }: { readonly previe
           ...(predicted === null
             ? []
             : ([
-                ["Data to copy", traffic(predicted.bytes)],
+                ["Data to copy", dataSize(predicted.bytes)],
                 ["Duration", within(predicted.totalMs, predicted.range, duration)],
                 ["Pause of the VM", duration(predicted.pauseMs)],
                 ["Limited by", predicted.limitedBy],
               ] as const)),
-          ...(room === null ? [] : ([["Free in the new pool", traffic(room.availableBytes)]] as const)),
+          ...(room === null ? [] : ([["Free in the new pool", dataSize(room.availableBytes)]] as const)),
         ]}
       />
       <FoldedChecks checks={checks} />

@@ -1,12 +1,12 @@
 import type { StoragePlan } from "@trunkline/model";
-import { traffic } from "../../show/units.ts";
+import { dataSize } from "../../show/units.ts";
 
 export function PlanList({ plan: { moves, stays, problems } }: { readonly plan: StoragePlan }) {
   return (
     <ul className="tl-plan">
       {moves.map(({ vm, vmName, target, from, to, bytes }) => (
         <li key={`${vm} ${target}`}>
-          {vmName} {target}: {traffic(bytes)} from {from} to {to}
+          {vmName} {target}: {dataSize(bytes)} from {from} to {to}
         </li>
       ))}
       {stays.map(({ vm, vmName, target, why }) => (

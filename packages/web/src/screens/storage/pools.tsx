@@ -6,7 +6,7 @@ import { useAddress } from "../../data/use-address.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
 import { date } from "../../show/time.ts";
-import { plural, traffic, unknown } from "../../show/units.ts";
+import { plural, dataSize, unknown } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
@@ -81,13 +81,13 @@ const columns: readonly Column<StoragePool>[] = [
     ),
   },
   { title: "Used", cell: (pool) => <LoadBar name={`Used space of ${pool.id}`} ratio={usedRatio(pool)} /> },
-  { title: "Size", isNumber: true, cell: ({ capacityBytes }) => traffic(capacityBytes) },
-  { title: "Free", isNumber: true, cell: ({ freeBytes }) => traffic(freeBytes) },
+  { title: "Size", isNumber: true, cell: ({ capacityBytes }) => dataSize(capacityBytes) },
+  { title: "Free", isNumber: true, cell: ({ freeBytes }) => dataSize(freeBytes) },
   {
     title: "Promised",
     isNumber: true,
     cell: ({ promisedBytes }) => (
-      <span title="Space that disks may still take if their guests fill them">{traffic(promisedBytes)}</span>
+      <span title="Space that disks may still take if their guests fill them">{dataSize(promisedBytes)}</span>
     ),
   },
   {
@@ -95,7 +95,7 @@ const columns: readonly Column<StoragePool>[] = [
     isNumber: true,
     cell: ({ growthBytesPerDay }) => (
       <span title={growthBytesPerDay === null ? "Known after three days" : undefined}>
-        {traffic(growthBytesPerDay)}
+        {dataSize(growthBytesPerDay)}
       </span>
     ),
   },

@@ -69,7 +69,7 @@ export const DeviceCard = memo(function DeviceCard({ data: { placed } }: NodePro
         className="tl-device"
         data-device={placed.name}
         data-tier={placed.tier}
-        data-trouble={past === undefined && summary?.isInTrouble === true ? "yes" : undefined}
+        data-trouble={past === undefined && summary?.hasProblem === true ? "yes" : undefined}
         aria-pressed={get("at") === placed.name}
         onClick={({ target }) => {
           const chip = target instanceof HTMLElement ? target.closest<HTMLElement>("[data-vm]") : null;

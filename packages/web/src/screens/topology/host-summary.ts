@@ -4,7 +4,7 @@ import { percent, plural } from "../../show/units.ts";
 
 export interface HostSummary {
   readonly state: string;
-  readonly isInTrouble: boolean;
+  readonly hasProblem: boolean;
   readonly cpuRatio: number | null;
   readonly memoryRatio: number | null;
   readonly text: string;
@@ -21,7 +21,7 @@ export function hostSummary(host: HostObservation, vms?: readonly unknown[]): Ho
   const count = vms === undefined ? "" : `, ${plural(vms.length, "VM")}`;
   return {
     state,
-    isInTrouble: reach.kind === "unreachable",
+    hasProblem: reach.kind === "unreachable",
     cpuRatio,
     memoryRatio,
     text: `${state}, CPU ${percent(cpuRatio)}, memory ${percent(memoryRatio)}${count}`,

@@ -36,7 +36,7 @@ const RackFrame = memo(function RackFrame({ data: { rack, isFar, open } }: NodeP
   const found = rack.hosts.flatMap((name) => hosts.get(name) ?? []).map((host) => hostSummary(host));
   const busy = found.flatMap(({ cpuRatio }) => cpuRatio ?? []);
   const mean = busy.length === 0 ? null : busy.reduce((sum, ratio) => sum + ratio, 0) / busy.length;
-  const silent = found.filter(({ isInTrouble }) => isInTrouble).length;
+  const silent = found.filter(({ hasProblem }) => hasProblem).length;
   return (
     <>
       <Handle type="target" position={Position.Top} isConnectable={false} />
@@ -173,7 +173,7 @@ function Canvas() {
       return found !== null;
     };
     // Devices outside of the view are not rendered, so the map moves there first.
-    if (isInSight(currentTarget, flow.flowToScreenPosition(centre(next))) && focus()) return;
+    if (isVisible(currentTarget, flow.flowToScreenPosition(centre(next))) && focus()) return;
     void flow.setCenter(centre(next).x, centre(next).y, { zoom: flow.getZoom() });
     requestAnimationFrame(() => requestAnimationFrame(focus));
   };
@@ -211,7 +211,7 @@ function Canvas() {
   );
 }
 
-function isInSight(element: HTMLElement, { x, y }: { readonly x: number; readonly y: number }): boolean {
+function isVisible(element: HTMLElement, { x, y }: { readonly x: number; readonly y: number }): boolean {
   const { left, right, top, bottom } = element.getBoundingClientRect();
   return x > left && x < right && y > top && y < bottom;
 }

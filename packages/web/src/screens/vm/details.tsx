@@ -8,7 +8,7 @@ import { useAct } from "../../data/use-act.ts";
 import type { Answer } from "../../data/use-answer.ts";
 import { refusalNotice, useNotices } from "../../notices/notices.tsx";
 import { useMay } from "../../session/session.ts";
-import { traffic, unknown } from "../../show/units.ts";
+import { dataSize, unknown } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
 import type { Column } from "../../table/data-table.tsx";
@@ -76,8 +76,8 @@ function Autostart({ vm: { id, name, isAutostarted } }: { readonly vm: VmDetails
 const diskColumnsOf = ({ id, host }: VmDetails): readonly Column<SizedDisk>[] => [
   { title: "Name", cell: ({ target }) => target },
   { title: "Location", cell: ({ backing }) => backingText(backing) },
-  { title: "Size", isNumber: true, cell: ({ capacityBytes }) => traffic(capacityBytes) },
-  { title: "Allocated", isNumber: true, cell: ({ allocatedBytes }) => traffic(allocatedBytes) },
+  { title: "Size", isNumber: true, cell: ({ capacityBytes }) => dataSize(capacityBytes) },
+  { title: "Allocated", isNumber: true, cell: ({ allocatedBytes }) => dataSize(allocatedBytes) },
   { title: "Format", cell: ({ format, isReadOnly }) => (isReadOnly ? `${format}, read-only` : format) },
   {
     title: "Actions",

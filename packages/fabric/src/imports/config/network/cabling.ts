@@ -126,18 +126,18 @@ export class Cabling {
 
   /** Joins the ports of two switches that name each other equally often. Which port leads to which is assumed. */
   addNamedSwitches(): void {
-    const wishes = new Map<string, SwitchPort[]>();
+    const requests = new Map<string, SwitchPort[]>();
     const keyOf = (from: Switch, to: Switch, { own, logical }: SwitchPort): string =>
       [from.name, to.name, own.parent === undefined, logical.vlans.kind === "routed"].join("\n");
     const wanted = this.#ports().flatMap((port) => {
       const named = this.farEnd(port) === undefined && !isShutDown(port) ? this.#namedBy(port) : undefined;
       return named === undefined ? [] : [{ port, named }];
     });
-    for (const { port, named } of wanted) append(wishes, keyOf(port.owner, named, port), port);
+    for (const { port, named } of wanted) append(requests, keyOf(port.owner, named, port), port);
     for (const { port, named } of wanted) {
       const [near = [], far = []] = [
-        wishes.get(keyOf(port.owner, named, port)),
-        wishes.get(keyOf(named, port.owner, port)),
+        requests.get(keyOf(port.owner, named, port)),
+        requests.get(keyOf(named, port.owner, port)),
       ];
       // Ports with different settings are not interchangeable.
       const isOneGroup = (ports: readonly SwitchPort[]): boolean =>
