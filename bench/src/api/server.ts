@@ -7,7 +7,7 @@ import { openStore } from "@trunkline/store";
 import { randomUUID } from "node:crypto";
 import { generousLimits } from "../http-limits.ts";
 import { serveOrders } from "../server-process.ts";
-import { staticPlane } from "./standing-plane.ts";
+import { staticPlane } from "./static-plane.ts";
 
 const [hosts, vms] = process.argv.slice(2).map(Number);
 const clock = systemClock;

@@ -8,7 +8,7 @@ export { openIdLogin } from "./login/openid-login.ts";
 export { alarmSenders, liveAlarmSenders } from "./notify/senders.ts";
 export { openVSwitchReader } from "./openvswitch/open-vswitch-reader.ts";
 export { physicalSwitches } from "./physical-switch/physical-switches.ts";
-export { SwitchRegistry } from "./physical-switch/switch-book.ts";
+export { SwitchRegistry } from "./physical-switch/switch-registry.ts";
 export { switchReader } from "./physical-switch/switch-reader.ts";
 export { PowerAccounts } from "./power/accounts.ts";
 export { systemClock } from "./system/system-clock.ts";

@@ -12,7 +12,7 @@ export { leaseConditionsOf } from "./failover/protection.ts";
 export { readLease } from "./failover/read-lease.ts";
 export type { LeaseReading } from "./failover/read-lease.ts";
 export { nothingKnown } from "./failover/vm-restarts.ts";
-export { attachHosts } from "./hosts/first-look.ts";
+export { attachHosts } from "./hosts/first-survey.ts";
 export { Collector } from "./hosts/collector.ts";
 export type { CollectorLimits, CollectorOptions, CollectorStats, HostLag } from "./hosts/collector.ts";
 export { readHostProfile } from "./discovery/host-profile.ts";

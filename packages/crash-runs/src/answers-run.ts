@@ -10,8 +10,8 @@ import type { CheckResult, HostName, MovePreview, VmId } from "@trunkline/model"
 import { SeededRandom, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import type { ClusterSpec, HostSpec, VmSpec } from "@trunkline/simulator";
 import { limits } from "./limits.ts";
-import { RunLog } from "./run-story.ts";
-import type { CrashRun } from "./run-story.ts";
+import { RunLog } from "./run-log.ts";
+import type { CrashRun } from "./run-log.ts";
 
 const everything = { kind: "trunk", trunks: "all" } as const;
 const withoutVlan10 = { kind: "trunk", trunks: [20, 30] } as const;

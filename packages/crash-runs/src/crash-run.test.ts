@@ -7,7 +7,7 @@ import type { MoveDriver } from "@trunkline/model";
 import { crashRun } from "./crash-run.ts";
 import type { InjectedFault } from "./crash-run.ts";
 import { crashRuns } from "./crash-runs.ts";
-import { killPointsAt } from "./strikes.fixture.ts";
+import { killPointsAt } from "./kill-points.fixture.ts";
 
 /** `./test long` runs thousands. */
 const runs = 100;

@@ -26,10 +26,10 @@ import type { Call, CallFault, CallName, ClusterSpec, SimulatedProcess } from "@
 import { limits } from "./limits.ts";
 import { drawBatch, drawEvacuation, drawIdle, withSpecialVms } from "./crash-batch.ts";
 import type { DrawnEvacuation } from "./crash-batch.ts";
-import { RunLog } from "./run-story.ts";
-import type { CrashRun } from "./run-story.ts";
-import { drawKillPoint } from "./strikes.ts";
-import type { KillPoint, KillPointWatch } from "./strikes.ts";
+import { RunLog } from "./run-log.ts";
+import type { CrashRun } from "./run-log.ts";
+import { drawKillPoint } from "./kill-points.ts";
+import type { KillPoint, KillPointWatch } from "./kill-points.ts";
 
 /** Replaces the random scenario with one move between two hosts, one additional fault and these kill points. */
 export interface FixedCase {

@@ -1,10 +1,10 @@
 import { answersRun } from "./answers-run.ts";
 import { crashRun } from "./crash-run.ts";
 import { diskRun } from "./disk-run.ts";
-import type { CrashRun } from "./run-story.ts";
+import type { CrashRun } from "./run-log.ts";
 import { failoverRun } from "./failover-run.ts";
 import { powerRun } from "./power-run.ts";
-import type { Hit } from "./strikes.ts";
+import type { Hit } from "./kill-points.ts";
 import { updateRun } from "./update-run.ts";
 
 const scenarios: Readonly<Record<string, (seed: number) => Promise<CrashRun>>> = {

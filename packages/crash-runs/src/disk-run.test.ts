@@ -4,9 +4,9 @@ import { describe, expect, it } from "vitest";
 import { crashRuns } from "./crash-runs.ts";
 import { diskRun } from "./disk-run.ts";
 import type { DiskRunChanges } from "./disk-run.ts";
-import { callsOfDisks } from "./disk-stage.ts";
-import type { DiskFault } from "./disk-stage.ts";
-import type { KillPoint } from "./strikes.ts";
+import { callsOfDisks } from "./disk-scenario.ts";
+import type { DiskFault } from "./disk-scenario.ts";
+import type { KillPoint } from "./kill-points.ts";
 
 const timeoutMs = 120_000;
 const vm1: VmSpec = { name: "vm1", host: "h1", memoryMiB: 512, persistent: true };

@@ -18,11 +18,11 @@ import { TrunklineError, hostName, messageOf } from "@trunkline/model";
 import { SeededRandom, SimulatedCluster, VirtualClock, storeOfProcess } from "@trunkline/simulator";
 import type { Call, CallFault, SimulatedProcess } from "@trunkline/simulator";
 import { limits } from "./limits.ts";
-import { callsOfDisks, drawDiskScenario } from "./disk-stage.ts";
-import type { DiskFault, DiskScenario, PlannedDiskMove } from "./disk-stage.ts";
-import { RunLog } from "./run-story.ts";
-import type { CrashRun } from "./run-story.ts";
-import type { KillPoint, KillPointWatch } from "./strikes.ts";
+import { callsOfDisks, drawDiskScenario } from "./disk-scenario.ts";
+import type { DiskFault, DiskScenario, PlannedDiskMove } from "./disk-scenario.ts";
+import { RunLog } from "./run-log.ts";
+import type { CrashRun } from "./run-log.ts";
+import type { KillPoint, KillPointWatch } from "./kill-points.ts";
 
 export interface DiskRunChanges extends Partial<DiskScenario> {
   /** Replaces the random kill points. No answers are lost then. */

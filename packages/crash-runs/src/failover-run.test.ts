@@ -2,10 +2,10 @@
 import type { HostSpec } from "@trunkline/simulator";
 import { expect, it } from "vitest";
 import { crashRuns } from "./crash-runs.ts";
-import type { CrashRun } from "./run-story.ts";
+import type { CrashRun } from "./run-log.ts";
 import { failoverRun } from "./failover-run.ts";
 import type { FailoverOverrides } from "./failover-run.ts";
-import type { HostFault } from "./failover-stage.ts";
+import type { HostFault } from "./failover-scenario.ts";
 
 /** Timeout on a busy machine. The tests themselves need little CPU time. */
 const timeoutMs = 600_000;

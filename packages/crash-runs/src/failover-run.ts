@@ -22,11 +22,11 @@ import type { Store } from "@trunkline/ports";
 import { SeededRandom, SimulatedCluster, changesIn, storeOfProcess, VirtualClock } from "@trunkline/simulator";
 import type { LeaseSpec, SimulatedProcess } from "@trunkline/simulator";
 import { limits } from "./limits.ts";
-import { drawFailoverScenario } from "./failover-stage.ts";
-import type { FailoverFault, FailoverScenario } from "./failover-stage.ts";
-import { RunLog } from "./run-story.ts";
-import type { CrashRun } from "./run-story.ts";
-import type { KillPoint } from "./strikes.ts";
+import { drawFailoverScenario } from "./failover-scenario.ts";
+import type { FailoverFault, FailoverScenario } from "./failover-scenario.ts";
+import { RunLog } from "./run-log.ts";
+import type { CrashRun } from "./run-log.ts";
+import type { KillPoint } from "./kill-points.ts";
 
 export interface FailoverOverrides {
   readonly killPoints?: readonly KillPoint[];

@@ -1,3 +1,3 @@
 export { crashRuns, scenarioNames } from "./crash-runs.ts";
 export { limits as simulationLimits } from "./limits.ts";
-export { paths, provenRecord } from "./power-stage.ts";
+export { paths, provenRecord } from "./power-scenario.ts";

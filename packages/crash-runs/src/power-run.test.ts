@@ -11,8 +11,8 @@ import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator"
 import type { ClusterSpec } from "@trunkline/simulator";
 import { crashRuns } from "./crash-runs.ts";
 import { powerRun } from "./power-run.ts";
-import type { KillPoint } from "./strikes.ts";
-import { busyThreads, quietThreads, paths } from "./power-stage.ts";
+import type { KillPoint } from "./kill-points.ts";
+import { busyThreads, quietThreads, paths } from "./power-scenario.ts";
 
 /** A seed in which hosts sleep and wake again. */
 const nightAndMorning = 3;

@@ -19,11 +19,11 @@ import type { HostStandby } from "@trunkline/model";
 import { SeededRandom, SimulatedCluster, changesIn, storeOfProcess, VirtualClock } from "@trunkline/simulator";
 import type { SimulatedProcess } from "@trunkline/simulator";
 import { limits } from "./limits.ts";
-import { busyThreads, drawPowerScenario, provenRecord, quietThreads } from "./power-stage.ts";
-import type { PowerScenario } from "./power-stage.ts";
-import { RunLog } from "./run-story.ts";
-import type { CrashRun } from "./run-story.ts";
-import type { KillPoint } from "./strikes.ts";
+import { busyThreads, drawPowerScenario, provenRecord, quietThreads } from "./power-scenario.ts";
+import type { PowerScenario } from "./power-scenario.ts";
+import { RunLog } from "./run-log.ts";
+import type { CrashRun } from "./run-log.ts";
+import type { KillPoint } from "./kill-points.ts";
 
 export interface PowerOverrides {
   /** Replaces the kill point from the seed. The first controller runs until this point. */

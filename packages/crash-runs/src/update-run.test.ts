@@ -3,10 +3,10 @@ import { hostName } from "@trunkline/model";
 import type { UpdateRun } from "@trunkline/model";
 import { oneSwitch } from "@trunkline/simulator";
 import { crashRuns } from "./crash-runs.ts";
-import type { KillPoint } from "./strikes.ts";
+import type { KillPoint } from "./kill-points.ts";
 import { updateRun } from "./update-run.ts";
 import type { UpdateOverrides } from "./update-run.ts";
-import type { UpdateScenario } from "./update-stage.ts";
+import type { UpdateScenario } from "./update-scenario.ts";
 
 /** Timeout on a busy machine. Hours of virtual time need seconds of CPU time. */
 const timeoutMs = 600_000;

@@ -23,11 +23,11 @@ import type { UpdateRun } from "@trunkline/model";
 import { SeededRandom, SimulatedCluster, VirtualClock, storeOfProcess } from "@trunkline/simulator";
 import type { Call, SimulatedProcess } from "@trunkline/simulator";
 import { limits } from "./limits.ts";
-import { RunLog } from "./run-story.ts";
-import type { CrashRun } from "./run-story.ts";
-import type { KillPoint } from "./strikes.ts";
-import { drawUpdateScenario } from "./update-stage.ts";
-import type { UpdateScenario } from "./update-stage.ts";
+import { RunLog } from "./run-log.ts";
+import type { CrashRun } from "./run-log.ts";
+import type { KillPoint } from "./kill-points.ts";
+import { drawUpdateScenario } from "./update-scenario.ts";
+import type { UpdateScenario } from "./update-scenario.ts";
 
 export interface UpdateOverrides {
   readonly killPoint?: KillPoint;

@@ -27,8 +27,8 @@ import {
   textOf,
 } from "./testing/move-history.fixture.ts";
 import type { MoveHistory } from "./testing/move-history.fixture.ts";
-import { startObserver } from "./testing/onlooker.fixture.ts";
-import type { Observer } from "./testing/onlooker.fixture.ts";
+import { startObserver } from "./testing/observer.fixture.ts";
+import type { Observer } from "./testing/observer.fixture.ts";
 import { hostsOf, placesFor, smallGuestXml, virsh } from "./testing/second-opinion.fixture.ts";
 import { startService, type RunningService } from "./testing/service.fixture.ts";
 

@@ -29,7 +29,7 @@ export { openTrunksCsv } from "./imports/config/tables/csv-tables.ts";
 export { importContainerlab } from "./imports/containerlab/import-containerlab.ts";
 export { withVariableDefaults } from "./imports/containerlab/variables.ts";
 export type { ImportResult } from "./imports/import-result.ts";
-export { sanitizedImport } from "./imports/sound/sound-fabric.ts";
+export { sanitizedImport } from "./imports/sound/sanitize-fabric.ts";
 export { macText } from "./imports/addresses.ts";
 export { deviceName, segmentName } from "./imports/sound/clean-names.ts";
 export { mergeFabrics } from "./imports/merge-fabrics.ts";

@@ -28,7 +28,7 @@ export * from "./predict/choose-transfer.ts";
 export * from "./predict/copy-curve.ts";
 export * from "./predict/copy-trace.ts";
 export * from "./predict/dirty-curve.ts";
-export * from "./predict/dirty-looks.ts";
+export * from "./predict/dirty-samples.ts";
 export * from "./predict/downtime-ladder.ts";
 export * from "./predict/endless-copy.ts";
 export * from "./predict/stalled-copy.ts";

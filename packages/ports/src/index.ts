@@ -29,7 +29,7 @@ export { evpnContract } from "./contract/evpn-contract.ts";
 export { hypervisorContract } from "./contract/hypervisor-contract.ts";
 export { powerContract } from "./contract/power-contract.ts";
 export type { PowerClause, PowerHarness } from "./contract/power-contract.ts";
-export { hostEnvironmentContract } from "./contract/surroundings-contract.ts";
+export { hostEnvironmentContract } from "./contract/host-environment-contract.ts";
 export { switchContract } from "./contract/switch-contract.ts";
 export type { SwitchClause, SwitchHarness } from "./contract/switch-contract.ts";
 export { transferContract } from "./contract/transfer-contract.ts";

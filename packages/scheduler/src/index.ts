@@ -59,7 +59,7 @@ export * from "./power/settings.ts";
 export * from "./power/steps.ts";
 export * from "./rates/link-yield.ts";
 export * from "./rates/share-rates.ts";
-export { RuleIndex, placementRule } from "./rules/rule-book.ts";
+export { RuleIndex, placementRule } from "./rules/rule-index.ts";
 export { ruleText } from "./rules/rule-text.ts";
 export { improveByGain } from "./search/improve.ts";
 export { inOrder } from "./search/in-order.ts";

@@ -3,7 +3,7 @@ export type { MintedCredential, TokenSpec } from "./auth/credentials.ts";
 export type { Readiness } from "./call.ts";
 export type { SubscribeProgress } from "./events/event-hub.ts";
 export { injectTransport } from "./inject-transport.ts";
-export { CallerSigner } from "./leader/vouching.ts";
+export { CallerSigner } from "./leader/caller-signature.ts";
 export type { HttpLimits } from "./limits.ts";
 export { listen } from "./listen.ts";
 export type { ListenSpec } from "./listen.ts";

@@ -6,7 +6,7 @@ import type { HandlerContext, Readiness } from "./call.ts";
 import type { TlsFiles } from "./server-factory.ts";
 import type { SubscribeProgress } from "./events/event-hub.ts";
 import type { Following } from "./leader/pass-on.ts";
-import type { KeyOf } from "./leader/vouching.ts";
+import type { KeyOf } from "./leader/caller-signature.ts";
 
 export interface ServerOptions {
   readonly plane: ControlPlane;

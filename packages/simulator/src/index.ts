@@ -10,6 +10,6 @@ export type { Call, CallFault, CallName, FaultHooks } from "./process/faults.ts"
 export { demoCluster } from "./demo/demo-cluster.ts";
 export { scenario } from "./demo/scenario.ts";
 export { oneSwitch } from "./cluster/one-switch.ts";
-export { changesIn, storeOfProcess } from "./process/store-of-life.ts";
-export type { Watched } from "./process/store-of-life.ts";
+export { changesIn, storeOfProcess } from "./process/store-of-process.ts";
+export type { Watched } from "./process/store-of-process.ts";
 export type { SimulatedPowerControl } from "./host/spec.ts";

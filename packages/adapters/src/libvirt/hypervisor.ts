@@ -95,7 +95,7 @@ import { jobOf, powerOf, reasonOf } from "./domain-state.ts";
 import { activeImages, createVolume, diskSizes, removeVolume, roomFor } from "./storage.ts";
 import { forgetSnapshots, restoreSnapshot, snapshotsOf } from "./snapshots.ts";
 import { diskErrorsOf, imageUsersOf, storagePoolsOf, vmDisksOf } from "./storage-pools.ts";
-import { startVm } from "./start-patience.ts";
+import { startVm } from "./start-timeout.ts";
 import { storedDefinitionOf } from "./stored-definition.ts";
 import { Surveyor } from "./survey.ts";
 import { versionOf } from "./version.ts";

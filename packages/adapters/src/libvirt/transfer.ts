@@ -22,7 +22,7 @@ import { mibPerS } from "./figures.ts";
 import { activateDisks } from "./activate-disks.ts";
 import { askMonitor } from "./monitor.ts";
 import { libvirtOf } from "./open-libvirt.ts";
-import { startError, startTimeoutMs } from "./start-patience.ts";
+import { startError, startTimeoutMs } from "./start-timeout.ts";
 import { libvirtLimits } from "./limits.ts";
 
 export async function openTransfer(

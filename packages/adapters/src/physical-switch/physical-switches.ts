@@ -4,8 +4,8 @@ import { Slots } from "@trunkline/ports";
 import { frrSwitch } from "../frr/frr-switch.ts";
 import { Pace } from "../snmp/pace.ts";
 import { sshShellOf, switchReader } from "./switch-reader.ts";
-import { SwitchRegistry, loginText } from "./switch-book.ts";
-import type { StoredSwitch } from "./switch-book.ts";
+import { SwitchRegistry, loginText } from "./switch-registry.ts";
+import type { StoredSwitch } from "./switch-registry.ts";
 import { WatchedSwitch } from "./watched-switch.ts";
 import type { MacsRead, WatchedReader } from "./watched-switch.ts";
 

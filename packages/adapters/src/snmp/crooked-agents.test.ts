@@ -13,7 +13,7 @@ import { loopbackAgent } from "./loopback-agent.fixture.ts";
 import type { LoopbackAgent } from "./loopback-agent.fixture.ts";
 import { snmpReader } from "./snmp-reader.ts";
 import { physicalSwitches } from "../physical-switch/physical-switches.ts";
-import { SwitchRegistry } from "../physical-switch/switch-book.ts";
+import { SwitchRegistry } from "../physical-switch/switch-registry.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "trunkline-agents-"));
 const agents: LoopbackAgent[] = [];

@@ -10,7 +10,7 @@ import { isOverSsh } from "../system/command-prefix.ts";
 import { commandShell } from "../system/command-shell.ts";
 import { systemClock } from "../system/system-clock.ts";
 import { retryDropped } from "./retry-dropped.ts";
-import { isDropped, sshFailure } from "./ssh-complaint.ts";
+import { isDropped, sshFailure } from "./ssh-failure.ts";
 
 const limits = {
   /** Maximum number of parallel logins per command prefix, below sshd's `MaxStartups`. */

@@ -1,7 +1,7 @@
 import { messageOf } from "@trunkline/model";
 import { systemClock } from "../system/system-clock.ts";
 import { systemRandom } from "../system/system-random.ts";
-import { isDropped } from "./ssh-complaint.ts";
+import { isDropped } from "./ssh-failure.ts";
 
 const limits = {
   sshDroppedLogins: 5,

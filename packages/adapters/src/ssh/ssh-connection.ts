@@ -14,7 +14,7 @@ import { messageOf } from "@trunkline/model";
 import { unlessAborted, sharedLimits } from "@trunkline/ports";
 import { retryDropped } from "./retry-dropped.ts";
 import { RemoteShell } from "./remote-shell.ts";
-import { sshFailure } from "./ssh-complaint.ts";
+import { sshFailure } from "./ssh-failure.ts";
 import type { SshDestination } from "./ssh-destination.ts";
 import { adapterLimits } from "../limits.ts";
 import { sshLimits } from "./limits.ts";

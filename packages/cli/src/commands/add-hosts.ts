@@ -9,7 +9,7 @@ import { namesHosts } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { hostProfileLines } from "../output/host-profile-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
-import type { InspectedHost } from "./look-at-hosts.ts";
+import type { InspectedHost } from "./inspect-hosts.ts";
 
 interface AddOptions extends GlobalOptions {
   readonly name?: string;
@@ -94,7 +94,7 @@ async function preview(destinations: readonly string[], options: AddOptions): Pr
         hint: "Leave out --server.",
       },
     );
-  const { inspectHost } = await import("./look-at-hosts.ts");
+  const { inspectHost } = await import("./inspect-hosts.ts");
   const inspections = await Promise.all(destinations.map(async (one) => await inspectHost(one, options.name)));
   const seen = inspections.flatMap(({ kind, ...rest }) => (kind === "seen" ? [rest as InspectedHost] : []));
   const failed = inspections.filter((one) => one.kind === "failed");

@@ -9,7 +9,7 @@ import { TrunklineError } from "@trunkline/model";
 import type { BalanceAutomation, BalancePlan, HostName, Snapshot, VmId } from "@trunkline/model";
 import type { JournalMove, Store, World } from "@trunkline/ports";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
-import type { VlanProofCache } from "../facts/vlan-proof-book.ts";
+import type { VlanProofCache } from "../facts/vlan-proof-cache.ts";
 import { fabricNow, placementsOf } from "../network/fabric-now.ts";
 import type { BalanceSpec } from "../plane/control-plane.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";

@@ -3,7 +3,7 @@ import { grouped } from "@trunkline/model";
 import type { HostName, Snapshot, VmId } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { Clock, DiskWaits, Hypervisor } from "@trunkline/ports";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 
 const limits = {
   vmsPerHost: 16,

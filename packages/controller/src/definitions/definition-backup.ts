@@ -14,7 +14,7 @@ import type {
 import type { Definitions, HypervisorEvent, StoredDefinition, World } from "@trunkline/ports";
 import { askHosts, silentLast } from "../facts/ask-hosts.ts";
 import { SharedFolders } from "../facts/disk-folders.ts";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 import { identifyDisks } from "../facts/disk-identity.ts";
 import { SecondDefinitions } from "./second-definitions.ts";
 import { readUefiVariables } from "./uefi-variables.ts";

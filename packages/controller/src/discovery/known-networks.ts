@@ -3,7 +3,7 @@ import type { Known } from "@trunkline/migration";
 import type { HostName, HostNetwork } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { noShell } from "@trunkline/ports";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 import { readHostNetwork } from "./host-network.ts";
 
 const limits = {

@@ -1,7 +1,7 @@
 import { nextCopyRate, scheduledRate, spreadBufferBytes, spreadRate } from "@trunkline/migration";
 import type { DiskMovePrediction, DiskMoveRequest } from "@trunkline/model";
 import type { DiskCopyOrder, DiskCopyProgress, DiskFlushes, World } from "@trunkline/ports";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 
 interface Reading extends DiskFlushes {
   readonly copiedBytes: number;

@@ -5,7 +5,7 @@ import type { DiskMoveRequest, HostName, MoveFailure, Snapshot, VmId } from "@tr
 import { askShell, sharedLimits } from "@trunkline/ports";
 import type { DiskCopyOrder, DiskCopyProgress, DiskImageRef, DiskPlaces, Store, World } from "@trunkline/ports";
 import { runAllowed } from "../facts/disk-look.ts";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 import { diskHostOf } from "./disk-move-plan.ts";
 import type { DiskHost } from "./disk-move-plan.ts";
 import { noteLeftover } from "./note-leftover.ts";

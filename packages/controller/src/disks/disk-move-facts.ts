@@ -6,7 +6,7 @@ import { askShell, errorOutputOf, inSystemPath, noShell } from "@trunkline/ports
 import type { HostShell, Hypervisor, StoragePoolReading, World } from "@trunkline/ports";
 import { runAllowed } from "../facts/disk-look.ts";
 import { otherUsersOf } from "../facts/disk-users.ts";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 import { isExistingDevice } from "./disk-move-plan.ts";
 import type { DiskMoveTarget } from "./disk-move-plan.ts";
 

@@ -15,7 +15,7 @@ import type {
 import { networkOf } from "@trunkline/model";
 import type { Store, World } from "@trunkline/ports";
 import { inspectPaths } from "../facts/disk-look.ts";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 import { gatherDiskFacts } from "./disk-move-facts.ts";
 import { isExistingDevice, planDiskMove } from "./disk-move-plan.ts";
 

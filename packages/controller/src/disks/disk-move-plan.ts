@@ -3,7 +3,7 @@ import { TrunklineError } from "@trunkline/model";
 import type { DiskFormat, DiskMovePlan, DiskPlace, VmObservation } from "@trunkline/model";
 import type { DiskImageRef, DiskJobs, Hypervisor, StoragePoolReading, World } from "@trunkline/ports";
 import { inspectPaths, runAllowed } from "../facts/disk-look.ts";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 
 export interface DiskMoveBody {
   readonly vm: VmObservation;

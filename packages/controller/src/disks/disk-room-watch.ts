@@ -1,7 +1,7 @@
 import { reservedBytes } from "@trunkline/migration";
 import type { DiskMoveRequest, MoveFailure } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 
 const limits = {
   pollMs: 5_000,

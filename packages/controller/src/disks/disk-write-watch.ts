@@ -2,7 +2,7 @@ import { firstWith, isOutrun, outrunPeriodMs } from "@trunkline/migration";
 import { isOlder } from "@trunkline/model";
 import type { DiskMoveRequest } from "@trunkline/model";
 import type { DiskCopyProgress, World } from "@trunkline/ports";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 
 /** Detects a guest that writes almost as fast as its disk is copied. */
 export class DiskWriteWatch {

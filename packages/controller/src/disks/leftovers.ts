@@ -3,7 +3,7 @@ import { TrunklineError } from "@trunkline/model";
 import type { DiskLeftover, LeftoverStatus, Snapshot, VmId } from "@trunkline/model";
 import type { DiskRecords, ServiceLog, World } from "@trunkline/ports";
 import { inspectPaths } from "../facts/disk-look.ts";
-import { askedOnce, askedWithLayers, reasonsToKeep, whyOpen } from "./leftover-doubts.ts";
+import { askedOnce, askedWithLayers, reasonsToKeep, whyOpen } from "./reasons-to-keep.ts";
 
 export interface LeftoversOptions {
   readonly world: World;

@@ -2,8 +2,8 @@ import { messageOf } from "@trunkline/model";
 import type { HostName, SilentHost, Snapshot } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { VmDisks, World } from "@trunkline/ports";
-import { poolsOn } from "./pool-look.ts";
-import type { HostPool } from "./pool-look.ts";
+import { poolsOn } from "./inspect-pools.ts";
+import type { HostPool } from "./inspect-pools.ts";
 
 export interface HostStorages {
   readonly pools: readonly HostPool[];

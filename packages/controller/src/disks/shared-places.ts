@@ -3,8 +3,8 @@ import type { HostName, PlannedMove, VmObservation } from "@trunkline/model";
 import type { Store } from "@trunkline/ports";
 import { judgeDiskMove } from "./disk-move-judge.ts";
 import type { DiskMoveContext } from "./disk-move-judge.ts";
-import { poolsOn, sameFoldersOn, withProofs } from "./pool-look.ts";
-import type { HostPool } from "./pool-look.ts";
+import { poolsOn, sameFoldersOn, withProofs } from "./inspect-pools.ts";
+import type { HostPool } from "./inspect-pools.ts";
 
 export interface SharedPlaces {
   readonly diskMoves: NonNullable<PlannedMove["diskMoves"]>;

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { hostName, vmId } from "@trunkline/model";
 import type { FolderProof } from "@trunkline/model";
-import { fileSystemFigures } from "./pool-look.ts";
-import type { HostPool } from "./pool-look.ts";
+import { fileSystemFigures } from "./inspect-pools.ts";
+import type { HostPool } from "./inspect-pools.ts";
 import { viewStorage } from "./storage-view.ts";
 
 const [h1, h2] = [hostName("h1"), hostName("h2")];

@@ -14,8 +14,8 @@ import type { VmDisks } from "@trunkline/ports";
 import { fullAt, growthPerDay } from "@trunkline/scheduler";
 import { isWrittenTo } from "../facts/disk-place.ts";
 import { nameOf } from "../facts/disk-identity.ts";
-import { withProofs } from "./pool-look.ts";
-import type { HostPool } from "./pool-look.ts";
+import { withProofs } from "./inspect-pools.ts";
+import type { HostPool } from "./inspect-pools.ts";
 
 export interface StorageReadings {
   readonly pools: readonly HostPool[];

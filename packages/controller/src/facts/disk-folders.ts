@@ -4,7 +4,7 @@
  */
 import type { FolderOnHost, FolderProof, HostName, ImageObservation, BackedUpVm } from "@trunkline/model";
 import type { Definitions, HostShell, World } from "@trunkline/ports";
-import { isSameMount } from "./disk-kept.ts";
+import { isSameMount } from "./backed-up-disks.ts";
 import { folderOf, inspectPaths } from "./disk-look.ts";
 import { findMarker } from "./disk-marker.ts";
 import { compare } from "./disk-place.ts";

@@ -7,7 +7,7 @@ import { compareImages } from "./disk-compare.ts";
 import { inspectPaths, runAllowed } from "./disk-look.ts";
 import { isLocalType } from "./disk-place.ts";
 import { noShell, sharedLimits } from "@trunkline/ports";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 
 export interface UsedDisk {
   readonly id?: VmId;

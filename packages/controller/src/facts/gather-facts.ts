@@ -27,13 +27,13 @@ import { hostSettings } from "./host-settings.ts";
 import { firstPortOf, isPortOpen } from "./migration-port.ts";
 import { inspectDisks } from "./local-disks.ts";
 import { chooseMigrationPath, overNetwork } from "./migration-path.ts";
-import { inspectNics } from "./nic-look.ts";
-import type { PlanView } from "./plan-look.ts";
+import { inspectNics } from "./inspect-nics.ts";
+import type { PlanView } from "./plan-network.ts";
 import { readFabric } from "../network/read-fabric.ts";
 import { readLinuxHosts } from "../network/read-hosts.ts";
-import { inspectSnapshots } from "./snapshot-look.ts";
-import { tryRead } from "../concurrency/tell.ts";
-import type { VlanProofCache } from "./vlan-proof-book.ts";
+import { inspectSnapshots } from "./inspect-snapshots.ts";
+import { tryRead } from "../concurrency/try-read.ts";
+import type { VlanProofCache } from "./vlan-proof-cache.ts";
 
 const limits = {
   observeTries: 4,

@@ -4,7 +4,7 @@ import type { VmDescription } from "@trunkline/model";
 import type { HostShell } from "@trunkline/ports";
 import { inspectPaths, runAllowed } from "./disk-look.ts";
 import { askShell, lastLine, noShell, sharedLimits } from "@trunkline/ports";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 
 export async function hostSettings(
   [source, target]: readonly [HostShell | undefined, HostShell | undefined],

@@ -5,7 +5,7 @@ import type { HostName, MoveRequest, StorageCopy, VmDescription } from "@trunkli
 import type { DiskSize, StorageRoom, World } from "@trunkline/ports";
 import { otherUsersOf } from "./disk-users.ts";
 import { askShell } from "@trunkline/ports";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 
 type DiskBytes = Extract<LocalDisk["size"], { known: true }>["value"];
 

@@ -9,7 +9,7 @@ import { sharedNetworks } from "../discovery/shared-networks.ts";
 import { askShell, errorOutputOf, noShell, runNetworkTool, sharedLimits } from "@trunkline/ports";
 import { controllerLimits } from "../limits.ts";
 import { firstPortOf, isPortOpen } from "./migration-port.ts";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 
 /**
  * Chooses among the networks that both hosts share and packets can cross: the one with the fewest running moves to the target, else the first in the

@@ -10,7 +10,7 @@ import type { Clock, HostShell, ShellResult } from "@trunkline/ports";
 import { bridgesOf } from "../network/host-bridges.ts";
 import type { NetworkingReading } from "../network/host-bridges.ts";
 import { parseLinks, parsePortVlans, withPortVlans } from "../discovery/nic-links.ts";
-import type { ProofWorld } from "./vlan-proof-hear.ts";
+import type { ProofWorld } from "./vlan-proof-capture.ts";
 
 const vlan = 110;
 export const [source, target] = [hostName("h1"), hostName("h2")];

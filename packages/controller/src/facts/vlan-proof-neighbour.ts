@@ -1,7 +1,7 @@
 import type { HostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import type { HostLink } from "../discovery/nic-links.ts";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 import { activeCablesOf } from "./vlan-proof-place.ts";
 import type { UplinkVlan } from "./vlan-proof-place.ts";
 

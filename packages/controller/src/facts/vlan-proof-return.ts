@@ -9,9 +9,9 @@ import type { HostName } from "@trunkline/model";
 import { errorOutputOf, noShell, runNetworkTool, sharedLimits } from "@trunkline/ports";
 import type { NetworkingReading } from "../network/host-bridges.ts";
 import { isBond } from "../discovery/link-stack.ts";
-import { tryRead } from "../concurrency/tell.ts";
-import { captureWhileSent } from "./vlan-proof-hear.ts";
-import type { ProofWorld, UplinkFrame } from "./vlan-proof-hear.ts";
+import { tryRead } from "../concurrency/try-read.ts";
+import { captureWhileSent } from "./vlan-proof-capture.ts";
+import type { ProofWorld, UplinkFrame } from "./vlan-proof-capture.ts";
 import type { UplinkPlace, UplinkVlan } from "./vlan-proof-place.ts";
 
 const limits = {

@@ -8,7 +8,7 @@ import { fabricNow } from "../network/fabric-now.ts";
 import { readFabric } from "../network/read-fabric.ts";
 import { JumpingClock, VlanNetwork, cableWorks, source, target } from "./vlan-network.fixture.ts";
 import type { PortMode, Wiring } from "./vlan-network.fixture.ts";
-import { VlanProofCache } from "./vlan-proof-book.ts";
+import { VlanProofCache } from "./vlan-proof-cache.ts";
 import type { ProofQuestion } from "./vlan-proof.ts";
 
 const clock = new JumpingClock();

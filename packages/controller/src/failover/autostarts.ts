@@ -6,7 +6,7 @@ import { otherManager } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { LastSeenVm, VmId } from "@trunkline/model";
 import type { FailoverOptions } from "./failover-options.ts";
-import type { LastSeenTracker } from "./last-seen-book.ts";
+import type { LastSeenTracker } from "./last-seen-tracker.ts";
 import { controllerLimits } from "../limits.ts";
 import { repeat, sharedLimits } from "@trunkline/ports";
 

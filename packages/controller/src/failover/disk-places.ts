@@ -6,9 +6,9 @@ import { messageOf } from "@trunkline/model";
 import type { HostName, VmId, VmObservation } from "@trunkline/model";
 import { placementRule, reservationRule } from "@trunkline/scheduler";
 import { Slots } from "@trunkline/ports";
-import { findDefinitionBackup } from "../definitions/find-kept.ts";
-import { whyNotOnTarget } from "../definitions/kept-start.ts";
-import type { StartFromBackupOptions } from "../definitions/kept-start.ts";
+import { findDefinitionBackup } from "../definitions/find-definition-backup.ts";
+import { whyNotOnTarget } from "../definitions/start-from-backup.ts";
+import type { StartFromBackupOptions } from "../definitions/start-from-backup.ts";
 import { whyNotStart } from "../moves/planned-verdict.ts";
 import type { Verdicts } from "../moves/planned-verdict.ts";
 

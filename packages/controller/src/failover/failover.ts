@@ -24,7 +24,7 @@ import type { FailoverOptions } from "./failover-options.ts";
 import { GuestMonitor } from "./guest-monitor.ts";
 import { HostFailures } from "./host-failures.ts";
 import type { PowerProblem } from "./host-power.ts";
-import { LastSeenTracker } from "./last-seen-book.ts";
+import { LastSeenTracker } from "./last-seen-tracker.ts";
 import { LeaseSetups } from "./lease-setup/lease-setups.ts";
 import { whyHeld } from "./start-elsewhere.ts";
 import { VmRestarts } from "./vm-restarts.ts";

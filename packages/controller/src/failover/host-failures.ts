@@ -32,7 +32,7 @@ import { HostLeases } from "./host-leases.ts";
 import { LeaseOutages } from "./lease-outages.ts";
 import { HostPowerReader } from "./host-power.ts";
 import type { PowerProblem, PowerEvidence } from "./host-power.ts";
-import type { LastSeenTracker } from "./last-seen-book.ts";
+import type { LastSeenTracker } from "./last-seen-tracker.ts";
 import { mayStartWithHost } from "./start-elsewhere.ts";
 import { protectionOf } from "./protection.ts";
 import type { VmRestarts } from "./vm-restarts.ts";

@@ -10,11 +10,11 @@ import type {
   VmRestart,
 } from "@trunkline/model";
 import type { RestartStatus } from "@trunkline/scheduler";
-import { findDefinitionBackup, whyDisksMoving } from "../definitions/find-kept.ts";
-import { defineFromBackup, whyNotElsewhere, whyNotOnTarget } from "../definitions/kept-start.ts";
+import { findDefinitionBackup, whyDisksMoving } from "../definitions/find-definition-backup.ts";
+import { defineFromBackup, whyNotElsewhere, whyNotOnTarget } from "../definitions/start-from-backup.ts";
 import { sharedLimits } from "@trunkline/ports";
 import type { FailoverOptions } from "./failover-options.ts";
-import type { LastSeenTracker } from "./last-seen-book.ts";
+import type { LastSeenTracker } from "./last-seen-tracker.ts";
 
 export interface VmRestartsOptions extends FailoverOptions {
   readonly seen: LastSeenTracker;

@@ -4,7 +4,7 @@ import type { HostIdentity, Store, World, ServiceLog } from "@trunkline/ports";
 import { isSameDaemon, parseHost } from "@trunkline/config";
 import { readHostProfile } from "../discovery/host-profile.ts";
 import type { Collector } from "./collector.ts";
-import { knownHost } from "./first-look.ts";
+import { knownHost } from "./first-survey.ts";
 import type { MoveQueue } from "../moves/move-queue.ts";
 import { isSameHost } from "./same-host.ts";
 import { sharedLimits } from "@trunkline/ports";

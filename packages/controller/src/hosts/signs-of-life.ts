@@ -4,8 +4,8 @@
  */
 import type { HostName, Snapshot } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { pingFromPeers } from "./look-from-others.ts";
-import type { PeerPings } from "./look-from-others.ts";
+import { pingFromPeers } from "./ping-from-peers.ts";
+import type { PeerPings } from "./ping-from-peers.ts";
 import { sharedLimits } from "@trunkline/ports";
 
 const limits = {

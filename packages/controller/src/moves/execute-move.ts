@@ -19,7 +19,7 @@ import type { MoveObserver } from "./move-observer.ts";
 import { judgeMove } from "./judge-move.ts";
 import type { AutomationPolicy, Expectation, JudgedMove } from "./judged-move.ts";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
-import type { VlanProofCache } from "../facts/vlan-proof-book.ts";
+import type { VlanProofCache } from "../facts/vlan-proof-cache.ts";
 import { reportOf } from "./report.ts";
 import { chooseVm } from "../state/choose-vm.ts";
 import type { MoveEvents } from "../state/move-events.ts";

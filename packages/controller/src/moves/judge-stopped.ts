@@ -3,7 +3,7 @@ import { HostReservations, RuleIndex, whyHeld } from "@trunkline/scheduler";
 import type { CheckResult, DiskCopy, MoveRequest, Prediction, VmSummary } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { gatherFacts } from "../facts/gather-facts.ts";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 import { placementsOf } from "../network/fabric-now.ts";
 import { readVmFiles } from "../definitions/vm-files.ts";
 import type { JudgedMove, MoveContext } from "./judged-move.ts";

@@ -13,8 +13,8 @@ import type {
 } from "@trunkline/model";
 import type { Arrival } from "@trunkline/scheduler";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
-import type { PlanView } from "../facts/plan-look.ts";
-import type { VlanProofCache } from "../facts/vlan-proof-book.ts";
+import type { PlanView } from "../facts/plan-network.ts";
+import type { VlanProofCache } from "../facts/vlan-proof-cache.ts";
 
 export interface JudgedMove {
   readonly request: MoveRequest;

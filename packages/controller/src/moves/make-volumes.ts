@@ -1,6 +1,6 @@
 /**
  * Creates the images for full disk copies on the target, because libvirt would reserve the full capacity of each disk. The journal lists the images first, so
- * a later process can find them (tidy-disks.ts).
+ * a later process can find them (clean-up-disks.ts).
  */
 import { TrunklineError } from "@trunkline/model";
 import type { MoveRequest } from "@trunkline/model";

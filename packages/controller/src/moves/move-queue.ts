@@ -22,7 +22,7 @@ import type { LeftFile } from "../disks/note-leftover.ts";
 import { linkUserOf } from "./judge-move.ts";
 import type { AutomationPolicy } from "./judged-move.ts";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
-import type { VlanProofCache } from "../facts/vlan-proof-book.ts";
+import type { VlanProofCache } from "../facts/vlan-proof-cache.ts";
 import { reportOf } from "./report.ts";
 import { executeMove, cancelledReport, endBeforeTransfer, runningOn } from "./execute-move.ts";
 import type { RunningBatches } from "../state/running-batches.ts";

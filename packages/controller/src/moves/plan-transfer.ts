@@ -134,7 +134,7 @@ const adviceOf = ({ predicted, check }: TransferChoice): Pick<TransferChoice, "p
 });
 
 /**
- * Measures the dirty rate for one second, longer for long moves, and in short intervals if the copy might not converge (dirty-looks.ts of
+ * Measures the dirty rate for one second, longer for long moves, and in short intervals if the copy might not converge (dirty-samples.ts of
  * @trunkline/migration). Borderline results are measured again.
  */
 async function dirtyRateOf(

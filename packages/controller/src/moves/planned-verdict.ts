@@ -27,17 +27,17 @@ import { judgeMove } from "./judge-move.ts";
 import { judgeStopped } from "./judge-stopped.ts";
 import type { MoveContext } from "./judged-move.ts";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
-import type { VlanProofCache } from "../facts/vlan-proof-book.ts";
-import { PlanNetwork } from "../facts/plan-look.ts";
-import type { PlanView } from "../facts/plan-look.ts";
+import type { VlanProofCache } from "../facts/vlan-proof-cache.ts";
+import { PlanNetwork } from "../facts/plan-network.ts";
+import type { PlanView } from "../facts/plan-network.ts";
 import { HostsWithoutVlans } from "./hosts-without-vlans.ts";
 import { moveRequest } from "./move-request.ts";
 import type { RateLimiter } from "./rate-limiter.ts";
-import { proveBackedUpDisks } from "../facts/disk-kept.ts";
+import { proveBackedUpDisks } from "../facts/backed-up-disks.ts";
 import { gatherFacts } from "../facts/gather-facts.ts";
 import type { MoveQuestion } from "../facts/gather-facts.ts";
 import { placementsOf } from "../network/fabric-now.ts";
-import { findDefinitionBackup } from "../definitions/find-kept.ts";
+import { findDefinitionBackup } from "../definitions/find-definition-backup.ts";
 
 /**
  * Checks whether a VM can start on a host, with the checks of a migration. If the VM's own host does not answer, the stored definition provides the VM's

@@ -8,7 +8,7 @@ import { commandLine, messageOf } from "@trunkline/model";
 import type { CheckResult, MoveRequest } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { Hypervisor, Journal, StoredDefinition, World } from "@trunkline/ports";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 import { noteDescriptions, restoreCarried } from "./carried-descriptions.ts";
 import type { DescribedData, HeldDescriptions } from "./carried-descriptions.ts";
 

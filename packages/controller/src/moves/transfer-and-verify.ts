@@ -13,7 +13,7 @@ import { restoreCarried } from "./carried-descriptions.ts";
 import { noteDefinition } from "./stored-definition.ts";
 import type { DefinitionBefore } from "./stored-definition.ts";
 import { withoutEmptyParts } from "./sent-bytes.ts";
-import { cleanUpDisks } from "./tidy-disks.ts";
+import { cleanUpDisks } from "./clean-up-disks.ts";
 import { moveLimits } from "./limits.ts";
 import { sharedLimits } from "@trunkline/ports";
 

@@ -17,7 +17,7 @@ import type { HostLink } from "../discovery/nic-links.ts";
 import { listSwitched } from "./nic-switched.ts";
 import type { FabricReading } from "./read-fabric.ts";
 import { errorOutputOf, inSystemPath, neverRan, noShell, sharedLimits } from "@trunkline/ports";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 
 export interface NetworkingReading extends HostNetworking {
   readonly links: Known<readonly HostLink[]>;

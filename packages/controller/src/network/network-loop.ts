@@ -10,7 +10,7 @@ import { repeat, unlessAborted } from "@trunkline/ports";
 import { fabricNow } from "./fabric-now.ts";
 import { PortMeter } from "./port-loads.ts";
 import { readFabric } from "./read-fabric.ts";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 
 const limits = {
   networkCycleMs: 15_000,

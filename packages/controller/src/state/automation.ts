@@ -1,6 +1,6 @@
 import type { Automation } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
-import type { ClusterEventWriter } from "./cluster-news.ts";
+import type { ClusterEventWriter } from "./cluster-event-writer.ts";
 import type { AutomationPlane } from "../plane/control-plane.ts";
 import type { CurrentIntents } from "./current-intents.ts";
 

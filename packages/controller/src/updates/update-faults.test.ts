@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { UpdatePhase } from "@trunkline/model";
 import type { SimulatedCluster } from "@trunkline/simulator";
-import { UpdateScenario, clusterOf, never, options, plainVm, powered } from "./update-stage.fixture.ts";
-import type { StageOptions } from "./update-stage.fixture.ts";
+import { UpdateScenario, clusterOf, never, options, plainVm, powered } from "./update-scenario.fixture.ts";
+import type { StageOptions } from "./update-scenario.fixture.ts";
 
 const phases: readonly UpdatePhase[] = ["preparing", "emptying", "installing", "rebooting", "checking", "returning"];
 const home = ["h1a", "h1b"];

@@ -1,7 +1,7 @@
 /** Damaged packages, removals, inhibitors and refused commands during host updates, with simulated hosts. */
 import { expect, it } from "vitest";
 import { TrunklineError, hostName } from "@trunkline/model";
-import { UpdateScenario, clusterOf, never, options } from "./update-stage.fixture.ts";
+import { UpdateScenario, clusterOf, never, options } from "./update-scenario.fixture.ts";
 
 const h1 = hostName("h1");
 const reasonOf = async (stage: UpdateScenario): Promise<string | null | undefined> => (await stage.run()).hosts[0]?.why;

@@ -2,8 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { InventoryHost } from "@trunkline/model";
-import { UpdateScenario, clusterOf, never, options, plainVm, powered } from "./update-stage.fixture.ts";
-import type { StageOptions } from "./update-stage.fixture.ts";
+import { UpdateScenario, clusterOf, never, options, plainVm, powered } from "./update-scenario.fixture.ts";
+import type { StageOptions } from "./update-scenario.fixture.ts";
 
 const withInventory = (change: (host: InventoryHost) => Partial<InventoryHost>): StageOptions => ({
   world: ({ inventory }) => ({

@@ -41,16 +41,16 @@ import type {
 } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { Failover } from "../failover/failover.ts";
-import { GuestAddressCache } from "../hosts/address-book.ts";
+import { GuestAddressCache } from "../hosts/guest-address-cache.ts";
 import { guestByAddress } from "../facts/guest-by-address.ts";
 import { whyNotStart } from "../moves/planned-verdict.ts";
 import type { Verdicts } from "../moves/planned-verdict.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { DefinitionBackup } from "../definitions/definition-backup.ts";
-import { findDefinitionBackup } from "../definitions/find-kept.ts";
-import { defineFromBackup, storeReplaced, whyNotElsewhere, whyNotOnTarget } from "../definitions/kept-start.ts";
+import { findDefinitionBackup } from "../definitions/find-definition-backup.ts";
+import { defineFromBackup, storeReplaced, whyNotElsewhere, whyNotOnTarget } from "../definitions/start-from-backup.ts";
 import { withNewPasswords } from "../definitions/new-passwords.ts";
-import type { PlacementTracker } from "./placement-book.ts";
+import type { PlacementTracker } from "./placement-tracker.ts";
 import type { SecondDefinitions } from "../definitions/second-definitions.ts";
 import type { VmPlane, VmPowerRequest } from "../plane/vm-plane.ts";
 

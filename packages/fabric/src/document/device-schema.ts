@@ -1,7 +1,7 @@
 /** Schema of a device and its ports. fabric.ts documents the fields. */
 import { z } from "zod";
 import { entry, list, oneOrMany, orUnknown, table } from "./entry.ts";
-import { notA } from "./lesson.ts";
+import { notA } from "./issue-text.ts";
 import {
   address,
   addressWithPrefix,

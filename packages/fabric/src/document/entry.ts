@@ -3,7 +3,7 @@
  * allowed.
  */
 import { z } from "zod";
-import { notA } from "./lesson.ts";
+import { notA } from "./issue-text.ts";
 import { text } from "./scalars.ts";
 
 /** For unknown keys the message lists the known ones. explain.ts uses them for a suggestion. */

@@ -3,7 +3,7 @@
  * matches the value.
  */
 import type { z } from "zod";
-import { partsOfIssueText, quoted } from "./lesson.ts";
+import { partsOfIssueText, quoted } from "./issue-text.ts";
 import { didYouMean, nearestOf } from "./nearest.ts";
 import { showPath } from "./problem.ts";
 import type { DocumentPath, Problem } from "./problem.ts";

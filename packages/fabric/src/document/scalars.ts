@@ -3,7 +3,7 @@ import { formatAddress, formatPrefix } from "../address/format.ts";
 import { addressKey, parseAddress, parsePrefix } from "../address/ip.ts";
 import type { IpAddress, IpPrefix } from "../address/ip.ts";
 import type { Tri } from "../fabric.ts";
-import { issueText, notA, quoted } from "./lesson.ts";
+import { issueText, notA, quoted } from "./issue-text.ts";
 import { didYouMean } from "./nearest.ts";
 import { parseRate, parseTimeUs } from "./units.ts";
 import type { Measured } from "./units.ts";

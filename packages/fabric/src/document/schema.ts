@@ -7,7 +7,7 @@ import { z } from "zod";
 import { vlanMax, vlanMin } from "../fix/vlan-sets.ts";
 import { device, mtu, trafficClass } from "./device-schema.ts";
 import { entry, list, oneOrMany, section, table } from "./entry.ts";
-import { issueText, notA } from "./lesson.ts";
+import { issueText, notA } from "./issue-text.ts";
 import { address, flag, mac, name, oneOf, portName, rate, segmentName, subnet, timeUs, tri, whole } from "./scalars.ts";
 
 const metric = whole("metric", 0, 4_294_967_295);

@@ -5,7 +5,7 @@
 import { z } from "zod";
 import { networkVlan } from "../fabric.ts";
 import { rangesOf, vlanMax, vlanMin } from "../fix/vlan-sets.ts";
-import { notA } from "./lesson.ts";
+import { notA } from "./issue-text.ts";
 
 export type VlanItem =
   | { readonly kind: "numbers"; readonly first: number; readonly last: number }

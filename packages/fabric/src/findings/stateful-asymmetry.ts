@@ -7,7 +7,7 @@ import { append, grouped } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { Flow } from "../fabric.ts";
-import { equivalentFlow } from "../load/alike-flows.ts";
+import { equivalentFlow } from "../load/equivalent-flows.ts";
 import type { Break, FlowPath, Path } from "../path/path.ts";
 import { flowPaths } from "../path/flow-path.ts";
 import { knows } from "../path/services.ts";

@@ -8,7 +8,7 @@ import { linkId } from "../migration-path.ts";
 import { noteList, ordered } from "./import-result.ts";
 import type { ImportResult } from "./import-result.ts";
 import { withNamesOf } from "./matched-names.ts";
-import { sanitizeFabric } from "./sound/sound-fabric.ts";
+import { sanitizeFabric } from "./sound/sanitize-fabric.ts";
 import { withUnread } from "./sound/unread.ts";
 import { mergeFields, mergeKeyed } from "./merge-fields.ts";
 import type { AddNote, MergeRules } from "./merge-fields.ts";

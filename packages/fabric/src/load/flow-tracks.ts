@@ -6,9 +6,9 @@
 import type { Flow } from "../fabric.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { FabricIndex, Placement } from "../fabric-index.ts";
-import { equivalentFlow } from "./alike-flows.ts";
-import type { EquivalentFlow } from "./alike-flows.ts";
-import { equivalentHost } from "./alike-hosts.ts";
+import { equivalentFlow } from "./equivalent-flows.ts";
+import type { EquivalentFlow } from "./equivalent-flows.ts";
+import { equivalentHost } from "./equivalent-hosts.ts";
 import { holeFor, trackOf, withEndsSwapped } from "./flow-track.ts";
 import type { FlowTrack, Track } from "./flow-track.ts";
 import { linkTable } from "./link-table.ts";

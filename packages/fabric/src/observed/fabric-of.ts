@@ -8,7 +8,7 @@ import type { Device, DeviceKind, Fabric, Link, Port, Segment, Gateway, GatewayM
 import { rangeText } from "../fix/vlan-sets.ts";
 import { noteList, ordered, sortedBy } from "../imports/import-result.ts";
 import type { ImportResult, NoteList } from "../imports/import-result.ts";
-import { sanitizeFabric } from "../imports/sound/sound-fabric.ts";
+import { sanitizeFabric } from "../imports/sound/sanitize-fabric.ts";
 import { linkId } from "../migration-path.ts";
 import type { FabricEnd, PortVlans } from "../ports.ts";
 import { ofKind } from "./diff-fabric.ts";

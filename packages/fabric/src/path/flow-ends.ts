@@ -11,8 +11,8 @@ import { at } from "./compose.ts";
 import type { Destination } from "./destination.ts";
 import { deviceDestination, endpointDestination, policyOf } from "./destination.ts";
 import { interfaceSegments } from "./routers.ts";
-import type { Family, NicFacts } from "./speaking-nics.ts";
-import { communicatingNics } from "./speaking-nics.ts";
+import type { Family, NicFacts } from "./communicating-nics.ts";
+import { communicatingNics } from "./communicating-nics.ts";
 
 export interface Situation {
   readonly placement?: Placement;

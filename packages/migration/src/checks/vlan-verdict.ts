@@ -6,7 +6,7 @@ import { indexFabric, isRoutedAcross } from "@trunkline/fabric";
 import type { CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 import type { VlanProof } from "./nic-facts.ts";
-import { vlanPacketTest } from "./vlan-heard.ts";
+import { vlanPacketTest } from "./vlan-packet-test.ts";
 import { vlansTrunked } from "./vlan-trunked.ts";
 
 export function vlansReachTarget(facts: MoveFacts): readonly CheckResult[] {

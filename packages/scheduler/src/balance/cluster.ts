@@ -20,7 +20,7 @@ import type { Arrival } from "../evacuation/arrival.ts";
 import { HostReservations } from "../pools/host-reservations.ts";
 import { demandWeightsOf } from "../pools/demand-weights.ts";
 import { countedRules } from "../rules/counted-rules.ts";
-import type { RuleIndex } from "../rules/rule-book.ts";
+import type { RuleIndex } from "../rules/rule-index.ts";
 import type { CountedRule } from "../rules/rule-counts.ts";
 import { sumOf } from "../sum-of.ts";
 import type { Bursts } from "./burst-risk.ts";

@@ -3,7 +3,7 @@ import type { HostObservation, Recommendation, Rule, RuleStatus, VmObservation }
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { host, predicted, snapshot, vm } from "../evacuation/snapshot.fixture.ts";
-import { RuleIndex } from "../rules/rule-book.ts";
+import { RuleIndex } from "../rules/rule-index.ts";
 import { rulePoints } from "../rules/rule-counts.ts";
 import { rulesOf } from "../rules/rules.fixture.ts";
 import { boundOf, pointsLost } from "./points-lost.ts";

@@ -9,7 +9,7 @@ import type { CheckResult, HostName, HostObservation, Snapshot, VmId, VmObservat
 import { HostMemory } from "../batch/host-memory.ts";
 import { whyUnavailable } from "../host/availability.ts";
 import { HostReservations } from "../pools/host-reservations.ts";
-import { RuleIndex } from "../rules/rule-book.ts";
+import { RuleIndex } from "../rules/rule-index.ts";
 import { holdsMemory } from "./arrival.ts";
 import type { Arrival } from "./arrival.ts";
 

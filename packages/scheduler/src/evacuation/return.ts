@@ -1,6 +1,6 @@
 import type { AwayVm, AwayVms, HostRecord, Snapshot } from "@trunkline/model";
 import { limits } from "../limits.ts";
-import { RuleIndex } from "../rules/rule-book.ts";
+import { RuleIndex } from "../rules/rule-index.ts";
 import { holdsMemory } from "./arrival.ts";
 
 /**

@@ -8,8 +8,8 @@ import { TrunklineError } from "@trunkline/model";
 import type { Accounts, Clock, CredentialRecord } from "@trunkline/ports";
 import { httpLimits } from "../limits.ts";
 import { isExpired } from "./credentials.ts";
-import { callerHeader, verifiedCaller } from "../leader/vouching.ts";
-import type { KeyOf } from "../leader/vouching.ts";
+import { callerHeader, verifiedCaller } from "../leader/caller-signature.ts";
+import type { KeyOf } from "../leader/caller-signature.ts";
 import { hashOfSecret } from "./secrets.ts";
 import type { Caller } from "./credentials.ts";
 

@@ -11,7 +11,7 @@ import { systemClock } from "@trunkline/adapters";
 import { listen } from "../listen.ts";
 import { bearer, problemIn, startService } from "../service.fixture.ts";
 import type { LeaderAddress } from "./pass-on.ts";
-import { CallerSigner, callerHeader, verifiedCaller } from "./vouching.ts";
+import { CallerSigner, callerHeader, verifiedCaller } from "./caller-signature.ts";
 import type { Caller } from "../auth/credentials.ts";
 
 const ann: Caller = { id: "t1", kind: "token", actor: "ann", role: "operator", expiresAt: null, scopes: ["moves"] };

@@ -11,8 +11,8 @@ import type { Operation, OperationId } from "@trunkline/api";
 import { pinnedConnection } from "@trunkline/config";
 import { TrunklineError } from "@trunkline/model";
 import type { Identity } from "../auth/caller.ts";
-import { callerHeader } from "./vouching.ts";
-import type { CallerSigner } from "./vouching.ts";
+import { callerHeader } from "./caller-signature.ts";
+import type { CallerSigner } from "./caller-signature.ts";
 
 export interface LeaderAddress {
   readonly url: string;

@@ -12,7 +12,7 @@ import { refusalNotice, useNotices } from "../notices/notices.tsx";
 import { useMay } from "../session/session.ts";
 import { useCommand } from "../commands/commands.tsx";
 import { ScreenLink } from "../controls/screen-link.tsx";
-import { byQueueOrder } from "./by-turn.ts";
+import { byQueueOrder } from "./by-queue-order.ts";
 import { copiedRatio } from "./copied-ratio.ts";
 import { percent } from "../show/units.ts";
 import "./task-bar.css";

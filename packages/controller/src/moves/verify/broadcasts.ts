@@ -5,9 +5,9 @@
 import type { MoveRequest } from "@trunkline/model";
 import type { MoveFacts } from "@trunkline/migration";
 import type { World } from "@trunkline/ports";
-import { inspectNics } from "../../facts/nic-look.ts";
+import { inspectNics } from "../../facts/inspect-nics.ts";
 import { readFabric } from "../../network/read-fabric.ts";
-import { VlanProofCache, isConclusive } from "../../facts/vlan-proof-book.ts";
+import { VlanProofCache, isConclusive } from "../../facts/vlan-proof-cache.ts";
 import type { Broadcast } from "./reach.ts";
 
 /** Never rejects. */

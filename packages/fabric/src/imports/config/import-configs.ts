@@ -9,7 +9,7 @@ import { importError, noteList, ordered, sortedBy } from "../import-result.ts";
 import type { NoteList } from "../import-result.ts";
 import { withKnownCables } from "../merge-fabrics.ts";
 import { deviceName } from "../sound/clean-names.ts";
-import { sanitizeFabric } from "../sound/sound-fabric.ts";
+import { sanitizeFabric } from "../sound/sanitize-fabric.ts";
 import type { ConfigImport, DevicePlaces, FileUse, PortHint, SavedFile } from "./config-import.ts";
 import { Cabling } from "./network/cabling.ts";
 import { deviceOf } from "./network/devices.ts";

@@ -5,7 +5,7 @@
 import { emptyFabric } from "../../fabric.ts";
 import type { Device, Link, Port } from "../../fabric.ts";
 import { importError, noteList, ordered } from "../import-result.ts";
-import { sanitizeFabric } from "../sound/sound-fabric.ts";
+import { sanitizeFabric } from "../sound/sanitize-fabric.ts";
 import type { ImportResult, NoteList } from "../import-result.ts";
 import { at, entriesOf, isAbsent, itemsOf, maybeText, sourceOf } from "../source.ts";
 import type { Source } from "../source.ts";

@@ -10,7 +10,7 @@ import { emptyFabric } from "../../fabric.ts";
 import type { Link } from "../../fabric.ts";
 import { importError, noteList, ordered } from "../import-result.ts";
 import type { ImportResult } from "../import-result.ts";
-import { sanitizeFabric } from "../sound/sound-fabric.ts";
+import { sanitizeFabric } from "../sound/sanitize-fabric.ts";
 import { withUnread } from "../sound/unread.ts";
 import { at, maybeNumber, sourceOf, textOf } from "../source.ts";
 import { cablingOf } from "./netbox-cables.ts";

@@ -4,7 +4,7 @@
  */
 import { emptyFabric } from "../../fabric.ts";
 import { noteList, ordered } from "../import-result.ts";
-import { sanitizeFabric } from "../sound/sound-fabric.ts";
+import { sanitizeFabric } from "../sound/sanitize-fabric.ts";
 import type { ImportResult } from "../import-result.ts";
 import { sourceOf } from "../source.ts";
 import { cablingOf } from "./cabling.ts";

@@ -7,7 +7,7 @@ import { Panel } from "../../controls/panel.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAnswer } from "../../data/use-answer.ts";
-import { byQueueOrder } from "../../frame/by-turn.ts";
+import { byQueueOrder } from "../../frame/by-queue-order.ts";
 import { limits } from "../../limits.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";

@@ -10,7 +10,7 @@ import { FirstSteps } from "./first-steps.tsx";
 import { LatestPanel } from "./latest-panel.tsx";
 import { LoadPanel } from "./load-panel.tsx";
 import { SizePanel } from "./size-panel.tsx";
-import { ProblemsPanel } from "./trouble-panel.tsx";
+import { ProblemsPanel } from "./problems-panel.tsx";
 
 export function Page() {
   const hosts = useAnswer("hosts.list", {});

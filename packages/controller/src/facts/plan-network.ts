@@ -15,7 +15,7 @@ import { readFabric } from "../network/read-fabric.ts";
 import type { FabricReading } from "../network/read-fabric.ts";
 import { readLinuxHosts } from "../network/read-hosts.ts";
 import type { HostReadings } from "../network/read-hosts.ts";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 
 export interface PlanView {
   readonly reading: FabricReading;

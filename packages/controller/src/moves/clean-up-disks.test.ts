@@ -3,7 +3,7 @@ import type { MoveRequest, DomainState } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import type { MoveState } from "@trunkline/migration";
 import { mounted, shellOf } from "../facts/disk-host.fixture.ts";
-import { cleanUpDisks } from "./tidy-disks.ts";
+import { cleanUpDisks } from "./clean-up-disks.ts";
 
 const path = "/var/lib/libvirt/images/web 1.raw";
 const failure = { code: "host.failed", message: "it failed" };

@@ -4,7 +4,7 @@ import type { HostName, VmDescription } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { networkingOf } from "../network/host-bridges.ts";
 import type { NetworkingReading, StartedReading } from "../network/host-bridges.ts";
-import type { VlanProofCache } from "./vlan-proof-book.ts";
+import type { VlanProofCache } from "./vlan-proof-cache.ts";
 
 export type NicFacts = Pick<MoveFacts, "sourceNetworking" | "targetNetworking" | "vlanProofs">;
 

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { Snapshot } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { snapshotOf } from "../../../server/src/plane.fixture.ts";
-import { GuestAddressCache } from "./address-book.ts";
+import { GuestAddressCache } from "./guest-address-cache.ts";
 
 it("the address book reads the addresses of guests soon after the first host has answered, and again later", async () => {
   const end = new AbortController();

@@ -5,7 +5,7 @@ import { emptyFabric } from "../../fabric.ts";
 import type { Device, Fabric, Gateway, Port, Segment } from "../../fabric.ts";
 import { throughDocument } from "../golden.fixture.ts";
 import { noteList, ordered } from "../import-result.ts";
-import { sanitizeFabric } from "./sound-fabric.ts";
+import { sanitizeFabric } from "./sanitize-fabric.ts";
 
 function cleaned(parts: Partial<Fabric>): { readonly fabric: Fabric; readonly notes: readonly string[] } {
   const notes = noteList();

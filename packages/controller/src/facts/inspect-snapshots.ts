@@ -5,7 +5,7 @@ import { noShell } from "@trunkline/ports";
 import type { HostShell, Hypervisor } from "@trunkline/ports";
 import { compareImages } from "./disk-compare.ts";
 import { nameOf } from "./disk-identity.ts";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 
 type Shells = readonly [source: HostShell | undefined, target: HostShell | undefined];
 

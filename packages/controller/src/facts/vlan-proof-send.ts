@@ -1,7 +1,7 @@
 import type { HostName, VmDescription } from "@trunkline/model";
 import { inSystemPath, runNetworkTool, sharedLimits } from "@trunkline/ports";
-import { tryRead } from "../concurrency/tell.ts";
-import type { ProofWorld, SendTimes } from "./vlan-proof-hear.ts";
+import { tryRead } from "../concurrency/try-read.ts";
+import type { ProofWorld, SendTimes } from "./vlan-proof-capture.ts";
 import type { TriedNic } from "./vlan-proof-place.ts";
 import { factLimits } from "./limits.ts";
 

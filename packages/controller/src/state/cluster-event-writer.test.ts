@@ -3,7 +3,7 @@ import { hostName } from "@trunkline/model";
 import type { ClusterEvent } from "@trunkline/model";
 import type { EventLog } from "@trunkline/ports";
 import { frozenClock } from "../../../store/src/sqlite/store.fixture.ts";
-import { ClusterEventWriter } from "./cluster-news.ts";
+import { ClusterEventWriter } from "./cluster-event-writer.ts";
 import { silentLog } from "@trunkline/ports";
 
 const up = (host: string): ClusterEvent => ({ kind: "host-reach", host: hostName(host), reach: { kind: "up" } });

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import type { SnmpAccess } from "@trunkline/model";
-import { SwitchRegistry } from "./switch-book.ts";
+import { SwitchRegistry } from "./switch-registry.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "trunkline-switches-"));
 afterAll(() => {

@@ -12,7 +12,7 @@ import { pathOf } from "../facts/disk-identity.ts";
 import { inspectPaths, runAllowed } from "../facts/disk-look.ts";
 import { otherUsersOf } from "../facts/disk-users.ts";
 import type { AskForImages, ImageUse } from "../facts/disk-users.ts";
-import { tryRead } from "../concurrency/tell.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 
 export interface LeftoverQuestion {
   readonly world: World;

@@ -2,9 +2,9 @@
 import { known, unknown } from "@trunkline/migration";
 import type { Known, VlanProof } from "@trunkline/migration";
 import type { HostName } from "@trunkline/model";
-import { captureAtUplink, captureWhileSent } from "./vlan-proof-hear.ts";
-import type { ProofWorld, SendTimes, UplinkFrame } from "./vlan-proof-hear.ts";
-import { tryRead } from "../concurrency/tell.ts";
+import { captureAtUplink, captureWhileSent } from "./vlan-proof-capture.ts";
+import type { ProofWorld, SendTimes, UplinkFrame } from "./vlan-proof-capture.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 import { switchPortOf } from "./vlan-proof-neighbour.ts";
 import { forwardingUplinks } from "./vlan-proof-place.ts";
 import type { TriedNic, UplinkPlace } from "./vlan-proof-place.ts";

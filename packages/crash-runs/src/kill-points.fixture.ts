@@ -1,5 +1,5 @@
-import { callsThatAct } from "./strikes.ts";
-import type { KillPoint } from "./strikes.ts";
+import { callsThatAct } from "./kill-points.ts";
+import type { KillPoint } from "./kill-points.ts";
 
 /** Returns a crash for each observed moment of a run: at each record, and before and after each call. */
 export function killPointsAt(observed: Readonly<Record<string, number>>): readonly KillPoint[] {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isOnEdge } from "./dirty-looks.ts";
+import { isOnEdge } from "./dirty-samples.ts";
 import { assumedPace } from "./pace.ts";
 import type { PredictionInput } from "./predict.ts";
 

@@ -1,6 +1,6 @@
 import { oneSwitch, SeededRandom } from "@trunkline/simulator";
 import type { ClusterSpec, HostSpec, LeaseSpec, VmSpec } from "@trunkline/simulator";
-import { paths } from "./power-stage.ts";
+import { paths } from "./power-scenario.ts";
 
 /**
  * `dies`: the host loses power. `dies-with-its-controller`: the management controller fails too. `cut-off`: the host is

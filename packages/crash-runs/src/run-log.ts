@@ -4,8 +4,8 @@ import { messageOf } from "@trunkline/model";
 import type { JournalMove } from "@trunkline/ports";
 import type { SimulatedCluster, SimulatedProcess, VirtualClock } from "@trunkline/simulator";
 import { limits } from "./limits.ts";
-import { KillPointWatch, killPointText } from "./strikes.ts";
-import type { Hit, KillPoint } from "./strikes.ts";
+import { KillPointWatch, killPointText } from "./kill-points.ts";
+import type { Hit, KillPoint } from "./kill-points.ts";
 
 export interface CrashRun {
   readonly seed: number;

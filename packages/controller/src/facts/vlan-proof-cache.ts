@@ -3,7 +3,7 @@
  * networks without a recent result.
  */
 import type { VlanProof } from "@trunkline/migration";
-import type { ProofWorld } from "./vlan-proof-hear.ts";
+import type { ProofWorld } from "./vlan-proof-capture.ts";
 import { forwardingUplinks, placeOf } from "./vlan-proof-place.ts";
 import type { TriedNic, UplinkPlace } from "./vlan-proof-place.ts";
 import { nicsToTry, tryNics } from "./vlan-proof.ts";

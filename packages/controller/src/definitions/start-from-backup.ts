@@ -2,8 +2,8 @@
 import { TrunklineError } from "@trunkline/model";
 import type { HostName, KeptDefinition, BackedUpVm } from "@trunkline/model";
 import type { HostShell, Journal, Store, StoredDefinition, World } from "@trunkline/ports";
-import { whyDisksUnverified, whyNotItsDisks } from "./kept-disks.ts";
-import { proveBackedUpDisks } from "../facts/disk-kept.ts";
+import { whyDisksUnverified, whyNotItsDisks } from "./judge-backed-up-disks.ts";
+import { proveBackedUpDisks } from "../facts/backed-up-disks.ts";
 import { withNewPasswords } from "./new-passwords.ts";
 import { writeUefiVariables } from "./uefi-variables.ts";
 

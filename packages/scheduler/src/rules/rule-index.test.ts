@@ -6,7 +6,7 @@ import { vmNumber } from "../admission/cluster.fixture.ts";
 import { host, snapshot, vm } from "../evacuation/snapshot.fixture.ts";
 import { eachHost } from "./domains.ts";
 import { countedRules } from "./counted-rules.ts";
-import { RuleIndex } from "./rule-book.ts";
+import { RuleIndex } from "./rule-index.ts";
 import { RuleCounts, rulePoints } from "./rule-counts.ts";
 import { ruleOf, rulesOf } from "./rules.fixture.ts";
 

@@ -1,11 +1,11 @@
 import { hostName, vmId } from "@trunkline/model";
 import type { DiskBacking, DiskChange, FolderProof, BackedUpVm, VmDescription } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
-import { whyDisksUnverified, whyNotItsDisks } from "../definitions/kept-disks.ts";
+import { whyDisksUnverified, whyNotItsDisks } from "../definitions/judge-backed-up-disks.ts";
 import { mounted, shellOf } from "./disk-host.fixture.ts";
 import type { DiskHost, Store } from "./disk-host.fixture.ts";
 import { identifyDisks } from "./disk-identity.ts";
-import { proveBackedUpDisks } from "./disk-kept.ts";
+import { proveBackedUpDisks } from "./backed-up-disks.ts";
 import { proveFolder } from "./disk-folders.ts";
 
 const never = new AbortController().signal;

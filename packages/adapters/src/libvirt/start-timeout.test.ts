@@ -3,7 +3,7 @@ import { hostName, vmId } from "@trunkline/model";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { LibvirtHypervisor } from "./hypervisor.ts";
 import { SmallLibvirt, smallVm, uuidOf } from "./small-libvirt.fixture.ts";
-import { startError, startTimeoutMs } from "./start-patience.ts";
+import { startError, startTimeoutMs } from "./start-timeout.ts";
 
 const never = new AbortController().signal;
 let libvirt: SmallLibvirt;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { byQueueOrder } from "./by-turn.ts";
+import { byQueueOrder } from "./by-queue-order.ts";
 
 const move = (phase: string, minute: number, priority = 0) => ({
   state: { phase },

@@ -4,7 +4,7 @@ import type { HostName } from "@trunkline/model";
 import type { ShellResult, World } from "@trunkline/ports";
 import { device } from "../discovery/host-network.fixture.ts";
 import { networkOfHost } from "../discovery/known-networks.ts";
-import { pingFromPeers } from "./look-from-others.ts";
+import { pingFromPeers } from "./ping-from-peers.ts";
 
 const never = new AbortController().signal;
 const [h1, h2, h3] = [hostName("h1"), hostName("h2"), hostName("h3")];

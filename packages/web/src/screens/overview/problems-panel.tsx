@@ -14,7 +14,7 @@ import { sentence } from "../../show/error-text.ts";
 import { plural } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
-import "./trouble-panel.css";
+import "./problems-panel.css";
 
 const severities = {
   critical: { status: "danger", text: "Critical" },

@@ -3,8 +3,8 @@ import { remembered } from "@trunkline/model";
 import type { DeviceKind, Flow, Endpoint, Nic } from "../fabric.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { FabricIndex, Placement } from "../fabric-index.ts";
-import { equivalentHost } from "./alike-hosts.ts";
-import type { EquivalentHost } from "./alike-hosts.ts";
+import { equivalentHost } from "./equivalent-hosts.ts";
+import type { EquivalentHost } from "./equivalent-hosts.ts";
 import { parseInterfaceAddress, parsePrefix, prefixKey, prefixOf } from "../address/ip.ts";
 
 /**
