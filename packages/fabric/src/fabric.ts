@@ -108,7 +108,9 @@ export type Platform =
   | "junos"
   | "aos-cx"
   | "cumulus"
-  | "nvue";
+  | "nvue"
+  | "proxmox"
+  | "esxi";
 
 export interface Port {
   readonly name: string;
@@ -123,6 +125,8 @@ export interface Port {
   readonly lagInterface?: string;
   /** The host's bridge or virtual switch that has this port as an uplink. Default: any bridge of the host may use it. */
   readonly bridge?: string;
+  /** The kind of `bridge` on a host of Proxmox VE or ESXi. Default: a Linux bridge, or a standard switch. */
+  readonly bridgeKind?: "open-vswitch" | "distributed";
   /** VLANs whose tagged frames go to a VLAN device of the host, and never to the port's `bridge`. */
   readonly subinterfaces?: readonly number[];
   /** VLANs that are seen in use: the switch has learned addresses at the port, or the host itself is a member. */
@@ -210,7 +214,7 @@ export interface NamedNetwork {
  * otherwise "untagged". `bridge` is the bridge that has the cards as its ports, if one has.
  */
 export interface ObservedBridge extends NamedNetwork {
-  /** VLAN of NICs without a tag on a VLAN-aware bridge (`vlan_default_pvid`). */
+  /** VLAN of NICs without a tag on a VLAN-aware bridge (`vlan_default_pvid`). 0: their frames leave without a tag. */
   readonly defaultVlan?: number;
   /** The libvirt networks that lead to the bridge. */
   readonly labels?: readonly string[];

@@ -55,5 +55,7 @@ export const limits = {
   patchedCables: 32,
   /** Routers on a path: the initial time to live of hosts (RFC 1700, IP time to live parameter). */
   routedHops: 64,
+  /** VLANs that a guest tags itself and that are checked one by one. A longer list does not say which ones it uses. */
+  nicTrunkVlans: 64,
   namesInMessage: 10,
 } as const;

@@ -111,8 +111,6 @@ export interface ManagedUplink {
   readonly switch?: string;
   /** The card's bond or link aggregation group. */
   readonly bond?: string;
-  /** The switch must treat the cards of the bond as one link. */
-  readonly isAggregated?: boolean;
   /** Tagged VLANs that the host lets through the card. Absent: unknown. */
   readonly trunks?: readonly number[] | "all";
   /** The VLAN of the virtual switch that leaves the card without a tag. */
@@ -142,7 +140,7 @@ export interface ManagedNetwork {
   readonly switch: string;
   /** The tag of all frames. 0: none. 4095: the NIC or the guest chooses the tag. */
   readonly vlan: number;
-  /** The VLAN of NICs without a tag on a VLAN-aware bridge. */
+  /** The VLAN of NICs without a tag. 0: their frames leave without a tag. Absent: the bridge drops them. */
   readonly defaultVlan?: number;
   /** Names of uplinks. If both lists are empty, frames stay on the host. */
   readonly active: readonly string[];

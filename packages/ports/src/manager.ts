@@ -36,8 +36,11 @@ export interface ManagerConnector {
 export interface Manager {
   /** Logs in and tests the rights. @throws usage.invalid if `cluster` is missing or wrong; the errors of `read`. */
   test(signal: AbortSignal): Promise<ManagerRights>;
-  /** Later calls fetch only changes, where the API allows it. Calls must not overlap. */
-  read(signal: AbortSignal): Promise<ManagerReading>;
+  /**
+   * Later calls fetch only changes. Proxmox VE reports no changes of a VM's configuration, so its NICs may be some
+   * minutes old, unless `fresh` has its key. Overlapping calls run one after the other.
+   */
+  read(signal: AbortSignal, fresh?: readonly string[]): Promise<ManagerReading>;
   /** Asks now. Returns `unknown` without quorum, or if the manager or the VM's host is silent. @param vm its `key`. */
   locate(vm: string, signal: AbortSignal): Promise<VmPlace>;
   /**

@@ -99,6 +99,8 @@ export const device = entry("device", {
     "aos-cx",
     "cumulus",
     "nvue",
+    "proxmox",
+    "esxi",
   ]).optional(),
   bridge: text.optional(),
   ovsdb: text.optional(),

@@ -22,6 +22,7 @@ type Observed =
   | "measured"
   | "bridges"
   | "subinterfaces"
+  | "bridgeKind"
   | "vlansInUse"
   | "untagged"
   | "attachment";

@@ -1,6 +1,7 @@
 /** Rule vlan-path for the uplinks of hosts that run no VM of a port group now, but may get one from their cluster. */
 import { grouped } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
+import { networkVlan } from "../fabric.ts";
 import type { Finding } from "./finding.ts";
 import { segmentMembers } from "./members.ts";
 import { uplinksOfNic } from "./vlan-uplinks.ts";
@@ -22,7 +23,8 @@ export function landingUplinks(
     for (const host of [...segmentMembers(index, segment).byPolicy].sort()) {
       const vlan = index.device(host)?.networks?.find(({ name }) => name === network)?.vlan;
       // Rule port-group reports a port group that is missing or has another VLAN.
-      if (present.has(host) || vlan === undefined || vlan !== index.vlanOf(segment, host)) continue;
+      const isChosenByNic = vlan === networkVlan.all && nic.attachment !== undefined;
+      if (present.has(host) || vlan === undefined || (!isChosenByNic && vlan !== index.vlanOf(segment, host))) continue;
       const { faults = [] } = uplinksOfNic(index, nic, host) ?? {};
       if (faults.length === 0) continue;
       const isStandby = faults.every((fault) => fault.isStandby);

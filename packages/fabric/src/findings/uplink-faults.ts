@@ -169,6 +169,13 @@ function hostFault({ host, network = "the bridge", vlan }: Place, exit: NicExit,
   const { port, ownVlan, sends, accepts } = exit;
   const name = interfaceOf(port);
   const subject = `${host}/${name}`;
+  if (ownVlan === undefined && sends === undefined)
+    return {
+      subject,
+      problem: `${network} on ${host} does not pass frames without a tag through ${name}`,
+      repair: [],
+      advice: `give the NIC the tag ${vlan}, or let ${network} on ${host} pass frames without a tag`,
+    };
   if (ownVlan === undefined || (wanted !== 0 && ownVlan !== vlan && sends !== undefined))
     return {
       subject,

@@ -63,6 +63,8 @@ function named(name: string, platform: Platform): string | undefined {
       return cumulus(name) ? name : undefined;
     case "linux-bridge":
     case "open-vswitch":
+    case "proxmox":
+    case "esxi":
       return name;
   }
 }

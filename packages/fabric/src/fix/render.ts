@@ -15,6 +15,7 @@ import { vlanInterfaceOf } from "./interface-names.ts";
 import { iosLines } from "./ios.ts";
 import { junosLines } from "./junos.ts";
 import { linuxBridgeLines } from "./linux-bridge.ts";
+import { esxiLines, proxmoxLines } from "./managed-hosts.ts";
 import { nxosLines } from "./nx-os.ts";
 import { openVswitchLines } from "./open-vswitch.ts";
 import { deviceOf, platformOf, portOf } from "./target.ts";
@@ -30,6 +31,8 @@ const dialects: Readonly<Record<Platform, Dialect>> = {
   "aos-cx": aosCxLines,
   cumulus: ncluLines,
   nvue: nvueLines,
+  proxmox: proxmoxLines,
+  esxi: esxiLines,
 };
 
 export function renderChange(fabric: Fabric, change: ConfigChange, platform?: Platform): readonly string[] {
@@ -59,7 +62,7 @@ const isLinux = (language: Platform): boolean => language === "linux-bridge" || 
 
 /** Adds the device name, because commands for two devices may be identical. */
 function withDeviceName(device: string, language: Platform, lines: readonly string[]): readonly string[] {
-  if (lines.length === 0) return [];
+  if (lines.length === 0 || language === "proxmox" || language === "esxi") return lines;
   if (language === "junos" || language === "cumulus" || language === "nvue") return [`# on ${device}`, ...lines];
   if (!isLinux(language)) return [`! on ${device}`, ...lines];
   // Shell commands get the prefix `on HOST:`, except commands that name the device's database.

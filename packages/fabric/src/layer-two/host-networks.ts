@@ -6,7 +6,7 @@ import { remembered } from "@trunkline/model";
 import type { FabricIndex, LinkView } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import { networkVlan } from "../fabric.ts";
-import type { Device, NamedNetwork, Port } from "../fabric.ts";
+import type { Device, NamedNetwork, ObservedBridge, Port } from "../fabric.ts";
 import { pvidOf, untaggedVlan } from "../ports.ts";
 import type { BundleView } from "./bridges.ts";
 import type { VlanDomain } from "./vlan-domain.ts";
@@ -59,14 +59,16 @@ function useOf(index: FabricIndex, name: string): HostUse | undefined {
     const useAt = (port: string): PortUse => remembered(ports, port, () => ({ vlans: new Set(), sending: new Set() }));
     const [assigned, unassigned] = [new Set<number>(), new Set<number>()];
     const down = new Set(index.linksOf(name).flatMap((view) => (isLinkUsable(view) ? [] : [view.near.port])));
-    for (const network of [...(device.networks ?? []), ...(device.bridges ?? [])]) {
+    const networks: readonly ObservedBridge[] = [...(device.networks ?? []), ...(device.bridges ?? [])];
+    for (const network of networks) {
+      const vlans = network.defaultVlan === networkVlan.untagged ? [network.vlan, network.defaultVlan] : [network.vlan];
       const uplinks = assignedUplinks(device, network);
       (uplinks === undefined ? unassigned : assigned).add(network.vlan);
       const hasActive = uplinks?.some(({ port, isStandby }) => !isStandby && !down.has(port.name)) === true;
       for (const { port, isStandby } of uplinks ?? device.ports.map((one) => ({ port: one, isStandby: false }))) {
         const use = useAt(port.name);
-        use.vlans.add(network.vlan);
-        if (!isStandby || !hasActive) use.sending.add(network.vlan);
+        for (const vlan of vlans) use.vlans.add(vlan);
+        if (!isStandby || !hasActive) for (const vlan of vlans) use.sending.add(vlan);
       }
     }
     // A card with VLAN devices hands its untagged frames to the host itself.

@@ -94,6 +94,7 @@ function tagsAt(
 ): Pick<NicExit, "ownVlan" | "sends" | "accepts"> {
   if (network?.vlan === networkVlan.untagged) return { ownVlan: undefined, sends: 0, accepts: [0] };
   const ownVlan = network === undefined || network.vlan === networkVlan.all ? inner : network.vlan;
+  if (ownVlan === networkVlan.untagged) return { ownVlan: undefined, sends: 0, accepts: [0] };
   if (ownVlan === undefined) return { ownVlan, sends: undefined, accepts: [] };
   const isSubinterface = subinterfaces.includes(ownVlan) && (bridge === undefined || network?.bridge !== bridge);
   if (isSubinterface) return { ownVlan: undefined, sends: ownVlan, accepts: [ownVlan] };

@@ -1,0 +1,92 @@
+/**
+ * Finds the switch port of each uplink of managed hosts. What a host hears by CDP or LLDP replaces a described link,
+ * because a description may be out of date. The neighbour tables of switches fill the remaining gaps.
+ */
+import { defined } from "@trunkline/model";
+import type { ManagedHost, ManagedNeighbour } from "@trunkline/model";
+import type { Device, Fabric, Link, Port } from "../fabric.ts";
+import { macText } from "../imports/addresses.ts";
+import type { PortHint } from "../imports/config/config-import.ts";
+import { deviceName } from "../imports/sound/clean-names.ts";
+import { linkId } from "../migration-path.ts";
+import { deviceNamed, portNamed } from "../names.ts";
+import { endName } from "../path/text.ts";
+import type { FabricEnd } from "../ports.ts";
+
+/** Returns the fabric with the hosts' cables, and with the switches and ports that only the hosts know. */
+export function withHostCables(base: Fabric, hosts: readonly ManagedHost[], hints: readonly PortHint[]): Fabric {
+  const devices = new Map(base.devices.map((device) => [device.name, device]));
+  const hostNames = new Set<string>(hosts.map(({ name }) => name));
+  const links = new Map(base.links.map((link) => [linkId(link), link]));
+  const linkAt = new Map(base.links.flatMap((link) => [link.a, link.b].map((end) => [endName(end), link] as const)));
+  const plug = (link: Link): void => {
+    if (links.has(linkId(link))) return;
+    for (const end of [link.a, link.b]) {
+      const replaced = linkAt.get(endName(end));
+      if (replaced !== undefined) links.delete(linkId(replaced));
+      linkAt.set(endName(end), link);
+    }
+    links.set(linkId(link), link);
+  };
+  const heard = new Set<string>();
+  for (const { name: host, network } of hosts)
+    for (const { name: port, neighbour } of network.uplinks) {
+      if (neighbour === undefined) continue;
+      const near = { device: host, port };
+      const { far, isKnown } = farEndOf(neighbour, devices);
+      if (hostNames.has(far.device) || (!isKnown && linkAt.has(endName(near)))) continue;
+      // Several hosts hear the same port if a switch without CDP or LLDP is between them.
+      if (heard.has(endName(far))) continue;
+      heard.add(endName(far));
+      if (!isKnown) devices.set(far.device, withUnknownPort(devices.get(far.device), far));
+      plug({ a: near, b: far, source: neighbour.protocol, origin: "observed" });
+    }
+  for (const hint of hints) {
+    const near = uplinkNamedBy(hint, hosts);
+    if (near === undefined || linkAt.has(endName(near)) || linkAt.has(endName(hint))) continue;
+    plug({ a: near, b: { device: hint.device, port: hint.port }, ...defined({ source: hint.neighbour?.source }) });
+  }
+  for (const { name: device, network } of hosts)
+    for (const { name: port, speedBps } of network.uplinks) {
+      const link = linkAt.get(endName({ device, port }));
+      if (link === undefined || speedBps === undefined || !links.has(linkId(link))) continue;
+      links.set(linkId(link), { ...link, capacityBps: link.capacityBps ?? speedBps });
+    }
+  return { ...base, devices: [...devices.values()], links: [...links.values()] };
+}
+
+function farEndOf(
+  { names, ports }: ManagedNeighbour,
+  devices: ReadonlyMap<string, Device>,
+): { readonly far: FabricEnd; readonly isKnown: boolean } {
+  const device = deviceNamed([...devices.keys()], names) ?? deviceName(names[0] ?? "");
+  const port = portNamed(devices.get(device)?.ports.map(({ name }) => name) ?? [], ports);
+  return { far: { device, port: port ?? ports[0] ?? "unnamed" }, isKnown: port !== undefined };
+}
+
+/** A switch that only the hosts know has further cables, which may lead to any other switch. */
+function withUnknownPort(known: Device | undefined, { device, port }: FabricEnd): Device {
+  const vlans = { kind: "unknown", why: "only a host's CDP or LLDP data names the port" } as const;
+  const others: Port = { name: "other ports", vlans, hasUnknownCable: true };
+  const base = known ?? { name: device, kind: "switch", ports: [others], unread: "the switch was not read" };
+  return { ...base, ports: [...base.ports, { name: port, vlans }] };
+}
+
+/** ESXi and lldpd send the card's MAC address as the ID of their port. */
+function uplinkNamedBy({ neighbour }: PortHint, hosts: readonly ManagedHost[]): FabricEnd | undefined {
+  if (neighbour === undefined) return undefined;
+  const { device, port = "" } = neighbour;
+  const mac = macText(port);
+  const name = deviceNamed(
+    hosts.map((host) => host.name),
+    [device],
+  );
+  for (const host of hosts) {
+    const cards = host.network.uplinks;
+    const byMac = mac === undefined ? undefined : cards.find((card) => card.mac === mac)?.name;
+    const names = host.name === name ? cards.map((card) => card.name) : [];
+    const found = name === undefined || host.name === name ? (byMac ?? portNamed(names, [port])) : undefined;
+    if (found !== undefined) return { device: host.name, port: found };
+  }
+  return undefined;
+}

@@ -1,0 +1,274 @@
+/**
+ * Checks whether each NIC of a managed VM works on a host: the network exists there, and both ends of each uplink's
+ * cable carry the VLAN. Every connected NIC gets a result, so a NIC that is not understood never passes silently.
+ */
+import { defined, managerProductNames, shellWord } from "@trunkline/model";
+import type {
+  CheckResult,
+  HostName,
+  ManagedHost,
+  ManagedNetwork,
+  ManagedNic,
+  ManagedVm,
+  ManagerReading,
+  Severity,
+} from "@trunkline/model";
+import { memoTable } from "../fabric-index.ts";
+import type { FabricIndex } from "../fabric-index.ts";
+import { networkVlan } from "../fabric.ts";
+import { judgeUplinks } from "../findings/uplink-faults.ts";
+import { isIsolated } from "../findings/vlan-uplinks.ts";
+import type { NicPlace } from "../layer-two/nic-exits.ts";
+import { repairText } from "../repair/repair-text.ts";
+import { hasUplinks, isInternal, networkNamed, nicKey, vlansOfNic } from "./nic-places.ts";
+
+interface Question {
+  readonly index: FabricIndex;
+  readonly reading: ManagerReading;
+  readonly source: ManagedHost;
+  readonly target: ManagedHost;
+  readonly nic: ManagedNic;
+}
+
+/** A result that does not name the VM, so that all VMs of a network share it. */
+interface NicResult extends Omit<CheckResult, "message"> {
+  readonly message: (vm: string) => string;
+}
+
+const tables = memoTable<Map<string, readonly NicResult[]>>("checks of managed NICs");
+
+/**
+ * @param index of the fabric that `withManagedCluster` has made of the reading.
+ * @param target the VM's own host judges the present state. To judge a migration that has ended, set `vm.host` to the
+ * previous host: only that host shows the VLAN of a NIC without a tag.
+ */
+export function managedNicChecks(
+  index: FabricIndex,
+  reading: ManagerReading,
+  vm: ManagedVm,
+  target: HostName,
+): readonly CheckResult[] {
+  const [from, to] = [vm.host, target].map((name) => reading.hosts.find((host) => host.name === name));
+  const unknown = (message: string): CheckResult => ({
+    rule: "vlan-trunked",
+    severity: "unknown",
+    subject: vm.name,
+    message,
+  });
+  if (from === undefined || to === undefined)
+    return [unknown(`${managerProductNames[reading.product]} does not list ${from === undefined ? vm.host : target}`)];
+  const table = index.remember(tables, reading, () => new Map<string, readonly NicResult[]>());
+  const results = vm.nics
+    .filter(({ isConnected }) => isConnected)
+    .flatMap((nic) => {
+      const key = [vm.host, target, nicKey(nic)].join("\u0000");
+      const found = table.get(key) ?? nicResults({ index, reading, source: from, target: to, nic });
+      table.set(key, found);
+      return found.map(({ message, ...result }): CheckResult => ({ ...result, message: message(vm.name) }));
+    });
+  const unread = vm.nicsUnknown === undefined ? [] : [unknown(`the NICs of ${vm.name} are unknown: ${vm.nicsUnknown}`)];
+  return [...unread, ...new Map(results.map((result) => [`${result.subject}\n${result.message}`, result])).values()];
+}
+
+function nicResults(question: Question): readonly NicResult[] {
+  const { index, reading, source, target, nic } = question;
+  const subject = nic.network === "" ? target.name : `${target.name}/${nic.network}`;
+  const unknown = (why: string, rule = "vlan-trunked"): NicResult => ({
+    rule,
+    severity: "unknown",
+    subject,
+    message: (vm) => `it is unknown whether the network reaches ${vm} on ${target.name}: ${why}`,
+  });
+  if (nic.unknown !== undefined) return [unknown(nic.unknown)];
+  const doubt = target.network.unknown ?? target.silent;
+  if (doubt !== undefined) return [unknown(doubt, "bridge-present"), unknown(doubt)];
+  const [before, network] = [networkNamed(source, nic.network), networkNamed(target, nic.network)];
+  const noun = nounOf(network ?? before);
+  if (network === undefined)
+    return [
+      {
+        rule: "bridge-present",
+        severity: "block",
+        subject,
+        message: (vm) => `${target.name} has no ${noun} ${nic.network}, which ${vm} uses`,
+        fix: creationText(target.name, nic.network, before),
+      },
+    ];
+  if (network.unknown !== undefined) return [unknown(network.unknown)];
+  const present: NicResult = {
+    rule: "bridge-present",
+    severity: "pass",
+    subject,
+    message: () => `${target.name} has the ${noun} ${network.name}`,
+  };
+  const results = [present, ...mtuResults(question, before, network)];
+  if (isInternal(reading, network.name)) return [...results, internalResult(question, subject)];
+  const { vlans, unknown: why } = vlansOfNic(index, reading, source, nic);
+  if (vlans.length === 0 && !hasUplinks(network)) return [...results, withoutUplink(question, before, subject)];
+  const changed = vlans.length === 0 ? changedTag(question, before, network) : undefined;
+  if (changed !== undefined) return [...results, changed];
+  return [
+    ...results,
+    ...vlans.flatMap(({ place, vlan }) => vlanResults(question, network, place, vlan)),
+    ...(why === undefined ? [] : [unknown(why)]),
+  ];
+}
+
+function vlanResults(question: Question, network: ManagedNetwork, nic: NicPlace, vlan: number): readonly NicResult[] {
+  const { index, source, target } = question;
+  const isMove = source !== target;
+  const rule = "vlan-trunked";
+  const subject = `${target.name}/${network.name}`;
+  const before = networkNamed(source, network.name);
+  // Two tags are different segments, unless the fabric gives one segment a number for each site.
+  const [segment] = index.segmentsOfVlan(vlan, source.name);
+  const wanted = (segment && index.vlanOf(segment.name, target.name)) ?? vlan;
+  const changed = isTag(network.vlan) && network.vlan !== wanted ? changedTag(question, before, network) : undefined;
+  if (changed !== undefined) return [changed];
+  const verdict = judgeUplinks(index, { host: target.name, nic, vlan: wanted, ...(isMove && { model: source.name }) });
+  if (verdict === undefined) return [withoutUplink(question, before, subject)];
+  const isNoWorse = isMove && isIsolated(judgeUplinks(index, { host: source.name, nic, vlan }));
+  const faults = verdict.faults.map(({ subject: port, problem, isStandby, repair, advice }): NicResult => {
+    const state = isMove || isStandby ? "would be" : "is";
+    const when = isStandby ? " when the standby uplink takes over" : isNoWorse ? `, as on ${source.name}` : "";
+    return {
+      rule,
+      severity: isStandby || isNoWorse ? "warn" : "block",
+      subject: port,
+      message: (vm) => `${problem}; ${vm} ${state} cut off on ${target.name}${when}`,
+      ...defined({ fix: repair.length > 0 ? repairText(index, repair) : advice }),
+    };
+  });
+  if (verdict.faults.some(({ isStandby }) => !isStandby)) return faults;
+  if (verdict.unknown.length === 0 && verdict.open.some(({ isStandby }) => !isStandby)) {
+    const message = (): string =>
+      `the uplinks of ${network.name} on ${target.name} and their switch ports carry VLAN ${wanted}`;
+    return [{ rule, severity: "pass", subject, message }, ...faults];
+  }
+  if (isHeard(target, network, wanted)) {
+    const message = (): string =>
+      `all active uplinks of ${network.name} on ${target.name} receive frames of VLAN ${wanted}`;
+    return [{ rule: "vlan-heard", severity: "pass", subject, message }, ...faults];
+  }
+  const undecided = { subject, why: `the uplinks of ${subject} cannot be judged`, advice: undefined };
+  const doubts = (verdict.unknown.length > 0 ? verdict.unknown : [undecided]).map(
+    ({ subject: port, why, advice }): NicResult => ({
+      rule,
+      severity: "unknown",
+      subject: port,
+      message: (vm) => `it is unknown whether VLAN ${wanted} reaches ${vm} on ${target.name}: ${why}`,
+      ...defined({ fix: advice }),
+    }),
+  );
+  return [...doubts, ...faults];
+}
+
+const isTag = (vlan: number): boolean => vlan !== networkVlan.untagged && vlan !== networkVlan.all;
+
+function isHeard({ network: { uplinks } }: ManagedHost, { active, vlan: tag }: ManagedNetwork, vlan: number): boolean {
+  const cards = uplinks.filter(({ name, isUp }) => active.includes(name) && isUp !== false);
+  return tag === vlan && cards.length > 0 && cards.every(({ heardVlans }) => heardVlans?.includes(vlan) === true);
+}
+
+/** Both managers compare only the names of networks. */
+function changedTag(
+  { source, target }: Question,
+  before: ManagedNetwork | undefined,
+  network: ManagedNetwork,
+): NicResult | undefined {
+  if (before === undefined || before.unknown !== undefined || before.vlan === network.vlan) return undefined;
+  const text = (vlan: number): string =>
+    isTag(vlan) ? `VLAN ${vlan}` : vlan === networkVlan.all ? "a trunk" : "untagged";
+  const advice = `make ${network.name} on ${target.name} ${text(before.vlan)}`;
+  return {
+    rule: "vlan-trunked",
+    severity: "block",
+    subject: `${target.name}/${network.name}`,
+    message: (vm) =>
+      `${network.name} is ${text(before.vlan)} on ${source.name} but ${text(network.vlan)} on ${target.name}; ${vm} would be in another network`,
+    fix: network.kind === "port-group" ? `on ${target.name}: ${vlanCommand(before)}` : advice,
+  };
+}
+
+function internalResult({ source, target, nic }: Question, subject: string): NicResult {
+  const fact = `${nic.network} has no uplink on any host`;
+  if (source === target) return { rule: "vlan-trunked", severity: "pass", subject, message: () => fact };
+  return {
+    rule: "vlan-trunked",
+    severity: "warn",
+    subject,
+    message: (vm) => `${fact}, so ${vm} would no longer reach the VMs that stay on ${source.name} through it`,
+    fix: `migrate the VMs of ${nic.network} together, or connect it to an uplink`,
+  };
+}
+
+function withoutUplink(
+  { source, target, nic }: Question,
+  before: ManagedNetwork | undefined,
+  subject: string,
+): NicResult {
+  const isNoWorse = source !== target && before !== undefined && before.unknown === undefined && !hasUplinks(before);
+  const state = source === target ? "is" : "would be";
+  return {
+    rule: "vlan-trunked",
+    severity: isNoWorse ? "warn" : "block",
+    subject,
+    message: (vm) => `${nic.network} on ${target.name} has no uplink; ${vm} ${state} cut off`,
+    fix: `connect ${nic.network} on ${target.name} to an uplink`,
+  };
+}
+
+/** A guest of Proxmox VE may take its MTU from the bridge. A guest of vSphere keeps 1,500 bytes unless it is set. */
+function mtuResults(
+  { reading, source, target }: Question,
+  before: ManagedNetwork | undefined,
+  network: ManagedNetwork,
+): readonly NicResult[] {
+  const [need, mtu] = [before?.mtu, network.mtu];
+  if (source === target || need === undefined || mtu === undefined) return [];
+  const tooSmall: Severity = reading.product === "proxmox" ? "block" : "warn";
+  return [
+    {
+      rule: "bridge-mtu",
+      severity: mtu >= need ? "pass" : tooSmall,
+      subject: `${target.name}/${network.name}`,
+      message: (vm) =>
+        `${network.name} on ${target.name} has an MTU of ${mtu} bytes, and ${vm} can send packets up to ${need} bytes`,
+      ...(mtu < need && { fix: mtuText(target.name, network, need) }),
+    },
+  ];
+}
+
+function mtuText(host: string, network: ManagedNetwork, mtu: number): string {
+  if (network.kind === "port-group")
+    return `on ${host}: esxcli network vswitch standard set --vswitch-name=${shellWord(network.switch)} --mtu=${mtu}`;
+  if (network.kind === "distributed-port-group")
+    return `set the MTU of the distributed switch ${network.switch} to ${mtu}`;
+  return `on ${host}, set "mtu ${mtu}" for ${network.switch} and its ports in /etc/network/interfaces, then run: ifreload -a`;
+}
+
+function nounOf(network: ManagedNetwork | undefined): string {
+  if (network === undefined) return "network";
+  if (network.kind === "vnet") return "VNet";
+  return network.kind === "port-group" || network.kind === "distributed-port-group" ? "port group" : "bridge";
+}
+
+const groupOption = ({ name }: ManagedNetwork): string => `--portgroup-name=${shellWord(name)}`;
+
+const vlanCommand = (network: ManagedNetwork): string =>
+  `esxcli network vswitch standard portgroup set ${groupOption(network)} --vlan-id=${network.vlan}`;
+
+function creationText(host: string, name: string, model: ManagedNetwork | undefined): string {
+  if (model === undefined) return `create ${name} on ${host}`;
+  switch (model.kind) {
+    case "port-group":
+      return `on ${host}: esxcli network vswitch standard portgroup add ${groupOption(model)} --vswitch-name=${shellWord(model.switch)} && ${vlanCommand(model)}`;
+    case "distributed-port-group":
+      return `add ${host} to the distributed switch ${model.switch}`;
+    case "vnet":
+      return `add ${host} to the nodes of the SDN zone of ${name}, and apply the SDN configuration`;
+    case "linux-bridge":
+    case "open-vswitch":
+      return `create the bridge ${name} on ${host} under System > Network, and apply the configuration`;
+  }
+}
