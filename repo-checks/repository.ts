@@ -38,6 +38,10 @@ export function isTest(path: string): boolean {
   return /\.test\.tsx?$/.test(path);
 }
 
+export function isTestCode(path: string): boolean {
+  return isTest(path) || /\.fixture\.tsx?$/.test(path);
+}
+
 function isFile(path: string): boolean {
   return statSync(join(repositoryRoot, path), { throwIfNoEntry: false })?.isFile() === true;
 }

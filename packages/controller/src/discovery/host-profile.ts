@@ -11,9 +11,9 @@ import type {
 } from "@trunkline/model";
 import type { HostShell, World } from "@trunkline/ports";
 import { noShell, sharedLimits } from "@trunkline/ports";
-import { cablesBelow } from "../facts/vlan-proof-neighbour.ts";
 import { readHostNetwork } from "./host-network.ts";
 import { linesIn, mountsIn, problemOf } from "./host-answers.ts";
+import { cablesBelow } from "./link-stack.ts";
 
 /** LLDP timeout. Long enough only for neighbours that lldpd has stored, because switches send LLDP every 30 s. */
 const listenMs = 1_000;

@@ -27,3 +27,24 @@ export function cardsBelow(device: HostLink, links: readonly HostLink[], depth =
  */
 export const subinterfacesOf = ({ name }: HostLink, links: readonly HostLink[]): readonly number[] =>
   links.flatMap(({ lower, vlan, hasServiceTags }) => (lower === name && hasServiceTags !== true ? (vlan ?? []) : []));
+
+/** Finds the network cards below VLANs and bonds, because LLDP works per cable. */
+export function cablesBelow(uplinks: readonly string[], links: readonly HostLink[]): readonly string[] {
+  const cables = new Set<string>();
+  const open = [...uplinks];
+  const seen = new Set<string>();
+  for (let name = open.pop(); name !== undefined; name = open.pop()) {
+    if (seen.has(name)) continue;
+    seen.add(name);
+    const link = links.find((candidate) => candidate.name === name);
+    const below = [
+      ...(link?.lower === undefined || link.kind === "veth" ? [] : [link.lower]),
+      ...(link?.kind === "bond" || link?.kind === "team"
+        ? links.filter(({ master }) => master === name).map((member) => member.name)
+        : []),
+    ];
+    if (below.length === 0) cables.add(name);
+    open.push(...below);
+  }
+  return [...cables].sort();
+}

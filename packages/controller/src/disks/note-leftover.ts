@@ -1,9 +1,8 @@
-import type { DiskLeftover, MoveRequest } from "@trunkline/model";
+import type { MoveRequest } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { DiskRecords, World } from "@trunkline/ports";
 import { inspectPaths } from "../facts/disk-look.ts";
-
-export type LeftFile = Omit<DiskLeftover, "image" | "leftAt">;
+import type { LeftFile } from "../state/move-observer.ts";
 
 /**
  * Stores a file that a VM does not use any more, with its identity. If the VM has returned to a file that it had left,

@@ -3,21 +3,13 @@
  * moves then decide on each one, and a refused one makes room for another choice.
  */
 import { TrunklineError, messageOf } from "@trunkline/model";
-import type {
-  DiskLeftover,
-  DiskUse,
-  HostName,
-  MoveId,
-  Snapshot,
-  StayingDisk,
-  StorageMove,
-  StoragePlan,
-} from "@trunkline/model";
+import type { DiskLeftover, DiskUse, MoveId, Snapshot, StayingDisk, StorageMove, StoragePlan } from "@trunkline/model";
 import type { DiskRecords, World } from "@trunkline/ports";
 import { placeKey, planStorageBalance, planStorageDrain } from "@trunkline/scheduler";
 import type { PlannedDisk, SpaceThresholds, StorageDraft, StorageState } from "@trunkline/scheduler";
 import type { DiskMovePlane } from "../plane/disk-move-plane.ts";
 import type { StorageView } from "./storage-view.ts";
+import type { StorageSpec } from "../plane/storage-plane.ts";
 
 const limits = {
   /** A balance moves no disk twice within this time. */
@@ -28,10 +20,6 @@ const limits = {
   recentMoves: 1_000,
   fullDays: 7,
 } as const;
-
-export type StorageSpec =
-  | { readonly kind: "balance" }
-  | { readonly kind: "drain"; readonly host: HostName; readonly pool: string };
 
 export interface StorageSettings {
   readonly automation: "manual" | "automatic";

@@ -1,6 +1,5 @@
 import type { HostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import type { HostLink } from "../discovery/nic-links.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { activeCablesOf } from "./vlan-proof-place.ts";
 import type { UplinkVlan } from "./vlan-proof-place.ts";
@@ -30,25 +29,4 @@ export async function switchPortOf(
   if (ports.length === 0) return undefined;
   const names = [...new Set(ports)].join(" and ");
   return groups.some((group) => group.length > 1) ? `the LAG that contains ${names}` : names;
-}
-
-/** Finds the network cards below VLANs and bonds, because LLDP works per cable. */
-export function cablesBelow(uplinks: readonly string[], links: readonly HostLink[]): readonly string[] {
-  const cables = new Set<string>();
-  const open = [...uplinks];
-  const seen = new Set<string>();
-  for (let name = open.pop(); name !== undefined; name = open.pop()) {
-    if (seen.has(name)) continue;
-    seen.add(name);
-    const link = links.find((candidate) => candidate.name === name);
-    const below = [
-      ...(link?.lower === undefined || link.kind === "veth" ? [] : [link.lower]),
-      ...(link?.kind === "bond" || link?.kind === "team"
-        ? links.filter(({ master }) => master === name).map((member) => member.name)
-        : []),
-    ];
-    if (below.length === 0) cables.add(name);
-    open.push(...below);
-  }
-  return [...cables].sort();
 }

@@ -5,9 +5,9 @@ import type { VmNic } from "@trunkline/model";
 import { bridgesOf } from "../network/host-bridges.ts";
 import type { NetworkingReading } from "../network/host-bridges.ts";
 import type { HostLink } from "../discovery/nic-links.ts";
-import { cablesBelow } from "./vlan-proof-neighbour.ts";
 import { placeOf } from "./vlan-proof-place.ts";
 import { parseLearned } from "./vlan-proof-table.ts";
+import { cablesBelow } from "../discovery/link-stack.ts";
 
 const link = (name: string, more: Partial<HostLink> = {}): HostLink => ({
   name,

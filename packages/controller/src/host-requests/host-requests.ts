@@ -14,10 +14,10 @@ import type {
 import type { World } from "@trunkline/ports";
 import type { CutOffHost } from "@trunkline/scheduler";
 import type { ClusterView } from "../hosts/cluster-view.ts";
-import type { HostPlane, MaintenanceOptions, PowerSpec } from "../plane/control-plane.ts";
+import type { HostPlane, MaintenanceOptions, NewHost, PowerSpec } from "../plane/control-plane.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
 import type { CutOffHosts } from "../maintenance/cut-off-hosts.ts";
-import type { HostController, NewHost } from "../hosts/host-controller.ts";
+import type { HostController } from "../hosts/host-controller.ts";
 import type { MaintenanceController } from "../maintenance/maintenance-controller.ts";
 import type { PowerLoop } from "../power/power-loop.ts";
 import type { UpdateController } from "../updates/update-controller.ts";

@@ -16,6 +16,7 @@ import type { HostState } from "@trunkline/scheduler";
 import type { OperatorIntents } from "../state/operator-intents.ts";
 import { snapshotOf, unasked } from "./snapshot-builder.ts";
 import type { HostReading } from "./snapshot-builder.ts";
+import type { CollectorStats } from "../metrics/collector-stats.ts";
 
 class Rounds {
   readonly #missing = new Set<string>();
@@ -64,20 +65,6 @@ export interface CollectorOptions {
 export interface CollectorLimits {
   readonly questionMs: number;
   readonly hostsAskedAtOnce: number;
-}
-
-export interface CollectorStats {
-  readonly questions: number;
-  readonly failures: number;
-  readonly cycleMs: number | null;
-  readonly hosts: readonly HostLag[];
-}
-
-export interface HostLag {
-  readonly host: HostName;
-  readonly isUp: boolean;
-  readonly lagMs: number | null;
-  readonly questionMs: number;
 }
 
 export class Collector {

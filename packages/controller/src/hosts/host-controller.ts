@@ -5,16 +5,15 @@ import { isSameDaemon, parseHost } from "@trunkline/config";
 import { readHostProfile } from "../discovery/host-profile.ts";
 import type { Collector } from "./collector.ts";
 import { knownHost } from "./first-survey.ts";
-import type { MoveQueue } from "../moves/move-queue.ts";
 import { isSameHost } from "./same-host.ts";
 import { sharedLimits } from "@trunkline/ports";
-
-export type NewHost = Omit<InventoryHost, "name"> & { readonly name?: HostName };
+import type { NewHost } from "../plane/control-plane.ts";
+import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 
 export interface HostControllerOptions {
   readonly world: World;
   readonly store: Store;
-  readonly moves: Pick<MoveQueue, "unfinished">;
+  readonly moves: { readonly unfinished: UnfinishedMoves };
   readonly collector: Collector;
   readonly log: ServiceLog;
 }

@@ -7,12 +7,12 @@
  */
 import { Registry, collectDefaultMetrics } from "prom-client";
 import type { EnergyFigures, HostName, MoveReport, Snapshot, StandbyPhase, UpdatedHost } from "@trunkline/model";
-import type { CollectorStats } from "../hosts/collector.ts";
 import { defineInstruments, httpMethods } from "./instruments.ts";
 import type { Instruments } from "./instruments.ts";
 import { measureMove } from "./measure-move.ts";
 import { measureSnapshot } from "./measure-snapshot.ts";
 import { metricsLimits } from "./limits.ts";
+import type { CollectorStats } from "./collector-stats.ts";
 
 export interface MetricsOptions {
   readonly version: string;

@@ -12,7 +12,7 @@ import type { World } from "@trunkline/ports";
 import { compareImages } from "../facts/disk-compare.ts";
 import { filesLeftBy } from "../disks/note-leftover.ts";
 import type { VolumeOutcomes } from "./make-volumes.ts";
-import type { MoveObserver } from "./move-observer.ts";
+import type { MoveObserver } from "../state/move-observer.ts";
 import { sharedLimits } from "@trunkline/ports";
 
 export async function cleanUpDisks(

@@ -15,7 +15,7 @@ import { refuseHeld } from "@trunkline/scheduler";
 import type { Arrival } from "@trunkline/scheduler";
 import type { Journal, World } from "@trunkline/ports";
 import { transferAndVerify } from "./transfer-and-verify.ts";
-import type { MoveObserver } from "./move-observer.ts";
+import type { MoveObserver } from "../state/move-observer.ts";
 import { judgeMove } from "./judge-move.ts";
 import type { AutomationPolicy, Expectation, JudgedMove } from "./judged-move.ts";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";

@@ -18,7 +18,6 @@ import { countText, TrunklineError, messageOf, networkOf } from "@trunkline/mode
 import type { HostName, MoveId, MoveReport, MoveRequest, Network, Snapshot, WaitReason } from "@trunkline/model";
 import type { JournalMove, Store, World } from "@trunkline/ports";
 import { filesLeftBy, noteLeftover } from "../disks/note-leftover.ts";
-import type { LeftFile } from "../disks/note-leftover.ts";
 import { linkUserOf } from "./judge-move.ts";
 import type { AutomationPolicy } from "./judged-move.ts";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
@@ -34,6 +33,7 @@ import { LeftDescriptions } from "./left-descriptions.ts";
 import { SettleController } from "./settle-controller.ts";
 import { Signal } from "../concurrency/signal.ts";
 import { controllerLimits } from "../limits.ts";
+import type { LeftFile } from "../state/move-observer.ts";
 
 const limits = {
   /** Maximum number of waiting moves. A longer queue indicates a client error. */

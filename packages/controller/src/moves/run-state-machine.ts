@@ -13,7 +13,7 @@ import type { FrameHandover, HypervisorEvent, Journal, World } from "@trunkline/
 import type { VerificationResult, Verification } from "./verify/verification.ts";
 import { EffectRunner } from "./effects.ts";
 import type { VolumeOutcomes } from "./make-volumes.ts";
-import type { MoveObserver } from "./move-observer.ts";
+import type { MoveObserver } from "../state/move-observer.ts";
 import { sendToBothInTime, steerCopy } from "./steer-copy.ts";
 import type { CopyWatch } from "./steer-copy.ts";
 import type { DefinitionBefore } from "./stored-definition.ts";

@@ -6,7 +6,7 @@ import { initialState, isOver } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { HostName, MoveId, MoveReport, MoveRequest } from "@trunkline/model";
 import type { Journal, JournalMove, World } from "@trunkline/ports";
-import type { MoveObserver } from "./move-observer.ts";
+import type { MoveObserver } from "../state/move-observer.ts";
 import { settleInterrupted } from "./transfer-and-verify.ts";
 import { interruptedMove } from "../state/unfinished-moves.ts";
 import type { InterruptedMove, UnfinishedMoves } from "../state/unfinished-moves.ts";

@@ -14,7 +14,7 @@ import type { CopyCurve, CopyTracer } from "@trunkline/migration";
 import type { MoveRequest } from "@trunkline/model";
 import type { Clock, FrameHandover, Hypervisor, TransferProgress, World } from "@trunkline/ports";
 import { unlessAborted } from "@trunkline/ports";
-import type { MoveObserver } from "./move-observer.ts";
+import type { MoveObserver } from "../state/move-observer.ts";
 import { sentBytes } from "./sent-bytes.ts";
 import { moveLimits } from "./limits.ts";
 

@@ -8,7 +8,7 @@ import { startMeter } from "./verify/link-meter.ts";
 import { startVerification } from "./verify/verification.ts";
 import type { Verification } from "./verify/verification.ts";
 import { runStateMachine } from "./run-state-machine.ts";
-import type { MoveObserver } from "./move-observer.ts";
+import type { MoveObserver } from "../state/move-observer.ts";
 import { restoreCarried } from "./carried-descriptions.ts";
 import { noteDefinition } from "./stored-definition.ts";
 import type { DefinitionBefore } from "./stored-definition.ts";

@@ -11,12 +11,16 @@ import type { Fabric } from "@trunkline/fabric";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { Snapshot, SwitchStatus } from "@trunkline/model";
 import type { ServiceLog, VirtualSwitch, World } from "@trunkline/ports";
-import type { ClusterView } from "../hosts/cluster-view.ts";
-import type { FabricPlane, FabricAnswer, PortChange } from "../plane/control-plane.ts";
+import type {
+  ClusterPlane,
+  FabricAnswer,
+  FabricObservations,
+  FabricPlane,
+  PortChange,
+} from "../plane/control-plane.ts";
 import { fabricNow, placementsOf } from "./fabric-now.ts";
 import type { FabricParts } from "./fabric-now.ts";
 import { observeFabric } from "./observe-fabric.ts";
-import type { FabricObservations } from "./observe-fabric.ts";
 import { readFabric } from "./read-fabric.ts";
 import { readLinuxHosts } from "./read-hosts.ts";
 import { VmDescriptions } from "./vm-descriptions.ts";
@@ -24,7 +28,7 @@ import { sharedLimits } from "@trunkline/ports";
 
 export interface FabricAccessOptions {
   readonly world: World;
-  readonly cluster: ClusterView;
+  readonly cluster: Pick<ClusterPlane, "snapshot"> & { look(signal: AbortSignal): Promise<void> };
   readonly log: ServiceLog;
 }
 

@@ -3,11 +3,7 @@ import { messageOf } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { macObservations, portObservations } from "./fabric-observations.ts";
 import { readFabric } from "./read-fabric.ts";
-
-export interface FabricObservations {
-  readonly observations: readonly Observation[];
-  readonly silent: ReadonlyMap<string, string>;
-}
+import type { FabricObservations } from "../plane/control-plane.ts";
 
 /**
  * @param listenMs time to wait for LLDP packets, which are sent every 30 s by default (IEEE 802.1AB, 9.2.5.6). 0

@@ -2,7 +2,7 @@
  * Interface of the controller for the HTTP API, the command line and tests. Errors are TrunklineErrors with the codes
  * of model/errors.ts and leave no partial changes.
  */
-import type { Fabric, PortVlans } from "@trunkline/fabric";
+import type { Fabric, Observation, PortVlans } from "@trunkline/fabric";
 import type {
   Accuracy,
   Automation,
@@ -14,6 +14,7 @@ import type {
   BulkAction,
   BulkPlan,
   BulkTask,
+  CopyPoint,
   Evacuation,
   EvacuationPlan,
   FailoverPlan,
@@ -22,18 +23,19 @@ import type {
   HostName,
   HostObservation,
   HostProfile,
-  HostUpdates,
-  LeaseSetup,
   HostStandby,
+  HostUpdates,
+  InventoryHost,
+  LeaseSetup,
   MaintenanceVms,
   MoveId,
   MoveOptions,
   MovePreview,
   OnFailure,
-  PowerAutomation,
   PoolStatus,
+  PowerAutomation,
   PowerOverview,
-  StandbyPreview,
+  Prediction,
   ResourceClaims,
   ResourcePool,
   RuleKind,
@@ -41,22 +43,26 @@ import type {
   RulePreview,
   RuleStatus,
   Snapshot,
+  StandbyPreview,
   SwitchStatus,
+  WaitReason,
 } from "@trunkline/model";
-import type { JournalMove, MovePage, Transition } from "@trunkline/ports";
+import type { JournalMove, MovePage, TransferProgress, Transition } from "@trunkline/ports";
 import type { DiskMovePlane } from "./disk-move-plane.ts";
-import type { FabricObservations } from "../network/observe-fabric.ts";
-import type { MoveQueueStatus } from "../state/unfinished-moves.ts";
 import type { StoragePlane } from "./storage-plane.ts";
 import type { UpdatePlane } from "./update-plane.ts";
 import type { VmPlane } from "./vm-plane.ts";
 import type { CutOffHost } from "@trunkline/scheduler";
-import type { NewHost } from "../hosts/host-controller.ts";
 
 export interface FabricAnswer {
   readonly fabric: Fabric;
   readonly silent: ReadonlyMap<string, string>;
   readonly documentProblem?: string;
+}
+
+export interface FabricObservations {
+  readonly observations: readonly Observation[];
+  readonly silent: ReadonlyMap<string, string>;
 }
 
 export interface PortChange {
@@ -130,6 +136,14 @@ export interface RuleSpec {
 }
 
 export type PoolSpec = Omit<ResourcePool, "vms">;
+
+export interface MoveQueueStatus {
+  readonly waitsFor: readonly WaitReason[];
+  readonly maxRateBps: number | null;
+  readonly progress: TransferProgress | null;
+  readonly predicted: Prediction | null;
+  readonly curve: readonly CopyPoint[];
+}
 
 export interface MoveView extends JournalMove, MoveQueueStatus {}
 
@@ -254,6 +268,8 @@ export interface RulePlane {
   /** @throws rule.unknown, store.failed. */
   remove(name: string, actor: string): Promise<void>;
 }
+
+export type NewHost = Omit<InventoryHost, "name"> & { readonly name?: HostName };
 
 export interface HostPlane {
   profile(host: HostName, signal: AbortSignal): Promise<HostProfile>;

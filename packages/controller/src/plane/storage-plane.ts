@@ -7,7 +7,10 @@ import type {
   StoragePoolList,
   VmId,
 } from "@trunkline/model";
-import type { StorageSpec } from "../disks/storage-plans.ts";
+
+export type StorageSpec =
+  | { readonly kind: "balance" }
+  | { readonly kind: "drain"; readonly host: HostName; readonly pool: string };
 
 export interface StoppedByDisk {
   readonly vm: VmId;

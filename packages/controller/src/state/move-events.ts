@@ -2,7 +2,7 @@ import { messageOf } from "@trunkline/model";
 import type { ClusterEvent, MoveId, MoveReport, MoveRequest } from "@trunkline/model";
 import type { DiskCopyProgress, EventLog, TransferProgress, World } from "@trunkline/ports";
 import { Signal } from "../concurrency/signal.ts";
-import type { MoveObserver } from "../moves/move-observer.ts";
+import type { MoveObserver } from "./move-observer.ts";
 import { observedWorld } from "../metrics/measured-ports.ts";
 import type { ServiceLog } from "@trunkline/ports";
 

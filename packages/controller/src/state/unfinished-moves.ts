@@ -1,7 +1,8 @@
 /** Unfinished moves in memory. If memory and journal differ, the journal is right. */
 import type { CopyCurve, MoveState } from "@trunkline/migration";
-import type { CopyPoint, MoveId, MoveRequest, Prediction, WaitReason } from "@trunkline/model";
+import type { MoveId, MoveRequest, Prediction, WaitReason } from "@trunkline/model";
 import type { JournalMove, TransferProgress } from "@trunkline/ports";
+import type { MoveQueueStatus } from "../plane/control-plane.ts";
 
 export interface WaitingMove {
   readonly request: MoveRequest;
@@ -32,14 +33,6 @@ export interface InterruptedMove {
   isBeingSettled: boolean;
   againAtMs: number;
   tries: number;
-}
-
-export interface MoveQueueStatus {
-  readonly waitsFor: readonly WaitReason[];
-  readonly maxRateBps: number | null;
-  readonly progress: TransferProgress | null;
-  readonly predicted: Prediction | null;
-  readonly curve: readonly CopyPoint[];
 }
 
 export class UnfinishedMoves {

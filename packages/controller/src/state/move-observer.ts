@@ -1,6 +1,8 @@
 import type { MovePhase, MoveState } from "@trunkline/migration";
 import type { TransferProgress } from "@trunkline/ports";
-import type { LeftFile } from "../disks/note-leftover.ts";
+import type { DiskLeftover } from "@trunkline/model";
+
+export type LeftFile = Omit<DiskLeftover, "image" | "leftAt">;
 
 export interface MoveObserver {
   phase(phase: MovePhase, state: MoveState): void;

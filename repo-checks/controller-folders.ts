@@ -1,0 +1,56 @@
+/**
+ * The order of the folders in packages/controller/src. A folder imports only from earlier ones, types included. A new
+ * folder fails the test until it has a place in the list.
+ */
+import { posix } from "node:path";
+import { importsOf } from "./imports.ts";
+import { isTestCode } from "./repository.ts";
+import type { SourceFile } from "./repository.ts";
+
+const root = "packages/controller/src/";
+
+/** All other files at the top level, such as service.ts, wire the folders together. No folder imports them. */
+const order: readonly string[] = [
+  "limits.ts",
+  "concurrency",
+  "metrics",
+  "plane",
+  "state",
+  "tasks",
+  "discovery",
+  "network",
+  "facts",
+  "hosts",
+  "definitions",
+  "disks",
+  "moves",
+  "balance",
+  "rules",
+  "failover",
+  "vms",
+  "maintenance",
+  "power",
+  "updates",
+  "host-requests",
+  "alarms",
+];
+
+export function backwardImportsOf(file: SourceFile): readonly string[] {
+  if (!file.path.startsWith(root) || isTestCode(file.path)) return [];
+  const own = folderOf(file.path);
+  if (!order.includes(own) && !own.endsWith(".ts"))
+    return [`${file.path}: the folder ${own} has no place in repo-checks/controller-folders.ts`];
+  return importsOf(file.text).flatMap(({ specifier, line }) => {
+    const path = posix.join(posix.dirname(file.path), specifier);
+    if (!specifier.startsWith(".") || !path.startsWith(root)) return [];
+    const used = folderOf(path);
+    return rankOf(used) > rankOf(own)
+      ? [`${file.path}:${line}: ${own} must not import ${used}, which comes later`]
+      : [];
+  });
+}
+
+/** Returns the name of the file if it is at the top level. */
+const folderOf = (path: string): string => path.slice(root.length).split("/")[0] ?? "";
+
+const rankOf = (folder: string): number => (order.includes(folder) ? order.indexOf(folder) : order.length);
