@@ -5,7 +5,7 @@
 import { posix } from "node:path";
 import { importsOf } from "./imports.ts";
 import { dependenciesOf } from "./manifest.ts";
-import { isTest } from "./repository.ts";
+import { isTestCode } from "./repository.ts";
 import type { SourceFile } from "./repository.ts";
 
 type Package = {
@@ -61,7 +61,7 @@ const packages: Readonly<Record<string, Package>> = {
   web: { mayUse: ["api", "ports", "scheduler", ...decisions], isPure: false },
   election: { mayUse: ["controller", "config", "store", "ports", "model"], isPure: false },
   importers: { mayUse: ["scheduler", ...decisions], isPure: false },
-  planning: { mayUse: ["importers", "scheduler", ...decisions], isPure: false },
+  planning: { mayUse: ["importers", "config", "scheduler", ...decisions], isPure: false },
   report: { mayUse: ["fabric", "model"], isPure: false },
   "crash-runs": { mayUse: simulationsUse, isPure: false },
   scenarios: { mayUse: ["crash-runs", "adapters", "api", ...simulationsUse], isPure: false },
@@ -91,15 +91,15 @@ export function wrongImportsOf(file: SourceFile): readonly string[] {
   if (name === undefined) return [];
   const owner = packages[name];
   if (owner === undefined) return [`${file.path}: package ${name} has no row in repo-checks/packages.ts`];
-  const isTestCode = isTest(file.path) || /\.fixture\.tsx?$/.test(file.path);
-  const isFree = testedTogether.has(name) && isTestCode;
+  const isInTest = isTestCode(file.path);
+  const isFree = testedTogether.has(name) && isInTest;
   // End-to-end tests read the files that the command writes, and need its modules for their names and types.
   const mayReach = isFree ? testedTogether : new Set(name === "end-to-end" ? [name, "cli"] : [name]);
   const allowed = new Set([...owner.mayUse, ...(isFree ? forTests : [])]);
   return importsOf(file.text).flatMap(({ specifier, line }) => {
     const wrong = specifier.startsWith(".")
       ? leavesPackage(file.path, specifier, mayReach)
-      : wrongPackage(name, allowed, specifier, isTestCode);
+      : wrongPackage(name, allowed, specifier, isInTest);
     return wrong === undefined ? [] : [`${file.path}:${line}: ${wrong}`];
   });
 }
@@ -128,13 +128,13 @@ function wrongPackage(
   from: string,
   allowed: ReadonlySet<string>,
   specifier: string,
-  isTestCode: boolean,
+  isInTest: boolean,
 ): string | undefined {
   if (!specifier.startsWith(scope)) return undefined;
   const [used = "", ...inner] = specifier.slice(scope.length).split("/");
   if (furtherEntries[specifier.slice(scope.length)]?.includes(from) === true) return undefined;
   const isTestEntry = inner.join("/") === "testing";
-  if (isTestEntry && !isTestCode) return `only tests and fixtures may import ${specifier}`;
+  if (isTestEntry && !isInTest) return `only tests and fixtures may import ${specifier}`;
   if (inner.length > 0 && !isTestEntry) return `${specifier} is an inner file: import ${scope}${used}`;
   return allowed.has(used) ? undefined : `${from} must not import ${used}`;
 }

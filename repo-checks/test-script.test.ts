@@ -143,7 +143,7 @@ test("lists the long parts without installing anything, and runs only the named 
     lastLine: "tests: 2 passed, 0 failed, 0 skipped",
   });
   expect(machine.lines("log").filter((line) => /vitest run|simulates/.test(line))).toEqual([
-    expect.stringMatching(/--project lab .*json packages\/cli\/src\/faults.lab.test.ts$/),
+    expect.stringMatching(/--project lab .*json packages\/end-to-end\/src\/faults.lab.test.ts$/),
     "simulates sleep-anywhere",
   ]);
   expect(runTest("long", "everything")).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("long --list") });

@@ -7,9 +7,15 @@ import { labDown, labUp, openLab } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
 import { hostName } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
-import { hypervisorContract, hostEnvironmentContract, transferContract, vmPowerContract } from "@trunkline/ports";
-import type { ContractHarness, World } from "@trunkline/ports";
+import type { World } from "@trunkline/ports";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import type { ContractHarness } from "@trunkline/ports/testing";
+import {
+  hypervisorContract,
+  hostEnvironmentContract,
+  transferContract,
+  vmPowerContract,
+} from "@trunkline/ports/testing";
 import { expectRunsOnceOn } from "./testing/faults.fixture.ts";
 
 const isRoot = process.getuid?.() === 0;

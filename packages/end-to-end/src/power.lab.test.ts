@@ -8,9 +8,9 @@ import { labDown, labStatus, labUp, openLab } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
 import { hostName } from "@trunkline/model";
 import type { PowerAccess, PowerMethod } from "@trunkline/model";
-import { powerContract } from "@trunkline/ports";
 import type { PowerControl, PowerReading, World } from "@trunkline/ports";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { powerContract } from "@trunkline/ports/testing";
 
 const isRoot = process.getuid?.() === 0;
 const name = `p${process.pid}`;

@@ -9,9 +9,9 @@ import { serveRedfish } from "@trunkline/lab";
 import type { RedfishServer } from "@trunkline/lab";
 import { hostName } from "@trunkline/model";
 import type { RedfishAccess } from "@trunkline/model";
-import { powerContract } from "@trunkline/ports";
 import type { PowerControl } from "@trunkline/ports";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { powerContract } from "@trunkline/ports/testing";
 
 const never = new AbortController().signal;
 const uuid = "4c4c4544-0042-4510-8054-b7c04f4a3232";

@@ -34,28 +34,28 @@ import type { DiskMovePlane } from "../../controller/src/plane/disk-move-plane.t
 import type {
   AutomationPlane,
   BalancePlane,
+  BalanceSpec,
   BatchPlane,
+  BatchSpec,
   BulkPlane,
   BulkSpec,
   ClusterPlane,
   ControlPlane,
+  FabricObservations,
   FabricPlane,
   HostPlane,
   MovePlane,
-  RulePlane,
-  BalanceSpec,
-  BatchSpec,
-  MoveView,
   MoveSpec,
+  MoveView,
   PoolPlane,
   PowerSpec,
+  RulePlane,
   RuleSpec,
 } from "../../controller/src/plane/control-plane.ts";
 import { diskMovesFixture } from "./disk-moves-plane.fixture.ts";
 import { failoverPlaneFixture, hostPlansFixture } from "./failover-plane.fixture.ts";
 import { storagePlaneFixture } from "./storage-plane.fixture.ts";
 import { vmPlaneFixture } from "./vm-plane.fixture.ts";
-import type { FabricObservations } from "../../controller/src/network/observe-fabric.ts";
 import type { FabricAnswer, PortChange } from "../../controller/src/plane/control-plane.ts";
 
 const at = "2026-03-01T12:00:00.000Z";

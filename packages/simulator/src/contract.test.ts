@@ -1,4 +1,6 @@
 /** The simulator fulfils the contract of the ports. The lab runs the same tests on real hosts. */
+import { describe, expect, it } from "vitest";
+import type { ContractHarness, PowerHarness } from "@trunkline/ports/testing";
 import {
   diskContract,
   hypervisorContract,
@@ -6,9 +8,7 @@ import {
   hostEnvironmentContract,
   transferContract,
   vmPowerContract,
-} from "@trunkline/ports";
-import type { ContractHarness, PowerHarness } from "@trunkline/ports";
-import { describe, expect, it } from "vitest";
+} from "@trunkline/ports/testing";
 import { h1, h2, stageOf, twoHosts } from "./cluster/cluster.fixture.ts";
 import type { Stage } from "./cluster/cluster.fixture.ts";
 

@@ -1,8 +1,8 @@
 /** Recorded output of a leaf and a border switch with FRR 8.4.4. */
 import { readFileSync } from "node:fs";
-import { evpnContract } from "@trunkline/ports";
 import type { HostShell } from "@trunkline/ports";
 import { describe, expect, it } from "vitest";
+import { evpnContract } from "@trunkline/ports/testing";
 import { frrSwitch } from "./frr-switch.ts";
 
 type Printed = Readonly<Record<string, unknown>>;

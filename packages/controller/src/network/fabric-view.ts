@@ -28,7 +28,7 @@ import { sharedLimits } from "@trunkline/ports";
 
 export interface FabricAccessOptions {
   readonly world: World;
-  readonly cluster: Pick<ClusterPlane, "snapshot"> & { look(signal: AbortSignal): Promise<void> };
+  readonly cluster: Pick<ClusterPlane, "snapshot"> & { observe(signal: AbortSignal): Promise<void> };
   readonly log: ServiceLog;
 }
 
