@@ -1,5 +1,7 @@
+/** Creates the manual page in the man(7) format, with all commands and options of `--help`. */
 import type { Command, Option } from "@trunkline/cli";
 
+/** @param date release date, for example `2026-12-31` */
 export function manualPage(program: Command, version: string, date: string): string {
   return [
     `.TH TRUNKLINE 1 ${date} "trunkline ${version}" "User Commands"`,

@@ -19,6 +19,7 @@ export async function writeShare(folder: string, modules: readonly string[]): Pr
   }
 }
 
+/** Reads the release date from release/notes.md, so that builds of the manual page are reproducible. */
 function releaseDate(): string {
   const notes = readFileSync(join(import.meta.dirname, "notes.md"), "utf8");
   const date = notes

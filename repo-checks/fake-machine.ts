@@ -27,6 +27,7 @@ export type FakeMachine = {
   /** Writes a state file of the machine: installed, known, after-update, enabled… */
   readonly set: (name: string, ...lines: readonly string[]) => void;
   readonly lines: (name: string) => readonly string[];
+  /** Adds a shell script to the PATH. `undefined` removes the command. */
   readonly command: (name: string, script: string | undefined) => void;
   readonly run: (code: string, environment?: Readonly<Record<string, string>>) => Outcome;
   readonly remove: () => void;

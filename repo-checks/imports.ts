@@ -1,3 +1,6 @@
+/**
+ * Finds all module references in a TypeScript file: imports, re-exports, dynamic imports, `require`, and import types.
+ */
 import { codeOf, type Token } from "./tokens.ts";
 
 export type ModuleReference = { readonly specifier: string; readonly line: number };

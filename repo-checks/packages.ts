@@ -82,6 +82,7 @@ export function isPure(name: string): boolean {
   return packages[name]?.isPure === true;
 }
 
+/** The name of the package that a file belongs to, or undefined for bench, repo-checks and others around the packages. */
 export function packageOf(path: string): string | undefined {
   return /^packages\/([^/]+)\//.exec(path)?.[1];
 }

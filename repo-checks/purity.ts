@@ -15,6 +15,7 @@ const builtins: ReadonlySet<string> = new Set(builtinModules);
 
 const fixture = /\.fixture\.ts$/;
 
+/** Globals with effects. */
 const globals: ReadonlySet<string> = new Set([
   "process",
   "performance",

@@ -15,6 +15,7 @@ export type Token = {
   readonly line: number;
 };
 
+/** Returns all tokens, including comments. */
 export function scan(source: string): readonly Token[] {
   const tokens: Token[] = [];
   const templates: number[] = [];

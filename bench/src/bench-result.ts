@@ -27,6 +27,7 @@ export interface Benchmark {
   run(options: BenchOptions): Promise<BenchResult>;
 }
 
+/** Exit code if only limits are exceeded that depend on the speed of the machine. */
 export const slowExitCode = 3;
 
 /** Lost data, wrong results and VMs that run twice have the limit 0. A slow machine is no excuse for them. */

@@ -5,6 +5,7 @@ import type { HostName, HostObservation, Snapshot, VmId, VmObservation } from "@
 export interface SyntheticHost {
   readonly threads: number;
   readonly memoryMiB: number;
+  /** CPU usage of the host itself, without VMs. */
   readonly ownThreads: number;
 }
 

@@ -25,6 +25,7 @@ export async function alternate<T>(
   return results;
 }
 
+/** Ratio of B to A: below 1, B is better. */
 export function ratios<T>(pairs: readonly Pair<T>[], figure: (measured: T) => number): Spread {
   return spreadOf(pairs.map(({ a, b }) => figure(b) / figure(a)));
 }

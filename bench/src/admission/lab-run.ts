@@ -1,3 +1,4 @@
+/** Runs the comparison on real hosts: six migrations over the link between two switches. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";

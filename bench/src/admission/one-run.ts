@@ -1,3 +1,4 @@
+/** Runs a batch of migrations on the simulator with the real service and its queue. */
 import { Service } from "@trunkline/controller";
 import { silentLog } from "@trunkline/ports";
 import { openStore } from "@trunkline/store";

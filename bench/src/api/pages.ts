@@ -1,3 +1,4 @@
+/** Lists VMs over one keep-alive connection: filtered pages like a browser, and the complete list like a script. */
 import { createClient, fetchTransport } from "@trunkline/api";
 import { assert } from "@trunkline/model";
 import type { Load } from "./load.ts";

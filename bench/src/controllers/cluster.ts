@@ -1,3 +1,7 @@
+/**
+ * Measures three controllers with one cluster size: normal operation, then a takeover after the leader is killed during
+ * migrations.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -27,6 +31,7 @@ export interface ClusterFigures {
   readonly followerMiB: number;
   readonly rows: number;
   readonly bytes: number;
+  /** Time from ten concurrent requests until all ten migrations copy memory. */
   readonly movesBeginS: number;
   readonly takeoverS: number;
 }

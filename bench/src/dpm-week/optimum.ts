@@ -24,6 +24,7 @@ export function leastKwh(demand: readonly number[], fleet: Fleet): number {
   const { idleWatts, peakWatts, asleepWatts, wakeMs } = figures;
   const bootJ = (wattsOf(figures, 1) * wakeMs) / 1_000;
   const forMemory = Math.ceil(usedMiB / memoryMiB);
+  // Minimum cost so far, by number of awake hosts.
   let costs = Array.from({ length: hosts + 1 }, (_, awake) => awake * bootJ);
   for (const demandedThreads of demand) {
     const least = Math.min(hosts, Math.max(forMemory, Math.ceil(demandedThreads / threads)) + failoverHosts);

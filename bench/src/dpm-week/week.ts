@@ -1,3 +1,4 @@
+/** Simulates one cluster for one week in a separate process. Started by `index.ts`. */
 import { readConfig } from "@trunkline/config";
 import { controllerLimits } from "@trunkline/controller";
 import { DemandHistory, wattsOf } from "@trunkline/scheduler";
@@ -18,6 +19,7 @@ export interface Order {
 
 export interface WeekResult {
   readonly kwh: number;
+  /** Theoretical minimum, with and without the reserve for a failed host. */
   readonly leastKwh: number;
   readonly leastWithoutReserveKwh: number;
   readonly unmetPercent: number;

@@ -10,9 +10,12 @@ export interface VmSize {
 }
 
 interface LoadProfile extends VmSize {
+  /** Mean daily load relative to the VM's vCPUs. */
   readonly level: number;
+  /** Amplitude of the daily cycle relative to `level`. */
   readonly swing: number;
   readonly peakMinute: number;
+  /** Weekend load relative to the normal load. */
   readonly weekend: number;
 }
 

@@ -38,6 +38,7 @@ export interface Totals {
   movedMiB: number;
   /** Moves back to a host that the VM left within the last hour. */
   flaps: number;
+  /** Moves of a VM that was already moved within the last hour. */
   restless: number;
   scores: number;
   minutes: number;

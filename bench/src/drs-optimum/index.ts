@@ -1,3 +1,7 @@
+/**
+ * Compares the plans of the balancer with the best possible placement, on clusters that are small enough for an exact
+ * solution.
+ */
 import type { BalancePlan } from "@trunkline/model";
 import { SeededRandom } from "@trunkline/simulator";
 import { atMost } from "../bench-result.ts";

@@ -13,6 +13,7 @@ export interface Reachable {
 export function bestReachable(cluster: SmallCluster, mostPlacements: number): Reachable | undefined {
   const { vmKinds, hosts, vms } = cluster;
   const kinds = vmKinds.length;
+  // Initial number of VMs, by host and kind.
   const begin = new Uint8Array(hosts.length * kinds);
   for (const { host, kind } of vms) begin[host * kinds + kind] = (begin[host * kinds + kind] ?? 0) + 1;
   const freeOn = (placement: Uint8Array, host: number): number =>

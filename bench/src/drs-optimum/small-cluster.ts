@@ -7,6 +7,7 @@ import type { SyntheticHost, SyntheticVm } from "../cluster-snapshot.ts";
 
 export interface VmKind {
   readonly vcpus: number;
+  /** Load relative to `vcpus`. */
   readonly load: number;
   readonly memoryMiB: number;
   readonly count: number;

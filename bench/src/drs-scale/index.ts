@@ -1,3 +1,7 @@
+/**
+ * Measures time and memory of the balancer for growing clusters that are badly balanced: for a complete plan, and for
+ * the moves of one interval.
+ */
 import { readConfig } from "@trunkline/config";
 import { atMost } from "../bench-result.ts";
 import type { BenchOptions, BenchResult } from "../bench-result.ts";

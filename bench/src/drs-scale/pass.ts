@@ -11,6 +11,7 @@ import { syntheticSnapshot } from "./synthetic-snapshot.ts";
 import type { Size } from "./synthetic-snapshot.ts";
 
 export interface Order extends Size {
+  /** Default: no limit. */
   readonly maxMoves?: number;
 }
 

@@ -41,6 +41,7 @@ function drawnVm(placed: Int32Array, perHost: number, random: SeededRandom): Syn
 const takenMs = Date.UTC(2026, 0, 1);
 const busyShare = 0.3;
 const hotShare = 0.2;
+/** Maximum number of VMs per host, relative to an even distribution. */
 const fullest = 2;
 
 function drawnRule(

@@ -55,6 +55,7 @@ export function generatedFabric(size: FabricSize, seed: number): GeneratedFabric
       ],
       convergeMs: 500,
     })),
+    // The edge routers are also firewalls with a shared session table.
     services: sites.map((site) => ({
       name: `fw-${site}`,
       kind: "firewall",

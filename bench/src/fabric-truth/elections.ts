@@ -1,3 +1,7 @@
+/**
+ * Compares predicted and actual active gateways: in the initial state, after a crash of the active one, after its
+ * return, and with filtered hellos and virtual MAC addresses between the gateways.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { electGateway, indexFabric } from "@trunkline/fabric";
 import type { Fabric, Gateway } from "@trunkline/fabric";

@@ -1,3 +1,4 @@
+/** Sends traffic between two endpoints of a lab, and measures the frames that it causes on each link. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Lab, VlanCounter } from "@trunkline/lab";
 import { grouped } from "@trunkline/model";

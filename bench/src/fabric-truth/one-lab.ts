@@ -1,3 +1,7 @@
+/**
+ * Tests one topology: creates the lab, moves the VMs through all placements, and compares each endpoint pair with the
+ * prediction.
+ */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+/** Runs a migration, injects one fault in one of its phases, and checks the result. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { Lab } from "@trunkline/lab";
 import { messageOf } from "@trunkline/model";
@@ -13,6 +14,7 @@ export interface CaseResult {
   readonly missed: number;
   readonly outcome: string;
   readonly runsOn: string | null;
+  /** Hosts with a guest that made progress at the end. */
   readonly copies: readonly string[];
   readonly leftOver: number;
   readonly mayBeLost: boolean;

@@ -1,3 +1,4 @@
+/** Plans with Ganeti's score and constraints, and Trunkline's search. */
 import { improveByGain, inOrder } from "@trunkline/scheduler";
 import type { Step } from "@trunkline/scheduler";
 import type { GanetiCluster } from "./cluster-file.ts";

@@ -8,6 +8,7 @@ import { sum } from "./sum.ts";
 export interface CheckedPlan extends Planned {
   readonly score: number;
   readonly moved: number;
+  /** Steps to a node that is offline or has no capacity at that time. */
   readonly forbiddenSteps: number;
 }
 

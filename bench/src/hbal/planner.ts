@@ -10,6 +10,7 @@ import { planFor } from "./ganeti-plan.ts";
 export interface Order {
   readonly cluster: string;
   readonly loads: string;
+  /** Default: no limit. */
   readonly maxMoves?: number;
 }
 
@@ -18,6 +19,7 @@ export interface Planned {
   readonly stuck: number;
   readonly scoreBefore: number;
   readonly scoreAfter: number;
+  /** Processor time, including the parsing of the input. */
   readonly cpuS: number;
   readonly wallS: number;
   /** CPU time of the process, mostly for the start of Node.js and for loading the sources. */

@@ -6,6 +6,7 @@ import { readPacket } from "./packets.ts";
 import type { Packet } from "./packets.ts";
 
 export interface Capture {
+  /** Packets, sorted by time. */
   readonly packets: readonly Packet[];
   stop(): Promise<void>;
 }

@@ -1,3 +1,4 @@
+/** Measures one migration: its duration, the interruption for a client, and the parts of the interruption. */
 import type { realWorld } from "@trunkline/adapters";
 import type { Lab } from "@trunkline/lab";
 import { systemClock } from "@trunkline/adapters";
@@ -19,12 +20,14 @@ export interface MeasuredMove extends IntegrityResult {
   readonly totalMs: number;
   /** Longest time without an echo during the whole migration, measured by the probe. */
   readonly silenceMs: number;
+  /** QEMU's downtime, from `virsh domjobinfo --completed` on the target. */
   readonly downtimeMs: number;
   /**
    * Unix times of the libvirt events "suspended" on the source and "resumed" on the target. NaN if an event is missing.
    */
   readonly suspendedAtMs: number;
   readonly resumedAtMs: number;
+  /** Interruption at the switch-over, measured by tcpdump at the client. */
   readonly switchSilenceMs: number;
   /** Parts of the interruption: until the source stopped, until the target resumed, and until the first echo. */
   readonly beforeStopMs: number;

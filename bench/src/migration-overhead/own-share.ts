@@ -9,6 +9,7 @@ import type { Journal, World } from "@trunkline/ports";
 export interface OwnShare {
   /** Time from the reply to Perform to sending Finish. The guest is paused. */
   readonly performToFinishMs: number;
+  /** Time from the reply to Finish to sending Confirm. The guest is running. */
   readonly finishToConfirmMs: number;
   readonly appendsMs: readonly number[];
 }

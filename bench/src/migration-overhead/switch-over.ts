@@ -1,3 +1,4 @@
+/** Records when the guest stopped on the source and resumed on the target, from libvirt events. */
 import { connect, lifecycleDetail } from "@trunkline/libvirt";
 import type { Connection, LibvirtEvent } from "@trunkline/libvirt";
 

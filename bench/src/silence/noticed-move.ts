@@ -1,3 +1,4 @@
+/** Measures one migration like migration-overhead, and additionally counts lost pings of a client. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { Lab } from "@trunkline/lab";
 import type { MoveWatch } from "../migration-overhead/measured-move.ts";

@@ -9,6 +9,7 @@ import { runningCopies } from "./copies.ts";
 
 export interface Damage {
   readonly memoryErrors: number;
+  /** Synced records that are missing or damaged. */
   readonly recordsLost: number;
 }
 
@@ -71,6 +72,7 @@ export class TestBed {
     return await start(["virsh", "-c", this.host(host).uri, "--quiet", ...words], this.signal).ended;
   }
 
+  /** Number of write requests, counted by the host's QEMU process. */
   async diskWrites(host: string): Promise<number> {
     const connection: Connection = await connect(this.host(host).uri, { signal: this.signal });
     try {

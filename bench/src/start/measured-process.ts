@@ -1,3 +1,4 @@
+/** Measures the duration, CPU time and memory of a program, including its child processes. */
 import { execFile } from "node:child_process";
 import { arch } from "node:process";
 import { promisify } from "node:util";

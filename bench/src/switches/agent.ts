@@ -14,6 +14,7 @@ export interface SwitchOrder {
   readonly switches: number;
   readonly ports: number;
   readonly macs: number;
+  /** Number of slow switches. The same number of additional switches never answers. */
   readonly slow: number;
   readonly slowMs: number;
 }
@@ -21,6 +22,7 @@ export interface SwitchOrder {
 export type SwitchAnswerOfAgent =
   | { readonly ports: readonly number[] }
   | { readonly failure: string }
+  /** Maximum number of concurrent requests to one switch. */
   | { readonly mostAtOnce: number };
 
 const tags = {

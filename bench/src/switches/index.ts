@@ -34,13 +34,16 @@ interface Figures {
   /** Time until the ports, and then the MAC addresses, of all healthy switches are known. */
   readonly portsS: number;
   readonly macsS: number;
+  /** CPU time during the first reading, and during one later minute. */
   readonly firstCpuS: number;
   readonly minuteCpuS: number;
+  /** Age of the oldest data during that minute. */
   readonly oldestS: number;
   readonly peakMiB: number;
   readonly mostAtOnce: number;
 }
 
+/** `--switches N` measures only this size. */
 export async function run({ quick, args, log, signal }: BenchOptions): Promise<BenchResult> {
   const figures: Figures[] = [];
   const only = numberOf(args, "switches");

@@ -1,3 +1,5 @@
+/** SNMP objects of a simulated rack switch: ports, two VLANs, MAC table and counters. */
+
 export interface SwitchObject {
   /** Encoded object ID without tag and length. */
   readonly oid: Buffer;

@@ -1,3 +1,4 @@
+/** Measures the JavaScript files that index.html loads for every visitor. */
 import { readFileSync, statSync } from "node:fs";
 
 /**

@@ -1,3 +1,4 @@
+/** Measures the memory of an open page while events arrive. Growth after its lists are full indicates a leak. */
 import type { Browser, CDPSession } from "playwright-core";
 import type { ServerProcess } from "../server-process.ts";
 import type { Load } from "./load.ts";

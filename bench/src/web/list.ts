@@ -1,8 +1,10 @@
+/** Measures the first display of a list, and the reaction of the VM filter to each key. */
 import type { Browser, Page } from "playwright-core";
 import type { ServerProcess } from "../server-process.ts";
 import type { Load } from "./load.ts";
 import { visit } from "./visitor.ts";
 
+/** Variables that the scripts below set in the page. */
 type PageVariables = typeof globalThis & { readonly firstRowsMs?: number; readonly answersMs?: readonly number[] };
 
 /** A frame is painted after its animation callbacks, so the callback of the next frame runs after painting. */

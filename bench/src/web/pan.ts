@@ -1,3 +1,4 @@
+/** Measures the frame rate of the topology map while the mouse drags it. */
 import type { Browser } from "playwright-core";
 import type { ServerProcess } from "../server-process.ts";
 import { framesOf, marks } from "./frames.ts";

@@ -1,3 +1,4 @@
+/** Measures the global search from each key until the results are painted. */
 import type { Browser } from "playwright-core";
 import type { ServerProcess } from "../server-process.ts";
 import { visit } from "./visitor.ts";

@@ -1,4 +1,5 @@
 export const adapterLimits = {
+  /** Timeout for connecting to a host, after the ssh login. */
   connectMs: 5_000,
   /**
    * Timeouts for the ssh server's first reply and for the whole login. Logins often take over 5 s because of DNS and
@@ -12,6 +13,7 @@ export const adapterLimits = {
    * Timeout for a query to a management controller, all requests included. Slow controllers need a second per request.
    */
   powerQuestionMs: 20_000,
+  /** Timeout for a power command, including the queries before it. */
   powerOrderMs: 30_000,
   /**
    * Only every tenth reading includes the MAC table, the largest part of a switch's data. Single addresses are looked

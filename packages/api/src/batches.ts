@@ -36,6 +36,7 @@ const batchFileSchema = batchBodySchema.pick({ moves: true, onFailure: true }).e
   onFailure: onFailureSchema.optional(),
 });
 
+/** @param data Content of the file. @throws usage.invalid with the list of errors. */
 export function parseBatchFile(data: unknown): Settled<z.output<typeof batchFileSchema>> {
   const result = batchFileSchema.safeParse(data, { error: missingFields });
   if (result.success) return result.data;

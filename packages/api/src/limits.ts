@@ -1,10 +1,12 @@
 export const limits = {
+  /** Maximum length of host names, as in the inventory. */
   hostNameChars: 64,
   /** VM names. libvirt has no limit, but file names on the host have one (NAME_MAX of Linux). */
   nameChars: 255,
   uriChars: 1_024,
   /** A URL with the parameters of an OpenID provider. */
   addressChars: 8_192,
+  /** Maximum length of migration IDs, and of opaque values such as cursors. */
   idChars: 64,
   cursorChars: 4_096,
   /** Alarm IDs, which contain names of devices and VLANs. */
@@ -12,6 +14,7 @@ export const limits = {
   /** Mail addresses: 64 characters, @ and 255 characters (RFC 5321). */
   mailChars: 320,
   mailRecipients: 100,
+  /** Maximum length of a reason that a user enters. */
   reasonChars: 500,
   commandWords: 32,
   /** Time to listen for LLDP. Devices send it every 30 s by default. */
@@ -20,6 +23,7 @@ export const limits = {
   /** Ports in one change of the fabric. Each port is read again after the change. */
   portChanges: 100,
   foundUsual: 20,
+  /** Items on one page: maximum and default. */
   pageItems: 1_000,
   pageItemsUsual: 100,
   /**
@@ -43,20 +47,25 @@ export const limits = {
   /** Longest uptime in a filter: 100 years. */
   uptimeSMax: 3_153_600_000,
   retriedVms: 1_000,
+  /** Maximum number of VMs and of hosts in one rule. */
   ruleVms: 1_000,
   ruleHosts: 2_000,
   updatedHosts: 2_000,
   /** Runs per policy in one comparison. A run takes up to a second, and the answer at most a minute. */
   comparedSeeds: 20,
+  /** Maximum length of a policy's text, with all names and values. */
   policyChars: 300,
   /** Rate limit of a migration: 1 Tbit/s, which is faster than any existing link. */
   rateBpsMax: 1_000_000_000_000,
+  /** Time limit of a migration: one week. */
   deadlineMsMax: 604_800_000,
+  /** Accepted checks of one migration. The limit is higher than the number of all checks. */
   acceptedRules: 100,
   /** TCP connections of one migration. libvirt has no limit, and QEMU uses two threads per connection. */
   connectionsMax: 32,
   downtimeMsMax: 600_000,
   keyChars: 255,
+  /** Part of an unknown answer that an error message quotes. */
   excerptChars: 200,
   /** Delay between connection attempts. Doubles from the first to the last value. */
   reconnectFirstMs: 250,
@@ -67,5 +76,6 @@ export const limits = {
   streamSilenceMs: 45_000,
   /** One event of the stream. The longest events are evacuations with a row per VM, and batches. */
   streamEventChars: 4 * 1024 * 1024,
+  /** Errors listed for an invalid snapshot file. */
   snapshotProblems: 20,
 } as const;

@@ -19,6 +19,7 @@ const branded = <T extends string>(schema: z.ZodString): z.ZodType<T, string> =>
 
 /** Reference to a host. Any text is valid, because an unknown name gets its own error. */
 export const hostRef = branded<HostName>(plainText(limits.nameChars));
+/** Name of a new host: the characters that the inventory allows, or an IP address. */
 export const newHostName = branded<HostName>(
   z
     .string()

@@ -20,8 +20,10 @@ export interface Operation {
   readonly params?: z.ZodObject;
   readonly query?: z.ZodObject;
   readonly body?: z.ZodObject;
+  /** Maximum size of the body, if it may be larger than that of other requests. */
   readonly bodyBytes?: number;
   readonly answers: Readonly<Partial<Record<200 | 201 | 202 | 204, z.ZodType>>>;
+  /** Default: JSON. */
   readonly format?: "text" | "events" | "socket";
   /** Errors specific to this operation. `errorsOf` adds the common errors. */
   readonly errors: readonly ErrorCode[];

@@ -44,9 +44,11 @@ const scopeOfGroup: Readonly<Record<GroupOf<OperationId>, Scope | null>> = {
 /** Operations that clients need to identify the service and their own account. */
 const forAnyone: ReadonlySet<OperationId> = new Set(["service.about", "accounts.me"]);
 
+/** @returns null if only tokens without scopes may use the operation. */
 export const scopeOf = (id: OperationId): Scope | null =>
   id === "service.metrics" ? "metrics" : scopeOfGroup[id.slice(0, id.indexOf(".")) as GroupOf<OperationId>];
 
+/** @param scopes Scopes of the token. Undefined: the token is limited only by its role. */
 export function isInScope(scopes: readonly Scope[] | undefined, id: OperationId, operation: Operation): boolean {
   if (scopes === undefined || forAnyone.has(id)) return true;
   const own = scopeOf(id);

@@ -10,6 +10,7 @@ export const snapshotQuery = z.strictObject({
   fresh: yesOrNo.default(false).describe("Reads all hosts again before answering."),
 });
 
+/** @param data Content of the file. @throws snapshot.invalid with the list of errors. */
 export function parseSnapshot(data: unknown): Snapshot {
   const result = snapshotSchema.safeParse(data, { error: missingFields });
   if (result.success) return result.data;

@@ -1,3 +1,4 @@
+/** Resolves the inventory, lab and state folder of a command from options and environment variables. */
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { listLabs } from "@trunkline/lab";
@@ -39,6 +40,7 @@ export const namesHosts = (options: GlobalOptions): boolean =>
 const inventoryFile = (options: GlobalOptions): string | undefined =>
   options.inventory ?? (options.lab === undefined ? process.env["TRUNKLINE_INVENTORY"] : undefined);
 
+/** Returns the named lab, or the only running lab. Returns undefined if an inventory is named or hosts were added. */
 function chosenLab(options: GlobalOptions): string | undefined {
   if (inventoryFile(options) !== undefined) return undefined;
   const named = options.lab ?? process.env["TRUNKLINE_LAB"];

@@ -1,6 +1,7 @@
 export const limits = {
   /** Maximum number of listeners on one signal. More listeners indicate a leak, and Node prints a warning. */
   listenersOfSignal: 1_000,
+  /** Number of moves in a support bundle if none are named, and maximum size of its log. */
   supportMoves: 20,
   supportLogLines: 5_000,
   supportLogBytes: 16 * 1024 ** 2,
@@ -20,7 +21,9 @@ export const limits = {
   certificateSoonMs: 14 * 86_400_000,
   /** Timeout for one check of the doctor. ssh needs 5 s to give up a connection. */
   doctorQuestionMs: 8_000,
+  /** Additional time for a check to explain its timeout. */
   doctorGraceMs: 500,
+  /** Timeout and maximum output of a tool that is asked for its version. */
   toolVersionMs: 5_000,
   toolOutputBytes: 64 * 1024,
   toolMessageLength: 200,
@@ -34,6 +37,7 @@ export const limits = {
   freeSpaceNeededBytes: 64 * 1024 ** 2,
   /** Maximum clock difference at which the logs of two hosts can be compared. */
   clockSkewMs: 1_000,
+  /** Maximum time until a background service responds after its start, and until a service has stopped. */
   startMs: 30_000,
   stopMs: 90_000,
   stopAskMs: 100,

@@ -4,6 +4,7 @@ export function nearestName(name: string, known: readonly string[]): string | un
     .map((candidate) => ({ candidate, distance: editDistance(wanted, candidate.toLowerCase()) }))
     .toSorted((a, b) => a.distance - b.distance);
   const [best] = ranked;
+  // Accepts up to a third of wrong letters.
   return best !== undefined && best.distance <= Math.max(1, Math.ceil(best.candidate.length / 3))
     ? best.candidate
     : undefined;

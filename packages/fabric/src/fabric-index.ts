@@ -57,6 +57,7 @@ export interface FabricIndex {
   readonly endpointsAt: (device: string) => readonly Endpoint[];
   readonly gatewaysIn: (segment: string) => readonly Gateway[];
   readonly servicesOf: (cluster: string) => readonly Service[];
+  /** VLAN number of the segment at the device. Undefined if the segment does not exist in the device's site. */
   readonly vlanOf: (segment: string, device: string) => number | undefined;
   /** Segments that use the VLAN number at the device. More than one only if the document assigns a number twice. */
   readonly segmentsOfVlan: (vlan: number, device: string) => readonly Segment[];

@@ -84,6 +84,7 @@ export interface Device {
   readonly announces?: Tri;
   readonly shaping?: readonly TrafficClass[];
   readonly platform?: Platform;
+  /** Open vSwitch: connection string of the database, and the bridge of the ports. */
   readonly ovsdb?: string;
   readonly bridge?: string;
   /**
@@ -179,6 +180,7 @@ export interface SpanningTree {
 
 export interface DeviceInterface {
   readonly segment: string;
+  /** Address with prefix length: 10.1.10.2/24. */
   readonly address: string;
   readonly mac?: string;
 }
@@ -294,6 +296,7 @@ export interface Gateway {
   readonly segment: string;
   readonly kind: GatewayKind;
   readonly address: string;
+  /** Virtual MAC. Default: derived from the protocol's group number. */
   readonly mac?: string;
   readonly group?: number;
   readonly helloMs?: number;
@@ -301,6 +304,7 @@ export interface Gateway {
   readonly members: readonly GatewayMember[];
   /** MLAG: a member also forwards frames to the physical MAC of its peer (vPC peer-gateway). Default "unknown". */
   readonly peerGateway?: Tri;
+  /** Router that should be active. Only used for findings. */
   readonly intendedActive?: string;
 }
 
@@ -316,6 +320,7 @@ export interface GatewayMember {
   readonly preempts?: boolean;
   readonly weight?: number;
   readonly isUp?: boolean;
+  /** The member is known to be active. Decides elections without preemption. */
   readonly isIncumbent?: boolean;
   /**
    * Whether the gateway address is configured on the member. An anycast leaf without the address bridges packets to the
@@ -332,6 +337,7 @@ export interface HostRoutePolicy {
    * subnet or across subnets, injected host routes, or EVPN virtual-machine traffic optimisation.
    */
   readonly mode: "prefix" | "lisp-extended" | "lisp-across" | "route-injection" | "vmto";
+  /** Sites that advertise the prefix, lowest metric first. */
   readonly ingress: readonly { readonly site: string; readonly metric?: number }[];
   /** Time between the VM's first frame at its new location and the update of the routes. */
   readonly convergeMs?: number;
@@ -360,6 +366,7 @@ export interface Nic {
   readonly segment: string;
   readonly mac?: string;
   readonly addresses: readonly string[];
+  /** Name of the NIC's network on the host. */
   readonly network?: string;
   /**
    * The NIC's bridge and its own VLAN there, as read from the hypervisor. An untagged link may lead this VLAN into a

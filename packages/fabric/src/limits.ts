@@ -36,6 +36,7 @@ export const limits = {
   importedInterfaces: 200_000,
   /** Larger documents that begin with a brace are parsed as JSON, which is fast but gives no line numbers. */
   documentLocatedCharacters: 256 * 1024,
+  /** Problems of a document that are listed. Further problems are only counted. */
   documentProblems: 100,
   /** VLAN numbers in all distinct VLAN lists of one document, with ranges expanded. */
   documentVlans: 4_000_000,

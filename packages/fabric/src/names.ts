@@ -42,6 +42,7 @@ export function isSamePort(left: string, right: string): boolean {
   if (initials[first.word]?.includes(second.word) === true || initials[second.word]?.includes(first.word) === true)
     return true;
   const [short, long] = first.word.length < second.word.length ? [first.word, second.word] : [second.word, first.word];
+  // A single letter is ambiguous: E1/1 can be several types.
   return short.length >= 2 && long.startsWith(short);
 }
 
@@ -82,6 +83,7 @@ const plain = (name: string): string =>
     .replace(/\([^)]*\)$/, "")
     .replace(/\.$/, "")
     .toLowerCase();
+/** Table key that is equal for all names that may mean the same device. */
 export const deviceKey = (name: string): string => plain(name).split(".", 1)[0] ?? "";
 
 function split(port: string): { readonly word: string; readonly rest: string } | undefined {

@@ -4,6 +4,7 @@ import type { Fabric } from "./fabric.ts";
 import { segmentTopology } from "./layer-two/segment-topology.ts";
 import { linkId } from "./migration-path.ts";
 
+/** Returns all links that are not down, each with the migration VLANs that cannot pass it. */
 export function networkLinks(fabric: Fabric): readonly NetworkLink[] {
   const index = indexFabric(fabric);
   const segments = [...new Set(fabric.devices.flatMap(({ migration }) => migration?.segment ?? []))];

@@ -49,6 +49,7 @@ export function carries(vlans: PortVlans, vlan: number): Carries {
   }
 }
 
+/** VLAN of received untagged frames. Undefined if there is none or it is unknown. */
 export function pvidOf(vlans: PortVlans): number | undefined {
   return vlans.kind === "access" ? vlans.tag : vlans.kind === "trunk" ? vlans.native : undefined;
 }

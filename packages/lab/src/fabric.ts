@@ -46,6 +46,7 @@ const VXLAN_OVERHEAD_BYTES = 14 + 20 + 8 + 8 + 4;
 /** Current host by VM name. VMs without an entry run on the host of the plan. */
 export type Placement = ReadonlyMap<string, string>;
 
+/** The GLBP member that forwards a machine's traffic, by the machine's address. */
 export type ForwarderByAddress = ReadonlyMap<string, string>;
 
 export function labFabric(

@@ -1,3 +1,4 @@
+/** The inventory file, with which a controller connects to the lab's hosts, switches, links, probes and services. */
 import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { hostName } from "@trunkline/model";
@@ -26,6 +27,7 @@ function inventoryOf(plan: LabPlan, state: StateFile): Inventory {
     };
   };
   const isSwitching = (name: string) => plan.bridges.some((bridge) => bridge.node.name === name);
+  // Switches with SNMP agents report their ports and cables.
   const hasAgents = state.state.hasAgents === true;
   return {
     // Gateways are described in fabric.yaml, because switches do not report them.

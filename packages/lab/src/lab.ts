@@ -1,3 +1,4 @@
+/** Access to a running lab: VM placement, commands inside its machines, and failure injection for tests. */
 import { statSync, readFileSync } from "node:fs";
 import type { Inventory } from "@trunkline/model";
 import { openCompleteLab } from "./complete/complete-lab.ts";
@@ -58,7 +59,9 @@ export type Lab = {
   readonly status: () => Promise<LabStatus>;
   readonly inventory: () => Inventory;
 
+  /** Command prefix that runs a command in the host's namespaces. */
   readonly hostCommand: (host: string) => readonly string[];
+  /** Command prefix for any machine of the lab, with the environment of a root login. */
   readonly machineCommand: (machine: string) => readonly string[];
   readonly clientCommand: (client?: string) => readonly string[];
 
@@ -90,11 +93,13 @@ export type Lab = {
     host: string,
     certificate: { readonly name: string; readonly days: number },
   ) => Promise<void>;
+  /** @param host required for VMs with a local disk. */
   readonly readDiskRecords: (vm: string, host?: string) => DiskRecords;
   readonly localDiskBytes: (vm: string, host: string) => number | undefined;
   readonly domainXml: (vm: string) => string;
   /** Starts the VM. The caller must make sure that it runs on no other host. */
   readonly startVm: (vm: string, host: string) => Promise<void>;
+  /** Live-migrates the VM with virsh. Does not update host routes. */
   readonly migrateVm: (vm: string, host: string) => Promise<void>;
   readonly sanSessions: (vm: string) => Promise<readonly SanSession[]>;
   /** Gives every host a lease of a stand-in for sanlock. */

@@ -1,7 +1,9 @@
 /** All limits of the lab. Timeouts are generous: they only detect failures. */
 
+/** Timeout of short commands such as ip, ovs-vsctl, tgtadm and virsh. */
 export const TOOL_TIMEOUT_MS = 60_000;
 
+/** Timeout for compiling the C programs and packing the guest image. */
 export const BUILD_TIMEOUT_MS = 120_000;
 
 /** A Debian release takes 2.5 minutes on an idle machine, mostly for dpkg. */
@@ -32,6 +34,7 @@ export const GUEST_LOAD_TIMEOUT_MS = 70_000;
 /** The migration of a small guest takes 1.3 s on an idle machine. */
 export const MIGRATION_TIMEOUT_MS = 180_000;
 
+/** Margin that is added to the calculated duration of a traffic request. */
 export const TRAFFIC_SPARE_MS = 20_000;
 
 export const POLL_INTERVAL_MS = 50;

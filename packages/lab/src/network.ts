@@ -65,8 +65,11 @@ export type LabNetwork = {
   /** Stops the gateway service of a device and removes its virtual MACs. The device still routes. */
   readonly stopGateways: (device: string, how?: GatewayEnd) => Promise<void>;
   readonly startGateways: (device: string) => Promise<void>;
+  /** Sets the filters of the link at this port, in both directions. Undefined removes them. */
   readonly setFilters: (device: string, port: string, filters: FilterPlan | undefined) => Promise<void>;
+  /** Sets the VLANs of a port by segment name. Undefined restores those of the topology. */
   readonly setPortVlans: (device: string, port: string, segments: readonly string[] | undefined) => Promise<void>;
+  /** Directs host routes for the VM to the host's site. Undefined removes them. */
   readonly setHostRoute: (vm: string, host: string | undefined) => Promise<void>;
   readonly linkCounters: () => Promise<readonly LinkCounters[]>;
   /** Frames by VLAN since the first call, without frames dropped by filters. */

@@ -1,3 +1,4 @@
+/** Checks privileges and installed programs before a lab is built. Reports everything missing at once. */
 import { existsSync } from "node:fs";
 import { findKernel, unpackerOf } from "./guest-image/kernel-modules.ts";
 import { LabError } from "./lab-error.ts";

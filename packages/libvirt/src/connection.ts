@@ -19,6 +19,7 @@ import type { KeepaliveOptions } from "./rpc/keepalive.ts";
 import type { XdrReader } from "./xdr/reader.ts";
 
 export interface CallOptions {
+  /** null means no timeout, for calls as long as a migration. */
   readonly timeoutMs?: number | null;
   readonly signal?: AbortSignal;
 }
@@ -50,6 +51,7 @@ export interface Connection {
   openStream<P extends ProcedureName>(procedure: P, args: ProcedureArgs<P>, options?: CallOptions): Promise<Duplex>;
   /** @returns a function that removes the listener. Exceptions of listeners become process warnings. */
   onEvent(listener: (event: LibvirtEvent) => void): () => void;
+  /** Registers events for all domains. Skips kinds that are already registered. */
   registerEvents(kinds: readonly EventKind[], options?: CallOptions): Promise<void>;
   /** Resolves with the reason when the connection ends. Never rejects. */
   readonly closed: Promise<LibvirtError>;

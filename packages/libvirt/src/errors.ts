@@ -18,6 +18,7 @@ export type LibvirtErrorCode =
   | "libvirt.uri"
   /** The protocol cannot represent a value. Nothing was sent. */
   | "libvirt.argument"
+  /** Too many pending calls. Nothing was sent. */
   | "libvirt.overload";
 
 export interface RemoteError {

@@ -1,3 +1,5 @@
+/** Client of libvirt's RPC protocol. Depends only on Node.js and fast-xml-parser. */
+
 export { connect } from "./connect.ts";
 export type { ConnectOptions } from "./connect.ts";
 export type { CallOptions, Connection } from "./connection.ts";

@@ -18,11 +18,13 @@ export const MAX_STATS_LAYOUTS = 1_024;
 
 export const INITIAL_BUFFER_BYTES = 1024;
 
+/** Maximum number of buffered bytes if the peer does not read. */
 export const MAX_UNSENT_BYTES = 2 * MAX_PACKET_BYTES;
 
 /** Maximum stream data per packet for daemons before 1.0 (VIR_NET_MESSAGE_LEGACY_PAYLOAD_MAX). */
 export const MAX_STREAM_CHUNK_BYTES = 262_120;
 
+/** Maximum number of buffered bytes of a stream that the application does not read. */
 export const MAX_UNREAD_STREAM_BYTES = 4 * 1024 * 1024;
 
 export const MAX_CALLS_IN_FLIGHT = 1024;

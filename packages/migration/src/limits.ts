@@ -42,6 +42,7 @@ export const limits = {
   stalledMs: 120_000,
   /** Maximum number of samples of a copy that later predictions use: four hours, four per second. */
   tracedSamples: 57_600,
+  /** Maximum number of points in the stored curve of a copy: a few kilobytes. */
   curvePoints: 64,
   /** Interval between queries for the progress of a disk copy, and while its host does not answer. */
   diskPollMs: 1_000,

@@ -7,6 +7,7 @@ export interface BulkRecord {
   readonly task: BulkTask;
   readonly options: MoveOptions;
   readonly mayVanish: boolean;
+  /** Number of VMs that were begun. They are begun in the order of the list. */
   readonly next: number;
   /** VMs that were begun and have no result yet. */
   readonly open: readonly BulkStep[];

@@ -47,6 +47,7 @@ type Occurrence =
       readonly predicted: Prediction;
     }
   | { readonly kind: "move-remark"; readonly move: MoveId; readonly vmName: string; readonly text: string }
+  /** The report of the move is complete. No further events follow. */
   | { readonly kind: "move-reported"; readonly move: MoveId; readonly vmName: string; readonly outcome: Outcome }
   | {
       readonly kind: "disk-move";
@@ -109,6 +110,7 @@ type Occurrence =
       readonly kind: "host-update";
       readonly run: string;
       readonly state: UpdateRun["state"];
+      /** null: the event concerns the whole run. */
       readonly host: HostName | null;
       readonly phase: UpdatePhase | null;
       readonly why: string | null;
@@ -126,6 +128,7 @@ type Occurrence =
       readonly host?: HostName;
       readonly changes?: readonly ValueChange[];
       readonly tookMs: number;
+      /** Why the action failed. null: it succeeded. */
       readonly why: string | null;
     };
 

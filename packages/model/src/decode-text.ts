@@ -42,6 +42,7 @@ const archives = [
   { magic: [0x1f, 0x8b], message: "it is compressed", hint: "Unpack it first, with gunzip." },
 ] as const;
 
+/** @returns undefined if the bytes are in no Unicode encoding. */
 function decodeUnicode(bytes: Uint8Array): string | undefined {
   const [first, second, third, fourth] = bytes;
   const isLittleEndian = first === 0xff && second === 0xfe && third === 0 && fourth === 0;

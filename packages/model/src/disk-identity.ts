@@ -46,6 +46,7 @@ export interface DeviceIds {
  */
 export interface FolderProof {
   readonly folder: string;
+  /** The host that wrote the file, then the hosts that found it. */
   readonly hosts: readonly [FolderOnHost, ...FolderOnHost[]];
   readonly provenAt: string;
   /** All hosts reported the same inode for the file, so inodes identify files in this folder. */

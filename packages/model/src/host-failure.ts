@@ -15,6 +15,7 @@ export type FailoverAutomation = (typeof failoverAutomations)[number];
 export interface PowerTrust {
   readonly host: HostName;
   readonly isTrusted: boolean;
+  /** UUID that the host's libvirt reports; null: unknown. */
   readonly hostUuid: string | null;
   /** What an administrator should correct, even if another power control works. */
   readonly problem?: string;

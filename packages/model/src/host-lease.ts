@@ -13,6 +13,7 @@ export interface HostLease {
   readonly renewS: number;
   /** Time from the last renewal until the watchdog has reset the host. It can be longer than sanlock assumes. */
   readonly deadAfterS: number;
+  /** Why a dead lease would not prove that the host is off. null: it would. */
   readonly problem: string | null;
   readonly path?: string;
   /** Other hosts can reset the host through the storage, because sanlk-resetd runs. */

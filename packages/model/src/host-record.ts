@@ -30,6 +30,7 @@ export interface NetworkLoss {
   readonly worksSince: string | null;
 }
 
+/** VMs that left the host because of maintenance. */
 export interface AwayVms {
   readonly host: HostName;
   /** End of the maintenance, ISO 8601. */

@@ -30,6 +30,7 @@ export interface InventoryHost {
   readonly uri: string;
   /** Address of libvirt for other hosts. Only peer-to-peer moves need it. */
   readonly peerUri?: string;
+  /** Memory for all VMs together. Default: the memory that libvirt reports. */
   readonly memoryMiB?: number;
   /** Processor threads for all VMs together. If set, other load on the host is ignored. */
   readonly cpuThreads?: number;
@@ -100,6 +101,7 @@ export interface SwitchAccess {
   readonly bridge: string;
   /** OVSDB address of Open vSwitch: `unix:PATH`, `tcp:HOST:PORT`. */
   readonly ovsdb: string;
+  /** Control socket of ovs-vswitchd, `unix:PATH`. Only this socket shows the MAC table. */
   readonly control?: string;
   /** OpenFlow address of the bridge: `unix:PATH` of its management socket, or `tcp:HOST:PORT`. */
   readonly openflow?: string;
@@ -113,6 +115,7 @@ export interface InventorySwitch extends SwitchAccess {
 export interface EvpnAccess {
   readonly name: string;
   readonly shell: readonly string[];
+  /** The command line's syntax. Default: a shell with FRR. */
   readonly platform?: "eos" | "nx-os" | "junos";
   /** Folder of the sockets of FRR's daemons, if it is not the default. */
   readonly vtySocket?: string;

@@ -4,6 +4,7 @@ import type { DiskBacking, KeptDefinition } from "./records/vm-details.ts";
 import type { VmDescription } from "./vm.ts";
 
 export interface BackedUpVm extends KeptDefinition {
+  /** Parsed form of the definition. Absent in records of earlier releases. */
   readonly description?: VmDescription;
   /** Identity of the VM's disks. Absent in records of earlier releases, so the disks are not verified. */
   readonly disks?: readonly BackedUpDisk[];

@@ -1,10 +1,12 @@
 export const loadSpans = ["hour", "day", "week", "month"] as const;
 export type LoadSpan = (typeof loadSpans)[number];
 
+/** Spans that are stored. The last hour is only in memory, with every sample. */
 export type StoredSpan = Exclude<LoadSpan, "hour">;
 
 export interface LoadGrain {
   readonly slotMs: number;
+  /** Number of slots: the whole span, and the slot that has just begun. */
   readonly slots: number;
 }
 

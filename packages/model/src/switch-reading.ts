@@ -49,6 +49,7 @@ export interface PhysicalPort {
 export interface SwitchVlan {
   readonly id: number;
   readonly name: string;
+  /** Ports that send tagged frames; null: unknown. */
   readonly tagged: readonly string[] | null;
   readonly untagged: readonly string[] | null;
   /** Configured ports that forward no frames, because they are down or members of a LAG. */
@@ -101,9 +102,11 @@ export interface SwitchAnswer {
   /** IDs that neighbours know the switch by: usually one MAC address, and that of its bridge. */
   readonly chassis: readonly string[];
   readonly reading: SwitchReading;
+  /** Further data for each entry of `reading.neighbours`, in the same order. */
   readonly heard: readonly DiscoveredNeighbour[];
   /** Other names of each port: description, alias, MAC address. Neighbours may report any of them. */
   readonly portLabels?: Readonly<Record<string, readonly string[]>>;
+  /** Faults by port name. */
   readonly portFaults?: Readonly<Record<string, PortFaults>>;
   readonly remarks: readonly SwitchRemark[];
 }

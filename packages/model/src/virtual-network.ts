@@ -5,11 +5,13 @@ export interface VirtualNetwork {
   readonly bridge?: string;
   /** Absent: not read. */
   readonly forward?: NetworkForward;
+  /** True if the network uses Open vSwitch (`<virtualport type='openvswitch'/>`). */
   readonly isOpenVSwitch?: boolean;
   readonly mtu?: number;
   readonly vlans?: readonly number[];
   readonly portGroups?: readonly PortGroup[];
   readonly addresses?: readonly string[];
+  /** Host devices that the network assigns to VMs: below macvtap, or the card with the virtual functions. */
   readonly devices?: readonly string[];
 }
 

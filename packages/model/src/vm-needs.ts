@@ -5,12 +5,14 @@ export interface VmNeeds {
   readonly tpmBackend?: string;
   readonly consoles: readonly VmConsole[];
   readonly hasSerialPort?: boolean;
+  /** Host processors that the VM is pinned to; empty: not pinned. */
   readonly hostCpus: readonly number[];
   /** NUMA nodes of the host that must provide the memory; an empty list allows all nodes. */
   readonly hostNumaNodes: readonly number[];
   /** Size of the VM's huge pages; 0: the host's default size. */
   readonly hugePageKiB?: number;
   readonly secrets: readonly VmSecret[];
+  /** References to things outside the VM. Absent: not read. */
   readonly references?: readonly VmReference[];
   readonly sharedFolders?: readonly VmSharedFolder[];
   /** CDs and floppies that libvirt may leave out if the target lacks them. Absent: none. */

@@ -5,8 +5,11 @@ export interface VmSnapshot {
   readonly name: string;
   readonly parent?: string;
   readonly isCurrent: boolean;
+  /** False: all data is in the images of the VM's disks. */
   readonly isExternal: boolean;
+  /** Targets of the disks that the snapshot covers. */
   readonly disks: readonly string[];
+  /** Files of an external snapshot: images and saved memory. */
   readonly files: readonly string[];
   /** libvirt's record of the snapshot, with masked passwords. */
   readonly xml: string;
@@ -21,6 +24,7 @@ export interface CarriedDescriptions {
   readonly readAt: string;
   /** Parents first, like `checkpoints`. */
   readonly snapshots: readonly VmSnapshot[];
+  /** Names of snapshots whose data is only on the source. */
   readonly onSourceOnly: readonly string[];
   readonly checkpoints: readonly VmCheckpoint[];
 }

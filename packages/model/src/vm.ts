@@ -29,6 +29,7 @@ export type DomainState =
     }
   | { readonly kind: "unreachable"; readonly why: string };
 
+/** Memory of the VM that is not in huge pages. */
 export const ordinaryMemoryMiB = ({ hasHugePages, memoryMiB }: Pick<VmSummary, "hasHugePages" | "memoryMiB">): number =>
   hasHugePages === true ? 0 : memoryMiB;
 
@@ -73,6 +74,7 @@ export interface VmDescription {
   readonly snapshotCount: number;
   readonly hasCheckpoints?: boolean;
   readonly job: JobKind;
+  /** Memory that the guest uses on the host; undefined: not reported. */
   readonly memoryInUseBytes: number | undefined;
   /** Size of the guest's RAM block in QEMU. Read only if a check needs it. */
   readonly ramBlockBytes: number | undefined;

@@ -1,3 +1,4 @@
+/** Maximum number of bytes in the send buffer while the switch does not read. */
 export const MAX_UNSENT_BYTES = 8 * 1024 * 1024;
 
 export const MAX_CALLS_IN_FLIGHT = 64;
@@ -28,6 +29,7 @@ export const CLOSE_TIMEOUT_MS = 1_000;
 /** Transaction IDs have 32 bits (section 7.1). 0 is used for messages without a request. */
 export const MAX_TRANSACTION_ID = 0xffff_ffff;
 
+/** IEEE 802.1Q: 0 means "no VLAN", 4095 is reserved. */
 export const MIN_VLAN = 1;
 export const MAX_VLAN = 4094;
 

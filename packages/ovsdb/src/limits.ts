@@ -25,6 +25,7 @@ export const APPLY_TIMEOUT_MS = 10_000;
 
 export const MAX_GUARDED_ATTEMPTS = 8;
 
+/** IEEE 802.1Q: 0 means "no VLAN", 4095 is reserved. */
 export const MIN_VLAN = 1;
 export const MAX_VLAN = 4094;
 
@@ -33,6 +34,7 @@ export const MAX_QUEUE_NUMBER = 4_294_967_295;
 /** OFPP_LOCAL (OpenFlow 1.0, `enum ofp_port`). ovs-appctl prints it as LOCAL. */
 export const LOCAL_PORT_NUMBER = 65_534;
 
+/** Default folder of the Open vSwitch sockets in Linux distributions. */
 export const RUN_FOLDER = "/run/openvswitch";
 
 export const MAX_QUOTED_CHARACTERS = 200;

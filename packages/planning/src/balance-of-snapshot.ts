@@ -18,6 +18,7 @@ export function balanceOfSnapshot(
     resting: new Map(),
     verdicts,
   };
+  // Answer the questions of the search and repeat it, until the search needs no more checks.
   let search = balanceSearch(input);
   for (; search.questions.length > 0; search = search.again())
     for (const { vm, target } of search.questions) verdicts.add(vm.id, target, verdictWithout(snapshot, vm, target));

@@ -6,10 +6,12 @@ export interface DiskJobs {
    * and have the size of the disk.
    */
   startDiskCopy(order: DiskCopyOrder, signal: AbortSignal): Promise<void>;
+  /** Returns undefined if the host has no such VM, or the VM no such disk. */
   diskPlaces(vm: VmId, target: string, signal: AbortSignal): Promise<DiskPlaces | undefined>;
   limitDiskCopy(vm: VmId, target: string, rateBps: number, signal: AbortSignal): Promise<void>;
   /** Ends the copy. The VM keeps its image. The new image stays on the host. Does nothing if there is no copy. */
   cancelDiskCopy(vm: VmId, target: string, signal: AbortSignal): Promise<void>;
+  /** Makes the guest and the stored definition use the new image. Fails if the copy is not ready. */
   switchDisk(vm: VmId, target: string, signal: AbortSignal): Promise<void>;
   /**
    * Makes the stored definition use the image that the guest writes to. `switchDisk` does this too, but libvirt can die
@@ -21,6 +23,7 @@ export interface DiskJobs {
    * afterwards report the old image although QEMU has switched (seen with libvirt 9.0).
    */
   usesImage?(vm: VmId, path: string, signal: AbortSignal): Promise<boolean>;
+  /** Flushes of the guest since its start. Undefined: the host does not count them at the moment. */
   diskFlushes?(vm: VmId, target: string, signal: AbortSignal): Promise<DiskFlushes | undefined>;
   /** Pauses the guest. `Hypervisor.resume` continues it. */
   suspend(vm: VmId, signal: AbortSignal): Promise<void>;
@@ -51,7 +54,9 @@ export interface DiskCopyOrder {
 
 export interface DiskPlaces {
   readonly power: PowerState;
+  /** Image that the guest writes to. Undefined while the VM is off. */
   readonly live: DiskImageRef | undefined;
+  /** Image that the next start uses. Undefined without a stored definition. */
   readonly stored: DiskImageRef | undefined;
   readonly copy?: DiskCopyProgress;
   /** libvirt still lists a copy that has ended, and does not know how it ended. */

@@ -40,6 +40,7 @@ export interface HostSoftware {
   /** @param run consists of letters, digits and dashes. */
   begin(run: string, bootId: string, signal: AbortSignal, consent?: InstallConsent): Promise<void>;
   progress(run: string, signal: AbortSignal): Promise<InstallProgress>;
+  /** Returns the reasons to reboot. Empty: none. */
   rebootReasons(signal: AbortSignal): Promise<readonly string[]>;
   obstacles(signal: AbortSignal): Promise<HostObstacles>;
   bootId(signal: AbortSignal): Promise<string>;

@@ -99,6 +99,7 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
   reset?(vm: VmId, signal: AbortSignal): Promise<void>;
 
   diskSizes(vm: VmId, disks: readonly string[], signal: AbortSignal): Promise<readonly DiskSize[] | undefined>;
+  /** Returns the space for a file at this path. Undefined if no active storage pool contains its folder. */
   roomFor(path: string, signal: AbortSignal): Promise<StorageRoom | undefined>;
   /**
    * Returns the images of all running and defined VMs. `fileName` excludes VMs whose definition does not contain this
@@ -264,7 +265,9 @@ export interface TransferOptions
   readonly isPersistent: boolean;
   /** Memory of the VM. The timeout for its preparation on the target grows with the memory. */
   readonly memoryMiB?: number;
+  /** URI of the target's libvirt as seen from the source. Only for peer-to-peer migration. */
   readonly targetPeerUri?: string;
+  /** Encryption of the stream. Default: unencrypted. */
   readonly tls?: StreamEncryption;
   /** Disks that are copied before memory. All other disks are on shared storage. */
   readonly disks?: {

@@ -15,13 +15,17 @@ export const sharedLimits = {
    * soon.
    */
   questionMs: 15_000,
+  /** Timeout for adding a host: login and first requests. */
   identifyMs: 60_000,
+  /** Timeout of a host survey. The host then counts as unreachable. */
   surveyMs: 5_000,
   /** Requests that start within this time share a timeout. */
   deadlineMomentMs: 100,
   /** Concurrent host requests. Simultaneous answers can only be processed one after the other. */
   hostsAskedAtOnce: 64,
+  /** Timeout for reading the state of a VM from a host. */
   hostAnswerMs: 5_000,
+  /** Timeout of a command on a host, such as qemu-img info. */
   shellMs: 10_000,
   /** The longest output is the list of a host's network devices, with 2 KiB per VM. */
   shellOutputBytes: 1024 * 1024,
@@ -32,6 +36,7 @@ export const sharedLimits = {
   balanceIntervalMs: 60_000,
   balanceWatchMs: 300_000,
   balanceMoves: 10,
+  /** Size of the file with the client secret of an OpenID provider. */
   secretFileBytes: 64 * 1024,
   alarmSendMs: 15_000,
   journalRows: 1_000,

@@ -21,5 +21,6 @@ export interface LoadHistory {
   /** Loads of VMs at the same time last week or yesterday. Returns the day with the larger rise. */
   lastTime(nowMs: number, aheadMs: number): Promise<ReadonlyMap<VmId, PastLoad>>;
   spaces(): Promise<readonly SpaceHistory[]>;
+  /** Adds a history, or replaces the one of the same file system. */
   putSpace(history: SpaceHistory): Promise<void>;
 }

@@ -33,6 +33,7 @@ export interface ProbeWatch {
 }
 
 export interface ProbeFigures {
+  /** Longest time without an answer, including a gap that has not ended. */
   readonly longestGapMs: number;
   /** Time since the VM's last answer. 0 if all bytes came back. */
   readonly silentMs: number;

@@ -7,6 +7,7 @@ export interface StoragePools {
    * libvirt stops a pool whose storage fails then.
    */
   storagePools(signal: AbortSignal, volumes?: "none" | "refreshed"): Promise<readonly StoragePoolReading[]>;
+  /** Returns the VMs that are paused because a disk has no room or failed. */
   diskErrors(signal: AbortSignal): Promise<readonly VmDiskError[]>;
   /** Returns the disks of all VMs, running or not. Sizes are null if the VM or its storage did not report them. */
   vmDisks(signal: AbortSignal): Promise<readonly VmDisks[]>;
@@ -20,6 +21,7 @@ export interface StoragePools {
 export interface StoragePoolReading {
   readonly name: string;
   readonly type: string;
+  /** Folder of the volumes. Undefined for pools without a folder. */
   readonly path: string | undefined;
   readonly isActive: boolean;
   readonly capacityBytes: number;

@@ -79,6 +79,7 @@ export interface Journal {
   unfinished(): Promise<readonly JournalMove[]>;
   /** Ended migrations without a report, because the process died before writing it. */
   unreported(): Promise<readonly JournalMove[]>;
+  /** Returns the descriptions that migrations have not restored yet. */
   carried(): Promise<readonly CarriedDescriptions[]>;
   /** Adds the descriptions that a migration carries, or replaces them. */
   putCarried(descriptions: CarriedDescriptions): Promise<void>;
@@ -119,6 +120,7 @@ export interface EventLog {
   append(event: ClusterEvent): Promise<LoggedEvent>;
   appendAll(events: readonly ClusterEvent[]): Promise<void>;
   since(sequence: number, limit: number): Promise<readonly LoggedEvent[]>;
+  /** Numbers of the oldest and newest event in the store. Both are 0 if the log is empty. */
   range(): Promise<{ readonly oldest: number; readonly newest: number }>;
   /** Calls the listener after each write, in the order of the numbers. @returns Function that removes the listener. */
   onAppend(listener: (event: LoggedEvent) => void): () => void;
@@ -159,6 +161,7 @@ export interface Intents {
   putPlacements(placements: VmPlacements): Promise<void>;
   removePlacements(vm: VmId): Promise<void>;
   addBulkTask(record: BulkRecord, vms: readonly VmId[]): Promise<void>;
+  /** Replaces the record of a task that `addBulkTask` has added. */
   putBulkTask(record: BulkRecord): Promise<void>;
   findBulkTask(id: string): Promise<BulkRecord | undefined>;
   /** Newest first. */
@@ -202,7 +205,9 @@ export interface DiskRecords {
   /** Adds a disk move, or replaces its record, together with an event. Each state is stored before its effects run. */
   putMove(move: JournalDiskMove): Promise<void>;
   findMove(id: MoveId): Promise<JournalDiskMove | undefined>;
+  /** Newest first. @throws move.unknown for an unknown `after`. */
   pageMoves(page: MovePage): Promise<readonly JournalDiskMove[]>;
+  /** Oldest first, without a limit. */
   unfinishedMoves(): Promise<readonly JournalDiskMove[]>;
   leftovers(): Promise<readonly DiskLeftover[]>;
   putLeftover(leftover: DiskLeftover): Promise<void>;
@@ -212,9 +217,11 @@ export interface DiskRecords {
 export interface JournalDiskMove {
   readonly request: DiskMoveRequest;
   readonly state: DiskMoveState;
+  /** State changes, oldest first. */
   readonly steps: readonly DiskMoveStep[];
   readonly createdAt: string;
   readonly changedAt: string;
+  /** Stored together with the last state. */
   readonly report: DiskMoveReport | null;
   /** Links to network storage that carry the copy, each with the device that sends. */
   readonly links?: readonly { readonly link: string; readonly from: string }[];

@@ -7,6 +7,7 @@
 import type { HostName } from "@trunkline/model";
 
 export interface VantagePoint {
+  /** Host from which the requests are sent. Null for the machine that runs Trunkline. */
   readonly host: HostName | null;
   neighbours(macs: readonly string[], signal: AbortSignal): Promise<readonly Neighbour[]>;
   /** Starts sending requests to an address. Counts only answers from this MAC address. */

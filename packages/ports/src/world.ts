@@ -1,3 +1,4 @@
+/** All ports of a controller. They can lead to libvirt, a lab or a simulator. */
 import type { Fabric, Observation } from "@trunkline/fabric";
 import type { HostName, Inventory, InventoryHost, MoveId, VmDescription, VmId } from "@trunkline/model";
 import type { Clock } from "./clock.ts";
@@ -30,6 +31,7 @@ export interface HostIdentity {
   readonly machineId?: string | undefined;
 }
 
+/** Identifies the network namespace of a machine or container. */
 export interface MachineNetwork {
   /** Content of /proc/sys/kernel/random/boot_id. */
   readonly bootId: string;

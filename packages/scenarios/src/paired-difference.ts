@@ -6,10 +6,15 @@ import { assert } from "@trunkline/model";
 
 export interface Difference {
   readonly mean: number;
+  /** Bounds of the interval. Null for a single pair. */
   readonly low: number | null;
   readonly high: number | null;
 }
 
+/**
+ * @param a figures of A, one for each seed, at least one.
+ * @param b figures of B for the same seeds in the same order.
+ */
 export function pairedDifference(a: readonly number[], b: readonly number[]): Difference {
   assert(a.length === b.length && a.length > 0, "each figure of A has one of B");
   const differences = b.map((value, at) => value - (a[at] ?? 0));

@@ -64,6 +64,7 @@ const dirtyRateBps = 50e6;
 export interface PlayedScenario {
   readonly log: readonly string[];
   readonly moves: readonly PlayedMove[];
+  /** Violated invariants of the simulator, and must rules that are broken at the end. */
   readonly violations: readonly string[];
   /** Differences from the expectations in the options. */
   readonly unmet: readonly string[];
@@ -81,6 +82,7 @@ export interface Playback {
 }
 
 export interface PlayOptions {
+  /** Seeds the identifiers and call latencies of the simulated cluster. */
   readonly seed?: number;
   readonly expected?: Expectations | undefined;
   readonly watch?: (playback: Playback) => void;
@@ -246,6 +248,7 @@ class Play implements Playback {
     }
   }
 
+  /** True if the event has no effect: a sleeping host has no power to lose, and running VMs need no start. */
   #isObsolete(event: ScenarioEvent): boolean {
     if (event.kind === "lost-vms-start") return this.#lost().length === 0;
     if (event.kind === "host-returns") return !this.#failed.has(event.host);

@@ -71,6 +71,7 @@ export function expectedLog(folder: string): string | undefined {
 
 const clusterFile = "cluster.yaml";
 
+/** Scenarios use automatic balancing by default. */
 const balancesItself = (config: ServiceConfig): ServiceConfig => ({
   ...config,
   balance: { ...config.balance, automation: "full" },

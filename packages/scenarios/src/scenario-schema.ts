@@ -28,7 +28,9 @@ export const clusterSchema = z.strictObject({
         name,
         cpuThreads: z.int().min(1).max(4_096),
         memoryMiB: z.int().min(512),
+        /** Capacity of the host's uplink in each direction. */
         uplinkBps: z.number().positive().default(10e9),
+        /** VLANs that the switch forwards to the host. Default: all. */
         vlans: z.array(vlan).optional(),
         /** Host processes that serve other machines, such as `ceph-osd` and `nfsd`. Without a list, any service is possible. */
         serves: z.array(name).optional(),
@@ -63,6 +65,7 @@ export const eventsSchema = z.array(
     z.strictObject({ ...onHost, kind: z.literal("daemon-answers") }),
     z.strictObject({ ...onHost, kind: z.literal("vm-starts"), vm: name }),
     z.strictObject({ at: time, kind: z.literal("vm-stops"), vm: name }),
+    /** The operator restarts VMs that ended with their host and do not run yet. */
     z.strictObject({ at: time, kind: z.literal("lost-vms-start") }),
     z.strictObject({ ...onHost, kind: z.literal("maintenance-begins") }),
     z.strictObject({ ...onHost, kind: z.literal("maintenance-ends") }),

@@ -7,6 +7,7 @@ export const limits = {
    * divides by two.
    */
   linkMoves: 2,
+  /** Disks that are copied at a time on one host, and in one storage pool. */
   hostCopies: 2,
   poolCopies: 1,
   /**
@@ -25,6 +26,7 @@ export const limits = {
   detourEvaluations: 1_000_000,
   evaluationsPerDetour: 50_000,
   namedVms: 20,
+  /** Number of hosts that the estimate for many VMs tries for each VM, those with the most free capacity first. */
   bulkTargetsTried: 30,
   /**
    * Moves evaluated while planning a better balance. Far more than 1,000 badly balanced hosts with 20,000 VMs need
@@ -44,6 +46,7 @@ export const limits = {
   perturbationEvaluations: 1_000_000,
   /** Plans with more moves are continued after their checks, and not searched again from the beginning. */
   restartedPlanMoves: 50,
+  /** Default for how long the gain of a move lasts. */
   gainDurationMs: 300_000,
   /** Placements tried before rules count as satisfiable. Contradictions usually appear after a few. */
   ruleSearchSteps: 10_000,
@@ -60,6 +63,7 @@ export const limits = {
   previewedVms: 10,
   vmsPerWokenHost: 200,
   sleepRecordMs: 86_400_000,
+  /** Time for an orderly shutdown. After that the next power control is tried. */
   shutdownMs: 600_000,
   /** A host whose power state cannot be read counts as asleep after this silence. */
   assumedOffMs: 120_000,

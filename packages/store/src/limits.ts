@@ -8,5 +8,6 @@ export const storeLimits = {
    * running.
    */
   leaseMarginMs: 3_000,
+  /** Interval at which standby controllers check the lease. */
   leasePollMs: 500,
 } as const;

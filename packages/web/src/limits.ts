@@ -1,7 +1,9 @@
 export const limits = {
+  /** Maximum number of events in memory. Older events are read from the service. */
   eventsInMemory: 300,
   /** Minimum interval between updates of live data. Busy clusters have hundreds of events per second. */
   liveUpdateMs: 250,
+  /** Minimum interval between refreshes that events cause. */
   eventRefreshMs: 1_000,
   /**
    * Refresh interval of measured data. The service polls hosts every few seconds, so shorter intervals would show
@@ -12,6 +14,7 @@ export const limits = {
   chartRefreshMs: 15_000,
   /** Refresh interval of data that only users change. Events report these changes; polling covers missed events. */
   slowRefreshMs: 60_000,
+  /** Refresh interval of previews. It is long because previews query hosts. */
   previewRefreshMs: 30_000,
   /** Refresh interval of restart plans. The page reads one for each host, and each one queries other hosts. */
   planRefreshMs: 300_000,
@@ -30,11 +33,13 @@ export const limits = {
   lateEventMs: 30_000,
   historyPageSize: 50,
   migrationRefreshMs: 2_000,
+  /** Pause in typing after which a filter is written to the address. */
   typingPauseMs: 300,
   requestTimeoutMs: 60_000,
   loadingDelayMs: 300,
   /** Maximum time for which a page stays while the script of the next one loads. */
   previousPageMs: 1_000,
+  /** Time after which a page says that loading takes longer than usual. */
   slowLoadingMs: 10_000,
   preloadDelayMs: 1_000,
   shortcutMs: 1_000,
@@ -43,14 +48,19 @@ export const limits = {
    * Maximum number of recommendations on the Overview. Calculating more takes the service of a large cluster seconds.
    */
   overviewMigrations: 10,
+  /** VMs per page. Longer lists make typing into the filter slow. */
   vmsPerPage: 100,
   /** VMs whose migration is planned with all checks of the hosts. Plans for more VMs are estimates. */
   checkedVms: 50,
+  /** Maximum number of VMs that a page's address names. */
   vmsInAddress: 50,
   listedHosts: 20,
+  /** Names in a command that is displayed. The copied command contains all of them. */
   namesInCommand: 20,
+  /** Time for which the result of an action on many VMs stays visible. */
   bulkResultMs: 600_000,
   vmsOnMap: 1_000,
+  /** If there are more hosts than this, the zoomed-out map shows racks instead of hosts. */
   hostsZoomedOut: 60,
   /** Maximum number of rows in tables of links and trunks, because browsers render longer tables slowly. */
   linksPerTable: 200,

@@ -20,6 +20,7 @@ export interface LiveCapture {
   readonly prefix: readonly string[];
   readonly interface: string;
   readonly place: CapturePlace;
+  /** pcap filter. Default: all frames that produce observations. */
   readonly filter?: string;
   /** "in" skips frames sent by the interface itself. Default "in". */
   readonly direction?: "in" | "both";
@@ -45,6 +46,7 @@ const plainMessages = [
  * twice.
  */
 const observationFilter = `${plainMessages} or (vlan and (${plainMessages}))`;
+/** LLDP frames are link-local and therefore untagged. */
 export const lldpFilter = lldp;
 
 const maxLines = 4;

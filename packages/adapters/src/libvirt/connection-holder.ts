@@ -33,6 +33,7 @@ export class ConnectionHolder {
 
   giveUp(connection: Connection): void {
     if (this.#connection === connection) this.#connection = undefined;
+    // Closing can take seconds if the daemon does not respond, so do not wait.
     void connection.close();
   }
 

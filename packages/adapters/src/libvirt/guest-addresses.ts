@@ -1,3 +1,4 @@
+/** Finds a guest's IP addresses by its agent, the host's DHCP server and the ARP table (`virsh domifaddr`). */
 import { domByUuid } from "@trunkline/libvirt";
 import type { Connection } from "@trunkline/libvirt";
 import type { VmId } from "@trunkline/model";

@@ -3,6 +3,7 @@ import type { Connection } from "@trunkline/libvirt";
 import type { VmId } from "@trunkline/model";
 import { remoteCodeOf } from "./errors.ts";
 
+/** VIR_DOMAIN_GUEST_INFO_OS. */
 const osInfo = 2;
 
 export async function guestSystemOf(

@@ -56,6 +56,7 @@ export const vlansSchema = z.union([
 ]);
 type PortVlanLists = z.output<typeof vlansSchema>;
 
+/** Ports are physical interfaces, bonds, teams, and members of a bridge, bond or team. */
 const isPort = ({ link_type: type, linkinfo }: LinuxLink): boolean =>
   type === "ether" && (linkinfo.info_kind === undefined || isLag(linkinfo.info_kind) || hasMaster(linkinfo));
 
@@ -74,6 +75,7 @@ const treeStates: ReadonlySet<string> = new Set(["disabled", "blocking", "listen
 const isTreeState = (state: string | undefined): state is SpanningTreeState =>
   state !== undefined && treeStates.has(state);
 
+/** @param speeds in Mbit/s, by port name. */
 export function portsOf(
   links: readonly LinuxLink[],
   lists: PortVlanLists | undefined,

@@ -12,6 +12,7 @@ import { readTextFile } from "@trunkline/config";
 import { claimOf, sharedLimits } from "@trunkline/ports";
 
 const limits = {
+  /** Timeout for the provider's replies, and lifetime of its cached settings. */
   providerAnswerMs: 10_000,
   providerKnownMs: 3_600_000,
 } as const;
@@ -175,6 +176,7 @@ function refusalOf(error: unknown): TrunklineError {
   });
 }
 
+/** Returns the library's message and its cause, never a token. */
 function wordsOf(error: unknown): string {
   const below = error instanceof Error && error.cause instanceof Error ? ` (${error.cause.message})` : "";
   return `${messageOf(error)}${below}`;

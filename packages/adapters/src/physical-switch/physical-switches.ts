@@ -12,6 +12,7 @@ import type { MacsRead, WatchedReader } from "./watched-switch.ts";
 const limits = {
   /** Interval for detecting switches added by a command. */
   switchRegistryPollMs: 5_000,
+  /** Maximum time that a query waits for a switch's first reading. */
   firstReadingMs: 8_000,
   /** Maximum MAC table requests per second, for all switches together. Each needs about 0.1 ms of processor time. */
   snmpMacQuestions: 2_000,

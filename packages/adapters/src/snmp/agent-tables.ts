@@ -20,6 +20,7 @@ const limits = {
   snmpMacRowsAtOnce: 40,
   /** Maximum rows of a MAC table. The largest switches have about 200,000; more rows mean a faulty agent. */
   snmpMacRows: 400_000,
+  /** Number of successive columns without a reply after which the switch counts as silent. */
   snmpSilentColumns: 2,
 } as const;
 

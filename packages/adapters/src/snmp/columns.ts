@@ -1,3 +1,5 @@
+/** SNMP columns that Trunkline reads. Complete tables are often ten times as large. */
+
 const ifEntry = "1.3.6.1.2.1.2.2.1";
 const ifXEntry = "1.3.6.1.2.1.31.1.1.1";
 const bridge = "1.3.6.1.2.1.17";

@@ -74,6 +74,7 @@ const textOf = (mac: number): string =>
     .replace(/..(?!$)/g, "$&:");
 
 const limits = {
+  /** Number of VLANs without a reply after which reading stops. */
   snmpSilentVlans: 3,
 } as const;
 

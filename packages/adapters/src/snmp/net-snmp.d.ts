@@ -1,3 +1,5 @@
+/** Types for the used part of the npm package net-snmp, which has none. */
+
 declare module "net-snmp" {
   export interface Varbind {
     readonly oid: string;

@@ -78,6 +78,7 @@ const asText: PortListForm = (octets) => {
   const text = new TextDecoder("latin1").decode(octets).replace(/\0+$/, "").trim();
   if (text === "") return [];
   if (!/^\d+(?:\s*,\s*\d+)*$/.test(text)) return undefined;
+  // Junos starts some lists with port 0, which does not exist.
   return text
     .split(",")
     .map(Number)

@@ -117,6 +117,7 @@ async function readExtremeVlans(tables: SwitchTables, interfaces: Interfaces): P
   };
 }
 
+/** @returns undefined if no table has any VLAN, because the VLANs may be hidden. */
 async function readVlans(tables: SwitchTables, interfaces: Interfaces, maker: Maker): Promise<VlanTable | undefined> {
   // SONiC's port lists are wrong or missing.
   if (maker.isSonic) return undefined;

@@ -9,9 +9,11 @@ import type { SnmpAccess } from "@trunkline/model";
 import type { Value } from "./row.ts";
 
 const limits = {
+  /** Timeout for a reply. Many switches have slow processors. */
   snmpAnswerMs: 5_000,
 } as const;
 
+/** An object in a reply. Without a value, the agent has no object at or after this ID. */
 export interface SentObject {
   readonly oid: string;
   readonly value?: Value;

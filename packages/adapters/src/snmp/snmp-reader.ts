@@ -19,6 +19,7 @@ import type { MacsRead, WatchedReader } from "../physical-switch/watched-switch.
 
 const limits = {
   snmpFirstAttempts: 2,
+  /** Timeout for reading a MAC table separately, with the shared rate limit. */
   snmpMacTableMs: 600_000,
 } as const;
 

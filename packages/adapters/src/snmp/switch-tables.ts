@@ -13,6 +13,7 @@ export interface VlanTable {
   readonly vlans: readonly SwitchVlan[];
   /** VLAN of untagged frames for each port, or a mark that the port's VLANs are unknown. */
   readonly ports: ReadonlyMap<number, Pick<PhysicalPort, "pvid" | "vlansUnread">>;
+  /** Maps row numbers to VLAN IDs, if they differ. */
   readonly idOf?: VlanNumbers;
   /** Numbers of rows that have ports, but whose VLAN ID is unknown. */
   readonly unnumberedRows?: readonly number[];
@@ -24,5 +25,6 @@ export interface SwitchTables {
   column(name: ColumnName): Promise<readonly Row[]>;
   macs(name: MacColumnName): Promise<MacRows>;
   readonly unread: ReadonlySet<ColumnName>;
+  /** Tables of one VLAN's bridge on Cisco IOS. Undefined if the switch does not reply for this VLAN. */
   inVlan(vlan: number): Promise<SwitchTables | undefined>;
 }

@@ -4,6 +4,7 @@ import { systemRandom } from "../system/system-random.ts";
 import { isDropped } from "./ssh-failure.ts";
 
 const limits = {
+  /** Maximum number of attempts, and the pause before the first retry. */
   sshDroppedLogins: 5,
   sshDropPauseMs: 250,
 } as const;

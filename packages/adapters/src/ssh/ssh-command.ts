@@ -5,6 +5,7 @@ import type { SshDestination } from "./ssh-destination.ts";
 export interface SshCommand {
   readonly program: string;
   readonly destination: SshDestination;
+  /** Unquoted words before each command, such as `sudo`. */
   readonly before: readonly string[];
 }
 

@@ -28,6 +28,7 @@ export class SshConnection {
   readonly #abortController = new AbortController();
   #folder: string | undefined;
   #logins = 0;
+  /** The first login, and its control socket if the connection can be shared. */
   #login: { readonly shell: RemoteShell; readonly socket: string | undefined } | undefined;
   #opening: Promise<void> | undefined;
 
@@ -57,6 +58,7 @@ export class SshConnection {
     return socket === undefined ? [] : ["-S", ofPath(socket), "-o", "ControlMaster=no"];
   }
 
+  /** Command prefix for the host. The command must be quoted for a shell. */
   get prefix(): readonly string[] {
     return [this.#program, ...this.options, ...this.#destination.options, "--", this.#destination.host];
   }

@@ -5,6 +5,7 @@ import { messageOf } from "@trunkline/model";
 
 export function consoleLine(stream: Duplex, release: () => void = () => undefined): VmConsoleLine {
   let why = "the VM's console was closed";
+  // Prevents an uncaught error if the caller does not listen.
   stream.on("error", (error) => {
     why = messageOf(error);
   });

@@ -1,3 +1,4 @@
+/** Reads the fabric document and reloads the file after changes, so the controller needs no restart. */
 import { readFile, stat } from "node:fs/promises";
 import { parseFabricDocument } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";

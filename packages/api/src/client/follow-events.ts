@@ -32,6 +32,7 @@ export interface FollowOptions {
   readonly signal: AbortSignal;
   /** Sequence number of the last received event. Default: start with new events. */
   readonly lastEventId?: number;
+  /** Called after each lost connection, before the next attempt. */
   readonly onLost?: (why: TrunklineError) => void;
 }
 

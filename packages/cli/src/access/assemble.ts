@@ -1,3 +1,7 @@
+/**
+ * Assembles a controller from world, store, service and HTTP interface, for `trunkline serve` and for embedded
+ * controllers.
+ */
 import { fileURLToPath } from "node:url";
 import { liveAlarmSenders, openIdLogin } from "@trunkline/adapters";
 import { configInForce, serviceLogOf } from "@trunkline/config";
@@ -21,6 +25,7 @@ export interface AssembleOptions {
   readonly config: ServiceConfig;
   readonly settings?: LiveConfig;
   readonly logger: Logger;
+  /** Log for messages of the service itself. Default: `logger`. */
   readonly log?: ServiceLog;
   readonly memoryCredentials: NonNullable<ServerOptions["memoryCredentials"]>;
   readonly tls?: ServerOptions["tls"];
@@ -29,6 +34,7 @@ export interface AssembleOptions {
   readonly takesOver?: boolean;
   readonly collector?: Collector | undefined;
   readonly peers?: ServerOptions["peers"];
+  /** Policy trials for the web pages. Without this field, the pages offer no scenarios. */
   readonly trials?: NonNullable<ServerOptions["trials"]>;
   readonly readiness: () => Readiness;
   readonly storeProblem?: NonNullable<ServerOptions["storeProblem"]>;

@@ -1,3 +1,4 @@
+/** Asks for confirmation at the terminal. Without a terminal, --yes is required. */
 import { createInterface } from "node:readline/promises";
 import { TrunklineError } from "@trunkline/model";
 import type { GlobalOptions } from "../context.ts";

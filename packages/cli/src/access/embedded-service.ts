@@ -27,6 +27,7 @@ export interface AccessOptions {
   readonly acts: boolean;
   /** The command requires a running controller, because its effect must outlast the command. */
   readonly needsService?: boolean;
+  /** False for commands that read only the store. */
   readonly needsInventory?: boolean;
 }
 

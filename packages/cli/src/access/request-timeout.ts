@@ -17,6 +17,7 @@ export function requestTimeout(duration: keyof typeof timeoutMs = "usual"): Abor
   return timeout.signal;
 }
 
+/** Restarts the timeout of a request after a requested wait. Ignores signals of other origin. */
 export function restartTimeout(signal: AbortSignal): void {
   timers.get(signal)?.();
 }

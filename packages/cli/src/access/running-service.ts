@@ -127,6 +127,7 @@ function retryingTransport(transport: Transport, remark: (text: string) => void)
   };
 }
 
+/** Parses the header `Retry-After`. @returns undefined for a date, or for a time above the maximum wait. */
 function secondsIn(retryAfter: string | undefined): number | undefined {
   const seconds = /^\d{1,6}$/.test(retryAfter ?? "") ? Number(retryAfter) : Number.NaN;
   return seconds <= limits.retryAfterS ? seconds : undefined;

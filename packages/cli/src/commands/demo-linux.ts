@@ -1,3 +1,4 @@
+/** Demonstrates `host add` and `migrate` on a machine that knows three hosts only by their names. */
 import { note, printText } from "../output/print.ts";
 import { runOnMachine } from "./lab-run.ts";
 

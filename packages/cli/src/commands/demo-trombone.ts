@@ -20,6 +20,7 @@ export interface TromboneStep {
   readonly step: "before" | "after" | "mended" | "evpn";
   readonly packets: number;
   readonly answered: number;
+  /** Frames of the requests and answers on the link between the sites, in both directions. */
   readonly predictedFrames: number;
   readonly measuredFrames: number;
   readonly there: readonly string[];
@@ -139,6 +140,7 @@ async function measure(lab: Lab, step: TromboneStep["step"]): Promise<TromboneSt
   };
 }
 
+/** Adds the filters of this demonstration, which the lab's document does not contain. */
 const withFilters = (fabric: Fabric): Fabric => ({
   ...fabric,
   links: fabric.links.map((link) =>

@@ -63,6 +63,7 @@ async function diff(options: DiffOptions): Promise<void> {
   process.exitCode = differences.some(({ certainty }) => certainty === "yes") ? exitCode.failed : exitCode.success;
 }
 
+/** Asks the controller only if the options do not name both a document and a capture. */
 async function bothSides(options: DiffOptions): Promise<{ document: Fabric; observations: readonly Observation[] }> {
   const given = options.file === undefined ? undefined : readFabricFile(options.file);
   const captured = options.pcap === undefined ? undefined : await observationsIn(options.pcap, options.at);

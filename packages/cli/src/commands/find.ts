@@ -17,6 +17,7 @@ export function addFindCommand(program: Command): void {
         options,
         { acts: false },
         async ({ client, isEmbedded }) => {
+          // An embedded controller has no snapshot yet.
           if (isEmbedded)
             await client.call("snapshot.show", { query: { fresh: true } }, { signal: requestTimeout("long") });
           return await client.call("search.find", { query: { text } }, { signal: requestTimeout("long") });

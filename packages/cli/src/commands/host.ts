@@ -207,6 +207,7 @@ async function show(name: string, options: GlobalOptions): Promise<void> {
   if (profile !== null) printText(["", "detected:", ...hostProfileLines(profile)].join("\n"));
 }
 
+/** Returns null on errors, for example if the controller's version does not support the request. */
 async function profileOf(client: Client, name: HostName): Promise<HostProfile | null> {
   try {
     return await client.call("hosts.profile", { params: { name } }, { signal: requestTimeout() });

@@ -230,6 +230,7 @@ function statusText(status: Status): string {
   ].join("\n\n");
 }
 
+/** Lists the commands that add the lab's switches. The lab does not add them itself. */
 const agentsText = (agents: Status["snmp"]): string =>
   [
     "Add the switches with:",

@@ -94,6 +94,7 @@ function show(report: MovePreview | Started, input: MoveSpec, options: MigrateOp
       printText(`the move to ${report.target} is queued; see its progress with: trunkline move show ${report.moveId}`);
     return;
   }
+  // In a dry run, a VM that already runs on the target counts as ready.
   const outcome = input.dryRun === true && report.outcome !== "refused" ? "ready" : report.outcome;
   const text = outcome === "ready" ? readyText(report) : reportText({ ...report, outcome });
   if (options.json === true) printJson({ ...report, outcome });

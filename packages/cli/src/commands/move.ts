@@ -81,6 +81,7 @@ type AnyMove = Move | DiskMove;
 
 const isOfDisk = (move: AnyMove): move is DiskMove => "disk" in move.request;
 
+/** @param text ID of a migration or disk move, or a unique prefix. */
 async function findMove(client: Client, text: string): Promise<AnyMove> {
   const wanted = text.toLowerCase();
   const items = /^[0-9a-f-]{1,36}$/.test(wanted) ? await listAll(client, { idPrefix: wanted, limit: 2 }) : [];

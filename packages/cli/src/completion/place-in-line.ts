@@ -9,6 +9,7 @@ export interface Choice {
 export interface Place {
   readonly choices: readonly Choice[];
   readonly values: Values;
+  /** Text before the value in the same word, such as `--to=` or `vm1=`. */
   readonly prefix: string;
   /** Text after the value, such as `=` after the VM of `vm=host`. */
   readonly suffix: string;

@@ -33,6 +33,7 @@ export type Values =
   | { readonly from: "none" };
 
 export interface ValueShape {
+  /** Where the completions come from: one entry for a simple value, two for a value with a separator. */
   readonly parts: readonly Values[];
   readonly separator?: string;
   readonly isList?: true;

@@ -134,6 +134,7 @@ function leaseFinding(journal: string): Finding {
   return { ...about, state: "ok", message: `the store is in use by process ${holder.pid} (${holder.command})${since}` };
 }
 
+/** Checks the named service, or the service whose address is in the store's lease. */
 async function serviceFinding(journal: string, named: string | undefined, signal: AbortSignal): Promise<Finding> {
   const about = { area: "service", name: "controller", isNeeded: false } as const;
   const { url, certificate } = named === undefined ? addressOf(journal) : { url: named };

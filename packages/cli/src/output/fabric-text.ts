@@ -92,6 +92,7 @@ export interface PathView {
   readonly reverse: readonly Waypoint[];
   /** Share of packets that use each link. The share is below 1 if there are several paths. */
   readonly crossings: Readonly<Record<string, { readonly forward: number; readonly reverse: number }>>;
+  /** Sum of both directions. Null if the latency of a link is unknown. */
   readonly latencyMs: number | null;
   readonly isAsymmetric: FlowPath["isAsymmetric"];
   readonly siteCrossings: FlowPath["siteCrossings"];

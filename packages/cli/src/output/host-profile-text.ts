@@ -1,3 +1,4 @@
+/** Lists each known fact about a host with its source, and the reason for each missing fact. */
 import { countText } from "@trunkline/model";
 import type { Found, HostNetwork, HostProfile, NetworkBridge } from "@trunkline/model";
 import { mbit } from "./text.ts";

@@ -66,6 +66,7 @@ function blockText(token: Token, width: number): string {
   }
 }
 
+/** @param isPointing false if link targets are omitted, as in headings. */
 function inline(tokens: readonly Token[], isPointing = true): string {
   return tokens.map((token) => inlineText(token, isPointing)).join("");
 }

@@ -28,6 +28,7 @@ export interface CheckedVm {
   readonly memoryMiB: number;
 }
 
+/** Minimum interval between plain lines, to keep logs short. */
 const plainPauseMs = 2_000;
 
 export function progressPrinter({ stream, showAllChecks, now }: ProgressOptions): MovePrinter {
@@ -47,6 +48,7 @@ export function progressPrinter({ stream, showAllChecks, now }: ProgressOptions)
   return {
     phase: (next, why) => {
       const text = why === null ? next : `${next}: ${why}`;
+      // The controller polls both hosts twice a second. Print only changes.
       if (text === shown) return;
       shown = text;
       line(`  ${`${((now() - startedAt) / 1000).toFixed(1)} s`.padStart(8)}  ${text}`);

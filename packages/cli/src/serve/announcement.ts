@@ -18,6 +18,7 @@ export function writeLocalToken(folder: string, secret: string): void {
 export const fingerprintOf = (tls: AssembleOptions["tls"]): string | null =>
   tls === undefined ? null : new X509Certificate(tls.cert).fingerprint256;
 
+/** @param certificate fingerprint. Null for plain HTTP. */
 export function announceFile(folder: string, url: string, certificate: string | null): void {
   const announcement: Announcement = { pid: process.pid, started: startTimeOf(process.pid) ?? "", url, certificate };
   writeAnnounced(announcementFile(folder), `${JSON.stringify(announcement)}\n`);

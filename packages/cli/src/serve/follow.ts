@@ -38,6 +38,7 @@ export interface FollowOptions {
   /** @throws store.locked while another controller leads. */
   readonly takeOver: () => Promise<PostgresStore>;
   readonly onListening: (url: string) => void;
+  /** Receives the renewed certificate of this controller. */
   readonly onRenewed: (url: string, tls: NonNullable<AssembleOptions["tls"]>) => void;
   readonly stop: AbortSignal;
 }
@@ -126,6 +127,7 @@ export async function follow(options: FollowOptions): Promise<TakenLead | undefi
   }
 }
 
+/** Detaches hosts that were removed by the former leader. */
 async function forgetRemoved(world: World, declared: ReadonlySet<HostName>, { intents }: PostgresStore): Promise<void> {
   const added = new Set((await intents.hosts()).map(({ name }) => name));
   for (const { name } of world.inventory.hosts) if (!declared.has(name) && !added.has(name)) await world.detach(name);
@@ -161,6 +163,7 @@ class LeaderWatch {
     return this.#problem;
   }
 
+  /** Address of the leader. Undefined without a leader, and while the leader is starting and has no address yet. */
   get leader(): { readonly url: string; readonly certificate: string | null; readonly gone: AbortSignal } | undefined {
     const { url = null, certificate = null } = this.#known ?? {};
     return url === null ? undefined : { url, certificate, gone: this.#gone.signal };

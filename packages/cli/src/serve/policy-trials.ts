@@ -17,6 +17,7 @@ import { limits } from "../limits.ts";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 
+/** @param folder of scenarios. Without this folder, there are no trials. */
 export function policyTrials(folder = join(root, "scenarios")): PolicyTrials {
   const names = (): readonly string[] =>
     existsSync(folder) ? readdirSync(folder).filter((name) => isScenarioFolder(join(folder, name))) : [];

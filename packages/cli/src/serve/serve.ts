@@ -207,6 +207,7 @@ async function stopInTurn(service: Service, { config, logger, stopping }: Servin
   await service.stop(AbortSignal.any([stopping.second, systemClock.deadline(timeoutMs)]));
 }
 
+/** Returns undefined if the file system does not report its size. */
 async function freeBytesIn(folder: string): Promise<number | undefined> {
   const { blocks, bavail, bsize } = await statfs(folder);
   return blocks === 0 ? undefined : bavail * bsize;

@@ -35,6 +35,7 @@ export interface LeadOptions {
 
 export interface Lead {
   readonly store: StateStore;
+  /** Configuration of the service, with the port that this controller used as a follower. */
   readonly config: ServiceConfig;
   /** Hosts of the former follower. Undefined if this controller did not follow. */
   readonly world?: World;
@@ -146,6 +147,7 @@ export async function giveUpLead(folder: string, logger: Logger, store: StateSto
   endAtOnce(folder, logger, new TrunklineError("store.failed", `another controller should take over: ${why}`));
 }
 
+/** Returns the address for other controllers. Contains the machine's name if the service listens at all addresses. */
 export function urlForOthers(url: string, { host }: ServiceConfig["listen"]): string {
   if (host !== "0.0.0.0" && host !== "::") return url;
   const { protocol, port } = new URL(url);

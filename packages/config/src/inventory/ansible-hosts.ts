@@ -73,6 +73,7 @@ function groupsAround(host: string, groups: AnsibleInventory["groups"]): readonl
   return [...around];
 }
 
+/** Returns the nesting depth of each group. Deeper groups take precedence. */
 function depthsOf(groups: AnsibleInventory["groups"]): ReadonlyMap<string, number> {
   const depths = new Map<string, number>();
   const sink = (name: string, depth: number, outer: ReadonlySet<string>): void => {

@@ -7,6 +7,7 @@ import { TrunklineError, hostName, withoutPrefixLength } from "@trunkline/model"
 import type { HostName } from "@trunkline/model";
 
 export interface HostDestination {
+  /** First label of the host name, or the whole IP address. Undefined if a URI names no host. */
   readonly name?: HostName;
   /** Name with domain, in case two hosts have the same first label. */
   readonly fullName?: HostName;

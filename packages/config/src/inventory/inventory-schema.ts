@@ -127,6 +127,7 @@ export const inventorySchema = z.strictObject({
 
 const destination = z.string().min(1).describe("Address for ssh, such as kvm1 or root@kvm2.");
 
+/** Schema of the file, in which hosts can also be ssh destinations. */
 export const writtenInventory = z.strictObject({
   hosts: z.array(z.union([destination, hostSchema])).min(1),
   ...parts,

@@ -126,6 +126,7 @@ function withDestinations(data: unknown, placeOf: (keys: Keys) => string): Pick<
 const withHint = (error: unknown): string =>
   error instanceof TrunklineError ? `${error.message}. ${error.hint}` : messageOf(error);
 
+/** Reads an Ansible inventory in YAML or in the JSON format of `ansible-inventory --list`. */
 function readAnsibleYaml(data: unknown): AnsibleInventory | undefined {
   if (!isMapping(data)) return undefined;
   const { _meta: meta, ...groups } = data;

@@ -74,6 +74,7 @@ type Parts = Omit<z.output<typeof inventorySchema>, "hosts"> & {
   readonly hosts: readonly ReturnType<typeof reached>[];
 };
 
+/** Checks rules between the parts: unique names, no duplicate hosts, valid references. */
 function crossProblems({ hosts, switches, links }: Parts): readonly string[] {
   const names = [...hosts, ...switches].map((device) => device.name);
   const doubled = names.filter((candidate, index) => names.indexOf(candidate) !== index);

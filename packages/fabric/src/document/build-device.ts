@@ -98,6 +98,7 @@ function buildSpanningTree(
   });
 }
 
+/** Returns the number of a single VLAN. Earlier checks have rejected items that cannot be resolved. */
 function only(item: VlanItem, site: string | undefined, resolver: VlanResolver): number {
   return resolver.one(item, site).vlans[0] ?? 0;
 }

@@ -83,6 +83,7 @@ const spanningTree = z.union([treeMode.transform((mode): z.output<typeof wholeTr
 
 export const trafficClass = oneOf("traffic class", ["migration", "vm", "storage", "management"]);
 
+/** Values of a port group's policy are compared as text. */
 const policyValue = z.union([text, z.boolean(), z.number()]).transform(String);
 
 export const device = entry("device", {

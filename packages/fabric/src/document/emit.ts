@@ -27,6 +27,7 @@ function listItem(item: Plain, indent: string, isTall: boolean): string {
   return `${indent}- ${block(item, `${indent}  `).trimStart()}`;
 }
 
+/** Writes each key on its own line, with its value on the same line if the value fits. */
 function block(map: PlainMap, indent: string): string {
   const lines = Object.entries(map).map(([key, value]) => {
     const line = `${indent}${keyText(key)}: ${flow(value)}`;
@@ -59,6 +60,7 @@ function scalar(value: string | number | boolean): string {
   return typeof value !== "string" || isPlain(value) ? String(value) : JSON.stringify(value);
 }
 
+/** Keys are always text, so VLAN numbers need no quotes. */
 function keyText(key: string): string {
   return /^(?:0|[1-9]\d{0,8})$/.test(key) ? key : scalar(key);
 }

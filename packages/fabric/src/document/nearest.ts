@@ -33,6 +33,7 @@ const namesShown = 12;
 
 const slipsAllowed = (word: string): number => (word.length <= 4 ? 1 : 2);
 
+/** Optimal string alignment distance, calculated row by row. */
 function slipsBetween(left: string, right: string): number {
   let before: readonly number[] = [];
   let above: readonly number[] = Array.from({ length: right.length + 1 }, (_, column) => column);

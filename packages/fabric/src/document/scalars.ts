@@ -114,6 +114,7 @@ function parsed<Value>(what: string, parse: (text: string) => Value | undefined,
     });
 }
 
+/** Like parsePrefix(), but the prefix length is required. */
 function parseCidr(text: string): { readonly address: IpAddress; readonly prefix: IpPrefix } | undefined {
   const [, written = ""] = /^([^/]+)\/(?:0|[1-9]\d*)$/.exec(text) ?? [];
   const [address, prefix] = [parseAddress(written), parsePrefix(text)];

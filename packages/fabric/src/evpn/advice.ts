@@ -1,3 +1,4 @@
+/** Repair commands for EVPN switches, in the syntax of their platform if known. */
 import { isNextIgnored } from "./tables.ts";
 import type { EvpnMac, EvpnTable } from "./tables.ts";
 

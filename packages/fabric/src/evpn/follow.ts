@@ -27,6 +27,7 @@ export function evpnSigns(move: EvpnMove): readonly EvpnSign[] {
   return [newLeaf(move, leaves), ...oldLeaves(move, leaves), ...sequence(move, leaves), ...hostRoutes(move, leaves)];
 }
 
+/** Returns the target's leaves. If they are unknown, returns the only leaf that has the VM as local. */
 export function newLeavesOf({ expected, now, mac }: EvpnMove): readonly string[] {
   if (expected.length > 0) return expected;
   const local = localIn(now, mac);

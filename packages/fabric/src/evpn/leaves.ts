@@ -1,3 +1,4 @@
+/** Finds the leaves that connect a host to the fabric in a VLAN. */
 import type { FabricIndex } from "../fabric-index.ts";
 import { vlanReach } from "../layer-two/segment-reach.ts";
 

@@ -20,6 +20,7 @@ export interface MoveLimitCheck extends CheckResult {
   readonly waitS?: number;
 }
 
+/** @returns an empty list if the address may move and stays below the limit of every switch. */
 export function moveLimit(view: EvpnView, mac: string, vm: string): readonly MoveLimitCheck[] {
   const blocked = blockingEntry(view, mac);
   if (blocked !== undefined) return [{ rule: "evpn-moves", subject: vm, ...blocked }];

@@ -5,6 +5,7 @@
 
 export interface EvpnTable {
   readonly device: string;
+  /** Platform of the command line. Absent for Linux with FRR. */
   readonly platform?: "eos" | "nx-os" | "junos";
   /** Addresses of the tunnel endpoints of this switch, as other switches report them. */
   readonly vteps: readonly string[];
@@ -18,6 +19,7 @@ export type EvpnPlace =
   | { readonly kind: "local"; readonly port: string }
   | {
       readonly kind: "remote";
+      /** Address of the remote tunnel endpoint, or the identifier of an Ethernet segment. */
       readonly vtep: string;
       /** Tunnel endpoints of all leaves of the VM's Ethernet segment. Empty if the switch does not report them. */
       readonly segmentVteps?: readonly string[];

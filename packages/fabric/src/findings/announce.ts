@@ -40,6 +40,7 @@ function linksWithoutFlooding(index: FabricIndex, segment: string): readonly str
   return interconnectsOf(index, segment).filter(blocksUnknownUnicast).map(linkId);
 }
 
+/** OTV does not flood unknown unicast by default. */
 const blocksUnknownUnicast = ({ dci }: Link): boolean =>
   (dci?.floodsUnknownUnicast ?? (dci?.technology === "otv" ? "no" : "yes")) === "no";
 

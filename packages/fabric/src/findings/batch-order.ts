@@ -176,6 +176,7 @@ function batchLoads(index: FabricIndex, moves: readonly PlannedMove[]): BatchLoa
   };
 }
 
+/** @returns false if the path, and therefore the sum, is uncertain. */
 function addPath(sums: number[], places: ReadonlyMap<string, number>, flowPath: Path, bps: number): boolean {
   switch (flowPath.kind) {
     case "known":

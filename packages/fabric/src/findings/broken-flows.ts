@@ -1,3 +1,4 @@
+/** Finds flows that work now and would break after a move, and checks whether a break is proven. */
 import { remembered } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Flow } from "../fabric.ts";

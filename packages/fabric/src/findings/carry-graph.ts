@@ -65,6 +65,7 @@ function edgeBetween(
 ): readonly CarryEdge[] {
   if (a === undefined || b === undefined) return [];
   const edge = { a: bridgeName(index, a), b: bridgeName(index, b), links };
+  // Links between members of the same domain are inside a node.
   return edge.a === edge.b ? [] : [edge];
 }
 

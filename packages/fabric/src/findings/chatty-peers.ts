@@ -32,6 +32,7 @@ const blockingRules: readonly ((index: FabricIndex, situation: MoveSituation) =>
 
 const hostsTried = 8;
 
+/** @returns the first blocking finding that appears only with the additional move `more`. */
 function newBlock(index: FabricIndex, situation: MoveSituation, more: PlannedMove): string | undefined {
   const known = new Set(blocksOf(index, situation));
   const { planned, policy } = situation;
@@ -47,6 +48,7 @@ type MoveAlong =
   | { readonly kind: "possible"; readonly target: string }
   | { readonly kind: "blocked"; readonly why: string };
 
+/** Checks whether the endpoint can move to the site of `target`. Tries `target` first, then other hosts of the site. */
 function moveAlong(index: FabricIndex, situation: MoveSituation, endpoint: string, target: string): MoveAlong {
   const why = newBlock(index, situation, { endpoint, target });
   if (why === undefined) return { kind: "possible", target };

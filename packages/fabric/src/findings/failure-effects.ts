@@ -242,6 +242,7 @@ function lostGateways(
   }));
 }
 
+/** If no gateway is described, the only router of a segment is its gateway. */
 function isLastRouter(index: FabricIndex, failed: string | undefined, segment: string): boolean {
   const routers = routersIn(index, segment).filter((device) => isRouter(index, device));
   return index.gatewaysIn(segment).length === 0 && routers.length === 1 && routers[0] === failed;
@@ -334,6 +335,9 @@ function arrives(index: FabricIndex, flow: Flow): boolean {
   return isOpen(forward) && isOpen(reverse);
 }
 
+/**
+ * Finds hosts that lose a network in which they have an address: the migration network, or another one such as storage.
+ */
 function lostHostNetworks(index: FabricIndex, { segment, devices, main }: SegmentLosses): readonly FailureEffect[] {
   const hosts = devices.flatMap(({ device }) => index.device(device) ?? []).filter(({ kind }) => kind === "host");
   const migrating = hosts.filter(({ migration }) => migration?.segment === segment);

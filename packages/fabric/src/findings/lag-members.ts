@@ -120,6 +120,7 @@ const baseOf = (lag: string, members: readonly Member[]) =>
 
 const namesOf = (members: readonly Member[]): string => listText(members.map(({ text }) => text));
 
+/** Returns the changes that add the missing VLANs. Empty if other settings would have to change too. */
 function changesTo(device: string, { name, vlans }: Port, meant: PortVlans): readonly ConfigChange[] {
   if (
     vlans.kind !== "trunk" ||

@@ -67,6 +67,7 @@ const latencyOf = (path: Path): number | undefined =>
 const whyUnknown = (path: Path): readonly string[] =>
   path.kind === "known" && !path.latencyUs.known ? [path.latencyUs.why] : [];
 
+/** Compares the bandwidth of each link between sites with the needs of its concurrent migrations. */
 function tooNarrow(index: FabricIndex, { moves, policy }: MoveSituation): readonly Finding[] {
   const crossed = new Map<string, { readonly crossing: Crossing; readonly endpoints: Set<string> }>();
   for (const { endpoint, source, target } of moves) {

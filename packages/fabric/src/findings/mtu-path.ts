@@ -21,6 +21,7 @@ import { listText } from "./words.ts";
 import { endsOf, ordered } from "./ordered.ts";
 import { endName } from "../path/text.ts";
 
+/** A port with a too small MTU, and the overhead that its link adds to each packet. */
 interface Narrow {
   readonly end: FabricEnd;
   readonly mtu: number;

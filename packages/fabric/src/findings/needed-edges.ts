@@ -28,6 +28,7 @@ export function neededEdges({ core, attachments }: CarryGraph, members: Readonly
     if (!members.has(node)) continue;
     for (const edge of edges) {
       const far = otherEnd(edge, node);
+      // A link between two devices that do not forward serves only these two.
       if (attachments.has(far) && !members.has(far)) continue;
       own.add(edge);
       anchors.add(far);

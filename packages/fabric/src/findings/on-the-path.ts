@@ -35,6 +35,7 @@ export function onThePath(index: FabricIndex, { moves }: MoveSituation): readonl
   return faults.filter(({ subjects: [port = ""] }) => ports.has(port));
 }
 
+/** Returns the links that the VM uses only after the move, and the links of the migration path. */
 function linksOf(index: FabricIndex, { endpoint, source, target }: JudgedMove): readonly string[] {
   const own = [...new Set(endpoint.nics.map(({ segment }) => segment))].flatMap((segment) => {
     const path = bridgedPath(index, segment, target, source);

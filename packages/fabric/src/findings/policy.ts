@@ -1,12 +1,18 @@
 import { defined } from "@trunkline/model";
+/** Thresholds of the findings, with defaults and their sources. Callers may override each value. */
 
 export interface FindingPolicy {
+  /** Share of the capacity, in one direction, above which a link counts as full. */
   readonly utilisationRatio: number;
   /** Flows below this share of a link are not affected by migrations on the link. */
   readonly flowsRatio: number;
+  /** Share of damaged or dropped frames above which a link is reported. */
   readonly lossRatio: number;
+  /** Extra round-trip time above which a detour between sites is reported. */
   readonly tromboneLatencyUs: number;
+  /** Traffic above which a detour between sites is reported. */
   readonly tromboneRateBps: number;
+  /** Traffic between two endpoints above which they should move together. */
   readonly chattyRateBps: number;
   readonly distance: DistanceLimit;
   /** Maximum number of concurrent migrations. Smaller batches use their own size. */

@@ -1,3 +1,4 @@
+/** Finds the broadcast domain of a device, and describes the gaps between two domains. */
 import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { Gap, SegmentReach } from "../layer-two/segment-reach.ts";
@@ -12,6 +13,7 @@ import { listText } from "./words.ts";
 
 const partTables = memoTable<ReadonlyMap<string, number>>("broadcast domains by device");
 
+/** Returns the number of the device's broadcast domain, or undefined if no link carries the segment to the device. */
 export function partOf(index: FabricIndex, segment: string, device: string): number | undefined {
   return index
     .remember(partTables, segment, () => {

@@ -39,6 +39,7 @@ type Cut = readonly [string, readonly string[]];
 
 const byDevice = memoTable<ReadonlyMap<string, readonly string[]>>("links that a device hangs on");
 
+/** Returns the links that are each the only path from the device to the rest of the segment, sorted. */
 export function soleLinksOf(index: FabricIndex, segment: string, device: string): readonly string[] {
   const links = index.remember(byDevice, segment, () => {
     const table = new Map<string, string[]>();
@@ -156,6 +157,7 @@ function between(
       ];
       return { whole, weight: weigh(whole, weights) };
     });
+    // The side with less weight counts as cut off.
     const [lighter, heavier] = sides.toSorted((left, right) => left.weight - right.weight);
     if (lighter === undefined || heavier === undefined) return [];
     const [few = [], many = []] = [lighter, heavier].map(({ whole }) => whole.filter((node) => weights.has(node)));

@@ -20,6 +20,7 @@ import { objectionsTo } from "../repair/judge-repair.ts";
 import { isPeerLinkEnd } from "../repair/peer-links.ts";
 
 export interface SprawlReport {
+  /** Trunks with a known VLAN list, sorted by device and port. */
   readonly ports: readonly SprawlPort[];
   readonly removable: number;
   /** Number of spanning tree instances: one per VLAN and port on devices with a tree per VLAN. */
@@ -197,6 +198,7 @@ function proposalFor(
   return { kind: "set-vlans", port: end, vlans, before };
 }
 
+/** VLANs 1 to 4094 (IEEE 802.1Q-2018, 9.6). */
 const allVlans = 4094;
 
 const nativeOf = ({ native }: { readonly native?: number }): readonly number[] =>

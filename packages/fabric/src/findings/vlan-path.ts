@@ -110,6 +110,7 @@ export function mainDevice(index: FabricIndex, segment: string): string | undefi
   })[0];
 }
 
+/** External devices are not gateways of hosts. */
 const isInside =
   (index: FabricIndex) =>
   (device: string): boolean =>

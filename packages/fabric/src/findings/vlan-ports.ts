@@ -1,3 +1,4 @@
+/** Lists all ports that carry a VLAN, and the links where the VLAN stops because only one end carries it. */
 import type { FabricIndex, LinkView } from "../fabric-index.ts";
 import type { Port } from "../fabric.ts";
 import { bridgeTable } from "../layer-two/bridges.ts";
@@ -27,6 +28,7 @@ export interface VlanStop {
 }
 
 export interface VlanReport {
+  /** Names of the segments with this VLAN. Empty if no segment is described. */
   readonly segments: readonly string[];
   readonly ports: readonly VlanPort[];
   readonly stops: readonly VlanStop[];

@@ -1,3 +1,4 @@
+/** Describes the frames of gateway protocols for filters. */
 import type { Fabric, Gateway } from "../fabric.ts";
 import type { ConfigChange, GatewayFilterPart } from "./config-change.ts";
 import { gatewayAddressOf, isHsrpVersion2, portOf, vlanPortOf } from "./target.ts";
@@ -6,11 +7,13 @@ import { untaggedVlan } from "../ports.ts";
 export interface GatewayFilter {
   readonly port: string;
   readonly gateway: Gateway;
+  /** Undefined if the VLAN is untagged on this port. */
   readonly tag: number | undefined;
   readonly vlan: number;
   readonly hellos: readonly Hello[];
   readonly virtualMac: string | undefined;
   readonly arp: GatewayArp | undefined;
+  /** Requested parts that cannot be matched because the fabric lacks their data. */
   readonly missing: readonly GatewayFilterPart[];
 }
 

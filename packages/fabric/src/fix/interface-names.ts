@@ -40,6 +40,7 @@ const cumulus: Recognizer = (name) => /^[a-z][\w-]{0,14}$/i.test(name);
 /** Linux and Open vSwitch allow any name for a link group, so undiscovered groups must have a conventional name. */
 const linuxGroup: Recognizer = (name) => /^(?:bond|team)[\w.-]{0,11}$/.test(name);
 
+/** Returns the interface for VLAN settings of the port, or undefined if the name is not a valid interface name. */
 export function vlanInterfaceOf(fabric: Fabric, end: FabricEnd, platform: Platform): string | undefined {
   const name = vlanPortOf(fabric, end);
   // Names that were read from the device are valid.

@@ -18,6 +18,7 @@ const ethernetHeaderBytes = 14;
 export function junosLines(fabric: Fabric, change: ConfigChange): readonly string[] {
   switch (change.kind) {
     case "allow-vlan":
+      // The access VLAN is already a member and stays one.
       if (change.before.kind === "access" && change.before.tag !== change.vlan)
         return [
           `set ${switching(vlanPortOf(fabric, change.port))} interface-mode trunk`,

@@ -23,6 +23,7 @@ export function vlanPortOf(fabric: Fabric, end: FabricEnd): string {
   return group.startsWith(prefix) ? group.slice(prefix.length) : group;
 }
 
+/** Returns the platform of the device. A database address implies Open vSwitch. */
 export function platformOf(device: Device | undefined): Platform | undefined {
   return device?.platform ?? (device?.ovsdb === undefined ? undefined : "open-vswitch");
 }

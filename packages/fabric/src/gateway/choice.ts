@@ -29,6 +29,7 @@ export type GatewayChoice =
       readonly isHashed: boolean;
       readonly why: string;
     }
+  /** No router receives the frame. `why` says what happens to the frame. */
   | { readonly kind: "none"; readonly why: string }
   | { readonly kind: "unknown"; readonly why: string };
 
@@ -40,6 +41,7 @@ export interface GatewayCandidate {
 /** Treatment of links with unknown settings: "sure" assumes closed, "possible" assumes open. */
 type Guess = "sure" | "possible";
 
+/** GLBP default weight of a forwarder. */
 const defaultWeight = 100;
 
 const choices = memoTable<GatewayChoice>("gateway choices");
@@ -213,6 +215,7 @@ function oneOf(candidates: readonly GatewayCandidate[], why: string, isHashed = 
   return { kind: "one-of", candidates: sorted, isHashed, why };
 }
 
+/** Returns the result if all assumptions about unknown links agree, otherwise "unknown". */
 function certain(
   uncertainties: readonly string[],
   answer: (guess: Guess) => GatewayChoice,

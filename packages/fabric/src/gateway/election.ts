@@ -38,6 +38,7 @@ export interface ElectionChange {
 
 const electionTable = memoTable<Election>("elections");
 
+/** @returns undefined for gateway kinds without an election. */
 export function electGateway(index: FabricIndex, gateway: Gateway, change?: ElectionChange): Election | undefined {
   const { kind } = gateway;
   if (kind !== "hsrp" && kind !== "vrrp") return undefined;

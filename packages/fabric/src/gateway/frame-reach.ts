@@ -29,6 +29,7 @@ export interface FrameReach {
  */
 export type Domains = ReadonlyMap<string, ReadonlySet<string>>;
 
+/** Hypothetical filters on links, to predict their effect. */
 export interface FilterChange {
   readonly links: readonly string[];
   readonly filters: LinkFilters;

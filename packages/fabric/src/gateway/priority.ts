@@ -10,12 +10,14 @@ import type { IpAddress } from "../address/ip.ts";
 import { compareAddresses, parseInterfaceAddress } from "../address/ip.ts";
 import type { Gateway, GatewayMember } from "../fabric.ts";
 
+/** Default priority in HSRP (RFC 2281, 5.1) and VRRP (RFC 9568, 5.2.4). */
 const defaultPriority = 100;
 const ownerPriority = 255;
 
 export interface Elected {
   readonly active: string;
   readonly standby?: string;
+  /** An unproven assumption of the result. */
   readonly assumes?: string;
 }
 

@@ -7,6 +7,7 @@ type MergeList<V> = (path: string, base: V, overlay: V, add: AddNote) => V;
 export interface MergeRules<T> {
   /** Lists whose items are merged one by one instead of replaced. */
   readonly lists?: { readonly [K in keyof T]?: MergeList<T[K]> };
+  /** Mappings that are replaced as a whole. */
   readonly atoms?: ReadonlySet<string>;
   readonly merge?: (path: string, base: T, overlay: T, add: AddNote) => T;
 }
@@ -77,6 +78,7 @@ function mergeValue<T extends object, K extends keyof T & string>(
   return overlay;
 }
 
+/** Empty lists count as unknown. */
 function isUnknown(field: string, value: unknown): boolean {
   if (value === undefined) return true;
   if (Array.isArray(value)) return value.length === 0;

@@ -79,6 +79,7 @@ export function maybeFlag(source: Source): boolean | undefined {
   return source.value;
 }
 
+/** Valid VLAN numbers of a frame (IEEE 802.1Q-2018, 9.6). */
 export function vlanOf(source: Source): number {
   const vlan = numberOf(source);
   if (!Number.isInteger(vlan) || vlan < 1 || vlan > 4094)

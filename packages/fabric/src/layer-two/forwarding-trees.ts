@@ -24,6 +24,7 @@ import type { VlanDomain } from "./vlan-domain.ts";
 export interface ForwardingTrees {
   /** Blocked bundles with the bridge that blocks them. Without `root` if the device itself reported the state. */
   readonly blocked: ReadonlyMap<Bundle, Closed>;
+  /** Bundles on cycles whose state is uncertain. */
   readonly doubtful: ReadonlyMap<Bundle, UncertainRing>;
   /** Bundles in trees of this VLAN only. Blocking one of them never cuts off the VLAN. */
   readonly perVlan: ReadonlySet<Bundle>;
@@ -69,6 +70,7 @@ export function carriesBpdus({ kind, dci }: Link): Tri {
   return dci?.technology === "otv" ? "no" : "unknown";
 }
 
+/** VLANs with identical trees share the cached result. */
 function treeName(index: FabricIndex, domain: VlanDomain): string {
   const { bridges } = bridgeTable(index);
   const modeOfBridge = bridges.map((bridge) => [bridge, spanningTreeMode(index, bridge)] as const);

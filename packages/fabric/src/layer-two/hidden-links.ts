@@ -22,6 +22,7 @@ export interface HiddenLink {
   readonly why: string;
 }
 
+/** @returns undefined unless undescribed links may connect `from` and `to`. */
 export function hiddenLink(index: FabricIndex, domain: VlanDomain, from: string, to: string): HiddenLink | undefined {
   return hiddenCable(index, domain, from, to) ?? hiddenPeerLink(index, domain, from, to);
 }

@@ -37,6 +37,10 @@ export const freePassage: Passage = { gaps: [], unread: [], assumed: [] };
 
 type Form = "none" | "tagged" | "untagged" | "unread";
 
+/**
+ * @returns undefined if no VLAN setting of the two ports can make the VLAN pass, or the host does not use the uplink
+ * for it.
+ */
 export function passage(index: FabricIndex, domain: VlanDomain, view: LinkView): Passage | undefined {
   const { near, far, nearPort, farPort } = view;
   const [vlan, farVlan] = [domain.vlanAt(near.device), domain.vlanAt(far.device)];
@@ -55,6 +59,7 @@ export function passage(index: FabricIndex, domain: VlanDomain, view: LinkView):
     (isNativeOf(nearPort, vlan) && takesAnyNative(index, back)) ||
     (vlan === farVlan && passesLinuxBridge(index, view, vlan));
   if (isOpen) return { gaps: [], unread: [], assumed };
+  // Fast path for the most common case: both ports carry the VLAN in the same form.
   const isUntagged = form === "untagged" || farForm === "untagged";
   const canTag = vlan === farVlan || mapsBySegment(index, domain, view.link);
   if (form === farForm && (form === "untagged" || (form === "tagged" && canTag)))

@@ -52,7 +52,9 @@ export type SegmentReach =
   | { readonly kind: "disconnected"; readonly why: string };
 
 export interface ReachOptions {
+  /** Ports that may be changed. Defaults to all. */
   readonly mayChange?: (port: FabricEnd) => boolean;
+  /** Devices whose VLAN database may be changed. Defaults to all. */
   readonly mayDefine?: (device: string) => boolean;
   /** The link by which the path must leave its first device. Default: any link but an idle standby uplink. */
   readonly firstLink?: string;
@@ -110,6 +112,7 @@ function whyNoVlan(index: FabricIndex, { name, segment }: VlanDomain, device: st
   return `${name} does not exist in ${index.siteOf(device) ?? "the site"}, the site of ${device}`;
 }
 
+/** Fast path for the most common case: both directions have a known path. */
 function sureReach(
   index: FabricIndex,
   segment: string | undefined,

@@ -33,6 +33,7 @@ export interface BlockedEdge {
   readonly links: readonly string[];
   readonly at: FabricEnd;
   readonly reason: "spanning-tree" | "native-mismatch";
+  /** Root bridge of the blocking tree: a device or an MLAG domain. */
   readonly root?: string;
   readonly message: string;
 }
@@ -61,6 +62,7 @@ export interface SegmentTopology {
   readonly blocked: readonly BlockedEdge[];
   readonly loops: readonly BridgingLoop[];
   readonly joins: readonly VlanJoin[];
+  /** Root bridge of each spanning tree region: a device or an MLAG domain. */
   readonly roots: readonly string[];
   /** "unknown" if the forwarding links depend on missing information, which `doubts` names. */
   readonly certainty: Tri;

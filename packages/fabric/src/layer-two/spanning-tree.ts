@@ -31,6 +31,7 @@ export interface SpanningTreeOutcome {
   readonly doubts: readonly string[];
 }
 
+/** Default priority (IEEE 802.1D-2004, 17.14, table 17-2). */
 export const defaultBridgePriority = 32_768;
 
 export type CostMethod = "short" | "long";

@@ -1,3 +1,6 @@
+/**
+ * Converts a path of bridges to links between devices, with the traffic share of each link and the totals of the path.
+ */
 import { assert } from "@trunkline/model";
 import type { FabricIndex, LinkView } from "../fabric-index.ts";
 import type { Tri } from "../fabric.ts";
@@ -16,6 +19,7 @@ export interface KnownBridgedPath {
   readonly crossings: readonly Crossing[];
   /** One-way latency between the devices. The mean if traffic uses paths of different length. */
   readonly latencyUs: Known<number>;
+  /** Smallest MTU on the path, minus overheads. Undefined if no port has a known MTU. */
   readonly mtu?: number;
   /**
    * "unknown" if frames may use other links, or if the result depends on assumed settings. `doubts` gives the reasons.

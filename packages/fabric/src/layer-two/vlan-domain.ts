@@ -8,6 +8,7 @@ import { memoTable } from "../fabric-index.ts";
 /** Each domain has only one object, so domains are compared by identity. */
 export interface VlanDomain {
   readonly key: string;
+  /** Name for messages: the segment, or "VLAN 20 in dc1". */
   readonly name: string;
   readonly segment?: string;
   readonly vlanAt: (device: string) => number | undefined;

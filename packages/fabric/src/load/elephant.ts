@@ -18,6 +18,7 @@ export interface StreamChoices {
    * @param stream hash of the stream's addresses and ports.
    */
   readonly choose: (seed: number, stream: number) => StreamPath;
+  /** All possible paths, or undefined if there are more than `limits.streamPaths`. */
   readonly all: readonly StreamPath[] | undefined;
 }
 

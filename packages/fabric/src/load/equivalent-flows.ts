@@ -69,6 +69,7 @@ export interface FlowPlace {
   readonly device: string;
   readonly host: EquivalentHost;
   readonly kind: number;
+  /** Up to two endpoints that represent all of this kind. */
   readonly models: readonly string[];
 }
 

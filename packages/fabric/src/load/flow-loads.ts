@@ -21,6 +21,7 @@ export interface FlowLoads {
   readonly bps: Float64Array;
   /** `trafficClasses.length` values per direction, in the order of `trafficClasses`. */
   readonly byClassBps: Float64Array;
+  /** Number of flows per direction whose path is uncertain. */
   readonly uncertain: Int32Array;
   readonly uncounted: ReadonlyMap<string, UncountedFlow>;
 }
@@ -104,6 +105,7 @@ export function flowLoads(
   return flows === undefined ? withMeasured(index, sums) : sums;
 }
 
+/** Measured traffic without a described flow counts as VM traffic. */
 function withMeasured(index: FabricIndex, described: FlowLoads): FlowLoads {
   const { directions } = linkTable(index);
   if (directions.every(({ measuredBps }) => measuredBps === undefined)) return described;

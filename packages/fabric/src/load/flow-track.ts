@@ -1,3 +1,4 @@
+/** Path of a flow as numbers: link directions and their shares. */
 import type { Path } from "../path/path.ts";
 import type { LinkTable } from "./link-table.ts";
 
@@ -6,6 +7,7 @@ export interface FlowTrack {
   readonly reverse: Track;
 }
 
+/** Path of one direction of a flow. Links that are crossed twice are listed twice. */
 export interface Track {
   /**
    * Numbers of link directions. Negative values are placeholders for entries of `own`, so read them with `directionAt`.
@@ -35,6 +37,7 @@ export const withEndsSwapped = (track: Track): Track => ({
 });
 
 export interface LostTrack {
+  /** "broken" if the flow does not arrive, "unknown" if its links are unknown. */
   readonly kind: "broken" | "unknown";
   readonly why: string;
 }

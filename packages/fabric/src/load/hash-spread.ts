@@ -25,6 +25,7 @@ export interface HashSpread {
   readonly seeds: number;
   readonly byDirection: ReadonlyMap<number, Spread>;
   readonly byMove: ReadonlyMap<RoutedMove, Spread>;
+  /** Load of the fullest member, including flows. */
   readonly byBundle: readonly { readonly bundle: Bundle; readonly members: readonly number[]; readonly load: Spread }[];
 }
 
@@ -104,6 +105,7 @@ function outcome(table: LinkTable, roomOf: MoveBandwidths, streams: readonly Rou
   return { byDirection, byMove, seeds: 0 };
 }
 
+/** Returns all combinations with one path per stream, or undefined if there are more than `limits.hashOutcomes`. */
 function combinationsOf(choices: readonly (readonly StreamPath[] | undefined)[]): readonly StreamPath[][] | undefined {
   let combinations: StreamPath[][] = [[]];
   for (const paths of choices) {

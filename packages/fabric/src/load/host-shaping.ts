@@ -19,6 +19,7 @@ export function shapeClasses(classes: readonly ClassDemand[], capacityBps: numbe
   assert(capacityBps >= 0, "a capacity is not negative");
   const wanted = classes.map(({ demandBps, limitBps }) => Math.min(demandBps, limitBps ?? Infinity));
   const reserved = classes.map(({ reservationBps }, at) => Math.min(reservationBps ?? 0, wanted[at] ?? 0));
+  // If the reservations exceed the capacity, they are reduced proportionally.
   const granted = fillUp(reserved, reserved, capacityBps);
   const more = fillUp(
     wanted.map((bps, at) => bps - (granted[at] ?? 0)),

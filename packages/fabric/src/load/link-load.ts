@@ -143,6 +143,7 @@ export interface LinkLoad {
     readonly during: Known<number>;
     readonly after: Known<number>;
   };
+  /** Requested rate that flows do not get during the moves. Absent if they get all. */
   readonly displacedBps?: number;
   readonly moves: readonly string[];
   readonly doubts: readonly string[];
@@ -158,6 +159,7 @@ export type MoveRate =
       readonly limitedBy: LimitedBy;
       readonly doubts: readonly string[];
     }
+  /** The path is unknown, or no link on the path has a known capacity. */
   | { readonly kind: "unknown"; readonly endpoint: string; readonly target: string; readonly why: string };
 
 export interface BundleLoad extends Bundle {

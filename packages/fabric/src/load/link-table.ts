@@ -26,6 +26,7 @@ export interface Bundle {
 
 export interface LinkTable {
   readonly directions: readonly LinkDirection[];
+  /** @returns undefined for unknown links or ends. */
   readonly numberOf: (link: string, from: string) => number | undefined;
   readonly membersOf: (bundle: Bundle) => readonly number[];
 }

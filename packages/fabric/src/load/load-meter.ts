@@ -1,3 +1,4 @@
+/** Records the load of each direction over time: its peak, and the time above a threshold. */
 import type { Known } from "../path/path.ts";
 import { loadAt } from "./flow-loads.ts";
 import type { LoadSums } from "./flow-loads.ts";
@@ -37,6 +38,7 @@ export class LoadMeter {
     this.#table = table;
     this.#baseBps = baseBps.slice();
     this.#threshold = threshold;
+    // Directions above the threshold are recorded from the start.
     table.directions.forEach(({ capacityBps }, at) => {
       if (this.#isAbove(baseBps[at] ?? 0, capacityBps)) this.#reading(at).isShown = true;
     });

@@ -13,6 +13,7 @@
  */
 import { assert } from "@trunkline/model";
 
+/** Binary heap of links, sorted by the level at which each link is full, then by number. */
 class LevelHeap {
   readonly #links: Int32Array;
   readonly #levels: Float64Array;
@@ -77,6 +78,7 @@ class LevelHeap {
 export interface FairFlow {
   /** Indexes of the links in the list of capacities, without duplicates. */
   readonly path: readonly number[];
+  /** Part of the flow on each link of `path`. Defaults to the whole flow. */
   readonly shares?: readonly number[];
   readonly capBps?: number;
   readonly weight?: number;

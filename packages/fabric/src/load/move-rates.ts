@@ -9,6 +9,7 @@ import type { FairFlow } from "./max-min.ts";
 import type { MoveBandwidths } from "./move-room.ts";
 import type { RoutedMove } from "./move-streams.ts";
 
+/** The limiting factor of a move or flow. "cap" is the requested maximum. */
 export type LimitedBy = `link:${string}` | `budget:${string}` | "cap" | "shares" | "window" | "nothing";
 
 export interface StreamRate {

@@ -10,6 +10,7 @@ import { linkTable } from "./link-table.ts";
 
 export interface MoveBandwidth {
   readonly bps: number;
+  /** "shares" if traffic shaping of the host changes the result. */
   readonly by: "link" | "shares";
   readonly isCapacityKnown: boolean;
 }
@@ -46,6 +47,7 @@ function roomOf(index: FabricIndex, loads: FlowLoads, direction: number): MoveBa
         capacityBps,
       ).migration
     : limitBps;
+  // Subtracts described flows of the migration class.
   const bps = Math.max(0, classBps - ofClass("migration"));
   return { bps, by: isSame(bps, leftBps) ? "link" : "shares", isCapacityKnown };
 }

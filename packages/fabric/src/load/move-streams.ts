@@ -11,9 +11,12 @@ import { linkTable } from "./link-table.ts";
 import type { Paths } from "./paths.ts";
 
 export interface MoveLoad extends PlannedMove {
+  /** Bytes to transfer. Defaults to the endpoint's memory size. */
   readonly bytes?: number;
   readonly maxRateBps?: number;
+  /** Number of TCP connections: one in QEMU, or the number of multifd channels. Default 1. */
   readonly streams?: number;
+  /** TCP window per stream. Defaults to no limit. */
   readonly windowBytes?: number;
   /** Weight of a stream in the sharing. Use 1/RTT if round-trip times differ much. Default 1. */
   readonly weight?: number;

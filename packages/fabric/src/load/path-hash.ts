@@ -12,6 +12,7 @@ export function nameHash(name: string): number {
   return hash;
 }
 
+/** Combines hashes in order, with the finaliser of MurmurHash3. */
 export function mixed(...hashes: readonly number[]): number {
   let hash = 0;
   for (const one of hashes) {

@@ -42,6 +42,7 @@ export interface LoadTimeline {
   /** Time until the last move started or ended. Moves that never end do not extend it. */
   readonly makespanMs: number;
   readonly moves: readonly MoveOverTime[];
+  /** Links whose load changes or exceeds the threshold, sorted. */
   readonly links: readonly LinkOverTime[];
 }
 
@@ -56,6 +57,7 @@ export type MoveOverTime =
       readonly averageBps: number;
       readonly doubts: readonly string[];
     }
+  /** The move started or waits for an earlier wave, and cannot finish. */
   | {
       readonly kind: "never-ends";
       readonly endpoint: string;

@@ -36,6 +36,7 @@ export function diffFabric(fabric: Fabric, observations: readonly Observation[])
   ];
   const rank = ({ kind }: Difference): string => String(differenceKinds.indexOf(kind)).padStart(2, "0");
   const sorted = sortedBy(differences, (one) => [rank(one), ...one.subjects, one.message].join("\u0000"));
+  // Two neighbours of one device can report the same difference.
   return sorted.filter((one, index) => one.message !== sorted[index - 1]?.message);
 }
 

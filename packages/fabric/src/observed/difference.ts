@@ -27,6 +27,7 @@ export type DifferenceKind = (typeof differenceKinds)[number];
 
 export interface Difference {
   readonly kind: DifferenceKind;
+  /** Names of the affected objects, the most specific first: `sw1/p2`, `web01`. */
   readonly subjects: readonly string[];
   readonly message: string;
   readonly document?: string;

@@ -112,6 +112,10 @@ function withPortVlans(observations: readonly Observation[], document: Fabric): 
   });
 }
 
+/**
+ * Returns the document's segment with this VLAN number. If several segments use the number, returns the observed
+ * segment.
+ */
 function knownSegment(segment: Segment, { segments }: Fabric): Segment {
   const [known, another] = segments.filter(({ vlan }) => vlan === segment.vlan);
   if (known === undefined || another !== undefined) return segment;
@@ -196,6 +200,7 @@ const neighborKey = (neighbor: NeighborSeen): string =>
     neighbor.ports[0] ?? "",
   ].join("\u0000");
 
+/** Creates segments from observed VLAN numbers. A segment gets its VLAN name from LLDP if the name is unique. */
 function observedSegments(drafted: Fabric, observations: readonly Observation[], notes: NoteList): readonly Segment[] {
   const names = new Map<number, Set<string>>();
   const add = (vlan: number | undefined, name?: string): void => {
@@ -235,6 +240,7 @@ function observedSegments(drafted: Fabric, observations: readonly Observation[],
   });
 }
 
+/** VLAN numbers that the port lists. A trunk that carries all VLANs lists none. */
 function listed(vlans: PortVlans): readonly number[] {
   if (vlans.kind === "access") return [vlans.tag];
   if (vlans.kind === "unknown") return [];

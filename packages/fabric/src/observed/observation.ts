@@ -97,6 +97,7 @@ export interface MacEntrySeen extends Seen {
   readonly kind: "mac-entry";
   readonly where: FabricEnd;
   readonly mac: string;
+  /** VLAN number, or 0 for an entry without a VLAN. */
   readonly vlan: number;
 }
 

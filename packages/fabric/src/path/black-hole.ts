@@ -54,6 +54,7 @@ function unannounced(index: FabricIndex, endpoint: string, target: string, path:
   };
 }
 
+/** OTV does not flood unknown unicast frames by default. */
 function floods(link: Link | undefined): boolean {
   const flooding = link?.dci?.floodsUnknownUnicast ?? (link?.dci?.technology === "otv" ? "no" : "yes");
   return flooding !== "no";

@@ -21,6 +21,7 @@ export interface Destination {
   readonly address?: IpAddress;
   readonly hostRoute: readonly string[];
   readonly prefixRoute: readonly Advertiser[];
+  /** Cache key. Equal for destinations that all routers treat alike. */
   readonly key: string;
 }
 
@@ -94,6 +95,7 @@ export function deviceDestination(index: FabricIndex, device: string, address?: 
   };
 }
 
+/** Prefix length of the segment's subnet that contains the address, or 0 if no known subnet does. */
 export function subnetLength(index: FabricIndex, segment: string, address: IpAddress | undefined): number {
   const prefixes = (index.segment(segment)?.subnets ?? []).flatMap((subnet) => parsePrefix(subnet) ?? []);
   const fitting = prefixes.filter(

@@ -1,3 +1,4 @@
+/** Finds the routers that can receive a sender's packets for other segments, with the path to each. */
 import { parseInterfaceAddress } from "../address/ip.ts";
 import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
@@ -82,6 +83,7 @@ function gatewaysFor(index: FabricIndex, from: FlowEnd, segment: string): readon
   return [named.filter(isOfFamily), all.filter(isOfFamily), named].find(({ length }) => length > 0) ?? [];
 }
 
+/** Without a described gateway, the only router of the segment must be the gateway. */
 function onlyRouter(index: FabricIndex, segment: string, from: string): GatewayChoice {
   const routers = routersIn(index, segment).filter((device) => isRouter(index, device));
   const [only] = routers;

@@ -115,5 +115,8 @@ export function senderKeyOf(device: string, segment: string, nic: Nic, family: F
   return [device, segment, family, nic.gateway, nic.forwarder].join("\u0000");
 }
 
+/**
+ * True if the end routes its own packets: an external device, or an endpoint without a NIC that is the router itself.
+ */
 export const routesForItself = (index: FabricIndex, end: FlowEnd): boolean =>
   end.isOutside && (index.device(end.device)?.kind === "external" || interfaceSegments(index, end.device).length > 0);

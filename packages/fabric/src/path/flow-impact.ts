@@ -1,3 +1,7 @@
+/**
+ * Computes the effect of migrations on a flow: path before and after, change of round-trip time and interconnect load,
+ * loss of the session, and duration of a black hole.
+ */
 import type { FabricIndex, Placement } from "../fabric-index.ts";
 import { memoTable, placementOf } from "../fabric-index.ts";
 import type { Flow } from "../fabric.ts";

@@ -52,6 +52,7 @@ function find(index: FabricIndex, segment: string, from: string, members: readon
   });
 }
 
+/** For each device on the path, the share of its traffic that reaches `target`. */
 function chances(crossings: readonly Crossing[], target: string): ReadonlyMap<string, number> {
   const found = new Map([[target, 1]]);
   // Crossings are sorted along the path. Reverse order ensures that the following devices are already known.

@@ -12,6 +12,7 @@ import { uncertainty, knows, stateLost } from "./services.ts";
 import type { Stage } from "./services.ts";
 import type { Path, Waypoint } from "./path.ts";
 
+/** Services that saw the first packet of the session. Undefined if unknown. */
 export interface SessionBoxes {
   readonly seen: readonly Service[] | undefined;
   readonly named: ReadonlySet<string>;

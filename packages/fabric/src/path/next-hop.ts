@@ -176,6 +176,7 @@ function usableRoutes(index: FabricIndex, face: Face): readonly UsableRoute[] {
   return index.remember(usableTable, faceKey(face), () =>
     (index.device(face.device)?.routes ?? []).flatMap((route) => {
       const prefix = parsePrefix(route.prefix);
+      // A route belongs to the VRF of its next hop.
       return prefix !== undefined && viaSegments(index, face, route.via).length > 0 ? [{ route, prefix }] : [];
     }),
   );

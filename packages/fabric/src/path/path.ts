@@ -44,6 +44,7 @@ export type Path =
       readonly latencyUs: Known<number>;
       /** Smallest MTU on the path, minus the overhead of interconnects. Undefined if no port has a known MTU. */
       readonly mtu?: number;
+      /** Reasons why traffic could use other links than these. */
       readonly doubts?: readonly string[];
     }
   | {
@@ -73,6 +74,7 @@ export type Break =
   | { readonly kind: "loop"; readonly devices: readonly string[]; readonly message: string }
   | { readonly kind: "state-lost"; readonly service: string; readonly message: string };
 
+/** A value that can be unknown. A sum is known only if all parts are known. */
 export type Known<T> = { readonly known: true; readonly value: T } | { readonly known: false; readonly why: string };
 
 export interface FlowPath {
@@ -88,6 +90,7 @@ export interface FlowImpact {
   readonly flow: string;
   readonly before: FlowPath;
   readonly after: FlowPath;
+  /** Change of the round-trip time in microseconds. Positive values are slower. */
   readonly roundTripDeltaUs: Known<number>;
   /** Change of the load on interconnects in bits per second, by direction of the flow (network.md R9). */
   readonly interconnectDeltaBps: { readonly forward: number; readonly reverse: number };

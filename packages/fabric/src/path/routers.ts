@@ -83,6 +83,10 @@ export function isRouter(index: FabricIndex, name: string): boolean {
   return device !== undefined && device.kind !== "external" && interfaceSegments(index, name).length > 0;
 }
 
+/**
+ * Returns the segments in which the device has an address, sorted. The address can belong to an interface, a gateway or
+ * an external endpoint.
+ */
 export function interfaceSegments(index: FabricIndex, name: string): readonly string[] {
   return index.remember(segmentTable, name, () => {
     const device = index.device(name);

@@ -43,6 +43,7 @@ interface KnownPart {
   readonly path: KnownPath;
 }
 
+/** Number of hops. The probabilities of the waypoints at each hop add up to 1. */
 const hopsOf = ({ waypoints }: KnownPath): number =>
   Math.round(waypoints.reduce((sum, { probability = 1 }) => sum + probability, 0));
 

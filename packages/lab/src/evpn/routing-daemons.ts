@@ -25,6 +25,7 @@ export async function ensureSpeaker(context: LabContext, speaker: SpeakerPlan): 
   const tenants = context.plan.gateways.filter(({ kind }) => kind === "anycast").map(({ segment }) => segment);
   const configuration = frrConfiguration(speaker, tenants, RUN);
   for (const daemon of DAEMONS) writeFileSync(join(folder, `${daemon}.conf`), configuration[daemon]);
+  // The daemons drop their root privileges.
   await run(["chown", "-R", "frr:frr", folder], { signal: context.signal });
   for (const daemon of DAEMONS) {
     await ensureDaemon(context, {

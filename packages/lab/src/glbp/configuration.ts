@@ -1,3 +1,4 @@
+/** Configuration of the GLBP speaker: all groups of one device. gateway/glbp-daemon.ts writes it, main.ts reads it. */
 import { z } from "zod";
 
 const groupSchema = z.object({

@@ -31,9 +31,11 @@ export type Forwarder = {
   readonly number: number;
   readonly owner: string | undefined;
   readonly isOurs: boolean;
+  /** Address and weight of the forwarding member. It counts as failed after `aliveUntilMs`. */
   readonly holder: string;
   readonly weight: number;
   readonly aliveUntilMs: number;
+  /** Time at which this member, as owner, takes the forwarder back. */
   readonly takeBackMs: number | undefined;
   readonly awaySinceMs: number | undefined;
 };
@@ -179,6 +181,7 @@ function freeNumber(forwarders: Forwarders): number | undefined {
   return numbers.find((candidate) => forwarders.every(({ number }) => number !== candidate));
 }
 
+/** Accepts an assigned forwarder: at once, or after the delay if another member forwards for it. */
 export function acceptForwarder(
   settings: ForwarderSettings,
   forwarders: Forwarders,

@@ -29,6 +29,7 @@ import type { Speaker } from "./forwarders.ts";
 import { answer, dueMs, forwardedBy, initialMember, isAsking, REQUEST, step } from "./member.ts";
 import type { Member, MemberEffect, MemberEvent, MemberSettings } from "./member.ts";
 
+/** Sends and receives Ethernet frames through host/frames.c. */
 const LENGTH_BYTES = 2;
 
 class FrameChannel {

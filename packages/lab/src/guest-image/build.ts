@@ -1,3 +1,6 @@
+/**
+ * Builds the guest image from an installed kernel, its virtio modules, a static busybox and the compiled guest/guest.c.
+ */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -65,6 +68,7 @@ async function plainModule(file: string, signal: AbortSignal | undefined): Promi
   if (file.endsWith(".gz")) return gunzipSync(readFileSync(file));
   const unpacker = unpackerOf(file);
   if (unpacker === undefined) return readFileSync(file);
+  // `run` returns text, so binary output needs Base64.
   const encoded = await run(["sh", "-c", `${unpacker} -dc "$1" | base64`, "sh", file], { signal });
   const module = Buffer.from(encoded, "base64");
   // The exit code is that of base64, so check for empty output instead.

@@ -5,6 +5,7 @@ import { LabError } from "../lab-error.ts";
 export type GuestKernel = {
   readonly version: string;
   readonly image: string;
+  /** Module files in load order. Empty if all drivers are built in. */
   readonly modules: readonly string[];
 };
 

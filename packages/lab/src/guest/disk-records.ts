@@ -7,6 +7,7 @@ import { RECORD_BYTES, RECORDS_PER_READ } from "../limits.ts";
 
 export type DiskRecords = {
   readonly valid: number;
+  /** Lowest invalid record number below `last`, or null. */
   readonly firstGap: number | null;
   readonly corrupt: number;
   readonly last: number;

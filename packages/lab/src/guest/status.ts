@@ -40,6 +40,7 @@ export async function askGuest(
   return stdout.trim() === "" ? undefined : readStatus(vm, stdout);
 }
 
+/** Memory load of a guest. It fills `bufferMiB` and keeps rewriting the first `workingSetMiB`. */
 export interface GuestLoad {
   readonly bufferMiB: number;
   readonly workingSetMiB: number;

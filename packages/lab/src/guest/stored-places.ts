@@ -1,5 +1,6 @@
 import type { LabPlan, VmPlan } from "../topology/lab-plan.ts";
 
+/** The folder that hosts with an operating system share (host/system.sh). */
 export const SHARED = "/srv/vms";
 export const KERNEL = `${SHARED}/vmlinuz`;
 export const INITRAMFS = `${SHARED}/initrd.img`;

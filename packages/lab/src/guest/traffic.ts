@@ -1,3 +1,4 @@
+/** Sends a counted number of packets from a guest or client with guest/traffic.h, and counts the replies. */
 import { join } from "node:path";
 import { z } from "zod";
 import { LabError } from "../lab-error.ts";

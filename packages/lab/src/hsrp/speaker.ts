@@ -128,6 +128,7 @@ class GroupSpeaker {
       }
       case "take-over":
         await addInterface(this.#configuration);
+        // Send and receive multicast through the interface with the virtual MAC.
         this.#socket.setMulticastInterface(virtualAddress);
         this.#receiver.addMembership(this.#routers, virtualAddress);
         return;

@@ -42,6 +42,7 @@ export type Event =
   | { readonly kind: "heard"; readonly heard: ReceivedHello };
 
 export type Effect =
+  /** Send a message with the group's state after this step. */
   | { readonly kind: "send"; readonly message: HsrpMessage }
   | { readonly kind: "take-over" }
   | { readonly kind: "step-back" };

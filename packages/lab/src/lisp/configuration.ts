@@ -1,3 +1,4 @@
+/** Configuration of a LISP daemon. lisp/daemons.ts writes it, main.ts reads it. */
 import { z } from "zod";
 
 const common = {

@@ -60,10 +60,12 @@ async function ensureTunnelDevices(
   const gateways = speaker.segments.flatMap(({ gateway }) => gateway ?? []);
   for (const { device } of gateways)
     await set([
+      // Learn machines from gratuitous ARP.
       `net.ipv4.conf.${device}.arp_accept=1`,
       // Answer ARP requests for machines in other sites without delay.
       `net.ipv4.conf.${device}.proxy_arp=1`,
       `net.ipv4.neigh.${device}.proxy_delay=0`,
+      // Allow ARP announcements for machines that have moved away.
       "net.ipv4.ip_nonlocal_bind=1",
     ]);
   const outside = speaker.segments.filter(({ gateway }) => gateway === undefined);

@@ -22,6 +22,7 @@ export interface RouterSettings {
 
 export type RouterEffect =
   | ({ readonly kind: "send" } & Outgoing)
+  /** Send a map-request to the map-server, encapsulated in an IP packet to the machine (RFC 9301, 5.8). */
   | { readonly kind: "ask"; readonly address: string; readonly request: LispRequest }
   /** Route the machine's packets to the tunnel router `locator`. Without a locator, delete the route. */
   | { readonly kind: "route"; readonly address: string; readonly locator: string | undefined }

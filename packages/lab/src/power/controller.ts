@@ -71,6 +71,7 @@ export function powerAccessTo(controller: NodePlan): readonly PowerAccess[] {
   ];
 }
 
+/** @param days validity. With 0 the certificate has already expired. */
 export async function issueControllerCertificate(controller: NodePlan, days: number): Promise<void> {
   const files = filesOf(controller);
   const [key, request, certificate] = [`${files.key}.made`, `${files.key}.request`, `${files.certificate}.made`];
@@ -127,6 +128,7 @@ mc_set_guid 0x20 ${uuid.replaceAll("-", "")}
 mc_enable 0x20
 `;
 
+/** ipmi_sim runs this script to read or switch the power. */
 const chassisScript = (folder: string): string => `#!/bin/sh
 cd "${folder}" || exit 1
 order() { echo "$1" > order.ipmi && mv order.ipmi order; }

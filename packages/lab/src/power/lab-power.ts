@@ -9,12 +9,14 @@ import type { ControllerFault } from "./controller-files.ts";
 import { issueControllerCertificate } from "./controller.ts";
 
 export type LabPower = {
+  /** Actual power state, independent of the management controller. */
   readonly hostPower: (host: string) => "on" | "off";
   /** Simulates pulling or plugging in the power cable. Returns before the host is off or on. */
   readonly switchPower: (host: string, order: "on" | "cut") => void;
   readonly breakPower: (host: string, fault: ControllerFault | undefined) => void;
   readonly silenceController: (host: string) => void;
   readonly wakeController: (host: string) => void;
+  /** Replaces the certificate of the Redfish service. With 0 days it has already expired. */
   readonly renewController: (host: string, days: number) => Promise<void>;
 };
 

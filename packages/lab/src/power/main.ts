@@ -40,6 +40,7 @@ class Firmware {
     this.say();
   }
 
+  /** The reported power state. Injected faults can make it wrong. */
   get said(): "on" | "off" {
     const fault = faultOf(this.#controller);
     if (fault === "says-off") return "off";

@@ -6,6 +6,7 @@ export type ProcessIdentity = {
   readonly startTime: string;
 };
 
+/** Returns undefined if the process does not exist or is a zombie. */
 export function identify(pid: number): ProcessIdentity | undefined {
   const stat = readStat(pid);
   return stat === undefined || stat.state === "Z" || stat.state === "X"
@@ -17,6 +18,7 @@ export function isAlive(identity: ProcessIdentity): boolean {
   return identify(identity.pid)?.startTime === identity.startTime;
 }
 
+/** True if the process exists, even as a zombie. */
 export function isListed(identity: ProcessIdentity): boolean {
   return readStat(identity.pid)?.startTime === identity.startTime;
 }

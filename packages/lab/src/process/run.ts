@@ -1,3 +1,4 @@
+/** Runs system commands with a timeout and an abort signal. Errors contain the command and its output. */
 import { spawn } from "node:child_process";
 import { LabError } from "../lab-error.ts";
 import { TOOL_OUTPUT_BYTES, TOOL_TIMEOUT_MS } from "../limits.ts";

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { PARALLEL_STEPS, POLL_INTERVAL_MS } from "../limits.ts";
 import { throwIfCancelled } from "./run.ts";
 
+/** Polls until the result is defined. Returns undefined on timeout. */
 export async function waitFor<T>(
   poll: () => T | undefined | Promise<T | undefined>,
   options: { readonly timeoutMs: number; readonly signal?: AbortSignal | undefined },

@@ -3,6 +3,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { labRoot } from "./lab-folder.ts";
 
+/** Lists all labs, including incomplete ones. */
 export function listLabs(root?: string): readonly string[] {
   const folder = labRoot(root);
   if (!existsSync(folder)) return [];

@@ -26,6 +26,7 @@ const stateSchema = z.object({
   topologyText: z.string(),
   namespaces: z.array(z.string()),
   folders: z.array(z.string()),
+  /** Processes of labs from older versions. */
   processes: z.array(processSchema),
   /** Results of hardware probing. A second `up` must build the same kind of guests. */
   acceleration: z.enum(["kvm", "tcg"]).optional(),

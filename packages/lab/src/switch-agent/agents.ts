@@ -30,6 +30,7 @@ export type SwitchAgent = {
 
 const loopback = "127.0.0.1";
 const agentX = "agentx";
+/** IANAifType. */
 const ethernetCsmacd = 6;
 const communityFile = (plan: LabPlan): string => join(plan.folder, "community");
 const portFile = (node: NodePlan): string => join(node.folder, "snmp/port");

@@ -45,6 +45,7 @@ export function compileRouters(lookup: Lookup): readonly RouterPlan[] {
     }));
 }
 
+/** Adds the same route for IPv6 if the next hop and the target have IPv6 subnets. */
 function routeInIpv6(lookup: Lookup, { prefix, via }: Pick<RouteSpec, "prefix" | "via">): readonly RoutePlan[] {
   const segments = Object.keys(lookup.topology.vlans).map(lookup.segment);
   const transit = segments.find(({ subnet }) => isInSubnet(via, subnet));

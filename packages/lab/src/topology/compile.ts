@@ -183,6 +183,7 @@ function checkSocketPath(path: string): void {
   );
 }
 
+/** Compiles the LISP map-server, and the tunnel routers for segments with host routes of mode lisp-across. */
 function compileLisp(lookup: Lookup, gateways: readonly GatewayPlan[]): readonly LispPlan[] {
   const { switches, routers, hostRoutes } = lookup.topology;
   const speakers = [...switches, ...routers].flatMap(({ name, lisp }) => (lisp === undefined ? [] : [{ name, lisp }]));

@@ -3,6 +3,7 @@ import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { LabError } from "../lab-error.ts";
 
+/** The relative path is the same for source files and built files. */
 const TOPOLOGIES = fileURLToPath(new URL("../../../../lab/topologies/", import.meta.url));
 
 export function findTopology(nameOrPath: string): { readonly file: string; readonly name: string } {

@@ -66,6 +66,7 @@ export type SpeakerPlan = {
   readonly loopback: string;
   readonly routerMac: string;
   readonly neighbours: readonly { readonly address: string; readonly as: number }[];
+  /** Announced prefixes in addition to the loopback address. */
   readonly prefixes: readonly string[];
   readonly prefixes6: readonly string[];
 };
@@ -91,6 +92,7 @@ export type SystemPlan = {
   readonly node: NodePlan;
   readonly release?: string;
   readonly upgrade?: string;
+  /** Servers accept SSH logins. Clients have keys for all servers. */
   readonly ssh: "server" | "client" | "none";
 };
 
@@ -133,6 +135,7 @@ export type FilterPlan = { readonly drops: readonly FilterKind[]; readonly gatew
 
 export type HostPlan = {
   readonly node: NodePlan;
+  /** Open vSwitch bridge. Undefined for hosts with Linux bridges. */
   readonly bridge: BridgePlan | undefined;
   /** The host's own operating system. Undefined for hosts that use the machine's system with a few private folders. */
   readonly system?: SystemPlan;
@@ -267,6 +270,7 @@ export type GatewayMemberPlan = {
   readonly weight: number;
 };
 
+/** Routers with a host route for each VM of the segment, and their next hop by site. */
 export type HostRoutePlan = {
   readonly segment: SegmentPlan;
   readonly mode: "prefix" | "route-injection" | "vmto" | "lisp-across";

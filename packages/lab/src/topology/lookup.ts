@@ -48,6 +48,7 @@ export function internalPortName(vlanId: number): string {
   return `v${vlanId}`;
 }
 
+/** Node names contain no hyphen, so this name is unique. */
 export const controllerName = (host: string): string => `${host}-bmc`;
 
 /** Asserts that a reference exists. `readTopology` has already validated references. */

@@ -75,6 +75,7 @@ const password = z
   .regex(/^[!-~]{1,8}$/, "must be 1 to 8 printable characters without spaces")
   .optional();
 
+/** Hello and hold times of the gateway protocols. The defaults are those of Cisco routers. */
 const helloTimes = {
   helloMs: z.int().min(50).max(255_000).default(3000),
   holdMs: z.int().min(100).max(255_000).default(10_000),

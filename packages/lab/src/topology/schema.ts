@@ -92,6 +92,7 @@ export const clientSchema = z.strictObject({
   gateway: z.string().optional(),
   /** Interfaces in further VLANs. The client's links must then name their VLAN, like those of a router. */
   interfaces: z.array(interfaceSchema).default([]),
+  /** An administrator machine with SSH keys for all hosts that allow logins. */
   ssh: z.boolean().default(false),
 });
 

@@ -69,6 +69,7 @@ export async function ensureKeeper(context: LabContext, host: HostPlan): Promise
   });
 }
 
+/** Starts libvirtd if it is not running. It finds QEMU processes that survived the last libvirtd. */
 export async function ensureLibvirtd(context: LabContext, host: HostPlan): Promise<void> {
   if (livingLibvirtd(host) === undefined) {
     // The recorded process is the reaper, which runs until the last guest has ended.

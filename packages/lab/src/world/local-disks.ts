@@ -11,8 +11,10 @@ import { ensureFolderPool } from "./folder-pool.ts";
 const FOLDER = "/var/lib/libvirt/images";
 const MIB = 1024 * 1024;
 
+/** Path of the disk image in the mount namespace of the host. */
 export const localDiskPath = (vm: VmPlan): string => `${FOLDER}/${vm.name}.raw`;
 
+/** Path of the same disk image outside the lab. */
 export const localDiskFile = (host: HostPlan, vm: VmPlan): string =>
   join(host.node.folder, "lib", "images", `${vm.name}.raw`);
 

@@ -30,6 +30,7 @@ export async function ensureNamespace(
   const bringUp = ["ip", "-n", namespace, "link", "set", "lo", "up"];
   if (namespaceExists(namespace)) {
     if ((await runUnchecked(bringUp, { signal })).exitCode === 0) return;
+    // `ip netns add` was killed before it mounted the namespace.
     await removeNamespace(namespace);
   }
   await run(["ip", "netns", "add", namespace], { signal });

@@ -75,6 +75,7 @@ export async function ensureSwitch(context: LabContext, bridge: BridgePlan, data
 
 /** Links the control socket to the name that ovs-appctl(8) expects, for use on hosts with their own system. */
 function linkControlSocket({ controlSocket }: BridgePlan, pidFile: string): void {
+  // Labs built by older versions have no PID file.
   if (!existsSync(pidFile)) return;
   const name = `ovs-vswitchd.${readFileSync(pidFile, "utf8").trim()}.ctl`;
   const path = join(dirname(pidFile), name);

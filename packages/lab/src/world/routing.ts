@@ -8,6 +8,7 @@ import { run } from "../process/run.ts";
 import type { ClientPlan, RoutePlan, RouterPlan } from "../topology/lab-plan.ts";
 import { inNamespace } from "./namespaces.ts";
 
+/** Linux, Documentation/networking/ip-sysctl.rst. */
 const FORWARDING = {
   ip_forward: 1,
   ...both({
@@ -22,6 +23,7 @@ const FORWARDING = {
     // Do not send ARP requests with a gateway's address from another interface, because hosts would learn that
     // interface's MAC.
     arp_announce: 2,
+    // Use the next best route if a cable is cut.
     ignore_routes_with_linkdown: 1,
   }),
 };

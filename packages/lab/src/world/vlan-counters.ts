@@ -18,6 +18,7 @@ export type VlanCounter = {
   readonly port: string;
   readonly vlanId: number;
   readonly received: Counter;
+  /** Counters without broadcasts and multicasts, such as gateway hellos and ARP requests. */
   readonly unicast?: Counter;
 };
 
@@ -84,6 +85,7 @@ async function countersOf(
   return counters;
 }
 
+/** Frames on access ports have no VLAN tag. */
 function matchOf({ port, vlans }: CableEnd, vlanId: number): string {
   return vlans?.kind === "access" ? `in_port=${port}` : `in_port=${port},dl_vlan=${vlanId}`;
 }

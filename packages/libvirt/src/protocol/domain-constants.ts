@@ -1,5 +1,6 @@
 /** Constants of include/libvirt/libvirt-domain.h. */
 
+/** virDomainState. */
 export const domainState = {
   noState: 0,
   running: 1,
@@ -11,6 +12,7 @@ export const domainState = {
   pmsuspended: 7,
 } as const;
 
+/** virDomainRunningReason. */
 export const runningReason = {
   unknown: 0,
   booted: 1,
@@ -26,6 +28,7 @@ export const runningReason = {
   postCopyFailed: 11,
 } as const;
 
+/** virDomainPausedReason. */
 export const pausedReason = {
   unknown: 0,
   user: 1,
@@ -44,6 +47,7 @@ export const pausedReason = {
   apiError: 14,
 } as const;
 
+/** virDomainShutoffReason. */
 export const shutoffReason = {
   unknown: 0,
   shutdown: 1,
@@ -58,12 +62,16 @@ export const shutoffReason = {
 
 export const controlState = { ok: 0, job: 1, occupied: 2, error: 3 } as const;
 
+/** virDomainCreateFlags. */
 export const createFlags = { paused: 1, autodestroy: 2, bypassCache: 4, forceBoot: 8, validate: 16 } as const;
 
+/** virDomainDefineFlags. */
 export const defineFlags = { validate: 1 } as const;
 
+/** virDomainDestroyFlagsValues. */
 export const destroyFlags = { graceful: 1, removeLogs: 2 } as const;
 
+/** virDomainCheckpointCreateFlags. */
 export const checkpointFlags = {
   /** Restores the metadata of a checkpoint whose bitmaps already exist in the disks. */
   redefine: 1,
@@ -71,6 +79,7 @@ export const checkpointFlags = {
   redefineValidate: 4,
 } as const;
 
+/** virDomainSnapshotCreateFlags. */
 export const snapshotFlags = {
   /** Restores the metadata of a snapshot whose data already exist. */
   redefine: 1,
@@ -78,8 +87,10 @@ export const snapshotFlags = {
   current: 2,
 } as const;
 
+/** virDomainSnapshotDeleteFlags and virDomainCheckpointDeleteFlags. */
 export const descriptionDeleteFlags = { children: 1, metadataOnly: 2 } as const;
 
+/** virDomainBlockCopyFlags. */
 export const blockCopyFlags = {
   /** Copies only the top image. The new image keeps the backing images. */
   shallow: 1,
@@ -118,6 +129,7 @@ export const undefineFlags = {
   keepTpm: 64,
 } as const;
 
+/** virDomainXMLFlags. */
 export const xmlFlags = { secure: 1, inactive: 2, updateCpu: 4, migratable: 8 } as const;
 
 /** virDomainModificationImpact: whether a change applies to the running or the stored domain. */
@@ -164,6 +176,7 @@ export const statsGroups = {
  */
 export const statsFlags = { noWait: 0x2000_0000, backing: 0x4000_0000, enforceStats: 0x8000_0000 } as const;
 
+/** virDomainMemoryStatTags. */
 export const memoryStatTag = {
   swapIn: 0,
   swapOut: 1,

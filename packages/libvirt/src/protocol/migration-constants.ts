@@ -1,5 +1,6 @@
 /** Constants of migrations (include/libvirt/libvirt-domain.h). */
 
+/** virDomainMigrateFlags. */
 export const migrateFlags = {
   live: 1,
   peerToPeer: 2,
@@ -29,35 +30,58 @@ export const migrateFlags = {
  * numbers `int`. `migrateDisks` and `compression` can be repeated.
  */
 export const migrateParam = {
+  /** string */
   migrateUri: "migrate_uri",
+  /** string */
   destinationName: "destination_name",
+  /** string */
   destinationXml: "destination_xml",
+  /** string */
   persistentXml: "persistent_xml",
+  /** ullong, MiB/s */
   bandwidth: "bandwidth",
+  /** ullong, MiB/s */
   bandwidthPostCopy: "bandwidth.postcopy",
+  /** string */
   graphicsUri: "graphics_uri",
+  /** string */
   listenAddress: "listen_address",
+  /** string, repeatable */
   migrateDisks: "migrate_disks",
+  /** int */
   disksPort: "disks_port",
+  /** string */
   disksUri: "disks_uri",
+  /** string, repeatable */
   compression: "compression",
+  /** int */
   compressionMtLevel: "compression.mt.level",
+  /** int */
   compressionMtThreads: "compression.mt.threads",
+  /** int */
   compressionMtDecompressionThreads: "compression.mt.dthreads",
+  /** ullong, bytes */
   compressionXbzrleCache: "compression.xbzrle.cache",
+  /** int, percent */
   autoConvergeInitial: "auto_converge.initial",
+  /** int, percent */
   autoConvergeIncrement: "auto_converge.increment",
+  /** int */
   parallelConnections: "parallel.connections",
+  /** string */
   tlsDestination: "tls.destination",
 } as const;
 
+/** virDomainMigrateMaxSpeedFlags of `domainMigrateSetMaxSpeed`. */
 export const maxSpeedFlags = { postCopy: 1 } as const;
 
+/** virDomainAbortJobFlagsValues of `domainAbortJobFlags`. */
 export const abortJobFlags = { postCopy: 1 } as const;
 
 /** virDomainJobType. A running migration is `unbounded`. */
 export const jobType = { none: 0, bounded: 1, unbounded: 2, completed: 3, failed: 4, cancelled: 5 } as const;
 
+/** virDomainJobOperation. */
 export const jobOperation = {
   unknown: 0,
   start: 1,
@@ -72,6 +96,8 @@ export const jobOperation = {
   snapshotDelete: 10,
 } as const;
 
+/** virDomainGetJobStatsFlags of `domainGetJobStats`. */
 export const jobStatsFlags = { completed: 1, keepCompleted: 2 } as const;
 
+/** virDomainDirtyRateStatus. */
 export const dirtyRateStatus = { unstarted: 0, measuring: 1, measured: 2 } as const;

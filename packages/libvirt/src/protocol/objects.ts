@@ -38,6 +38,7 @@ export const secret = struct({ uuid, usageType: int, usage: string });
 export const nodeDevice = struct({ name: string });
 export const snapshot = struct({ name: string, dom });
 
+/** remote_error. */
 export const errorLayout = struct({
   code: int,
   domain: int,

@@ -16,6 +16,7 @@ export const packetStatus = { ok: 0, error: 1, continue: 2 } as const;
 
 export const keepaliveProcedure = { ping: 1, pong: 2 } as const;
 
+/** remote_auth_type. */
 export const authType = { none: 0, sasl: 1, polkit: 2 } as const;
 
 /** Arguments of `connectSupportsFeature` (src/libvirt_internal.h). Request keepalive before `connectOpen`. */

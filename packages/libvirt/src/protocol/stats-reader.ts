@@ -13,6 +13,7 @@ import { wireType } from "./typed-params.ts";
 
 export interface StatsTable {
   readonly doms: readonly Dom[];
+  /** Returns undefined if libvirt does not report the value. @param column index in the selected names */
   figure(row: number, column: number): number | undefined;
 }
 
@@ -32,6 +33,7 @@ interface SelectedValue {
 interface KnownDom {
   readonly dom: Dom;
   readonly words: readonly [number, number, number, number];
+  /** Layout of the last reply. It is reused, because layouts rarely change. */
   layout: Layout | undefined;
 }
 

@@ -26,6 +26,7 @@ export type ReconnectNotice =
   | { readonly kind: "attempt-failed"; readonly reason: LibvirtError; readonly retryInMs: number }
   | { readonly kind: "gave-up"; readonly reason: LibvirtError };
 
+/** `waitMs` resolves after the delay, or rejects if the signal aborts. */
 export interface ReconnectClock {
   now(): number;
   waitMs(durationMs: number, signal: AbortSignal): Promise<void>;
@@ -40,6 +41,7 @@ export interface ReconnectOptions extends ConnectOptions {
 }
 
 export interface LastingConnection {
+  /** undefined while disconnected. */
   readonly current: Connection | undefined;
   stop(): Promise<void>;
 }

@@ -44,6 +44,7 @@ type ProcedureWithReader<A, R> = Omit<Procedure<A, R>, "result"> & { readonly re
 const NO_PAYLOAD = new Uint8Array(0);
 
 export class RpcChannel {
+  /** Resolves with the reason when the connection ends. Never rejects. */
   readonly closed: Promise<LibvirtError>;
   readonly #stream: Duplex;
   readonly #peer: string;

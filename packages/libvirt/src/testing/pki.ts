@@ -14,6 +14,7 @@ export interface Pki {
   readonly server: Identity;
   readonly client: Identity;
   readonly other: Identity;
+  /** Self-signed certificate. */
   readonly stranger: Identity;
   readonly folder: string;
   readonly remove: () => void;

@@ -43,6 +43,7 @@ const POLL_INTERVAL_MS = 50;
 
 export const canRunLibvirtd = process.getuid?.() === 0 && existsSync("/usr/sbin/libvirtd");
 
+/** All processes end with the test run, even if it is killed. */
 const ENDS_WITH_PARENT = ["setpriv", "--pdeathsig", "KILL"];
 
 export async function startLibvirtd(options: LibvirtdOptions = {}): Promise<PrivateLibvirtd> {

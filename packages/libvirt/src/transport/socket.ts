@@ -26,6 +26,7 @@ export async function untilEvent(
     };
     const fail = (error: unknown): void => {
       removeListeners();
+      // Ignore further errors after the first one was reported.
       socket.on("error", () => {});
       socket.destroy();
       reject(error instanceof Error ? error : new Error(String(error)));

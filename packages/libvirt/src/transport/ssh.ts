@@ -96,6 +96,7 @@ class SshStream extends Duplex {
       if (status === 0 && this.#errorOutput === "") this.push(null);
       else this.destroy(this.#failure(`ssh ended with status ${status ?? "none"}: ${this.#errorOutput.trim()}`));
     });
+    // Errors before the caller adds a listener are available in `errored`.
     this.on("error", () => {});
     // Ignore pipe errors: the exit of ssh provides a better reason.
     child.stdin.on("error", () => {});

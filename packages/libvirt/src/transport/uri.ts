@@ -16,6 +16,7 @@ export interface LibvirtUri {
   readonly port: number | undefined;
   readonly path: string;
   readonly name: string;
+  /** Path of the daemon's socket, for unix and for ssh with netcat. */
   readonly socket: string | undefined;
   /** "legacy" is the monolithic libvirtd, "direct" the driver's modular daemon. */
   readonly mode: "auto" | "legacy" | "direct";
@@ -24,6 +25,7 @@ export interface LibvirtUri {
   readonly isVerified: boolean;
   readonly command: string | undefined;
   readonly netcat: string | undefined;
+  /** Program on the host that connects ssh to the socket. */
   readonly proxy: "auto" | "native" | "netcat";
 }
 

@@ -24,6 +24,7 @@ export interface NumaCell {
   readonly memoryMiB: number;
   readonly cpus: readonly number[];
   readonly pageSizesKiB: readonly number[];
+  /** Memory reserved for huge pages, used and free. */
   readonly hugePagesMiB: number;
 }
 

@@ -1,3 +1,4 @@
+/** Parses a domain checkpoint (formatcheckpoint), the starting point of an incremental backup. */
 import { parseXml } from "./document.ts";
 import { find, textOf } from "./tree.ts";
 import { present, required } from "./values.ts";

@@ -1,3 +1,4 @@
+/** Devices that may depend on the host: passed-through hardware, local files, sockets, shared folders and TPM. */
 import { attribute, elementsOf, find, findAll, textOf } from "./tree.ts";
 import type { XmlElement } from "./tree.ts";
 import { integerOf, isYes, present } from "./values.ts";
@@ -24,6 +25,7 @@ export interface CharacterDevice {
 export interface DomainFilesystem {
   readonly kind: "virtiofs" | "9p" | "other";
   readonly source?: string;
+  /** Socket of a virtiofsd that libvirt does not manage. */
   readonly socket?: string;
   readonly binary?: string;
   readonly target?: string;

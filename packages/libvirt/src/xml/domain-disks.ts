@@ -95,6 +95,7 @@ function readSource(disk: XmlElement, type: string): DiskSource {
       return {
         kind: "network",
         protocol: required(attribute(source, "protocol"), "protocol of a network disk"),
+        // NBD exports may have no name.
         name: attribute(source, "name") ?? "",
         hosts: findAll(source, "host").map(readHost),
         hasAuth: (find(disk, "auth") ?? find(source, "auth")) !== undefined,

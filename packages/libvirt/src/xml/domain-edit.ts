@@ -8,10 +8,13 @@ import { attribute, element, elementsOf, find, mapElements, set, withAttribute, 
 import type { XmlElement } from "./tree.ts";
 import { XmlError } from "./xml-error.ts";
 
+/** An immutable domain document. Each edit returns a new one. */
 export interface EditableDomain {
   withName(name: string): EditableDomain;
+  /** With undefined, libvirt generates a new UUID. */
   withUuid(uuid: string | undefined): EditableDomain;
   setInterfaceBridge(mac: string, bridge: string): EditableDomain;
+  /** Changes the source of the disk with this target, for example "vda". Keeps driver, format and address. */
   setDiskSource(target: string, source: Exclude<DiskSource, { kind: "other" }>): EditableDomain;
   toXml(): string;
 }

@@ -1,10 +1,13 @@
+/** Further requirements of a domain: pinned processors, NUMA nodes, huge pages, secrets and blockers of migrations. */
 import { parseXml } from "./document.ts";
 import { attribute, elementsOf, find, findAll, textOf } from "./tree.ts";
 import type { XmlElement } from "./tree.ts";
 import { integerOf, present } from "./values.ts";
 
 export interface DomainNeeds {
+  /** Host processors to which vCPUs, emulator or I/O threads are pinned. Empty if nothing is pinned. */
   readonly hostCpus: readonly number[];
+  /** NUMA nodes of the host that must provide the memory. Empty if any node is allowed. */
   readonly hostNumaNodes: readonly number[];
   /** Size of the huge pages. 0 means the host's default size. Undefined if the domain uses ordinary pages. */
   readonly hugePageKiB?: number;

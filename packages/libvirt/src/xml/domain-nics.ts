@@ -12,6 +12,7 @@ export interface DomainNic {
   readonly device?: string;
   /** Without tags, the port's configuration applies. One tag means an access port unless `trunk` is true. */
   readonly vlanTags: readonly number[];
+  /** VLAN of untagged frames on a trunk. */
   readonly nativeVlan?: number;
   readonly trunk: boolean;
   readonly virtualPort?: string;

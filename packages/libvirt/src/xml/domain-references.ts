@@ -11,6 +11,7 @@ import { attribute, elementsOf, find, textOf } from "./tree.ts";
 import type { XmlElement } from "./tree.ts";
 
 export interface DomainReference {
+  /** Device or element with the reference, for display: "serial port 1", "TPM". */
   readonly owner: string;
   /** Path of elements with types, and the attribute: "serial:tcp/source@host". */
   readonly place: string;

@@ -25,6 +25,7 @@ import { XmlError } from "./xml-error.ts";
 
 export interface DomainDescription {
   readonly name: string;
+  /** Empty in new definitions, for which libvirt generates a UUID. */
   readonly uuid: string;
   readonly title?: string;
   readonly type: "qemu" | "kvm" | "hvf";

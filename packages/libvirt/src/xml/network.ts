@@ -1,3 +1,4 @@
+/** Parses a libvirt network (formatnetwork). */
 import { parseXml } from "./document.ts";
 import { attribute, find, findAll, textOf } from "./tree.ts";
 import type { XmlElement } from "./tree.ts";
@@ -13,6 +14,7 @@ export interface NetworkDescription {
   readonly mtu?: number;
   readonly vlanTags: readonly number[];
   readonly portGroups: readonly NetworkPortGroup[];
+  /** Addresses of the host in this network, with prefix length if it is configured. */
   readonly addresses: readonly string[];
   /** Host devices that the network assigns to guests, or the network cards whose virtual functions it assigns. */
   readonly devices: readonly string[];

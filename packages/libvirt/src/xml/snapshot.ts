@@ -7,6 +7,7 @@ export interface SnapshotDescription {
   readonly parent?: string;
   /** An external snapshot keeps disks or memory in files of its own, others keep all data in the disks' images. */
   readonly isExternal: boolean;
+  /** Targets of the disks that the snapshot covers. */
   readonly disks: readonly string[];
   /** Files that an external snapshot needs: images before and after the snapshot, and saved memory. */
   readonly files: readonly string[];

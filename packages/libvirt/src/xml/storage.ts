@@ -5,6 +5,7 @@ import { integerOf, present, required } from "./values.ts";
 
 export interface PoolDescription {
   readonly name: string;
+  /** For example "dir", "netfs", "logical" or "rbd". */
   readonly type: string;
   readonly path?: string;
   readonly capacityBytes: number;

@@ -49,6 +49,7 @@ export function elementsOf(parent: XmlElement | undefined): readonly XmlElement[
   return parent?.children.filter((child) => child.kind === "element") ?? [];
 }
 
+/** Returns the first descendant with this path, for example find(domain, "os", "type"). */
 export function find(parent: XmlElement | undefined, ...path: readonly string[]): XmlElement | undefined {
   let current = parent;
   for (const name of path) current = elementsOf(current).find((child) => child.name === name);
@@ -65,6 +66,7 @@ export function attribute(of: XmlElement | undefined, name: string): string | un
   return of?.attributes.get(name);
 }
 
+/** Returns the element's text without surrounding white space, or undefined if it is empty. */
 export function textOf(of: XmlElement | undefined): string | undefined {
   if (of === undefined) return undefined;
   const text = of.children
@@ -85,6 +87,7 @@ export function withText(of: XmlElement, text: string): XmlElement {
   return { ...of, children: text === "" ? [] : [{ kind: "text", text: requireText(text) }] };
 }
 
+/** Replaces child elements with the result of `change`, and removes those with the result undefined. */
 export function mapElements(of: XmlElement, change: (child: XmlElement) => XmlElement | undefined): XmlElement {
   return {
     ...of,
@@ -96,6 +99,7 @@ export function mapElements(of: XmlElement, change: (child: XmlElement) => XmlEl
   };
 }
 
+/** Replaces the first child with the same name, or adds the child at the end. */
 export function set(of: XmlElement, child: XmlElement): XmlElement {
   const old = find(of, child.name);
   if (old === undefined) return { ...of, children: [...of.children, child] };

@@ -35,6 +35,7 @@ export interface MoveFacts {
   readonly disks: readonly DiskProof[];
   /** Facts for copying disks. Set if the move copies disks that the target does not share. */
   readonly storage?: StorageFacts;
+  /** Absent if the VM has no snapshots. */
   readonly snapshots?: Known<SnapshotFacts>;
   readonly equipment: Known<HostEquipment>;
   readonly targetListening: Known<{
@@ -56,6 +57,7 @@ export interface MoveFacts {
   readonly fabricProblem?: string;
   readonly migrationNetwork: MigrationNetworkFacts;
   readonly stream?: StreamFacts;
+  /** Absent: the settings were not read. */
   readonly settings?: HostSettings;
   readonly vlanProofs: readonly VlanProof[];
 }
@@ -103,6 +105,7 @@ export interface ImageMount {
 export interface StreamFacts {
   readonly isEncrypted: boolean;
   readonly mayPostCopy: boolean;
+  /** True if QEMU uses one connection. False: several connections (multifd). */
   readonly isSingleConnection: boolean;
 }
 

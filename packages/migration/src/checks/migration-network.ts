@@ -10,6 +10,7 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
     facts.migrationNetwork;
   const { pingFailure, untestedBytes } = facts.migrationNetwork;
   const subject = `${source} to ${target}`;
+  // The migration address is unknown because the target does not answer.
   if (targetAddress === undefined && !facts.targetHost.known)
     return [{ rule, severity: "unknown", subject, message: `${target} did not report its migration address` }];
   if (targetAddress === undefined)

@@ -1,3 +1,4 @@
+/** Reports the references of the VM's definition that no check has covered. */
 import { grouped } from "@trunkline/model";
 import type { CheckResult, VmReferenceKind } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";

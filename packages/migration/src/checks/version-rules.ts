@@ -22,6 +22,7 @@ export interface AffectedReleases {
   readonly end: "source" | "target";
   readonly program: "libvirt" | "QEMU";
   readonly since?: Version;
+  /** Absent: no release has fixed the problem. */
   readonly fixedIn?: Version;
 }
 

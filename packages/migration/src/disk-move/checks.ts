@@ -9,8 +9,10 @@ export interface DiskMoveFacts {
   readonly host: string;
   readonly disk: VmDisk;
   readonly plan: DiskMovePlan;
+  /** Image that the next start of the VM uses. Undefined: the VM has no stored definition. */
   readonly storedPath: string | undefined;
   readonly users: DiskUsers;
+  /** What the new place contains. null: nothing. */
   readonly content: Known<string | null>;
   readonly room: Known<DiskRoomForecast>;
   readonly snapshots: Known<readonly string[]>;

@@ -1,3 +1,5 @@
+/** Slows a disk copy down while it delays the guest's own writes to the disk. */
+
 const limits = {
   /** Shorter flushes hardly delay a guest. */
   flushMs: 5,
@@ -30,9 +32,12 @@ const limits = {
 export interface DiskCopySample {
   /** Mean duration of the guest's flushes since the last look. Undefined: there were none. */
   readonly flushMs: number | undefined;
+  /** Mean duration before the copy. */
   readonly usualFlushMs: number | undefined;
   readonly copiedBps: number;
+  /** Present limit of the copy. Undefined: none. */
   readonly limitBps: number | undefined;
+  /** Limit that an operator requested. */
   readonly askedBps: number | undefined;
   readonly scheduledBps?: number | undefined;
   readonly fullSpeedBps?: number | undefined;
@@ -88,6 +93,7 @@ export function isOutrun({ copiedBytes, rewrittenBytes, remainingBytes, allocate
   return remainingBytes * copiedBytes >= allocatedBytes * (copiedBytes - rewrittenBytes);
 }
 
+/** Returns the next limit of the copy. Undefined: none. */
 export function nextCopyRate(sample: DiskCopySample): number | undefined {
   const { flushMs, usualFlushMs = 0, copiedBps, limitBps } = sample;
   const mostBps = Math.min(sample.askedBps ?? Infinity, sample.scheduledBps ?? Infinity);

@@ -1,3 +1,4 @@
+/** Predicts the duration of a disk move from earlier ones between the same storage pools. */
 import { isOlder } from "@trunkline/model";
 import type { DiskMovePlan, DiskMovePrediction, DiskMoveReport, Version } from "@trunkline/model";
 import { copyReserveMs, neededCopyMs, spreadMsOf } from "./pace.ts";
@@ -6,6 +7,7 @@ const usual = {
   /** Copy rate without earlier disk moves: 200 MiB/s, as for one hard disk. */
   bytesPerS: 200 * 2 ** 20,
   pauseMs: 200,
+  /** Time for checks, the new image and the switch. */
   restMs: 2_000,
   moves: 5,
   /** Copies of less data take about as long as an empty one, so they do not show the speed of the storage. */

@@ -7,6 +7,7 @@ import type { DiskMoveUnderWay, DiskObservation } from "./state.ts";
 export type DiskVerdict =
   | { readonly kind: "wait"; readonly why: string }
   | { readonly kind: "copying"; readonly isReady: boolean }
+  /** `mayRemove`: no guest has ever used the new image. */
   | { readonly kind: "stayed"; readonly mayRemove: boolean; readonly why: string }
   | { readonly kind: "moved" }
   /** The guest uses the new image, but the next start would use another one. */

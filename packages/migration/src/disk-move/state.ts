@@ -26,9 +26,11 @@ export interface DiskMoveUnderWay {
    * without a pause.
    */
   readonly newest: "old" | "equal" | "either" | "new";
+  /** The guest is to be paused for the switch. */
   readonly pauses: boolean;
   readonly isPausedByUs: boolean;
   readonly cancelRequested: boolean;
+  /** Number of attempts to switch the disk, or to correct the stored definition. */
   readonly attempt: number;
   readonly failure: MoveFailure | null;
   readonly uses: DiskUse;
@@ -44,11 +46,14 @@ export type ImageName = "old" | "new" | "other" | "none";
 /** Answer of the host about the disk. The VM's present host answers if the VM has left its host. */
 export type DiskObservation =
   | { readonly kind: "silent"; readonly why: string }
+  /** No host has a VM with this disk. */
   | { readonly kind: "gone" }
   | {
       readonly kind: "present";
       readonly power: "running" | "paused" | "off";
+      /** Image that the guest writes to. */
       readonly live: ImageName;
+      /** Image that the next start uses. */
       readonly stored: ImageName;
       readonly copy: "none" | "running" | "ready";
       /** libvirt reports the old image, but QEMU uses the new one. */
@@ -67,6 +72,7 @@ export type DiskMoveEvent =
   | { readonly kind: "copy-started" }
   /** `isCertain`: the host reported the error, so the call had no effect. */
   | { readonly kind: "call-failed"; readonly failure: MoveFailure; readonly isCertain: boolean }
+  /** `problem`: why the switch before this answer failed. */
   | { readonly kind: "sighted"; readonly sight: DiskObservation; readonly problem?: string }
   /** A call has ended, with or without an error. The host is asked again, because only its answer counts. */
   | { readonly kind: "tried" }
@@ -80,9 +86,11 @@ export type DiskMoveEffect =
   | { readonly kind: "start-copy"; readonly synchronousWrites?: true }
   | { readonly kind: "look"; readonly afterMs: number }
   | { readonly kind: "end-copy" }
+  /** Pauses the guest if `pauses` is set, and switches it to the new image. */
   | { readonly kind: "switch"; readonly pauses: boolean }
   | { readonly kind: "store-live" }
   | { readonly kind: "resume" }
+  /** Checks that everything names the new image, and records the old one as left behind. */
   | { readonly kind: "prove" }
   /** Removes the new image if nothing uses it. `removes: false` only records it as left behind. */
   | { readonly kind: "clean"; readonly removes: boolean };
@@ -95,6 +103,7 @@ export interface DiskMoveStepResult {
 export const isDiskMoveOver = ({ phase }: DiskMoveState): boolean =>
   phase === "completed" || phase === "failed" || phase === "cancelled" || phase === "refused";
 
+/** True until the VM is switched to the new image. */
 export const isDiskMoveCancellable = ({ phase }: DiskMoveState): boolean =>
   phase === "queued" || phase === "preparing" || phase === "copying";
 

@@ -1,3 +1,4 @@
+/** Predicts the load of links between a host and its network storage during a disk move. */
 import { pathFinder } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
 import { hostName } from "@trunkline/model";
@@ -9,6 +10,7 @@ export interface StorageTraffic {
   readonly servers: { readonly from: string | undefined; readonly to: string | undefined };
   readonly bps: number;
   readonly links: readonly NetworkLink[];
+  /** The fabric document describes where storage servers are connected. */
   readonly document: Pick<Fabric, "devices" | "endpoints"> | undefined;
 }
 

@@ -21,6 +21,7 @@ export type MoveState =
       readonly phase: "copying";
       readonly driver: MoveDriver;
       readonly cancelRequested: boolean;
+      /** Absent: post-copy was not requested. */
       readonly postCopy?: boolean;
     }
   | Switching
@@ -66,6 +67,7 @@ export interface Reconciling {
   /** `unwind`: the transfer is being cancelled. `unsettled`: no more queries until a restart. */
   readonly step: "unwind" | "ask" | "settle" | "unsettled";
   readonly attempt: number;
+  /** Number of queries that found a migration driven by another client. */
   readonly watched: number;
   readonly mayRunOnTarget: boolean;
   readonly ranOnTarget: boolean;

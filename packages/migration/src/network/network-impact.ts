@@ -1,3 +1,7 @@
+/**
+ * Effects of one move on the network: the links that carry its memory, the flows whose path changes, and the problems
+ * that they cause.
+ */
 import { checkMoves, flowImpact, indexFabric, memoryPath, renderChanges } from "@trunkline/fabric";
 import type { Crossing, Fabric, FabricIndex, Finding, FlowImpact, Path } from "@trunkline/fabric";
 import type { CheckResult, FlowChange, LinkTraffic, NetworkReport, Prediction } from "@trunkline/model";

@@ -1,3 +1,4 @@
+/** Records the progress of a copy for a chart: a limited number of evenly spaced points. */
 import type { CopyPoint } from "@trunkline/model";
 import { limits } from "../limits.ts";
 

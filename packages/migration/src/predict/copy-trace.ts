@@ -11,6 +11,7 @@ import { limits } from "../limits.ts";
 export interface CopySample {
   readonly elapsedMs: number;
   readonly memorySentBytes: number;
+  /** Number of the current round, starting at 1. 0 before the first round. */
   readonly round: number;
   readonly dirtyRateBps: number | undefined;
 }

@@ -55,6 +55,7 @@ export function withPulse(curve: DirtyCurve): DirtyCurve {
   return { corners: [{ overMs: idleWrites.overMs, bytes: own + rest }, ...curve.corners] };
 }
 
+/** @returns bytes, which never decrease with time. */
 export function dirtiedWithin({ corners }: DirtyCurve, ms: number): number {
   assert(ms >= 0, "time does not run backwards");
   let before: DirtySample = { overMs: 0, bytes: 0 };

@@ -57,6 +57,7 @@ export function isOnEdge(input: PredictionInput): boolean {
 }
 
 const typicalError = 0.1;
+/** Number of measurements that last as long as the shortest round. */
 const shortSamples = 8;
 /** Number of measurements that last as long as the allowed downtime. Long ones are limited by their total time. */
 const downtimeSamples = 4;

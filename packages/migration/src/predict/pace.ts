@@ -27,6 +27,7 @@ export interface Pace {
   readonly stopMs: number;
   /** Time from the guest's resume until both hosts have completed the move. */
   readonly closeMs: number;
+  /** Rate of the copy if no limit is set. */
   readonly rateBps: number;
   /** Rate while the guest is paused. The rate limit does not apply then. */
   readonly stoppedBps: number;

@@ -30,6 +30,7 @@ import { RateShares } from "./rate-shares.ts";
 class CopiedMemory {
   readonly #bytes: number;
   readonly #dirty: DirtyCurve;
+  /** Share of all memory that was never sent. */
   #unsent = 1;
   #parts: readonly Part[] = [];
   dirtyBytes: number;
@@ -74,12 +75,14 @@ export interface PreCopyInput {
   readonly memoryBytes: number;
   readonly dirty: DirtyCurve;
   readonly bytesPerMs: number;
+  /** Rate while the guest is paused. The rate limit does not apply then. */
   readonly stoppedBytesPerMs: number;
   readonly maxDowntimeMs: number;
   /** The limit starts low and rises to `maxDowntimeMs` if necessary (downtime-ladder.ts). */
   readonly downtimeRises?: boolean;
   readonly firstDowntimeMs?: number;
   readonly autoConverge?: AutoConverge;
+  /** Share of the available CPU time that the vCPUs use. Absent: all of it. */
   readonly cpuShare?: number;
 }
 

@@ -21,18 +21,22 @@ export interface PredictionInput {
   /** The resident size then does not show how much memory the guest has filled. */
   readonly hasHugePages?: boolean;
   readonly memoryMiB: number;
+  /** Absent: the dirty rate was not measured. */
   readonly dirtied?: readonly DirtySample[];
   readonly history: readonly FinishedMove[];
+  /** Absent: `assumedPace`. */
   readonly pace?: Pace;
   readonly rateBps: number | undefined;
   /** True if `rateBps` is the capacity that the links have left for this move. */
   readonly isShare?: boolean;
+  /** Maximum rate of one TCP connection: its window per round trip. */
   readonly windowBps?: number;
   /**
    * Round-trip time between the hosts. It is added to the downtime, unless the durations of finished moves already
    * include it.
    */
   readonly roundTripMs?: number;
+  /** Default 1. */
   readonly connections?: number;
   readonly disks?: CopiedDisks;
   readonly maxDowntimeMs: number;

@@ -11,6 +11,7 @@ import { assert } from "@trunkline/model";
 export interface CopyEnd {
   readonly round: number;
   readonly memoryRemainingBytes: number;
+  /** Bits per second. */
   readonly rateBps: number | undefined;
   readonly dirtyRateBps: number | undefined;
 }

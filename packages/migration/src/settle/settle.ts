@@ -15,7 +15,9 @@ import type { PowerState, DomainState } from "@trunkline/model";
 import { limits } from "../limits.ts";
 
 export type Verdict =
+  /** The VM runs on the source, or is paused there as before. The target has no copy. */
   | { readonly kind: "stayed"; readonly why: string }
+  /** The VM runs on the target. The source has no copy. */
   | { readonly kind: "moved"; readonly why: string }
   /** The target runs the VM: destroy the copy on the source. `alarm`: both copies were running. */
   | { readonly kind: "release-source"; readonly why: string; readonly alarm: boolean }

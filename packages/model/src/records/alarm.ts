@@ -21,6 +21,7 @@ const kind = z.enum([
   "update-failed",
   "storage-full",
   "storage-filling",
+  /** A VM is paused because the storage of a disk reported an error. */
   "disk-failed",
   "move-failed",
   "network-fault",
@@ -56,5 +57,6 @@ export interface AlarmRecord {
   readonly alarm: Alarm;
   readonly raisedAt: string;
   readonly endedAt: string | null;
+  /** Names of the notification channels that received the alarm. */
   readonly sentTo: readonly string[];
 }

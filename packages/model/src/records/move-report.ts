@@ -65,6 +65,7 @@ const dirtySample = z.object({
   bytes: z.number().describe("A page that was written twice counts once."),
   cpuShare: figure.describe("Share of the available CPU time that the vCPUs used. Absent: not measured."),
 });
+/** Memory that a guest dirtied in some time. */
 export interface DirtySample extends RecordOf<typeof dirtySample> {}
 
 const copyTrace = z.object({
@@ -138,6 +139,7 @@ export const moveReportSchema = record("MoveReport", {
   failure: failureSchema.nullable(),
   outcome: outcome.describe("`completed`: the VM is on its target."),
 });
+/** The report of a move, as `trunkline migrate --json` prints it. */
 export interface MoveReport extends RecordOf<typeof moveReportSchema> {}
 
 export const movePreviewSchema = record(

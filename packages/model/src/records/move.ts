@@ -97,6 +97,7 @@ const autoConverge = z.object({
     .optional()
     .describe("Percentage of the sent memory that the guest may change again before it is slowed down. Default: 50."),
 });
+/** Slows down a guest that dirties memory too fast. */
 export interface AutoConverge extends RecordOf<typeof autoConverge> {}
 
 const transferPlan = z.object({
@@ -135,6 +136,7 @@ const transferPlan = z.object({
 export interface TransferPlan extends RecordOf<typeof transferPlan> {}
 
 const checkpoint = z.object({ name: z.string(), xml: z.string().describe("libvirt's record of the checkpoint.") });
+/** A point in time that incremental backups refer to. */
 export interface VmCheckpoint extends RecordOf<typeof checkpoint> {}
 
 export const moveOriginSchema = z.enum(["operator", "evacuation", "update", "drs", "dpm"]);

@@ -82,6 +82,7 @@ export interface StandbyPreview extends RecordOf<typeof standbyPreviewSchema> {}
 
 const reason = z.object({
   kind: z.enum([
+    /** Demand exceeds the intended load of the hosts that are awake. */
     "load",
     /** Spare capacity for a host failure, or the minimum number of hosts that stay awake. */
     "reserve",

@@ -34,6 +34,7 @@ export interface CallOptions {
 
 export interface ChannelOptions {
   readonly callTimeoutMs?: number | undefined;
+  /** Interval of echo requests on a silent connection. 0 disables them. */
   readonly probeIntervalMs?: number | undefined;
 }
 
@@ -68,6 +69,7 @@ const ignoredTypes: ReadonlySet<number> = new Set([
 ]);
 
 export class Channel {
+  /** Resolves with the reason when the channel has ended. Never rejects. */
   readonly closed: Promise<OpenFlowError>;
   readonly handshake: Promise<void>;
   readonly #socket: Duplex;

@@ -29,6 +29,7 @@ import type { CookieFilter, Flow } from "./flow.ts";
 export interface OpenFlowOptions {
   /** Only aborts connecting. */
   readonly signal?: AbortSignal;
+  /** Timeout for connecting, including the handshake. */
   readonly connectTimeoutMs?: number;
   readonly callTimeoutMs?: number;
   /** Interval of echo requests on a silent connection. 0 disables them. */
@@ -50,6 +51,7 @@ export interface OpenFlowConnection {
   deleteFlows(filter: CookieFilter, options?: OpenFlowCallOptions): Promise<void>;
   dumpFlows(filter?: CookieFilter, options?: OpenFlowCallOptions): Promise<readonly FlowStatistics[]>;
   dumpPorts(options?: OpenFlowCallOptions): Promise<readonly PortStatistics[]>;
+  /** Sends an Ethernet frame directly to a port, without applying any flow. */
   sendFrame(frame: Uint8Array, port: number, options?: OpenFlowCallOptions): Promise<void>;
   /** Resolves with the reason when the connection has ended. Never rejects. */
   readonly closed: Promise<OpenFlowError>;

@@ -3,7 +3,9 @@ import type { CookieFilter, Flow, FlowAction } from "../flows/flow.ts";
 import { encodeMatch, uint16, encodeVlan, padded, uint32 } from "./match.ts";
 import { wirePort, wirePortOf } from "./ports.ts";
 
+/** `enum ofp_action_type`. */
 const actionType = { output: 0, pushVlan: 17, popVlan: 18, setQueue: 21, setField: 25 } as const;
+/** OFPIT_APPLY_ACTIONS. */
 const applyActions = 4;
 const instructionHeaderBytes = 8;
 /** Tag type of IEEE 802.1Q. The VLAN of the new tag is set by the next action. */
@@ -56,6 +58,7 @@ function encoded(type: number, body: Buffer): Buffer {
   return action;
 }
 
+/** `enum ofp_flow_mod_command`. */
 const command = { add: 0, delete: 3 } as const;
 const allTables = 0xff;
 const noBuffer = 0xffff_ffff;

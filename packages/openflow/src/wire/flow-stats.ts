@@ -10,7 +10,9 @@ export interface FlowStatistics {
   readonly table: number;
   readonly priority: number;
   readonly ageMs: number;
+  /** 0 means none. */
   readonly idleTimeoutS: number;
+  /** 0 means none. */
   readonly hardTimeoutS: number;
   readonly packets: bigint;
   readonly bytes: bigint;
@@ -21,7 +23,9 @@ export interface FlowStatisticsPart {
   readonly isLast: boolean;
 }
 
+/** OFPMP_FLOW. */
 const flowStatistics = 1;
+/** OFPMPF_REPLY_MORE. */
 const moreFollows = 1;
 const multipartBytes = 8;
 const requestBytes = 32;

@@ -3,6 +3,7 @@ import { OpenFlowError } from "../errors.ts";
 import { LOCAL_PORT_NUMBER, wirePort } from "./ports.ts";
 
 export interface PortStatistics {
+  /** The port number in the column `ofport`. */
   readonly port: number;
   readonly receivedFrames: bigint;
   readonly sentFrames: bigint;
@@ -15,7 +16,9 @@ export interface PortStatisticsPart {
   readonly isLast: boolean;
 }
 
+/** OFPMP_PORT_STATS. */
 const portStatistics = 4;
+/** OFPMPF_REPLY_MORE. */
 const moreFollows = 1;
 const multipartBytes = 8;
 const requestBytes = 8;

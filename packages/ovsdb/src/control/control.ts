@@ -10,6 +10,7 @@ import type { CallOptions } from "../rpc/connection.ts";
 import { parseMacTable } from "./mac-table.ts";
 import type { MacTableEntry } from "./mac-table.ts";
 
+/** Maps OpenFlow port numbers to names. VirtualSwitchClient implements this interface. */
 export interface PortNamer {
   readPortNames(bridge: string, signal?: AbortSignal): Promise<ReadonlyMap<number, string>>;
 }
@@ -39,6 +40,7 @@ export class OvsControl {
     this.#portNamer = portNamer;
   }
 
+  /** Resolves with the reason when the connection has ended. Never rejects. */
   get closed(): Promise<OvsdbError> {
     return this.#rpc.closed;
   }

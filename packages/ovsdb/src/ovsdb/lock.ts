@@ -7,6 +7,7 @@ import type { OvsdbError } from "../errors.ts";
 export interface OvsdbLock {
   readonly name: string;
   isHeld(): boolean;
+  /** Rejects when the connection ends, the lock is released, or the caller aborts. */
   waitUntilHeld(signal?: AbortSignal): Promise<void>;
   /** Resolves when another connection steals the lock. Rejects like `waitUntilHeld`. */
   waitUntilLost(signal?: AbortSignal): Promise<void>;

@@ -23,6 +23,7 @@ export function uuidOf(uuid: string): readonly ["uuid", string] {
   return ["uuid", uuid];
 }
 
+/** Refers to a row that the same transaction inserts under this name. */
 export function namedUuidOf(name: string): readonly ["named-uuid", string] {
   return ["named-uuid", name];
 }

@@ -32,6 +32,7 @@ export interface CallOptions {
 export interface RpcOptions {
   readonly callTimeoutMs?: number;
   readonly maxMessageBytes?: number;
+  /** Interval of echo requests on a silent connection. 0 disables them. */
   readonly probeIntervalMs?: number;
   readonly onNotification?: (method: string, params: readonly JsonValue[]) => void;
 }
@@ -48,6 +49,7 @@ interface PendingCall {
 }
 
 export class RpcConnection {
+  /** Resolves with the reason when the connection has ended. Never rejects. */
   readonly closed: Promise<OvsdbError>;
   readonly #socket: Socket;
   readonly #address: string;

@@ -56,6 +56,7 @@ export class VirtualSwitchClient {
     return readTopology(this.connection, signal);
   }
 
+  /** Maps OpenFlow port numbers to port names. `connectControl` uses this method for its MAC table. */
   async readPortNames(bridge: string, signal?: AbortSignal): Promise<ReadonlyMap<number, string>> {
     return portNamesOf(await this.readTopology(signal), bridge);
   }

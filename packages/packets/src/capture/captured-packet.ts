@@ -10,6 +10,7 @@ export interface CapturedPacket {
   readonly originalBytes: number;
 }
 
+/** The packets of one chunk. After a problem, the rest of the capture cannot be read. */
 export interface CaptureProgress {
   readonly packets: readonly CapturedPacket[];
   readonly problem: PacketError | undefined;

@@ -12,6 +12,7 @@ export type DtpEncapsulation = "negotiated" | "native" | "isl" | "dot1q" | "unkn
 export interface Dtp {
   readonly kind: "dtp";
   readonly version: number;
+  /** The VTP domain. Ports in different domains do not negotiate a trunk. */
   readonly domain?: string;
   readonly isTrunk?: boolean;
   readonly administrativeMode?: DtpMode;

@@ -18,6 +18,7 @@ import type { LldpDot3 } from "./lldp-dot3.ts";
 import { readChassis, readManagement, readPort } from "./lldp-identity.ts";
 import type { LldpIdentity, ManagementAddress } from "./lldp-identity.ts";
 
+/** An organization-specific TLV that this package does not decode. */
 export interface LldpForeignTlv {
   readonly organization: number;
   readonly subtype: number;
@@ -29,6 +30,7 @@ export interface Lldp {
   /** Chassis, port and time to live are mandatory. They are `undefined` if the sender omits them. */
   readonly chassis: LldpIdentity | undefined;
   readonly port: LldpIdentity | undefined;
+  /** Time for which receivers keep the data. 0 announces that the sender shuts down. */
   readonly timeToLiveS: number | undefined;
   readonly portDescription: string | undefined;
   readonly systemName: string | undefined;

@@ -29,6 +29,7 @@ export type Vtp =
       readonly followers: number;
       readonly revision: number;
       readonly updater: string;
+      /** Format: yymmddhhmmss. */
       readonly timestamp: string;
       readonly digest: string;
     })

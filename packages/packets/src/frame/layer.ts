@@ -51,6 +51,7 @@ export type Layer =
 
 export type LayerKind = Layer["kind"];
 
+/** The part of a frame that is not decoded yet, and the protocol to decode it with. */
 export type Rest =
   | { readonly kind: "ethernet"; readonly bytes: Uint8Array }
   | { readonly kind: "linux-cooked"; readonly version: 1 | 2; readonly bytes: Uint8Array }
@@ -60,6 +61,7 @@ export type Rest =
   | { readonly kind: "ip"; readonly protocol: number; readonly carrier: IpCarrier; readonly bytes: Uint8Array }
   | { readonly kind: "datagram"; readonly udp: UdpHeader; readonly carrier: IpCarrier; readonly bytes: Uint8Array };
 
+/** One decoded layer. `rest` is missing if the layer has no content that this package decodes. */
 export interface Step {
   readonly layer: Layer;
   readonly rest?: Rest;

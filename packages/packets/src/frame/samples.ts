@@ -11,6 +11,7 @@ import { hex, padded } from "../wire/hex.ts";
 import { hexOf } from "../wire/text.ts";
 
 export const bodies = {
+  /** RFC 826. */
   arpRequest: hex("0001 0800 06 04 0001 525400000001 0a000001 000000000000 0a000002"),
   /** RFC 903, with the values that QEMU uses (net/announce.c). */
   rarp: hex("0001 0800 06 04 0003 525400123456 00000000 525400123456 00000000"),
@@ -58,6 +59,7 @@ export const bodies = {
      fe05 0012bb 01 0f
      0000`,
   ),
+  /** tcpdump, print-cdp.c. */
   cdp: hex(
     `02 b4 fcd1
      0001 0009 6c65616633
@@ -88,6 +90,7 @@ export const bodies = {
   ),
   vtpJoin: hex(`01 04 00 03 ${padded("lab", 32)} 00000001`),
   vtpRequest: hex(`01 03 00 03 ${padded("lab", 32)} 00000001`),
+  /** tcpdump, print-dtp.c. */
   dtp: hex("01 0001 0008 6c616200 0002 0005 81 0003 0005 a5 0004 000a 001c73000001"),
   udld: hex(
     `21 03 1442
@@ -105,7 +108,9 @@ export const bodies = {
     `00 00 08 03 0a 64 0a 00 0000000000000000 0a000001
      04 1c 01 00 0000 0a000003 00000001 000102030405060708090a0b0c0d0e0f`,
   ),
+  /** Wireshark, packet-hsrp.c. */
   hsrpAdvertise: hex("00 03 0001 000e 02 00 0000 0001 00000000"),
+  /** Wireshark, packet-hsrp.c. */
   hsrpV2: hex(
     `01 28 02 00 05 04 03e8 001c73000001 00000064 00000bb8 00002710 0a000001 000000000000000000000000
      02 04 0001 0002

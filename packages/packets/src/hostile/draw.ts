@@ -1,5 +1,6 @@
 export type Draw = (limit: number) => number;
 
+/** The same seed always gives the same numbers (mulberry32). */
 export function drawFrom(seed: number): Draw {
   let state = seed >>> 0;
   return (limit) => {

@@ -1,3 +1,4 @@
+/** ICMP (RFC 792), ICMPv6 (RFC 4443) and neighbour discovery (RFC 4861). */
 import type { PacketError } from "../errors.ts";
 import { MAX_TLVS } from "../limits.ts";
 import { decoding } from "../wire/cursor.ts";

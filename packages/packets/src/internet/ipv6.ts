@@ -1,3 +1,4 @@
+/** IPv6 (RFC 8200). */
 import type { PacketError } from "../errors.ts";
 import { MAX_EXTENSION_HEADERS } from "../limits.ts";
 import { ByteWriter } from "../wire/byte-writer.ts";

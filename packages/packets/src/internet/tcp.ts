@@ -1,3 +1,4 @@
+/** TCP (RFC 9293). */
 import type { PacketError } from "../errors.ts";
 import type { Carried } from "../wire/carried.ts";
 import { decoding } from "../wire/cursor.ts";

@@ -1,3 +1,4 @@
+/** UDP (RFC 768). */
 import type { PacketError } from "../errors.ts";
 import { ByteWriter, withChecksum } from "../wire/byte-writer.ts";
 import type { Carried } from "../wire/carried.ts";

@@ -36,6 +36,7 @@ export interface LispRequest {
   readonly isProbe: boolean;
   /** True if the message asks the receiver to send a new map-request, because a mapping has changed (section 6.1). */
   readonly isSolicit: boolean;
+  /** True if this request answers a solicit message. */
   readonly isSolicited: boolean;
   readonly sourceEndpoint: LispAddress;
   readonly routerAddresses: readonly LispAddress[];

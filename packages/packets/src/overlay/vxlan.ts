@@ -1,3 +1,4 @@
+/** RFC 7348, section 5. */
 import type { PacketError } from "../errors.ts";
 import type { Carried } from "../wire/carried.ts";
 import { decoding } from "../wire/cursor.ts";

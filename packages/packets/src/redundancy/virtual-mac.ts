@@ -1,3 +1,4 @@
+/** Virtual MAC addresses of router groups. They distinguish gateways from hosts in a capture. */
 export type VirtualMac =
   | { readonly protocol: "hsrp"; readonly version: 1 | 2; readonly family: 4 | 6; readonly group: number }
   | { readonly protocol: "vrrp"; readonly family: 4 | 6; readonly group: number }

@@ -1,3 +1,4 @@
+/** Internet checksum (RFC 1071). */
 import { ipv4Bytes, ipv6Bytes } from "./ip-address.ts";
 
 /** `unverified` if bytes or IP addresses are missing. */

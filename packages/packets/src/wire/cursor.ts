@@ -96,6 +96,7 @@ export class Cursor {
     return new Cursor(this.bytes(count, field), this.#protocol, base);
   }
 
+  /** Creates an error for the field that was just read. `back` is the size of the field. */
   wrong(field: string, what: string, back = 0, code: PacketErrorCode = "packets.malformed"): PacketError {
     return new PacketError(code, { protocol: this.#protocol, field, offset: this.offset - back }, what);
   }

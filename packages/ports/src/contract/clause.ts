@@ -31,6 +31,7 @@ class ContractError extends Error {
   override readonly name = "ContractError";
 }
 
+/** @param expectation a statement that must be true, such as "the VM is off". */
 export function demand(condition: boolean, expectation: string): asserts condition {
   if (!condition) throw new ContractError(`this is not true: ${expectation}`);
 }

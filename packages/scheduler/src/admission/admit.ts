@@ -127,6 +127,7 @@ export interface AdmissionInput {
   readonly inFlight: readonly MoveInFlight[];
   readonly network: Network;
   readonly automation: Automation;
+  /** Caches paths between calls. Absent: paths are calculated each time. */
   readonly pathOf?: PathFinder;
 }
 

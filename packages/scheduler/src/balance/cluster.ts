@@ -43,6 +43,7 @@ export interface BalanceHost {
   readonly fixedBurstThreads: number;
   readonly fixedMiB: number;
   readonly fixedDemandMiB: number;
+  /** Memory left without the movable VMs: by capacity, and by the host's own report. */
   readonly roomMiB: MemoryLeft;
   readonly closed: string | null;
   /** Unreserved threads without the movable VMs; infinite if there are no reservations. */

@@ -1,3 +1,7 @@
+/**
+ * Explains a balance plan: the score and its parts, the load of each host, the reason for each move, and why there are
+ * no more. Pure.
+ */
 import { countText } from "@trunkline/model";
 import type {
   BalancePlan,

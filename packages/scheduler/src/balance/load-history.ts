@@ -96,6 +96,7 @@ export class LoadHistory {
     return { ofVms, peakThreads: this.#peakThreads };
   }
 
+  /** VMs with a shorter history than `forMs`, with a text that says so. */
   young({ vms }: Snapshot, forMs: number): ReadonlyMap<VmId, string> {
     const seconds = (ms: number): number => Math.round(ms / 1_000);
     return new Map(

@@ -52,6 +52,7 @@ export interface BalanceInput extends ClusterInput {
 }
 
 export interface BalanceSearch {
+  /** Planned moves without a check result; empty: the plan is complete. */
   readonly questions: readonly PlacementQuestion[];
   /** Recommends only moves whose check results were known when the search began. */
   readonly plan: () => BalancePlan;
@@ -76,6 +77,7 @@ function searchIn(cluster: BalanceCluster, input: BalanceInput, lastRound?: Roun
   const { steps } = round;
   const questionsByStep = steps.map((step) => questionsOf(cluster, step, input));
   const questions = questionsByStep.flat();
+  // Moves after an unchecked one may need the room that it makes.
   const settled =
     questions.length === 0
       ? steps
@@ -212,6 +214,10 @@ function recommendationsOf(
 const levelOf = (gain: number, planned: BalanceThreshold): BalanceThreshold =>
   thresholds.find((level) => gain >= minGainByThreshold[level]) ?? planned;
 
+/**
+ * Explains rules in a balance plan: which rules a move fixes, which are broken, and why a broken rule is not fixed.
+ * Pure.
+ */
 function fixText(rules: readonly Rule[]): string {
   return rules
     .map((rule) =>
@@ -248,6 +254,7 @@ function ruleOutcomes(
   });
 }
 
+/** Obstacles to fixing the rule with one more move, a sentence for each VM. */
 function whyBroken(rule: number, cluster: BalanceCluster, table: PressureTable): readonly string[] {
   const ids = new Set(cluster.rules[rule]?.vms.map(({ id }) => id));
   const sentences: string[] = [];

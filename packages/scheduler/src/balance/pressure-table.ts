@@ -122,6 +122,7 @@ export class PressureTable implements ScoreTable {
     return (this.#bursts[host] ?? 0) / (this.#threads[host] ?? 1);
   }
 
+  /** Number of VMs that would have to move for the rule to hold. @param rule index in `BalanceCluster.rules`. */
   breaches(rule: number): number {
     return this.#rules.breaches(rule);
   }

@@ -1,3 +1,7 @@
+/**
+ * Lists possible targets of a VM with their gain, and explains its current place. Uses the rules and the score of load
+ * balancing. Pure.
+ */
 import type { VmId, VmTarget, VmTargets } from "@trunkline/model";
 import { ruleText } from "../rules/rule-text.ts";
 import { clusterOf } from "./cluster.ts";

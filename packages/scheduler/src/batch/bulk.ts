@@ -15,6 +15,7 @@ import type { BulkPace } from "./bulk-duration.ts";
 export interface BulkInput {
   readonly action: BulkAction;
   readonly vms: readonly VmId[];
+  /** For `migrate`. Absent: the best host for each VM. */
   readonly target?: HostName;
   /** True if VMs without a stored definition may be stopped, which deletes them. */
   readonly mayVanish: boolean;

@@ -21,6 +21,7 @@ export interface BatchMove {
   readonly id: MoveId;
   /** The move is queued, and can be withdrawn without any effect. */
   readonly isWaiting: boolean;
+  /** Result of the move. null: the move is queued, running, or its result is unknown. */
   readonly end: Omit<MoveEnd, "at"> | null;
 }
 
@@ -128,6 +129,7 @@ function released(before: readonly BatchStep[], newId: () => MoveId): readonly B
   });
 }
 
+/** Cancels steps that depend on a step that did not complete. */
 function withoutOrphans(steps: readonly BatchStep[]): readonly BatchStep[] {
   const lost = new Map(
     steps.filter(({ state }) => state === "failed" || state === "called-off").map((step) => [step.step, step]),

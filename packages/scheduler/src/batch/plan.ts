@@ -43,9 +43,11 @@ export interface BatchInput {
 
 export interface PlacedSpec {
   readonly vm: VmObservation;
+  /** Requested target. Absent: the best host is chosen. */
   readonly target?: HostName;
   readonly after: readonly VmId[];
   readonly why?: string;
+  /** The VM also moves if it is off. */
   readonly mayBeOff?: boolean;
 }
 
@@ -89,6 +91,7 @@ function planned(input: BatchInput): Planned {
     blocked,
   );
   const openQuestions = [...questions];
+  // Each iteration blocks at least one VM, or ends the loop.
   for (;;) {
     const order = ordered(going, input, freeMemory, blocked, openQuestions);
     const { waves, never } = wavesOf(stepsOf(order, going, input), freeMemory.memory(), networkOf(input.snapshot));
@@ -354,6 +357,7 @@ const throughHost = (leg: Leg, host: HostName): readonly Leg[] => [
 
 const vmsIn = (legs: readonly Leg[]): number => new Set(legs.map(({ vm }) => vm)).size;
 
+/** Explains why a move of a batch fits into no order. */
 function whyStuck(leg: Leg, { order, stuck }: Ordering, before: HostMemory): string {
   const { name, target, memoryMiB } = leg;
   const awaited = stuck.find(({ vm, isLast }) => isLast && leg.after.includes(vm));

@@ -33,6 +33,7 @@ export class Timeline {
     return Math.round(this.#times.get(step)?.startMs ?? 0);
   }
 
+  /** Prediction for the step among the others. It takes longer if they leave it less bandwidth. */
   predicted(step: number): Prediction {
     const predicted = this.#steps.get(step)?.predicted ?? noPrediction;
     const times = this.#times.get(step);

@@ -61,6 +61,7 @@ export function wavesOf<Step extends WaveStep>(
   return { waves, never: [] };
 }
 
+/** Moves with no pending dependencies and enough memory on the target. */
 function candidatesOf<Step extends WaveStep>(
   left: readonly Step[],
   memory: HostMemory,

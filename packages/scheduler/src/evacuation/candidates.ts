@@ -134,6 +134,7 @@ export class FreeMemory {
     this.#reservations.place(vm.id, target);
   }
 
+  /** Frees the VM's capacity on its present host. */
   depart(vm: VmObservation): void {
     this.#occupy(vm.host, -ordinaryMemoryMiB(vm), -threadsOf(vm));
   }

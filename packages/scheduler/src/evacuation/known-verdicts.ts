@@ -1,3 +1,4 @@
+/** Check results of planned moves, collected while the hosts answer. */
 import type { HostName, VmId } from "@trunkline/model";
 import type { MoveVerdict, VerdictOf } from "./placement.ts";
 

@@ -5,9 +5,11 @@ import { holdsMemory } from "./arrival.ts";
 type CandidateChecks = BlockedVm["candidates"];
 
 const limits = {
+  /** Maximum number of fixes in an obstacle. Further fixes are in the list of checks. */
   fixes: 3,
 } as const;
 
+/** Returns one sentence. Hosts with the same obstacle are named together. */
 export function whyNowhere({ name }: { readonly name: string }, candidates: CandidateChecks): string {
   if (candidates.length === 0) return `no other host could take ${name}`;
   const obstacles = new Map<string, { readonly message: string; readonly hosts: HostName[] }>();

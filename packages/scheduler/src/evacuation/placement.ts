@@ -13,8 +13,11 @@ import { whyNowhere } from "./obstacle.ts";
 export interface MoveVerdict {
   readonly checks: readonly CheckResult[];
   readonly predicted: Prediction;
+  /** Set if the VM can move only together with a copy of its disks. */
   readonly copiedDiskBytes?: number;
+  /** Set if these disks must first move to storage that the target shares. */
   readonly diskMoves?: PlannedMove["diskMoves"];
+  /** Set if the VM moves only after its guest was shut down. */
   readonly shutsDown?: true;
   /** Checks for a start on the target after a shutdown. Only for a running VM that cannot move. */
   readonly afterShutDown?: readonly CheckResult[];
@@ -31,6 +34,7 @@ export interface Placement {
   readonly questions: readonly PlacementQuestion[];
 }
 
+/** Result for moving this VM to this host; undefined: not checked yet. */
 export type VerdictOf = (vm: VmId, target: HostName) => MoveVerdict | undefined;
 type IsLastChoice = (vm: VmId, target: HostName) => boolean;
 

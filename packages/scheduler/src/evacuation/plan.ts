@@ -1,3 +1,4 @@
+/** Previews an evacuation, which is a batch of all running VMs of the host without requested targets. Pure. */
 import type { BlockedVm, EvacuationPlan, HostName, PlannedMove, Snapshot, VmObservation } from "@trunkline/model";
 import { batchQuestions, planBatch } from "../batch/plan.ts";
 import type { BatchInput } from "../batch/plan.ts";

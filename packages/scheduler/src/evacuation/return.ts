@@ -1,3 +1,4 @@
+/** VMs that left a host because of maintenance, and which of them can return. Pure. */
 import type { AwayVm, AwayVms, HostRecord, Snapshot } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { RuleIndex } from "../rules/rule-index.ts";
@@ -17,6 +18,7 @@ export function withAwayVms(record: HostRecord, at: string): HostRecord {
   const left = evacuation.vms.flatMap(({ vm, name, state, target, isOff, diskMoves }): readonly AwayVm[] =>
     (state === "moved" || state === "moving") && target !== null ? [{ vm, name, host: target, isOff, diskMoves }] : [],
   );
+  // VMs of an earlier maintenance that have not returned yet.
   const known = new Set(left.map(({ vm }) => vm));
   const earlier = isCurrent(record.away, at) ? record.away.vms.filter(({ vm }) => !known.has(vm)) : [];
   const vms = [...left, ...earlier];

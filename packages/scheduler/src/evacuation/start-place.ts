@@ -17,7 +17,9 @@ export interface StartQuestion {
   readonly host?: HostName;
   /** Hosts that are silent because they sleep. No VM ran on them when they were put to sleep. */
   readonly asleep: ReadonlySet<HostName>;
+  /** Why the definition cannot leave its host; absent: it can. */
   readonly tie?: string;
+  /** Why the host cannot take the definition; null: it can. Undefined: not checked yet. */
   readonly verdictOf: (host: HostName) => string | null | undefined;
 }
 
@@ -86,6 +88,7 @@ export function startPlaceOf(question: StartQuestion): StartAnswer {
 
 type RunningCopy = Extract<StartAnswer, { readonly kind: "runs" | "doubt" }>;
 
+/** Returns where a VM with a suspended copy runs or may run as well. Undefined: this copy is the only one. */
 export function otherRunningCopy(
   question: Pick<StartQuestion, "snapshot" | "asleep">,
   suspended: VmObservation,

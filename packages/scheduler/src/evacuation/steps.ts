@@ -39,6 +39,7 @@ import { whyStays } from "./plan.ts";
 
 export interface EvacuationMove extends Arrival {
   readonly id: MoveId;
+  /** Result of the move. null: the move is queued, running, or its result is unknown. */
   readonly end: MoveEnd | null;
 }
 
@@ -46,12 +47,14 @@ export interface WantedMove extends Pick<PlannedMove, "diskMoves" | "shutsDown">
   readonly vm: VmId;
   readonly name: string;
   readonly target: HostName;
+  /** Disks that only this host has are copied with the VM. */
   readonly copiesDisks?: boolean;
 }
 
 export interface EvacuationDiskMove {
   readonly id: MoveId;
   readonly vm: VmId;
+  /** null: the disk move has not ended. */
   readonly end: { readonly isCompleted: boolean; readonly why: string } | null;
 }
 
@@ -286,6 +289,7 @@ class Observer {
     return { ...rest, state: "stuck", target: null, why };
   }
 
+  /** VMs of the host without an entry: all VMs at the beginning, and later newly started VMs. */
   newEntries(listed: ReadonlySet<VmId>): readonly EvacuatedVm[] {
     return [...this.#vmsOnHost.values()]
       .filter((vm) => !listed.has(vm.id))
@@ -307,6 +311,7 @@ class Observer {
     return { ...entry, state: "moving", target, move: id };
   }
 
+  /** Records the end of the VM's move: it has left the host, or used up an attempt. */
   #withEnd(entry: EvacuatedVm): EvacuatedVm {
     if (entry.state !== "moving") return entry;
     const end = entry.move === null ? null : (this.#byId.get(entry.move)?.end ?? null);

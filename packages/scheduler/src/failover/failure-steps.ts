@@ -35,6 +35,7 @@ export interface FailureStatus {
   /** The host answers but runs none of its former VMs: it was off, and the controller starts them instead. */
   readonly hasRestarted: boolean;
   readonly power: HostPower;
+  /** Source of the power state, or the reason why it is unknown. */
   readonly powerWhy: string;
   readonly controls: readonly PowerControl[];
   readonly lease: LeaseVerdict;
@@ -42,6 +43,7 @@ export interface FailureStatus {
   /** Number of other hosts that checked for signs of life. */
   readonly witnesses: number;
   readonly whyBlind?: string | null;
+  /** Objection to cutting the power; null: none. */
   readonly against: string | null;
   /** The last power order was refused, or its result is unknown; null: accepted. */
   readonly refusal: { readonly why: string; readonly isSure: boolean } | null;
@@ -58,6 +60,7 @@ export type FailureAction =
   | { readonly kind: "clear" };
 
 export interface FailureStep {
+  /** Next record of the failed host. null: the host has recovered. */
   readonly failure: HostFailure | null;
   readonly action: FailureAction | null;
 }

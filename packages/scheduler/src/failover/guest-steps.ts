@@ -9,6 +9,7 @@ import type { GuestSigns } from "@trunkline/model";
 import { limits } from "../limits.ts";
 
 export interface GuestWatch {
+  /** Last answer of the agent; undefined: none since the guest started. */
   readonly answeredMs: number | undefined;
   readonly ioBytes: number | undefined;
   readonly idleSinceMs: number;

@@ -1,5 +1,6 @@
 import type { HostLease, HostName } from "@trunkline/model";
 
+/** What another host reports about the lease of a silent host. */
 export interface LeaseObservation {
   readonly by: HostName;
   /** States of sanlock. Only `DEAD` means that the watchdog has reset the host. */
@@ -14,6 +15,7 @@ export interface LeaseObservation {
 export interface LeaseVerdict {
   /** `renewed`: the host has renewed its lease since it became silent, so it is running. */
   readonly state: "dead" | "renewed" | "unknown";
+  /** null: the host has no lease. */
   readonly why: string | null;
   /** Another host reports the lease as LIVE, which it also does for 80 s after the last renewal. */
   readonly isLive?: boolean;

@@ -23,6 +23,7 @@ export interface RestartStatus {
   readonly home: "off" | "answers" | "removed" | "unknown";
   /** A host that reports the VM as running or paused. */
   readonly runsOn: HostName | null;
+  /** A silent host that may run the VM. */
   readonly mayRunOn: HostName | null;
   /** Hosts with a paused copy from a failed migration. Such a copy is older than the VM's disk. */
   readonly leftOn: readonly HostName[];

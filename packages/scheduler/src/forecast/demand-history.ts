@@ -13,6 +13,7 @@ import { ErrorRecord } from "./error-record.ts";
 import type { Forecaster } from "./error-record.ts";
 
 export interface HistorySettings {
+  /** Length of a step. Readings within a step are averaged. */
   readonly stepMs: number;
   /** How long steps are kept. The forecast from last week needs more than a week. */
   readonly keepMs: number;
@@ -30,6 +31,7 @@ export interface Expectation {
 export interface Forecast {
   readonly steps: readonly Expectation[];
   readonly weights: Readonly<Record<Forecaster, number>>;
+  /** Median error for the last of these steps, as a share of the mean demand; null: not measured yet. */
   readonly errorRatio: number | null;
   readonly measured: number;
 }

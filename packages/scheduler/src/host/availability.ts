@@ -1,9 +1,11 @@
+/** Decides if a host accepts VMs, and if not, why and what ends this. Pure. */
 import { TrunklineError } from "@trunkline/model";
 import type { CheckResult, HostHold, HostObservation } from "@trunkline/model";
 import { maintenanceHold, quarantineHold } from "./record.ts";
 
 type Held = Pick<HostObservation, "name" | "maintenance" | "quarantine" | "holds">;
 
+/** @returns the reason why the host accepts no VMs, or undefined. */
 export function whyUnavailable(host: HostObservation): CheckResult | undefined {
   const { name, reach, figures } = host;
   if (reach.kind === "unreachable")

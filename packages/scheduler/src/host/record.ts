@@ -15,6 +15,7 @@ export type HostState = Required<Pick<HostObservation, "maintenance" | "holds">>
 
 export const openHost: HostState = { maintenance: "no", holds: [] };
 
+/** Replaces the owner's earlier hold of the same kind. */
 export function withHold(record: HostRecord, hold: HostHold): HostRecord {
   const others = record.holds.filter(({ by, kind }) => by !== hold.by || kind !== hold.kind);
   return { ...record, holds: [...others, hold].toSorted((one, other) => rankOf(one) - rankOf(other)) };

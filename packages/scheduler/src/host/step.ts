@@ -110,6 +110,10 @@ function withNewEvacuation(record: HostRecord, actor: string, at: string, option
   return withPart(record, "evacuation", { ...beginEvacuation(record.host, actor, at, options), vms });
 }
 
+/**
+ * Returns the events that tell users about a change.
+ * @param by user who ended maintenance or quarantine.
+ */
 export function recordEvents(
   before: HostRecord,
   after: HostRecord,

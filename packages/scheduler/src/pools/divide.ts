@@ -5,6 +5,7 @@
 import { sumOf } from "../sum-of.ts";
 
 export interface Claimant {
+  /** Relative weight, above 0. */
   readonly shares: number;
   readonly least: number;
   readonly most: number;

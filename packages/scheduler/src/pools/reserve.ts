@@ -7,6 +7,7 @@ import { sumOf } from "../sum-of.ts";
 import type { Resource } from "./shares.ts";
 
 export interface Shortage {
+  /** The pool; null: the cluster itself. */
   readonly pool: string | null;
   readonly resource: Resource;
   readonly reserved: number;

@@ -12,6 +12,7 @@ export interface FleetDemand {
 }
 
 export class Fleet {
+  /** For each host: 1 if it is awake and accepts VMs. */
   readonly awake: Uint8Array;
   readonly #hosts: readonly BalanceHost[];
   readonly #byMemory: readonly number[];

@@ -26,6 +26,7 @@ export function whyAllAwake(hours: readonly string[], timeZone: string, at: stri
   return isWithinHours(hours, timeZone, at) ? null : `hosts may sleep only at ${hours.join(", ")} (${timeZone})`;
 }
 
+/** @param hours empty: always. */
 export function isWithinHours(hours: readonly string[], timeZone: string, at: string): boolean {
   if (hours.length === 0) return true;
   const { day, minute } = localTime(at, timeZone);

@@ -37,6 +37,7 @@ export interface PowerInput extends ClusterInput {
   readonly settings: PowerSettings;
   readonly outlook: Outlook;
   readonly hosts: ReadonlyMap<HostName, PoweredHost>;
+  /** Reason to keep all hosts awake, such as the schedule; null: none. */
   readonly allAwake: string | null;
 }
 
@@ -237,6 +238,7 @@ class Planner {
     return undefined;
   }
 
+  /** @returns why the host stays awake; undefined: the plan puts it to sleep. */
   #tryToSleep(trial: WhatIf, host: number, demand: FleetDemand): StandbyReason | undefined {
     const { outlook, settings } = this.#input;
     const shortage = this.#fleet.shortage(demand, host);

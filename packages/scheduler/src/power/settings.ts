@@ -2,6 +2,7 @@ import type { HostName, HostServices, HostStandby, PowerAutomation } from "@trun
 
 export interface PowerSettings {
   readonly automation: PowerAutomation;
+  /** No host is put to sleep while the expected CPU use of the awake hosts is above this ratio. */
   readonly lowRatio: number;
   /** A host is woken above this ratio. No host is put to sleep if the others would exceed it. */
   readonly highRatio: number;
@@ -10,6 +11,7 @@ export interface PowerSettings {
   readonly minHosts: number;
   /** Number of hosts that may fail, the largest first, while the others can still hold every VM. */
   readonly failoverHosts: number;
+  /** Maximum number of sleeps per host and day, because switching wears out hardware. */
   readonly sleepsPerDay: number;
 }
 

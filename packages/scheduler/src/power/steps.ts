@@ -39,6 +39,7 @@ export interface StandbyStatus {
   readonly power: HostPower;
   readonly controls: readonly PowerControl[];
   readonly against: string | null;
+  /** Services of the host for other machines; absent: not asked in this step. */
   readonly services?: HostServices;
   readonly hasOrdered: boolean;
   /** The last power order was refused, or its result is unknown; null: accepted. */

@@ -62,6 +62,9 @@ export class WhatIf {
     return { kind: "emptied", vms: done.length, memoryMiB };
   }
 
+  /**
+   * Moves VMs from overloaded hosts to a woken host while that improves the score. @returns the number of moved VMs.
+   */
   fill(host: number): number {
     let moved = 0;
     while (moved < limits.vmsPerWokenHost && this.cpuRatioOf(host) < this.#maxCpuRatio) {
@@ -74,6 +77,7 @@ export class WhatIf {
     return moved;
   }
 
+  /** Improvement of the score by the best move from `source` to `target`; 0: none. */
   gainOf(source: number, target: number): number {
     const vm = this.#bestVmFor(source, target);
     return vm < 0 ? 0 : this.#table.score() - this.#table.scoreAfter(vm, target);

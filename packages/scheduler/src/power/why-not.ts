@@ -1,3 +1,4 @@
+/** Reasons that keep a single host awake or asleep, whatever the cluster needs. */
 import type { StandbyReason } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { whyServing } from "./what-host-serves.ts";

@@ -1,3 +1,4 @@
+/** Energy that a sleep saves and costs, and CPU demand that may be unmet because of it. */
 import type { Expectation } from "../forecast/demand-history.ts";
 import { limits } from "../limits.ts";
 import { wattsOf } from "./settings.ts";

@@ -94,6 +94,7 @@ const jumpShare = 0.1;
 const burstShare = 0.4;
 const samplesUntilOverload = 2;
 const averagedSamples = 3;
+/** Minimum for migrations. */
 const floorShare = 0.05;
 const growth = 2;
 const retreat = 0.7;

@@ -50,6 +50,7 @@ interface InSteps {
 
 const wholeSteps = (bps: number): number => Math.max(1, Math.floor(bps / rateStepBps));
 
+/** Gives the bandwidth left by rounding to the migrations that lost most by it, at most one step each. */
 function distributeRemainder(moves: readonly InSteps[], leftBps: ReadonlyMap<string, number>): void {
   const rest = new Map(leftBps);
   const take = ({ links }: SharingMove, bps: number): void => {

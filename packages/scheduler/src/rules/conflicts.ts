@@ -63,6 +63,7 @@ function connectedTo({ vms }: Rule, holding: ReadonlyMap<VmId, readonly HeldRule
   return [...ranks].toSorted(([, one], [, other]) => one - other).map(([rule]) => rule);
 }
 
+/** Removes rules, newest first, as long as the contradiction remains. */
 function minimalConflict(
   rule: Rule,
   connected: readonly Rule[],

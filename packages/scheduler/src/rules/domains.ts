@@ -4,6 +4,7 @@
  */
 import type { HostName, Inventory, Rule } from "@trunkline/model";
 
+/** Maps hosts to places. Hosts in the same place get the same string. */
 export type PlaceOf = (host: HostName) => string;
 
 export const eachHost: PlaceOf = (host) => host;

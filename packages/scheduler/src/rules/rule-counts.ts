@@ -9,6 +9,7 @@ export interface CountedRule {
   readonly kind: PlaceRuleKind;
   readonly level: RuleLevel;
   readonly vms: readonly number[];
+  /** Hosts that a rule of the kind `on` or `off` allows, as 1 at the index of the host. */
   readonly isOpen: Uint8Array;
   /**
    * For `apart`: the fault domain of each host, as a number below the number of hosts. Absent: each host is a domain of

@@ -137,6 +137,7 @@ class Search {
     return this.#table.mostGain(vm) >= this.#minGain / 2;
   }
 
+  /** Perturbs the placement, to find improvements that need three or more moves. */
   perturb(): void {
     if (this.#moved.size >= this.#maxMoves) return;
     const rounds = Math.min(limits.perturbations, (this.#table.vmCount * this.#table.hostCount) / movesPerPerturbation);

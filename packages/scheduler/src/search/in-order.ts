@@ -1,3 +1,4 @@
+/** Turns a better placement into a sequence of moves. Each is allowed after those before it. Pure. */
 import type { Placement } from "./placement.ts";
 import type { ScoreTable } from "./score-table.ts";
 import { sequence } from "./sequence.ts";

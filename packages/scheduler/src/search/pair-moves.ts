@@ -20,6 +20,7 @@ interface Opening {
   readonly score: number;
 }
 
+/** Leaves the table unchanged. @returns the best pair, if there is one, and the number of evaluated moves. */
 export function bestPair(
   table: ScoreTable,
   evaluations: number,

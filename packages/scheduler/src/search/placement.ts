@@ -1,3 +1,4 @@
+/** The host of every VM in a table. */
 import type { ScoreTable } from "./score-table.ts";
 
 export type Placement = Int32Array;

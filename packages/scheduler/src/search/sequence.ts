@@ -16,6 +16,7 @@ export interface Step {
 
 export interface Sequence {
   readonly steps: readonly Step[];
+  /** VMs that cannot reach their host, even with a detour. */
   readonly stuck: readonly number[];
 }
 

@@ -28,6 +28,7 @@ export class TopGains {
     this.#isStale.fill(1);
   }
 
+  /** @returns the first index of the highest value, or -1 if all are minus infinity. */
   top(): number {
     let best = -1;
     let value = -Infinity;

@@ -11,6 +11,7 @@ const limits = {
   longestMs: dayMs + 3 * 3_600_000,
 } as const;
 
+/** @returns the median growth per day in the last week, or null if the samples cover less than three days. */
 export function growthPerDay(samples: readonly SpaceSample[], nowMs: number): number | null {
   const recent = samples
     .map(({ at, usedBytes }) => ({ atMs: Date.parse(at), usedBytes }))

@@ -3,6 +3,7 @@ import { countText, sizeText } from "@trunkline/model";
 import type { HostName, StayingDisk, StorageMove, StoragePlan, VmId } from "@trunkline/model";
 
 const limits = {
+  /** Part of a file system that disk moves leave free. */
   reserveRatio: 0.05,
   /** Minimum difference between the old and the new pool, so that disks do not move back and forth. */
   differenceRatio: 0.05,
@@ -32,6 +33,7 @@ export interface PlannedDisk {
   readonly target: string;
   readonly pool: string;
   readonly heldBytes: number;
+  /** Reason why the disk must stay. Absent: the disk can move. */
   readonly fixedBecause?: string;
 }
 
@@ -132,6 +134,7 @@ class Rooms {
     return this.#state.disks.filter(({ pool }) => this.#pools.get(pool)?.space === space);
   }
 
+  /** Returns the emptiest pool of the VM's host that has room. */
   placeFor(disk: PlannedDisk, atMostRatio: number, days: number): PlannedPool | undefined {
     const places = this.#others(disk).flatMap((pool) => {
       const space = this.#spaces.get(pool.space);
@@ -175,6 +178,7 @@ interface Place {
   readonly pool: PlannedPool;
 }
 
+/** Returns the smallest disk that is sufficient, otherwise the largest. */
 function cheapest(places: readonly Place[], neededBytes: number): Place | undefined {
   const bySize = places.toSorted(
     (one, other) =>

@@ -14,10 +14,12 @@ export interface HoldBackInput {
   readonly failures: readonly HostName[];
   readonly isOffByOrder: (host: HostName) => boolean;
   readonly unsettled: readonly string[];
+  /** When hosts may leave service. Empty: always. */
   readonly hours: readonly string[];
   readonly timeZone: string;
 }
 
+/** Returns why no further host may leave service now, or null if one may. */
 export function whyNoNextHost({
   run,
   alarms,

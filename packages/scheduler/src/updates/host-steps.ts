@@ -51,6 +51,7 @@ export interface UpdateStatus {
   readonly silentHost?: string | undefined;
   /** VMs with memory on the host, and VMs that are moving from or to the host. null: libvirt does not answer. */
   readonly running: readonly string[] | null;
+  /** VMs that the host starts at boot. null: unknown. */
   readonly autostarts: readonly VmId[] | null;
   readonly bootId: string | null;
   readonly installation: InstallProgress | null;
@@ -60,6 +61,7 @@ export interface UpdateStatus {
   /** Packages that still have updates after a failed installation. null or absent: not read. */
   readonly stillWaiting?: readonly string[] | null;
   readonly health: HostHealth | null;
+  /** Answer of the command after the update. null: not asked in this step. */
   readonly hook: HookAnswer | null;
   /** Power state of a host that is overdue after its reboot. null: not read, or its power must not be cut. */
   readonly power: HostPower | null;
@@ -76,6 +78,7 @@ export interface Preparation {
   readonly hook: HookAnswer;
 }
 
+/** Answer of an administrator's command. `later`: the host must wait. */
 export type HookAnswer = { readonly kind: "passed" } | { readonly kind: "later" | "refused"; readonly why: string };
 
 export type UpdateAction =

@@ -66,6 +66,7 @@ function* add({ requestId, vms, changes, ...entry }: AuditEntry): Steps<void> {
   yield* chain();
 }
 
+/** Adds the oldest entries without a hash to the chain. @returns the number of entries. */
 function* chain(): Steps<number> {
   const open = sqlOf.selectFrom("audit").selectAll().where("hash", "is", null).orderBy("sequence");
   const rows = yield* all(open.limit(storeLimits.auditChained));

@@ -4,6 +4,7 @@ import type { Access } from "./access.ts";
 import { queryOf } from "./tables.ts";
 import type { Tables } from "./tables.ts";
 
+/** Table with one JSON value per key. */
 export class JsonTable<Value, Key extends string | number = string> {
   readonly #access: Access;
   readonly #names: readonly [table: string, key: string, value: string];
@@ -13,6 +14,7 @@ export class JsonTable<Value, Key extends string | number = string> {
     this.#names = names;
   }
 
+  /** Returns all values, sorted by key. */
   async all(): Promise<readonly Value[]> {
     const [table, key, value] = this.#names.map((name) => sql.ref(name));
     const rows = await this.#access.all(

@@ -22,6 +22,7 @@ export interface LastHolder {
   readonly pid: number;
   readonly command: string;
   readonly since: string | null;
+  /** Null if the process ended without closing the store. */
   readonly releasedAt: string | null;
 }
 

@@ -7,6 +7,7 @@ import type { ComponentType } from "react";
 export interface ScreenEntry {
   readonly path: string;
   readonly title: string;
+  /** Help page in docs/, without `.md`. */
   readonly help: string;
   /** Position in the navigation, lowest first. Screens without it are reached only by links. */
   readonly nav?: { readonly order: number };

@@ -1,1 +1,3 @@
+/** Version of Trunkline, set by vite.config.ts. */
+
 declare const trunklineVersion: string;

@@ -2,6 +2,7 @@
 import type { Page } from "playwright-core";
 import { expectAccessible } from "./browser.fixture.ts";
 
+/** A phone, a small laptop and a common screen. */
 const widths = [390, 1_024, 1_440] as const;
 
 async function inBothThemes(page: Page, check: (theme: string) => Promise<void>): Promise<void> {

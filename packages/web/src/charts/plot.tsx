@@ -23,6 +23,7 @@ export interface ChartProps {
   readonly summary: string;
   readonly x: Axis & {
     readonly values: readonly number[];
+    /** Allowed distances between axis marks. Default: round numbers. */
     readonly steps?: readonly number[];
     /** Added to values before axis marks are placed, so that marks of days are at local midnight. */
     readonly shift?: number;

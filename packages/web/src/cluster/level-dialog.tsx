@@ -1,3 +1,4 @@
+/** Selects the automation level of a function. The dialog shows what a level does, and what would start immediately. */
 import { Radio } from "@patternfly/react-core";
 import { useState } from "react";
 import type { ReactNode } from "react";

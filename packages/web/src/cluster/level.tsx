@@ -1,3 +1,4 @@
+/** Shows the automation level of a function, with a button or a switch that opens the dialog to change it. */
 import { Switch } from "@patternfly/react-core";
 import { useState } from "react";
 import type { ReactNode } from "react";
@@ -9,6 +10,7 @@ import { settingIn, useSettings, useWhyFixed } from "./use-setting.ts";
 interface KnownLevel {
   /** undefined: not loaded. */
   readonly level: Level | undefined;
+  /** Why the user cannot change the level. undefined: the user can. */
   readonly why: string | undefined;
   readonly choose: (initial?: string) => void;
   readonly dialog: ReactNode;

@@ -1,3 +1,4 @@
+/** Labels and units of the settings that can change while the controller runs, by path. */
 import type { AnswerOf } from "@trunkline/api";
 
 export type Setting = AnswerOf<"service.settings">["items"][number];
@@ -8,6 +9,7 @@ export interface FieldSpec {
   readonly help?: string;
   readonly unit?: "%" | "min" | "per day" | "hosts" | "migrations";
   readonly choices?: Readonly<Record<string, string>>;
+  /** Entries of a list. Default: texts. */
   readonly of?: "vms";
 }
 

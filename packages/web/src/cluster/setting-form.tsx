@@ -1,3 +1,4 @@
+/** Form for some settings of the cluster. Changed settings are saved together. */
 import { FormSelect, FormSelectOption, TextInput } from "@patternfly/react-core";
 import { useState } from "react";
 import { messageOf } from "@trunkline/model";

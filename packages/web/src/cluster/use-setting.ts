@@ -23,6 +23,7 @@ export const settingsOf = (items: readonly Setting[], { path: level }: Feature):
       (isChangeable === true || path in fieldSpecs),
   );
 
+/** Returns why the user cannot change a setting. undefined: the user can. */
 export function useWhyFixed(): (setting: Setting | undefined) => string | undefined {
   const may = useMay("admin");
   return (setting) => {

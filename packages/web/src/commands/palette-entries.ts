@@ -145,6 +145,7 @@ export function paletteEntriesOf(
   return [...requestedActions, ...ranked.flatMap(({ entries }) => entries)].slice(0, limits.paletteEntries);
 }
 
+/** Labels come before synonyms that match equally well. */
 const synonymDistance = 0.5;
 
 /** Distance of objects whose names do not match. It is larger than the distance of any name match. */

@@ -5,13 +5,16 @@ import { useLive } from "../live/live-provider.tsx";
 import { useMay } from "../session/session.ts";
 
 export interface ActButtonProps {
+  /** Required role. Without the role the button is disabled, and its tooltip names the role. */
   readonly needs: Role;
   readonly onAct: () => void;
   readonly children: ReactNode;
   readonly variant?: "primary" | "secondary" | "danger" | "link";
   readonly isDisabled?: boolean;
   readonly isPending?: boolean;
+  /** Why the action is not possible. Disables the button, and is its tooltip. */
   readonly why?: string | undefined;
+  /** ID of a form that the button submits, instead of calling `onAct`. */
   readonly form?: string | undefined;
 }
 

@@ -1,3 +1,4 @@
+/** Shows a command with a copy button, and optionally the same action as a request for curl. */
 import { Button } from "@patternfly/react-core";
 import { CopyIcon } from "@patternfly/react-icons/dist/esm/icons/copy-icon";
 import { useState } from "react";

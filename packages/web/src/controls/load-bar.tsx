@@ -3,6 +3,7 @@ import "./load-bar.css";
 
 export interface LoadBarProps {
   readonly name: string;
+  /** Utilization from 0 to 1. null: unknown. */
   readonly ratio: number | null;
 }
 

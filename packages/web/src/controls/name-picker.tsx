@@ -1,3 +1,4 @@
+/** Text field for several names, each shown as a label that can be removed. Suggestions complete what the user types. */
 import { Label, TextInput } from "@patternfly/react-core";
 import { useId, useState } from "react";
 import { hostName } from "@trunkline/model";

@@ -4,6 +4,7 @@ import "./state-label.css";
 export type Status = "success" | "info" | "warning" | "danger";
 
 export interface StateLabelProps {
+  /** undefined: neutral. */
   readonly status?: Status | undefined;
   readonly title?: string | undefined;
   readonly children: ReactNode;

@@ -39,6 +39,7 @@ function CrumbLink({ crumb: { address, path, title, value } }: { readonly crumb:
   return <ScreenLink to={address}>{value ?? title}</ScreenLink>;
 }
 
+/** @param vm UUID or name, as in the address. */
 function VmLink({ vm }: { readonly vm: string }) {
   const { data } = useAnswer("vms.show", { params: { id: vm } }, { everyMs: limits.slowRefreshMs });
   return (

@@ -1,3 +1,4 @@
+/** Reads API operations, caches the answers and refreshes them while they are shown. */
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import type { UseQueryResult } from "@tanstack/react-query";
 import { operations } from "@trunkline/api";

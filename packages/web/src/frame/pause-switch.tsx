@@ -1,3 +1,4 @@
+/** Pauses all automatic actions. All users see the reason. */
 import { Button, FormGroup, TextInput } from "@patternfly/react-core";
 import { PauseIcon } from "@patternfly/react-icons/dist/esm/icons/pause-icon";
 import { PlayIcon } from "@patternfly/react-icons/dist/esm/icons/play-icon";

@@ -1,3 +1,4 @@
+/** Stores the selected theme in the browser, and sets PatternFly's classes on the root element. */
 export const themes = ["system", "light", "dark"] as const;
 export type Theme = (typeof themes)[number];
 

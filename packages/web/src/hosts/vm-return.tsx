@@ -1,3 +1,4 @@
+/** After maintenance: offers to move the VMs back to their host, and shows the progress. */
 import { Alert } from "@patternfly/react-core";
 import type { AnswerOf } from "@trunkline/api";
 import type { AwayVm, Batch, HostName } from "@trunkline/model";
@@ -89,6 +90,7 @@ function CancelReturn({ host, batch }: { readonly host: HostName; readonly batch
   );
 }
 
+/** VMs that could not return and are still on other hosts, with the reasons. */
 function Failures({ batch: { steps }, away }: { readonly batch: Batch; readonly away: readonly AwayVm[] }) {
   const failed = steps.filter(({ state, vm }) => state === "failed" && away.some((one) => one.vm === vm));
   if (failed.length === 0) return null;

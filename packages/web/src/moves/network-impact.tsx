@@ -1,3 +1,4 @@
+/** Effects of a migration on the network: load of the links during the copy, and changed paths of flows afterwards. */
 import "./network-impact.css";
 import type { FlowChange, LinkTraffic, NetworkReport } from "@trunkline/model";
 import type { ReactNode } from "react";

@@ -1,6 +1,7 @@
 import { linkId } from "@trunkline/fabric";
 import type { Link } from "@trunkline/fabric";
 
+/** Names links by their devices, for example "rack-a → router-north". Parallel links also get the name of their port. */
 export function linkNames(links: readonly Link[]): ReadonlyMap<string, string> {
   const nameOf = ({ a, b }: Link): string => `${a.device} → ${b.device}`;
   const counts = new Map<string, number>();

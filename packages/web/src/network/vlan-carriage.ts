@@ -14,6 +14,7 @@ export function carriageOf(index: FabricIndex, segment: string): ReadonlyMap<str
   );
 }
 
+/** For links that carry the segment on one end only: the port that lacks it, by link. */
 export function lackingPorts(index: FabricIndex, segment: string): ReadonlyMap<string, string> {
   return new Map(
     index.fabric.links.flatMap((link): [string, string][] => {

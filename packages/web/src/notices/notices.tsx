@@ -44,6 +44,7 @@ export function NoticesProvider({ children }: { readonly children: ReactNode }) 
             key={key}
             variant={variant}
             title={title}
+            // Errors stay visible until the user closes them.
             timeout={variant === "danger" ? false : limits.noticeMs}
             onTimeout={() => drop(key)}
             actionClose={<AlertActionCloseButton onClose={() => drop(key)} />}

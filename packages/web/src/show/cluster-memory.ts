@@ -6,6 +6,7 @@ export interface ClusterMemory {
   readonly available: number;
   readonly allMiB: number;
   readonly usedMiB: number;
+  /** Configured memory of the running VMs. */
   readonly assignedMiB: number;
   readonly freeMiB: number;
   /** Free memory after the VMs of the largest host were restarted elsewhere. Negative: missing memory. */
@@ -14,11 +15,13 @@ export interface ClusterMemory {
 
 type Host = Pick<HostObservation, "figures" | "maintenance" | "reach">;
 
+/** Hosts that are connected and not in maintenance mode. */
 const takingVms = (hosts: readonly Host[]) =>
   hosts.flatMap(({ figures, maintenance, reach }) =>
     figures === null || maintenance !== "no" || reach.kind !== "up" ? [] : [figures],
   );
 
+/** `used` is null while the CPU load of a host is unknown. */
 export function threadsOf(hosts: readonly Host[]): { readonly all: number; readonly used: number | null } {
   const figures = takingVms(hosts);
   const used = figures.reduce<number | null>(

@@ -1,5 +1,6 @@
 import type { HostObservation } from "@trunkline/model";
 
+/** Used share of the memory that VMs may use. null: unknown. */
 export function memoryUsedRatio({ figures }: Pick<HostObservation, "figures">): number | null {
   return figures === null || figures.memoryMiB === 0 ? null : 1 - figures.memoryFreeMiB / figures.memoryMiB;
 }
@@ -10,6 +11,7 @@ export function memoryAssignedRatio({ figures }: Pick<HostObservation, "figures"
   return figures.memoryAssignedMiB / figures.memoryMiB;
 }
 
+/** Memory that is left for further VMs. undefined: unknown. */
 export function memoryLeftMiB({ figures }: Pick<HostObservation, "figures">): number | undefined {
   if (figures === null) return undefined;
   const { memoryMiB, memoryFreeMiB, memoryAssignedMiB = 0 } = figures;

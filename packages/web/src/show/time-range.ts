@@ -1,8 +1,10 @@
+/** Periods for filters, in the time zone of the user. */
 export const timeRanges = ["hour", "day", "night", "yesterday", "week"] as const;
 export type TimeRange = (typeof timeRanges)[number];
 
 export interface Period {
   readonly since: Date;
+  /** undefined: until now. */
   readonly until?: Date;
 }
 

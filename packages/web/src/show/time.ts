@@ -1,3 +1,5 @@
+/** Formats times in the time zone of the user. Data is in UTC. */
+
 type Fields = Readonly<Pick<Intl.DateTimeFormatOptions, "year" | "month" | "day" | "hour" | "minute" | "second">>;
 
 const day = { day: "numeric", month: "short" } as const;
@@ -8,6 +10,7 @@ export interface ReadersTime {
   readonly moment: (ms: number) => string;
   /** "21 Dec 2026" */
   readonly date: (ms: number) => string;
+  /** "15:10:02" */
   readonly timeOfDay: (ms: number) => string;
   /** "21 Dec, 15:10" */
   readonly dayAndTime: (ms: number) => string;
@@ -16,6 +19,7 @@ export interface ReadersTime {
   readonly zone: string;
 }
 
+/** @param timeZone default: the browser's time zone. */
 export function readersTime(timeZone?: string): ReadersTime {
   const format = (fields: Fields, isNamed = false): Intl.DateTimeFormat =>
     new Intl.DateTimeFormat("en-GB", {

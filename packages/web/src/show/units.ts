@@ -8,6 +8,7 @@ const one = new Intl.NumberFormat("en-GB", { maximumFractionDigits: 1 });
 export const plural = (count: number, singular: string, several = `${singular}s`): string =>
   `${whole.format(count)} ${count === 1 ? singular : several}`;
 
+/** 0.423 → "42 %". */
 export const percent = (ratio: number | null | undefined): string =>
   ratio === null || ratio === undefined ? unknown : `${whole.format(ratio * 100)} %`;
 

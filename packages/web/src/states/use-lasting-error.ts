@@ -31,6 +31,7 @@ export function useLastingError({ error, errorUpdateCount, isPending }: Answer<u
   };
 }
 
+/** One click reloads all parts of a page that failed. */
 const hasFailed = ({ state }: Query): boolean => state.status === "error";
 
 const isRetrying = ({ state }: Query): boolean =>

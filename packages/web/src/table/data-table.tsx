@@ -39,6 +39,7 @@ export interface DataTableProps<T> {
   readonly pageOf?: (row: T) => string;
   readonly sorting?: Sorting;
   readonly selection?: Selection;
+  /** Key of a row in the selection. Default: `keyOf`. */
   readonly selectionKeyOf?: (row: T) => string;
   readonly nameOf?: (row: T) => string;
   readonly actionsOf?: (row: T) => readonly RowAction[];

@@ -12,6 +12,7 @@ export type RowAction = {
   | { readonly address: string }
   | {
       readonly act: () => void;
+      /** Required role. Without the role the entry is disabled. */
       readonly needs: Role;
     }
 );
@@ -22,6 +23,7 @@ export interface RowMenuProps {
   readonly label?: string;
 }
 
+/** Position of a menu in the window. Inside a scrolling table the menu would be cut off. */
 type Position = { readonly insetBlockStart: number } & (
   | { readonly insetInlineEnd: number }
   | { readonly insetInlineStart: number }
@@ -84,6 +86,7 @@ function Menu({ name, actions, position, close }: MenuProps) {
   useEffect(() => {
     const menu = list.current;
     if (menu === null) return;
+    // Keeps the menus of the last rows inside the window.
     const { bottom, height } = menu.getBoundingClientRect();
     if (bottom > window.innerHeight) menu.style.insetBlockStart = `${Math.max(0, window.innerHeight - height)}px`;
     menu.querySelector("button")?.focus();

@@ -17,10 +17,12 @@ export function powerActionsIn(power: PowerState): readonly VmPowerAction[] {
   return ["shutdown", "reboot", "reset", "suspend", "power-off"];
 }
 
+/** Harmless actions need no confirmation. */
 export const isHarmless = (action: VmPowerAction): boolean => action === "start" || action === "resume";
 
 export const vanishes = " The VM is transient and disappears when it stops.";
 
+/** Effects of an action, for one VM or several. */
 export const powerEffects: Readonly<Record<VmPowerAction, { readonly one: string; readonly many: string }>> = {
   start: { one: "The VM starts.", many: "The VMs start on the hosts with the most free capacity, a few at a time." },
   shutdown: {

@@ -2,6 +2,7 @@ import { plural } from "../show/units.ts";
 
 const minuteMs = 60_000;
 
+/** Examples: "12 min", "5 h 12 min", "30 days". */
 export function uptimeText(ms: number): string {
   const minutes = Math.floor(Math.max(0, ms) / minuteMs);
   if (minutes < 1) return "under 1 min";

@@ -1,3 +1,4 @@
+/** Checks devices: port settings are consistent, and referenced names exist. */
 import type { DevicePart, PortPart } from "../device-schema.ts";
 import type { DocumentPath } from "../problem.ts";
 import { parseVlanKey } from "../vlan-list.ts";

@@ -1,3 +1,4 @@
+/** Checks gateways: addresses are in the segment, members exist, and group and number of members fit the kind. */
 import type { GatewayKind } from "../../fabric.ts";
 import type { DocumentPath } from "../problem.ts";
 import type { GatewayPart } from "../schema.ts";

@@ -1,3 +1,4 @@
+/** Names of a document by kind, and helpers for checks: references, duplicate names, addresses in segments. */
 import type { DevicePart } from "../device-schema.ts";
 import { didYouMean } from "../nearest.ts";
 import { showPath } from "../problem.ts";

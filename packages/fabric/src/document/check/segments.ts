@@ -1,3 +1,4 @@
+/** Checks segments: VLAN numbers are unique in a site, VNIs are unique, and subnets in the same VRF do not overlap. */
 import type { SegmentPart } from "../schema.ts";
 import { claims, refer, unique } from "./scope.ts";
 import type { Scope } from "./scope.ts";

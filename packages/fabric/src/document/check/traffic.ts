@@ -1,3 +1,4 @@
+/** Checks that host routes, services, endpoints, flows and clusters refer to existing names. */
 import { grouped } from "@trunkline/model";
 import { flowName } from "../build.ts";
 import { didYouMean } from "../nearest.ts";

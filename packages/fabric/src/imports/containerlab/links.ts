@@ -27,6 +27,7 @@ const specialNames: ReadonlySet<string> = new Set(["host", "mgmt-net", "macvlan"
 
 const innerTypes: ReadonlySet<string> = new Set(["brief", "veth", "veth-stitch"]);
 
+/** Link types with one node and an external end. */
 const outsideTypes: ReadonlySet<string> = new Set(["host", "mgmt-net", "macvlan", "vxlan", "vxlan-stitch"]);
 
 export function readLink(link: Source): LabLink {

@@ -127,6 +127,7 @@ const passives: ReadonlySet<string> = new Set([
   breakout.type,
 ]);
 
+/** Returns interfaces without VM traffic: management interfaces, and interfaces of devices that are not installed. */
 function absentInterfaces(netbox: NetboxExport, devices: DeviceTable): ReadonlySet<number> {
   const known = new Set(netbox.list("dcim/devices").map((device) => numberOf(at(device, "id"))));
   const ports = netbox.list("dcim/interfaces").filter((port) => {

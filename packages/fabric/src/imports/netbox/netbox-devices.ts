@@ -20,6 +20,7 @@ export interface DeviceTable {
   readonly devices: (routed: RoutedLinks, cables: ReadonlySet<number>) => readonly Device[];
   readonly sites: readonly string[];
   readonly nameOf: (id: number) => string | undefined;
+  /** Returns undefined for interfaces of devices that were not imported. */
   readonly interfaceAt: (id: number) => NetboxInterface | undefined;
   /** Routed interfaces of a port: the port or its link group first, then subinterfaces. Empty for hosts. */
   readonly interfacesAt: (port: FabricEnd) => readonly NetboxInterface[];
@@ -171,6 +172,7 @@ export function deviceTable(
     };
   }
 
+  /** @returns undefined if the VLAN of the port or a subinterface is unknown. */
   function routedBy(id: number, routed: RoutedLinks): PortVlans | undefined {
     const port = read.get(id);
     const [own, ...subinterfaces] = port === undefined ? [] : routedAt(port);

@@ -104,6 +104,7 @@ export function endpointsOf(
 
 const isKnown = (segment: string | undefined): segment is string => segment !== undefined;
 
+/** If addresses were not exported, uses the text of the primary addresses. */
 function primaryOf(machine: Source): readonly string[] {
   return [at(machine, "primary_ip4"), at(machine, "primary_ip6")].flatMap((address) =>
     idOf(address) === undefined ? [] : (maybeText(at(address, "address")) ?? nameOf(address) ?? []),

@@ -96,6 +96,7 @@ export function vlanTable(netbox: NetboxExport, notes: NoteList): VlanTable {
       for (let number = 2; taken.has(segment); number += 1) segment = `${name}-${number}`;
       taken.add(segment);
       const added = { segment, vlan, sites: undefined, vrf, subnets: [subnet] };
+      // NetBox IDs are positive, so negative keys are free.
       known.set(-vlan, added);
       return added;
     },

@@ -144,6 +144,7 @@ export function cablingOf(topology: NetlabTopology, segments: SegmentTable, note
   }
 }
 
+/** A port is routed if it has no VLANs, or only VLANs that the node routes on subinterfaces. */
 function isRoutedAt(node: NetlabNode, { access, trunk }: NetlabPortVlans): boolean {
   if (node.role === "host" || node.role === "bridge") return false;
   const names = [...(access === undefined ? [] : [access]), ...(trunk ?? [])];

@@ -11,6 +11,7 @@ export interface GatewayTable {
   readonly find: (segment: string, addresses: readonly string[], path: string) => string | undefined;
 }
 
+/** Default group of VRRP and netlab (netsim, module gateway). */
 const defaultGroup = 1;
 
 export function gatewayTable(

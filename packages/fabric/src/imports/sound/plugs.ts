@@ -153,6 +153,7 @@ function groupsOf(fabric: Fabric): readonly Group[] {
   }));
 }
 
+/** Checks the members and the neighbour of each link group. */
 function withValidGroups(fabric: Fabric, notes: NoteList): Fabric {
   const domains = new Map(fabric.devices.map(({ name, mlag }) => [name, mlag ?? name] as const));
   const neighbours = ({ far }: Group): number => new Set(far.map(({ device }) => domains.get(device))).size;

@@ -1,3 +1,4 @@
+/** Procedures for domains (src/remote/remote_protocol.x, remote_procedure). */
 import { hyper, int, list, nothing, opaque, optional, string, struct, uhyper, uint } from "../../xdr/codec.ts";
 import { dom, snapshot, uuid } from "../objects.ts";
 import { remote } from "../procedure.ts";
@@ -18,6 +19,7 @@ export const domainProcedures = {
     struct({ needResults: int, flags: uint }),
     struct({ domains: list(dom), ret: uint }),
   ),
+  /** An empty list of `doms` means all domains. */
   connectGetAllDomainStats: remote(
     344,
     struct({ doms: list(dom), stats: uint, flags: uint }),

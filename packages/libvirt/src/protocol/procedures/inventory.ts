@@ -1,3 +1,6 @@
+/**
+ * Procedures for networks, storage, host devices and host interfaces (src/remote/remote_protocol.x, remote_procedure).
+ */
 import { int, list, nothing, optional, string, struct, uhyper, uint } from "../../xdr/codec.ts";
 import {
   network,

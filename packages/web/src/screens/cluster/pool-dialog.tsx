@@ -10,6 +10,7 @@ import { useAct } from "../../data/use-act.ts";
 import { shellWord } from "../../show/shell-word.ts";
 
 interface PoolDialogProps {
+  /** undefined: a new pool. */
   readonly pool: ResourcePool | undefined;
   readonly others: readonly string[];
   readonly close: () => void;

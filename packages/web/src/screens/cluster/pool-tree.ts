@@ -2,6 +2,7 @@ import type { PoolStatus } from "@trunkline/model";
 
 export interface PoolRow {
   readonly status: PoolStatus;
+  /** 0 for pools of the cluster. */
   readonly depth: number;
 }
 

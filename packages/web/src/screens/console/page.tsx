@@ -1,3 +1,4 @@
+/** Console of a VM: VNC screen or serial port. The viewers are loaded on first use. */
 import "./console.css";
 import { Button, FormGroup, TextInput } from "@patternfly/react-core";
 import { useEffect, useRef, useState } from "react";
@@ -236,6 +237,7 @@ function onReleaseKeys(container: HTMLElement, leave: () => void): () => void {
 
 /** Asks for the VNC password of the VM. The service does not send the password to browsers. */
 interface PasswordDialogProps {
+  /** @param password undefined: the user cancelled. */
   readonly answer: (password: string | undefined) => void;
 }
 

@@ -7,6 +7,7 @@ export interface Viewer {
 }
 
 export interface ViewerCallbacks {
+  /** Asks the user for the VNC password. undefined: the user cancelled. */
   readonly askPassword: () => Promise<string | undefined>;
   readonly onFailure: (why: string) => void;
 }

@@ -1,3 +1,4 @@
+/** Audit log: every request that changes something, with old and new values, including refused requests. */
 import { actionTitle, auditTarget, subjectParts } from "@trunkline/api";
 import type { AnswerOf } from "@trunkline/api";
 import { changeText } from "@trunkline/model";

@@ -1,3 +1,4 @@
+/** Exports a complete log as a file with one JSON document per line, newest first. */
 import { Button } from "@patternfly/react-core";
 import { useMutation } from "@tanstack/react-query";
 import type { TrunklineError } from "@trunkline/model";

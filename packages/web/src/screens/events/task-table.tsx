@@ -1,3 +1,4 @@
+/** Tasks and events in one list. A task stays in the same row while it runs. */
 import { Button } from "@patternfly/react-core";
 import type { Task } from "@trunkline/api";
 import { NextPage } from "../../controls/next-page.tsx";
@@ -14,6 +15,7 @@ import { DataTable } from "../../table/data-table.tsx";
 import type { Column } from "../../table/data-table.tsx";
 import { useSpan } from "./time-filter.tsx";
 
+/** Names of the filters in the address. */
 const filters = ["find", "show", "about", "by", "time", "from", "to"] as const;
 
 const shown = {
@@ -96,6 +98,7 @@ function State({ of: { state, isProblem } }: { readonly of: Task }) {
   return <StateLabel status={isProblem && state === "completed" ? "danger" : status}>{text}</StateLabel>;
 }
 
+/** Links to the page that shows the progress and the report of the task. */
 function Title({ of: { id, title, move, object } }: { readonly of: Task }) {
   if (move !== undefined) return <ScreenLink to={`/moves/${move}`}>{title}</ScreenLink>;
   if (id.startsWith("evacuation:") && object !== null)

@@ -1,3 +1,4 @@
+/** Selects a period. The address contains its name, or the two times of the user's own period. */
 import { FormSelect, FormSelectOption, TextInput } from "@patternfly/react-core";
 import { useAddress } from "../../data/use-address.ts";
 import { useNow } from "../../show/now.ts";

@@ -1,3 +1,4 @@
+/** Differences between the fabric document and the observations of switches and hosts. */
 import { Alert, Button } from "@patternfly/react-core";
 import type { AnswerOf } from "@trunkline/api";
 import { diffFabric, writeFabricDocument } from "@trunkline/fabric";

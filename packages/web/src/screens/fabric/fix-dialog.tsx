@@ -1,3 +1,4 @@
+/** Preview of a fix: commands that Trunkline applies, commands to run manually, and changes of the findings. */
 import { useMemo } from "react";
 import { applyChanges, indexFabric, mergedByPort, portRepairs, renderChanges } from "@trunkline/fabric";
 import type { ConfigChange, FabricIndex } from "@trunkline/fabric";

@@ -1,5 +1,6 @@
 import type { Difference, Fabric, Observation, Port } from "@trunkline/fabric";
 
+/** Adds the missing ports and the ends of links that the document lacks, with their observed settings. */
 export function withObservedPorts(
   document: Fabric,
   observations: readonly Observation[],

@@ -1,3 +1,4 @@
+/** Table of links and segments. Links that carry a segment on one end only come first. */
 import { linkId } from "@trunkline/fabric";
 import { limits } from "../../limits.ts";
 import { carriageOf, lackingPorts } from "../../network/vlan-carriage.ts";

@@ -17,6 +17,7 @@ interface HostPlanProps {
   readonly automation: FailoverAutomation;
 }
 
+/** Where and in which order the VMs of a host would restart, and which VMs would stay off. */
 export function HostPlan({ host, automation }: HostPlanProps) {
   const plan = useAnswer("failover.show", { params: { name: host } }, { everyMs: limits.planRefreshMs });
   return (

@@ -1,3 +1,4 @@
+/** Describes how VMs are protected against the failure of their host. Pure. */
 import type { FailoverAutomation, FailoverPlan, PlannedRestart } from "@trunkline/model";
 import type { Status } from "../../controls/state-label.tsx";
 import { plural } from "../../show/units.ts";

@@ -13,6 +13,7 @@ export interface KnownPlan {
   readonly error: TrunklineError | null;
 }
 
+/** Reads the restart plan of each host, a few at a time. */
 export function usePlans(hosts: readonly HostName[]): ReadonlyMap<HostName, KnownPlan> {
   const client = useService();
   const [started, setStarted] = useState(plansAtOnce);

@@ -1,3 +1,4 @@
+/** Dialog that adds a host. The service connects to the host first, and saves nothing if that fails. */
 import { FormGroup, TextInput } from "@patternfly/react-core";
 import { useState } from "react";
 import { useNavigate } from "react-router";

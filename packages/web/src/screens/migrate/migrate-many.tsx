@@ -1,3 +1,4 @@
+/** Migrates several VMs. For a few, the hosts check the whole plan; for many, the plan is an estimate. */
 import { Button, FormSelect, FormSelectOption } from "@patternfly/react-core";
 import { useMemo } from "react";
 import type { ReactNode } from "react";
@@ -52,6 +53,7 @@ function Checked({ vms }: ManyProps) {
   const options = optionsOf(search, vms.values());
   const plan = usePreview("batches.create", { moves: moves(idsOf(vms)), ...options }, { enabled: !isFrozen });
   const showMigrations = useShowMigrations();
+  // VMs that can be migrated do not wait for blocked VMs.
   const left = new Set<string>([...(plan.data?.blocked ?? []), ...(plan.data?.stays ?? [])].map(({ vm }) => vm));
   const going = [...vms.values()].filter(({ id }) => !left.has(id));
   const body = { moves: moves(going.map(({ id }) => id)), ...options };
@@ -178,6 +180,7 @@ const commandOf = (command: string, names: readonly string[], options: Options):
   [`trunkline ${command}`, ...names, ...optionTexts(options)].join(" ");
 
 interface FormProps extends ManyProps {
+  /** Number of VMs that will migrate. undefined: not known yet. */
   readonly going: number | undefined;
   readonly isFrozen: boolean;
   readonly error: TrunklineError | null;

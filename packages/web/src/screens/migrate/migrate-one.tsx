@@ -1,3 +1,4 @@
+/** Migrates one VM. Target, checks, prediction and effects on the network come from a dry run. */
 import "./migrate.css";
 import { Alert, Button, Checkbox, Radio } from "@patternfly/react-core";
 import { useEffect, useRef } from "react";

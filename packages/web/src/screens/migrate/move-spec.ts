@@ -1,3 +1,4 @@
+/** Migration options: read from the address, and written as options of the command line. */
 import type { PowerState } from "@trunkline/model";
 import type { Options } from "../../moves/options.ts";
 

@@ -1,3 +1,4 @@
+/** Shows predicted and measured figures, the client outage, and what to do after a failure. */
 import { Alert } from "@patternfly/react-core";
 import type { Measured, MoveReport, Range } from "@trunkline/model";
 import { Panel } from "../../controls/panel.tsx";

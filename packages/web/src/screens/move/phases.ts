@@ -1,3 +1,4 @@
+/** Groups the states in the journal of a migration into phases. */
 import type { AnswerOf } from "@trunkline/api";
 import { isOver } from "@trunkline/migration";
 import type { MovePhase } from "@trunkline/migration";

@@ -1,3 +1,4 @@
+/** Failed hosts, and the restart of their VMs. An operator may have to confirm that a host is off. */
 import "./failover-panel.css";
 import type { FailoverPlan, FailurePhase, HostFailure, HostName, RestartPhase, VmRestart } from "@trunkline/model";
 import { ConfirmButton } from "../../controls/confirm-button.tsx";

@@ -85,6 +85,7 @@ interface Row {
   readonly host: HostName;
   readonly phase: StandbyPhase;
   readonly why: string;
+  /** Why requests to put the host into standby are refused. undefined: no known reason. */
   readonly refusal: string | undefined;
   readonly standby: HostStandby | undefined;
 }

@@ -66,6 +66,7 @@ const thresholds: readonly BalanceThreshold[] = [1, 2, 3, 4, 5];
 export function Page() {
   const [search, setSearch] = useSearchParams();
   const threshold = thresholds.find((each) => String(each) === search.get("threshold"));
+  // Without a threshold in the address, the controller's threshold applies.
   const query = threshold === undefined ? {} : { threshold };
   const answer = useAnswer("balance.show", { query }, { everyMs: limits.previewRefreshMs });
   const dismissed = new Set(search.getAll("without"));
@@ -154,6 +155,7 @@ function Moves({ plan, dismissed, toggle }: MovesProps) {
 }
 
 function NotRecommended({ plan: { held, rules: outcomes, leftAlone = [] } }: { readonly plan: BalancePlan }) {
+  // The recommended migrations fix all other rules.
   const rules = outcomes.filter(({ state }) => state !== "kept");
   if (held.length + rules.length + leftAlone.length === 0) return null;
   return (
@@ -238,6 +240,7 @@ const batchOf = (recommended: readonly Recommended[]): InputOf<"batches.create">
 interface Accept {
   readonly accept: (moves: readonly Recommended[]) => void;
   readonly mayAccept: boolean;
+  /** Why accepting is disabled. undefined: it is enabled. */
   readonly why: string | undefined;
 }
 

@@ -1,3 +1,4 @@
+/** Form for a new rule. Its preview shows the migrations that the rule would cause, and conflicts with other rules. */
 import { Button, Form, FormGroup, FormSelect, FormSelectOption, Alert } from "@patternfly/react-core";
 import { useState } from "react";
 import type { HostName, RuleKind, RuleLevel, RulePreview } from "@trunkline/model";

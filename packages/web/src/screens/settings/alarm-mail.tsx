@@ -1,3 +1,4 @@
+/** Mail server and recipients of alarms, and a test of all notification channels. */
 import { FormGroup, FormSelect, FormSelectOption, TextInput } from "@patternfly/react-core";
 import { useState } from "react";
 import type { AnswerOf } from "@trunkline/api";

@@ -1,3 +1,4 @@
+/** All fields of the configuration with their names in the file. The labelled forms of the page change some of them. */
 import type { AnswerOf } from "@trunkline/api";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Panel } from "../../controls/panel.tsx";

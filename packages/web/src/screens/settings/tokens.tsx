@@ -23,6 +23,7 @@ const expiries = [
   ["", "Never expires"],
 ] as const;
 
+/** API tokens. The secret of a new token is shown only once. */
 export function Tokens() {
   const tokens = useAnswer("tokens.list", {}, { everyMs: limits.slowRefreshMs });
   const add = useAct("tokens.add");

@@ -1,3 +1,4 @@
+/** Compares two policies in simulated runs. The real cluster is not affected. */
 import "./simulator.css";
 import { Button, Alert } from "@patternfly/react-core";
 import type { AnswerOf } from "@trunkline/api";

@@ -1,3 +1,4 @@
+/** Form for a comparison. All values are stored in the address, so that a link reproduces the comparison. */
 import { Form, FormGroup, FormSelect, FormSelectOption, TextInput } from "@patternfly/react-core";
 import type { ReactNode } from "react";
 import { faultLevels } from "@trunkline/api";

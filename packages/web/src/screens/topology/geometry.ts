@@ -41,6 +41,7 @@ export const pointOn = ({ from, to }: Line, part: number): Point => ({
   y: from.y + (to.y - from.y) * part,
 });
 
+/** Corners of an arrow from the start of the line to its middle, for an SVG polygon. */
 export function arrowOf(line: Line, width: number): string {
   const length = Math.hypot(line.to.x - line.from.x, line.to.y - line.from.y) / 2;
   if (length === 0) return "";

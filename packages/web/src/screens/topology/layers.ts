@@ -47,6 +47,7 @@ export function vlanMarks(index: FabricIndex, segment: string): LayerMarks {
   };
 }
 
+/** Determines which gateway the VMs of each host use to leave the segment. */
 export function gatewayMarks(index: FabricIndex, segment: string): LayerMarks {
   const { links } = vlanMarks(index, segment);
   const [gateway] = index.gatewaysIn(segment);
@@ -82,6 +83,7 @@ export function endpointNamed(index: FabricIndex, name: string): string | undefi
   return second === undefined ? first?.name : undefined;
 }
 
+/** Why a typed name is no end of a path. undefined: the name is empty or correct. */
 export function whyNoEnd(index: FabricIndex, name: string): string | undefined {
   if (name === "" || endpointNamed(index, name) !== undefined) return undefined;
   const kind = index.device(name)?.kind;

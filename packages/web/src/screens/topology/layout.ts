@@ -69,6 +69,7 @@ export function layoutOf(devices: readonly LayoutDevice[], links: readonly Layou
   const known = new Map(sorted.map((device) => [device.name, device]));
   const near = neighbours(links);
   const isHost = (name: string): boolean => known.get(name)?.kind === "host";
+  /** A switch without a site gets the site of a device that is connected to it. */
   const siteOf = ({ name, kind, site }: LayoutDevice): string =>
     site ?? (kind === "switch" ? near.get(name)?.flatMap((other) => known.get(other)?.site ?? [])[0] : undefined) ?? "";
   const siteOfName = (name: string): string | undefined => {
@@ -249,6 +250,7 @@ function row(names: readonly string[], tier: Tier, left: number, y: number, widt
 
 export type Direction = "left" | "right" | "up" | "down";
 
+/** Returns the nearest device in the given direction, or undefined at the edge of the map. */
 export function neighbourOf(devices: readonly Placed[], name: string, direction: Direction): Placed | undefined {
   const from = devices.find((device) => device.name === name);
   if (from === undefined) return devices[0];

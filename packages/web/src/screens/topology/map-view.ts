@@ -1,3 +1,4 @@
+/** View of the map, stored in the address: layer with its parameters, open device, map or lists. */
 import { createContext, useContext, useMemo } from "react";
 import { useSearchParams } from "react-router";
 import { gatewayMarks, pathMarks, vlanMarks } from "./layers.ts";
@@ -47,6 +48,7 @@ export function useMapView(): MapView {
   }, [params, setParams]);
 }
 
+/** Returns undefined for the load layer. */
 export function useMarks({ index, placement }: TopologyData, { layer, get }: MapView): LayerMarks | undefined {
   const segment = get("segment") || (index.fabric.segments[0]?.name ?? "");
   const [from, to, vm, target] = (["from", "to", "vm", "target"] as const).map(get) as [string, string, string, string];

@@ -6,6 +6,7 @@ export interface LinkSorting {
   readonly isDescending: boolean;
 }
 
+/** Links with unknown figures come last. */
 export function sortLinks(
   links: readonly LinkOnMap[],
   names: ReadonlyMap<string, string>,

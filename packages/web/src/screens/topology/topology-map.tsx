@@ -147,6 +147,7 @@ function Canvas() {
     void flow.fitBounds({ x, y, width, height: (width * clientHeight) / clientWidth }, { padding: 0.04 });
   };
 
+  // A wider or narrower window shows the same part of the map, unless the user has moved the map.
   const isMoved = useRef(false);
   useEffect(() => {
     const refit = (): void => {

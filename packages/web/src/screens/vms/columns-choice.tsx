@@ -1,3 +1,4 @@
+/** Lets the user choose the columns of the VM list. The browser keeps the choice. */
 import { Checkbox } from "@patternfly/react-core";
 import { useMemo, useState } from "react";
 import type { VmEntry } from "@trunkline/model";

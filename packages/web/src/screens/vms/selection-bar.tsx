@@ -18,6 +18,7 @@ export interface SelectionBarProps {
   readonly total: number;
 }
 
+/** Shows how many VMs are selected, including those that the filters hide, and selects all matching VMs. */
 export function SelectionBar({ selected, filters, isFiltered, total }: SelectionBarProps) {
   const client = useService();
   const notify = useNotices();
