@@ -48,7 +48,10 @@ function foldersAbove(path: string): readonly string[] {
 const SYSTEMS = ["android", "darwin", "freebsd", "linux", "netbsd", "openbsd", "openharmony", "sunos", "win32"];
 const PROCESSORS = ["arm", "arm64", "ia32", "loong64", "ppc64", "riscv64", "s390x", "wasm32", "x64"];
 
-/** All these packages have the platform in their name, for example …-linux-arm64-musl. */
+/**
+ * Builds the lockfile entry of a package for another platform. The platform is in its name, for example
+ * …-linux-arm64-musl.
+ */
 function entryFor({ by, name, version }: Gap): Entry {
   const words = name.split(/[/-]/);
   const cpu = PROCESSORS.filter((processor) => words.includes(processor));

@@ -8,7 +8,7 @@ const compared = new Set(
   ].flatMap((keys) => keys.split(" ")),
 );
 
-/** The keys below these are names, not schema keywords. */
+/** Keywords whose children are names, not further schema keywords. */
 const named = new Set(["paths", "schemas", "properties", "responses", "content"]);
 
 /** Up to this depth, each entry has its own line, so that diffs stay small. */

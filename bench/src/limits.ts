@@ -1,7 +1,7 @@
 export const limits = {
   listenersOfSignal: 1_000,
   versionMs: 5_000,
-  /** A migration takes seconds, on a busy machine up to a minute. */
+  /** Timeout of a command. A migration takes seconds, on a busy machine up to a minute. */
   commandMs: 120_000,
   /** The service first resolves unfinished migrations, possibly with unreachable hosts. */
   serviceReadyMs: 180_000,

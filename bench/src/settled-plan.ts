@@ -13,7 +13,10 @@ export function settledPlan(input: Omit<BalanceInput, "verdicts">): SettledPlan 
   return { plan: search.plan(), rounds };
 }
 
-/** Saves the explanations of a plan if the search has no move to ask about. */
+/**
+ * Returns only the moves of the settled plan. If the search proposes none, the plan is not built, because its
+ * explanations take time.
+ */
 export function settledMoves(input: Omit<BalanceInput, "verdicts">): BalancePlan["moves"] {
   const { search, rounds } = settledSearch(input);
   return rounds === 1 ? [] : search.plan().moves;

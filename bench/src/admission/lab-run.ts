@@ -77,6 +77,6 @@ function inventoryOf(lab: Lab, policy: Policy): Inventory {
 }
 
 const vms = ["vm1", "vm2", "vm3", "vm4", "vm5", "vm6"];
-/** A second migration can prepare or finish while the first one copies. */
+/** Two migrations per link, so that the second can prepare or finish while the first one copies. */
 const linkMoves = 2;
 const hostMoves = { in: 6, out: 6 } as const;

@@ -62,7 +62,7 @@ class Follower {
     this.begun = new Promise((resolve) => (this.#onBegun = resolve));
   }
 
-  /** The store is new, so event numbers start at 1. */
+  /** Follows the event stream from its beginning. The store is new, so event numbers start at 1. */
   async follow(signal: AbortSignal): Promise<void> {
     const { url, token } = this.#service;
     for (let last = 0; last < this.#load.events; last = this.received.at(-1) ?? 0) {

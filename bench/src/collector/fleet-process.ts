@@ -9,7 +9,7 @@ import type { Inventory } from "@trunkline/model";
 import { processorSecondsOf } from "../process-time.ts";
 import type { FleetAnswer, FleetOrder } from "./fleet.ts";
 
-/** Each host uses up to seven sockets, and a process can often open only 20,000 files. */
+/** Simulated hosts per process. Each host uses up to seven sockets, and a process can often open only 20,000 files. */
 const hostsPerProcess = 1_000;
 
 export interface FleetSize {

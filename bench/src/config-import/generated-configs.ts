@@ -40,7 +40,7 @@ export function generatedConfigs(switches: number): readonly SavedFile[] {
   );
 }
 
-/** The longest list is the most expensive one. */
+/** Trunks allow VLANs 2 to 4094, because the longest list is the most expensive one to process. */
 const trunk = ["  switchport mode trunk", "  switchport trunk allowed vlan 2-4094", "  mtu 9216"];
 
 const group = (number: number, vpc: string, port: string, description: string): readonly string[] => [

@@ -159,7 +159,10 @@ const launcher = fileURLToPath(new URL("../../../trunkline", import.meta.url));
 const vm = "vm1";
 const disk = "vda";
 const pool = "images";
-/** Predictions use earlier disk moves. These are whole rounds, because the other copies change the host's caches. */
+/**
+ * Rounds before the measurement, from which predictions learn. They are whole rounds, because the other copies change
+ * the host's caches.
+ */
 const teachingRounds = 3;
 /** As in one-host.yaml. */
 const diskMiB = 2_048;

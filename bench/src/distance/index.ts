@@ -139,6 +139,6 @@ function resultOf(moves: readonly FarMove[]): BenchResult {
 
 const launcher = fileURLToPath(new URL("../../../trunkline", import.meta.url));
 const seconds = (ms: number): string => (ms / 1000).toFixed(1);
-/** Enough to use the full bandwidth with the TCP window sizes of Linux. */
+/** Four connections are enough to use the full bandwidth with the TCP window sizes of Linux. */
 const connections = 4;
 const mostS = 60;

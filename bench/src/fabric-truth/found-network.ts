@@ -16,7 +16,10 @@ export interface FoundNetwork {
 }
 
 const launcher = fileURLToPath(new URL("../../../trunkline", import.meta.url));
-/** All switches are read immediately, then once per minute. Migrated VMs are found within seconds. */
+/**
+ * Timeout for discovering the network. All switches are read immediately, then once per minute. Migrated VMs are found
+ * within seconds.
+ */
 const foundMs = 120_000;
 const pauseMs = 500;
 

@@ -82,6 +82,9 @@ export async function run(options: BenchOptions): Promise<BenchResult> {
 
 const vm = "vm1";
 
-/** Single pairs differ by a fifth. The median of ten still varies by 0.05. */
+/**
+ * Measures 30 pairs of migrations, because the ratios of single pairs differ by a fifth, and the median of ten still
+ * varies by 0.05.
+ */
 const defaultPairs = 30;
 const ratioLimit = 1.2;

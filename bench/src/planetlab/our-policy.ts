@@ -38,7 +38,7 @@ function observe(center: DataCenter): Snapshot {
 
 /** Divides the MIPS of all hosts and VMs. */
 const mipsPerThread = 20;
-/** CloudSim does not check memory when it migrates a VM. */
+/** Hosts get more memory than any placement needs, because CloudSim does not check memory when it migrates a VM. */
 const memoryMiB = 1_048_576;
 const dayMs = 86_400_000;
 const firstMs = 1_800_000_000_000;

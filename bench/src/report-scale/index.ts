@@ -21,7 +21,7 @@ export const description = "a report from 500 switch configurations and an RVToo
 
 const launcher = fileURLToPath(new URL("../../../trunkline", import.meta.url));
 
-/** On a busy machine a report may take long, and its processor time is still of use. */
+/** Timeout of one report. It is long, because the processor time of a report is of use even on a busy machine. */
 const reportMs = 30 * 60_000;
 
 interface Measured {

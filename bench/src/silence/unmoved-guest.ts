@@ -75,5 +75,5 @@ export async function firstEchoes(
   }
 }
 
-/** Longer than tcpdump needs to print a packet, and than the guest's announcements after a restore. */
+/** Pause that is longer than tcpdump needs to print a packet, and than the guest's announcements after a restore. */
 const settleMs = 1_500;

@@ -49,7 +49,7 @@ export async function run({ quick, args, log, signal }: BenchOptions): Promise<B
 type Name = "empty" | "help" | "list" | "preview" | "completion" | "virsh";
 type Measured = Readonly<Partial<Record<Name, readonly Taken[]>>>;
 
-/** The first round fills the file system cache and is ignored. */
+/** Runs the commands alternately. The first round fills the file system cache and is ignored. */
 async function inTurn(
   commands: Readonly<Partial<Record<Name, readonly string[]>>>,
   rounds: number,

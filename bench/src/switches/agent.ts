@@ -134,7 +134,10 @@ function answerTo(
 const missing = (oid: Buffer): Buffer =>
   field(tags.list, Buffer.concat([field(tags.oid, oid), field(tags.endOfView, Buffer.alloc(0))]));
 
-/** Within a column, encoded object IDs have the same order as their numbers. */
+/**
+ * Finds the first object after an ID by binary search. Within a column, encoded object IDs have the same order as their
+ * numbers.
+ */
 function firstAfter(objects: readonly SwitchObject[], oid: Buffer): number {
   let [low, high] = [0, objects.length];
   while (low < high) {

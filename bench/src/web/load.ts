@@ -8,7 +8,7 @@ const fullLoad = {
   eventsPerS: 200,
   eventsS: 600,
 };
-/** Starting 1,000 simulated hosts takes most of a minute. */
+/** The short run has 100 hosts, because starting 1,000 simulated hosts takes most of a minute. */
 const quickLoad = { ...fullLoad, hosts: 100, vms: 2_000, visits: 3, typed: ["1234"], panMs: 3_000, eventsS: 15 };
 
 export type Load = typeof fullLoad;

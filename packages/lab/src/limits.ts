@@ -6,7 +6,10 @@ export const TOOL_TIMEOUT_MS = 60_000;
 /** Timeout for compiling the C programs and packing the guest image. */
 export const BUILD_TIMEOUT_MS = 120_000;
 
-/** A Debian release takes 2.5 minutes on an idle machine, mostly for dpkg. */
+/**
+ * Timeout for building the root file system of a Debian release. It takes 2.5 minutes on an idle machine, mostly for
+ * dpkg.
+ */
 export const RELEASE_BUILD_TIMEOUT_MS = 60 * 60_000;
 export const RELEASE_PROGRESS_MS = 20_000;
 
@@ -19,7 +22,7 @@ export const DAEMON_START_TIMEOUT_MS = 60_000;
 /** For the boot of a complete host, or a command on it. These hosts are emulated. */
 export const COMPLETE_TIMEOUT_MS = 15 * 60_000;
 
-/** HSRP with default times needs 20 s: two hold times (RFC 2281, 5.1). */
+/** Timeout for the first election of gateways. HSRP with default times needs 20 s: two hold times (RFC 2281, 5.1). */
 export const GATEWAY_START_TIMEOUT_MS = 120_000;
 
 /** From the start of a guest to its first status reply: 3 s on an idle machine. */
@@ -31,7 +34,7 @@ export const GUEST_VERIFY_TIMEOUT_MS = 120_000;
 /** Longer than the guest's own limit of 60 s for filling its buffer (guest/patrol.h). */
 export const GUEST_LOAD_TIMEOUT_MS = 70_000;
 
-/** The migration of a small guest takes 1.3 s on an idle machine. */
+/** Timeout of a migration. A small guest needs 1.3 s on an idle machine. */
 export const MIGRATION_TIMEOUT_MS = 180_000;
 
 /** Margin that is added to the calculated duration of a traffic request. */

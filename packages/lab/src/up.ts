@@ -106,7 +106,9 @@ export async function labUp(options: LabUpOptions): Promise<void> {
   throwIfCancelled(options.signal);
 }
 
-/** These topologies have no file, so their name is stored as their text. */
+/**
+ * Starts a lab of complete hosts or containers. These topologies have no file, so their name is stored as their text.
+ */
 async function completeUp(
   labOf: (context: Omit<LabContext, "plan">) => CompleteLab | ContainerLab,
   folder: string,

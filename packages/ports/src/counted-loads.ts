@@ -28,7 +28,7 @@ export function loadsBetween(before: Counted, after: Counted): readonly PortLoad
   });
 }
 
-/** Fewer errors or drops are not significant on a link with little traffic. */
+/** Minimum number of errors or drops that count as loss. Fewer are not significant on a link with little traffic. */
 const fewFrames = 10;
 
 function lossBetween(before: PhysicalPortCounters, after: PhysicalPortCounters): LossRatios {

@@ -27,7 +27,10 @@ export const sharedLimits = {
   hostAnswerMs: 5_000,
   /** Timeout of a command on a host, such as qemu-img info. */
   shellMs: 10_000,
-  /** The longest output is the list of a host's network devices, with 2 KiB per VM. */
+  /**
+   * Maximum output of a command on a host. The longest output is the list of a host's network devices, with 2 KiB per
+   * VM.
+   */
   shellOutputBytes: 1024 * 1024,
   /**
    * Defaults of the configuration: interval between balance checks, time for which a load is observed, and migrations

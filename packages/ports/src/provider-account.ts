@@ -43,7 +43,9 @@ export function providerAccountOf(
   );
 }
 
-/** Claim names can contain dots, for example the URLs that Auth0 uses. */
+/**
+ * Returns the claim with this name or dotted path. Claim names can contain dots, for example the URLs that Auth0 uses.
+ */
 export function claimOf(claims: Readonly<Record<string, unknown>>, name: string): unknown {
   if (Object.hasOwn(claims, name)) return claims[name];
   return name.split(".").reduce<unknown>((around, key) => {

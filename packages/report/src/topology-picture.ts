@@ -192,7 +192,7 @@ function badges(report: FabricReport, numbers: readonly number[], { x, y }: Poin
   });
 }
 
-/** Above this number of lines, the counts of cables would hide the lines. */
+/** Maximum number of lines that get a label. With more lines, the counts of cables would hide them. */
 const labelledEdges = 40;
 
 function edgeLabel(

@@ -81,9 +81,11 @@ export const limits = {
   fenceAfterMs: 60_000,
   /** Minimum time between the two "off" readings that prove a host is off. */
   offConfirmationMs: 5_000,
-  /** A server needs minutes to boot. Its power is not cut during this time. */
+  /** Time that a server may need to boot. Its power is not cut during this time. */
   bootMs: 600_000,
-  /** Management controllers take 5 to 20 s to cut the power. After this timeout the next power control is tried. */
+  /**
+   * Timeout for cutting the power, after which the next power control is tried. Management controllers take 5 to 20 s.
+   */
   powerCutMs: 30_000,
   /**
    * Start attempts per host, hosts to try, and the pause after each failed attempt. After that an administrator must

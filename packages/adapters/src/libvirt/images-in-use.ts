@@ -35,7 +35,7 @@ export async function imagesInUse(
   return found;
 }
 
-/** Each VM needs two calls, and libvirt serves five calls per connection at a time. */
+/** VMs that are read in parallel. Each VM needs two calls, and libvirt serves five calls per connection at a time. */
 const vmsAtOnce = 2;
 
 async function xmlOf(

@@ -38,7 +38,7 @@ interface PathEnd {
 const cookieBase = 0x746c_0000_0000_0000n;
 const digitsOf = (move: MoveId): string => move.replaceAll("-", "").slice(0, 8);
 const cookieOf = (move: MoveId): bigint => cookieBase | BigInt(`0x${digitsOf(move)}`);
-/** Higher than common priorities (NORMAL is 0, ovs-ofctl's default 32768). */
+/** Priorities of the handover flows. They are higher than common ones (NORMAL is 0, ovs-ofctl's default 32768). */
 const priority = { arrive: 65_000, refuse: 64_999, redirect: 64_998 } as const;
 
 /**

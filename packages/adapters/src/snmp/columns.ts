@@ -120,7 +120,7 @@ export const columns = {
 
 export type ColumnName = keyof typeof columns;
 
-/** Port and VLAN lists need hundreds of octets per row, so few rows fit into a datagram. */
+/** Columns with port and VLAN lists. They need hundreds of octets per row, so few rows fit into a datagram. */
 export const longColumns: ReadonlySet<ColumnName> = new Set<ColumnName>([
   "dot1qVlanCurrentEgressPorts",
   "dot1qVlanCurrentUntaggedPorts",

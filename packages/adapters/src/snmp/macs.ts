@@ -246,7 +246,10 @@ interface Rows {
   readonly statuses: MacRows;
 }
 
-/** Both columns have the same order, but rows can change between the two readings. */
+/**
+ * Joins the columns of ports and statuses of the MAC table. Both columns have the same order, but rows can change
+ * between the two readings.
+ */
 function* behindPorts(
   { rows, statuses }: Rows,
   { byBridgePort, names }: Interfaces,

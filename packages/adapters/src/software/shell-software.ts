@@ -18,7 +18,7 @@ import {
 } from "./update-scripts.ts";
 import type { Manager } from "./update-scripts.ts";
 
-/** Slow mirrors need more than a minute to refresh all package lists. */
+/** Timeout of the check for updates. Slow mirrors need more than a minute to refresh all package lists. */
 const checkMs = 240_000;
 /** dnf needs several seconds to load its database, and a host is slow right after its boot. */
 const questionMs = 45_000;

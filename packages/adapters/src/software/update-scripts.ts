@@ -83,7 +83,10 @@ suse() {
 }
 suse_status() { case $1 in 102 | 103) return 0 ;; *) return "$1" ;; esac; }`;
 
-/** The devices 00:01 and 00:02 are shared memory and the initramfs, whose files are deleted in every boot. */
+/**
+ * Script that finds reasons to reboot. It ignores deleted files on the devices 00:01 and 00:02 (shared memory and the
+ * initramfs), because every boot has some.
+ */
 const askReboot = String.raw`
 echo "== reboot"
 case $manager in
@@ -176,7 +179,10 @@ echo "== end"`;
 
 const readBootId = "cat /proc/sys/kernel/random/boot_id";
 
-/** Creating the folder is atomic, so only one of several requests starts the installation. */
+/**
+ * Script that starts the installation. Creating the folder is atomic, so only one of several requests starts the
+ * installation.
+ */
 const beginInstallation = `
 folder=$3/update-$2
 [ "$(${readBootId})" = "$4" ] || { echo "the host has restarted since the order" >&2; exit 1; }
@@ -224,7 +230,10 @@ echo $? >"$folder/status.new"
 mv "$folder/status.new" "$folder/status"
 `;
 
-/** The status is read again after the process has ended, because it may have been written in between. */
+/**
+ * Script that reports the progress of an installation. The status is read again after the process has ended, because it
+ * may have been written in between.
+ */
 const askProgress = `
 folder=$2/update-$1
 [ -d "$folder" ] || { echo unknown; exit; }

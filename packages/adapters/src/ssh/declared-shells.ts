@@ -46,7 +46,7 @@ export class DeclaredShells {
     await Promise.all([...this.#shells.keys()].map(async (host) => await this.close(host)));
   }
 
-  /** The command cannot change while the host is attached. */
+  /** Returns the host's cached shell. The command cannot change while the host is attached. */
   #find(host: HostName, command: readonly string[]): DeclaredShell {
     const known = this.#shells.get(host) ?? declared(host, command);
     this.#shells.set(host, known);

@@ -40,7 +40,7 @@ export function sshCommandOf([program = "", ...words]: readonly string[]): SshCo
   return { program, destination: { host, text: host, options }, before: words };
 }
 
-/** A word can contain several options, the last with its argument: `-qp2222`. */
+/** Parses the options in one argument of ssh. It can contain several, the last with its value: `-qp2222`. */
 function optionsIn(
   word: string,
   next: string | undefined,

@@ -1,7 +1,10 @@
 import type { HostShell } from "@trunkline/ports";
 import { sharedLimits } from "@trunkline/ports";
 
-/** Cloned machines can share their machine-id(5), but every boot has a unique boot ID (random(4)). */
+/**
+ * Files that identify a machine. Cloned machines can share their machine-id(5), but every boot has a unique boot ID
+ * (random(4)).
+ */
 const files = ["/etc/machine-id", "/proc/sys/kernel/random/boot_id"];
 
 export async function machineIdOf(shell: HostShell | undefined, signal: AbortSignal): Promise<string | undefined> {

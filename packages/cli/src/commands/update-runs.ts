@@ -140,7 +140,10 @@ async function change(
   process.exitCode = operation === "updates.stop" ? exitCode.success : exitCodeOf(after);
 }
 
-/** An update takes longer than most commands run, and its host must not stay empty afterwards. */
+/**
+ * Begins or continues an update run and follows it. Requires a running controller: an embedded one would end with the
+ * command, and leave the host evacuated.
+ */
 async function follow(
   { client, isEmbedded }: Access,
   { wait = true, json = false }: WaitOptions,

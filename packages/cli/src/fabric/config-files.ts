@@ -11,7 +11,7 @@ export interface SavedFiles {
 }
 
 const mebibyte = 1024 * 1024;
-/** The configuration of a large chassis has about 1 MiB. */
+/** Maximum size of one file. The configuration of a large chassis has about 1 MiB. */
 const fileBytesMax = 16 * mebibyte;
 const totalBytesMax = 128 * mebibyte;
 const entriesMax = 20_000;

@@ -83,7 +83,7 @@ type Recorder = (files: readonly InputFile[]) => void;
 
 const unused = (name: string, why: string): InputFile => ({ name, kind: "unused", why });
 
-/** These are zip archives like a workbook, and often lie beside the configurations. */
+/** Office documents. They are zip archives like a workbook, and often lie beside the configurations. */
 const officeFile = /\.(?:docx|pptx|vsdx|od[gpt])$/i;
 
 /** Spares hundreds of configurations the search for column titles. */
@@ -93,7 +93,10 @@ const mayBeSheet = ({ name, text }: SavedFile): boolean =>
 const looksLikeDocument = ({ name, text }: SavedFile): boolean =>
   /\.(?:ya?ml|json)$/i.test(name) && /^(?:devices|segments):|"devices"\s*:\s*\[\s*\{\s*"name"/m.test(text);
 
-/** The errors of a document quote its values, and the file of another tool may contain passwords. */
+/**
+ * Replaces the errors of an invalid document. They quote its values, and the file of another tool may contain
+ * passwords.
+ */
 const invalidDocument = "it is not a valid fabric document; trunkline fabric show --file lists its errors";
 
 function documentIn({ name, text }: SavedFile, isNamed: boolean): Fabric | undefined {
@@ -105,7 +108,10 @@ function documentIn({ name, text }: SavedFile, isNamed: boolean): Fabric | undef
   }
 }
 
-/** Other files may still give a report. Exceeded limits end the command. */
+/**
+ * Matches import errors that only skip a file, because other files may still give a report. Exceeded limits end the
+ * command.
+ */
 const noConfiguration = /contains no switch configuration$|which is not supported$/;
 
 function configsIn(files: readonly SavedFile[], record: Recorder): ConfigImport | undefined {

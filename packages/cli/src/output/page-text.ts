@@ -160,5 +160,5 @@ function shared(natural: readonly number[], width: number): readonly number[] {
   return natural.map((each) => Math.min(each, limit));
 }
 
-/** Below this width, a column has one word per line. */
+/** Minimum width of a table column. A narrower column would have one word per line. */
 const leastColumn = 12;

@@ -88,7 +88,9 @@ function workMs({ phase, since, tookMs }: UpdatedHost, nowMs: number): number {
   return Object.values({ ...tookMs, waiting: 0 }).reduce((sum, ms) => sum + ms, currentMs);
 }
 
-/** The report at the end gives the reason why the run has stopped or paused, so its events do not. */
+/**
+ * Returns the line for an event of the run. Omits why the run has stopped or paused, because the final report says so.
+ */
 export function updateEventText(event: ClusterEvent, run: string): string | undefined {
   if (event.kind !== "host-update" || event.run !== run) return undefined;
   if (event.host === null) return `the run is ${event.state}`;

@@ -133,7 +133,7 @@ async function forgetRemoved(world: World, declared: ReadonlySet<HostName>, { in
   for (const { name } of world.inventory.hosts) if (!declared.has(name) && !added.has(name)) await world.detach(name);
 }
 
-/** Another controller may have taken over first, or the database may have failed again. */
+/** Tries to take the lead. Another controller may have taken over first, or the database may have failed again. */
 async function unlessLocked(
   takeOver: () => Promise<PostgresStore>,
   logger: Logger,

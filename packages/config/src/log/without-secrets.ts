@@ -94,7 +94,7 @@ export function entriesOf(value: object): readonly (readonly [string, unknown])[
   }
 }
 
-/** Message, stack and cause are not enumerable. */
+/** Lists the fields of an error, including message, stack and cause, which are not enumerable. */
 function errorEntries(error: Error): readonly (readonly [string, unknown])[] {
   const { name, message, stack, cause } = error;
   const own = entriesOf(error).filter(([key]) => !["name", "message", "stack", "cause"].includes(key));

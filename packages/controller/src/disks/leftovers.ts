@@ -1,4 +1,8 @@
-/** Files that moves left behind. Invariant: a file is deleted only if a person asks, and no host has a doubt. */
+/**
+ * Lists and deletes files that moves left behind. An operator may ask for the deletion, and so may automatic storage
+ * balancing for the images of its own disk moves. Invariant: in both cases a file is deleted only if `reasonsToKeep`
+ * finds no reason and no program has it open.
+ */
 import { TrunklineError } from "@trunkline/model";
 import type { DiskLeftover, LeftoverStatus, Snapshot, VmId } from "@trunkline/model";
 import type { DiskRecords, ServiceLog, World } from "@trunkline/ports";
@@ -68,7 +72,10 @@ export class Leftovers {
     }
   }
 
-  /** A person has deleted the file, or the answer to an earlier deletion was lost. A stopped pool proves nothing. */
+  /**
+   * True if the file no longer exists: an operator has deleted it, or the answer to an earlier deletion was lost. A
+   * missing file in a stopped pool proves nothing.
+   */
   async #isGone({ host, path }: DiskLeftover, signal: AbortSignal): Promise<boolean> {
     const { world } = this.#options;
     const [seen] = await inspectPaths(world.shell(host), [path], signal);

@@ -60,7 +60,7 @@ function scalar(value: string | number | boolean): string {
   return typeof value !== "string" || isPlain(value) ? String(value) : JSON.stringify(value);
 }
 
-/** Keys are always text, so VLAN numbers need no quotes. */
+/** Formats a key. Keys are always text, so VLAN numbers need no quotes. */
 function keyText(key: string): string {
   return /^(?:0|[1-9]\d{0,8})$/.test(key) ? key : scalar(key);
 }

@@ -23,7 +23,7 @@ export function list<Item extends z.ZodType>(what: string, item: Item) {
   });
 }
 
-/** A section may be empty, for example if all its lines are commented out. */
+/** Schema of a section of the document. It may be empty, for example if all its lines are commented out. */
 export function section<Item extends z.ZodType>(what: string, item: Item) {
   return list(what, item).nullish();
 }

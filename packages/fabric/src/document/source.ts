@@ -69,7 +69,7 @@ function readYaml(text: string, file: string, schema: SchemaNode): Source {
   };
 }
 
-/** The YAML parser is recursive, so deeply nested brackets can exhaust the stack. */
+/** Parses YAML. The parser is recursive, so deeply nested brackets can exhaust the stack. */
 function parsedYaml(text: string, file: string, lines: LineCounter): Document {
   try {
     return parseDocument(text, { lineCounter: lines, prettyErrors: false });

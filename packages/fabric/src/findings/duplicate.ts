@@ -67,7 +67,10 @@ function addresses(index: FabricIndex): readonly Finding[] {
   return duplicateFindings(table, "IP address", "give one of them another address");
 }
 
-/** Members of an anycast gateway may share their address. Members that send hellos need their own. */
+/**
+ * Finds duplicate addresses of gateway members. Members of an anycast gateway may share their address. Members that
+ * send hellos need their own.
+ */
 function memberAddresses(index: FabricIndex): readonly Finding[] {
   const table = new Map<string, { text: string; users: Set<string> }>();
   for (const { segment, kind, members } of ordered(index).gateways)

@@ -75,7 +75,7 @@ function labelFindings(
   return findings;
 }
 
-/** A segment may have different VLAN numbers in different sites. */
+/** Compares the VLANs of two hosts. A segment may have different VLAN numbers in different sites. */
 function isSameVlan(
   index: FabricIndex,
   leftHost: string,

@@ -182,7 +182,10 @@ function trunkReport(index: FabricIndex, device: Device, port: Port, needs: Need
   ];
 }
 
-/** No removal can be proven otherwise, and the proof is too slow for every trunk of a large fabric. */
+/**
+ * True if a side of the trunk is completely described. Otherwise no removal can be proven, and the proof is too slow to
+ * try for every trunk of a large fabric.
+ */
 const hasCompleteSide = (index: FabricIndex, { device, port }: FabricEnd): boolean =>
   index.device(device)?.isComplete === true ||
   index.linksOf(device).some(({ near, far }) => near.port === port && index.device(far.device)?.isComplete === true);

@@ -10,7 +10,10 @@ import type { Finding } from "./finding.ts";
 import { ordered } from "./ordered.ts";
 import { listText } from "./words.ts";
 
-/** A longer list is a range such as 2-4094, which allows every VLAN without asking for a certain one. */
+/**
+ * Maximum length of a trunk's list that counts as asking for its VLANs. A longer list is a range such as 2-4094, which
+ * allows every VLAN without asking for a certain one.
+ */
 const vlansAskedFor = 256;
 
 export interface UndefinedVlan {

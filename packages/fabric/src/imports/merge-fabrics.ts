@@ -59,7 +59,7 @@ function unreadOf(name: string, tables: readonly ReadonlyMap<string, Device>[]):
   return isDescribed ? [] : sides.flatMap(({ unread }) => unread ?? []);
 }
 
-/** A port with an unknown cable in one document may have a link in the other. */
+/** Clears the mark "unknown cable" of ports that have a link in the other document. */
 export function withKnownCables(fabric: Fabric): Fabric {
   const linked = new Set(fabric.links.flatMap(({ a, b }) => [a, b].map(({ device, port }) => `${device}/${port}`)));
   const known = (device: string, { hasUnknownCable, ...port }: Port): Port =>

@@ -43,5 +43,5 @@ function storable({ description, lagDescription, neighbour, macs = [] }: PortHin
   };
 }
 
-/** A text of a document has at most 1,000 printable characters. */
+/** Makes a text valid for a fabric document, which allows at most 1,000 printable characters. */
 const printable = (text: string): string => text.slice(0, 1_000).replaceAll(/\p{C}/gu, " ");

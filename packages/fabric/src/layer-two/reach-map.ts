@@ -40,7 +40,10 @@ export function placeAt(domain: VlanDomain, bridge: Bridge, devices: readonly st
   return { key: JSON.stringify([domain.key, bridge.key, ...devices]), domain, bridge, devices };
 }
 
-/** Checks the VLAN databases of the devices that `before` does not include. */
+/**
+ * Returns the devices of `place` whose VLAN database lacks the VLAN. Skips the devices of the previous place on the
+ * path, `before`.
+ */
 export function databaseGaps(index: FabricIndex, place: ReachPlace, before?: ReachPlace): readonly Gap[] {
   return place.devices.flatMap((device): readonly Gap[] => {
     const vlan = place.domain.vlanAt(device);

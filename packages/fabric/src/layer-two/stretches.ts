@@ -44,7 +44,10 @@ export interface Trip {
   readonly to: string;
 }
 
-/** Position of the frames within a bridge of several devices: traffic share by device. */
+/**
+ * Where the frames are inside a bridge of several switches, such as an MLAG pair: the share of the traffic on each
+ * switch.
+ */
 export type Spot = ReadonlyMap<string, number>;
 
 interface Walk {

@@ -105,7 +105,8 @@ function collect(stages: readonly Stage[], into: StreamPath[]): boolean {
       return digit.chosen;
     });
     into.push(path);
-    // Increments the last fork with a remaining choice and resets all later forks.
+    // Advances to the next path like an odometer: the last fork with an untried branch takes that branch, and all later
+    // forks start again.
     while (next.length > 0 && (next.at(-1)?.chosen ?? 0) + 1 === next.at(-1)?.paths) next.pop();
     const last = next.at(-1);
     if (last === undefined) return true;

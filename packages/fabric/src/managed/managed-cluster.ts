@@ -68,7 +68,7 @@ export function withManagedCluster(
   };
 }
 
-/** A description may name a host without its domain. */
+/** Gives described hosts the names that their manager uses. A description may name a host without its domain. */
 function withHostNames(base: Fabric, hosts: readonly ManagedHost[]): Fabric {
   const taken = new Set(base.devices.map(({ name }) => name));
   const unmatched = hosts.map(({ name }): string => name).filter((name) => !taken.has(name));
@@ -101,7 +101,7 @@ class Segments {
     return [...this.#index.fabric.segments, ...this.#added.values()];
   }
 
-  /** Some sites may use the number for another segment. */
+  /** Creates a segment for a VLAN number. Some sites may use the number for another segment. */
   #created(vlan: number): Segment {
     const { segments, sites } = this.#index.fabric;
     const isUsedAt = (site: string): boolean =>

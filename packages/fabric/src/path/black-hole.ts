@@ -54,7 +54,7 @@ function unannounced(index: FabricIndex, endpoint: string, target: string, path:
   };
 }
 
-/** OTV does not flood unknown unicast frames by default. */
+/** Tells whether the link floods unknown unicast frames. OTV does not by default. */
 function floods(link: Link | undefined): boolean {
   const flooding = link?.dci?.floodsUnknownUnicast ?? (link?.dci?.technology === "otv" ? "no" : "yes");
   return flooding !== "no";

@@ -1,7 +1,7 @@
 import type { Crossing, Leg, Path, Waypoint } from "./path.ts";
 import { layersOf } from "./split.ts";
 
-/** Lines have no line breaks. Indented lines describe the links between two devices. */
+/** Formats a path as lines. Indented lines describe the links between two devices. */
 export function hopLines(path: Path): readonly string[] {
   switch (path.kind) {
     case "known":

@@ -75,7 +75,10 @@ function isMember(index: FabricIndex, name: string, vlan: number): boolean {
     .has(vlan);
 }
 
-/** A port has one access list per direction. A new list replaces it, and on IOS and EOS it filters all VLANs. */
+/**
+ * Platforms on which a port has one access list per direction. A new list replaces it, and on IOS and EOS it filters
+ * all VLANs.
+ */
 const oneFilterAPort: ReadonlySet<Platform> = new Set(["ios", "nx-os", "eos", "junos"]);
 /** `ip address` without `secondary` replaces the address of the VLAN interface. */
 const oneAddressAnInterface: ReadonlySet<Platform> = new Set(["ios", "nx-os"]);

@@ -61,7 +61,7 @@ function startOf(path: string): Buffer {
   }
 }
 
-/** The header of vInfo has 3 KiB in UTF-16. */
+/** Bytes that are read to recognize a file. The header of vInfo has 3 KiB in UTF-16. */
 const headerBytes = 16 * 1024;
 
 const wanted = {

@@ -139,7 +139,7 @@ function noteDifferentVlans(
   }
 }
 
-/** The two columns are parallel lists. */
+/** Reads the rules of a VM from the columns of rule kinds and rule names, which are parallel lists. */
 function rulesOf(row: VmRow): readonly ClusterRule[] {
   const kinds = listIn(row.text("ruleKinds"));
   if (kinds.length > 0 && !row.has("ruleNames"))

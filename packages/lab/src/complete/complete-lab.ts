@@ -160,7 +160,7 @@ route replace 10.91.0.0/16 via 10.91.10.254
     });
   }
 
-  /** A host may have booted before all members of its LACP bond forward frames. */
+  /** True if the machine answers. A host may have booted before all members of its LACP bond forward frames. */
   async #answers(machine: CompleteMachine): Promise<boolean> {
     const options = { signal: this.#context.signal, timeoutMs: COMPLETE_TIMEOUT_MS };
     return (await runUnchecked([...this.machineCommand(machine), "true"], options)).exitCode === 0;

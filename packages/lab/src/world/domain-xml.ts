@@ -63,7 +63,7 @@ const sanDisk = (plan: LabPlan, vm: VmPlan): string => `<disk type="network" dev
       <target dev="vda" bus="virtio"/>
     </disk>`;
 
-/** Blocks of zeros take no disk space, neither in the image nor in its copies. */
+/** XML of a local disk. Blocks of zeros take no disk space, neither in the image nor in its copies. */
 const localDisk = (vm: VmPlan): string => `<disk type="file" device="disk">
       <driver name="qemu" type="raw" cache="none" discard="unmap" detect_zeroes="unmap"/>
       <source file="${escape(localDiskPath(vm))}"/>

@@ -51,7 +51,10 @@ export function chosenEmulator(plan: LabPlan, acceleration: "kvm" | "tcg" | unde
   return { path: wrapperFiles(plan).every((file) => existsSync(file)) ? WRAPPER : QEMU, domainType: "qemu" };
 }
 
-/** Fixed in QEMU 8.2.2 and 9.0. Earlier versions do not reset the TCG TLB when they synchronise the dirty bitmap. */
+/**
+ * True for QEMU versions that can lose guest writes during a migration. They do not reset the TCG TLB when they
+ * synchronise the dirty bitmap. Fixed in 8.2.2 and 9.0.
+ */
 export function losesGuestWrites(version: readonly [number, number, number]): boolean {
   const fixed = [8, 2, 2];
   for (const [index, part] of version.entries()) {

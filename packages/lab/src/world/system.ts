@@ -164,7 +164,7 @@ function writeFiles(plan: LabPlan, { node, ssh }: SystemPlan): void {
   }
 }
 
-/** PAM would need services of the machine. Logins need a key. */
+/** sshd runs without PAM, which would need services of the machine. Logins need a key. */
 const SSHD_CONFIGURATION = `HostKey /etc/ssh/ssh_host_ed25519_key
 PermitRootLogin prohibit-password
 PasswordAuthentication no

@@ -81,7 +81,7 @@ export class XdrWriter {
     this.uint(items);
   }
 
-  /** New space is zero, so padding needs no writes. */
+  /** Reserves bytes and returns their offset. New space is zero, so padding needs no writes. */
   #reserve(lengthBytes: number): number {
     const start = this.#offset;
     const end = start + lengthBytes;

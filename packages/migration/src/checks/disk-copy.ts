@@ -39,7 +39,10 @@ export const diskCopiesOf = (facts: MoveFacts): readonly DiskCopy[] =>
     ];
   });
 
-/** After a copy, each VM would write to its own disk and miss the writes of the others. */
+/**
+ * Checks that no copied disk is shared with other VMs. After a copy, each VM would write to its own disk and miss the
+ * writes of the others.
+ */
 export function disksNotShared(facts: MoveFacts): readonly CheckResult[] {
   return copiedDisks(facts).flatMap((disk): readonly CheckResult[] => {
     const verdict = whyShared(facts, disk);

@@ -104,6 +104,9 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
   return results;
 }
 
-/** The headers of IP and ICMP are not part of the size that ping expects. */
+/**
+ * Returns the fix for a path with a too small MTU. The headers of IP and ICMP are not part of the size that ping
+ * expects.
+ */
 const carryWhole = (source: string, address: string, bytes: number): string =>
   `configure an MTU of ${bytes} bytes on every switch between them, or reduce the MTU on both hosts; on ${source}: ping -M do -s ${bytes - (address.includes(":") ? 48 : 28)} ${address}`;

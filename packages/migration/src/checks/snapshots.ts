@@ -5,7 +5,10 @@ import { copiedDisks } from "./disk-copy.ts";
 import type { MoveFacts } from "./facts.ts";
 
 const limits = {
-  /** A description has about 15 kB, and takes 0.1 s to restore. */
+  /**
+   * Maximum number of snapshots that a migration carries. The description of one has about 15 kB, and takes 0.1 s to
+   * restore.
+   */
   snapshots: 200,
   bytes: 4 * 2 ** 20,
   named: 5,

@@ -54,7 +54,10 @@ function jobInProgress({ vm, host, disk }: DiskMoveFacts): Verdict {
   };
 }
 
-/** After the move, each VM would write to its own image and miss the writes of the others. */
+/**
+ * Checks that no other VM uses the disk. After the move, each VM would write to its own image and miss the writes of
+ * the others.
+ */
 function notShared({ vm, disk, plan, users, host }: DiskMoveFacts): Verdict {
   const rule = "disk-shared";
   const { path } = plan.from;

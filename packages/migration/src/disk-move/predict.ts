@@ -10,7 +10,10 @@ const usual = {
   /** Time for checks, the new image and the switch. */
   restMs: 2_000,
   moves: 5,
-  /** Copies of less data take about as long as an empty one, so they do not show the speed of the storage. */
+  /**
+   * Minimum size of a copy from which predictions learn. Smaller copies take about as long as an empty one, so they do
+   * not show the speed of the storage.
+   */
   leastBytes: 256 * 2 ** 20,
 } as const;
 

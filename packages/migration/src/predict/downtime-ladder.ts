@@ -60,5 +60,8 @@ const nearMs = 50;
 const stepBy = 1.5;
 /** A round makes no progress if it has to send more than this share of the previous one. */
 const progressRatio = 0.8;
-/** QEMU applies a new limit within 100 ms, and needs another round to use it. */
+/**
+ * Minimum pause between two steps of the downtime limit. QEMU applies a new limit within 100 ms, and needs another
+ * round to use it.
+ */
 const pauseMs = 200;

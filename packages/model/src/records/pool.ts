@@ -6,7 +6,7 @@ import type { RecordOf } from "./record.ts";
 const shareLevel = z.enum(["low", "normal", "high"]);
 export type ShareLevel = z.output<typeof shareLevel>;
 
-/** Both maxima are larger than any cluster. */
+/** The upper bounds of shares and amounts are larger than any cluster needs. */
 const shares = z.union([shareLevel, z.int().min(1).max(10_000_000)]);
 const amount = z.number().min(0).max(1_000_000_000_000);
 

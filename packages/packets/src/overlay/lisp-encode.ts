@@ -92,7 +92,7 @@ const types: Readonly<Record<LispSettings["message"], number>> = {
   encapsulated: 8,
 };
 
-/** The field has 5 bits and contains the count minus one (section 5.2). */
+/** Maximum number of routers in a map-request. The field has 5 bits and contains the count minus one (section 5.2). */
 const maxRouters = 32;
 
 /**

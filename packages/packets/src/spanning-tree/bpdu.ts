@@ -95,7 +95,7 @@ export function decodeBpdu(bytes: Uint8Array, form: BpduForm = {}): Bpdu | Packe
   });
 }
 
-/** The unit is 1/256 s (802.1D-2004, section 9.2.8). */
+/** Reads the timers of a BPDU. Their unit is 1/256 s (802.1D-2004, section 9.2.8). */
 function readTimes(cursor: Cursor): BpduTimes {
   const seconds = (field: string): number => cursor.u16(field) / 256;
   return {

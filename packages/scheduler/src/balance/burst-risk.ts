@@ -26,14 +26,20 @@ const reserveFactor = 8.5;
 const maxReserveRatio = 0.3;
 /** Share of the cluster's threads from which the reserves have their full effect. */
 const notableReserveRatio = 0.005;
-/** The rest is the usual score, so that the high thresholds still even out all loads. */
+/**
+ * Maximum weight of the risk in the score. The rest is the usual score, so that the high thresholds still even out all
+ * loads.
+ */
 const maxRiskShare = 0.8;
 /** A host is at risk if its demand and reserves exceed the cluster's peak, within these limits. */
 const riskyRatios = { abovePeak: 0.01, min: 0.77, max: 0.85 } as const;
 const riskPoints = 320;
 /** So high that no host is overloaded to keep a reserve on another one. */
 const overloadPoints = 330;
-/** A fuller cluster has hardly any room for reserves, and more migrations would not create it. */
+/**
+ * Load from which a cluster counts as crowded. A fuller cluster has hardly any room for reserves, and more migrations
+ * would not create it.
+ */
 const crowdedRatio = 0.82;
 const crowdedDamping = 100;
 const minCrowdedFactor = 0.2;

@@ -34,7 +34,7 @@ export interface Columns {
   };
 }
 
-/** One plan needs several tables of the same cluster. */
+/** Caches the columns, because one plan needs several tables of the same cluster. */
 const cache = new WeakMap<BalanceCluster, Columns>();
 
 export function columnsOf(cluster: BalanceCluster): Columns {

@@ -8,7 +8,7 @@ import { reserveThreadsOf } from "./burst-risk.ts";
 const sharedCoreYield = 1.25;
 /** Share of its untouched memory that counts as demand of a VM, because the guest can take it at any time. */
 const untouchedShare = 0.25;
-/** A host with less free memory may swap. The resident memory of its VMs then understates their need. */
+/** Share of free memory below which a host may swap. The resident memory of its VMs then understates their need. */
 const swappingFreeRatio = 0.1;
 
 export class Demand {

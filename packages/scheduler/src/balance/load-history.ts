@@ -112,7 +112,7 @@ export class LoadHistory {
 const urgentWindow = 0.2;
 const balanceWindow = 1.8;
 const burstMemoryMs = 2 * 86_400_000;
-/** Until then, a lasting rise cannot be told from a burst. */
+/** Time after which a rise of the load counts as lasting. Until then, it may be a burst. */
 const burstLearningMs = 3_600_000;
 const peakMemoryMs = 4 * 86_400_000;
 const usualBurstFactor = 1.3;

@@ -1,7 +1,7 @@
 /** Finds hosts whose VMs wait much longer for their disks than those of the other hosts. Pure. */
 import type { HostName } from "@trunkline/model";
 
-/** Shorter requests are usual even for hard disks. */
+/** Minimum duration of a request that counts as slow. Shorter requests are usual even for hard disks. */
 const minSlowMs = 20;
 const slowFactor = 4;
 

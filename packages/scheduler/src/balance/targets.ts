@@ -10,7 +10,10 @@ import { pressureOf } from "./explain.ts";
 import { PressureTable } from "./pressure-table.ts";
 import { withGroups } from "./vm-groups.ts";
 
-/** Checks on the hosts may still rule out a target. @returns undefined if no such VM is running. */
+/**
+ * Lists the possible targets of a VM, or returns undefined if no such VM is running. Checks on the hosts may still rule
+ * out a target.
+ */
 export function targetsOf(input: ClusterInput, id: VmId): VmTargets | undefined {
   const cluster = withGroups(clusterOf(input), input.resting);
   const index = cluster.vms.findIndex(({ vm, others }) => [vm, ...others].some((one) => one.id === id));

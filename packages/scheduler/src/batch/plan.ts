@@ -201,7 +201,7 @@ function withTargets(
   return { going, questions };
 }
 
-/** The plan itself takes care of memory: a target that is full now may have room when the move starts. */
+/** Returns the blocking checks, except that of memory: a target that is full now may have room when the move starts. */
 const blocksOf = ({ checks }: MoveVerdict): readonly CheckResult[] =>
   checks.filter((check) => isBlocked([check]) && check.rule !== "memory-fits");
 

@@ -20,7 +20,7 @@ export function leasesToRelease(leases: readonly HostLease[], renewals: readonly
   return failing >= leastHosts && failing >= leases.length * leastShare ? overdue.map(({ host }) => host) : [];
 }
 
-/** The lease is lost after four intervals without a renewal. */
+/** True after two intervals without a renewal. The lease is lost after four. */
 export const isOverdue = ({ renewS }: HostLease, renewedAgoS: number): boolean => renewedAgoS >= 2 * renewS;
 
 const leastHosts = 2;

@@ -148,7 +148,7 @@ class Planner {
     return count > 0 || isShort ? trial : undefined;
   }
 
-  /** Another device needs this host, because no awake host can replace it. */
+  /** Returns a reason if another device needs this host and no awake host can replace it. */
   #whyNeeded(host: number): StandbyReason | undefined {
     const needed = this.#input.hosts.get(this.#nameOf(host))?.needed;
     return needed?.kind === "needed" ? { kind: "needed", message: needed.message } : undefined;

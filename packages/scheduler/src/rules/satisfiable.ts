@@ -42,7 +42,10 @@ export function satisfiable(
   return canColour(apart, choicesOf);
 }
 
-/** Most rules share no VM with another one, and need no search. undefined: this one does. */
+/**
+ * Decides without a search whether a rule that shares no VM with another rule can be satisfied. Returns undefined if
+ * the rule needs a search.
+ */
 function satisfiableAlone({ kind, per, vms, hosts: named }: Rule, hosts: ReadonlySet<HostName>): boolean | undefined {
   if (vms.length === 0) return true;
   if (kind === "on") return named.some((host) => hosts.has(host));

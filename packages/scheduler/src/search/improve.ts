@@ -247,7 +247,7 @@ class Search {
 
 const noMove = { vm: 0, target: 0, gain: -Infinity } as const;
 
-/** Smaller differences are rounding errors, and could make the search endless. */
+/** Minimum difference of scores that counts. Smaller ones are rounding errors, and could make the search endless. */
 const minDifference = 1e-9;
 
 const maxExchangePasses = 3;

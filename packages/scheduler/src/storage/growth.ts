@@ -34,5 +34,5 @@ export function fullAt(freeBytes: number, growth: number | null, nowMs: number):
   return days > maxForecastDays ? null : new Date(nowMs + days * dayMs).toISOString();
 }
 
-/** A forecast from one week is meaningless beyond a year. */
+/** Maximum range of a forecast. One week of samples says nothing beyond a year. */
 const maxForecastDays = 365;

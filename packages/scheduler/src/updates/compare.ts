@@ -71,5 +71,5 @@ const clockToleranceMs = 1_000;
 
 const subjectOf = (reason: string): string => reason.split(",")[0] ?? reason;
 
-/** A new kernel may reserve slightly more memory. */
+/** Share of its earlier memory that a host must have after an update. A new kernel may reserve slightly more memory. */
 const leastMemoryShare = 0.98;

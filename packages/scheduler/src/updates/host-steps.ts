@@ -104,7 +104,7 @@ export interface HostUpdateStep {
 }
 
 const limits = {
-  /** Another package manager may hold its lock for minutes. */
+  /** Timeout for preparing an update. Another package manager may hold its lock for minutes. */
   prepareMs: 600_000,
   reorderMs: 120_000,
   settleMs: 60_000,
@@ -186,17 +186,24 @@ export const maySoonShutDown = (host: UpdatedHost, at: string): boolean =>
 export const isBootOverdue = (host: UpdatedHost, { bootMs }: UpdateSettings, at: string): boolean =>
   isRebootingForUpdate(host) && (host.powerCycle !== undefined || isBootLate(host, bootMs, at));
 
-/** An inhibitor may delay the order, so the time for the boot counts from the last order. */
+/**
+ * True if the boot takes too long. The time counts from the last order to reboot, because an inhibitor may delay the
+ * order.
+ */
 const isBootLate = (host: UpdatedHost, bootMs: number, at: string): boolean =>
   isLate(host, bootMs, at) && msBetween(host.orders.at(-1) ?? host.since, at) >= bootMs;
 
-/** No VM is left that could return. A host that was released before its update can be updated later. */
+/**
+ * Ends the update of a host to which no VM can return. A host that was released before its update can be updated later.
+ */
 export const withoutReturn = (host: UpdatedHost, why: string | null, at: string): UpdatedHost =>
   host.before !== null && host.after === null
     ? waitingHost(host.host, at)
     : { ...inUpdatePhase(host, "done", at), why };
 
-/** An operator has looked at a failed host. Its installation is not repeated. */
+/**
+ * Returns the state of a host after an operator continues the run. The installation on a failed host is not repeated.
+ */
 export function continuedHost(host: UpdatedHost, at: string): UpdatedHost {
   // The time limit of the phase starts again.
   if (host.phase === "preparing" || host.phase === "emptying") return inUpdatePhase(host, host.phase, at);

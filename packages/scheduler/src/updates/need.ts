@@ -35,7 +35,7 @@ export const unconfirmedRemovals = (removes: readonly string[], { allowRemoval =
 /** Packages of one kernel version. Those without a complete version depend on the newest kernel. */
 const oldKernel = /^(?:linux|(?:pve|proxmox)-(?:kernel|headers))-(?:[a-z]+-)*\d+\.\d+\.\d+/;
 
-/** Without these packages, a host may not boot, run VMs, reach its storage or be reachable. */
+/** Packages without which a host may not boot, run VMs, reach its storage or be reachable. */
 const vital = new RegExp(
   `^(?:${[
     "libvirt-daemon|libvirt-clients|qemu-system|qemu-kvm|proxmox-ve|pve-manager|sanlock",

@@ -158,7 +158,7 @@ export class SqlIntents implements Intents {
   }
 }
 
-/** The list of VMs is needed only to continue the task. */
+/** Converts a bulk task to its row. The list of VMs is needed only to continue the task. */
 const rowOf = (record: BulkRecord) => ({
   is_over: Number(record.task.state !== "running"),
   record: JSON.stringify(record),

@@ -101,7 +101,7 @@ function Curves({ samples, network, span }: CurvesProps) {
   );
 }
 
-/** On a smaller scale, all marks would read "0 Mbit/s". */
+/** Minimum scale of the traffic axis. On a smaller scale, all marks would read "0 Mbit/s". */
 const leastScaleBps = 1e6;
 const msPerS = 1_000;
 const steps = {

@@ -84,7 +84,7 @@ export function Palette({ onClose }: { readonly onClose: () => void }) {
       <ul role="listbox" id={`${id}list`} aria-label="Results" aria-busy={!isSettled} hidden={entries.length === 0}>
         {entries.map((entry, index) => (
           <li
-            // Several ports of a host differ only in their title.
+            // The key includes the title, because several ports of a host differ only in their title.
             key={`${entry.to} ${entry.what} ${entry.title}`}
             role="option"
             id={`${id}${index}`}

@@ -15,7 +15,7 @@ export interface CodeLineProps {
   readonly isOpen?: boolean;
 }
 
-/** Longer commands take one line until the user opens them. */
+/** Maximum length of a command that is shown completely. Longer ones take one line until the user opens them. */
 const shortChars = 100;
 
 export function CodeLine({ text, shown = text, label = "Copy command", curl, isOpen = false }: CodeLineProps) {

@@ -30,5 +30,5 @@ export function firstClause(text: string): string {
   return text.length <= shortChars || end < 0 ? text : text.slice(0, shortStart + end);
 }
 
-/** A shorter beginning is only the name of an object. */
+/** Minimum length of a shortened text. A shorter beginning is only the name of an object. */
 const shortStart = 15;

@@ -15,7 +15,7 @@ export const percent = (ratio: number | null | undefined): string =>
 export const gibibytes = (mebibytes: number | null | undefined): string =>
   mebibytes === null || mebibytes === undefined ? unknown : `${one.format(mebibytes / 1_024)} GiB`;
 
-/** Data sizes have the same unit as memory. */
+/** Formats a size in bytes with the same unit as memory. */
 export const dataSize = (bytes: number | null | undefined): string =>
   gibibytes(bytes === null || bytes === undefined ? bytes : bytes / bytesPerMiB);
 

@@ -6,7 +6,7 @@ import { startTransition, useEffect, useState } from "react";
 import type { Answer } from "../data/use-answer.ts";
 import { limits } from "../limits.ts";
 
-/** No row is lower. */
+/** Minimum height of a table row. */
 const rowPx = 30;
 
 /** @returns undefined for all rows. */

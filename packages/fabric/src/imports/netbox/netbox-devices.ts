@@ -299,7 +299,10 @@ function chassisNames(devices: readonly Source[], names: ReadonlyMap<number, str
 const isTunnel = ({ source, name }: NetboxInterface): boolean =>
   choiceOf(at(source, "type")) === "virtual" && /^(?:tu|gre|gr-|ipsec|ipip|vti|st\d|wg|vpn|ppp|l2tp)/i.test(name);
 
-/** The remote end is unknown: packets may be routed through the tunnel, but it carries no VLAN. */
+/**
+ * Port settings of a tunnel. Its remote end is unknown: packets may be routed through the tunnel, but it carries no
+ * VLAN.
+ */
 const tunnelEnd = { vlans: { kind: "trunk", trunks: [] }, isRouted: true, hasUnknownCable: true } as const;
 
 function isManagement(port: Source): boolean {
@@ -310,7 +313,7 @@ function isPort(port: Source): boolean {
   return !isManagement(port) && !virtualTypes.has(choiceOf(at(port, "type")) ?? "");
 }
 
-/** NetBox names are optional and unique only within a site and tenant. */
+/** Gives each device a unique name. NetBox names are optional and unique only within a site and tenant. */
 function uniqueNames(devices: readonly Source[]): ReadonlyMap<number, string> {
   const given = devices.map((device) => maybeText(at(device, "name")) ?? `device-${numberOf(at(device, "id"))}`);
   const names = new Map<number, string>();

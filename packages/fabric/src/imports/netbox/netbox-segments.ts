@@ -126,7 +126,7 @@ const places: Readonly<Record<string, string>> = {
 
 type SiteOf = (type: string, id: number | undefined) => string | undefined;
 
-/** Since NetBox 4.2 the site of a cluster is in its scope. */
+/** Finds the site of an object. Since NetBox 4.2 the site of a cluster is in its scope. */
 function siteTable(netbox: NetboxExport): SiteOf {
   return (type, id) => {
     const path = places[type];

@@ -195,7 +195,7 @@ function ConsoleView({ vm, kind }: { readonly vm: VmId; readonly kind: ConsoleKi
   );
 }
 
-/** Consoles of several VMs can stay open beside the other pages. */
+/** Opens the console in its own window, so that consoles of several VMs can stay open beside the other pages. */
 function openWindow(vm: VmId): void {
   window.open(window.location.href, `console-${vm}`, "popup,width=1040,height=860");
 }

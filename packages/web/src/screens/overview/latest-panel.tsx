@@ -7,7 +7,7 @@ import { groupEvents } from "../../show/event-groups.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 
 const shownEvents = 10;
-/** One migration has up to two dozen events, which are shown as one line. */
+/** Number of events that the panel reads. One migration has up to two dozen events, which are shown as one line. */
 const readEvents = 100;
 
 export function LatestPanel() {

@@ -38,7 +38,7 @@ export function readCumulus(syntax: CumulusSyntax, file: string, lines: readonly
   return config;
 }
 
-/** Earlier releases have other defaults, and their configurations do not name the release. */
+/** Default MTU with NVUE. Earlier releases have other defaults, and their configurations do not name the release. */
 const nvueMtu = 9216;
 
 function roleOf(name: string, stanza: Stanza | undefined): InterfaceRole {

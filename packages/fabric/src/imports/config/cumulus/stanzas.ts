@@ -209,7 +209,7 @@ function readNvue(text: string, line: number, add: Add): void {
   else apply(nvueSystemRules, [system], text, line, add);
 }
 
-/** The path to each value of `nv config show` is its `nv set` command. */
+/** Converts the YAML of `nv config show` to commands: the path to each value is its `nv set` command. */
 function commandsOfYaml(lines: readonly Line[]): readonly Line[] {
   const parents: { readonly indent: number; readonly key: string }[] = [];
   return lines.flatMap(({ text, number, indent = 0 }) => {

@@ -106,7 +106,7 @@ export class Cabling {
     }
   }
 
-  /** A /30 or /31 has room for two addresses, so their interfaces are neighbours. */
+  /** Adds links between interfaces in the same /30 or /31, because such a subnet has room for only two addresses. */
   addPointToPoint(): void {
     const ends = new Map<
       string | undefined,

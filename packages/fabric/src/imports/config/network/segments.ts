@@ -92,7 +92,10 @@ export function segmentTable(
   return { segments, attachments, unplaced: addressed.filter((one) => !vlans.has(one)) };
 }
 
-/** Longer lists allow ranges for later use. They do not show which VLANs exist. */
+/**
+ * Maximum length of a trunk's list from which VLANs are inferred. Longer lists allow ranges for later use, and do not
+ * show which VLANs exist.
+ */
 const listedVlansMax = 512;
 
 /** Returns the VLANs that a switch defines. If its configuration does not show them, its ports do. */

@@ -41,7 +41,7 @@ const pager =
   /<?-{2,3} ?\(?more(?: \d+%)?\)? ?-{2,3}>?(?:, next page: Space, next line: Enter, quit: (?:q|Control-C))?/i;
 /** Escape sequences, and control characters that do not move the cursor. */
 const escapes = /[^\P{Cc}\n\r\t\b](?:\[[\d;?]*[a-zA-Z]|[=>])?|\uFEFF/gu;
-/** PuTTY and SecureCRT can begin each line with the time. */
+/** Time at the start of a line, as the logs of PuTTY and SecureCRT can have it. */
 const timestamp = /^\[(?:\d{4}-\d\d-\d\d[ T])?\d\d:\d\d:\d\d(?:\.\d+)?\] ?/;
 
 function linesOf(text: string): readonly Line[] {
