@@ -99,9 +99,9 @@ async function watchAll(switches: number, signal: AbortSignal): Promise<Figures>
     const state = join(folder, "state");
     service = await ServiceProcess.startOver(["--inventory", inventory], state, signal);
     const healthy = new Set(opened.ports.slice(slow, switches));
-    const registry = new SwitchRegistry(state);
+    const switchRegistry = new SwitchRegistry(state);
     for (const port of opened.ports)
-      registry.set(`leaf${port}`, { address: "127.0.0.1", port, login: { version: "2c", community: "public" } });
+      switchRegistry.set(`leaf${port}`, { address: "127.0.0.1", port, login: { version: "2c", community: "public" } });
     return { switches, ...(await costOf(service, healthy, signal)), mostAtOnce: await mostAtOnceOf(child) };
   } finally {
     await service?.stop();

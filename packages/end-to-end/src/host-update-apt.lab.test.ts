@@ -1,7 +1,7 @@
 /** `trunkline host update` with real apt, systemd and sudo on two containers. The VM vm1 runs on ct1. */
 import { readFileSync, readdirSync, readlinkSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { Containers, containerTestMs, patiently } from "./testing/containers.fixture.ts";
+import { Containers, containerTestMs, longPoll } from "./testing/containers.fixture.ts";
 
 const hosts = new Containers(`upa${process.pid}`);
 const name = "site-agent";
@@ -47,7 +47,7 @@ describe.runIf(process.getuid?.() === 0)("host updates with apt", { timeout: con
     // On a busy machine, a host may not answer within the time that doctor gives it.
     const doctor = await vi.waitUntil(
       async () => /ct2 sudo.*/.exec((await hosts.command("doctor").ended).stdout),
-      patiently,
+      longPoll,
     );
     await hosts.lab.on("ct2", "mv /root/admin /etc/sudoers.d");
     expect(first.stdout).toContain(`ct1: 1 kept back: ${name}`);
@@ -112,7 +112,7 @@ describe.runIf(process.getuid?.() === 0)("host updates with apt", { timeout: con
     const plan = await vi.waitUntil(async () => {
       const ended = await update("run", "ct1", "--dry-run");
       return !ended.stdout.includes("repeat the dry run") && ended;
-    }, patiently);
+    }, longPoll);
     expect([plan.exitCode, plan.stdout]).toEqual([1, expect.stringMatching(/REMOVES +ct1: ifenslave\n +BLOCKED/)]);
     expect(plan.stdout).toContain("no host is left for a failover");
     const run = await update("run", "ct1");

@@ -1,6 +1,6 @@
 /** Faults during the update of a container with real apt and systemd, and one VM. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import { Containers, containerTestMs, patiently } from "./testing/containers.fixture.ts";
+import { Containers, containerTestMs, longPoll } from "./testing/containers.fixture.ts";
 
 const hosts = new Containers(`upf${process.pid}`);
 const spare = `<domain type="qemu"><name>spare</name><memory unit="MiB">32</memory>
@@ -17,7 +17,7 @@ describe.runIf(process.getuid?.() === 0)("the update of a host", { timeout: cont
 
   const on = async (script: string): Promise<string> => await hosts.lab.on(host, script);
   const events = async (): Promise<readonly string[]> => (await on("cat /var/log/events")).split("\n");
-  const installs = async (): Promise<void> => await expect.poll(events, patiently).toContain("install");
+  const installs = async (): Promise<void> => await expect.poll(events, longPoll).toContain("install");
 
   async function begin(files: Readonly<Record<string, string>> = {}): Promise<void> {
     version += 1;
@@ -35,7 +35,7 @@ describe.runIf(process.getuid?.() === 0)("the update of a host", { timeout: cont
 
   async function takeBack(): Promise<void> {
     await on("touch /run/go");
-    await expect.poll(async () => await on("dpkg --configure -a; rm -f /run/reboot-required"), patiently).toBeDefined();
+    await expect.poll(async () => await on("dpkg --configure -a; rm -f /run/reboot-required"), longPoll).toBeDefined();
     await hosts.succeeds("host", "maintenance", "exit", host);
   }
 
@@ -46,7 +46,7 @@ describe.runIf(process.getuid?.() === 0)("the update of a host", { timeout: cont
   }
 
   async function rebootsFrom(bootId: string): Promise<void> {
-    await expect.poll(async () => await hosts.bootIdOf(host), patiently).not.toBe(bootId);
+    await expect.poll(async () => await hosts.bootIdOf(host), longPoll).not.toBe(bootId);
   }
 
   beforeAll(async () => {
@@ -57,7 +57,7 @@ describe.runIf(process.getuid?.() === 0)("the update of a host", { timeout: cont
   }, containerTestMs);
 
   beforeEach(async () => {
-    await vi.waitUntil(async () => await hosts.areReady(), patiently);
+    await vi.waitUntil(async () => await hosts.areReady(), longPoll);
     host = (await hosts.vmsOn("ct1")) === "vm1" ? "ct1" : "ct2";
     await on("rm -f /run/go; : >/var/log/events");
   }, containerTestMs);

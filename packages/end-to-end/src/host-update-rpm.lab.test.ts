@@ -7,7 +7,7 @@ import { hostName } from "@trunkline/model";
 import type { InstallProgress } from "@trunkline/model";
 import type { HostSoftware, InstallConsent } from "@trunkline/ports";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { containerTestMs, containersUp, patiently } from "./testing/containers.fixture.ts";
+import { containerTestMs, containersUp, longPoll } from "./testing/containers.fixture.ts";
 
 const name = `upr${process.pid}`;
 const never = new AbortController().signal;
@@ -44,7 +44,7 @@ describe.runIf(process.getuid?.() === 0)("host updates with rpm", { timeout: con
       const progress = await software.progress(`r${runs}`, never);
       expect(progress.kind).not.toBe("running");
       return progress;
-    }, patiently);
+    }, longPoll);
   }
 
   const packagesOn = async (host: string): Promise<string> =>

@@ -189,9 +189,9 @@ test("stops waiting for a hanging libvirt when the caller's timeout ends, and op
 
 test("a caller that aborts while the connection is opened does not affect other callers", async () => {
   const { hypervisor } = await hostWith([smallVm(1)]);
-  const impatient = new AbortController();
-  const surveys = [hypervisor.survey(noKnownVms, impatient.signal), hypervisor.survey(noKnownVms, never)];
-  impatient.abort();
+  const earlyAbort = new AbortController();
+  const surveys = [hypervisor.survey(noKnownVms, earlyAbort.signal), hypervisor.survey(noKnownVms, never)];
+  earlyAbort.abort();
   const [first, second] = await Promise.allSettled(surveys);
   expect(first?.status).toBe("rejected");
   expect(second?.status === "fulfilled" ? "fulfilled" : (second?.reason as unknown)).toBe("fulfilled");

@@ -42,7 +42,7 @@ export function physicalSwitches(stateFolder: string, clock: Clock, wholeWithinM
       release();
     }
   };
-  const registry = new SwitchRegistry(stateFolder);
+  const switchRegistry = new SwitchRegistry(stateFolder);
   const watched = new Map<string, { readonly kept: StoredSwitch; readonly device: WatchedSwitch }>();
   let rounds: NodeJS.Timeout | undefined;
   const forget = (name: string): void => {
@@ -52,14 +52,14 @@ export function physicalSwitches(stateFolder: string, clock: Clock, wholeWithinM
   const list = (): readonly PhysicalSwitch[] => {
     rounds ??= setInterval(list, limits.switchRegistryPollMs).unref();
     tables.takeBack(clock.nowMs() - limits.macTableMs);
-    const kept = storedIn(registry);
+    const kept = storedIn(switchRegistry);
     for (const [name, before] of watched) if (!isDeepStrictEqual(kept.get(name), before.kept)) forget(name);
     for (const [name, entry] of kept) {
       if (watched.has(name)) continue;
       const place = { name, address: entry.address, port: entry.port, login: loginText(entry) };
       watched.set(name, {
         kept: entry,
-        device: new WatchedSwitch(place, readerOf(registry, name, { pace, macsInTurn }), options),
+        device: new WatchedSwitch(place, readerOf(switchRegistry, name, { pace, macsInTurn }), options),
       });
     }
     return [...watched.values()].map(({ device }) => device);
@@ -67,7 +67,7 @@ export function physicalSwitches(stateFolder: string, clock: Clock, wholeWithinM
   return {
     list,
     evpn: () =>
-      [...storedIn(registry)].flatMap(([name, { address, port, login }]) =>
+      [...storedIn(switchRegistry)].flatMap(([name, { address, port, login }]) =>
         login.version === "ssh" ? [frrSwitch(name, sshShellOf({ address, port, user: login.user }))] : [],
       ),
     close: () => {

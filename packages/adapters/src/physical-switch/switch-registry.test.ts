@@ -24,26 +24,26 @@ const leaf2: SnmpAccess = {
 };
 
 it("logins of switches are restored unchanged, but are encrypted on disk and readable only by the owner", () => {
-  const registry = new SwitchRegistry(folder);
-  registry.set("leaf1", leaf1);
-  registry.set("leaf2", leaf2);
+  const switchRegistry = new SwitchRegistry(folder);
+  switchRegistry.set("leaf1", leaf1);
+  switchRegistry.set("leaf2", leaf2);
   expect([...new SwitchRegistry(folder).list().keys()]).toEqual(["leaf1", "leaf2"]);
-  expect([registry.open("leaf1"), registry.open("leaf2")]).toEqual([leaf1, leaf2]);
+  expect([switchRegistry.open("leaf1"), switchRegistry.open("leaf2")]).toEqual([leaf1, leaf2]);
   expect(readFileSync(file, "utf8")).not.toMatch(/a-secret|authentic1|secretive1/);
   expect(statSync(file).mode & 0o077).toBe(0);
 });
 
 it("a stored login cannot be decrypted for another address", () => {
-  const registry = new SwitchRegistry(folder);
-  registry.set("leaf1", leaf1);
+  const switchRegistry = new SwitchRegistry(folder);
+  switchRegistry.set("leaf1", leaf1);
   writeFileSync(file, readFileSync(file, "utf8").replace("192.0.2.7", "192.0.2.66"));
-  expect(() => registry.open("leaf1")).toThrow(/cannot be decrypted/);
+  expect(() => switchRegistry.open("leaf1")).toThrow(/cannot be decrypted/);
 });
 
 it("a removed switch is unknown, and an invalid file is refused", () => {
-  const registry = new SwitchRegistry(folder);
-  expect([registry.remove("leaf2"), registry.remove("leaf2")]).toEqual([true, false]);
-  expect(() => registry.open("leaf2")).toThrow(/there is no switch "leaf2/);
+  const switchRegistry = new SwitchRegistry(folder);
+  expect([switchRegistry.remove("leaf2"), switchRegistry.remove("leaf2")]).toEqual([true, false]);
+  expect(() => switchRegistry.open("leaf2")).toThrow(/there is no switch "leaf2/);
   writeFileSync(file, "{}");
-  expect(() => registry.list()).toThrow(/is damaged, or belongs to another version/);
+  expect(() => switchRegistry.list()).toThrow(/is damaged, or belongs to another version/);
 });

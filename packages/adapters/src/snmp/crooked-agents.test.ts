@@ -42,8 +42,8 @@ it("agents with wrong order, endless tables or hidden LLDP report their problem 
     endless: await open(device, () => Array.from({ length: 25 }, () => [`${ifType}.${(row += 1)}`, 6] as const)),
     hidden: await open([], () => []),
   };
-  const book = new SwitchRegistry(folder);
-  for (const [name, { access }] of Object.entries(switches)) book.set(name, access);
+  const switchRegistry = new SwitchRegistry(folder);
+  for (const [name, { access }] of Object.entries(switches)) switchRegistry.set(name, access);
   const watched = physicalSwitches(folder, systemClock);
   try {
     const { signal } = new AbortController();

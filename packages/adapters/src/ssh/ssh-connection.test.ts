@@ -33,9 +33,9 @@ describe("the ssh connection to a host", () => {
   it("is opened once for all callers, even if one of them aborts", async () => {
     const ssh = standInSsh("sleep 0.3");
     const connection = connectionWith(ssh);
-    const impatient = connection.open(AbortSignal.timeout(20));
+    const earlyAbort = connection.open(AbortSignal.timeout(20));
     const others = Array.from({ length: 5 }, async () => await connection.open(never));
-    await expect(impatient).rejects.toThrow(/aborted/);
+    await expect(earlyAbort).rejects.toThrow(/aborted/);
     await Promise.all(others);
     expect(logins(ssh)).toBe(1);
     expect((await run(connection, ["echo", "there"])).stdout).toBe("there\n");

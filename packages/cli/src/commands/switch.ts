@@ -126,14 +126,14 @@ async function show(name: string, options: GlobalOptions): Promise<void> {
 }
 
 async function add(name: string, options: AddOptions): Promise<void> {
-  const registry = registryOf(options);
-  if (registry.list().has(name))
+  const switchRegistry = registryOf(options);
+  if (switchRegistry.list().has(name))
     throw new TrunklineError("switch.exists", `there is already a switch "${name}"`, {
       hint: `To change its login, remove the switch and add it again: ${commandLine(["trunkline", "switch", "remove", name])}`,
     });
   const access = readSwitchAccess(options.address ?? name, options);
   const answer = options.check ? await ask(access) : undefined;
-  registry.set(name, access);
+  switchRegistry.set(name, access);
   if (answer !== undefined) for (const line of remarkLines(answer.remarks)) note(line);
   const added = { name, address: access.address, port: access.port };
   if (options.json === true) printJson({ switch: added, remarks: answer?.remarks ?? [] });

@@ -25,7 +25,7 @@ export async function followBatch<Begun extends Batch | null>(
     cancel.addEventListener("abort", onCancel, { once: true });
     if (cancel.aborted) onCancel();
     const moves = new Set<string>();
-    const teller = new PhasePrinter();
+    const phasePrinter = new PhasePrinter();
     let printed = "";
     for await (const message of stream) {
       if (message.kind === "reset") {
@@ -40,7 +40,7 @@ export async function followBatch<Begun extends Batch | null>(
         if (!json && counts !== printed) note(counts);
         printed = counts;
         if (event.batch.state !== "running") break;
-      } else if (!json && event.kind === "move" && moves.has(event.move)) teller.print(event);
+      } else if (!json && event.kind === "move" && moves.has(event.move)) phasePrinter.print(event);
     }
     cancel.removeEventListener("abort", onCancel);
     return await showBatch(client, begun.id);

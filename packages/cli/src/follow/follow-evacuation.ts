@@ -30,11 +30,11 @@ export async function followEvacuation(
     if (!waits || answer.evacuation.state !== "running") return answer.evacuation;
     // Events use the name from the inventory, which may differ from the typed name.
     const { host } = answer.evacuation;
-    const teller = new PhasePrinter();
+    const phasePrinter = new PhasePrinter();
     for await (const message of stream) {
       if (message.kind !== "event") continue;
       const { event } = message.event;
-      if (!json) teller.print(event);
+      if (!json) phasePrinter.print(event);
       if (event.kind === "maintenance" && event.host === host && event.maintenance === "no")
         throw new TrunklineError("move.cancelled", `the evacuation of ${host} was cancelled`);
       if (event.kind === "evacuation" && event.evacuation.host === host && event.evacuation.state !== "running")

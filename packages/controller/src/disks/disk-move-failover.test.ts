@@ -96,7 +96,7 @@ describe("if the host fails", () => {
   it("right after the move, the VM starts on another host from its new disk", async () => {
     await duringMove(async ({ cluster, clock, service, move, usedDisk }) => {
       await clock.sleep(200_000, never);
-      for (let looks = 0; looks < 2_000 && (await service.diskMoves.find(move)).report === null; looks += 1)
+      for (let polls = 0; polls < 2_000 && (await service.diskMoves.find(move)).report === null; polls += 1)
         await clock.sleep(50, never);
       expect((await service.diskMoves.find(move)).report).toMatchObject({ outcome: "completed", uses: moved });
       cluster.turnOff("h1");

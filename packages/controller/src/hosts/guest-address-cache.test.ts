@@ -4,7 +4,7 @@ import type { World } from "@trunkline/ports";
 import { snapshotOf } from "../../../server/src/plane.fixture.ts";
 import { GuestAddressCache } from "./guest-address-cache.ts";
 
-it("the address book reads the addresses of guests soon after the first host has answered, and again later", async () => {
+it("the cache reads the addresses of guests soon after the first host has answered, and again later", async () => {
   const end = new AbortController();
   const pauses: number[] = [];
   const none: Snapshot = { ...snapshotOf(1, 1), vms: [] };

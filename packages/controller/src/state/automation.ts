@@ -9,9 +9,9 @@ export class AutomationSwitch implements AutomationPlane {
   readonly #eventWriter: ClusterEventWriter;
   readonly #clock: Clock;
 
-  constructor(intents: CurrentIntents, news: ClusterEventWriter, clock: Clock) {
+  constructor(intents: CurrentIntents, eventWriter: ClusterEventWriter, clock: Clock) {
     this.#intents = intents;
-    this.#eventWriter = news;
+    this.#eventWriter = eventWriter;
     this.#clock = clock;
   }
 

@@ -12,16 +12,16 @@ it("cluster events that arrive together are stored in one write, and then publis
   const written: number[] = [];
   const published: ClusterEvent[] = [];
   const events = { appendAll: async (some: readonly ClusterEvent[]) => void written.push(some.length) };
-  const news = new ClusterEventWriter({
+  const eventWriter = new ClusterEventWriter({
     clock: { ...frozenClock, sleep: async () => undefined },
     events: events as unknown as EventLog,
     log: silentLog,
   });
-  news.written.listen((some) => void published.push(...some));
+  eventWriter.written.listen((some) => void published.push(...some));
   const hosts = Array.from({ length: 300 }, (_, at) => up(`h${at}`));
-  await news.add(hosts.slice(0, 1));
+  await eventWriter.add(hosts.slice(0, 1));
   expect(written).toEqual([1]);
-  await Promise.all(hosts.slice(1).map(async (event) => await news.add([event])));
+  await Promise.all(hosts.slice(1).map(async (event) => await eventWriter.add([event])));
   expect(written).toEqual([1, 299]);
   expect(published).toEqual(hosts);
 });
@@ -30,13 +30,13 @@ it("cluster events are published even if they could not be stored", async () => 
   const published: ClusterEvent[] = [];
   const events = { appendAll: async () => await Promise.reject(new Error("the disk is full")) };
   const warnings: string[] = [];
-  const news = new ClusterEventWriter({
+  const eventWriter = new ClusterEventWriter({
     clock: { ...frozenClock, sleep: async () => undefined },
     events: events as unknown as EventLog,
     log: { ...silentLog, warn: (text) => void warnings.push(text) },
   });
-  news.written.listen((some) => void published.push(...some));
-  await news.add([up("h1")]);
+  eventWriter.written.listen((some) => void published.push(...some));
+  await eventWriter.add([up("h1")]);
   expect(published).toEqual([up("h1")]);
   expect(warnings).toEqual(["could not store events: the disk is full"]);
 });
@@ -49,15 +49,15 @@ it("waiting cluster events are stored when the controller stops", async () => {
       signal.addEventListener("abort", () => reject(new Error("over")));
     });
   };
-  const news = new ClusterEventWriter({
+  const eventWriter = new ClusterEventWriter({
     clock: { ...frozenClock, sleep },
     events: events as unknown as EventLog,
     log: silentLog,
   });
-  await news.add([up("h1")]);
-  void news.add([up("h2")]);
+  await eventWriter.add([up("h1")]);
+  void eventWriter.add([up("h2")]);
   await Promise.resolve();
   expect(written).toEqual([up("h1")]);
-  await news.end();
+  await eventWriter.end();
   expect(written).toEqual([up("h1"), up("h2")]);
 });

@@ -14,7 +14,7 @@ export const containerTestMs = 1_500_000;
 
 const port = 7_480;
 
-export const patiently = { timeout: containerTestMs, interval: 1_000 } as const;
+export const longPoll = { timeout: containerTestMs, interval: 1_000 } as const;
 
 export async function containersUp(name: string, topology: string): Promise<ContainerLab> {
   await labUp({ name, topology });
@@ -51,7 +51,7 @@ export class Containers {
     const ended = this.#service.ended.then(({ stderr }) => {
       throw new Error(`the controller has ended:\n${stderr}`);
     });
-    await Promise.race([ended, vi.waitFor(async () => await this.#get("/ready"), patiently)]);
+    await Promise.race([ended, vi.waitFor(async () => await this.#get("/ready"), longPoll)]);
   }
 
   async kill(): Promise<void> {
@@ -85,7 +85,7 @@ export class Containers {
       const host = run?.hosts[0];
       return run?.state !== "running" || host?.phase === phase || host?.tookMs[phase] !== undefined;
     };
-    await vi.waitUntil(isReached, patiently);
+    await vi.waitUntil(isReached, longPoll);
   }
 
   /** True if all hosts answer and accept VMs. */
@@ -97,10 +97,7 @@ export class Containers {
   /** Starts an apt-get that holds the lock of dpkg, as one does while it waits for the answer to its question. */
   async holdLock(host: string): Promise<void> {
     await this.lab.on(host, "systemd-run --unit other-apt sh -c 'sleep infinity | apt-get remove nftables'");
-    await vi.waitFor(
-      async () => await this.lab.on(host, "journalctl -u other-apt | grep 'will be REMOVED'"),
-      patiently,
-    );
+    await vi.waitFor(async () => await this.lab.on(host, "journalctl -u other-apt | grep 'will be REMOVED'"), longPoll);
   }
 
   async releaseLock(host: string): Promise<void> {
@@ -112,7 +109,7 @@ export class Containers {
       const run = await this.newestRun();
       if (run?.state === "running") throw new Error(`the run has not ended: ${JSON.stringify(run.hosts)}`);
       return run;
-    }, patiently);
+    }, longPoll);
   }
 
   async vmsOn(host: string): Promise<string> {

@@ -155,7 +155,7 @@ describe("flows that share tracks", () => {
   });
 });
 
-describe("hosts in the same group of alikeHost", () => {
+describe("hosts in the same group of equivalentHost", () => {
   const group = (settings: Parameters<typeof specOf>[0], host: string): number | undefined =>
     equivalentHost(indexFabric(buildFabric(specOf(settings))), host)?.group;
   const plain = { ports: {}, isBonded: true, gateway: "hsrp", hasService: false } as const;

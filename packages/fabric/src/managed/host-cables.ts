@@ -28,7 +28,7 @@ export function withHostCables(base: Fabric, hosts: readonly ManagedHost[], hint
     }
     links.set(linkId(link), link);
   };
-  const heard = new Set<string>();
+  const received = new Set<string>();
   for (const { name: host, network } of hosts)
     for (const { name: port, neighbour } of network.uplinks) {
       if (neighbour === undefined) continue;
@@ -36,8 +36,8 @@ export function withHostCables(base: Fabric, hosts: readonly ManagedHost[], hint
       const { far, isKnown } = farEndOf(neighbour, devices);
       if (hostNames.has(far.device) || (!isKnown && linkAt.has(endName(near)))) continue;
       // Several hosts hear the same port if a switch without CDP or LLDP is between them.
-      if (heard.has(endName(far))) continue;
-      heard.add(endName(far));
+      if (received.has(endName(far))) continue;
+      received.add(endName(far));
       if (!isKnown) devices.set(far.device, withUnknownPort(devices.get(far.device), far));
       plug({ a: near, b: far, source: neighbour.protocol, origin: "observed" });
     }

@@ -80,8 +80,8 @@ function nicResults(question: Question): readonly NicResult[] {
     message: (vm) => `it is unknown whether the network reaches ${vm} on ${target.name}: ${why}`,
   });
   if (nic.unknown !== undefined) return [unknown(nic.unknown)];
-  const doubt = target.network.unknown ?? target.silent;
-  if (doubt !== undefined) return [unknown(doubt, "bridge-present"), unknown(doubt)];
+  const uncertainty = target.network.unknown ?? target.silent;
+  if (uncertainty !== undefined) return [unknown(uncertainty, "bridge-present"), unknown(uncertainty)];
   const [before, network] = [networkNamed(source, nic.network), networkNamed(target, nic.network)];
   const noun = nounOf(network ?? before);
   if (network === undefined)
@@ -151,7 +151,7 @@ function vlanResults(question: Question, network: ManagedNetwork, nic: NicPlace,
     return [{ rule: "vlan-heard", severity: "pass", subject, message }, ...faults];
   }
   const undecided = { subject, why: `the uplinks of ${subject} cannot be judged`, advice: undefined };
-  const doubts = (verdict.unknown.length > 0 ? verdict.unknown : [undecided]).map(
+  const uncertainties = (verdict.unknown.length > 0 ? verdict.unknown : [undecided]).map(
     ({ subject: port, why, advice }): NicResult => ({
       rule,
       severity: "unknown",
@@ -160,7 +160,7 @@ function vlanResults(question: Question, network: ManagedNetwork, nic: NicPlace,
       ...defined({ fix: advice }),
     }),
   );
-  return [...doubts, ...faults];
+  return [...uncertainties, ...faults];
 }
 
 const isTag = (vlan: number): boolean => vlan !== networkVlan.untagged && vlan !== networkVlan.all;

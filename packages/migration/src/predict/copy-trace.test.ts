@@ -3,9 +3,9 @@ import { CopyTracer } from "./copy-trace.ts";
 import type { CopySample } from "./copy-trace.ts";
 
 const MiB = 1024 * 1024;
-const traceOf = (looks: readonly CopySample[]): ReturnType<CopyTracer["trace"]> => {
+const traceOf = (samples: readonly CopySample[]): ReturnType<CopyTracer["trace"]> => {
   const tracer = new CopyTracer();
-  for (const look of looks) tracer.observe(look);
+  for (const sample of samples) tracer.observe(sample);
   return tracer.trace();
 };
 const at = (elapsedMs: number, round: number, sentMiB: number, dirtyMiBps?: number): CopySample => ({
@@ -31,8 +31,8 @@ describe("a trace of a copy", () => {
   });
 
   it("combines rounds until they last a second, as QEMU does", () => {
-    const looks = [at(0, 1, 0), at(2000, 2, 100, 10), at(2400, 3, 110, 10), at(3100, 4, 120, 12)];
-    expect(traceOf(looks)?.dirtied).toEqual([
+    const samples = [at(0, 1, 0), at(2000, 2, 100, 10), at(2400, 3, 110, 10), at(3100, 4, 120, 12)];
+    expect(traceOf(samples)?.dirtied).toEqual([
       { overMs: 2000, bytes: 20 * MiB },
       { overMs: 1100, bytes: Math.round(12 * MiB * 1.1) },
     ]);
@@ -44,15 +44,15 @@ describe("a trace of a copy", () => {
   });
 
   it("ignores a late sample of an earlier round", () => {
-    const looks = [at(0, 1, 0), at(2000, 3, 100, 10), at(1990, 2, 99, 10)];
-    expect(traceOf(looks)?.dirtied).toHaveLength(1);
+    const samples = [at(0, 1, 0), at(2000, 3, 100, 10), at(1990, 2, 99, 10)];
+    expect(traceOf(samples)?.dirtied).toHaveLength(1);
   });
 
   it("keeps only the first samples of a long copy", () => {
-    const looks = [
+    const samples = [
       at(0, 1, 0),
       ...Array.from({ length: 100 }, (_, index) => at((index + 1) * 1500, index + 2, 100, 10)),
     ];
-    expect(traceOf(looks)?.dirtied).toHaveLength(16);
+    expect(traceOf(samples)?.dirtied).toHaveLength(16);
   });
 });

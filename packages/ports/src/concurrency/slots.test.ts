@@ -28,15 +28,15 @@ test("all slots can be used at once, and a released slot goes to the caller that
 test("a caller that stops waiting gets no slot, and the next caller gets it instead", async () => {
   const slots = new Slots(1);
   const release = await slots.take(noDeadline, never);
-  const impatient = new AbortController();
-  const waiting = slots.take(noDeadline, impatient.signal);
+  const earlyAbort = new AbortController();
+  const waiting = slots.take(noDeadline, earlyAbort.signal);
   const patient = slots.take(noDeadline, never);
-  impatient.abort();
+  earlyAbort.abort();
   await expect(waiting).rejects.toThrow("aborted");
   release();
   (await patient)();
   (await slots.take(noDeadline, never))();
-  await expect(slots.take(noDeadline, impatient.signal)).rejects.toThrow("aborted");
+  await expect(slots.take(noDeadline, earlyAbort.signal)).rejects.toThrow("aborted");
 });
 
 test("a slot that is held too long is taken back once, and its late release frees no other slot", async () => {
@@ -49,10 +49,10 @@ test("a slot that is held too long is taken back once, and its late release free
   late();
   const third = slots.take(noDeadline, never);
   slots.takeBack(300);
-  const impatient = new AbortController();
-  const fourth = slots.take(noDeadline, impatient.signal);
+  const earlyAbort = new AbortController();
+  const fourth = slots.take(noDeadline, earlyAbort.signal);
   (await next)();
   await third;
-  impatient.abort();
+  earlyAbort.abort();
   await expect(fourth).rejects.toThrow("aborted");
 });

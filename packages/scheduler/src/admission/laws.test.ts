@@ -209,8 +209,10 @@ describe("properties of admission", () => {
         // The old moves end last, so later moves must not have used the slots of the first one.
         for (const { spec: asked, ends } of rounds) {
           for (const end of ends) {
-            const news = queue.inFlight.filter((running) => !olds.has(running.id) && running.id !== move.request.id);
-            const ended = news[end % Math.max(1, news.length)];
+            const admittedNow = queue.inFlight.filter(
+              (running) => !olds.has(running.id) && running.id !== move.request.id,
+            );
+            const ended = admittedNow[end % Math.max(1, admittedNow.length)];
             queue.inFlight = queue.inFlight.filter((running) => running !== ended);
           }
           queue.do({ kind: "ask", spec: asked });

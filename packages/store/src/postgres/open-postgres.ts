@@ -138,9 +138,9 @@ class OpenedStore extends SqlStore<PostgresAccess> implements PostgresStore {
     let last = (await this.events.range()).newest;
     while (!signal.aborted) {
       // Without a reply from the database there are no new events.
-      const news = await this.events.since(last, storeLimits.eventRows).catch(() => []);
-      this.events.deliver(news);
-      last = news.at(-1)?.sequence ?? last;
+      const events = await this.events.since(last, storeLimits.eventRows).catch(() => []);
+      this.events.deliver(events);
+      last = events.at(-1)?.sequence ?? last;
       await this.#clock.sleep(limits.eventPollMs, signal).catch(() => undefined);
     }
   }

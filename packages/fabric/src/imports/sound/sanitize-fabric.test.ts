@@ -41,7 +41,7 @@ const segment = (name: string, vlan: number, facts: Partial<Segment> = {}): Segm
   ...facts,
 });
 
-describe("soundFabric", () => {
+describe("sanitizeFabric", () => {
   it("does not change a valid fabric", () => {
     fc.assert(
       fc.property(arbitraryFabric, (fabric) => {
@@ -54,7 +54,7 @@ describe("soundFabric", () => {
   });
 });
 
-describe("soundFabric: names", () => {
+describe("sanitizeFabric: names", () => {
   it("replaces names that are invalid in documents, everywhere", () => {
     const { fabric, notes } = cleaned({
       sites: [{ name: "DC/1" }],
@@ -113,7 +113,7 @@ describe("soundFabric: names", () => {
   });
 });
 
-describe("soundFabric: segments", () => {
+describe("sanitizeFabric: segments", () => {
   it("merges segments with the same VLAN number in a site, and updates references", () => {
     const { fabric, notes } = cleaned({
       sites: [{ name: "east" }, { name: "west" }],
@@ -156,7 +156,7 @@ describe("soundFabric: segments", () => {
   });
 });
 
-describe("soundFabric: addresses", () => {
+describe("sanitizeFabric: addresses", () => {
   const web = segment("web", 10, { subnets: ["10.0.0.0/24"] });
   const gateway: Gateway = {
     name: "g",
@@ -227,7 +227,7 @@ describe("soundFabric: addresses", () => {
   });
 });
 
-describe("soundFabric: links and ports", () => {
+describe("sanitizeFabric: links and ports", () => {
   it("removes two links at the same port, and links from a device to itself", () => {
     const { fabric, notes } = cleaned({
       devices: [device("a", ["1", "2", "3"]), device("b", ["1"]), device("c", ["1"])],
@@ -264,7 +264,7 @@ describe("soundFabric: links and ports", () => {
   });
 });
 
-describe("soundFabric: aggregation groups", () => {
+describe("sanitizeFabric: aggregation groups", () => {
   const host = (lag: string): Device => device("h1", [grouped("up0", lag), grouped("up1", lag)], { kind: "host" });
 
   it("marks two switches as an MLAG pair if an aggregation group of a host is connected to both", () => {
@@ -377,7 +377,7 @@ const anyGateway = fc.record(
   { requiredKeys: ["name", "segment", "kind", "address", "members"] },
 );
 
-describe("soundFabric: random data", () => {
+describe("sanitizeFabric: random data", () => {
   it("returns a fabric that can be written as a document", () => {
     const parts = fc.record({
       segments: unique(anySegment),
