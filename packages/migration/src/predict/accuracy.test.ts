@@ -32,6 +32,12 @@ describe("accuracy", () => {
     expect(accuracy.uncertain).toBeCloseTo(2 / 3, 9);
   });
 
+  it("has no relative error for a move that sent nothing", () => {
+    const stopped = { ...move(1_000, 1_000), measured: { totalMs: 1_000, downtimeMs: 0, bytes: 0 } };
+    expect(accuracyOf([stopped]).bytes).toBeNull();
+    expect(accuracyOf([stopped, move(1_000, 1_000)]).bytes).toEqual({ median: 0.25, p90: 0.25 });
+  });
+
   it("is unknown without moves", () => {
     expect(accuracyOf([])).toMatchObject({ moves: 0, total: null, endForetold: null, uncertain: null });
   });

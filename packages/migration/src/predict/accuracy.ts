@@ -11,8 +11,13 @@ export function accuracyOf(moves: readonly PredictedMove[]): Accuracy {
   const ended = moves.flatMap(({ predicted, measured }) =>
     measured === null || !predicted.converges ? [] : [{ predicted, measured }],
   );
+  // The move of a stopped VM sends no bytes, and an error relative to zero is not a number.
   const shares = (figure: "totalMs" | "bytes"): ErrorSpread | null =>
-    spread(ended.map(({ predicted, measured }) => Math.abs(predicted[figure] - measured[figure]) / measured[figure]));
+    spread(
+      ended
+        .filter(({ measured }) => measured[figure] > 0)
+        .map(({ predicted, measured }) => Math.abs(predicted[figure] - measured[figure]) / measured[figure]),
+    );
   const ranged = ended.flatMap(({ predicted: { ranges }, measured: { totalMs } }) =>
     ranges === undefined ? [] : [totalMs >= ranges.totalMs.low && totalMs <= ranges.totalMs.high],
   );
