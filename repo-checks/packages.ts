@@ -59,7 +59,7 @@ const packages: Readonly<Record<string, Package>> = {
   controller: { mayUse: ["config", "ports", "scheduler", ...decisions], isPure: false },
   server: { mayUse: ["controller", "config", "api", "ports", ...decisions], isPure: false },
   web: { mayUse: ["api", "ports", "scheduler", ...decisions], isPure: false },
-  election: { mayUse: ["controller", "config", "store", "ports", "model"], isPure: false },
+  election: { mayUse: ["controller", "config", "store", "simulator", "ports", "model"], isPure: false },
   importers: { mayUse: ["scheduler", ...decisions], isPure: false },
   planning: { mayUse: ["importers", "config", "scheduler", ...decisions], isPure: false },
   report: { mayUse: ["fabric", "model"], isPure: false },

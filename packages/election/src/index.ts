@@ -1,1 +1,3 @@
-export { reportReachAndJudge, unfitToLead } from "./host-reach.ts";
+export { reachOf } from "./host-reach.ts";
+export { unfitToLead, waitForLead } from "./leader-election.ts";
+export { LeaderWatch } from "./leader-watch.ts";

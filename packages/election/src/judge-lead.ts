@@ -3,7 +3,7 @@
  * Pure.
  */
 
-interface Reach {
+export interface Reach {
   readonly up: number;
   readonly hosts: number;
 }

@@ -20,7 +20,7 @@ import { TrunklineError, messageOf } from "@trunkline/model";
 import type { Inventory } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { SimulatedCluster, demoCluster } from "@trunkline/simulator";
-import { unfitToLead } from "@trunkline/election";
+import { reachOf, unfitToLead } from "@trunkline/election";
 import { assemble } from "../access/assemble.ts";
 import { announced } from "../access/running-service.ts";
 import type { StateStore } from "../access/state-store.ts";
@@ -178,9 +178,11 @@ async function run(serving: Serving): Promise<void> {
     await notifyReady(`answers at ${url}`, logger);
     const othersReach = store.reachOfOthers?.bind(store);
     if (othersReach !== undefined)
-      void unfitToLead({ service, othersReach, clock: systemClock, logger }, stopping.first).then(async (why) => {
-        if (why !== undefined) await giveUpLead(folder, logger, store, why);
-      });
+      void unfitToLead({ reach: () => reachOf(service), othersReach, clock: systemClock, logger }, stopping.first).then(
+        async (why) => {
+          if (why !== undefined) await giveUpLead(folder, logger, store, why);
+        },
+      );
     await aborted(stopping.first);
   } finally {
     state = { isReady: false, why: "the controller is stopping" };

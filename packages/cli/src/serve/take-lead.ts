@@ -1,6 +1,6 @@
 /**
  * Opens the store of a service. A store file belongs to a single service. A database may have another leader, which
- * this controller follows until the leader's lease ends.
+ * this controller follows until the leader's lease ends. The leader election is in the package `election`.
  */
 import { accessSync, constants, existsSync } from "node:fs";
 import { hostname } from "node:os";
