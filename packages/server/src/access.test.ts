@@ -44,9 +44,9 @@ describe("the rights of each role", () => {
     const pause = { method: "POST", url: "/api/v1/automation/pause", payload: { reason: "because" } } as const;
     await service.app.inject(pause);
     await service.app.inject({ ...pause, headers: bearer(service.tokens.viewer) });
-    expect(service.plane.actions).toEqual([]);
+    expect(service.plane.automation.current()).toEqual({ paused: false });
     await service.app.inject({ ...pause, headers: bearer(service.tokens.operator) });
-    expect(service.plane.actions).toEqual(["pause the-operator"]);
+    expect(service.plane.automation.current()).toMatchObject({ paused: true, by: "the-operator" });
     const log = await service.store.audit.page(undefined, 10);
     expect(log.map(({ actor, role, action, status }) => [actor, role, action, status])).toEqual([
       ["the-operator", "operator", "automation.pause", 200],

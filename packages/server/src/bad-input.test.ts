@@ -6,7 +6,7 @@ import { connect } from "node:net";
 import type { AddressInfo } from "node:net";
 import { problemSchema } from "@trunkline/api";
 import { TrunklineError } from "@trunkline/model";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { listen } from "./listen.ts";
 import { bearer, problemIn, startService } from "./service.fixture.ts";
 import type { ServiceFixture } from "./service.fixture.ts";
@@ -180,13 +180,15 @@ describe("failures of the service", () => {
     });
 
   it("a failed write to the store is reported as such, and the next request works", async () => {
-    service.plane.failure = new TrunklineError("store.failed", "the journal could not be written: disk full");
+    vi.spyOn(service.controller.moves, "request").mockRejectedValueOnce(
+      new TrunklineError("store.failed", "the journal could not be written: disk full"),
+    );
     expect(problemIn(await migrate())).toMatchObject({ status: 503, code: "store.failed" });
     expect((await migrate()).statusCode).toBe(202);
   });
 
   it("an internal error hides its details from the client, but not from the log", async () => {
-    service.plane.failure = new Error("secret sauce");
+    vi.spyOn(service.controller.moves, "request").mockRejectedValueOnce(new Error("secret sauce"));
     const problem = problemIn(await migrate());
     expect(problem).toMatchObject({ status: 500, code: "internal.defect" });
     expect(JSON.stringify(problem)).not.toContain("sauce");
@@ -195,7 +197,7 @@ describe("failures of the service", () => {
   });
 
   it("a timeout is reported as unavailable service", async () => {
-    service.plane.failure = new DOMException("time is up", "TimeoutError");
+    vi.spyOn(service.controller.moves, "request").mockRejectedValueOnce(new DOMException("time is up", "TimeoutError"));
     expect(problemIn(await migrate())).toMatchObject({ status: 503, code: "service.unavailable" });
   });
 });

@@ -1,5 +1,4 @@
 /** Migration of several VMs with one request: plan, batch, idempotency key, rights and audit log. */
-import { TrunklineError } from "@trunkline/model";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { bearer, problemIn, startService } from "./service.fixture.ts";
 import type { ServiceFixture } from "./service.fixture.ts";
@@ -29,16 +28,17 @@ const post = async (payload: object, headers: Readonly<Record<string, string>> =
 const get = async (url: string) => await service.app.inject({ url, headers: bearer(service.tokens.viewer) });
 
 it("errors of a batch refer to the request, not to a command line", async () => {
-  service.plane.failure = new TrunklineError("usage.invalid", "vm-00001 is in the batch twice");
-  const { title, hint } = problemIn(await post(body));
+  const { title, detail, hint } = problemIn(await post({ moves: [...body.moves, { vm: "vm-00001" }] }));
+  expect(detail).toContain("vm-00001");
   expect(title).toContain("request");
   expect(hint).toContain("/api/v1/openapi.json");
 });
 
 it("a dry run returns a plan and changes nothing", async () => {
   const answer = await post({ ...body, dryRun: true });
-  expect([answer.statusCode, answer.json<{ waves: unknown }>().waves]).toEqual([200, []]);
-  expect(service.plane.actions).toEqual([]);
+  expect(answer.statusCode).toBe(200);
+  expect(answer.json<{ waves: unknown }>().waves).toHaveLength(2);
+  expect(await service.plane.batches.list(9)).toEqual([]);
   // Dry runs are not in the audit log, except refused ones.
   expect(await service.store.audit.page(undefined, 1)).toEqual([]);
   const refused = await post({ ...body, dryRun: true }, bearer(service.tokens.viewer));
@@ -56,7 +56,9 @@ it("a repeated request with the same idempotency key returns the same batch and 
     options: { mode: "auto", handover: true },
     state: "running",
   });
-  expect(service.plane.actions).toEqual(["batch vm-00001 vm-00002 the-operator"]);
+  expect(await service.plane.batches.list(9)).toMatchObject([
+    { requestedBy: "the-operator", steps: [{ name: "vm-00001" }, { name: "vm-00002" }] },
+  ]);
   const [entry] = await service.store.audit.page(undefined, 1);
   expect(entry).toMatchObject({ action: "batches.create", subject: "vm-00001 h3 vm-00002" });
 });
@@ -68,7 +70,9 @@ it("batches can be listed, shown and cancelled by ID", async () => {
     id,
     steps: [{ name: "vm-00001", target: "h3" }, {}],
   });
-  expect((await post({}, {}, `/api/v1/batches/${id}/cancel`)).json()).toMatchObject({ state: "cancelled" });
+  expect((await post({}, {}, `/api/v1/batches/${id}/cancel`)).json()).toMatchObject({ calledOff: { kind: "cancel" } });
+  await service.pass(60_000);
+  expect((await get(`/api/v1/batches/${id}`)).json()).toMatchObject({ state: "cancelled" });
   expect(problemIn(await get("/api/v1/batches/nobody"))).toMatchObject({ status: 404, code: "batch.unknown" });
 });
 
@@ -77,5 +81,5 @@ it("viewers cannot start batches, and empty or invalid batches are refused", asy
   expect(problemIn(await post(body, viewer))).toMatchObject({ status: 403, code: "auth.forbidden" });
   for (const wrong of [{ moves: [] }, {}, { ...body, onFailure: "wait" }, { moves: [{ vm: "vm-00001", host: "h3" }] }])
     expect(problemIn(await post(wrong))).toMatchObject({ status: 400, code: "request.invalid" });
-  expect(service.plane.actions).toEqual([]);
+  expect(await service.plane.batches.list(9)).toEqual([]);
 });

@@ -3,6 +3,7 @@ import { request } from "node:http";
 import type { IncomingMessage } from "node:http";
 import { gunzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { hostName } from "@trunkline/model";
 import { acceptsGzip } from "./compact-answers.ts";
 import { listen } from "./listen.ts";
 import { bearer, startService } from "./service.fixture.ts";
@@ -47,7 +48,7 @@ it("omits the body of an answer that the client already has", async () => {
     headers: { etag: tag },
     body: Buffer.alloc(0),
   });
-  service.plane.current = { ...service.plane.current, hosts: [] };
+  await service.plane.hosts.changeQuarantine(hostName("h1"), "its fan is broken", "ann");
   expect((await ask("/api/v1/hosts", { "if-none-match": tag })).status).toBe(200);
 });
 

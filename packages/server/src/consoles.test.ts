@@ -1,7 +1,8 @@
 /** Consoles over real WebSockets: rights, data, end and audit log. */
 import { once } from "node:events";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { WebSocket } from "ws";
+import { TrunklineError } from "@trunkline/model";
 import { listen } from "./listen.ts";
 import { bearer, startService } from "./service.fixture.ts";
 import type { ServiceFixture } from "./service.fixture.ts";
@@ -14,9 +15,11 @@ const open = async (): Promise<void> => {
 };
 afterEach(async () => await service[Symbol.asyncDispose]());
 
+const runningVm = () => service.cluster.vm("vm-00001");
+
 const openConsole = (kind: string, headers: Record<string, string>): WebSocket => {
-  const [vm] = service.plane.current.vms;
-  return new WebSocket(`${url.replace("http", "ws")}/api/v1/vms/${vm?.id ?? ""}/console?kind=${kind}`, { headers });
+  const vm = runningVm();
+  return new WebSocket(`${url.replace("http", "ws")}/api/v1/vms/${vm.id}/console?kind=${kind}`, { headers });
 };
 
 /** Returns the first message, or the reason why the console was not opened. */
@@ -37,9 +40,10 @@ test("an operator can use the serial console, and the audit log contains its ope
   await open();
   const socket = openConsole("serial", bearer(service.tokens.operator));
   expect(await statusOf(socket)).toBe('{"state":"open"}');
-  const answer = once(socket, "message");
-  socket.send(Buffer.from("ls\r"));
-  expect(String((await answer)[0])).toBe("ls\r");
+  let screen = "";
+  socket.on("message", (data: Buffer) => (screen += data.toString()));
+  socket.send(Buffer.from("root"));
+  await expect.poll(() => screen).toMatch(/root$/);
   socket.close();
   await expect
     .poll(subjects)
@@ -48,11 +52,11 @@ test("an operator can use the serial console, and the audit log contains its ope
 
 test("the audit log contains the name and UUID of the VM", async () => {
   await open();
-  const [vm] = service.plane.current.vms;
+  const vm = runningVm();
   const socket = openConsole("serial", bearer(service.tokens.operator));
   await statusOf(socket);
   socket.close();
-  const url = `/api/v1/vms/${vm?.id ?? ""}/power`;
+  const url = `/api/v1/vms/${vm.id}/power`;
   const answer = await service.app.inject({
     method: "POST",
     url,
@@ -64,8 +68,8 @@ test("the audit log contains the name and UUID of the VM", async () => {
   const { items } = log.json<{ readonly items: readonly { readonly action: string; readonly subject: string }[] }>();
   for (const action of ["vms.console", "vms.power"])
     expect(items.find((each) => each.action === action)).toMatchObject({
-      subject: expect.stringContaining(vm?.id ?? "none"),
-      vms: [{ id: vm?.id, name: vm?.name }],
+      subject: expect.stringContaining(vm.id),
+      vms: [{ id: vm.id, name: vm.name }],
     });
 });
 
@@ -78,6 +82,9 @@ test("viewers and unknown clients get no console, and the attempt is recorded", 
 
 test("refuses a console that the VM does not have, with a hint", async () => {
   await open();
+  // Every simulated VM has a screen.
+  const none = new TrunklineError("console.none", "vm-00001 has no VNC screen");
+  vi.spyOn(service.controller.vms, "openConsole").mockRejectedValueOnce(none);
   const refusal = JSON.parse(await statusOf(openConsole("vnc", bearer(service.tokens.operator)))) as unknown;
   expect(refusal).toMatchObject({ state: "refused", problem: { code: "console.none", status: 409 } });
 });
@@ -110,8 +117,8 @@ test("another site cannot open a console with the cookie of a logged-in user", a
 
 test("refuses a console request without WebSocket", async () => {
   await open();
-  const [vm] = service.plane.current.vms;
+  const vm = runningVm();
   const headers = bearer(service.tokens.operator);
-  const answer = await service.app.inject({ url: `/api/v1/vms/${vm?.id ?? ""}/console`, headers });
+  const answer = await service.app.inject({ url: `/api/v1/vms/${vm.id}/console`, headers });
   expect([answer.statusCode, answer.json()]).toMatchObject([400, { code: "request.invalid" }]);
 });

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { emptyFabric } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
-import { snapshotOf } from "./plane.fixture.ts";
+import { snapshotOf } from "../../controller/src/snapshots.fixture.ts";
 import { findAnything } from "./find-anything.ts";
 
 const snapshot = snapshotOf(3, 30);

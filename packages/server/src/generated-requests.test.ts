@@ -4,6 +4,7 @@
  */
 import type { LightMyRequestResponse } from "fastify";
 import { expect, it } from "vitest";
+import type { MoveView } from "@trunkline/controller";
 import { bearer, problemIn, startService } from "./service.fixture.ts";
 import type { ServiceFixture } from "./service.fixture.ts";
 import { RequestMaker } from "./request-maker.fixture.ts";
@@ -15,8 +16,14 @@ const seed = Number(process.env["SEED"] ?? 20_260_303);
 it(`${total} requests generated from seed ${seed} cause no failure of the service`, { timeout: 300_000 }, async () => {
   await using service = await startService({ limits: { eventClients: 1_000, loginsPerMinute: 1 } });
   const served = await service.app.inject("/api/v1/openapi.json");
+  const moves: string[] = [];
+  for (const vm of ["vm-00001", "vm-00002"]) {
+    const headers = bearer(service.tokens.operator);
+    const answer = await service.app.inject({ method: "POST", url: "/api/v1/moves", headers, payload: { vm } });
+    moves.push(answer.json<MoveView>().request.id);
+  }
   const maker = new RequestMaker(served.json<Document>(), seed, {
-    names: ["h1", "h2", "vm-00001", "vm-00002", "m000001", "m000002", "6f1d9d1e-1111-4222-8333-000000000001"],
+    names: ["h1", "h2", "vm-00001", "vm-00002", ...moves, service.cluster.vm("vm-00001").id],
     fields: { vm: ["vm-00001", "vm-00002"], target: ["h1", "h2", "h3"], host: ["h1", "h2"] },
     tokens: Object.values(service.tokens),
   });

@@ -3,7 +3,8 @@
  * service must say so.
  */
 import { TrunklineError } from "@trunkline/model";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import type { MoveView } from "@trunkline/controller";
 import { bearer, problemIn, startService } from "./service.fixture.ts";
 import type { ServiceFixture } from "./service.fixture.ts";
 
@@ -23,6 +24,8 @@ const migrate = async (key: string, payload: object, token = service.tokens.oper
     payload,
   });
 const spec = { vm: "vm-00001", target: "h3" };
+const otherSpec = { vm: "vm-00002", target: "h1" };
+const moves = async () => await service.plane.moves.page({ limit: 9 });
 
 it("a repeated request gets the same answer and acts only once", async () => {
   const first = await migrate("k1", spec);
@@ -31,15 +34,17 @@ it("a repeated request gets the same answer and acts only once", async () => {
   expect(second.body).toBe(first.body);
   expect(second.headers["content-type"]).toBe(first.headers["content-type"]);
   expect([first.headers["idempotency-replayed"], second.headers["idempotency-replayed"]]).toEqual([undefined, "true"]);
-  expect(service.plane.actions).toHaveLength(1);
+  expect(await moves()).toHaveLength(1);
 });
 
 it("a refused request can be repeated with its key", async () => {
-  service.plane.failure = new TrunklineError("host.unreachable", "h3 does not answer");
+  vi.spyOn(service.controller.moves, "request").mockRejectedValueOnce(
+    new TrunklineError("host.unreachable", "h3 does not answer"),
+  );
   expect(problemIn(await migrate("k1", spec))).toMatchObject({ status: 409, code: "host.unreachable" });
   expect((await migrate("k1", spec)).statusCode).toBe(202);
   expect((await migrate("k2", { ...spec, vm: "nobody" })).statusCode).toBe(404);
-  expect((await migrate("k2", spec)).statusCode).toBe(202);
+  expect((await migrate("k2", otherSpec)).statusCode).toBe(202);
 });
 
 it("a dry run is not stored under its key", async () => {
@@ -49,7 +54,8 @@ it("a dry run is not stored under its key", async () => {
 });
 
 it("a refusal that an earlier version stored is not repeated", async () => {
-  await migrate("k1", spec);
+  const { request } = (await migrate("k1", spec)).json<MoveView>();
+  await service.plane.moves.cancel(request.id, "ann");
   const stored = await service.store.answers.find("the-operator", "k1");
   if (stored === undefined) throw new Error("the answer was not stored");
   await service.store.answers.put({ ...stored, answer: { status: 409, body: "{}" } });
@@ -61,29 +67,34 @@ it.each([
   ["a timeout", new DOMException("time is up", "TimeoutError"), 503],
   ["a failure of the store", new TrunklineError("store.failed", "disk full"), 503],
 ])("the result of a request that was interrupted by %s is unknown", async (_, failure, status) => {
-  service.plane.failure = failure;
+  vi.spyOn(service.controller.moves, "request").mockRejectedValueOnce(failure);
   expect((await migrate("k1", spec)).statusCode).toBe(status);
   expect(problemIn(await migrate("k1", spec))).toMatchObject({ status: 409, code: "request.in-doubt" });
 });
 
 it("a different request with the same key is refused, unless another user sends it", async () => {
   await migrate("k1", spec);
-  expect(problemIn(await migrate("k1", { ...spec, target: "h2" }))).toMatchObject({
+  expect(problemIn(await migrate("k1", otherSpec))).toMatchObject({
     status: 422,
     code: "request.key-reused",
   });
-  expect((await migrate("k1", { ...spec, target: "h2" }, service.tokens.admin)).statusCode).toBe(202);
+  expect((await migrate("k1", otherSpec, service.tokens.admin)).statusCode).toBe(202);
 });
 
 it("of two concurrent requests with the same key, one succeeds and the other is refused", async () => {
   let open: () => void = () => undefined;
-  service.plane.gate = new Promise<void>((resolve) => (open = resolve));
+  const gate = new Promise<void>((resolve) => (open = resolve));
+  const request = service.controller.moves.request.bind(service.controller.moves);
+  vi.spyOn(service.controller.moves, "request").mockImplementationOnce(async (...args) => {
+    await gate;
+    return await request(...args);
+  });
   const both = [migrate("k1", spec), migrate("k1", spec)];
   const early = await Promise.race(both);
   expect(problemIn(early)).toMatchObject({ status: 409, code: "request.in-doubt" });
   open();
   expect((await Promise.all(both)).map(({ statusCode }) => statusCode)).toEqual(expect.arrayContaining([202, 409]));
-  expect(service.plane.actions).toHaveLength(1);
+  expect(await moves()).toHaveLength(1);
 });
 
 it("the result of a request that was interrupted by a crash is unknown", async () => {
@@ -92,14 +103,14 @@ it("the result of a request that was interrupted by a crash is unknown", async (
   if (stored === undefined) throw new Error("the answer was not stored");
   await service.store.answers.put({ ...stored, answer: null });
   expect(problemIn(await migrate("k1", spec))).toMatchObject({ status: 409, code: "request.in-doubt" });
-  expect(service.plane.actions).toHaveLength(1);
+  expect(await moves()).toHaveLength(1);
 });
 
 it("keys expire", async () => {
   await migrate("k1", spec);
   service.clock.pass(25 * 3_600_000);
-  expect((await migrate("k1", { ...spec, target: "h2" })).statusCode).toBe(202);
-  expect(service.plane.actions).toHaveLength(2);
+  expect((await migrate("k1", otherSpec)).statusCode).toBe(202);
+  expect(await moves()).toHaveLength(2);
 });
 
 it("an invalid request does not use up its key", async () => {

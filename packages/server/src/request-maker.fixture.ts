@@ -147,7 +147,7 @@ export class RequestMaker {
     if (format === "ipv6") return "2001:db8::1";
     if (pattern?.includes("\\d") === true) return String(this.#below(300));
     if (pattern?.startsWith("^qemu") === true)
-      return this.#pick(["qemu:///system", `qemu+tcp://n${this.#below(50)}/system`, "qemu+tcp://nowhere/system"]);
+      return this.#pick(["qemu:///system", `qemu+tcp://h${this.#below(50)}/system`, "qemu+tcp://nowhere/system"]);
     if (minLength > 8) return "correct horse battery";
     return this.#chance(3) ? `new-${this.#below(12)}` : this.#pick(this.#known.names);
   }

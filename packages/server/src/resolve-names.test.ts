@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { HostObservation } from "@trunkline/model";
 import { hostName, vmId } from "@trunkline/model";
-import { observedVm } from "./plane.fixture.ts";
+import { observedVm } from "../../controller/src/snapshots.fixture.ts";
 import { resolveNames } from "./resolve-names.ts";
 
 const hosts = ["kvm1", "kvm2"].map((name): HostObservation => ({

@@ -1,4 +1,4 @@
-/** The real server with a store in memory and a simulated controller that only records actions. */
+/** The real server with a store in memory and the real controller of a simulated cluster. */
 import { Writable } from "node:stream";
 import type { FastifyInstance, LightMyRequestResponse } from "fastify";
 import { problemSchema, problemType } from "@trunkline/api";
@@ -10,14 +10,15 @@ import { systemClock } from "@trunkline/adapters";
 import { systemRandom } from "@trunkline/adapters";
 import { createLogger } from "@trunkline/config";
 import { openStore } from "@trunkline/store";
+import type { VmSpec } from "@trunkline/simulator";
 import { addToken } from "./auth/credentials.ts";
-import { PlaneFixture, snapshotOf } from "./plane.fixture.ts";
+import { startController } from "./controller.fixture.ts";
+import type { SimulatedController } from "./controller.fixture.ts";
 import { buildServer } from "./server.ts";
 import type { ServerOptions } from "./server-options.ts";
 
-export interface ServiceFixture extends AsyncDisposable {
+export interface ServiceFixture extends AsyncDisposable, Omit<SimulatedController, "stop"> {
   readonly app: FastifyInstance;
-  readonly plane: PlaneFixture;
   readonly store: Awaited<ReturnType<typeof openStore>>;
   readonly clock: MovableClock;
   readonly tokens: Readonly<Record<Role, string>>;
@@ -42,13 +43,15 @@ const defaultLimits: ServerOptions["limits"] = {
 export interface FixtureOptions extends Partial<Omit<ServerOptions, "limits">> {
   readonly limits?: Partial<ServerOptions["limits"]>;
   readonly keptEvents?: number;
+  /** Default: six of `simulatedVms`. */
+  readonly vms?: readonly VmSpec[];
 }
 
 export async function startService(options: FixtureOptions = {}): Promise<ServiceFixture> {
   const clock = movableClock();
-  const { keptEvents, limits, ...others } = options;
+  const { keptEvents, limits, vms, ...others } = options;
   const store = await openStore({ path: ":memory:", clock, keptEvents });
-  const plane = new PlaneFixture(snapshotOf(3, 30));
+  const { stop, ...simulated } = await startController(store, clock.timestamp(), vms);
   const lines: string[] = [];
   const stream = new Writable({
     write: (chunk: Buffer, _, done) => {
@@ -64,7 +67,7 @@ export async function startService(options: FixtureOptions = {}): Promise<Servic
     admin: await tokenOf("admin"),
   };
   const app = await buildServer({
-    plane,
+    plane: simulated.plane,
     store,
     clock,
     random: systemRandom,
@@ -76,14 +79,15 @@ export async function startService(options: FixtureOptions = {}): Promise<Servic
     limits: { ...defaultLimits, ...limits },
   });
   return {
+    ...simulated,
     app,
-    plane,
     store,
     clock,
     tokens,
     logged: () => lines.join(""),
     [Symbol.asyncDispose]: async () => {
       await app.close();
+      await stop();
       await store.close();
     },
   };

@@ -1,13 +1,14 @@
 /** The list of tasks and events, and what actions leave in it and in the audit log. */
-import { hostName, moveId, vmId } from "@trunkline/model";
+import { hostName, moveId, TrunklineError, vmId } from "@trunkline/model";
 import type { ClusterEvent } from "@trunkline/model";
 import type { AuditRecord } from "@trunkline/ports";
 import type { Task } from "@trunkline/api";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { bearer, startService } from "./service.fixture.ts";
 import type { ServiceFixture } from "./service.fixture.ts";
 
 const [h1, h2] = [hostName("h1"), hostName("h2")];
+const never = new AbortController().signal;
 const vm = vmId("6f1d9d1e-1111-4222-8333-000000000001");
 
 async function tasksOf({ app, tokens }: ServiceFixture, query = ""): Promise<readonly Task[]> {
@@ -30,13 +31,14 @@ const newestEntry = async ({ store }: ServiceFixture): Promise<AuditRecord | und
 it("lists an action of an operator with object, user, result and duration", async () => {
   await using service = await startService();
   const headers = bearer(service.tokens.operator);
-  const reboot = { method: "POST", url: `/api/v1/vms/${vm}/power`, headers, payload: { action: "reboot" } } as const;
+  const { id } = service.cluster.vm("vm-00001");
+  const reboot = { method: "POST", url: `/api/v1/vms/${id}/power`, headers, payload: { action: "reboot" } } as const;
   await service.app.inject(reboot);
   const [task] = await tasksOf(service);
   expect(task).toMatchObject({
     kind: "task",
     title: "Reboot",
-    object: { kind: "vm", id: vm, name: "vm-00001" },
+    object: { kind: "vm", id, name: "vm-00001" },
     by: "the-operator",
     state: "completed",
     isProblem: false,
@@ -147,8 +149,11 @@ it("lists a running migration first, with its user", async () => {
 it("keeps old and new VLANs in the audit log and in the list", async () => {
   await using service = await startService();
   const headers = bearer(service.tokens.admin);
-  const before = { kind: "trunk", trunks: [10] };
-  const changes = [{ device: "rack-b", port: "to-2", before, after: { kind: "trunk", trunks: [10, 40] } }];
+  const before = { kind: "trunk", trunks: [10] } as const;
+  const everyVlan = { kind: "trunk", trunks: "all" } as const;
+  const port = { device: "s1", port: "to-h2" };
+  await service.plane.fabric.changePorts([{ ...port, before: everyVlan, after: before }], "ann", never);
+  const changes = [{ ...port, before, after: { kind: "trunk", trunks: [10, 40] } }];
   const answer = await service.app.inject({
     method: "POST",
     url: "/api/v1/fabric/changes",
@@ -156,10 +161,10 @@ it("keeps old and new VLANs in the audit log and in the list", async () => {
     payload: { changes },
   });
   expect(answer.statusCode).toBe(200);
-  const change = { what: "rack-b/to-2, VLAN 40", before: "not allowed", after: "allowed" };
-  expect(await newestEntry(service)).toMatchObject({ subject: "rack-b/to-2", changes: [change] });
+  const change = { what: "s1/to-h2, VLAN 40", before: "not allowed", after: "allowed" };
+  expect(await newestEntry(service)).toMatchObject({ subject: "s1/to-h2", changes: [change] });
   expect((await tasksOf(service)).map(brief)).toEqual([
-    ["Change switch ports", "rack-b/to-2", "the-admin", "completed", "rack-b/to-2, VLAN 40: not allowed → allowed"],
+    ["Change switch ports", "s1/to-h2", "the-admin", "completed", "s1/to-h2, VLAN 40: not allowed → allowed"],
   ]);
 });
 
@@ -179,8 +184,9 @@ it("names the token of a login in the audit log, and lists no logins as tasks", 
 
 it("says why an action failed", async () => {
   await using service = await startService();
-  const { TrunklineError } = await import("@trunkline/model");
-  service.plane.failure = new TrunklineError("host.busy", "h1 has running moves");
+  vi.spyOn(service.controller.hosts, "remove").mockRejectedValueOnce(
+    new TrunklineError("host.busy", "h1 has running moves"),
+  );
   const headers = bearer(service.tokens.admin);
   await service.app.inject({ method: "DELETE", url: "/api/v1/hosts/h1", headers });
   expect((await tasksOf(service)).map(brief)).toEqual([
@@ -192,7 +198,8 @@ it("says why an action failed", async () => {
 it("does not list a request that a client repeats while the first one runs", async () => {
   await using service = await startService();
   const headers = { ...bearer(service.tokens.admin), "idempotency-key": "k1" };
-  const remove = async () => await service.app.inject({ method: "DELETE", url: "/api/v1/hosts/h1", headers });
+  await service.plane.hosts.add({ name: hostName("h9"), uri: "qemu+tcp://h9/system" }, "ann");
+  const remove = async () => await service.app.inject({ method: "DELETE", url: "/api/v1/hosts/h9", headers });
   const answers = await Promise.all([remove(), remove()]);
   expect(answers.map(({ statusCode }) => statusCode)).toContain(409);
   expect((await tasksOf(service)).filter(({ state }) => state === "failed")).toEqual([]);

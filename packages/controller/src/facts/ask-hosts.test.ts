@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { snapshotOf } from "../../../server/src/plane.fixture.ts";
+import { snapshotOf } from "../snapshots.fixture.ts";
 import { askHosts } from "./ask-hosts.ts";
 import { factLimits } from "./limits.ts";
 

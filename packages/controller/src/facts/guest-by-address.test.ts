@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { PhysicalSwitch, VantagePoint } from "@trunkline/ports";
-import { snapshotOf } from "../../../server/src/plane.fixture.ts";
+import { snapshotOf } from "../snapshots.fixture.ts";
 import { guestByAddress } from "./guest-by-address.ts";
 
 const never = new AbortController().signal;

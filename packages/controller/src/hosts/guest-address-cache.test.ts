@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Snapshot } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { snapshotOf } from "../../../server/src/plane.fixture.ts";
+import { snapshotOf } from "../snapshots.fixture.ts";
 import { GuestAddressCache } from "./guest-address-cache.ts";
 
 it("the cache reads the addresses of guests soon after the first host has answered, and again later", async () => {

@@ -1,7 +1,7 @@
 import { hostName } from "@trunkline/model";
 import type { Snapshot, VmObservation } from "@trunkline/model";
 import { expect, test } from "vitest";
-import { snapshotOf } from "../../../server/src/plane.fixture.ts";
+import { snapshotOf } from "../snapshots.fixture.ts";
 import { LoadRecord } from "./load-record.ts";
 import { hostLimits } from "./limits.ts";
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { TrunklineError, batchId, hostName, vmId } from "@trunkline/model";
 import type { BatchPlan, Snapshot } from "@trunkline/model";
-import { snapshotOf } from "../../../server/src/plane.fixture.ts";
+import { snapshotOf } from "../snapshots.fixture.ts";
 import { batchOf, placedRequests } from "./batch-request.ts";
 import type { BatchMoveSpec, BatchSpec } from "../plane/control-plane.ts";
 import type { RequestWorld } from "./move-request.ts";

@@ -69,7 +69,8 @@ it("forwards changes to the leader with the name of the caller but without secre
   // Refused by the follower, recorded by the leader.
   expect((await pause(follower.tokens.viewer)).status).toBe(403);
   expect((await pause("wrong")).status).toBe(401);
-  expect(leading.plane.actions).toEqual(["pause the-operator"]);
+  expect(leading.plane.automation.current()).toMatchObject({ paused: true, by: "the-operator" });
+  expect(follower.plane.automation.current()).toEqual({ paused: false });
   expect(await leading.store.audit.page(undefined, 2)).toMatchObject([
     { actor: "nobody", status: 401, reason: "the token is invalid or was revoked" },
     { actor: "the-viewer", status: 403, reason: expect.stringContaining("operator") as string },
@@ -110,13 +111,14 @@ it("forwards a console to the leader", async () => {
   const leader = { url, certificate: null, gone: new AbortController().signal };
   await using follower = await startService({ following: { leader: () => leader, callerSigner } });
   const followerUrl = (await listen(follower.app, { host: "127.0.0.1", port: 0 })).replace("http", "ws");
-  const path = `/api/v1/vms/${leading.plane.current.vms[0]?.id ?? ""}/console?kind=serial`;
+  const path = `/api/v1/vms/${leading.cluster.vm("vm-00001").id}/console?kind=serial`;
   const socket = new WebSocket(`${followerUrl}${path}`, { headers: bearer(follower.tokens.operator) });
   const opened = (await once(socket, "message")) as [Buffer];
   expect(opened[0].toString()).toBe('{"state":"open"}');
-  const answer = once(socket, "message") as Promise<[Buffer]>;
-  socket.send(Buffer.from("ls\r"));
-  expect((await answer)[0].toString()).toBe("ls\r");
+  let screen = "";
+  socket.on("message", (data: Buffer) => (screen += data.toString()));
+  socket.send(Buffer.from("root"));
+  await expect.poll(() => screen).toMatch(/root$/);
   const closed = once(socket, "close");
   socket.close();
   await closed;
