@@ -84,6 +84,9 @@ function nicResults(question: Question): readonly NicResult[] {
   if (uncertainty !== undefined) return [unknown(uncertainty, "bridge-present"), unknown(uncertainty)];
   const [before, network] = [networkNamed(source, nic.network), networkNamed(target, nic.network)];
   const noun = nounOf(network ?? before);
+  // A VM cannot run without its network, so the manager's list is incomplete.
+  if (network === undefined && before === undefined)
+    return [unknown(`${managerProductNames[reading.product]} does not list ${nic.network} on ${source.name}`)];
   if (network === undefined)
     return [
       {

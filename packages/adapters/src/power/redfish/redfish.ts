@@ -8,7 +8,7 @@ import { systemClock } from "../../system/system-clock.ts";
 import type { Credentials } from "../accounts.ts";
 import { checksOfAnswer, readingFrom, withMachine } from "../reading.ts";
 import { RedfishSession } from "./session.ts";
-import { TrustedAgent } from "./trusted-agent.ts";
+import { TrustedAgent } from "../../system/trusted-agent.ts";
 import { adapterLimits } from "../../limits.ts";
 
 const link = z.object({ "@odata.id": z.string() });

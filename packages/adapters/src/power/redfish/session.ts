@@ -8,7 +8,7 @@ import { TrunklineError, messageOf } from "@trunkline/model";
 import { z } from "zod";
 import type { Credentials } from "../accounts.ts";
 import { without } from "../reading.ts";
-import type { TrustedAgent } from "./trusted-agent.ts";
+import type { TrustedAgent } from "../../system/trusted-agent.ts";
 
 const limits = {
   /** Maximum size of a reply. The system resource of a large server has about 20 KiB. */

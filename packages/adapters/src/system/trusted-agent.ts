@@ -1,5 +1,5 @@
 /**
- * Checks a management controller's certificate before any request is sent, so that no password reaches an untrusted
+ * Checks a server's certificate before any request is sent, so that no password reaches an untrusted
  * server. Self-signed certificates are accepted by their fingerprint. Expired certificates are always rejected, because
  * their keys may have leaked.
  */
@@ -9,8 +9,8 @@ import { Duplex } from "node:stream";
 import { connect } from "node:tls";
 import type { TLSSocket } from "node:tls";
 import { TrunklineError, assert, messageOf } from "@trunkline/model";
-import { spawnWith } from "../../system/spawn-with.ts";
-import { adapterLimits } from "../../limits.ts";
+import { spawnWith } from "./spawn-with.ts";
+import { adapterLimits } from "../limits.ts";
 
 export interface Trust {
   /** SHA-256 of the certificate in hexadecimal digits, with or without colons. */
@@ -21,14 +21,19 @@ export interface Trust {
   readonly via?: readonly string[];
 }
 
+/** `power`: a management controller. `manager`: Proxmox VE or vCenter. */
+type Server = "power" | "manager";
+
 export class TrustedAgent extends Agent {
   readonly #url: URL;
   readonly #trust: Trust;
   readonly #signal: AbortSignal;
+  readonly #server: Server;
 
   /** @param signal also aborts connecting, which a request's own signal does not. */
-  constructor(url: URL, trust: Trust, signal: AbortSignal) {
-    super({ keepAlive: true, maxSockets: 1 });
+  constructor(url: URL, trust: Trust, signal: AbortSignal, server: Server = "power") {
+    super({ keepAlive: true, maxSockets: server === "power" ? 1 : Infinity });
+    this.#server = server;
     this.#signal = signal;
     this.#url = url;
     this.#trust = trust;
@@ -61,12 +66,14 @@ export class TrustedAgent extends Agent {
     socket.setTimeout(adapterLimits.connectMs, () => socket.destroy(new Error("no answer")));
     socket.once("error", (cause) => {
       settle(
-        new TrunklineError("power.unreachable", `${this.#url.host} cannot be reached: ${messageOf(cause)}`, { cause }),
+        new TrunklineError(`${this.#server}.unreachable`, `${this.#url.host} cannot be reached: ${messageOf(cause)}`, {
+          cause,
+        }),
       );
     });
     socket.once("secureConnect", () => {
-      const flaw = flawOf(socket, this.#trust);
-      settle(flaw === undefined ? null : new TrunklineError("power.untrusted", `${this.#url.host} ${flaw}`));
+      const flaw = flawOf(socket, this.#trust, this.#server);
+      settle(flaw === undefined ? null : new TrunklineError(`${this.#server}.untrusted`, `${this.#url.host} ${flaw}`));
     });
   }
 }
@@ -82,7 +89,7 @@ function streamOf(via: readonly string[], command: readonly string[]): Duplex {
   return stream;
 }
 
-function flawOf(socket: TLSSocket, trust: Trust): string | undefined {
+function flawOf(socket: TLSSocket, trust: Trust, server: Server): string | undefined {
   const { valid_from: from, valid_to: to, fingerprint256 } = socket.getPeerCertificate();
   const now = Date.now();
   if (!(now <= Date.parse(to))) return `has a certificate that expired on ${to}`;
@@ -90,7 +97,7 @@ function flawOf(socket: TLSSocket, trust: Trust): string | undefined {
   if (trust.fingerprint !== undefined) {
     return digits(trust.fingerprint) === digits(fingerprint256)
       ? undefined
-      : `has a different certificate than the inventory expects; its fingerprint is ${fingerprint256}`;
+      : `has a different certificate than ${server === "power" ? "the inventory expects" : "the pinned one"}; its fingerprint is ${fingerprint256}`;
   }
   if (socket.authorized) return undefined;
   return `has a certificate that is not signed by a known authority (${String(socket.authorizationError)}); its fingerprint is ${fingerprint256}`;

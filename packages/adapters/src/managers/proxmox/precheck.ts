@@ -1,0 +1,134 @@
+/**
+ * Asks Proxmox VE whether it would migrate a VM. Its preconditions cover storage, devices and HA rules. They allow
+ * nodes that are offline or in maintenance, so those are checked here.
+ */
+import { TrunklineError, defined } from "@trunkline/model";
+import type { CheckResult, Severity } from "@trunkline/model";
+import type { ManagedMove } from "@trunkline/ports";
+import { preconditions, resources } from "./answers.ts";
+import type { Preconditions } from "./answers.ts";
+import { ApiError, isElsewhere, vmPath } from "./api.ts";
+import type { ProxmoxApi } from "./api.ts";
+import { clusterState } from "./cluster-state.ts";
+import { migrationGrant } from "./rights.ts";
+
+interface Verdict {
+  readonly severity: Severity;
+  readonly message: string;
+  readonly fix?: string;
+}
+
+export async function precheck(
+  api: ProxmoxApi,
+  move: ManagedMove,
+  signal: AbortSignal,
+): Promise<readonly CheckResult[]> {
+  const verdicts: Verdict[] = [];
+  try {
+    verdicts.push(...(await nodeVerdicts(api, move, signal)));
+    if (verdicts.length === 0) verdicts.push(...vmVerdicts(await askPreconditions(api, move, signal), move));
+  } catch (error) {
+    if (!(error instanceof TrunklineError)) throw error;
+    verdicts.push(verdictOfError(error, move, api.user));
+  }
+  return verdicts.map((verdict) => ({ rule: "manager-check", subject: move.target, ...verdict }));
+}
+
+export const askPreconditions = async (api: ProxmoxApi, { vm, source, target }: ManagedMove, signal: AbortSignal) =>
+  await api.get(`${vmPath(source, vm)}/migrate`, preconditions, signal, { target });
+
+const block = (message: string, fix: string): Verdict => ({ severity: "block", message, fix });
+
+async function nodeVerdicts(
+  api: ProxmoxApi,
+  { source, target }: ManagedMove,
+  signal: AbortSignal,
+): Promise<readonly Verdict[]> {
+  const { nodes, silent } = await clusterState(api, signal);
+  if (nodes.every(({ name }) => name !== target))
+    return [block(`${target} is not a node of the cluster`, "choose another host")];
+  const why = silent.get(source) ?? silent.get(target);
+  if (why !== undefined) return [block(why, "on a node, check the cluster with: pvecm status")];
+  const listed = await api.get("/cluster/resources", resources, signal, { type: "node" });
+  if (!listed.some(({ type, node, hastate }) => type === "node" && node === target && hastate === "maintenance"))
+    return [];
+  return [block(`${target} is in maintenance`, `on a node: ha-manager crm-command node-maintenance disable ${target}`)];
+}
+
+function vmVerdicts(answer: Preconditions, { vm, source, target }: ManagedMove): readonly Verdict[] {
+  const verdicts: Verdict[] = [];
+  const add = (names: readonly string[] | undefined, verdictOf: (list: string) => Verdict): void => {
+    if (names !== undefined && names.length > 0) verdicts.push(verdictOf(names.join(", ")));
+  };
+  // Allowed nodes are in this list too, with no reasons.
+  const reasons = answer.not_allowed_nodes?.[target];
+  add(reasons?.unavailable_storages, (list) =>
+    block(`${target} lacks the storage ${list}`, `enable ${list} for ${target}`),
+  );
+  add(reasons?.["unavailable-resources"], (list) =>
+    block(`${target} lacks the mapped device ${list}`, `add ${target} to the resource mapping`),
+  );
+  add(
+    reasons?.["blocking-ha-resources"]?.map(({ sid, cause = "a rule" }) => `${cause} of ${sid}`),
+    (list) =>
+      block(`the HA manager keeps the VM away from ${target}: ${list}`, "choose another host, or change the HA rule"),
+  );
+  const isRefused = Object.keys(defined(reasons ?? {})).length > 0 || answer.allowed_nodes?.includes(target) === false;
+  if (verdicts.length === 0 && isRefused)
+    verdicts.push(
+      block(`Proxmox VE does not allow ${target} for this VM`, "Proxmox's own dialog Migrate shows the reason"),
+    );
+  const mapped = answer["mapped-resource-info"];
+  const unmovable = answer["mapped-resources"]?.filter((name) => mapped?.[name]?.["live-migration"] !== true) ?? [];
+  add([...(answer.local_resources ?? []), ...(answer.running === true ? unmovable : [])], (list) =>
+    block(`the VM uses devices of ${source}: ${list}`, "remove the devices from the VM"),
+  );
+  // Proxmox VE creates a cloud-init disk again on the target.
+  const disks = answer.local_disks?.filter(({ volid }) => !/[-/]cloudinit(?:\.\w+)?$/.test(volid)) ?? [];
+  const volumes = (isWanted: (disk: (typeof disks)[number]) => boolean) =>
+    disks.filter(isWanted).map(({ volid }) => volid);
+  add(
+    volumes(({ cdrom }) => cdrom === true),
+    (list) => block(`the VM has a CD-ROM on local storage: ${list}`, "eject the CD-ROM"),
+  );
+  add(
+    volumes(({ cdrom, is_unused }) => cdrom !== true && is_unused !== true),
+    (list) =>
+      block(
+        `the VM has disks on local storage (${list}), and Trunkline leaves disk moves to Proxmox VE`,
+        `move the disks to shared storage, or run on ${source}: qm migrate ${vm} ${target} --online --with-local-disks`,
+      ),
+  );
+  add(
+    volumes(({ cdrom, is_unused }) => cdrom !== true && is_unused === true),
+    (list) => ({
+      severity: "warn",
+      message: `Proxmox VE also copies the unused disks ${list}, which the prediction omits`,
+    }),
+  );
+  add(answer["dependent-ha-resources"], (list) => ({
+    severity: "warn",
+    message: `the HA manager also moves ${list}, whose networks this check does not cover`,
+    fix: "check these VMs with a dry run first",
+  }));
+  if (verdicts.length > 0) return verdicts;
+  return [
+    { severity: "pass", message: `Proxmox VE finds the VM's storage, devices and HA rules in order for ${target}` },
+  ];
+}
+
+function verdictOfError(error: TrunklineError, { vm, source }: ManagedMove, user: string): Verdict {
+  const unknown = (why: string, fix: string): Verdict => ({
+    severity: "unknown",
+    message: `Proxmox VE has not checked storage and devices: ${why}`,
+    fix,
+  });
+  if (!(error instanceof ApiError)) return unknown(error.message, error.hint);
+  if (error.status === 403) return unknown(`${user} lacks VM.Migrate`, migrationGrant(user));
+  if (isElsewhere(error)) return block(`the VM is no longer on ${source}`, "request the migration again");
+  if (error.words.startsWith("VM is locked"))
+    return block(error.words, `wait for the VM's task. If none runs on any node, run on ${source}: qm unlock ${vm}`);
+  return error.status === 500
+    ? block(`Proxmox VE refuses: ${error.words}`, "correct this in Proxmox VE")
+    : unknown(error.message, error.hint);
+}
