@@ -21,6 +21,7 @@ const order: readonly string[] = [
   "network",
   "facts",
   "hosts",
+  "managers",
   "definitions",
   "disks",
   "moves",

@@ -9,6 +9,8 @@ const titles: Readonly<Record<ActionId, string>> = {
   "service.set": "Change setting",
   "hosts.add": "Add host",
   "hosts.remove": "Remove host",
+  "managers.add": "Add manager",
+  "managers.remove": "Remove manager",
   "maintenance.change": "Change maintenance mode",
   "quarantine.change": "Change quarantine",
   "automation.pause": "Pause automation",

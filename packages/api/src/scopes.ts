@@ -29,6 +29,7 @@ const scopeOfGroup: Readonly<Record<GroupOf<OperationId>, Scope | null>> = {
   storage: "vms",
   fabric: "network",
   switches: "network",
+  managers: "hosts",
   automation: "policies",
   balance: "policies",
   rules: "policies",

@@ -13,6 +13,7 @@ export const commandGroups: readonly CommandGroup[] = [
   { commands: ["serve"], load: async () => (await import("./commands/serve.ts")).addServeCommand },
   { commands: ["host"], load: async () => (await import("./commands/host.ts")).addHostCommands },
   { commands: ["switch"], load: async () => (await import("./commands/switch.ts")).addSwitchCommands },
+  { commands: ["manager"], load: async () => (await import("./commands/manager.ts")).addManagerCommands },
   { commands: ["find"], load: async () => (await import("./commands/find.ts")).addFindCommand },
   { commands: ["vm"], load: async () => (await import("./commands/vm.ts")).addVmCommands },
   { commands: ["migrate"], load: async () => (await import("./commands/migrate.ts")).addMigrateCommand },

@@ -1,4 +1,5 @@
 /** Resolves the inventory, lab and state folder of a command from options and environment variables. */
+import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { listLabs } from "@trunkline/lab";
@@ -71,6 +72,8 @@ export function stateFolder(options: GlobalOptions): string {
 
 export const defaultFolder = (): string =>
   join(process.env["XDG_STATE_HOME"] ?? join(homedir(), ".local", "state"), "trunkline");
+
+export const hasManagerFile = (folder: string): boolean => existsSync(join(folder, "managers.json"));
 
 export const journalPath = (options: GlobalOptions): string => join(stateFolder(options), "journal.db");
 

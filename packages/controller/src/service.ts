@@ -7,6 +7,7 @@
  */
 import { setMaxListeners } from "node:events";
 import type { ClusterEvent, HostName } from "@trunkline/model";
+import { clusterOfHost } from "@trunkline/ports";
 import type { HypervisorEvent } from "@trunkline/ports";
 import { isOffByOrder } from "@trunkline/scheduler";
 import { AutomationSwitch } from "./state/automation.ts";
@@ -55,6 +56,9 @@ import { BulkTasks } from "./vms/bulk-tasks.ts";
 import { PlacementTracker } from "./vms/placement-tracker.ts";
 import { SecondDefinitions } from "./definitions/second-definitions.ts";
 import { VmController } from "./vms/vm-controller.ts";
+import { ManagedAlarms } from "./managers/managed-alarms.ts";
+import { ManagedClusters } from "./managers/managed-clusters.ts";
+import { ManagerRequests } from "./managers/manager-requests.ts";
 
 export class Service implements ControlPlane {
   readonly collector: Collector;
@@ -76,6 +80,8 @@ export class Service implements ControlPlane {
   readonly fabric: FabricAccess;
   readonly storage: StorageController;
   readonly automation: AutomationSwitch;
+  readonly managers: ManagerRequests;
+  readonly #managed: ManagedClusters;
   readonly #options: ServiceOptions;
   readonly #intents: CurrentIntents;
   readonly #network: NetworkLoop;
@@ -91,7 +97,14 @@ export class Service implements ControlPlane {
   readonly #abortController = new AbortController();
 
   constructor(options: ServiceOptions) {
-    const { world, store, log } = options;
+    const { store, log } = options;
+    const managed = new ManagedClusters({
+      world: options.world,
+      log,
+      stateOf: (host) => intents.stateOf(host),
+      onEvents: (events) => void eventWriter.add(events),
+    });
+    const { world } = managed;
     const stopSignal = this.#abortController.signal;
     const outlivesProcess = options.as === "service";
     setMaxListeners(controllerLimits.concurrentQuestions, stopSignal);
@@ -124,7 +137,7 @@ export class Service implements ControlPlane {
     const vlanProofs = new VlanProofCache(world);
     const rates = new RateLimiter(world);
     const hosts = new HostController({ world, store, moves: { unfinished }, collector, log });
-    const cluster = new ClusterView({ collector, hosts, clock: world.clock, isReadOnly });
+    const cluster = new ClusterView({ collector, hosts, managed, clock: world.clock, isReadOnly });
     const policy = options.balance ?? manualBalance;
     const known = { world, store, dirtyRate, vlanProofs, rates, policy };
     const context = (): VerdictOptions => ({
@@ -132,6 +145,7 @@ export class Service implements ControlPlane {
       snapshot: cluster.snapshot(),
       alongside: unfinished.admitted(),
     });
+    // Most components need libvirt or a shell, so they do not see the clusters of managers.
     const shared = {
       ...known,
       log,
@@ -141,14 +155,15 @@ export class Service implements ControlPlane {
       unfinished,
       batches,
       moveEvents,
-      context,
+      context: () => ({ ...context(), snapshot: cluster.own() }),
       outlivesProcess,
-      snapshot: () => cluster.snapshot(),
+      snapshot: () => cluster.own(),
       refreshHosts: async (some: readonly HostName[]) =>
-        await collector.refreshHosts(some, stopSignal).catch(() => undefined),
-      startVerdicts: () => startVerdicts(context()),
+        void (await Promise.allSettled([collector.refreshHosts(some, stopSignal), managed.refresh(some, stopSignal)])),
+      startVerdicts: () => startVerdicts({ ...context(), snapshot: cluster.own() }),
       second: new SecondDefinitions(world),
     };
+    const withManaged = { context, snapshot: () => cluster.snapshot() };
 
     const failover = new Failover({
       ...shared,
@@ -164,17 +179,19 @@ export class Service implements ControlPlane {
     });
     const queue = new MoveQueue({
       ...shared,
+      ...withManaged,
       otherWork: diskQueue,
       world: settlingWorld(world, (host) => failover.isOff(host)),
       maxMoves: options.maxMoves,
       onReport: (report, request) => {
-        void failover.moved(report, request);
+        if (request.manager === undefined) void failover.moved(report, request);
         options.onReport?.(report);
       },
     });
     const planning = { ...shared, moves: queue };
     const maintenance = new MaintenanceController({
       ...planning,
+      ...withManaged,
       requestDiskMove: async (...words) => await this.diskMoves.request(...words),
       diskMoveOf: (vm) => diskQueue.ofVm(vm),
       power: async (...words) => await this.vms.power(...words),
@@ -184,9 +201,9 @@ export class Service implements ControlPlane {
       maintenance,
       isEnabled: () => options.failover?.emptyCutOffHosts !== false,
     });
-    const batchRequests = new BatchController(planning);
+    const batchRequests = new BatchController({ ...planning, ...withManaged });
     const isUpdating = (): boolean => this.updates.isOpen();
-    const balance = new BalanceLoop({ ...planning, batchRequests, settings: policy, isUpdating });
+    const balance = new BalanceLoop({ ...planning, ...withManaged, batchRequests, settings: policy, isUpdating });
     const quarantine = new QuarantineController({ ...planning, balance });
     const power = new PowerLoop({
       ...planning,
@@ -196,7 +213,7 @@ export class Service implements ControlPlane {
       isOffByOrder: isOff,
       isKeptOn: (host) => this.updates.keepsOn(host),
     });
-    const placements = new PlacementTracker(shared);
+    const placements = new PlacementTracker({ ...shared, ...withManaged });
     const vms = new VmController({
       ...shared,
       placements,
@@ -232,13 +249,13 @@ export class Service implements ControlPlane {
       failover: outlivesProcess ? failover : undefined,
     });
     this.vms = vms;
-    this.moves = new MoveRequests(planning);
-    this.bulk = new BulkTasks({ ...shared, vms, moves: this.moves, maxMoves: options.maxMoves });
+    this.moves = new MoveRequests({ ...planning, ...withManaged });
+    this.bulk = new BulkTasks({ ...shared, ...withManaged, vms, moves: this.moves, maxMoves: options.maxMoves });
     this.diskMoves = new DiskMoveRequests({ ...shared, diskQueue });
     this.moveEvents = moveEvents;
     this.batches = batchRequests;
     this.balance = balance;
-    this.rules = new RuleController({ ...shared, balance });
+    this.rules = new RuleController({ ...shared, ...withManaged, balance });
     this.pools = new PoolController(shared);
     this.power = power;
     this.failover = failover;
@@ -250,6 +267,10 @@ export class Service implements ControlPlane {
       settings: options.storage ?? manualStorage,
     });
     this.automation = new AutomationSwitch(intents, eventWriter, world.clock);
+    const alarms = new ManagedAlarms(world, () => cluster.snapshot());
+    const release = async (host: HostName, actor: string): Promise<void> => await maintenance.exit(host, actor);
+    this.managers = new ManagerRequests({ ...shared, managed, alarms, release });
+    this.#managed = managed;
     this.#options = options;
     this.#intents = intents;
     this.#network = network;
@@ -265,6 +286,12 @@ export class Service implements ControlPlane {
 
     hostEvents.listen(({ host, event }) => vms.heard(host, event));
     eventWriter.written.listen((events) => this.#observed(events));
+    managed.changed.listen(({ cluster: changed, isBack }) => {
+      alarms.note(changed);
+      if (isBack) for (const host of changed.added.hosts) queue.hostCameBack(host);
+      // A foreign migration may have ended.
+      if (cluster.isOpen) this.#observed([]);
+    });
     queue.freed.listen(() => this.#pumpPlans());
     diskQueue.changed.listen(() => {
       queue.pump();
@@ -280,6 +307,7 @@ export class Service implements ControlPlane {
     const { world, store, as, takesOver, collector } = this.#options;
     await attachHosts(world, await store.intents.hosts());
     await this.#intents.load();
+    this.#managed.load();
     await this.updates.load();
     await this.power.load();
     if (as === "service") this.collector.start();
@@ -290,16 +318,22 @@ export class Service implements ControlPlane {
     await this.#diskQueue.load(as);
     const isSettled = this.#queue.settleAllInterrupted();
     if (collector !== undefined) await inTime(isSettled, world.clock);
-    const surveyed = this.cluster.refresh(this.#abortController.signal);
+    const { signal } = this.#abortController;
+    const surveyed = this.#hosts.refresh(signal);
+    const managersRead = as === "service" ? this.#managed.first(signal) : this.#managed.refresh("all", signal);
     // Failover starts early, because some interrupted migrations can be settled only after a host is confirmed off.
     if (as === "service") this.failover.startAfter(surveyed);
-    await Promise.all([takesOver === true ? inTime(surveyed, world.clock) : surveyed, this.#network.first()]);
+    await Promise.all([
+      takesOver === true ? inTime(surveyed, world.clock) : surveyed,
+      managersRead.then(async () => await this.#network.first()),
+    ]);
     if (as === "command") await Promise.all([isSettled, this.#diskQueue.settled()]);
     await this.batches.load();
     this.#queue.open();
     this.cluster.open();
     if (as === "service") {
       this.#network.start();
+      void this.#managed.watch(signal);
       this.balance.start();
       this.#cutOff.start();
       await this.power.start();
@@ -325,6 +359,7 @@ export class Service implements ControlPlane {
     this.#rates.close();
     this.#abortController.abort();
     await this.#network.stop();
+    await this.#managed.stop();
     await this.collector.stop();
     await this.#eventWriter.end();
   }
@@ -332,6 +367,10 @@ export class Service implements ControlPlane {
   #observed(events: readonly ClusterEvent[]): void {
     for (const event of events)
       if (event.kind === "host-reach") {
+        if (clusterOfHost(this.#managed.world, event.host) !== undefined) {
+          if (event.reach.kind === "up") this.#queue.hostCameBack(event.host);
+          continue;
+        }
         void this.#quarantine.heard(event.host, event.reach);
         if (event.reach.kind !== "up") continue;
         this.#queue.hostCameBack(event.host);

@@ -3,7 +3,7 @@
  * A failure prints the command that repeats the run.
  */
 import { describe, expect, it } from "vitest";
-import type { MoveDriver } from "@trunkline/model";
+import type { MoveOptions } from "@trunkline/model";
 import { crashRun } from "./crash-run.ts";
 import type { InjectedFault } from "./crash-run.ts";
 import { crashRuns } from "./crash-runs.ts";
@@ -124,7 +124,7 @@ it.each([
   timeoutMs,
 );
 
-function expectedMoments(driver: MoveDriver, injectedFault: InjectedFault): readonly string[] {
+function expectedMoments(driver: MoveOptions["driver"], injectedFault: InjectedFault): readonly string[] {
   const client = [
     "record queued",
     "record preparing/begin",

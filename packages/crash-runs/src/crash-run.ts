@@ -18,7 +18,7 @@ import { silentLog } from "@trunkline/ports";
 import type { BatchSpec } from "@trunkline/controller";
 import type { OpenStore } from "@trunkline/store";
 import { TrunklineError, hostName, messageOf, moveId } from "@trunkline/model";
-import type { IdleGuest, MoveDriver, MoveId, VmId } from "@trunkline/model";
+import type { IdleGuest, MoveOptions, MoveId, VmId } from "@trunkline/model";
 import type { Journal, Store } from "@trunkline/ports";
 import { storeWith } from "@trunkline/ports";
 import { SeededRandom, SimulatedCluster, VirtualClock, scenario } from "@trunkline/simulator";
@@ -33,7 +33,7 @@ import type { KillPoint, KillPointWatch } from "./kill-points.ts";
 
 /** Replaces the random scenario with one move between two hosts, one additional fault and these kill points. */
 export interface FixedCase {
-  readonly driver: MoveDriver;
+  readonly driver: MoveOptions["driver"];
   readonly injectedFault: InjectedFault;
   readonly killPoints: readonly KillPoint[];
   /** State of the guest before and after the move. Default: running. */
@@ -392,7 +392,7 @@ const isAllFinished = async ({ journal, intents, disks }: OpenStore): Promise<bo
 interface Spec {
   readonly vm: string;
   readonly target: ReturnType<typeof hostName>;
-  readonly driver: MoveDriver;
+  readonly driver: MoveOptions["driver"];
   readonly afterMs: number;
   readonly cancelled?: Cancelled;
 }

@@ -6,6 +6,7 @@ import { failoverRun } from "./failover-run.ts";
 import { powerRun } from "./power-run.ts";
 import type { Hit } from "./kill-points.ts";
 import { updateRun } from "./update-run.ts";
+import { managerRun } from "./manager-run.ts";
 
 const scenarios: Readonly<Record<string, (seed: number) => Promise<CrashRun>>> = {
   "crash-anywhere": crashRun,
@@ -13,6 +14,7 @@ const scenarios: Readonly<Record<string, (seed: number) => Promise<CrashRun>>> =
   "fail-anywhere": failoverRun,
   "disk-anywhere": async (seed) => await diskRun(seed),
   "update-anywhere": async (seed) => await updateRun(seed),
+  "manager-anywhere": async (seed) => await managerRun(seed),
   "ask-anywhere": async (seed) => await answersRun(seed),
 };
 

@@ -73,6 +73,7 @@ export { nearestOf } from "./document/nearest.ts";
 export { parseFabricDocument } from "./document/parse.ts";
 export { writeFabricDocument } from "./document/write.ts";
 export { listed, rangeText } from "./fix/vlan-sets.ts";
+export { hostVerdict } from "./report/host-verdict.ts";
 export { fabricReport } from "./report/report.ts";
 export type { FabricReport } from "./report/report.ts";
 export type { Evacuation, EvacuationLink } from "./report/evacuations.ts";

@@ -381,6 +381,26 @@ export const errorTable = {
     meaning: "The controller did not answer in time. The request may still take effect.",
     hint: "Check whether the request took effect before you repeat it.",
   },
+  "host.managed": {
+    meaning: "Proxmox VE or vCenter manages the host, and this action belongs to the manager.",
+    hint: "Use the manager. trunkline help managers lists what Trunkline does in its cluster.",
+  },
+  "manager.unknown": {
+    meaning: "No manager has this name.",
+    hint: "List the managers with: trunkline manager list",
+  },
+  "manager.exists": {
+    meaning: "The name of the manager, or of one of its hosts, is already in use.",
+    hint: "List the managers with: trunkline manager list",
+  },
+  "manager.busy": {
+    meaning: "The manager's cluster has queued, running or unsettled migrations.",
+    hint: "Wait until they end, or cancel them. List them with: trunkline move list",
+  },
+  "manager.read-only": {
+    meaning: "Trunkline may read the manager's cluster, but may not migrate its VMs.",
+    hint: "Check the migration with --dry-run. To allow migrations, repeat trunkline manager add with --allow migrate.",
+  },
   "manager.unreachable": {
     meaning: "Proxmox VE or vCenter does not answer. Its data is old, which says nothing about its hosts.",
     hint: "Check the address and the network, then test the connection with: trunkline manager test NAME",

@@ -8,6 +8,7 @@ export * from "./host-software.ts";
 export * from "./hypervisor.ts";
 export * from "./load-history.ts";
 export * from "./login-provider.ts";
+export * from "./managed-cluster.ts";
 export type * from "./manager.ts";
 export * from "./physical-switch.ts";
 export * from "./power-control.ts";

@@ -13,6 +13,7 @@ import type { Probe } from "./probe.ts";
 import type { Random } from "./random.ts";
 import type { VantagePoint } from "./vantage-point.ts";
 import type { VirtualSwitch } from "./virtual-switch.ts";
+import type { ManagedView, Managers } from "./managed-cluster.ts";
 
 /**
  * Ports on which queues for migration traffic were created, and the errors. Both lists are empty if the inventory does
@@ -42,13 +43,15 @@ export interface MachineNetwork {
   readonly productUuid?: string;
 }
 
-export interface World {
+export interface World extends ManagedView {
   /** Current inventory. `attach` and `detach` replace it with a new immutable value. */
   readonly inventory: Inventory;
   /** Hosts from the inventory file or lab, without those added by `attach`. */
   readonly declared: ReadonlySet<HostName>;
   readonly clock: Clock;
   readonly random: Random;
+  /** Missing if no manager can be added. */
+  readonly managers?: Managers | undefined;
   readonly ownMachine?: MachineNetwork;
   readonly ownShell?: HostShell;
   /**

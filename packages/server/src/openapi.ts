@@ -27,6 +27,7 @@ const groups: Readonly<Record<GroupOf<OperationId>, string>> = {
   automation: "Pausing and resuming automatic actions.",
   alarms: "Problems that need attention.",
   fabric: "The network: devices, links, VLANs, findings and their fixes.",
+  managers: "Clusters of Proxmox VE and vSphere.",
   switches: "Physical switches, read by SNMP.",
   moves: "Live migrations: the queue, the journal, single moves.",
   "disk-moves": "Moves of disks to other storage of the same host, while their VMs run.",

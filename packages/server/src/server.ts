@@ -65,6 +65,7 @@ import type { SocketAnswer, Sockets } from "./sockets.ts";
 import { unknownPath } from "./unknown-path.ts";
 import { validatorCompiler } from "./validator.ts";
 import type { ServerOptions } from "./server-options.ts";
+import { managerHandlers } from "./handlers/managers.ts";
 
 /** Completes the chain of the audit log at the start, and removes old entries once a day. */
 const limits = {
@@ -158,6 +159,7 @@ export async function buildServer(options: ServerOptions): Promise<FastifyInstan
     ...alarmHandlers(context),
     ...fabricHandlers(context),
     ...switchHandlers(context),
+    ...managerHandlers(context),
     ...moveHandlers(context),
     ...diskMoveHandlers(context),
     ...batchHandlers(context),
@@ -302,6 +304,7 @@ function watchedAlarms(
     clock,
     log: { warn: (text) => logger.warn(text) },
     sending: alarms,
+    hasManagers: () => plane.cluster.snapshot().hosts.some(({ manager }) => manager !== undefined),
   });
   if (alarms === undefined) return watch;
   watch.start(alarms);
@@ -410,6 +413,8 @@ const checkingOperations: ReadonlySet<OperationId> = new Set<OperationId>([
   "batches.create",
   "maintenance.change",
   "compatibility.show",
+  "managers.add",
+  "managers.record",
 ]);
 
 const answerMsOf = (operation: OperationId): number =>

@@ -13,3 +13,5 @@ export { oneSwitch } from "./cluster/one-switch.ts";
 export { changesIn, storeOfProcess } from "./process/store-of-process.ts";
 export type { Watched } from "./process/store-of-process.ts";
 export type { SimulatedPowerControl } from "./host/spec.ts";
+export { SimulatedManager, simulatedManagerUrl } from "./manager/simulated-manager.ts";
+export type { ManagerFault, ManagerSpec } from "./manager/simulated-manager.ts";

@@ -7,6 +7,7 @@ import { clusterOperations } from "./cluster.ts";
 import { diskMoveOperations } from "./disk-moves.ts";
 import { fabricOperations } from "./fabric.ts";
 import { failoverOperations } from "./failover.ts";
+import { managerOperations } from "./managers.ts";
 import { moveOperations } from "./moves.ts";
 import { poolOperations } from "./pools.ts";
 import { powerOperations } from "./power.ts";
@@ -29,6 +30,7 @@ export const operations = {
   ...alarmOperations,
   ...fabricOperations,
   ...switchOperations,
+  ...managerOperations,
   ...moveOperations,
   ...diskMoveOperations,
   ...batchOperations,

@@ -12,7 +12,7 @@ import type { ServiceLog } from "@trunkline/ports";
 import { noHosts } from "@trunkline/model";
 import type { Inventory } from "@trunkline/model";
 import type { Store } from "@trunkline/ports";
-import { inventoryOrNone, namesHosts, namesState, resolveInventory, stateFolder } from "../context.ts";
+import { inventoryOrNone, namesHosts, namesState, resolveInventory, stateFolder, hasManagerFile } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { note } from "../output/print.ts";
 import { reportText } from "../output/text.ts";
@@ -83,7 +83,8 @@ export async function embedService(
  * folder with added hosts does not belong to a lab.
  */
 async function declaredHosts(options: GlobalOptions, { intents }: Store, isNeeded: boolean): Promise<Inventory> {
-  const hasOwn = !namesHosts(options) && (!isNeeded || (await intents.hosts()).length > 0);
+  const hasOwn =
+    !namesHosts(options) && (!isNeeded || hasManagerFile(stateFolder(options)) || (await intents.hosts()).length > 0);
   if (hasOwn && namesState(options)) return noHosts;
   return await (hasOwn ? inventoryOrNone(options) : resolveInventory(options));
 }

@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { listLabs } from "@trunkline/lab";
-import { defaultFolder, namesHosts, namesState } from "../context.ts";
+import { defaultFolder, hasManagerFile, namesHosts, namesState } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { pathOf } from "./installed-service.ts";
 
@@ -18,7 +18,7 @@ export async function meansOwnHosts(options: GlobalOptions, path: string): Promi
   const isNamed =
     namesHosts(options) || namesState(options) || (options.server ?? process.env["TRUNKLINE_URL"]) !== undefined;
   if (isNamed || path.startsWith("lab ") || listLabs().length === 0) return false;
-  return path === "host add" || (await hasAddedHosts());
+  return path === "host add" || path === "manager add" || hasManagerFile(defaultFolder()) || (await hasAddedHosts());
 }
 
 async function hasAddedHosts(): Promise<boolean> {

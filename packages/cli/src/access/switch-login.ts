@@ -97,7 +97,7 @@ function passphraseIn(file: string): string {
   return passphrase;
 }
 
-function secretIn(file: string, what: string): string {
+export function secretIn(file: string, what: string): string {
   const [line = "", ...others] = readTextFile(file, "usage.invalid", limits.secretBytes).trimEnd().split(/\r?\n/);
   if (line === "" || others.length > 0)
     throw wrong(

@@ -131,13 +131,14 @@ async function readHostStates(access: Access): Promise<HostStates> {
 }
 
 function rowOf(host: HostObservation, { snapshot, phases }: HostStates): Record<string, string | number | null> {
-  const { reach, figures } = host;
+  const { reach, figures, manager } = host;
+  const versions = manager === undefined ? figures : null;
   const phase = phases.get(host.name);
   const held = whyHeld(host);
   return {
     name: host.name,
     uri: host.uri,
-    state: phase ?? (reach.kind === "not-asked-yet" ? "unknown" : reach.kind),
+    state: phase ?? (reach.kind === "not-asked-yet" || manager?.silentSince !== undefined ? "unknown" : reach.kind),
     why: reach.kind === "unreachable" && phase === undefined ? reach.why : null,
     hint: reach.kind === "unreachable" && phase === undefined ? (reach.hint ?? null) : null,
     since: reach.kind === "unreachable" ? reach.since : null,
@@ -146,8 +147,9 @@ function rowOf(host: HostObservation, { snapshot, phases }: HostStates): Record<
     quarantine: host.quarantine?.reason ?? null,
     takesNoVm: held?.message ?? null,
     fix: held?.fix ?? null,
-    libvirt: figures === null ? null : versionText(figures.libvirtVersion),
-    qemu: figures === null ? null : versionText(figures.hypervisorVersion),
+    libvirt: versions === null ? null : versionText(versions.libvirtVersion),
+    qemu: versions === null ? null : versionText(versions.hypervisorVersion),
+    ...(manager && { manager: manager.name }),
     memoryMiB: figures?.memoryMiB ?? null,
     memoryFreeMiB: figures?.memoryFreeMiB ?? null,
     cpuUsedRatio: figures?.cpuUsedRatio ?? null,
@@ -177,6 +179,9 @@ async function list(options: GlobalOptions): Promise<void> {
         { title: "URI", value: (row) => String(row["uri"]) },
       ]),
     );
+  const silent = snapshot.hosts.flatMap(({ manager }) => (manager?.silentSince === undefined ? [] : [manager.name]));
+  for (const name of new Set(silent))
+    note(`the manager ${name} cannot be read, so its data is old: trunkline manager list`);
   for (const host of hosts)
     if (host["why"] !== null && options.json !== true) {
       note(`${host["name"]} has been unreachable since ${host["since"]}: ${host["why"]}`);
@@ -188,7 +193,11 @@ async function show(name: string, options: GlobalOptions): Promise<void> {
   const { states, profile } = await withClient(options, { acts: false }, async (access) => {
     const read = await readHostStates(access);
     const known = hostNamed(read.snapshot.hosts, name);
-    return { states: read, profile: known?.reach.kind === "up" ? await profileOf(access.client, known.name) : null };
+    return {
+      states: read,
+      profile:
+        known?.reach.kind === "up" && known.manager === undefined ? await profileOf(access.client, known.name) : null,
+    };
   });
   const { snapshot } = states;
   const host = hostNamed(snapshot.hosts, name);

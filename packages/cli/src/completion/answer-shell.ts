@@ -118,6 +118,11 @@ async function controllerNames(
         word: name,
         about: device ?? "",
       }));
+    case "manager":
+      return (await client.call("managers.list", {}, { signal })).items.map(({ name, url }) => ({
+        word: name,
+        about: url,
+      }));
     case "user":
       return (await client.call("users.list", {}, { signal })).items.map(({ name, role }) => ({
         word: name,

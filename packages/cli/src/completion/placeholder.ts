@@ -17,6 +17,7 @@ export type NameKind =
   | "pool"
   | "rule"
   | "switch"
+  | "manager"
   | "user"
   | "token"
   | "move"
@@ -67,6 +68,7 @@ const named: Readonly<Partial<Record<string, Values>>> = {
   pool: controller("pool"),
   rule: controller("rule"),
   switch: controller("switch"),
+  manager: controller("manager"),
   user: controller("user"),
   token: controller("token"),
   move: controller("move"),

@@ -125,11 +125,18 @@ export const inventorySchema = z.strictObject({
   ...parts,
 });
 
+/** The hosts of Proxmox VE and vSphere come from their manager, so the inventory may describe only their network. */
+export const networkInventorySchema = z.strictObject({ hosts: z.array(hostSchema).default([]), ...parts });
+
 const destination = z.string().min(1).describe("Address for ssh, such as kvm1 or root@kvm2.");
 
 /** Schema of the file, in which hosts can also be ssh destinations. */
 export const writtenInventory = z.strictObject({
-  hosts: z.array(z.union([destination, hostSchema])).min(1),
+  hosts: z
+    .array(z.union([destination, hostSchema]))
+    .min(1)
+    .optional()
+    .describe("May be omitted if `links` or `fabric` describe the network of a manager's cluster."),
   ...parts,
 });
 

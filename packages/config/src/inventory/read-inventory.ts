@@ -10,7 +10,7 @@ import type { Inventory, InventoryHost } from "@trunkline/model";
 import { explainIssue } from "../explain-issue.ts";
 import { readTextFile } from "../read-text-file.ts";
 import { hostDestination } from "./host-destination.ts";
-import { hostSchema, inventorySchema, writtenInventory } from "./inventory-schema.ts";
+import { hostSchema, inventorySchema, networkInventorySchema, writtenInventory } from "./inventory-schema.ts";
 import { inventorySource } from "./inventory-source.ts";
 import type { InventorySource } from "./inventory-source.ts";
 import { sameDaemons } from "./same-daemon.ts";
@@ -27,7 +27,7 @@ export function readInventory(path: string): Inventory {
 export function parseInventory(text: string, path: string): Inventory {
   const source = inventorySource(text, path);
   if (source.data === undefined) throw invalid(path, source.problems);
-  const result = inventorySchema.safeParse(source.data);
+  const result = (isNetworkOnly(source.data) ? networkInventorySchema : inventorySchema).safeParse(source.data);
   if (!result.success || source.problems.length > 0) {
     const issues = result.success ? [] : problemsOf(result.error.issues, source.placeOf);
     throw invalid(path, [...source.problems, ...issues]);
@@ -70,6 +70,9 @@ function problemsOf(issues: readonly z.core.$ZodIssue[], placeOf: InventorySourc
     .map(({ keys, isKey, message }) => `${placeOf(keys, isKey)}${keys.join(".") || "document"}: ${message}`);
 }
 
+const isNetworkOnly = (data: unknown): boolean =>
+  typeof data === "object" && data !== null && !("hosts" in data) && ("links" in data || "fabric" in data);
+
 type Parts = Omit<z.output<typeof inventorySchema>, "hosts"> & {
   readonly hosts: readonly ReturnType<typeof reached>[];
 };
@@ -84,7 +87,8 @@ function crossProblems({ hosts, switches, links }: Parts): readonly string[] {
       problems.push(
         `${one.name} and ${other.name} are the same host, because both have the URI ${other.uri}; remove one of them`,
       );
-  for (const [index, link] of links.entries())
+  // Without hosts, the links end at the hosts of a manager, which are not known here.
+  for (const [index, link] of hosts.length === 0 ? [] : links.entries())
     for (const end of [link.a, link.b])
       if (!names.includes(end.device)) problems.push(`links.${index}: there is no device ${hostName(end.device)}`);
   return problems;

@@ -31,7 +31,7 @@ export function notificationFor(
   holdMs: number,
 ): AlarmNotification {
   const since = (time: string): number => Date.parse(at) - Date.parse(time);
-  const held = records.filter(({ raisedAt }) => since(raisedAt) >= holdMs);
+  const held = records.filter(({ alarm, raisedAt }) => isUrgent(alarm) || since(raisedAt) >= holdMs);
   const ended = held.filter(
     ({ endedAt, sentTo }) => endedAt !== null && since(endedAt) >= holdMs && sentTo.includes(name),
   );
@@ -42,6 +42,10 @@ export function notificationFor(
   );
   return { raised: raised.map(({ alarm }) => alarm), ended: ended.map(({ alarm }) => alarm) };
 }
+
+/** No report tells anybody about the damage of a migration that Trunkline has not started. */
+const isUrgent = ({ kind, move }: Alarm): boolean =>
+  (kind === "vm-cut-off" || kind === "trombone") && move === undefined;
 
 export function recordAfterSending(
   record: AlarmRecord,

@@ -14,7 +14,17 @@ const limits = {
 
 type Plane = Pick<
   ControlPlane,
-  "cluster" | "moves" | "diskMoves" | "hosts" | "rules" | "fabric" | "failover" | "vms" | "storage" | "updates"
+  | "cluster"
+  | "managers"
+  | "moves"
+  | "diskMoves"
+  | "hosts"
+  | "rules"
+  | "fabric"
+  | "failover"
+  | "vms"
+  | "storage"
+  | "updates"
 >;
 type Network = Pick<AlarmSources, "findings" | "gaps">;
 
@@ -44,7 +54,7 @@ export class AlarmList {
     const snapshot = plane.cluster.snapshot();
     const names = snapshot.hosts.map(({ name }) => name);
     const emptied = snapshot.hosts.filter(({ maintenance }) => maintenance !== "no");
-    const [moves, diskMoves, evacuations, standbys, [updates], rules, network] = await Promise.all([
+    const [moves, diskMoves, evacuations, standbys, [updates], rules, network, ofManagers] = await Promise.all([
       plane.moves.page({ isOver: true, limit: limits.alarmMoves }),
       plane.diskMoves.page({ limit: limits.alarmMoves }),
       Promise.all(emptied.map(async ({ name }) => await plane.hosts.evacuation(name))),
@@ -52,6 +62,7 @@ export class AlarmList {
       plane.updates.list(1),
       plane.rules.list(signal),
       this.#currentNetwork(),
+      plane.managers.alarms(signal),
     ]);
     const failover = plane.failover.status();
     return findAlarms({
@@ -74,6 +85,7 @@ export class AlarmList {
       storage: plane.storage.observed(),
       storeProblem: this.#storeProblem(),
       ...network,
+      ofManagers,
     });
   }
 

@@ -5,12 +5,16 @@ import { acknowledgedRecord, notificationFor, recordAfterSending, recordsAfter }
 import type { AlarmList } from "./alarm-list.ts";
 import { repeat, sharedLimits } from "@trunkline/ports";
 
+/** Longest time between two checks in the cluster of a manager, so that a message follows a migration within a minute. */
+const managedIntervalMs = 15_000;
+
 export interface AlarmWatchOptions {
   readonly list: Pick<AlarmList, "list">;
   readonly store: Pick<Intents, "alarms" | "putAlarm" | "removeAlarm">;
   readonly clock: Clock;
   readonly log: Pick<ServiceLog, "warn">;
   readonly sending: AlarmSending | undefined;
+  readonly hasManagers?: () => boolean;
 }
 
 export interface AlarmSending {
@@ -89,7 +93,9 @@ export class AlarmWatch {
     const { signal } = this.#abortController;
     const poll = async (): Promise<void> => await this.#oneByOne(async () => await this.observe());
     const onError = (error: unknown): void => log.warn(`could not check for alarms: ${messageOf(error)}`);
-    await repeat(poll, { clock, signal, pauseMs: intervalMs, isLater: true, onError });
+    const pauseMs = (): number =>
+      Math.min(intervalMs, this.#options.hasManagers?.() === true ? managedIntervalMs : Infinity);
+    await repeat(poll, { clock, signal, pauseMs, isLater: true, onError });
   }
 
   async observe(): Promise<void> {

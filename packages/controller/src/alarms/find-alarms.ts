@@ -55,6 +55,7 @@ export interface AlarmSources {
   readonly storage: { readonly pools: readonly StoragePool[]; readonly stopped: readonly StoppedByDisk[] };
   readonly findings: readonly Finding[];
   readonly storeProblem?: StoreProblem | undefined;
+  readonly ofManagers?: readonly Alarm[];
   readonly gaps: readonly { readonly subject: string; readonly why: string }[];
 }
 
@@ -105,7 +106,7 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
       since: null,
     })),
   ];
-  return found.map(named).toSorted((one, other) => rank(one) - rank(other));
+  return [...found.map(named), ...(sources.ofManagers ?? [])].toSorted((one, other) => rank(one) - rank(other));
 }
 
 export const storeAlarms = (trouble: StoreProblem | undefined): readonly Alarm[] => failedStore(trouble).map(named);

@@ -124,7 +124,7 @@ export class BalanceLoop implements BalancePlane {
       this.#soon = new AbortController();
       const snapshot = this.#options.snapshot();
       this.#history.add(snapshot);
-      this.#diskWaits.observe(snapshot, signal).catch(onError);
+      this.#diskWaits.observe(this.#options.cluster.own(), signal).catch(onError);
       await this.#balance(signal);
     };
     const clock = {
@@ -136,7 +136,8 @@ export class BalanceLoop implements BalancePlane {
 
   async #balance(signal: AbortSignal): Promise<void> {
     const { settings, batches, batchRequests, log } = this.#options;
-    const current = this.#options.snapshot();
+    // In the clusters of managers, recommendations are only advice.
+    const current = this.#options.cluster.own();
     // Rules can enable automatic balancing for some VMs.
     const acts =
       settings.automation !== "manual" ||

@@ -54,7 +54,7 @@ export async function balancePlan(
     leftHosts: leftHosts(recent, world.clock.timestamp()),
     resting: new Map([...options.resting, ...vmsInCooldown(recent, world.clock.timestamp())]),
     verdicts: verdicts.known,
-    isApart: await apartNow(world, snapshot, verdicts, signal),
+    isApart: withinClusters(snapshot, await apartNow(world, snapshot, verdicts, signal)),
     horizonMs: options.horizonMs,
     rising: options.rising,
     bursts: options.bursts,
@@ -68,6 +68,18 @@ export async function balancePlan(
   // Only a new search includes the results of the last checks.
   search ??= balanceSearch(input);
   return (search.questions.length === 0 ? search : search.again()).plan();
+}
+
+/** No VM leaves or enters the cluster of a manager. */
+function withinClusters(
+  { hosts }: Snapshot,
+  isApart: NonNullable<BalanceInput["isApart"]>,
+): NonNullable<BalanceInput["isApart"]> {
+  const managers = new Map<string, string>(
+    hosts.flatMap(({ name, manager }) => (manager ? [[name, manager.name]] : [])),
+  );
+  if (managers.size === 0) return isApart;
+  return (source, target) => managers.get(source) !== managers.get(target) || isApart(source, target);
 }
 
 /** Without the fabric document, hosts may share unknown links, so that every migration must be checked. */

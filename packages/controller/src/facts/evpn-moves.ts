@@ -1,10 +1,15 @@
 /** Checks whether the EVPN fabric would treat a move to another leaf switch as a move or as a duplicate address. */
 import { indexFabric, leavesOf, moveLimit } from "@trunkline/fabric";
 import type { MoveFacts } from "@trunkline/migration";
-import type { CheckResult } from "@trunkline/model";
+import type { CheckResult, VmNic } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { plainCheck } from "../network/evpn-tables.ts";
 import type { EvpnReading } from "../network/evpn-tables.ts";
+
+export interface TaggedVm {
+  readonly name: string;
+  readonly nics: readonly Pick<VmNic, "mac" | "vlans">[];
+}
 
 export interface EvpnVerdict {
   readonly checks: readonly CheckResult[];
@@ -13,7 +18,7 @@ export interface EvpnVerdict {
 
 export async function evpnMoves(
   world: World,
-  { vm, fabric, source, target }: Pick<MoveFacts, "vm" | "fabric" | "source" | "target">,
+  { vm, fabric, source, target }: Pick<MoveFacts, "fabric" | "source" | "target"> & { readonly vm: TaggedVm },
   read: (macs: readonly string[]) => Promise<EvpnReading>,
 ): Promise<EvpnVerdict> {
   const switches = world.evpnSwitches?.() ?? [];

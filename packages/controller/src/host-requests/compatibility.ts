@@ -1,6 +1,7 @@
 import type { MoveVerdict } from "@trunkline/scheduler";
 import { TrunklineError, unknownsOf } from "@trunkline/model";
 import type { CheckResult, HostCompatibility, HostName, Obstacle, VmObservation } from "@trunkline/model";
+import { uriOfHost } from "@trunkline/ports";
 import { defaultMoveOptions, moveVerdicts } from "../moves/planned-verdict.ts";
 import type { VerdictOptions } from "../moves/planned-verdict.ts";
 
@@ -14,7 +15,7 @@ export async function compatibilityOf(
   other: HostName,
   signal: AbortSignal,
 ): Promise<HostCompatibility> {
-  for (const name of [host, other]) context.world.hypervisor(name);
+  for (const name of [host, other]) uriOfHost(context.world, name);
   if (host === other)
     throw new TrunklineError("usage.invalid", `${host} cannot be compared with itself. Choose another host`);
   const vms = context.snapshot.vms.filter((vm) => vm.host === host && vm.power === "running" && !vm.isLastSeen);

@@ -11,6 +11,7 @@ import type {
   PowerAutomation,
   PowerOverview,
 } from "@trunkline/model";
+import { refuseReadOnly, uriOfHost, clusterOfHost, refuseManaged } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
 import type { CutOffHost } from "@trunkline/scheduler";
 import type { ClusterView } from "../hosts/cluster-view.ts";
@@ -72,40 +73,48 @@ export class HostRequests implements HostPlane {
     signal: AbortSignal,
     options: MaintenanceOptions = {},
   ): Promise<EvacuationPlan> {
-    this.#options.world.hypervisor(host);
+    uriOfHost(this.#options.world, host);
     await this.#options.cluster.observe(signal);
-    return await this.#options.maintenance.preview(host, options, signal);
+    return await this.#options.maintenance.preview(host, this.#possible(host, options), signal);
   }
 
   async enterMaintenance(host: HostName, actor: string, options: MaintenanceOptions = {}): Promise<Evacuation> {
     const { world, maintenance, returns } = this.#options;
-    world.hypervisor(host);
-    const evacuation = await maintenance.enter(host, actor, options);
+    uriOfHost(world, host);
+    refuseReadOnly(world, host);
+    const evacuation = await maintenance.enter(host, actor, this.#possible(host, options));
     await returns.cancel(host, actor);
     return evacuation;
   }
 
+  /** VMs of a manager that are off stay on their host. @throws host.managed if VMs are to be shut down. */
+  #possible(host: HostName, options: MaintenanceOptions): MaintenanceOptions {
+    const { world } = this.#options;
+    if ((options.shutDown ?? []).length > 0) refuseManaged(world, host, "the power of its VMs");
+    return clusterOfHost(world, host) === undefined ? options : {};
+  }
+
   async exitMaintenance(host: HostName, actor: string): Promise<HostObservation> {
-    const { world, hosts, maintenance, power, updates, stopSignal } = this.#options;
-    world.hypervisor(host);
+    const { world, cluster, hosts, maintenance, power, updates, stopSignal } = this.#options;
+    uriOfHost(world, host);
     power.controller.refuseExit(host);
     await updates.takeBack(host, actor, stopSignal);
     await maintenance.exit(host, actor);
-    return hosts.observationOf(host);
+    return cluster.snapshot().hosts.find(({ name }) => name === host) ?? hosts.observationOf(host);
   }
 
   async returnVms(host: HostName, actor: string, signal: AbortSignal): Promise<Batch | null> {
-    this.#options.world.hypervisor(host);
+    uriOfHost(this.#options.world, host);
     return await this.#options.returns.begin(host, actor, signal);
   }
 
   async maintenanceVms(host: HostName): Promise<MaintenanceVms> {
-    this.#options.world.hypervisor(host);
+    uriOfHost(this.#options.world, host);
     return await this.#options.returns.show(host);
   }
 
   async evacuation(host: HostName): Promise<Evacuation | undefined> {
-    this.#options.world.hypervisor(host);
+    uriOfHost(this.#options.world, host);
     return this.#options.intents.evacuations.get(host);
   }
 
@@ -124,7 +133,7 @@ export class HostRequests implements HostPlane {
   }
 
   async standby(host: HostName): Promise<HostStandby> {
-    this.#options.world.hypervisor(host);
+    uriOfHost(this.#options.world, host);
     return this.#options.power.controller.known(host);
   }
 

@@ -5,6 +5,8 @@ import type { Clock } from "@trunkline/ports";
 import type { ClusterPlane } from "../plane/control-plane.ts";
 import type { Collector } from "./collector.ts";
 import type { HostController } from "./host-controller.ts";
+import { withManagedPart } from "./managed-part.ts";
+import type { ManagedHosts, ManagedPart } from "./managed-part.ts";
 
 const limits = {
   /** Time between two surveys that measure a load, which is the difference between two readings. */
@@ -14,6 +16,7 @@ const limits = {
 export interface ClusterViewOptions {
   readonly collector: Pick<Collector, "current">;
   readonly hosts: Pick<HostController, "refresh">;
+  readonly managed?: ManagedHosts;
   readonly clock: Clock;
   /** Read-only commands survey the hosts only if they need them. */
   readonly isReadOnly: boolean;
@@ -22,6 +25,8 @@ export interface ClusterViewOptions {
 export class ClusterView implements ClusterPlane {
   readonly #options: ClusterViewOptions;
   #isOpen = false;
+  #whole: { readonly own: Snapshot; readonly part: ManagedPart; readonly snapshot: Snapshot } | undefined;
+  #managedChanges = 0;
 
   constructor(options: ClusterViewOptions) {
     this.#options = options;
@@ -37,11 +42,26 @@ export class ClusterView implements ClusterPlane {
   }
 
   snapshot(): Snapshot {
+    const own = this.own();
+    const part = this.#options.managed?.current();
+    if (part === undefined) return own;
+    if (this.#whole?.own === own && this.#whole.part === part) return this.#whole.snapshot;
+    this.#managedChanges += 1;
+    const moment = { sequence: own.sequence + this.#managedChanges, takenAt: this.#options.clock.timestamp() };
+    this.#whole = { own, part, snapshot: { ...withManagedPart(own, part), ...moment } };
+    return this.#whole.snapshot;
+  }
+
+  /** Returns the snapshot without the clusters of managers, for components that need libvirt or a shell. */
+  own(): Snapshot {
     return this.#options.collector.current();
   }
 
   async refresh(signal: AbortSignal): Promise<Snapshot> {
-    return await this.#options.hosts.refresh(signal);
+    const { hosts, managed } = this.#options;
+    if (managed?.current() === undefined) return await hosts.refresh(signal);
+    await Promise.all([hosts.refresh(signal), managed.refresh("all", signal)]);
+    return this.snapshot();
   }
 
   /** Rejects requests before the first survey, because "no host has this VM" could be wrong. */
@@ -61,7 +81,7 @@ export class ClusterView implements ClusterPlane {
   /** Also surveys the hosts a second time if the load of a VM is unknown, because a single command has one reading. */
   async refreshLoads(signal: AbortSignal): Promise<void> {
     await this.observe(signal);
-    const { vms } = this.snapshot();
+    const { vms } = this.own();
     if (vms.every(({ power, cpuUsedRatio }) => power !== "running" || cpuUsedRatio !== null)) return;
     await this.#options.clock.sleep(limits.secondSurveyMs, signal);
     await this.refresh(signal);

@@ -10,6 +10,7 @@ import { batchQuestions, cancelledBatch, nextBatchTransition, planBatch } from "
 import type { BatchMove, BatchRequest, PlacedSpec } from "@trunkline/scheduler";
 import { TrunklineError, batchId, messageOf, moveId } from "@trunkline/model";
 import type { Batch, BatchId, BatchPlan, MoveId, MoveOrigin, Snapshot } from "@trunkline/model";
+import { refuseReadOnly } from "@trunkline/ports";
 import type { Store, World } from "@trunkline/ports";
 import { Reconciler } from "../concurrency/reconciler.ts";
 import { batchOf, placedRequests } from "./batch-request.ts";
@@ -64,8 +65,8 @@ export class BatchController implements BatchPlane {
 
   /** Loads the unfinished batches of an earlier process. Batches of a command are cancelled because the command has ended. */
   async load(): Promise<void> {
-    const { store, world, outlivesProcess } = this.#options;
-    const known = new Set(world.inventory.hosts.map(({ name }) => name));
+    const { store, outlivesProcess } = this.#options;
+    const known = new Set(this.#options.snapshot().inventory.hosts.map(({ name }) => name));
     for (const batch of await store.intents.runningBatches()) {
       const isOurs = batch.steps.every(
         ({ source, target }) => known.has(source) && (target === null || known.has(target)),
@@ -90,6 +91,7 @@ export class BatchController implements BatchPlane {
     this.#options.cluster.requireReady();
     const { world, snapshot, outlivesProcess } = this.#options;
     const placed = placedRequests(world, snapshot(), spec);
+    for (const { vm } of placed) refuseReadOnly(world, vm.host);
     const plan = await this.#plan(placed, spec, origin ?? "operator", signal);
     const id = batchId(world.random.uuid());
     const request = { id, requestedBy: actor, origin, requestedAt: world.clock.timestamp(), outlivesProcess };

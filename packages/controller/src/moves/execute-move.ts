@@ -77,7 +77,7 @@ export async function executeMove(options: ExecuteOptions): Promise<MoveReport |
   return await transferAndVerify(world, journal, { ...judged, refined: published }, observer, cancel);
 }
 
-const checkedEvent = (
+export const checkedEvent = (
   { id: move, vmName, source, target, memoryMiB }: MoveRequest,
   { checks, predicted }: Expectation,
 ): ClusterEvent => ({ kind: "move-checked", move, vmName, source, target, memoryMiB, checks, predicted });

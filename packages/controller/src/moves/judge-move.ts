@@ -1,7 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { acceptBlocks, checkMove, firstSampleMs, memoryTraffic, networkImpact, olderQemu } from "@trunkline/migration";
 import { HostReservations, RuleIndex, whyHeld } from "@trunkline/scheduler";
-import type { Arrival } from "@trunkline/scheduler";
 import type { MoveFacts, StreamFacts } from "@trunkline/migration";
 import type {
   CheckResult,
@@ -22,6 +21,7 @@ import { judgeStopped } from "./judge-stopped.ts";
 import type { JudgedMove, LinkUser, MoveContext } from "./judged-move.ts";
 import { planTransfer, postCopyPolicyOf } from "./plan-transfer.ts";
 import { controllerLimits } from "../limits.ts";
+import { followersOf } from "./followers.ts";
 
 /**
  * @param vm the VM with its current host, which becomes the request's source.
@@ -161,13 +161,6 @@ function withControllerVm({ ownMachine, inventory }: World, facts: MoveFacts): M
 const noWrites: DirtySample = { overMs: 1_000, bytes: 0 };
 
 const lowCpuRatio = 0.5;
-
-/** Pending batch moves of VMs that a rule keeps together with this VM. They do not break the rule. */
-function followersOf({ snapshot, planned = [] }: MoveContext, { vm, target }: MoveRequest): readonly Arrival[] {
-  const binding = snapshot.rules.filter(({ kind, vms }) => kind === "together" && vms.some(({ id }) => id === vm));
-  const others = new Set(binding.flatMap(({ vms }) => vms.map(({ id }) => id)));
-  return planned.filter((one) => one.target === target && one.vm !== vm && others.has(one.vm));
-}
 
 function networkOf({ hosts }: Inventory, target: HostName, facts: MoveFacts): { readonly targetAddress?: string } {
   const { targetAddress } = facts.migrationNetwork;

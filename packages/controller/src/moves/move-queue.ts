@@ -16,6 +16,7 @@ import type { PathFinder } from "@trunkline/fabric";
 import { admit } from "@trunkline/scheduler";
 import { countText, TrunklineError, messageOf, networkOf } from "@trunkline/model";
 import type { HostName, MoveId, MoveReport, MoveRequest, Network, Snapshot, WaitReason } from "@trunkline/model";
+import { refuseReadOnly } from "@trunkline/ports";
 import type { JournalMove, Store, World } from "@trunkline/ports";
 import { filesLeftBy, noteLeftover } from "../disks/note-leftover.ts";
 import { linkUserOf } from "./judge-move.ts";
@@ -24,6 +25,7 @@ import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
 import type { VlanProofCache } from "../facts/vlan-proof-cache.ts";
 import { reportOf } from "./report.ts";
 import { executeMove, cancelledReport, endBeforeTransfer, runningOn } from "./execute-move.ts";
+import type { ExecuteOptions } from "./execute-move.ts";
 import type { RunningBatches } from "../state/running-batches.ts";
 import type { RunningMove, UnfinishedMoves, WaitingMove } from "../state/unfinished-moves.ts";
 import type { MoveEvents } from "../state/move-events.ts";
@@ -34,6 +36,9 @@ import { SettleController } from "./settle-controller.ts";
 import { Signal } from "../concurrency/signal.ts";
 import { controllerLimits } from "../limits.ts";
 import type { LeftFile } from "../state/move-observer.ts";
+import { executeManagedMove } from "./managed/execute-managed.ts";
+import { foreignMoves } from "./managed/foreign-moves.ts";
+import type { JudgedManagedMove } from "./managed/judge-managed.ts";
 
 const limits = {
   /** Maximum number of waiting moves. A longer queue indicates a client error. */
@@ -111,6 +116,7 @@ export class MoveQueue {
    */
   async request(request: MoveRequest, mayFollow = true): Promise<void> {
     const { store, world } = this.#options;
+    refuseReadOnly(world, request.target);
     if (!mayFollow) this.#refuseOtherTarget(request);
     if (this.unfinished.waiting.size >= limits.waitingMoves)
       throw new TrunklineError(
@@ -129,14 +135,14 @@ export class MoveQueue {
 
   /** The journal may contain moves of other clusters, and a command must not take over the service's queue. */
   #isOurs({ request, state }: JournalMove, as: "service" | "command"): boolean {
-    const uris = this.#options.world.inventory.hosts.map((host) => host.uri);
+    const { world } = this.#options;
+    const uris = world.inventory.hosts.map((host) => host.uri);
+    const isKnown =
+      request.manager === undefined
+        ? uris.includes(request.sourceUri) && uris.includes(request.targetUri)
+        : world.managedClusters?.().some(({ added }) => added.name === request.manager?.name) === true;
     const isQueued = state.phase === "queued" && request.asked.outlivesProcess;
-    return (
-      uris.includes(request.sourceUri) &&
-      uris.includes(request.targetUri) &&
-      !isOver(state) &&
-      !(isQueued && as === "command")
-    );
+    return isKnown && !isOver(state) && !(isQueued && as === "command");
   }
 
   /**
@@ -163,9 +169,12 @@ export class MoveQueue {
   async cancel(id: MoveId): Promise<boolean> {
     const waiting = this.unfinished.waiting.get(id);
     if (waiting === undefined) {
-      const running = this.unfinished.running.get(id);
-      running?.cancel.abort();
-      return running !== undefined;
+      const interrupted = this.unfinished.interrupted.get(id);
+      const running = this.unfinished.running.get(id) ?? (interrupted?.request.manager && interrupted);
+      const hasBegun = this.unfinished.running.get(id)?.hasBegun !== false;
+      if (running === undefined || (hasBegun && running.request.manager?.isHaManaged === true)) return false;
+      running.cancel.abort();
+      return true;
     }
     this.unfinished.waiting.delete(id);
     try {
@@ -278,7 +287,11 @@ export class MoveQueue {
         ...due.map((move) => ({ ...move, request: { ...move.request, source: sourceOf(vms, move.request) } })),
         ...others,
       ],
-      inFlight: [...this.unfinished.inFlight(), ...otherWork.inFlight()],
+      inFlight: [
+        ...this.unfinished.inFlight(),
+        ...otherWork.inFlight(),
+        ...foreignMoves(world, this.unfinished.admitted()),
+      ],
       network,
       automation: seen.automation,
       pathOf: this.#pathFinder(network),
@@ -340,7 +353,7 @@ export class MoveQueue {
     const observer = { ...events, queuesAdded, fileLeft: this.#fileLeft };
     if (remark !== undefined) observer.remark(remark);
     try {
-      const report = await executeMove({
+      const options: ExecuteOptions = {
         ...this.#options,
         world: moveEvents.worldOf(this.#options.world, request),
         journal: store.journal,
@@ -363,7 +376,15 @@ export class MoveQueue {
           if (running.maxRateBps !== undefined) rates.bound(linkUserOf(judged.request, []), running.maxRateBps);
         },
         signal: this.#abortController.signal,
-      });
+      };
+      const onManagedBegin = ({ request: judged, predicted }: JudgedManagedMove): void => {
+        running.request = judged;
+        running.predicted = predicted;
+        running.hasBegun = true;
+      };
+      const report = await (request.manager === undefined
+        ? executeMove(options)
+        : executeManagedMove({ ...options, onBegin: onManagedBegin }));
       if ("postponedMs" in report) {
         this.#waitAgain(waiting, { subject: request.vmName, message: report.why }, report.postponedMs);
         return;

@@ -1,10 +1,12 @@
 import { TrunklineError, moveId } from "@trunkline/model";
 import type { Asked, HostName, MoveRequest, Snapshot } from "@trunkline/model";
+import { clusterOfHost, uriOfHost } from "@trunkline/ports";
 import type { Hypervisor, World } from "@trunkline/ports";
 import { chooseVm } from "../state/choose-vm.ts";
 import type { MoveSpec } from "../plane/control-plane.ts";
+import { managedFields } from "./managed/managed-request.ts";
 
-export type RequestWorld = Pick<World, "inventory" | "random"> & {
+export type RequestWorld = Pick<World, "inventory" | "random" | "managedClusters"> & {
   hypervisor(host: HostName): Pick<Hypervisor, "uri">;
 };
 
@@ -15,8 +17,8 @@ export type Requester = Omit<Asked, "priority">;
 /** @throws host.unknown, vm.unknown, vm.ambiguous, usage.invalid. */
 export function moveRequest(world: RequestWorld, snapshot: Snapshot, spec: PlacedMove, asked: Requester): MoveRequest {
   const { id = moveId(world.random.uuid()), vm: wanted, target, queue: _, priority, ...options } = spec;
-  const { uri: targetUri } = world.hypervisor(target);
-  refuseImpossible(world, spec);
+  const targetUri = uriOfHost(world, target);
+  if (clusterOfHost(world, target) === undefined) refuseImpossible(world, spec);
   const vm = chooseVm(snapshot, wanted, target);
   return {
     ...options,
@@ -25,8 +27,9 @@ export function moveRequest(world: RequestWorld, snapshot: Snapshot, spec: Place
     vmName: vm.name,
     source: vm.host,
     target,
-    sourceUri: world.hypervisor(vm.host).uri,
+    sourceUri: uriOfHost(world, vm.host),
     targetUri,
+    ...managedFields(world, vm, spec),
     // A VM that is off needs no memory on the target until it starts there.
     memoryMiB: vm.power === "shutoff" ? 0 : vm.memoryMiB,
     isPersistent: vm.persistent,

@@ -2,7 +2,7 @@ import { accuracyOf, isCancellable } from "@trunkline/migration";
 import type { PredictedMove } from "@trunkline/migration";
 import { TrunklineError, defined, isBlocked, unknownsOf } from "@trunkline/model";
 import type { Accuracy, ErrorCode, MoveId, MovePreview, MoveReport, MoveRequest, VmId } from "@trunkline/model";
-import { sharedLimits } from "@trunkline/ports";
+import { sharedLimits, refuseManaged } from "@trunkline/ports";
 import type { JournalMove, MovePage, Transition } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { MovePlane, MoveSpec, MoveView } from "../plane/control-plane.ts";
@@ -17,6 +17,7 @@ import type { MoveQueue } from "./move-queue.ts";
 import type { VerdictOptions } from "./planned-verdict.ts";
 import { reportOf } from "./report.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
+import { clusterOfMove, judgeManagedMove } from "./managed/judge-managed.ts";
 
 export interface MoveRequestsOptions {
   readonly cluster: ClusterView;
@@ -50,12 +51,17 @@ export class MoveRequests implements MovePlane {
   async preview(spec: MoveSpec, signal: AbortSignal): Promise<MovePreview> {
     await this.#options.cluster.observe(signal);
     const asked = await this.#requestOf(spec, "preview", signal);
+    if (asked.manager !== undefined)
+      await clusterOfMove(this.#options.context().world, asked).refresh(asked.manager.vm);
     const { world, store, ...context } = this.#options.context();
     const vm = chooseVm(context.snapshot, asked.vm, asked.target);
     if (isThere(vm, asked)) return alreadyOnTarget(asked, vm);
-    const judged = await judgeMove(world, store.journal, asked, vm, context, signal);
+    const judged = await (asked.manager === undefined
+      ? judgeMove(world, store.journal, asked, vm, context, signal)
+      : judgeManagedMove(world, store.journal, asked, context, signal));
     const report = reportOf({ ...judged, outcome: "refused", runsOn: vm.host });
-    const cheaper = await cheaperTimeOf(store.loads, vm, judged, Date.parse(world.clock.timestamp()));
+    const nowMs = Date.parse(world.clock.timestamp());
+    const cheaper = "facts" in judged ? await cheaperTimeOf(store.loads, vm, judged, nowMs) : undefined;
     const unknowns = unknownsOf([report]);
     return { ...report, ...defined({ cheaper }), unknowns, outcome: isBlocked(report.checks) ? "refused" : "ready" };
   }
@@ -76,6 +82,9 @@ export class MoveRequests implements MovePlane {
   }
 
   async limitRate(id: MoveId, maxRateBps: number, actor: string): Promise<MoveView> {
+    const running = this.unfinished.running.get(id)?.request;
+    if (running !== undefined)
+      refuseManaged(this.#options.context().world, running.source, "the rate of a running migration");
     const isDone = await this.#options.moves.limitRate(id, maxRateBps);
     const move = await this.#changed(id, isDone, "move.too-late", "no longer sends memory");
     this.#options.moveEvents.remark(move.request, `${actor} limits the rate to ${maxRateBps / 1e6} Mbit/s`);

@@ -38,6 +38,7 @@ import { gatherFacts } from "../facts/gather-facts.ts";
 import type { MoveQuestion } from "../facts/gather-facts.ts";
 import { placementsOf } from "../network/fabric-now.ts";
 import { findDefinitionBackup } from "../definitions/find-definition-backup.ts";
+import { judgeManagedMove } from "./managed/judge-managed.ts";
 
 /**
  * Checks whether a VM can start on a host, with the checks of a migration. If the VM's own host does not answer, the stored definition provides the VM's
@@ -228,7 +229,7 @@ export function moveVerdicts(
     if (origin === "operator") return verdict;
     const checks = withoutPlanned(verdict.checks);
     const { evacuation } = context;
-    if (evacuation === undefined || !isBlocked(checks) || !holdsMemory(vm) || !vm.persistent)
+    if (evacuation === undefined || !isBlocked(checks) || !holdsMemory(vm) || !vm.persistent || vm.allows !== undefined)
       return { ...verdict, checks };
     const afterShutDown = withoutPlanned(await judgePlannedStop({ ...context, planView }, vm, target, signal));
     return evacuation.shutDown.has(vm.id) && !isBlocked(afterShutDown)
@@ -300,7 +301,9 @@ async function judgePlanned(
   const observed = snapshot.vms.find((vm) => vm.id === wanted.vm && vm.host === request.source);
   if (observed === undefined)
     throw new TrunklineError("vm.unknown", `${request.vmName} is no longer on ${request.source}`);
-  const judged = await judgeMove(world, store.journal, request, observed, context, signal);
+  const judged = await (request.manager === undefined
+    ? judgeMove(world, store.journal, request, observed, context, signal)
+    : judgeManagedMove(world, store.journal, request, context, signal));
   const { checks, predicted, blockedForMs } = judged;
   const disks = wanted.copyStorage === undefined ? undefined : judged.request.plan?.disks;
   const copiedDiskBytes = disks?.reduce((sum, { allocatedBytes }) => sum + allocatedBytes, 0);

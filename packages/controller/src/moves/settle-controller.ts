@@ -11,6 +11,7 @@ import { settleInterrupted } from "./transfer-and-verify.ts";
 import { interruptedMove } from "../state/unfinished-moves.ts";
 import type { InterruptedMove, UnfinishedMoves } from "../state/unfinished-moves.ts";
 import type { MoveEvents } from "../state/move-events.ts";
+import { runManagedMove } from "./managed/run-managed.ts";
 
 const limits = {
   /** Delay before both hosts are asked again. It doubles because each attempt writes about sixty records. When a host reconnects, its moves are due at once. */
@@ -97,9 +98,13 @@ export class SettleController {
     if (isOver(state)) return true;
     const observer = { ...moveEvents.observerOf(request, () => undefined), fileLeft };
     observer.remark(
-      `the migration ${request.id} of ${request.vmName} was interrupted in the phase ${state.phase}; checking both hosts`,
+      `the migration ${request.id} of ${request.vmName} was interrupted in the phase ${state.phase}; checking ${request.manager === undefined ? "both hosts" : "its task"}`,
     );
-    const report = await settleInterrupted(world, journal, { request, state, predicted }, observer, move.cancel.signal);
+    const cancel = move.cancel.signal;
+    const run = { world, journal, observer, cancel, request, checks: [], predicted };
+    const report = await (request.manager === undefined
+      ? settleInterrupted(world, journal, { request, state, predicted }, observer, cancel)
+      : runManagedMove(run, state, { kind: "restarted" }));
     move.state = (await journal.findMove(request.id))?.state ?? state;
     moveEvents.report(report, request);
     onReport(report, request);

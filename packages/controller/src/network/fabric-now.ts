@@ -5,7 +5,7 @@
  * sites and gateways. Without a document, the inventory's hosts, switches and links form the fabric.
  */
 import { defined, grouped } from "@trunkline/model";
-import { emptyFabric, endName, indexFabric, linkId } from "@trunkline/fabric";
+import { emptyFabric, endName, indexFabric, linkId, withManagedCluster } from "@trunkline/fabric";
 import type { Device, Endpoint, Fabric, FabricDevice, Link, Nic, Port, Segment } from "@trunkline/fabric";
 import type { Inventory, LinkOrigin, MigrationEndpoint, Snapshot, VmDescription } from "@trunkline/model";
 import { withAssumedPorts } from "./assumed-ports.ts";
@@ -54,7 +54,17 @@ export function fabricNow(parts: FabricParts): Fabric {
     return host === undefined || host === endpoint.device ? endpoint : movedTo(endpoint, host);
   });
   const endpoints = vms.length === 0 ? placed : withDescribed(placed, described, devices, segments);
-  return { ...document, devices: withMigrationInterfaces, links, segments, endpoints };
+  return withManagedClusters({ ...document, devices: withMigrationInterfaces, links, segments, endpoints }, parts);
+}
+
+/** A VM that was just read from libvirt takes precedence over a managed VM with the same name. */
+function withManagedClusters(own: Fabric, { reading: { managed = [] }, vms = [] }: FabricParts): Fabric {
+  if (managed.length === 0) return own;
+  const described = new Set(vms.map(({ name }) => name));
+  return managed.reduce((fabric, reading) => {
+    const others = reading.vms.filter(({ name }) => !described.has(name));
+    return withManagedCluster(fabric, { ...reading, vms: others }).fabric;
+  }, own);
 }
 
 /** Returns the current host of each VM. If a VM is migrating, the host that runs it counts. */

@@ -6,10 +6,10 @@
  * - Either all changes of a request apply or none. After an error, earlier changes are undone. The error names those
  *   that could not be undone.
  */
-import { isSamePortVlans } from "@trunkline/fabric";
+import { isSamePortVlans, withManagedCluster } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
-import { TrunklineError, messageOf } from "@trunkline/model";
-import type { Snapshot, SwitchStatus } from "@trunkline/model";
+import { TrunklineError, messageOf, countText, grouped } from "@trunkline/model";
+import type { Snapshot, SwitchStatus, ManagerReading } from "@trunkline/model";
 import type { ServiceLog, VirtualSwitch, World } from "@trunkline/ports";
 import type {
   ClusterPlane,
@@ -28,7 +28,7 @@ import { sharedLimits } from "@trunkline/ports";
 
 export interface FabricAccessOptions {
   readonly world: World;
-  readonly cluster: Pick<ClusterPlane, "snapshot"> & { observe(signal: AbortSignal): Promise<void> };
+  readonly cluster: Pick<ClusterPlane, "snapshot"> & { own(): Snapshot; observe(signal: AbortSignal): Promise<void> };
   readonly log: ServiceLog;
 }
 
@@ -45,7 +45,7 @@ export class FabricAccess implements FabricPlane {
   async readWithHosts(signal: AbortSignal): Promise<FabricAnswer> {
     const { world, cluster } = this.#options;
     await cluster.observe(signal);
-    const snapshot = cluster.snapshot();
+    const snapshot = cluster.own();
     const up = snapshot.hosts.filter(({ reach }) => reach.kind !== "unreachable").map(({ name }) => name);
     const reading = readFabric(world, signal, { freshAt: "all" });
     const [hosts, { vms, hosts: places, silent }] = await Promise.all([
@@ -59,7 +59,10 @@ export class FabricAccess implements FabricPlane {
     );
     const placements = { ...placementsOf(snapshot), get: (vm: string) => places.get(vm) };
     const answer = await answerOf(world, { reading: await reading, hosts, vms, placements });
-    return { ...answer, silent: new Map([...down, ...silent, ...unread, ...answer.silent]) };
+    return {
+      ...answer,
+      silent: new Map([...down, ...silent, ...unread, ...answer.silent, ...managedGaps(world, answer.fabric)]),
+    };
   }
 
   async read(signal: AbortSignal): Promise<FabricAnswer> {
@@ -96,6 +99,34 @@ export class FabricAccess implements FabricPlane {
 
 export async function askFabric(world: World, snapshot: Snapshot, signal: AbortSignal): Promise<FabricAnswer> {
   return await answerOf(world, { reading: await readFabric(world, signal), placements: placementsOf(snapshot) });
+}
+
+/**
+ * Returns the fabric with exactly this reading of a manager, even if a newer one arrives meanwhile.
+ * @param freshAt hosts whose physical switches are read again first.
+ */
+export async function askManagedFabric(
+  world: World,
+  snapshot: Snapshot,
+  { reading, freshAt = [] }: { readonly reading: ManagerReading; readonly freshAt?: readonly string[] },
+  signal: AbortSignal,
+): Promise<FabricAnswer> {
+  const read = await readFabric(world, signal, { freshAt });
+  const others = (read.managed ?? []).filter(({ hosts }) => hosts[0]?.name !== reading.hosts[0]?.name);
+  const managed = [...others, reading];
+  return await answerOf(world, { reading: { ...read, managed }, placements: placementsOf(snapshot) });
+}
+
+/** Returns the managers that are silent, and the NICs that are missing in the fabric because their VLAN is unknown. */
+function managedGaps(world: World, fabric: Fabric): readonly (readonly [string, string])[] {
+  return (world.managedClusters?.() ?? []).flatMap(({ added, reading, silence }) => {
+    const nics = reading === undefined ? [] : withManagedCluster(fabric, reading).unknownNics;
+    const reasons = [...grouped(nics, ({ why }) => why)].map(([why, alike]) => {
+      const more = alike.length === 1 ? "" : ` and ${countText(alike.length - 1, "more NIC")}`;
+      return [`${alike[0]?.name ?? ""}${more}`, why] as const;
+    });
+    return silence === undefined ? reasons : [[added.name, silence.why] as const, ...reasons];
+  });
 }
 
 async function answerOf(world: World, parts: Omit<FabricParts, "document" | "inventory">): Promise<FabricAnswer> {

@@ -1,7 +1,8 @@
 import { setMaxListeners } from "node:events";
 import type { FabricDevice, FabricPort, Link } from "@trunkline/fabric";
 import { messageOf } from "@trunkline/model";
-import type { Inventory, SwitchStatus } from "@trunkline/model";
+import type { Inventory, SwitchStatus, ManagerReading } from "@trunkline/model";
+import { managedReadings } from "@trunkline/ports";
 import type { SwitchBridge, VirtualSwitch, World } from "@trunkline/ports";
 import { foundLinks, physicalDevice } from "./physical-fabric.ts";
 import type { PhysicalDevice } from "./physical-fabric.ts";
@@ -13,6 +14,8 @@ export interface FabricReading {
   readonly bridges: ReadonlyMap<string, readonly SwitchBridge[]>;
   readonly silent: ReadonlyMap<string, string>;
   readonly physical: ReadonlyMap<string, PhysicalDevice>;
+  /** The last readings of Proxmox VE and vCenter. */
+  readonly managed?: readonly ManagerReading[];
 }
 
 export const emptyReading: FabricReading = {
@@ -66,7 +69,13 @@ export async function readFabric(
   const ports = new Map(everything.map((device) => [device.name, device.ports.map((port) => port.name)]));
   const known = new Map<string, readonly string[]>(world.inventory.hosts.map(({ name }) => [name, []]));
   for (const [name, own] of ports) known.set(name, own);
-  return { devices: everything, found: foundLinks(statuses, known), bridges, silent, physical };
+  const managed = managedReadings(world);
+  for (const { name, network } of managed.flatMap(({ hosts }) => hosts))
+    known.set(
+      name,
+      network.uplinks.map((uplink) => uplink.name),
+    );
+  return { devices: everything, found: foundLinks(statuses, known), bridges, silent, physical, managed };
 }
 
 /** Omits switches that are also an Open vSwitch of the inventory, which provides more data. */
@@ -79,7 +88,8 @@ async function readPhysical(
   const devices = (world.physicalSwitches?.() ?? []).filter(({ name }) => !virtual.has(name));
   const statuses = await Promise.all(devices.map(async (device) => await device.status(signal)));
   if (freshAt.length === 0 || statuses.length === 0) return statuses;
-  const hosts = new Set(freshAt === "all" ? world.inventory.hosts.map(({ name }) => name) : freshAt);
+  const all = [...world.inventory.hosts, ...managedReadings(world).flatMap((reading) => reading.hosts)];
+  const hosts = new Set(freshAt === "all" ? all.map(({ name }) => name) : freshAt);
   const links = [...world.inventory.links, ...foundLinks(statuses, new Map([...hosts].map((host) => [host, []])))];
   const near = new Set(
     links.flatMap(({ a, b }) => (hosts.has(a.device) || hosts.has(b.device) ? [a.device, b.device] : [])),

@@ -53,6 +53,7 @@ import type { StoragePlane } from "./storage-plane.ts";
 import type { UpdatePlane } from "./update-plane.ts";
 import type { VmPlane } from "./vm-plane.ts";
 import type { CutOffHost } from "@trunkline/scheduler";
+import type { ManagerPlane } from "./manager-plane.ts";
 
 export interface FabricAnswer {
   readonly fabric: Fabric;
@@ -350,4 +351,5 @@ export interface ControlPlane {
   readonly fabric: FabricPlane;
   readonly storage: StoragePlane;
   readonly automation: AutomationPlane;
+  readonly managers: ManagerPlane;
 }

@@ -1,6 +1,7 @@
 import { RuleIndex } from "@trunkline/scheduler";
 import { TrunklineError, assert } from "@trunkline/model";
 import type { Rule, RulePreview, RuleStatus, RuleVm, Snapshot } from "@trunkline/model";
+import { uriOfHost } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
 import type { BalanceLoop } from "../balance/balance-loop.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
@@ -72,7 +73,7 @@ export class RuleController implements RulePlane {
           hint: "Set the fault domain of each host with hosts[].domain, such as rack-1 (trunkline help inventory).",
         });
     }
-    for (const host of hosts) world.hypervisor(host);
+    for (const host of hosts) uriOfHost(world, host);
     const createdAt = world.clock.timestamp();
     return {
       name,
@@ -98,8 +99,8 @@ export class RuleController implements RulePlane {
     assert(status !== undefined, "a rule has a status");
     const wanted = { threshold: spec.level === "must" ? 1 : 2, maxMoves: limits.ruleMoves } as const;
     const { balance } = this.#options;
-    const plan = await balance.planWith(rules, wanted, signal);
-    const without = await balance.planWith(this.#rules.all(), wanted, signal);
+    const plan = await balance.planWith(this.#withImported(rules), wanted, signal);
+    const without = await balance.planWith(this.#withImported(this.#rules.all()), wanted, signal);
     const anyway = new Set(without.moves.map(({ vm, target }) => `${vm} ${target}`));
     const caused = plan.moves.filter(({ vm, target }) => !anyway.has(`${vm} ${target}`)).map(({ vm }) => vm);
     return { status, others, plan, caused };
@@ -137,6 +138,11 @@ export class RuleController implements RulePlane {
   #find(name: string): Rule {
     const rule = this.#rules.get(name);
     if (rule !== undefined) return rule;
+    const imported = this.#withImported([]).find((one) => one.name === name);
+    if (imported !== undefined)
+      throw new TrunklineError("host.managed", `the rule ${name} belongs to ${imported.createdBy}`, {
+        hint: `Change it in ${imported.createdBy}.`,
+      });
     throw new TrunklineError("rule.unknown", `there is no rule ${name}`, {
       details: {
         known: this.#rules
@@ -153,8 +159,13 @@ export class RuleController implements RulePlane {
     return status;
   }
 
+  #withImported(rules: readonly Rule[]): readonly Rule[] {
+    const imported = this.#options.snapshot().rules.filter(({ manager }) => manager !== undefined);
+    return imported.length === 0 ? rules : [...imported, ...rules];
+  }
+
   #statusesWith(rules: readonly Rule[]): readonly RuleStatus[] {
     const { snapshot, unfinished } = this.#options;
-    return new RuleIndex({ ...snapshot(), rules }, unfinished.all()).statuses();
+    return new RuleIndex({ ...snapshot(), rules: this.#withImported(rules) }, unfinished.all()).statuses();
   }
 }

@@ -21,6 +21,7 @@ import type {
   Snapshot,
   VmId,
 } from "@trunkline/model";
+import { uriOfHost } from "@trunkline/ports";
 import type { ServiceLog, Store, World } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { BulkPlane, BulkSpec, MovePlane } from "../plane/control-plane.ts";
@@ -45,7 +46,7 @@ const limits = {
 } as const;
 
 export interface BulkTasksOptions {
-  readonly world: Pick<World, "clock" | "random" | "hypervisor" | "inventory">;
+  readonly world: Pick<World, "clock" | "random" | "hypervisor" | "inventory" | "managedClusters">;
   readonly store: Pick<Store, "intents" | "journal">;
   readonly cluster: Pick<ClusterView, "requireReady">;
   readonly snapshot: () => Snapshot;
@@ -151,7 +152,7 @@ export class BulkTasks implements BulkPlane {
 
   #choose({ action, vms, target, mayVanish, options }: BulkSpec, pace?: BulkPace): BulkChoice {
     const { world, snapshot, unfinished } = this.#options;
-    if (target !== undefined) world.hypervisor(target);
+    if (target !== undefined) uriOfHost(world, target);
     const seen = snapshot();
     const ids = idsOf(vms, seen);
     const mayBeOff = options.allowOffline;

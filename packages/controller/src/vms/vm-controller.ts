@@ -29,7 +29,7 @@ import type {
   VmDescription,
   VmDisk,
 } from "@trunkline/model";
-import { sharedLimits } from "@trunkline/ports";
+import { sharedLimits, managedError } from "@trunkline/ports";
 import type {
   HypervisorEvent,
   Store,
@@ -171,6 +171,7 @@ export class VmController implements VmPlane {
 
   async details(vm: VmId, signal: AbortSignal): Promise<VmDetails> {
     await this.#options.cluster.observe(signal);
+    this.#refuseManaged(vm, "its disks and devices");
     const { name, host } = this.#activeOr(vm, "stopped");
     const details = await gatherVmDetails(this.#options.world.hypervisor(host), vm, signal);
     if (details !== undefined) {
@@ -183,6 +184,7 @@ export class VmController implements VmPlane {
   async planStart(vm: VmId, host: HostName | undefined, signal: AbortSignal): Promise<StartPlan> {
     const { world, snapshot, unfinished, isAsleep, startVerdicts, cluster } = this.#options;
     await cluster.observe(signal);
+    this.#refuseManaged(vm, "its power");
     if (host !== undefined) world.hypervisor(host);
     const seen = await this.#withoutOldCopies(vm, snapshot());
     const definition = seen.vms.find((copy) => copy.id === vm && !copy.isLastSeen && copy.power === "shutoff");
@@ -212,6 +214,7 @@ export class VmController implements VmPlane {
 
   async power(vm: VmId, request: VmPowerRequest, actor: string, signal: AbortSignal): Promise<VmPowerResult> {
     await this.#options.cluster.observe(signal);
+    this.#refuseManaged(vm, "its power");
     this.#options.log.info(`${actor} requests ${request.action} of VM ${vm}`, { vm });
     return await this.#alone(vm, async () => {
       const { placements } = this.#options;
@@ -229,6 +232,7 @@ export class VmController implements VmPlane {
 
   async setAutostart(vm: VmId, isOn: boolean, actor: string, signal: AbortSignal): Promise<void> {
     await this.#options.cluster.observe(signal);
+    this.#refuseManaged(vm, "its autostart");
     this.#options.log.info(`${actor} turns autostart of VM ${vm} ${isOn ? "on" : "off"}`, { vm });
     await this.#alone(vm, async () => {
       const copy = this.#activeOr(vm, "stopped");
@@ -240,11 +244,19 @@ export class VmController implements VmPlane {
   }
 
   async openConsole(vm: VmId, kind: ConsoleKind, signal: AbortSignal): Promise<VmConsoleLine> {
+    this.#refuseManaged(vm, "its console");
     const { name, host } = this.#activeOr(vm, "refused");
     const line = await this.#options.world.hypervisor(host).openConsole(vm, kind, signal);
     if (line !== undefined) return line;
     const what = kind === "vnc" ? "VNC screen" : "serial port";
     throw new TrunklineError("console.none", `${name} has no ${what}`);
+  }
+
+  #refuseManaged(vm: VmId, what: string): void {
+    for (const cluster of this.#options.world.managedClusters?.() ?? []) {
+      const found = cluster.reading?.vms.find(({ id }) => id === vm);
+      if (found !== undefined) throw managedError(cluster, found.name, what);
+    }
   }
 
   /** Removes outdated stopped copies. The host of the stored definition has the newest one. */

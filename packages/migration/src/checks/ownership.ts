@@ -20,10 +20,11 @@ export const vmManagers = [
  * alone. Returns undefined if there is none, or if the inventory lets Trunkline manage its VMs (`manageVmsOf`).
  */
 export function otherManager(
-  { manager }: { readonly manager?: string },
+  { manager, allows }: { readonly manager?: string; readonly allows?: readonly string[] },
   { manageVmsOf = [] }: Pick<Inventory, "manageVmsOf">,
 ): string | undefined {
-  return manager === undefined || manageVmsOf.includes(manager) ? undefined : manager;
+  // Trunkline gives advice for the VMs that it reads from their manager.
+  return manager === undefined || allows !== undefined || manageVmsOf.includes(manager) ? undefined : manager;
 }
 
 export const otherManagerText = (manager: string): string =>

@@ -1,5 +1,5 @@
 /** States, events and effects of a move. The journal stores them as JSON, so their names must not change. */
-import type { DomainState, IdleGuest, MoveDriver, MoveFailure, VmLocation } from "@trunkline/model";
+import type { DomainState, IdleGuest, MoveDriver, MoveFailure, VmLocation, VmPlace } from "@trunkline/model";
 
 export type Cause =
   | { readonly kind: "failure"; readonly failure: MoveFailure }
@@ -16,6 +16,7 @@ export type MoveState =
       readonly driver: MoveDriver;
       readonly step: "begin" | "prepare";
       readonly cancelRequested: boolean;
+      readonly start?: ManagedStart;
     }
   | {
       readonly phase: "copying";
@@ -23,6 +24,7 @@ export type MoveState =
       readonly cancelRequested: boolean;
       /** Absent: post-copy was not requested. */
       readonly postCopy?: boolean;
+      readonly start?: ManagedStart;
     }
   | Switching
   /**
@@ -80,7 +82,38 @@ export interface Reconciling {
   readonly recoveries?: number;
   readonly why: string;
   readonly alarm: string | null;
+  readonly start?: ManagedStart;
 }
+
+/** What the journal knows about the request to a manager. Only moves with the driver `manager` have it. */
+export interface ManagedStart {
+  /** Separates the VM's earlier tasks from the task of this request. */
+  readonly mark: string;
+  readonly task?: string;
+  /** Why the request returned no task. */
+  readonly problem?: string;
+  /** The manager's answer proves that nothing was started. */
+  readonly isRefused?: boolean;
+}
+
+export interface TaskObserved {
+  readonly kind: "task-observed";
+  /** `missing`: the manager has no task for the request. `unknown`: the manager could not be asked. */
+  readonly task: "waiting" | "running" | "ended" | "missing" | "unknown";
+  readonly error?: string;
+  readonly place: VmPlace;
+  /** Time for which this process has received such answers. */
+  readonly quietMs: number;
+}
+
+/** Events of `managedStep`. */
+export type ManagedEvent =
+  | { readonly kind: "marked"; readonly mark: string }
+  | { readonly kind: "task-started"; readonly task: string }
+  | { readonly kind: "start-failed"; readonly why: string; readonly isRefused: boolean }
+  | TaskObserved
+  | { readonly kind: "cancel-requested" }
+  | { readonly kind: "restarted" };
 
 export type MovePhase = MoveState["phase"];
 
@@ -110,7 +143,8 @@ export type MoveEvent =
   | { readonly kind: "post-copy-requested" }
   | { readonly kind: "already-there" }
   | { readonly kind: "refused"; readonly failure: MoveFailure }
-  | { readonly kind: "restarted" };
+  | { readonly kind: "restarted" }
+  | Exclude<ManagedEvent, { readonly kind: "cancel-requested" | "restarted" }>;
 
 export type MoveCall = "begin" | "prepare" | "perform" | "start-post-copy" | "finish" | "confirm";
 

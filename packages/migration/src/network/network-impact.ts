@@ -12,7 +12,11 @@ export interface NetworkImpact {
   readonly network: NetworkReport;
 }
 
-export function networkImpact(facts: MoveFacts, predicted: Prediction): NetworkImpact {
+type NetworkFacts = Pick<MoveFacts, "fabric" | "fabricProblem" | "source" | "target"> & {
+  readonly vm: { readonly name: string };
+};
+
+export function networkImpact(facts: NetworkFacts, predicted: Pick<Prediction, "bytes">): NetworkImpact {
   const { fabric, fabricProblem, vm, source, target } = facts;
   const index = indexFabric(fabric);
   const move = { endpoint: vm.name, target };

@@ -4,6 +4,12 @@ import type { RecordOf } from "./record.ts";
 
 const kind = z.enum([
   "vm-cut-off",
+  /** A VM of a manager would be cut off if anybody migrated it to the host. */
+  "vm-at-risk",
+  /** After a migration, the VM's traffic crosses between sites and comes back. */
+  "trombone",
+  "vm-locked",
+  "manager-silent",
   "vm-crashed",
   "vm-not-restarted",
   /** Another host has a second, possibly outdated, definition of the VM. */

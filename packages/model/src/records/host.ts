@@ -2,6 +2,7 @@ import { z } from "zod";
 import { holdKinds, holdOwners } from "../host-hold.ts";
 import { hostNameText, record, timestamp } from "./record.ts";
 import type { RecordOf } from "./record.ts";
+import { hostManagerSchema } from "./manager.ts";
 
 const version = z.object({ major: z.number(), minor: z.number(), patch: z.number() });
 export interface Version extends RecordOf<typeof version> {}
@@ -82,6 +83,7 @@ export const hostSchema = record("Host", {
   observedAt: timestamp.nullable(),
   figures: hostFiguresSchema.nullable().describe("Last known values. null: the host has not answered yet."),
   maintenance: maintenanceStateSchema.describe("`entering`: the VMs are leaving the host. `in`: the host is empty."),
+  manager: hostManagerSchema.optional(),
   quarantine: quarantine.optional(),
   holds: z
     .array(hostHold)

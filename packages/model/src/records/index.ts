@@ -18,6 +18,7 @@ export * from "./update-run.ts";
 export * from "./lease-setup.ts";
 export * from "./load.ts";
 export * from "./maintenance.ts";
+export * from "./manager.ts";
 export * from "./move.ts";
 export * from "./move-report.ts";
 export * from "./network.ts";

@@ -4,7 +4,8 @@ import { hostNameText, moveIdText, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 
 const driver = z.enum(["client", "peer-to-peer"]);
-export type MoveDriver = z.output<typeof driver>;
+const recordedDriver = z.enum([...driver.options, "manager"]);
+export type MoveDriver = z.output<typeof recordedDriver>;
 
 const mode = z.enum(["auto", "precopy", "auto-converge", "postcopy"]);
 export type MoveMode = z.output<typeof mode>;
@@ -165,6 +166,16 @@ export const moveRequestSchema = z.object({
   targetUri: z.string(),
   /** The priority is in `asked`, because operators can change it while the move waits. */
   ...moveOptionsSchema.omit({ priority: true }).shape,
+  driver: recordedDriver.describe("As in the request. `manager`: Proxmox VE carries out the migration."),
+  manager: z
+    .object({
+      name: z.string(),
+      vm: z.string().describe("The manager's ID of the VM."),
+      isHaManaged: z.boolean().describe("The migration has no rate limit and cannot be cancelled."),
+      rateBps: z.number().optional().describe("Rate limit that the manager was given. Absent: none."),
+    })
+    .optional()
+    .describe("Set for the driver `manager`."),
   memoryMiB: z.number(),
   isPersistent: z
     .boolean()

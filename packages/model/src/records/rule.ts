@@ -25,6 +25,7 @@ export const ruleSchema = record("Rule", {
   isEnabled: z.boolean(),
   createdAt: timestamp.describe("If two rules of one level contradict each other, the older rule applies."),
   createdBy: z.string(),
+  manager: z.string().optional().describe("The manager that owns the rule. Trunkline cannot change it. Absent: none."),
 });
 export interface Rule extends RecordOf<typeof ruleSchema> {}
 

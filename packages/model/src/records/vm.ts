@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { hostNameText, record, timestamp, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
+import { managedActionsSchema } from "./manager.ts";
 
 export const powerStateSchema = z.enum(["running", "paused", "shutoff", "crashed", "other"]);
 export type PowerState = z.output<typeof powerStateSchema>;
@@ -44,6 +45,9 @@ export interface VmSummary extends RecordOf<typeof vmSummary> {}
 /** One entry per VM and host. During a migration, a VM has an entry for both hosts. */
 export const vmSchema = record("Vm", {
   ...vmSummary.shape,
+  allows: managedActionsSchema
+    .optional()
+    .describe("The only possible actions, for a VM that Trunkline reads from its manager. Absent: all actions."),
   vcpus: z.number(),
   cpuUsedRatio: z
     .number()

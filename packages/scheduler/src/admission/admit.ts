@@ -171,7 +171,8 @@ export function admit(input: AdmissionInput): Admission {
   const busy = new Map<VmId, MoveClaim>();
   for (const move of byId(input.inFlight)) {
     busy.set(move.vm, move);
-    take(ledger.claimOf(move), move, move.maxRateBps, move.isUnsettled === true);
+    const rateBps = move.manager?.isHaManaged === true ? undefined : move.maxRateBps;
+    take(ledger.claimOf(move), move, rateBps, move.isUnsettled === true);
   }
 
   const waitingRequests = input.waiting.toSorted(earlierFirst);
@@ -233,7 +234,7 @@ function reserveSlots({ move, claim, before }: Candidate): void {
 function admitted({ move, claim }: Candidate): AdmittedMove {
   return {
     id: move.id,
-    rateBps: claim.rateBps,
+    rateBps: claim.rateBps === Infinity ? undefined : claim.rateBps,
     remark: claim.remark,
   };
 }

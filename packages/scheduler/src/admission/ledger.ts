@@ -11,6 +11,8 @@ import type { HostName, Network, NetworkLink, MoveRequest } from "@trunkline/mod
 import { limits, rateStepBps } from "../limits.ts";
 
 export interface MoveClaim extends Pick<MoveRequest, "id" | "vm" | "vmName" | "source" | "target" | "maxRateBps"> {
+  /** The HA manager of Proxmox VE ignores rate limits, so such a move takes the whole rate of its links. */
+  readonly manager?: { readonly isHaManaged: boolean };
   /** Set for a disk move, which stays on its host: the storage pools that it reads and writes. */
   readonly pools?: readonly string[];
   /** Links between the host of a disk move and its network storage, each with the device that sends. */
@@ -33,6 +35,7 @@ export interface Budget {
 
 export interface Claim {
   readonly budgets: readonly Budget[];
+  /** Infinity: the whole rate of each link. */
   readonly rateBps: number | undefined;
   readonly remark: string | undefined;
 }
@@ -71,6 +74,7 @@ export class Ledger {
       budgets.push(budget);
       rateBps = Math.min(rateBps, budget.shareBps);
     }
+    if (move.manager?.isHaManaged === true) return { budgets, rateBps: Infinity, remark };
     return { budgets, rateBps: Number.isFinite(rateBps) ? rateBps : undefined, remark };
   }
 
@@ -114,7 +118,7 @@ function remembered<Value>(budgets: Map<string, Value>, name: string, make: () =
 /** @param rateBps undefined: the move takes the whole rate of each of its links. */
 export function take(claim: Claim, move: MoveClaim, rateBps: number | undefined, isUnsettled: boolean): void {
   for (const budget of claim.budgets) {
-    const takenBps = rateBps ?? budget.rateBps ?? 0;
+    const takenBps = rateIn(budget, rateBps ?? Infinity);
     budget.holders.push(move);
     budget.takenBps += takenBps;
     if (!isUnsettled) continue;
@@ -123,8 +127,12 @@ export function take(claim: Claim, move: MoveClaim, rateBps: number | undefined,
   }
 }
 
+const rateIn = (budget: Budget, rateBps: number): number => (rateBps === Infinity ? (budget.rateBps ?? 0) : rateBps);
+
 export function isFull(budget: Budget, rateBps: number): boolean {
-  return budget.holders.length >= budget.slots || budget.takenBps + rateBps > (budget.rateBps ?? Infinity);
+  return (
+    budget.holders.length >= budget.slots || budget.takenBps + rateIn(budget, rateBps) > (budget.rateBps ?? Infinity)
+  );
 }
 
 export function isReserved(budget: Budget, move: MoveClaim, rateBps: number): boolean {
@@ -132,13 +140,15 @@ export function isReserved(budget: Budget, move: MoveClaim, rateBps: number): bo
   if (reservedFor === undefined || reservedFor.move.id === move.id) return false;
   return (
     budget.holders.length + 1 >= budget.slots ||
-    budget.takenBps + reservedFor.rateBps + rateBps > (budget.rateBps ?? Infinity)
+    budget.takenBps + rateIn(budget, reservedFor.rateBps) + rateIn(budget, rateBps) > (budget.rateBps ?? Infinity)
   );
 }
 
 /** No slot becomes free when other moves end, because unsettled moves hold too many. */
 export function isHeldByUnsettled(budget: Budget, rateBps: number): boolean {
-  return budget.unsettled >= budget.slots || budget.unsettledBps + rateBps > (budget.rateBps ?? Infinity);
+  return (
+    budget.unsettled >= budget.slots || budget.unsettledBps + rateIn(budget, rateBps) > (budget.rateBps ?? Infinity)
+  );
 }
 
 type LinkBudget = { readonly moves?: number | undefined; readonly rateBps?: number | undefined };

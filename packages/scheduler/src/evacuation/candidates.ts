@@ -62,6 +62,7 @@ export class FreeMemory {
   readonly ruleIndex: RuleIndex;
   readonly #reservations: HostReservations;
   readonly #hosts: readonly HostObservation[];
+  readonly #managers = new Map<HostName, string>();
   readonly #freeMemory = new Map<HostName, Room>();
 
   constructor(snapshot: Snapshot, arrivals: readonly Arrival[]) {
@@ -76,6 +77,7 @@ export class FreeMemory {
       anywhere.set(vm.id, vm);
     }
     for (const host of this.#hosts) {
+      if (host.manager !== undefined) this.#managers.set(host.name, host.manager.name);
       const room = roomOf(host, [...(present.get(host.name)?.values() ?? [])]);
       if (room !== undefined) this.#freeMemory.set(host.name, room);
     }
@@ -95,7 +97,7 @@ export class FreeMemory {
     const neededMiB = [vm, ...this.ruleIndex.followersOf(vm.id)].reduce((sum, one) => sum + ordinaryMemoryMiB(one), 0);
     const unfit: UnfitHost[] = [];
     for (const host of this.#hosts) {
-      if (host.name === vm.host) continue;
+      if (host.name === vm.host || !this.#isInCluster(vm, host.name)) continue;
       const room = this.#freeMemory.get(host.name);
       const full = room === undefined ? undefined : fullCheck(room, vm, neededMiB);
       const forbidden =
@@ -157,11 +159,17 @@ export class FreeMemory {
     return (
       room !== undefined &&
       host !== vm.host &&
+      this.#isInCluster(vm, host) &&
       whyUnavailable(room.host) === undefined &&
       leftMiB(room) >= ordinaryMemoryMiB(vm) &&
       this.#reservations.forbids(vm, host) === undefined &&
       this.ruleIndex.forbids(vm, host) === undefined
     );
+  }
+
+  /** No VM leaves or enters the cluster of a manager. */
+  #isInCluster(vm: VmObservation, host: HostName): boolean {
+    return this.#managers.get(vm.host) === this.#managers.get(host);
   }
 
   #occupy(target: HostName, memoryMiB: number, threads: number): void {
@@ -183,7 +191,11 @@ function roomOf(host: HostObservation, vms: readonly VmObservation[]): Room | un
   return {
     host,
     capacityMiB: figures.memoryMiB,
-    usedMiB: vms.reduce((sum, vm) => sum + ordinaryMemoryMiB(vm), 0),
+    // Proxmox VE and vSphere overcommit memory, so only the memory in use counts on their hosts.
+    usedMiB:
+      host.manager === undefined
+        ? vms.reduce((sum, vm) => sum + ordinaryMemoryMiB(vm), 0)
+        : figures.memoryMiB - figures.memoryFreeMiB,
     freeMiB: figures.memoryFreeMiB,
     threads: figures.cpuThreads,
     usedThreads,

@@ -36,6 +36,7 @@ import { stayOptions } from "./obstacle.ts";
 import { noPrediction, placeVms } from "./placement.ts";
 import type { PlacementQuestion, VerdictOf } from "./placement.ts";
 import { whyStays } from "./plan.ts";
+import { hasCurrentData } from "../host/availability.ts";
 
 export interface EvacuationMove extends Arrival {
   readonly id: MoveId;
@@ -112,7 +113,7 @@ export function nextEvacuationSteps(
   const current = moves.filter((move) => move.end === null);
   const observer = new Observer(evacuation, snapshot, moves, other);
   const known = evacuation.vms.map((entry) => observer.updated(entry));
-  const isUp = snapshot.hosts.some((candidate) => candidate.name === host && candidate.reach.kind === "up");
+  const isUp = snapshot.hosts.some((candidate) => candidate.name === host && hasCurrentData(candidate));
   const start = known.flatMap(({ vm, name, target, ...entry }) =>
     isToStart(entry) && target !== null ? [{ vm, name, target }] : [],
   );
@@ -237,7 +238,7 @@ class Observer {
     if (isToStart(before)) return this.#started(before);
     const entry = this.#withoutLateShutdown(this.#withDisks(this.#withEnd(before)));
     const vm = this.#vmsOnHost.get(entry.vm);
-    const isUp = this.#snapshot.hosts.some(({ name, reach }) => name === this.#host && reach.kind === "up");
+    const isUp = this.#snapshot.hosts.some((host) => host.name === this.#host && hasCurrentData(host));
     if (!isUp || (vm !== undefined && this.#isOutdated(entry, vm))) return entry;
     if (vm === undefined) return this.#left(entry);
     if (!holdsMemory(vm) && entry.state === "moved") return entry;

@@ -6,8 +6,20 @@ import { maintenanceHold, quarantineHold } from "./record.ts";
 type Held = Pick<HostObservation, "name" | "maintenance" | "quarantine" | "holds">;
 
 /** @returns the reason why the host accepts no VMs, or undefined. */
+/** False also if the host's manager is silent, because the host's data is then old. */
+export const hasCurrentData = ({ reach, manager }: HostObservation): boolean =>
+  reach.kind === "up" && manager?.silentSince === undefined;
+
 export function whyUnavailable(host: HostObservation): CheckResult | undefined {
-  const { name, reach, figures } = host;
+  const { name, reach, figures, manager } = host;
+  if (manager !== undefined && (manager.silentSince !== undefined || reach.kind === "unreachable"))
+    return {
+      rule: "target-reachable",
+      severity: "block",
+      subject: name,
+      message: `there is no current data of ${name}: ${reach.kind === "unreachable" ? reach.why : `its manager ${manager.name} cannot be read`}`,
+      fix: "show the state of the manager with: trunkline manager list",
+    };
   if (reach.kind === "unreachable")
     return {
       rule: "target-reachable",

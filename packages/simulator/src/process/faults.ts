@@ -48,6 +48,7 @@ export type CallName =
   | "create-volume"
   | "remove-volume"
   | "copy-image"
+  | `manager-${"read" | "locate" | "mark" | "start" | "find" | "follow" | "cancel"}`
   | "list-descriptions"
   | "forget-snapshot"
   | "restore-snapshot"

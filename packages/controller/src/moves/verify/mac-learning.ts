@@ -1,8 +1,9 @@
 import { carries, indexFabric, vlanReach } from "@trunkline/fabric";
 import type { Fabric, PortVlans } from "@trunkline/fabric";
 import { messageOf } from "@trunkline/model";
-import type { CheckResult, VmDescription } from "@trunkline/model";
+import type { CheckResult } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
+import type { TaggedVm } from "../../facts/evpn-moves.ts";
 
 const limits = {
   learnMs: 3_000,
@@ -35,7 +36,7 @@ interface Expectation {
 export async function watchLearning(
   world: World,
   fabric: Fabric,
-  vm: VmDescription,
+  vm: TaggedVm,
   target: string,
   signal: AbortSignal,
 ): Promise<Learning> {
@@ -52,7 +53,7 @@ export async function watchLearning(
   return { learnedMs: all ? Math.max(...times) : undefined, evidence };
 }
 
-function expectationsOf(world: World, fabric: Fabric, vm: VmDescription, target: string): readonly Expectation[] {
+function expectationsOf(world: World, fabric: Fabric, vm: TaggedVm, target: string): readonly Expectation[] {
   const index = indexFabric(fabric);
   const readable = readableSwitches(world).filter(({ name }) => name !== target);
   return vm.nics.flatMap((nic) =>

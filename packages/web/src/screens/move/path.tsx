@@ -29,6 +29,10 @@ const eventTexts: Readonly<Record<MoveEvent["kind"], string>> = {
   "post-copy-requested": "Post-copy requested",
   "already-there": "VM was already on the target",
   refused: "Refused by a check",
+  marked: "Requested from the manager",
+  "task-started": "Task of the manager started",
+  "start-failed": "The manager returned no task",
+  "task-observed": "Task and location of the VM read",
   restarted: "Continued by a new controller",
 };
 

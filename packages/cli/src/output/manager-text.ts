@@ -1,0 +1,49 @@
+import { countText, managerProductNames, table } from "@trunkline/model";
+import type { ManagerStatus, ManagerTest } from "@trunkline/model";
+import { ago } from "./text.ts";
+
+const accessText = ({ allows }: ManagerStatus): string => (allows.length === 0 ? "read only" : allows.join(", "));
+
+const productText = ({ product, version }: ManagerStatus): string =>
+  `${managerProductNames[product]}${version === null ? "" : ` ${version}`}`;
+
+export const managerListText = (managers: readonly ManagerStatus[], now: string): string =>
+  table(managers, [
+    { title: "MANAGER", value: ({ name }) => name },
+    { title: "PRODUCT", value: productText },
+    { title: "STATE", value: ({ state }) => state },
+    { title: "ALLOWED", value: accessText },
+    { title: "HOSTS", value: ({ hosts }) => String(hosts.length), isNumber: true },
+    { title: "VMS", value: ({ vms }) => String(vms ?? "–"), isNumber: true },
+    { title: "READ", value: ({ readAt }) => ago(readAt, now) },
+    { title: "URL", value: ({ url }) => url },
+  ]);
+
+const withFix = (message: string, fix: string | null | undefined): readonly string[] =>
+  typeof fix === "string" ? [message, `  ${fix}`] : [message];
+
+export const managerNotes = ({ name, why, fix, remarks }: ManagerStatus): readonly string[] => [
+  ...(why === null ? [] : withFix(`${name} cannot be read, so its data is old: ${why}`, fix)),
+  ...remarks.flatMap((remark) => withFix(`${name}: ${remark.message}`, remark.fix)),
+];
+
+export function managerTestText({ manager, cannotMigrate, openUplinks }: ManagerTest, result: string): string {
+  const { name, cluster, hosts, vms, allows, isBalancing, fingerprint } = manager;
+  const uplinks = openUplinks.map(({ device, port }) => `${device}/${port}`).join(", ");
+  const mayMigrate =
+    cannotMigrate === null ? "allow them with: trunkline manager add --allow migrate" : cannotMigrate.message;
+  return [
+    `manager ${name} ${result}: ${productText(manager)}, cluster ${cluster}, ${accessText(manager)}`,
+    `${countText(hosts.length, "host")}${vms === null ? "" : ` with ${countText(vms, "VM")}`}: ${hosts.join(", ")}`,
+    `certificate: ${fingerprint ?? "signed by a known authority"}`,
+    ...(allows.length > 0 && cannotMigrate === null ? [] : withFix(`no migrations; ${mayMigrate}`, cannotMigrate?.fix)),
+    ...(isBalancing === true ? ["the manager balances the cluster by itself"] : []),
+    ...managerNotes(manager),
+    ...(openUplinks.length === 0
+      ? []
+      : withFix(
+          `the switch ports of these uplinks are unknown, so their VLANs cannot be checked: ${uplinks}`,
+          "add the switches with trunkline switch add, or describe the cables (trunkline help managers)",
+        )),
+  ].join("\n");
+}

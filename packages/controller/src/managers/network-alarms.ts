@@ -1,0 +1,153 @@
+/** Finds the VMs of a manager's cluster that are cut off, or would be on another host. Pure. */
+import { hostVerdict, indexFabric, managedNicChecks, withManagedCluster } from "@trunkline/fabric";
+import type { Fabric, FabricIndex } from "@trunkline/fabric";
+import { checkManagedNetwork } from "@trunkline/migration";
+import { countText, grouped } from "@trunkline/model";
+import type { Alarm, CheckResult, HostName, ManagedVm, ManagerReading, VmId } from "@trunkline/model";
+
+const limits = {
+  /** VMs and reasons that one alarm names. */
+  named: 5,
+} as const;
+
+/** A VM has changed its host. */
+export interface Relocation {
+  /** The last host on which the VM had no alarm. */
+  readonly from: HostName;
+  readonly since: string;
+}
+
+export interface NetworkAlarms {
+  readonly alarms: readonly Alarm[];
+  /** Relocated VMs without an alarm. True if all their checks had a result. */
+  readonly harmless: ReadonlyMap<VmId, boolean>;
+}
+
+type Problem = Pick<CheckResult, "message" | "fix">;
+
+const isBlock = ({ severity }: CheckResult): boolean => severity === "block";
+const cuttingRules: ReadonlySet<string> = new Set([
+  "bridge-present",
+  "vlan-trunked",
+  "vlan-path",
+  "port-group",
+  "gateway-at-target",
+]);
+
+/** @param fabric contains the cluster of the reading. */
+export function networkAlarms(
+  fabric: Fabric,
+  reading: ManagerReading,
+  relocations: ReadonlyMap<VmId, Relocation>,
+): NetworkAlarms {
+  const index = indexFabric(fabric);
+  const running = reading.vms.filter(({ power }) => power === "running" || power === "paused");
+  const effects = effectsOf(fabric, reading, relocations);
+  const alarms: Alarm[] = [];
+  const harmless = new Map<VmId, boolean>();
+  const connected: ManagedVm[] = [];
+  for (const vm of running) {
+    const checks = effects.get(vm.id);
+    const moved = checks === undefined ? undefined : relocations.get(vm.id);
+    const lost = checks?.filter((check) => isBlock(check) && cuttingRules.has(check.rule)) ?? [];
+    const cuts = lost.length > 0 ? lost : managedNicChecks(index, reading, vm, vm.host).filter(isBlock);
+    const detours = checks?.filter(({ rule, severity }) => rule.startsWith("trombone") && isProblem(severity)) ?? [];
+    const about = { since: moved?.since ?? null, vm: vm.id, host: vm.host };
+    const cause = moved === undefined ? "" : ` since its migration from ${moved.from}`;
+    if (cuts.length > 0) {
+      const title = `${vm.name} is cut off from its network on ${vm.host}${cause}`;
+      alarms.push({
+        id: `vm-cut-off:${vm.id}`,
+        kind: "vm-cut-off",
+        severity: "critical",
+        title,
+        why: whyOf(cuts),
+        ...about,
+      });
+      continue;
+    }
+    connected.push(vm);
+    if (detours.length > 0) {
+      const title = `the traffic of ${vm.name} on ${vm.host} takes a detour through another site${cause}`;
+      alarms.push({
+        id: `trombone:${vm.id}`,
+        kind: "trombone",
+        severity: "warning",
+        title,
+        why: whyOf(detours),
+        ...about,
+      });
+    } else if (checks !== undefined)
+      harmless.set(
+        vm.id,
+        checks.every(({ severity }) => severity !== "unknown"),
+      );
+  }
+  return { alarms: [...alarms, ...riskAlarms(index, reading, connected)], harmless };
+}
+
+const isProblem = (severity: CheckResult["severity"]): boolean => severity === "warn" || severity === "block";
+
+/** Checks each relocation as a migration that is still to come: in a fabric with the VMs on their earlier hosts. */
+function effectsOf(
+  fabric: Fabric,
+  reading: ManagerReading,
+  relocations: ReadonlyMap<VmId, Relocation>,
+): ReadonlyMap<VmId, readonly CheckResult[]> {
+  const effects = new Map<VmId, readonly CheckResult[]>();
+  if (relocations.size === 0) return effects;
+  const earlier = {
+    ...reading,
+    vms: reading.vms.map((vm) => ({ ...vm, host: relocations.get(vm.id)?.from ?? vm.host })),
+  };
+  const before = withManagedCluster(fabric, earlier).fabric;
+  for (const [at, vm] of earlier.vms.entries()) {
+    const target = reading.vms[at]?.host ?? vm.host;
+    if (target !== vm.host)
+      effects.set(vm.id, checkManagedNetwork({ reading: earlier, vm, target, fabric: before }, 0).checks);
+  }
+  return effects;
+}
+
+/** One alarm for each host. VMs with the same networks share a check, so the cost grows with networks times hosts. */
+function riskAlarms(index: FabricIndex, reading: ManagerReading, vms: readonly ManagedVm[]): readonly Alarm[] {
+  const kindOf = ({ name, nics }: ManagedVm): string =>
+    JSON.stringify([
+      nics.map(({ network, tag, trunks, isConnected, unknown }) => [network, tag, trunks, isConnected, unknown]),
+      index.endpoint(name)?.nics.map(({ segment }) => segment),
+    ]);
+  const kinds = [...grouped(vms, kindOf).values()];
+  const rules = reading.rules.filter(({ level, isEnabled }) => level === "must" && isEnabled);
+  return reading.hosts.flatMap(({ name: host }): readonly Alarm[] => {
+    const forbidding = rules.filter(({ kind, hosts }) => kind === (hosts.includes(host) ? "off" : "on"));
+    const keptAway = new Set(forbidding.flatMap((rule) => rule.vms));
+    const found = kinds.flatMap((alike) => {
+      const members = alike.filter((vm) => vm.host !== host && !keptAway.has(vm.id));
+      const problems = members[0] === undefined ? [] : problemsOn(index, reading, members[0], host);
+      return problems.length === 0 ? [] : [{ members, problems }];
+    });
+    if (found.length === 0) return [];
+    const names = found.flatMap(({ members }) => members.map(({ name }) => name)).toSorted();
+    const more = names.length > limits.named ? ` and ${countText(names.length - limits.named, "more VM")}` : "";
+    const title = `${names.slice(0, limits.named).join(", ")}${more} would be cut off on ${host}`;
+    const why = whyOf(found.flatMap(({ problems }) => problems));
+    return [{ id: `vm-at-risk:${host}`, kind: "vm-at-risk", severity: "warning", title, why, since: null, host }];
+  });
+}
+
+function problemsOn(index: FabricIndex, reading: ManagerReading, vm: ManagedVm, host: HostName): readonly Problem[] {
+  const atUplinks = managedNicChecks(index, reading, vm, host).filter(isBlock);
+  if (atUplinks.length > 0) return atUplinks;
+  return (index.endpoint(vm.name)?.nics ?? []).flatMap((nic) => {
+    const { state, why = "" } = hostVerdict(index, nic, host);
+    return state === "cut" && hostVerdict(index, nic, vm.host).state !== "cut" ? [{ message: why }] : [];
+  });
+}
+
+function whyOf(problems: readonly Problem[]): string {
+  const texts = [
+    ...new Set(problems.map(({ message, fix }) => (fix === undefined ? message : `${message} (fix: ${fix})`))),
+  ];
+  const more = texts.length > limits.named ? [`and ${countText(texts.length - limits.named, "more reason")}`] : [];
+  return [...texts.slice(0, limits.named), ...more].join("; ");
+}
