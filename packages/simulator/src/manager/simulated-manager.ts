@@ -87,7 +87,7 @@ export class SimulatedManager {
   readonly #hosts: readonly HostName[];
   readonly #vms: readonly Vm[];
   readonly #marks = new Map<string, string>();
-  readonly #registry = memoryRegistry();
+  readonly #added = memoryRegistry();
   #markCount = 0;
 
   constructor({ hosts, vms }: ManagerSpec, clock: VirtualClock) {
@@ -184,7 +184,7 @@ export class SimulatedManager {
       close: async () => undefined,
     };
     return {
-      registry: this.#registry,
+      registry: this.#added,
       connector: {
         identify: async (url, signal) =>
           await call(
