@@ -1,6 +1,6 @@
 import { TrunklineError } from "@trunkline/model";
 import type { HostName, Inventory, InventoryHost } from "@trunkline/model";
-import type { HostShell, World } from "@trunkline/ports";
+import type { World } from "@trunkline/ports";
 import { LibvirtHypervisor } from "./libvirt/hypervisor.ts";
 import { libvirtOf } from "./libvirt/open-libvirt.ts";
 import { copyImage } from "./libvirt/copy-image.ts";
@@ -10,6 +10,7 @@ import { openTransfer } from "./libvirt/transfer.ts";
 import { vmLayouts } from "./libvirt/vm-figures.ts";
 import { commandLineSwitch } from "./evpn-switch/command-line-switch.ts";
 import { frrSwitch } from "./frr/frr-switch.ts";
+import { shellPorts } from "./host/shell-ports.ts";
 import { hostNeighbours } from "./lldpd/host-neighbours.ts";
 import { clearFrameHandover, openFrameHandover } from "./openvswitch/frame-handover.ts";
 import { migrationQueues } from "./openvswitch/migration-queues.ts";
@@ -20,12 +21,14 @@ import { powerControls } from "./power/power-controls.ts";
 import { echoProbe } from "./probe/echo-probe.ts";
 import { vantagePointsOf } from "./probe/vantage-points.ts";
 import { physicalSwitches } from "./physical-switch/physical-switches.ts";
+import type { HostShell } from "./shell/host-shell.ts";
 import { shellSoftware } from "./software/shell-software.ts";
 import { DeclaredShells } from "./ssh/declared-shells.ts";
 import { SshConnections } from "./ssh/ssh-connections.ts";
 import { sshShell } from "./ssh/ssh-shell.ts";
 import { commandShell } from "./system/command-shell.ts";
 import { fabricFile } from "./system/fabric-file.ts";
+import { localMachine } from "./system/local-machine.ts";
 import { ownMachine } from "./system/own-machine.ts";
 import { systemClock } from "./system/system-clock.ts";
 import { machineIdOf } from "./system/machine-id.ts";
@@ -102,7 +105,7 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
     clock: systemClock,
     random: systemRandom,
     ...ownMachine(),
-    ownShell: commandShell("the controller", []),
+    localMachine: localMachine(commandShell("the controller", [])),
     reach: async (name, signal) => {
       if (ssh.of(find(name)) !== undefined) await hypervisors.get(name)?.open(signal);
     },
@@ -157,7 +160,7 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
     ],
     probes: () => inventory.probes.map(echoProbe),
     vantagePoints: () => vantagePointsOf(inventory.hosts, prefixOf),
-    shell: shellOf,
+    ...shellPorts(shellOf),
     software: (name) => shellSoftware(find(name), shellOf(name)),
     power: (name) =>
       powerControls(find(name), accounts, { shell: shellOf(name), openLibvirt: libvirtOf(find(name), ssh) }),

@@ -88,8 +88,7 @@ describe.skipIf(!isRoot)("power control of lab hosts", () => {
         ["h1", "on", "up"],
         [empty, "off", "down"],
       ]);
-      const shell = world.shell(empty);
-      expect(await shell?.run(["true"], { timeoutMs: 5_000, signal: never })).toMatchObject({ status: 255 });
+      expect(await world.system(empty)?.responds(never)).toBe(false);
       await controlOf(method).powerOn(never);
       await expect.poll(answers, pollOptions).toBe(true);
     });

@@ -14,6 +14,7 @@ export * from "./disk-identity.ts";
 export * from "./errors.ts";
 export * from "./event-severity.ts";
 export * from "./tables.ts";
+export type * from "./host-processes.ts";
 export * from "./ids.ts";
 export type * from "./install-progress.ts";
 export * from "./inventory.ts";

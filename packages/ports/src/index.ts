@@ -3,10 +3,22 @@ export * from "./clock.ts";
 export * from "./disk-jobs.ts";
 export * from "./evpn-switch.ts";
 export * from "./frame-handover.ts";
-export * from "./host-shell.ts";
+export * from "./host/firmware-files.ts";
+export * from "./host/host-diagnostics.ts";
+export * from "./host/host-files.ts";
+export * from "./host/host-link.ts";
+export * from "./host/host-packets.ts";
+export * from "./host/host-ports.ts";
+export * from "./host/host-processes.ts";
+export * from "./host/host-storage.ts";
+export * from "./host/lease-installer.ts";
+export * from "./host/lease-manager.ts";
+export * from "./host/network-reader.ts";
+export * from "./host/operating-system.ts";
 export * from "./host-software.ts";
 export * from "./hypervisor.ts";
 export * from "./load-history.ts";
+export * from "./local-machine.ts";
 export * from "./login-provider.ts";
 export * from "./managed-cluster.ts";
 export type * from "./manager.ts";
@@ -34,16 +46,4 @@ export { claimOf, providerAccountOf } from "./provider-account.ts";
 export type { ClaimRules } from "./provider-account.ts";
 export { silentLog } from "./service-log.ts";
 export type { ServiceLog } from "./service-log.ts";
-export {
-  askShell,
-  errorOutputOf,
-  hasTimedOut,
-  inSystemPath,
-  interruptedAfter,
-  lacksPermission,
-  lastLine,
-  neverRan,
-  noShell,
-  runNetworkTool,
-} from "./shell-answers.ts";
 export { sharedLimits } from "./limits.ts";

@@ -3,6 +3,8 @@ export type { ContractClause, ContractHarness } from "./contract/clause.ts";
 export { diskContract } from "./contract/disk-contract.ts";
 export type { DiskClause, DiskHarness } from "./contract/disk-contract.ts";
 export { evpnContract } from "./contract/evpn-contract.ts";
+export { hostPortsContract } from "./contract/host-ports-contract.ts";
+export type { HostPortsHarness } from "./contract/host-ports-contract.ts";
 export { hypervisorContract } from "./contract/hypervisor-contract.ts";
 export { powerContract } from "./contract/power-contract.ts";
 export type { PowerClause, PowerHarness } from "./contract/power-contract.ts";

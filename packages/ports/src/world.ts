@@ -4,9 +4,10 @@ import type { HostName, Inventory, InventoryHost, MoveId, VmDescription, VmId } 
 import type { Clock } from "./clock.ts";
 import type { EvpnSwitch } from "./evpn-switch.ts";
 import type { FrameHandover } from "./frame-handover.ts";
-import type { HostShell } from "./host-shell.ts";
 import type { HostSoftware } from "./host-software.ts";
+import type { HostPorts } from "./host/host-ports.ts";
 import type { Hypervisor, Transfer, TransferOptions } from "./hypervisor.ts";
+import type { LocalMachine } from "./local-machine.ts";
 import type { PhysicalSwitch } from "./physical-switch.ts";
 import type { PowerControl } from "./power-control.ts";
 import type { Probe } from "./probe.ts";
@@ -43,7 +44,7 @@ export interface MachineNetwork {
   readonly productUuid?: string;
 }
 
-export interface World extends ManagedView {
+export interface World extends HostPorts, ManagedView {
   /** Current inventory. `attach` and `detach` replace it with a new immutable value. */
   readonly inventory: Inventory;
   /** Hosts from the inventory file or lab, without those added by `attach`. */
@@ -53,7 +54,7 @@ export interface World extends ManagedView {
   /** Missing if no manager can be added. */
   readonly managers?: Managers | undefined;
   readonly ownMachine?: MachineNetwork;
-  readonly ownShell?: HostShell;
+  readonly localMachine?: LocalMachine;
   /**
    * Connects to a host, so that a slow login does not count towards request timeouts. Missing if no connection is
    * needed. @throws host.unreachable.
@@ -107,7 +108,6 @@ export interface World extends ManagedView {
    * Machines from which VMs can be monitored, with the machine that runs Trunkline first. Empty in a simulated cluster.
    */
   vantagePoints(): readonly VantagePoint[];
-  shell(host: HostName): HostShell | undefined;
   software(host: HostName): HostSoftware;
   power(host: HostName): readonly PowerControl[];
   /**

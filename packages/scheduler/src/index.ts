@@ -46,7 +46,6 @@ export * from "./host/step.ts";
 export { rateStepBps } from "./limits.ts";
 export { isWithinHours, parseHours, whyAllAwake } from "./power/hours.ts";
 export { neededHosts } from "./power/needed-hosts.ts";
-export type { HostSockets, TcpSocket } from "./power/connected-services.ts";
 export * from "./power/what-host-serves.ts";
 export { HostReservations, reservationRule } from "./pools/host-reservations.ts";
 export { shortagesOf } from "./pools/reserve.ts";

@@ -3,9 +3,10 @@ import { describe, expect, it } from "vitest";
 import type { ContractHarness, PowerHarness } from "@trunkline/ports/testing";
 import {
   diskContract,
+  hostEnvironmentContract,
+  hostPortsContract,
   hypervisorContract,
   powerContract,
-  hostEnvironmentContract,
   transferContract,
   vmPowerContract,
 } from "@trunkline/ports/testing";
@@ -85,5 +86,24 @@ describe("the power of a simulated host", () => {
     const stage = stageOf({ ...spec, hosts: spec.hosts.map((host) => ({ ...host, power: [path] })) });
     await stage.clock.run(check(powerOf(stage)));
     expect(stage.cluster.violations()).toEqual([]);
+  });
+});
+
+describe("the operating system of a simulated host", () => {
+  it.each(hostPortsContract)("$duty", async ({ check }) => {
+    const spec = twoHosts();
+    const stopped = ["vm2", "vm3"].map((name) => ({
+      name,
+      host: "h1",
+      memoryMiB: 512,
+      persistent: true,
+      isStopped: true,
+    }));
+    const { cluster, clock } = stageOf({ ...spec, vms: [...spec.vms, ...stopped] });
+    cluster.turnOff("h2");
+    const { world: ports } = cluster.connect("c1");
+    const images = ["/srv/san/vm2.qcow2", "/srv/san/vm3.qcow2"] as const;
+    await clock.run(check({ ports, host: h1, silentHost: h2, folder: "/srv/san", images, vm: cluster.vm("vm1").id }));
+    expect(cluster.violations()).toEqual([]);
   });
 });

@@ -3,7 +3,7 @@
  * same machine as tcpdump, so the capture ends even if the connection breaks.
  */
 import { TrunklineError } from "@trunkline/model";
-import { hasTimedOut, interruptedAfter } from "@trunkline/ports";
+import { hasTimedOut, interruptedAfter } from "../shell/commands.ts";
 import { linesOf, spawnWith } from "../system/spawn-with.ts";
 import { readStream } from "./capture-reading.ts";
 import type { CaptureBounds, CaptureReading } from "./capture-reading.ts";

@@ -2,9 +2,9 @@
  * Leaf switches of three vendors with the same two VMs, one at a local port and one behind another leaf. The tables
  * have the columns from the vendors' documentation.
  */
-import type { HostShell } from "@trunkline/ports";
-import { describe, expect, it } from "vitest";
 import { evpnContract } from "@trunkline/ports/testing";
+import { describe, expect, it } from "vitest";
+import type { HostShell } from "../shell/host-shell.ts";
 import { commandLineSwitch } from "./command-line-switch.ts";
 
 const { signal } = new AbortController();

@@ -1,7 +1,8 @@
 import { isIP } from "node:net";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { EvpnRoute } from "@trunkline/fabric";
-import type { EvpnSwitch, HostShell } from "@trunkline/ports";
+import type { EvpnSwitch } from "@trunkline/ports";
+import type { HostShell } from "../shell/host-shell.ts";
 import { eos } from "./eos.ts";
 import { junos } from "./junos.ts";
 import { wordsOf } from "./network-os.ts";

@@ -1,8 +1,8 @@
 /** Recorded output of a leaf and a border switch with FRR 8.4.4. */
 import { readFileSync } from "node:fs";
-import type { HostShell } from "@trunkline/ports";
-import { describe, expect, it } from "vitest";
 import { evpnContract } from "@trunkline/ports/testing";
+import { describe, expect, it } from "vitest";
+import type { HostShell } from "../shell/host-shell.ts";
 import { frrSwitch } from "./frr-switch.ts";
 
 type Printed = Readonly<Record<string, unknown>>;

@@ -5,9 +5,11 @@
 import { isIP } from "node:net";
 import { TrunklineError, messageOf, shellWord } from "@trunkline/model";
 import type { EvpnMac, EvpnRoute } from "@trunkline/fabric";
-import type { EvpnSwitch, HostShell } from "@trunkline/ports";
+import type { EvpnSwitch } from "@trunkline/ports";
 import type { z } from "zod";
-import { inSystemPath, neverRan, sharedLimits } from "@trunkline/ports";
+import { sharedLimits } from "@trunkline/ports";
+import { inSystemPath, neverRan } from "../shell/commands.ts";
+import type { HostShell } from "../shell/host-shell.ts";
 import {
   addressesOf,
   addressesSchema,

@@ -9,9 +9,11 @@ import { element, parseDomain, readReferences } from "@trunkline/libvirt";
 import type { XmlElement } from "@trunkline/libvirt";
 import { checkMove, known, unknown } from "@trunkline/migration";
 import type { HostNetworking, MoveFacts } from "@trunkline/migration";
+import { hostName } from "@trunkline/model";
 import type { CheckResult } from "@trunkline/model";
 import { tryDisk } from "../../../controller/src/facts/disk-proofs.ts";
 import { hostNeedsFound } from "../../../controller/src/facts/host-needs.ts";
+import { shellPorts } from "../host/shell-ports.ts";
 import { describe as describeDomain } from "./description.ts";
 import { outsidePlaces } from "./outside-places.fixture.ts";
 
@@ -100,7 +102,12 @@ async function checksOf(document: XmlElement): Promise<readonly CheckResult[]> {
     inFlight: [],
     disks: await Promise.all(vm.disks.map(async (disk) => await tryDisk(undefined, undefined, disk, signal))),
     equipment: known({ tpmBackends: ["emulator", "passthrough"], secrets: [], networkFilters: [] }),
-    ...(await hostNeedsFound(undefined, undefined, vm, signal)),
+    ...(await hostNeedsFound(
+      shellPorts(() => undefined),
+      [undefined, hostName("h2")],
+      vm,
+      signal,
+    )),
     sourceNetworking: networking,
     targetNetworking: networking,
     fabric: emptyFabric,

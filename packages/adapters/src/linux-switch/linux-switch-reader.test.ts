@@ -3,8 +3,8 @@
  * VLANs.
  */
 import { describe, expect, it } from "vitest";
-import type { HostShell } from "@trunkline/ports";
 import { switchContract } from "@trunkline/ports/testing";
+import type { HostShell } from "../shell/host-shell.ts";
 import { linuxSwitchReader } from "./linux-switch-reader.ts";
 
 const { signal } = new AbortController();

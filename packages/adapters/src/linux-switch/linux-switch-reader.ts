@@ -5,11 +5,13 @@
 import { z } from "zod";
 import { TrunklineError, messageOf, shellWord } from "@trunkline/model";
 import type { DiscoveredNeighbour, SwitchAnswer, SwitchNeighbour, SwitchRemark } from "@trunkline/model";
-import type { HostShell } from "@trunkline/ports";
-import { inSystemPath, neverRan, sharedLimits } from "@trunkline/ports";
+import { sharedLimits } from "@trunkline/ports";
 import { lldpcliNeighbors } from "../lldpd/lldpcli-json.ts";
 import { withMacs } from "../physical-switch/watched-switch.ts";
 import type { MacsRead, WatchedReader } from "../physical-switch/watched-switch.ts";
+import { inSystemPath, neverRan } from "../shell/commands.ts";
+import type { HostShell } from "../shell/host-shell.ts";
+import { sudo } from "../shell/privileges.ts";
 import { countersOf, faultsOf, linksSchema, macsIn, portsOf, vlansOf, vlansSchema } from "./linux-tables.ts";
 
 const listNeighbours = "lldpctl -f json";
@@ -21,7 +23,7 @@ const questions = {
   name: "uname -n",
   sonic: "test -d /etc/sonic && echo yes",
   // Debian lets only root and the group adm run lldpctl.
-  neighbours: `{ ${listNeighbours} || { test -e /usr/sbin/lldpctl && sudo -n ${listNeighbours}; }; }`,
+  neighbours: `{ ${listNeighbours} || { test -e /usr/sbin/lldpctl && ${sudo} ${listNeighbours}; }; }`,
 } as const;
 const addresses = { macs: "bridge fdb show" } as const;
 

@@ -1,7 +1,9 @@
 import type { NeighborSeen } from "@trunkline/fabric";
 import { messageOf } from "@trunkline/model";
-import type { HostShell } from "@trunkline/ports";
-import { inSystemPath, runNetworkTool, sharedLimits } from "@trunkline/ports";
+import { sharedLimits } from "@trunkline/ports";
+import { inSystemPath } from "../shell/commands.ts";
+import type { HostShell } from "../shell/host-shell.ts";
+import { runNetworkTool } from "../shell/privileges.ts";
 import { lldpcliNeighbors } from "./lldpcli-json.ts";
 import type { LldpdPlace } from "./lldpcli-json.ts";
 

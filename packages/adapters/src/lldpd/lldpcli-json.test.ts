@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { TrunklineError } from "@trunkline/model";
-import type { HostShell, ShellResult } from "@trunkline/ports";
 import { describe, expect, it } from "vitest";
+import type { HostShell, ShellResult } from "../shell/host-shell.ts";
 import { readLldpNeighbors } from "./lldp-neighbors.ts";
 import { lldpcliNeighbors } from "./lldpcli-json.ts";
 

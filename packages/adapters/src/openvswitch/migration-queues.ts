@@ -15,9 +15,10 @@ import { applyChange, connectSwitch, isGuardFailure, mapOf, mutateRows, uuidOf, 
 import type { SwitchBridge, SwitchPort, SwitchQos, VirtualSwitchClient } from "@trunkline/ovsdb";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { HostName, InventoryHost, InventoryLink, MoveId } from "@trunkline/model";
-import type { HostShell, AddedQueues, World } from "@trunkline/ports";
+import type { AddedQueues, World } from "@trunkline/ports";
 import { bridgeOf, portNumber } from "./handover-tunnel.ts";
 import { adapterLimits } from "../limits.ts";
+import type { HostShell } from "../shell/host-shell.ts";
 import { sharedLimits } from "@trunkline/ports";
 
 export interface QueuedHost {

@@ -1,11 +1,11 @@
 import type { PhysicalSwitchAccess } from "@trunkline/model";
-import type { HostShell } from "@trunkline/ports";
 import { linuxSwitchReader } from "../linux-switch/linux-switch-reader.ts";
 import type { Pace } from "../snmp/pace.ts";
 import { snmpReader } from "../snmp/snmp-reader.ts";
 import type { WatchedReader } from "./watched-switch.ts";
 import { pacedShell } from "../ssh/paced-shell.ts";
 import { adapterLimits } from "../limits.ts";
+import type { HostShell } from "../shell/host-shell.ts";
 
 export function switchReader(access: PhysicalSwitchAccess, pace?: Pace): WatchedReader {
   const { address, port, login } = access;

@@ -1,6 +1,7 @@
 import type { InventoryHost } from "@trunkline/model";
-import type { HostShell, PowerControl } from "@trunkline/ports";
+import type { PowerControl } from "@trunkline/ports";
 import type { OpenLibvirt } from "../libvirt/open-libvirt.ts";
+import type { HostShell } from "../shell/host-shell.ts";
 import { credentialsOf } from "./accounts.ts";
 import type { PowerAccounts } from "./accounts.ts";
 import { CommandControl } from "./command.ts";

@@ -2,7 +2,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
-import type { HostShell } from "@trunkline/ports";
+import type { HostShell } from "../shell/host-shell.ts";
 import { WakeOnLanControl } from "./wake-on-lan.ts";
 
 const mac = "52:54:00:AB:cd:01";

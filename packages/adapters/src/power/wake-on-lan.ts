@@ -7,8 +7,10 @@ import type { Socket } from "node:dgram";
 import { networkInterfaces } from "node:os";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { CheckResult, HostName, PowerDuty, WakeOnLanAccess } from "@trunkline/model";
-import type { HostShell, PowerControl, PowerReading } from "@trunkline/ports";
-import { inSystemPath, sharedLimits } from "@trunkline/ports";
+import type { PowerControl, PowerReading } from "@trunkline/ports";
+import { sharedLimits } from "@trunkline/ports";
+import { inSystemPath } from "../shell/commands.ts";
+import type { HostShell } from "../shell/host-shell.ts";
 import { systemClock } from "../system/system-clock.ts";
 
 const limits = {

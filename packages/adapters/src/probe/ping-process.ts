@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { performance } from "node:perf_hooks";
-import { lacksPermission } from "@trunkline/ports";
 import type { AddressFigures, AddressWatch } from "@trunkline/ports";
+import { asRoot, lacksPermission } from "../shell/privileges.ts";
 import { linesOf, spawnWith } from "../system/spawn-with.ts";
 
 const limits = {
@@ -31,7 +31,7 @@ export class PingProcess implements AddressWatch {
     this.#prefix = prefix;
     this.#address = address;
     this.#isOurs = isOurs;
-    this.#start([]);
+    this.#start(false);
   }
 
   figures(): AddressFigures {
@@ -69,10 +69,11 @@ export class PingProcess implements AddressWatch {
    * -O prints a line for each packet, so `ping` ends by SIGPIPE when its reader is gone, even on a remote host. -w
    * limits the duration in any case.
    */
-  #start(sudo: readonly string[]): void {
+  #start(isAsRoot: boolean): void {
     const startedMs = performance.now();
     const pace = ["-i", String(intervalMs / 1_000), "-w", String(limits.pingS)];
-    const command = [...sudo, "env", "LC_ALL=C", "ping", "-n", "-O", ...pace, this.#address];
+    const ping = ["env", "LC_ALL=C", "ping", "-n", "-O", ...pace, this.#address];
+    const command = isAsRoot ? asRoot(ping) : ping;
     const child = spawnWith(this.#prefix, command, { stdio: ["ignore", "pipe", "pipe"] });
     this.#child = child;
     let isDenied = false;
@@ -82,9 +83,9 @@ export class PingProcess implements AddressWatch {
     child.once("close", () => {
       const isEarly = performance.now() - startedMs <= limits.pingRestartMs;
       if (this.#isStopped) return;
-      if (isDenied && sudo.length === 0) this.#start(["sudo", "-n"]);
+      if (isDenied && !isAsRoot) this.#start(true);
       // Restarts `ping` after its normal end or a lost connection, but not if it failed immediately.
-      else if (!isEarly) this.#start(sudo);
+      else if (!isEarly) this.#start(isAsRoot);
     });
     linesOf(child.stdout).on("line", (line) => {
       if (/^\d+ bytes from .*icmp_seq=/.test(line)) this.#onReply();

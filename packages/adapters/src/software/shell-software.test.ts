@@ -10,9 +10,10 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { InventoryHost, PackageManager } from "@trunkline/model";
 import type { HostSoftware } from "@trunkline/ports";
+import { sectionsOf } from "../shell/sections.ts";
 import { commandShell } from "../system/command-shell.ts";
 import { shellSoftware } from "./shell-software.ts";
-import { partsOf, systemIn, updatesIn } from "./update-answers.ts";
+import { systemIn, updatesIn } from "./update-answers.ts";
 import { updateCommand } from "./update-scripts.ts";
 
 const dangerous = ["apt-get", "dpkg", "dnf", "zypper", "apk", "sudo", "systemctl", "systemd-run", "reboot"];
@@ -196,7 +197,7 @@ it("sudo that asks for a password is named in the hint", async () => {
 });
 
 it("the offset of a clock does not depend on the duration of the script", () => {
-  const parts = partsOf({ status: 0, stdout: "== clock\n100.1\n== last clock\n105.9\n", stderr: "" });
+  const parts = sectionsOf("== clock\n100.1\n== last clock\n105.9\n");
   expect(systemIn(parts, 100_000, 106_000)).toMatchObject({ clockOffsetMs: 0, clockErrorMs: 100 });
   expect(systemIn(parts, 96_000, 106_000)).toMatchObject({ clockOffsetMs: 2_000, clockErrorMs: 2_100 });
 });

@@ -1,10 +1,13 @@
 import { commandLine, TrunklineError } from "@trunkline/model";
 import type { HostName, InventoryHost } from "@trunkline/model";
-import { errorOutputOf, noShell, sharedLimits } from "@trunkline/ports";
-import type { HostShell, HostSoftware, ShellResult } from "@trunkline/ports";
+import { noShell, sharedLimits } from "@trunkline/ports";
+import type { HostSoftware } from "@trunkline/ports";
+import { bootIdCommand, errorOutputOf } from "../shell/commands.ts";
+import type { HostShell, ShellResult } from "../shell/host-shell.ts";
+import { incomplete, sectionsOf } from "../shell/sections.ts";
+import type { Sections } from "../shell/sections.ts";
 import { errorsIn, progressIn } from "./package-messages.ts";
-import { incomplete, obstaclesIn, partsOf, reasonsIn, systemIn, updatesIn } from "./update-answers.ts";
-import type { Parts } from "./update-answers.ts";
+import { obstaclesIn, reasonsIn, systemIn, updatesIn } from "./update-answers.ts";
 import {
   beginCommand,
   downloadCommand,
@@ -48,11 +51,11 @@ export function shellSoftware(
     doing: string,
     commandOf: (manager: Manager) => readonly string[],
     signal: AbortSignal,
-  ): Promise<Parts> => {
+  ): Promise<Sections> => {
     const answer = await run(doing, commandOf, signal, questionMs);
-    const parts = partsOf(answer);
-    if (!parts.has("end")) throw commandFailed(host, doing, answer);
-    return parts;
+    const sections = sectionsOf(answer.stdout);
+    if (!sections.has("end")) throw commandFailed(host, doing, answer);
+    return sections;
   };
   return {
     waiting: async (signal) => {
@@ -69,8 +72,8 @@ export function shellSoftware(
     },
     system: async (signal) => {
       const sentMs = Date.now();
-      const parts = await ask("read the state of", systemCommand, signal);
-      return systemIn(parts, sentMs, Date.now());
+      const sections = await ask("read the state of", systemCommand, signal);
+      return systemIn(sections, sentMs, Date.now());
     },
     begin: async (id, bootId, signal, consent = {}) => {
       await run("start the installation on", (own) => beginCommand(own, { run: id, folder }, bootId, consent), signal);
@@ -83,8 +86,7 @@ export function shellSoftware(
       reasonsIn(await ask("read the reasons to reboot", (own) => rebootReasonsCommand(own, folder), signal)),
     obstacles: async (signal) => obstaclesIn(await ask("check the packages of", obstaclesCommand, signal)),
     bootId: async (signal) => {
-      const command = ["cat", "/proc/sys/kernel/random/boot_id"];
-      const { stdout } = await run("read the boot ID of", () => command, signal);
+      const { stdout } = await run("read the boot ID of", () => bootIdCommand, signal);
       return stdout.trim();
     },
     reboot: async (bootId, signal) => {

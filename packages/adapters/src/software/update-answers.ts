@@ -1,32 +1,23 @@
 /** Reads the answers to the commands of update-scripts.ts. */
 import { packageManagers } from "@trunkline/model";
 import type { HostObstacles, PackageManager, WaitingUpdate } from "@trunkline/model";
-import type { HostSoftware, HostSystem, ShellResult } from "@trunkline/ports";
+import type { HostSoftware, HostSystem } from "@trunkline/ports";
+import type { ShellResult } from "../shell/host-shell.ts";
+import { incomplete, sectionsOf } from "../shell/sections.ts";
+import type { Sections } from "../shell/sections.ts";
 import { newestKernel } from "./newest-kernel.ts";
 import { errorsIn } from "./package-messages.ts";
-
-export type Parts = ReadonlyMap<string, readonly string[]>;
-
-export const incomplete = "the answer of the host is incomplete";
 
 /** Packages that a message names. */
 const namedPackages = 10;
 
-export const partsOf = ({ stdout }: ShellResult): Parts =>
-  new Map(
-    stdout.split(/^== /m).map((part) => {
-      const [name = "", ...lines] = part.split("\n");
-      return [name, lines.filter((line) => line.trim() !== "")] as const;
-    }),
-  );
-
 /** @returns the waiting updates, or why they could not be read. */
 export function updatesIn(answer: ShellResult): Awaited<ReturnType<HostSoftware["waiting"]>> | string {
-  const parts = partsOf(answer);
-  const lines = (name: string): readonly string[] => parts.get(name) ?? [];
-  const manager = managerIn(parts);
+  const sections = sectionsOf(answer.stdout);
+  const lines = (name: string): readonly string[] => sections.get(name) ?? [];
+  const manager = managerIn(sections);
   const listed = lines("updates");
-  if (manager === undefined || !parts.has("end") || listed.at(-1) !== "ok")
+  if (manager === undefined || !sections.has("end") || listed.at(-1) !== "ok")
     return errorsIn(answer.stderr) || incomplete;
   const read = (list: readonly string[]): readonly WaitingUpdate[] =>
     manager === "command" ? [] : list.flatMap((line) => readers[manager](line) ?? []);
@@ -42,7 +33,7 @@ export function updatesIn(answer: ShellResult): Awaited<ReturnType<HostSoftware[
   const licenses = lines("plan").flatMap(
     (line) => /^Automatically agreeing with (\S+) \S+ license/.exec(line)?.[1] ?? [],
   );
-  const { problems, inhibitors } = obstaclesIn(parts);
+  const { problems, inhibitors } = obstaclesIn(sections);
   return {
     manager,
     updates,
@@ -57,7 +48,7 @@ export function updatesIn(answer: ShellResult): Awaited<ReturnType<HostSoftware[
     ...(keptBack.length > 0 && { keptBack }),
     ...(licenses.length > 0 && { licenses }),
     ...(inhibitors.length > 0 && { inhibitors }),
-    reboot: reasonsIn(parts),
+    reboot: reasonsIn(sections),
     onOldQemu: lines("vms").flatMap((line) => {
       const [program = "", version = "", ...name] = line.split("|");
       return program.endsWith(" (deleted)") ? [{ name: name.join("|"), version: version || null }] : [];
@@ -76,9 +67,9 @@ function namesBelow(heading: RegExp, lines: readonly string[]): readonly string[
   });
 }
 
-export function obstaclesIn(parts: Parts): HostObstacles {
-  const broken = parts.get("broken") ?? [];
-  const isApt = managerIn(parts) === "apt";
+export function obstaclesIn(sections: Sections): HostObstacles {
+  const broken = sections.get("broken") ?? [];
+  const isApt = managerIn(sections) === "apt";
   const names = [...new Set(broken.flatMap((line) => (isApt ? /^ (\S+)/ : /^(\S+)/).exec(line)?.[1] ?? []))];
   const shown = names.length > namedPackages ? [...names.slice(0, namedPackages), "…"] : names;
   const which = shown.length === 0 ? "" : ` (${shown.join(", ")})`;
@@ -88,7 +79,7 @@ export function obstaclesIn(parts: Parts): HostObstacles {
       broken.length === 0
         ? []
         : [`packages are half installed${which}. Repair them while the host is in maintenance: ${repair}`],
-    inhibitors: (parts.get("inhibitors") ?? []).flatMap((line) => {
+    inhibitors: (sections.get("inhibitors") ?? []).flatMap((line) => {
       const { who, user, pid, why } = blockingInhibitor.exec(line)?.groups ?? {};
       return who === undefined ? [] : [`${who} (process ${pid} of ${user}: ${why})`];
     }),
@@ -100,28 +91,32 @@ const blockingInhibitor =
   /^(?<who>\S.*?) +\d+ +(?<user>\S+) +(?<pid>\d+) +\S.*? (?:[a-z-]+:)*shutdown(?::[a-z-]+)* +(?<why>.*?) +block(?:-weak)? *$/;
 
 /** @param sentMs and `receivedMs`: times of the controller before and after the command. */
-export function systemIn(parts: Parts, sentMs: number, receivedMs: number): HostSystem {
+export function systemIn(sections: Sections, sentMs: number, receivedMs: number): HostSystem {
   return {
-    ...clockIn(parts, sentMs, receivedMs),
-    mounts: parts.get("mounts") ?? [],
-    microcode: parts.get("microcode")?.[0],
-    cpuFeatures: parts.get("features")?.[0]?.split(" ") ?? [],
-    hasKvm: parts.get("kvm")?.[0] === "yes",
-    addresses: (parts.get("addresses") ?? []).flatMap((line) => / inet6? (\S+)/.exec(line)?.[1] ?? []),
+    ...clockIn(sections, sentMs, receivedMs),
+    mounts: sections.get("mounts") ?? [],
+    microcode: sections.get("microcode")?.[0],
+    cpuFeatures: sections.get("features")?.[0]?.split(" ") ?? [],
+    hasKvm: sections.get("kvm")?.[0] === "yes",
+    addresses: (sections.get("addresses") ?? []).flatMap((line) => / inet6? (\S+)/.exec(line)?.[1] ?? []),
     speedsMbps: Object.fromEntries(
-      (parts.get("speeds") ?? []).flatMap((line) => {
+      (sections.get("speeds") ?? []).flatMap((line) => {
         const [name = "", speed] = line.split(" ");
         // A card without a link reports -1 or nothing.
         return Number(speed) > 0 ? [[name, Number(speed)]] : [];
       }),
     ),
-    failedUnits: (parts.get("failed") ?? []).flatMap((line) => line.split(" ")[0] ?? []),
+    failedUnits: (sections.get("failed") ?? []).flatMap((line) => line.split(" ")[0] ?? []),
   };
 }
 
 /** The host read its clock first after `sentMs`, and last before `receivedMs`. These give the limits of its offset. */
-function clockIn(parts: Parts, sentMs: number, receivedMs: number): Pick<HostSystem, "clockOffsetMs" | "clockErrorMs"> {
-  const [first = "", last = ""] = [parts.get("clock")?.[0], parts.get("last clock")?.[0]];
+function clockIn(
+  sections: Sections,
+  sentMs: number,
+  receivedMs: number,
+): Pick<HostSystem, "clockOffsetMs" | "clockErrorMs"> {
+  const [first = "", last = ""] = [sections.get("clock")?.[0], sections.get("last clock")?.[0]];
   // BusyBox prints whole seconds.
   const stepMs = /\.\d/.test(first) ? 0 : 1_000;
   const mostMs = Number.parseFloat(first) * 1_000 + stepMs - sentMs;
@@ -130,16 +125,16 @@ function clockIn(parts: Parts, sentMs: number, receivedMs: number): Pick<HostSys
   return { clockOffsetMs: Math.round((mostMs + leastMs) / 2), clockErrorMs: Math.ceil(Math.abs(mostMs - leastMs) / 2) };
 }
 
-const managerIn = (parts: Parts): PackageManager | "command" | undefined =>
-  [...packageManagers, "command" as const].find((one) => one === parts.get("manager")?.[0]);
+const managerIn = (sections: Sections): PackageManager | "command" | undefined =>
+  [...packageManagers, "command" as const].find((one) => one === sections.get("manager")?.[0]);
 
-export function reasonsIn(parts: Parts): readonly string[] {
-  const [running = "", ...files] = parts.get("kernels") ?? [];
+export function reasonsIn(sections: Sections): readonly string[] {
+  const [running = "", ...files] = sections.get("kernels") ?? [];
   const installed = newestKernel(running, files) ?? running;
-  const programs = (parts.get("replaced") ?? []).filter((name) => !name.startsWith("qemu-"));
+  const programs = (sections.get("replaced") ?? []).filter((name) => !name.startsWith("qemu-"));
   return [
     ...(installed === running ? [] : [`kernel ${running} runs, ${installed} is installed`]),
-    ...(parts.get("reboot") ?? []),
+    ...(sections.get("reboot") ?? []),
     ...(programs.length === 0 ? [] : [`replaced libraries are in use by ${programs.join(", ")}`]),
   ];
 }

@@ -6,6 +6,7 @@
 import { commandLine } from "@trunkline/model";
 import type { PackageManager, UpdateCommand } from "@trunkline/model";
 import type { InstallConsent } from "@trunkline/ports";
+import { scriptAsRoot } from "../shell/privileges.ts";
 
 export type Manager = PackageManager | UpdateCommand | "auto";
 
@@ -47,14 +48,8 @@ export const progressCommand = ({ run, folder }: InstallPlace): readonly string[
 
 export const rebootCommand = (bootId: string): readonly string[] => asRoot(reboot, bootId);
 
-const asRoot = (script: string, ...words: readonly string[]): readonly string[] => [
-  "sh",
-  "-c",
-  'script=$1; shift; [ "$(id -u)" = 0 ] || exec sudo -n sh -c "$script" updates "$@"; exec sh -c "$script" updates "$@"',
-  "updates",
-  `export LC_ALL=C; PATH="$PATH:/usr/sbin:/sbin"\n${script}`,
-  ...words,
-];
+const asRoot = (script: string, ...words: readonly string[]): readonly string[] =>
+  scriptAsRoot("updates", `export LC_ALL=C; PATH="$PATH:/usr/sbin:/sbin"\n${script}`, ...words);
 
 const findManager = `
 manager=$1

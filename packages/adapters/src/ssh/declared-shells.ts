@@ -4,7 +4,7 @@
  */
 import { TrunklineError } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
-import type { HostShell } from "@trunkline/ports";
+import type { HostShell } from "../shell/host-shell.ts";
 import { pacedShell } from "./paced-shell.ts";
 import { sshCommandOf } from "./ssh-command.ts";
 import { SshConnection } from "./ssh-connection.ts";

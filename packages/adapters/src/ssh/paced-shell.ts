@@ -4,8 +4,8 @@
  * logins are repeated.
  */
 import { TrunklineError } from "@trunkline/model";
-import type { HostShell } from "@trunkline/ports";
 import { Slots } from "@trunkline/ports";
+import type { HostShell } from "../shell/host-shell.ts";
 import { isOverSsh } from "../system/command-prefix.ts";
 import { commandShell } from "../system/command-shell.ts";
 import { systemClock } from "../system/system-clock.ts";

@@ -7,7 +7,7 @@
 import { spawn } from "node:child_process";
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { messageOf, shellWord } from "@trunkline/model";
-import type { ShellResult } from "@trunkline/ports";
+import type { ShellResult } from "../shell/host-shell.ts";
 import { systemRandom } from "../system/system-random.ts";
 import { sharedLimits } from "@trunkline/ports";
 

@@ -1,11 +1,11 @@
 /** Runs commands on a host through its ssh connection. The login does not count towards a command's timeout. */
 import { TrunklineError, messageOf } from "@trunkline/model";
-import type { HostShell, ShellResult } from "@trunkline/ports";
 import { unlessAborted } from "@trunkline/ports";
 import { systemClock } from "../system/system-clock.ts";
 import type { RemoteShell } from "./remote-shell.ts";
 import type { SshConnection } from "./ssh-connection.ts";
 import { adapterLimits } from "../limits.ts";
+import type { HostShell, ShellResult } from "../shell/host-shell.ts";
 import { sshLimits } from "./limits.ts";
 
 const limits = {

@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { TrunklineError } from "@trunkline/model";
-import type { HostShell, ShellResult } from "@trunkline/ports";
+import type { HostShell, ShellResult } from "../shell/host-shell.ts";
 import { wordsBehind } from "./command-prefix.ts";
 import { sharedLimits } from "@trunkline/ports";
 

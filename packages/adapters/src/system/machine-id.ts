@@ -1,5 +1,5 @@
-import type { HostShell } from "@trunkline/ports";
 import { sharedLimits } from "@trunkline/ports";
+import type { HostShell } from "../shell/host-shell.ts";
 
 /**
  * Files that identify a machine. Cloned machines can share their machine-id(5), but every boot has a unique boot ID

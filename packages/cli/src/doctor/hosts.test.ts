@@ -1,5 +1,7 @@
+import { known } from "@trunkline/migration";
 import type { HostFacts } from "@trunkline/model";
 import { hostName } from "@trunkline/model";
+import type { PingAccess } from "@trunkline/ports";
 import { expect, it } from "vitest";
 import { compareUuids, pingFindings } from "./hosts.ts";
 
@@ -24,16 +26,11 @@ it("two names of one host are distinguished from two hosts whose mainboards have
   expect(series).toMatchObject({ state: "degraded", fix: expect.stringContaining("machine-id") });
 });
 
-it("a login that may not use ping is reported, unless sudo runs ping", async () => {
-  const denied = { status: 2, stdout: "", stderr: "ping: socket: Operation not permitted" };
-  const findingsWith = async (sudo: typeof denied) =>
-    await pingFindings(
-      "kvm1",
-      { run: async ([program]) => (program === "sudo" ? sudo : denied) },
-      new AbortController().signal,
-    );
-  expect(await findingsWith({ status: 0, stdout: "1 received", stderr: "" })).toEqual([]);
-  expect(await findingsWith({ status: 1, stdout: "", stderr: "sudo: a password is required" })).toMatchObject([
+it("a login that may not use ping is reported", async () => {
+  const findingsWith = async (access: PingAccess) =>
+    await pingFindings("kvm1", { pingAccess: async () => known(access) }, new AbortController().signal);
+  expect(await findingsWith({ kind: "allowed" })).toEqual([]);
+  expect(await findingsWith({ kind: "denied", why: "Operation not permitted" })).toMatchObject([
     { state: "degraded", fix: expect.stringContaining("ping_group_range") },
   ]);
 });

@@ -1,7 +1,7 @@
+import { unknown } from "@trunkline/migration";
 import { countText, isOlder, messageOf, versionText } from "@trunkline/model";
 import type { HostFacts, InventoryHost } from "@trunkline/model";
-import { lacksPermission, runNetworkTool } from "@trunkline/ports";
-import type { HostShell, ShellResult, World } from "@trunkline/ports";
+import type { HostDiagnostics, World } from "@trunkline/ports";
 import { limits } from "../limits.ts";
 import type { Finding, Question } from "./finding.ts";
 
@@ -11,22 +11,22 @@ export function hostQuestions(world: World, observed: HostFacts[]): readonly Que
     {
       area: "hosts",
       name: `${host.name} migration`,
-      ask: async (signal) => [await migrationFinding(host, world.shell(host.name), signal)],
+      ask: async (signal) => [await migrationFinding(host, world.diagnostics(host.name), signal)],
     },
     {
       area: "hosts",
       name: `${host.name} ping`,
-      ask: async (signal) => await pingFindings(host.name, world.shell(host.name), signal),
+      ask: async (signal) => await pingFindings(host.name, world.diagnostics(host.name), signal),
     },
     {
       area: "hosts",
       name: `${host.name} clock`,
-      ask: async (signal) => [await clockFinding(host, world.shell(host.name), signal)],
+      ask: async (signal) => [await clockFinding(host, world.diagnostics(host.name), signal)],
     },
     {
       area: "hosts",
       name: `${host.name} sudo`,
-      ask: async (signal) => await sudoFindings(host, world.shell(host.name), signal),
+      ask: async (signal) => await sudoFindings(host, world.diagnostics(host.name), signal),
     },
   ]);
 }
@@ -110,12 +110,12 @@ async function libvirtFinding(
 
 async function migrationFinding(
   host: InventoryHost,
-  shell: HostShell | undefined,
+  diagnostics: HostDiagnostics | undefined,
   signal: AbortSignal,
 ): Promise<Finding> {
   const about = { area: "hosts", name: `${host.name} migration`, isNeeded: false } as const;
   const address = host.migration?.address;
-  if (address === undefined && shell !== undefined)
+  if (address === undefined && diagnostics !== undefined)
     return { ...about, state: "ok", message: "each move uses the fastest network that both hosts share" };
   if (address === undefined)
     return {
@@ -125,11 +125,9 @@ async function migrationFinding(
       consequence: "VM memory is sent unencrypted over the network of the host's name",
       fix: `add to ${host.name}: migration: { address: … } (trunkline help inventory)`,
     };
-  const shown = await askShell(shell, ["ip", "-o", "addr", "show", "to", address], signal);
-  if (typeof shown === "string") return { ...about, state: "unknown", message: `${address}; ${shown}` };
-  // Empty output means that the host lacks the address. A failed command, including ssh, means unknown.
-  if (shown.status !== 0) return { ...about, state: "unknown", message: `${address}; not checked: ${whyOf(shown)}` };
-  if (shown.stdout.trim() !== "") return { ...about, state: "ok", message: address };
+  const hasAddress = (await diagnostics?.hasAddress(address, signal)) ?? withoutShell;
+  if (!hasAddress.known) return { ...about, state: "unknown", message: `${address}; not checked: ${hasAddress.why}` };
+  if (hasAddress.value) return { ...about, state: "ok", message: address };
   return {
     ...about,
     state: "degraded",
@@ -142,23 +140,20 @@ async function migrationFinding(
 /** Reports only a ping that cannot run. The other findings report a shell that does not work. */
 export async function pingFindings(
   host: string,
-  shell: HostShell | undefined,
+  diagnostics: Pick<HostDiagnostics, "pingAccess"> | undefined,
   signal: AbortSignal,
 ): Promise<readonly Finding[]> {
-  if (shell === undefined) return [];
-  const options = { timeoutMs: limits.doctorQuestionMs, signal };
-  const answer = await runNetworkTool(shell, ["ping", "-n", "-q", "-c", "1", "-W", "1", "127.0.0.1"], options).catch(
-    () => undefined,
-  );
-  const isMissing = answer?.status === 127;
-  if (answer === undefined || !(isMissing || lacksPermission(answer.stderr))) return [];
+  const access = await diagnostics?.pingAccess(signal);
+  if (access?.known !== true || access.value.kind === "allowed") return [];
+  const denial = access.value.kind === "denied" ? access.value.why : undefined;
+  const isMissing = denial === undefined;
   return [
     {
       area: "hosts",
       name: `${host} ping`,
       isNeeded: false,
       state: "degraded",
-      message: isMissing ? "ping is not installed" : `the login user may not use ping, nor sudo: ${whyOf(answer)}`,
+      message: isMissing ? "ping is not installed" : `the login user may not use ping, nor sudo: ${denial}`,
       consequence:
         "the migration network is tested only by TCP, and this host cannot test whether VMs and hosts answer",
       fix: isMissing
@@ -168,22 +163,15 @@ export async function pingFindings(
   ];
 }
 
-async function clockFinding(host: InventoryHost, shell: HostShell | undefined, signal: AbortSignal): Promise<Finding> {
+async function clockFinding(
+  host: InventoryHost,
+  diagnostics: HostDiagnostics | undefined,
+  signal: AbortSignal,
+): Promise<Finding> {
   const about = { area: "hosts", name: `${host.name} clock`, isNeeded: false } as const;
-  // The first command includes the login, which would distort the measurement.
-  await askShell(shell, ["true"], signal);
-  const askedAt = Date.now();
-  const answer = await askShell(shell, ["date", "+%s%3N"], signal);
-  const answeredAt = Date.now();
-  if (typeof answer === "string") return { ...about, state: "unknown", message: answer };
-  if (answer.status !== 0) return { ...about, state: "unknown", message: `not checked: ${whyOf(answer)}` };
-  const theirs = Number(answer.stdout.trim());
-  if (!Number.isSafeInteger(theirs) || theirs === 0) {
-    const output = JSON.stringify(answer.stdout.slice(0, limits.toolMessageLength));
-    return { ...about, state: "unknown", message: `the date command of the host printed ${output}` };
-  }
-  // The host read its clock between askedAt and answeredAt. Only a difference outside this range is skew.
-  const skewMs = Math.max(0, askedAt - theirs, theirs - answeredAt);
+  const skew = (await diagnostics?.clockSkewMs(signal)) ?? withoutShell;
+  if (!skew.known) return { ...about, state: "unknown", message: `not checked: ${skew.why}` };
+  const skewMs = skew.value;
   const message = skewMs === 0 ? "same time as on this machine" : `${skewMs} ms difference to this machine`;
   if (skewMs <= limits.clockSkewMs) return { ...about, state: "ok", message };
   return {
@@ -198,39 +186,23 @@ async function clockFinding(host: InventoryHost, shell: HostShell | undefined, s
 /** Has no finding for root, and none for hosts that do not answer, which other checks report. */
 async function sudoFindings(
   host: InventoryHost,
-  shell: HostShell | undefined,
+  diagnostics: HostDiagnostics | undefined,
   signal: AbortSignal,
 ): Promise<readonly Finding[]> {
-  const script = 'user=$(id -un); [ "$(id -u)" != 0 ] || exit 0; echo "$user"; sudo -n sh -c true';
-  const answer = await askShell(shell, ["sh", "-c", script], signal);
-  if (typeof answer === "string" || answer.stdout.trim() === "") return [];
-  const [about, user] = [{ area: "hosts", name: `${host.name} sudo`, isNeeded: false } as const, answer.stdout.trim()];
-  if (answer.status === 0) return [{ ...about, state: "ok", message: `${user} can run commands as root` }];
+  const access = await diagnostics?.rootAccess(signal);
+  if (access?.known !== true || access.value.kind === "root") return [];
+  const about = { area: "hosts", name: `${host.name} sudo`, isNeeded: false } as const;
+  const { user } = access.value;
+  if (access.value.kind === "granted") return [{ ...about, state: "ok", message: `${user} can run commands as root` }];
   return [
     {
       ...about,
       state: "degraded",
-      message: `${user} cannot run commands as root: ${whyOf(answer)}`,
+      message: `${user} cannot run commands as root: ${access.value.why}`,
       consequence: "host updates and leases do not work, and checks that need root are unknown",
       fix: `log in as root, or add to a file in /etc/sudoers.d of ${host.name}: ${user} ALL=(root) NOPASSWD: ALL`,
     },
   ];
 }
 
-async function askShell(
-  shell: HostShell | undefined,
-  command: readonly string[],
-  signal: AbortSignal,
-): Promise<ShellResult | string> {
-  if (shell === undefined) return "not checked: the inventory has no shell for this host";
-  try {
-    return await shell.run(command, { timeoutMs: limits.doctorQuestionMs, signal });
-  } catch (error) {
-    return `not checked: ${messageOf(error)}`;
-  }
-}
-
-function whyOf({ status, stderr }: ShellResult): string {
-  const [first = ""] = stderr.trim().split("\n");
-  return first === "" ? `the command ended with status ${status}` : first.slice(0, limits.toolMessageLength);
-}
+const withoutShell = unknown("the inventory has no shell for this host");

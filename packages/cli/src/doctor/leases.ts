@@ -4,12 +4,12 @@ import type { LeaseReading } from "@trunkline/controller";
 import type { World } from "@trunkline/ports";
 import type { Finding, Question } from "./finding.ts";
 
-export function leaseQuestions(world: Pick<World, "inventory" | "shell">): readonly Question[] {
+export function leaseQuestions(world: Pick<World, "inventory" | "leases">): readonly Question[] {
   const ask = async (signal: AbortSignal): Promise<readonly Finding[]> => {
     const answers = world.inventory.hosts.map(async ({ name }) => {
-      const shell = world.shell(name);
+      const manager = world.leases(name);
       // Other checks report hosts that do not answer.
-      return shell && (await readLease(name, shell, signal).catch(() => undefined));
+      return manager && (await readLease(name, manager, signal).catch(() => undefined));
     });
     const readings = (await Promise.all(answers)).filter((reading) => reading !== undefined);
     return readings.map((reading) => findingOf(reading, readings));

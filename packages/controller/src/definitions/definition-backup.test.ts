@@ -1,9 +1,11 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { hostName, vmId } from "@trunkline/model";
 import type { HostName, HostObservation, Snapshot, VmDescription, VmId, VmObservation } from "@trunkline/model";
-import type { ShellResult, StoredDefinition, World } from "@trunkline/ports";
-import { mounted, shellOf } from "../facts/disk-host.fixture.ts";
-import type { DiskHost, Store } from "../facts/disk-host.fixture.ts";
+import type { StoredDefinition, World } from "@trunkline/ports";
+import { mounted, shellOf } from "../../../adapters/src/host/files/disk-host.fixture.ts";
+import type { DiskHost, Store } from "../../../adapters/src/host/files/disk-host.fixture.ts";
+import { shellPorts } from "../../../adapters/src/host/shell-ports.ts";
+import type { ShellResult } from "../../../adapters/src/shell/host-shell.ts";
 import { openStore } from "@trunkline/store";
 import type { OpenStore } from "@trunkline/store";
 import { frozenClock } from "../../../store/src/sqlite/store.fixture.ts";
@@ -63,7 +65,7 @@ async function opened(lostWith?: HostName): Promise<Round> {
       describeVm: async () => diskless,
       activeImages: async () => new Map([[web, [scene.image]]]),
     }),
-    shell: () => scene.shell && { run: async () => ({ status: 0, stdout: "", stderr: "", ...scene.shell }) },
+    ...shellPorts(() => scene.shell && { run: async () => ({ status: 0, stdout: "", stderr: "", ...scene.shell }) }),
   };
   const backup = new DefinitionBackup(world as unknown as World, store.definitions, () => lostWith);
   const round = async (change: Partial<Scene> = {}): Promise<readonly string[]> => {
@@ -204,7 +206,7 @@ test("a VM whose definition cannot be read does not block other VMs", async () =
     storedDefinition,
     describeVm: async () => diskless,
   };
-  const world = { clock: frozenClock, hypervisor: () => hypervisor, shell: () => undefined };
+  const world = { clock: frozenClock, hypervisor: () => hypervisor, ...shellPorts(() => undefined) };
   const backup = new DefinitionBackup(world as unknown as World, store.definitions);
   const snapshot = { hosts: [{ name: h1, reach: { kind: "up" } }], vms } as unknown as Snapshot;
   for (let round = 0; round < 2; round += 1) await backup.round(snapshot, never);
@@ -235,7 +237,7 @@ describe("the stored disks of a VM", () => {
       describeVm: async () => ({ disks: [scene.running], needs: { blockJobs: scene.blockJobs } }),
       activeImages: async () => new Map([[web, [path]]]),
     };
-    const world = { clock: frozenClock, hypervisor: () => hypervisor, shell: () => shellOf(host) };
+    const world = { clock: frozenClock, hypervisor: () => hypervisor, ...shellPorts(() => shellOf(host)) };
     const definitions = new DefinitionBackup(world as unknown as World, store.definitions);
     return { definitions, scene, disks: async () => (await store.definitions.find(web))?.disks };
   }

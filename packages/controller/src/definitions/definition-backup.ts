@@ -17,7 +17,6 @@ import { SharedFolders } from "../facts/disk-folders.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { identifyDisks } from "../facts/disk-identity.ts";
 import { SecondDefinitions } from "./second-definitions.ts";
-import { readUefiVariables } from "./uefi-variables.ts";
 import { controllerLimits } from "../limits.ts";
 import { vmLimits } from "./limits.ts";
 import { sharedLimits } from "@trunkline/ports";
@@ -32,7 +31,7 @@ const limits = {
   definitionsAtOnce: 50,
 } as const;
 
-type AskedWorld = Pick<World, "hypervisor" | "shell" | "clock">;
+type AskedWorld = Pick<World, "hypervisor" | "files" | "firmware" | "clock">;
 
 export class DefinitionBackup {
   readonly #world: AskedWorld;
@@ -279,7 +278,7 @@ export class DefinitionBackup {
     if (stored?.xml === undefined) return undefined;
     const running = vm.power === "shutoff" ? undefined : await hypervisor.describeVm(vm.id, signal);
     const { description } = stored;
-    const disks = await identifyDisks(this.#world.shell(vm.host), description, running, signal);
+    const disks = await identifyDisks(this.#world.files(vm.host), description, running, signal);
     return { ...(await this.#backupOf(vm, { ...stored, xml: stored.xml }, signal)), description, disks };
   }
 
@@ -307,12 +306,14 @@ export class DefinitionBackup {
   }
 
   async #variables(host: HostName, path: string, signal: AbortSignal): Promise<UefiVariables | string> {
-    const shell = this.#world.shell(host);
-    if (shell === undefined)
+    const firmware = this.#world.firmware(host);
+    if (firmware === undefined)
       return `the VM's UEFI variables are only on ${host}: the inventory contains no shell for this host`;
     try {
-      const read = await readUefiVariables(shell, path, signal);
-      return typeof read === "string" ? `the VM's UEFI variables are only on ${host}: ${read}` : read;
+      const read = await firmware.readUefiVariables(path, signal);
+      return read.kind === "read"
+        ? { path, base64: read.base64 }
+        : `the VM's UEFI variables are only on ${host}: ${read.why}`;
     } catch (error) {
       return `the VM's UEFI variables are only on ${host}: ${messageOf(error)}`;
     }

@@ -17,7 +17,7 @@ const limits = {
   secondDefinitionMs: 50_000,
 } as const;
 
-type AskedWorld = Pick<World, "hypervisor" | "shell" | "clock">;
+type AskedWorld = Pick<World, "hypervisor" | "files" | "clock">;
 
 interface Found {
   readonly definition: SecondDefinition;
@@ -142,7 +142,7 @@ async function isOneDisk(
       JSON.stringify(own.backing) === JSON.stringify(other.backing) &&
       !own.backing.hosts.some(({ name }) => isOwnAddress(name))
     );
-  const [source, target] = [world.shell(place), world.shell(host)];
+  const [source, target] = [world.files(place), world.files(host)];
   if (source === undefined || target === undefined) return false;
   const [path, otherPath] = await Promise.all([
     pathOf(source, own.backing, signal),

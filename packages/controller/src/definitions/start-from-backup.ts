@@ -1,14 +1,13 @@
 /** Starts a VM from its stored definition on a host that lacks the newest one but provably has the VM's own disks. */
 import { TrunklineError } from "@trunkline/model";
 import type { HostName, KeptDefinition, BackedUpVm } from "@trunkline/model";
-import type { HostShell, Journal, Store, StoredDefinition, World } from "@trunkline/ports";
+import type { FirmwareFiles, Journal, Store, StoredDefinition, World } from "@trunkline/ports";
 import { whyDisksUnverified, whyNotItsDisks } from "./judge-backed-up-disks.ts";
 import { proveBackedUpDisks } from "../facts/backed-up-disks.ts";
 import { withNewPasswords } from "./new-passwords.ts";
-import { writeUefiVariables } from "./uefi-variables.ts";
 
 export interface StartFromBackupOptions {
-  readonly world: Pick<World, "hypervisor" | "shell" | "clock" | "random">;
+  readonly world: Pick<World, "hypervisor" | "files" | "firmware" | "clock" | "random">;
   readonly store: Pick<Store, "definitions" | "journal" | "disks">;
 }
 
@@ -70,7 +69,7 @@ export async function defineFromBackup(
 ): Promise<boolean> {
   const hypervisor = world.hypervisor(target);
   const before = await storeReplaced({ world, store }, kept, target, signal);
-  await putVariables(world.shell(target), target, kept, signal);
+  await putVariables(world.firmware(target), target, kept, signal);
   await hypervisor.define(withNewPasswords(kept.xml, world.random), signal);
   if (before?.isAutostarted === true) await hypervisor.setAutostart(kept.vm, false, signal);
   return before !== undefined;
@@ -100,7 +99,7 @@ export async function storeReplaced(
 
 /** @throws host.failed, host.unreachable. */
 async function putVariables(
-  shell: HostShell | undefined,
+  firmware: FirmwareFiles | undefined,
   host: HostName,
   { name, uefiVariables }: KeptDefinition,
   signal: AbortSignal,
@@ -108,7 +107,7 @@ async function putVariables(
   if (uefiVariables === null) return;
   const refused = (why: string): TrunklineError =>
     new TrunklineError("host.failed", `could not copy the UEFI variables of ${name} to ${host}: ${why}`);
-  if (shell === undefined) throw refused("the inventory contains no shell for this host");
-  const why = await writeUefiVariables(shell, uefiVariables, signal);
+  if (firmware === undefined) throw refused("the inventory contains no shell for this host");
+  const why = await firmware.writeUefiVariables(uefiVariables, signal);
   if (why !== null) throw refused(why);
 }

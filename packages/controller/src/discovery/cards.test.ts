@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { cardsBelow, cardsOf } from "./cards.ts";
-import { device, networkOf } from "./host-network.fixture.ts";
+import { device, networkOf } from "../../../adapters/src/host/network/host-network.fixture.ts";
 
 it("network cards are found below VLANs, bonds and bridges", () => {
   const network = networkOf([

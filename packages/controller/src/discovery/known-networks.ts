@@ -4,7 +4,6 @@ import type { HostName, HostNetwork } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { noShell } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
-import { readHostNetwork } from "./host-network.ts";
 
 const limits = {
   /** Age at which a host's network is read again. Cards are rarely replugged. */
@@ -24,8 +23,8 @@ export async function networkOfHost(world: World, host: HostName, signal: AbortS
   const last = known.get(host);
   const nowMs = world.clock.nowMs();
   if (last !== undefined && nowMs - last.atMs < limits.hostNetworkMs) return last.network;
-  const shell = world.shell(host);
-  const network = shell === undefined ? unknown(noShell) : await tryRead(readHostNetwork(shell, signal));
+  const reader = world.network(host);
+  const network = reader === undefined ? unknown(noShell) : await tryRead(reader.configuration(signal));
   if (network.known) known.set(host, { atMs: nowMs, network });
   return network;
 }

@@ -1,6 +1,6 @@
 /** Follows the stacked network devices of a Linux host down to its cables. Pure. */
-import { uplinksAmong } from "./nic-links.ts";
-import type { HostLink } from "./nic-links.ts";
+import { uplinksAmong } from "@trunkline/ports";
+import type { HostLink } from "@trunkline/ports";
 
 /** Maximum depth of stacked devices. The deepest usual stack is bridge, VLAN, bridge, VLAN, bond, card. */
 const deepest = 8;

@@ -1,13 +1,15 @@
 /** Adds disk copies to simulated hosts, for one VM with the disk vda. Each call may fail as a test wants. */
 import { basename, dirname } from "node:path";
+import { known } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
+import type { HostName } from "@trunkline/model";
 import type {
   Clock,
   DiskCopyOrder,
   DiskImageRef,
   DiskPlaces,
-  HostShell,
-  ShellResult,
+  HostFiles,
+  HostProcesses,
   Hypervisor,
   StoragePoolReading,
   World,
@@ -46,7 +48,6 @@ export class DiskScript {
   isLost = false;
   onCall: (name: string) => void = () => undefined;
   readonly #clock: Clock;
-  #vm = "";
   #copy: { readonly order: DiskCopyOrder; readonly begunMs: number } | undefined;
 
   constructor(clock: Clock, path: string) {
@@ -65,33 +66,28 @@ export class DiskScript {
   }
 
   worldOf(world: World): World {
-    const known = new Map<Hypervisor, Hypervisor>();
+    const hypervisors = new Map<Hypervisor, Hypervisor>();
     return new Proxy(world, {
       get: (target, name) => {
-        if (name === "shell") return (host: Parameters<World["shell"]>[0]) => this.#shellOf(target.shell(host));
+        if (name === "files") return (host: HostName) => this.#filesOf(target.files(host));
+        if (name === "processes") return (host: HostName) => this.#processesOf(target.processes(host));
         if (name !== "hypervisor") return Reflect.get(target, name) as unknown;
         return (host: Parameters<World["hypervisor"]>[0]) => {
           const inner = target.hypervisor(host);
-          const outer = known.get(inner) ?? this.#hostOf(inner);
-          known.set(inner, outer);
+          const outer = hypervisors.get(inner) ?? this.#hostOf(inner);
+          hypervisors.set(inner, outer);
           return outer;
         };
       },
     });
   }
 
-  #shellOf(inner: HostShell | undefined): HostShell | undefined {
-    const answer = (stdout: string): ShellResult => ({ status: 0, stdout, stderr: "" });
-    const clusters = { "total-clusters": 1_000, "allocated-clusters": 1_000 * this.mappedShare };
-    return (
-      inner && {
-        run: async (command, options) => {
-          if (command.includes("check")) return answer(JSON.stringify(clusters, undefined, 4));
-          if (command[0] === "ps") return answer(this.isLost ? ` 4711 qemu -uuid ${this.#vm} -m 512` : "");
-          return await inner.run(command, options);
-        },
-      }
-    );
+  #filesOf(inner: HostFiles | undefined): HostFiles | undefined {
+    return inner && { ...inner, mappedShare: async () => known(this.mappedShare) };
+  }
+
+  #processesOf(inner: HostProcesses | undefined): HostProcesses | undefined {
+    return inner && { ...inner, qemuPid: async () => known(this.isLost ? 4711 : undefined) };
   }
 
   #hostOf(inner: Hypervisor): Hypervisor {
@@ -117,7 +113,6 @@ export class DiskScript {
       startDiskCopy: async (order) => {
         this.#call("start-copy");
         this.#copy = { order, begunMs: this.#clock.nowMs() };
-        this.#vm = order.vm;
       },
       limitDiskCopy: async (_vm, _target, rateBps) => {
         this.#call(`limit ${rateBps}`);

@@ -2,9 +2,8 @@ import { basename } from "node:path";
 import type { DiskMoveEffect, DiskMoveEvent, DiskObservation, ImageName } from "@trunkline/migration";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { DiskMoveRequest, HostName, MoveFailure, Snapshot, VmId } from "@trunkline/model";
-import { askShell, sharedLimits } from "@trunkline/ports";
+import { sharedLimits } from "@trunkline/ports";
 import type { DiskCopyOrder, DiskCopyProgress, DiskImageRef, DiskPlaces, Store, World } from "@trunkline/ports";
-import { runAllowed } from "../facts/disk-look.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { diskHostOf } from "./disk-move-plan.ts";
 import type { DiskHost } from "./disk-move-plan.ts";
@@ -12,8 +11,6 @@ import { noteLeftover } from "./note-leftover.ts";
 
 const limits = {
   retryMs: 500,
-  /** Limits the pause of the guest while its host flushes the definition. */
-  flushMs: 500,
   /** Time after which Linux has written a changed folder without being asked (vm.dirty_expire_centisecs). */
   unflushedMs: 30_000,
 } as const;
@@ -119,10 +116,8 @@ export class DiskEffects {
 
   async #flush(): Promise<void> {
     const { world, request } = this.#options;
-    const shell = world.shell(request.host);
-    if (shell === undefined) return;
-    const answer = await tryRead(runAllowed(shell, ["sync", "/etc/libvirt/qemu"], this.#deadline(), limits.flushMs));
-    this.#isFlushed = answer.known && answer.value.status === 0;
+    const flushed = await world.files(request.host)?.flushDefinitions(this.#deadline());
+    this.#isFlushed = flushed?.known === true;
   }
 
   async #prove(): Promise<DiskMoveEvent> {
@@ -200,13 +195,9 @@ export class DiskEffects {
   async #lostProcess(): Promise<string | undefined> {
     const { world, request } = this.#options;
     const { host, vm, vmName } = request;
-    const list = ["ps", "-e", "-ww", "-o", "pid,args"];
-    const found = await askShell(world.shell(host), list, this.#deadline(), ({ stdout }) =>
-      stdout.split("\n").find((line) => line.includes(`-uuid ${vm} `)),
-    );
-    if (!found.known) return undefined;
-    const [pid = ""] = found.value.trim().split(/\s+/);
-    return `libvirt on ${host} reports that ${vmName} is off, but its QEMU process ${pid} still runs. Start the VM after this process has ended`;
+    const pid = await world.processes(host)?.qemuPid(vm, this.#deadline());
+    if (pid?.known !== true || pid.value === undefined) return undefined;
+    return `libvirt on ${host} reports that ${vmName} is off, but its QEMU process ${pid.value} still runs. Start the VM after this process has ended`;
   }
 
   async #placesOn(host: HostName): Promise<DiskPlaces | undefined> {

@@ -2,9 +2,8 @@ import { known, reservedBytes, unknown } from "@trunkline/migration";
 import type { DiskMoveFacts, Known } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
 import type { DiskMovePlan, DiskRoomForecast, VmId, VmObservation } from "@trunkline/model";
-import { askShell, errorOutputOf, inSystemPath, noShell } from "@trunkline/ports";
-import type { HostShell, Hypervisor, StoragePoolReading, World } from "@trunkline/ports";
-import { runAllowed } from "../facts/disk-look.ts";
+import { noShell } from "@trunkline/ports";
+import type { Hypervisor, StoragePoolReading, World } from "@trunkline/ports";
 import { otherUsersOf } from "../facts/disk-users.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { isExistingDevice } from "./disk-move-plan.ts";
@@ -65,9 +64,7 @@ async function roomIn(
   const pool = pools.find(({ name }) => name === to.pool);
   const isGiven = isExistingDevice(to, pools);
   if (pool === undefined || isGiven) {
-    const size = await askShell(world.shell(host), ["lsblk", "-bdno", "SIZE", to.path], signal, ({ stdout }) =>
-      /^\d+$/.test(stdout.trim()) ? Number(stdout) : undefined,
-    );
+    const size = (await world.storage(host)?.deviceBytes(to.path, signal)) ?? unknown(noShell);
     if (!size.known) throw new TrunklineError("host.failed", size.why);
     return { neededBytes: capacityBytes, fullBytes: capacityBytes, availableBytes: size.value, promisedBytes: 0 };
   }
@@ -102,20 +99,8 @@ async function contentOf(
   if (user !== undefined) return known(`a disk of ${user.name} on ${user.host}`);
   const [silent] = users.unasked;
   if (silent !== undefined) return unknown(`${silent.host}: ${silent.why}`);
-  return await signatureOn(world.shell(host), to.path, signal);
-}
-
-/** Unused devices have no signature of a partition table, file system, volume group or encryption. */
-async function signatureOn(
-  shell: HostShell | undefined,
-  path: string,
-  signal: AbortSignal,
-): Promise<Known<string | null>> {
-  if (shell === undefined) return unknown(noShell);
-  const answer = await tryRead(runAllowed(shell, inSystemPath(["wipefs", "--no-act", "--noheadings", path]), signal));
-  if (!answer.known) return answer;
-  const { status, stdout } = answer.value;
-  if (status !== 0) return unknown(errorOutputOf(answer.value));
-  const kinds = stdout.split("\n").flatMap((line) => line.trim().split(/\s+/)[2] ?? []);
-  return known(kinds.length === 0 ? null : `data (${kinds.join(", ")})`);
+  // Unused devices have no signature of a partition table, file system, volume group or encryption.
+  const kinds = (await world.storage(host)?.signatures(to.path, signal)) ?? unknown(noShell);
+  if (!kinds.known) return kinds;
+  return known(kinds.value.length === 0 ? null : `data (${kinds.value.join(", ")})`);
 }

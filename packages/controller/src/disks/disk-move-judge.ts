@@ -14,7 +14,7 @@ import type {
 } from "@trunkline/model";
 import { networkOf } from "@trunkline/model";
 import type { Store, World } from "@trunkline/ports";
-import { inspectPaths } from "../facts/disk-look.ts";
+import { identifyFiles } from "../facts/identify-files.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { gatherDiskFacts } from "./disk-move-facts.ts";
 import { isExistingDevice, planDiskMove } from "./disk-move-plan.ts";
@@ -79,7 +79,7 @@ export async function routeOf(
   signal: AbortSignal,
 ): Promise<Omit<StorageTraffic, "bps">> {
   const [[old, next], document] = await Promise.all([
-    inspectPaths(world.shell(host), [dirname(from.path), dirname(to.path)], signal),
+    identifyFiles(world.files(host), [dirname(from.path), dirname(to.path)], signal),
     tryRead(world.fabricDocument()),
   ]);
   const servers = { from: serverOf(old), to: serverOf(next) };

@@ -2,7 +2,7 @@ import { basename, dirname, extname, join } from "node:path";
 import { TrunklineError } from "@trunkline/model";
 import type { DiskFormat, DiskMovePlan, DiskPlace, VmObservation } from "@trunkline/model";
 import type { DiskImageRef, DiskJobs, Hypervisor, StoragePoolReading, World } from "@trunkline/ports";
-import { inspectPaths, runAllowed } from "../facts/disk-look.ts";
+import { identifyFiles } from "../facts/identify-files.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 
 export interface DiskMoveBody {
@@ -80,14 +80,8 @@ async function mappedBytes(
   capacityBytes: number,
   signal: AbortSignal,
 ): Promise<number> {
-  const shell = world.shell(host);
-  if (format !== "qcow2" || shell === undefined) return 0;
-  const answer = await tryRead(runAllowed(shell, ["qemu-img", "check", "-U", "--output=json", path], signal));
-  if (!answer.known) return 0;
-  const countOf = (name: string): number =>
-    Number(new RegExp(`"${name}": (\\d+)`).exec(answer.value.stdout)?.[1] ?? Number.NaN);
-  const share = countOf("allocated-clusters") / countOf("total-clusters");
-  return Number.isFinite(share) ? Math.ceil(share * capacityBytes) : 0;
+  const share = format === "qcow2" ? await world.files(host)?.mappedShare(path, signal) : undefined;
+  return share?.known === true ? Math.ceil(share.value * capacityBytes) : 0;
 }
 
 async function unknownDisk(host: DiskHost, vm: VmObservation, disk: string, signal: AbortSignal): Promise<Error> {
@@ -123,7 +117,7 @@ async function placeFor(
       `the storage pool ${pool.name} on ${vm.host} ${pool.isActive ? "has no folder" : "is not active"}`,
     );
   if (to.startsWith("/")) {
-    const [seen] = await inspectPaths(world.shell(vm.host), [to], signal);
+    const [seen] = await identifyFiles(world.files(vm.host), [to], signal);
     if (seen?.place.kind === "device")
       return { pool: poolOf(pools, to)?.name ?? null, kind: "block", path: to, format };
   }

@@ -1,8 +1,7 @@
 import { basename } from "node:path";
 import type { FolderProof, HostName, ImageObservation } from "@trunkline/model";
-import { askShell, inSystemPath } from "@trunkline/ports";
-import type { HostShell, StoragePoolReading, World } from "@trunkline/ports";
-import { inspectPaths, runAllowed } from "../facts/disk-look.ts";
+import type { StoragePoolReading, World } from "@trunkline/ports";
+import { identifyFiles } from "../facts/identify-files.ts";
 
 export interface HostPool extends Pick<StoragePoolReading, "name" | "type" | "path" | "isActive"> {
   readonly host: HostName;
@@ -13,14 +12,8 @@ export interface HostPool extends Pick<StoragePoolReading, "name" | "type" | "pa
   readonly folder: string;
 }
 
-interface Figures {
-  readonly capacityBytes: number;
-  readonly freeBytes: number;
-}
-
 export async function poolsOn(world: World, host: HostName, signal: AbortSignal): Promise<readonly HostPool[]> {
   const readings = (await world.hypervisor(host).storagePools?.(signal, "none")) ?? [];
-  const shell = world.shell(host);
   return await Promise.all(
     readings.map(async ({ name, type, path, isActive, capacityBytes, availableBytes }): Promise<HostPool> => {
       const own = { host, name, type, path, isActive };
@@ -28,9 +21,9 @@ export async function poolsOn(world: World, host: HostName, signal: AbortSignal)
       if (!isActive) return { ...own, capacityBytes: undefined, freeBytes: undefined, space: id, folder: id };
       const reported = { capacityBytes, freeBytes: availableBytes, space: id, folder: id };
       if (path === undefined) return { ...own, ...reported };
-      if (type === "logical") return { ...own, ...reported, ...(await groupOf(shell, path, signal)) };
+      if (type === "logical") return { ...own, ...reported, ...(await groupOf(world, host, path, signal)) };
       return fileSystemTypes.has(type)
-        ? { ...own, ...reported, ...(await folderFigures(shell, path, signal)) }
+        ? { ...own, ...reported, ...(await folderFigures(world, host, path, signal)) }
         : { ...own, ...reported };
     }),
   );
@@ -44,8 +37,8 @@ export async function sameFoldersOn(
   signal: AbortSignal,
 ): Promise<readonly HostPool[]> {
   const files = pools.filter(({ type }) => fileSystemTypes.has(type));
-  const found = await inspectPaths(
-    world.shell(host),
+  const found = await identifyFiles(
+    world.files(host),
     files.map(({ path = "" }) => path),
     signal,
   );
@@ -60,33 +53,23 @@ const fileSystemTypes = new Set(["dir", "fs", "netfs", "vstorage"]);
 
 /** Reads the file system itself, because libvirt updates the figures of a pool only when the pool is refreshed. */
 async function folderFigures(
-  shell: HostShell | undefined,
+  world: World,
+  host: HostName,
   path: string,
   signal: AbortSignal,
 ): Promise<Partial<HostPool>> {
-  const [figures, [folder]] = await Promise.all([
-    askShell(shell, ["stat", "-f", "-L", "-c", "%S %b %a", path], signal, ({ stdout }) => fileSystemFigures(stdout)),
-    inspectPaths(shell, [path], signal),
+  const [space, [folder]] = await Promise.all([
+    world.storage(host)?.fileSystemSpace(path, signal),
+    identifyFiles(world.files(host), [path], signal),
   ]);
-  return { ...(figures.known ? figures.value : {}), ...(folder === undefined ? {} : placeOf(folder)) };
+  return { ...(space?.known === true ? space.value : {}), ...(folder === undefined ? {} : placeOf(folder)) };
 }
 
-/** Counts blocks reserved for root as used, because QEMU usually runs as another user. */
-export function fileSystemFigures(text: string): Figures | undefined {
-  const [, size, blocks, free] = /^(\d+) (\d+) (\d+)$/.exec(text.trim()) ?? [];
-  if (free === undefined) return undefined;
-  return { capacityBytes: Number(size) * Number(blocks), freeBytes: Number(size) * Number(free) };
-}
-
-async function groupOf(shell: HostShell | undefined, path: string, signal: AbortSignal): Promise<Partial<HostPool>> {
-  if (shell === undefined) return {};
-  const fields = ["--noheadings", "--nosuffix", "--units", "b", "-o", "vg_size,vg_free,vg_uuid"];
-  const answer = await runAllowed(shell, inSystemPath(["vgs", ...fields, basename(path)]), signal).catch(
-    () => undefined,
-  );
-  const [, size, free, uuid] = /^\s*(\d+)\s+(\d+)\s+(\S+)\s*$/.exec(answer?.stdout ?? "") ?? [];
-  if (uuid === undefined) return {};
-  return { capacityBytes: Number(size), freeBytes: Number(free), space: uuid, folder: uuid };
+async function groupOf(world: World, host: HostName, path: string, signal: AbortSignal): Promise<Partial<HostPool>> {
+  const group = await world.storage(host)?.volumeGroup(basename(path), signal);
+  if (group?.known !== true) return {};
+  const { capacityBytes, freeBytes, uuid } = group.value;
+  return { capacityBytes, freeBytes, space: uuid, folder: uuid };
 }
 
 function placeOf({ bootId, place }: ImageObservation): Partial<Pick<HostPool, "space" | "folder">> {

@@ -3,9 +3,10 @@ import { hostName, vmId } from "@trunkline/model";
 import type { DiskLeftover, ImageObservation, Snapshot } from "@trunkline/model";
 import { silentLog } from "@trunkline/ports";
 import type { ImageUser, StorageVolume, World } from "@trunkline/ports";
-import { mounted, shellOf } from "../facts/disk-host.fixture.ts";
-import type { Store } from "../facts/disk-host.fixture.ts";
-import { inspectPaths } from "../facts/disk-look.ts";
+import { mounted, shellOf } from "../../../adapters/src/host/files/disk-host.fixture.ts";
+import type { Store } from "../../../adapters/src/host/files/disk-host.fixture.ts";
+import { shellFiles } from "../../../adapters/src/host/files/shell-files.ts";
+import { shellPorts } from "../../../adapters/src/host/shell-ports.ts";
 import { Leftovers } from "./leftovers.ts";
 
 const never = new AbortController().signal;
@@ -60,7 +61,7 @@ async function staged(stage: Stage) {
   const world = {
     inventory: { hosts: [{ name: h1 }, { name: h2 }] },
     clock: { deadline: () => never },
-    shell,
+    ...shellPorts(shell),
     hypervisor: (host: string) => ({
       describeVm: async () => disks(uses),
       storedDefinition: async () => ({ description: disks(defined) }),
@@ -73,7 +74,7 @@ async function staged(stage: Stage) {
       removeVolume: async (path: string) => void removed.push(`${host} ${path}`),
     }),
   } as unknown as World;
-  const [seen] = await inspectPaths(shell(h1), [old], never);
+  const [seen] = await shellFiles(shell(h1)).identify([old], never);
   const left: DiskLeftover = {
     id: "m1-vda",
     host: h1,

@@ -6,7 +6,7 @@
 import { TrunklineError } from "@trunkline/model";
 import type { DiskLeftover, LeftoverStatus, Snapshot, VmId } from "@trunkline/model";
 import type { DiskRecords, ServiceLog, World } from "@trunkline/ports";
-import { inspectPaths } from "../facts/disk-look.ts";
+import { identifyFiles } from "../facts/identify-files.ts";
 import { askedOnce, askedWithLayers, reasonsToKeep, whyOpen } from "./reasons-to-keep.ts";
 
 export interface LeftoversOptions {
@@ -52,7 +52,7 @@ export class Leftovers {
       }
       const question = { world, snapshot: snapshot(), ask: askedWithLayers(world), readsFiles: true };
       const uncertainties = this.#whyMoving(leftover) ?? (await reasonsToKeep(question, leftover, signal));
-      const open = uncertainties.length > 0 ? undefined : await whyOpen(world.shell(host), path, signal);
+      const open = uncertainties.length > 0 ? undefined : await whyOpen(world.files(host), path, signal);
       const reasons = open === undefined ? uncertainties : [open];
       if (reasons.length > 0)
         throw new TrunklineError("leftover.needed", `${path} on ${host} was not deleted: ${reasons.join("; ")}`, {
@@ -78,7 +78,7 @@ export class Leftovers {
    */
   async #isGone({ host, path }: DiskLeftover, signal: AbortSignal): Promise<boolean> {
     const { world } = this.#options;
-    const [seen] = await inspectPaths(world.shell(host), [path], signal);
+    const [seen] = await identifyFiles(world.files(host), [path], signal);
     return seen?.place.kind === "absent" && (await world.hypervisor(host).roomFor(path, signal)) !== undefined;
   }
 

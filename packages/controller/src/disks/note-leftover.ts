@@ -1,7 +1,7 @@
 import type { MoveRequest } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { DiskRecords, World } from "@trunkline/ports";
-import { inspectPaths } from "../facts/disk-look.ts";
+import { identifyFiles } from "../facts/identify-files.ts";
 import type { LeftFile } from "../state/move-observer.ts";
 
 /**
@@ -14,7 +14,7 @@ export async function noteLeftover(
   file: LeftFile,
 ): Promise<void> {
   const { host, path, vm, replacedBy } = file;
-  const [image] = await inspectPaths(world.shell(host), [path], world.clock.deadline(sharedLimits.questionMs));
+  const [image] = await identifyFiles(world.files(host), [path], world.clock.deadline(sharedLimits.questionMs));
   for (const earlier of await records.leftovers()) {
     if (earlier.vm !== vm || earlier.id === file.id) continue;
     if (earlier.host === replacedBy.host && earlier.path === replacedBy.path) await records.removeLeftover(earlier.id);

@@ -3,13 +3,13 @@
  * unanswered question is a reason. Backup programs are unknown to all hosts.
  */
 import { basename, dirname } from "node:path";
-import { commandLine, messageOf } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
 import type { DiskLeftover, HostName, ImagePlace, Snapshot, VmDescription } from "@trunkline/model";
-import { lastLine, noShell, sharedLimits } from "@trunkline/ports";
-import type { HostShell, World } from "@trunkline/ports";
+import { noShell } from "@trunkline/ports";
+import type { HostFiles, World } from "@trunkline/ports";
 import { compareImages } from "../facts/disk-compare.ts";
 import { pathOf } from "../facts/disk-identity.ts";
-import { inspectPaths, runAllowed } from "../facts/disk-look.ts";
+import { identifyFiles } from "../facts/identify-files.ts";
 import { otherUsersOf } from "../facts/disk-users.ts";
 import type { AskForImages, ImageUse } from "../facts/disk-users.ts";
 import { tryRead } from "../concurrency/try-read.ts";
@@ -22,10 +22,6 @@ export interface LeftoverQuestion {
   readonly readsFiles?: boolean;
 }
 
-const limits = {
-  readMs: 600_000,
-} as const;
-
 export async function reasonsToKeep(
   question: LeftoverQuestion,
   leftover: DiskLeftover,
@@ -33,7 +29,7 @@ export async function reasonsToKeep(
 ): Promise<readonly string[]> {
   const { world, ask } = question;
   const { host, path } = leftover;
-  const changed = await whyOtherFile(world.shell(host), leftover, signal);
+  const changed = await whyOtherFile(world.files(host), leftover, signal);
   if (changed !== undefined) return [changed];
   const [vm, users] = await Promise.all([
     tryRead(whyNotReplaced(question, leftover, signal)),
@@ -48,14 +44,14 @@ export async function reasonsToKeep(
 
 /** Compares the file with the one that the VM left. Another program may have changed or replaced it since. */
 async function whyOtherFile(
-  shell: HostShell | undefined,
+  files: HostFiles | undefined,
   { id, host, path, image }: DiskLeftover,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const before = image?.place;
   if (before?.kind === "device") return "Trunkline does not delete data on block devices";
   if (before?.kind !== "file") return `${host} could not identify the file when the VM left it`;
-  const [current] = await inspectPaths(shell, [path], signal);
+  const [current] = await identifyFiles(files, [path], signal);
   const now: ImagePlace = current?.place ?? { kind: "unseen", why: noShell };
   if (now.kind === "unseen") return `${host} could not identify the file: ${now.why}`;
   if (now.kind === "absent")
@@ -83,22 +79,22 @@ async function whyNotReplaced(
     return isEqual ? undefined : `${vmName} is not running, so it has not proven that its new disk works`;
   }
   const hypervisor = world.hypervisor(place.host);
-  const shell = world.shell(place.host);
+  const files = world.files(place.host);
   const [running, stored] = await Promise.all([
     hypervisor.describeVm(vm, signal),
     hypervisor.storedDefinition(vm, signal),
   ]);
   const names = async (description: VmDescription | undefined): Promise<boolean> =>
     (
-      await Promise.all((description?.disks ?? []).map(async ({ backing }) => await pathOf(shell, backing, signal)))
+      await Promise.all((description?.disks ?? []).map(async ({ backing }) => await pathOf(files, backing, signal)))
     ).includes(replacedBy.path);
   if (!(await names(running))) return `${vmName} does not use its new disk ${replacedBy.path}`;
   if (place.persistent && !(await names(stored?.description)))
     return `the stored definition of ${vmName} does not contain its new disk ${replacedBy.path}`;
   if (place.host === replacedBy.host) return undefined;
-  const former = world.shell(replacedBy.host);
-  if (shell === undefined || former === undefined) return noShell;
-  const found = await compareImages([former, replacedBy.path], [shell, replacedBy.path], true, signal);
+  const former = world.files(replacedBy.host);
+  if (files === undefined || former === undefined) return noShell;
+  const found = await compareImages([former, replacedBy.path], [files, replacedBy.path], true, signal);
   return found.kind === "same"
     ? undefined
     : `${replacedBy.path} on ${place.host} may differ from the disk that ${vmName} had on ${replacedBy.host}`;
@@ -113,12 +109,7 @@ async function isSameContent(
   const disks = stored?.description.disks ?? [];
   if (!disks.some(({ backing }) => backing.kind === "file" && backing.path === replacedBy.path)) return false;
   const [old, current] = await Promise.all(
-    [{ host, path }, replacedBy].map(async (file) => {
-      const shell = world.shell(file.host);
-      if (shell === undefined) return undefined;
-      const { status, stdout } = await runAllowed(shell, ["sha256sum", file.path], signal, limits.readMs);
-      return status === 0 ? stdout.split(" ")[0] : undefined;
-    }),
+    [{ host, path }, replacedBy].map(async (file) => await world.files(file.host)?.checksum(file.path, "long", signal)),
   );
   return old !== undefined && old === current;
 }
@@ -166,23 +157,14 @@ async function layersOn(world: World, host: HostName, signal: AbortSignal): Prom
   );
 }
 
-/**
- * Opens the file for writing, and writes nothing. QEMU then takes its locks, which fails while any host has the file
- * open, also as a backing image.
- */
+/** Returns undefined only if it is proven that no host has the file open, not even as a backing image. */
 export async function whyOpen(
-  shell: HostShell | undefined,
+  files: HostFiles | undefined,
   path: string,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  if (shell === undefined) return noShell;
-  try {
-    const command = ["qemu-io", "-f", "raw", "-c", "quit", path];
-    const { status, stderr } = await runAllowed(shell, command, signal, sharedLimits.shellMs);
-    if (status === 0) return undefined;
-    const isLocked = /Failed to (?:get .* lock|lock byte)/.test(stderr);
-    return isLocked ? "a program has the file open" : `could not check whether the file is open: ${lastLine(stderr)}`;
-  } catch (error) {
-    return `could not check whether the file is open: ${messageOf(error)}`;
-  }
+  if (files === undefined) return noShell;
+  const isLocked = await files.isLocked(path, signal);
+  if (!isLocked.known) return `could not check whether the file is open: ${isLocked.why}`;
+  return isLocked.value ? "a program has the file open" : undefined;
 }

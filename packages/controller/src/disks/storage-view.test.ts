@@ -1,7 +1,6 @@
 import { expect, it } from "vitest";
 import { hostName, vmId } from "@trunkline/model";
 import type { FolderProof } from "@trunkline/model";
-import { fileSystemFigures } from "./inspect-pools.ts";
 import type { HostPool } from "./inspect-pools.ts";
 import { viewStorage } from "./storage-view.ts";
 
@@ -71,9 +70,4 @@ it("pools on one file system share its space, also if only a test file has prove
     ["h1/images", 2, ["h1/isos"]],
     ["h1/isos", 1, ["h1/images"]],
   ]);
-});
-
-it("space that is reserved for root counts as used", () => {
-  expect(fileSystemFigures("4096 1000 100\n")).toEqual({ capacityBytes: 4_096_000, freeBytes: 409_600 });
-  expect(fileSystemFigures("stat: failed")).toBeUndefined();
 });

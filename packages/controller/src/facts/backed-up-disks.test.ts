@@ -2,8 +2,8 @@ import { hostName, vmId } from "@trunkline/model";
 import type { DiskBacking, DiskChange, FolderProof, BackedUpVm, VmDescription } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { whyDisksUnverified, whyNotItsDisks } from "../definitions/judge-backed-up-disks.ts";
-import { mounted, shellOf } from "./disk-host.fixture.ts";
-import type { DiskHost, Store } from "./disk-host.fixture.ts";
+import { mounted, filesOf } from "../../../adapters/src/host/files/disk-host.fixture.ts";
+import type { DiskHost, Store } from "../../../adapters/src/host/files/disk-host.fixture.ts";
 import { identifyDisks } from "./disk-identity.ts";
 import { proveBackedUpDisks } from "./backed-up-disks.ts";
 import { proveFolder } from "./disk-folders.ts";
@@ -36,19 +36,19 @@ interface Question {
 /** The VM ran on kvm2, which does not answer. @returns why kvm1 must not start the VM, or null. */
 async function whyNotOnKvm1({ source, target, provenWith, description, changes }: Question): Promise<string | null> {
   const stored = description ?? describing(file);
-  const disks = await identifyDisks(shellOf(source), stored, undefined, never);
+  const disks = await identifyDisks(filesOf(source), stored, undefined, never);
   const kept = { vm, name: "web9", host: kvm2, readAt: "", description: stored, disks } as unknown as BackedUpVm;
   const proofs: FolderProof[] = [];
   if (provenWith !== undefined) {
     const ends = [
-      { host: kvm1, shell: shellOf(provenWith) },
-      { host: kvm2, shell: shellOf(source) },
+      { host: kvm1, files: filesOf(provenWith) },
+      { host: kvm2, files: filesOf(source) },
     ] as const;
     const proof = await proveFolder(ends, "/srv", "2026-12-01T00:00:00.000Z", never);
     if (proof !== undefined) proofs.push(proof);
   }
   const definitions = { diskChanges: async () => changes ?? [], folderProofs: async () => proofs };
-  const world = { shell: () => shellOf(target) };
+  const world = { files: () => filesOf(target) };
   return whyNotItsDisks(kept, await proveBackedUpDisks({ world, definitions }, kept, kvm1, never), kvm1);
 }
 

@@ -1,5 +1,4 @@
 /** Checks whether a host sees the disks of a VM's stored definition, even if the VM's own host does not answer. */
-import { known } from "@trunkline/migration";
 import type { DiskProof, LayerProof, ImageIdentity } from "@trunkline/migration";
 import type {
   FolderProof,
@@ -10,14 +9,14 @@ import type {
   BackedUpVm,
   VmDisk,
 } from "@trunkline/model";
-import type { Definitions, HostShell, World } from "@trunkline/ports";
+import type { Definitions, HostFiles, World } from "@trunkline/ports";
 import { nameOf, pathOf } from "./disk-identity.ts";
-import { folderOf, inspectPaths } from "./disk-look.ts";
+import { folderOf, identifyFiles } from "./identify-files.ts";
 import { compare } from "./disk-place.ts";
 import { isOwnAddress, openedBy } from "./disk-proofs.ts";
 
 export interface BackupDiskQuestion {
-  readonly world: Pick<World, "shell">;
+  readonly world: Pick<World, "files">;
   readonly definitions: Pick<Definitions, "diskChanges" | "folderProofs">;
 }
 
@@ -30,20 +29,19 @@ export async function proveBackedUpDisks(
 ): Promise<readonly DiskProof[]> {
   const [changes, proofs] = await Promise.all([definitions.diskChanges(), definitions.folderProofs()]);
   const change = changes.find((one) => one.vm === vm.vm);
-  const shell = world.shell(target);
+  const files = world.files(target);
   return await Promise.all(
     (vm.description?.disks ?? []).map(async (disk): Promise<DiskProof> => {
       const kept = vm.disks?.find((one) => one.target === disk.target);
       const uncertainty = change?.why ?? kept?.doubt;
       const [opened, layers] = await Promise.all([
-        openedBy(shell, disk, signal),
-        layersOn(shell, { vm, target, disk, kept, proofs }, signal),
+        openedBy(files, disk, signal),
+        layersOn(files, { vm, target, disk, kept, proofs }, signal),
       ]);
       const [own, ...below] = layers;
       return {
         target: disk.target,
-        opens: opened.known ? known(opened.value === "") : opened,
-        why: opened.known ? opened.value : opened.why,
+        ...opened,
         layers:
           own === undefined || uncertainty === undefined
             ? layers
@@ -62,7 +60,7 @@ interface BackedUpLayers {
 }
 
 async function layersOn(
-  shell: HostShell | undefined,
+  files: HostFiles | undefined,
   { vm, target, disk, kept, proofs }: BackedUpLayers,
   signal: AbortSignal,
 ): Promise<readonly LayerProof[]> {
@@ -76,7 +74,7 @@ async function layersOn(
   return await Promise.all(
     kept.images.map(async (image): Promise<LayerProof> => ({
       image: nameOf(image.backing),
-      found: await foundOn(shell, { image, proofs, hosts: [vm.host, target] }, signal),
+      found: await foundOn(files, { image, proofs, hosts: [vm.host, target] }, signal),
     })),
   );
 }
@@ -88,7 +86,7 @@ interface ImageQuestion {
 }
 
 async function foundOn(
-  shell: HostShell | undefined,
+  files: HostFiles | undefined,
   { image, hosts, proofs }: ImageQuestion,
   signal: AbortSignal,
 ): Promise<ImageIdentity> {
@@ -99,13 +97,13 @@ async function foundOn(
     return backing.hosts.some(({ name }) => isOwnAddress(name))
       ? { kind: "unknown", why: "the disk's address is local, so each host would connect to its own server" }
       : { kind: "same", by: "" };
-  const place = await pathOf(shell, backing, signal);
+  const place = await pathOf(files, backing, signal);
   if (typeof place !== "string")
     return {
       kind: "unknown",
       why: place?.place.kind === "unseen" ? place.place.why : `${target} did not report a path for the disk`,
     };
-  const [file, folder] = await inspectPaths(shell, [place, folderOf(place)], signal);
+  const [file, folder] = await identifyFiles(files, [place, folderOf(place)], signal);
   if (file === undefined || folder === undefined) return { kind: "unknown", why: `${target} was not queried` };
   const proof = path === place ? proofs.find((one) => isOf(one, folderOf(place), hosts)) : undefined;
   const folderOn = (name: HostName): ImageObservation | undefined =>

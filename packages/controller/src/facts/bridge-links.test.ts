@@ -1,7 +1,7 @@
 import { hostName } from "@trunkline/model";
+import type { HostLink } from "@trunkline/ports";
 import { expect, it } from "vitest";
 import { bridgeLinksOf } from "./bridge-links.ts";
-import type { HostLink } from "../discovery/nic-links.ts";
 
 const kvm1 = hostName("kvm1");
 const link = (name: string, change: Partial<HostLink> = {}): HostLink => ({

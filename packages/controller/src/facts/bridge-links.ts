@@ -1,32 +1,30 @@
 import type { BridgeLinks } from "@trunkline/scheduler";
 import type { HostName } from "@trunkline/model";
-import type { SwitchBridge, World } from "@trunkline/ports";
+import { mayBeUplink } from "@trunkline/ports";
+import type { HostLink, SwitchBridge, World } from "@trunkline/ports";
 import { known } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { bridgesOf, readLinks } from "../network/host-bridges.ts";
-import { mayBeUplink } from "../discovery/nic-links.ts";
-import type { HostLink } from "../discovery/nic-links.ts";
-import { listSwitched } from "../network/nic-switched.ts";
+import { bridgesOf } from "../network/host-bridges.ts";
 
 /**
  * Reads which bridges of a host have lost all uplinks. Omits bridges without uplinks, and all bridges if every cable has
  * a link. undefined: unknown.
  */
 export async function readBridgeLinks(
-  world: Pick<World, "shell" | "virtualSwitches" | "inventory">,
+  world: Pick<World, "network" | "virtualSwitches" | "inventory">,
   host: HostName,
   signal: AbortSignal,
 ): Promise<readonly BridgeLinks[] | undefined> {
-  const shell = world.shell(host);
-  if (shell === undefined) return undefined;
-  const links = await readLinks(shell, signal);
+  const reader = world.network(host);
+  if (reader === undefined) return undefined;
+  const links = await reader.links(signal);
   if (!links.some((link) => !link.isUp && mayBeUplink(link))) return [];
   const device = world.virtualSwitches().find(({ name }) => name === host);
   const hasSwitch = links.some(({ kind }) => kind === "openvswitch");
   const switched: Known<readonly SwitchBridge[]> =
     device === undefined
       ? hasSwitch
-        ? await listSwitched(shell, signal)
+        ? await reader.openVSwitchBridges(signal)
         : known([])
       : known(await device.readBridges(signal));
   return switched.known ? bridgeLinksOf(host, links, switched.value, world.inventory.links) : undefined;

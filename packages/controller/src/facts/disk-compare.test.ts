@@ -1,9 +1,10 @@
-import type { HostShell, ShellResult } from "@trunkline/ports";
+import type { HostFiles } from "@trunkline/ports";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { compareImages } from "./disk-compare.ts";
-import { mounted, shellOf } from "./disk-host.fixture.ts";
-import type { DiskHost, Store } from "./disk-host.fixture.ts";
+import { mounted, filesOf } from "../../../adapters/src/host/files/disk-host.fixture.ts";
+import type { DiskHost, Store } from "../../../adapters/src/host/files/disk-host.fixture.ts";
+import type { ShellResult } from "../../../adapters/src/shell/host-shell.ts";
 
 const never = new AbortController().signal;
 const folder = "/vms";
@@ -16,7 +17,7 @@ const host = (bootId: string, mount: DiskHost["mounts"][string], change: Partial
   ...change,
 });
 const kindOf = async (source: DiskHost, target: DiskHost, isWritten = true): Promise<string> =>
-  (await compareImages([shellOf(source), path], [shellOf(target), path], isWritten, never)).kind;
+  (await compareImages([filesOf(source), path], [filesOf(target), path], isWritten, never)).kind;
 
 describe("an image with the same path on two hosts", () => {
   const nas = store("disk");
@@ -72,7 +73,7 @@ describe("an image with the same path on two hosts", () => {
     const refusals = fc.dictionary(fc.constantFrom(...programs), fc.constantFrom(...problems));
     const mounts = [nfs("192.0.2.9"), nfs("192.0.2.10"), nfs("127.0.0.1"), ext4(nas), mounted("virtiofs", "vms", nas)];
     const one = fc.record({ mount: fc.constantFrom(...mounts), refused: refusals, boot: fc.constantFrom("a", "b") });
-    const shell = ({
+    const filesWith = ({
       mount,
       refused,
       boot,
@@ -80,15 +81,15 @@ describe("an image with the same path on two hosts", () => {
       mount: DiskHost["mounts"][string];
       refused: Readonly<Record<string, ShellResult>>;
       boot: string;
-    }): HostShell =>
-      shellOf(
+    }): HostFiles =>
+      filesOf(
         host(boot + mount.device, mount, {
           refuses: (command) => refused[command.find((word) => programs.includes(word)) ?? ""],
         }),
       );
     const wrong: unknown[] = [];
     for (const [source, target] of fc.sample(fc.tuple(one, one), { seed: 20, numRuns: 500 })) {
-      const found = await compareImages([shell(source), path], [shell(target), path], true, never);
+      const found = await compareImages([filesWith(source), path], [filesWith(target), path], true, never);
       // Two machines cannot have the same local file system, so such pairs are skipped.
       const isPossible =
         source.mount.line.includes("ext4") && target.mount.line.includes("ext4") ? source.boot === target.boot : true;

@@ -1,17 +1,11 @@
 import type { ImageIdentity } from "@trunkline/migration";
 import type { ImageObservation, ImagePlace } from "@trunkline/model";
-import type { HostShell } from "@trunkline/ports";
-import { folderOf, inspectPaths, runAllowed } from "./disk-look.ts";
+import type { HostFiles } from "@trunkline/ports";
+import { folderOf } from "./identify-files.ts";
 import { isOneFolder } from "./disk-marker.ts";
 import { compare } from "./disk-place.ts";
-import { sharedLimits } from "@trunkline/ports";
 
-const limits = {
-  /** Timeout in seconds for comparing copies of a medium or template. Disks read 100 MB/s or more. */
-  checksumS: 30,
-} as const;
-
-type PlaceOf = readonly [shell: HostShell, path: string];
+type PlaceOf = readonly [files: HostFiles, path: string];
 
 /** @param isWritten false: a copy with the same content is sufficient. */
 export async function compareImages(
@@ -20,8 +14,8 @@ export async function compareImages(
   isWritten: boolean,
   signal: AbortSignal,
 ): Promise<ImageIdentity> {
-  const statImage = async ([shell, path]: PlaceOf): Promise<readonly ImageObservation[]> =>
-    await inspectPaths(shell, [path, folderOf(path)], signal);
+  const statImage = async ([files, path]: PlaceOf): Promise<readonly ImageObservation[]> =>
+    await files.identify([path, folderOf(path)], signal);
   const [[there, thereFolder], [here, hereFolder]] = await Promise.all([statImage(source), statImage(target)]);
   if (there === undefined || here === undefined) return { kind: "unknown", why: "the host was not queried" };
   const found = compare(there, here) ?? (await byMarker(source, target, there.place, here.place, signal));
@@ -43,11 +37,8 @@ async function byMarker(
 ): Promise<ImageIdentity> {
   const uncertainty = (why: string): ImageIdentity => ({ kind: "unknown", why });
   if (path !== pathThere) return uncertainty("the path differs between the hosts");
-  const options = { timeoutMs: sharedLimits.shellMs, signal };
-  const links = await Promise.all(
-    [source, target].map(async (shell) => await shell.run(["test", "-L", path], options)),
-  );
-  if (links.some(({ status }) => status !== 1)) return uncertainty("the path is a symbolic link");
+  const links = await Promise.all([source, target].map(async (files) => await files.isSymlink(path, signal)));
+  if (links.some((isLink) => isLink !== false)) return uncertainty("the path is a symbolic link");
   const isOne = await isOneFolder([source, target], folderOf(path), signal);
   if (isOne === undefined) return uncertainty("the hosts may share the folder, but a test file could not be written");
   if (isOne) return { kind: "same", by: "a test file of one host was visible on the other" };
@@ -70,14 +61,9 @@ async function compareContent(
       kind: "different",
       by: `the file has ${here.bytes} bytes on the target and ${there.bytes} bytes on the source`,
     };
-  const sums = await Promise.all(
-    [source, target].map(async ([shell, path]) => {
-      const command = ["timeout", String(limits.checksumS), "sha256sum", path];
-      const { status, stdout } = await runAllowed(shell, command, signal, (limits.checksumS + 1) * 1000);
-      return status === 0 ? /^\\?([\da-f]{64})/.exec(stdout)?.[1] : undefined;
-    }),
+  const [one, other] = await Promise.all(
+    [source, target].map(async ([files, path]) => await files.checksum(path, "brief", signal)),
   );
-  const [one, other] = sums;
   if (one === undefined || other === undefined)
     return { kind: "unknown", why: "the files have the same size, but comparing their contents took too long" };
   return one === other

@@ -1,11 +1,10 @@
 import { hostName } from "@trunkline/model";
 import type { FolderProof, HostName, BackedUpVm } from "@trunkline/model";
-import type { Definitions, HostShell } from "@trunkline/ports";
+import type { Definitions, HostFiles } from "@trunkline/ports";
 import { expect, it } from "vitest";
 import { SharedFolders } from "./disk-folders.ts";
-import { mounted, shellOf } from "./disk-host.fixture.ts";
-import type { DiskHost, Store } from "./disk-host.fixture.ts";
-import { inspectPaths } from "./disk-look.ts";
+import { mounted, filesOf } from "../../../adapters/src/host/files/disk-host.fixture.ts";
+import type { DiskHost, Store } from "../../../adapters/src/host/files/disk-host.fixture.ts";
 import { factLimits } from "./limits.ts";
 
 const never = new AbortController().signal;
@@ -21,11 +20,11 @@ it("a shared folder is tested once for all hosts, again when another host answer
     [kvm3]: { bootId: "c", mounts: { "/vms": mounted("gfs2", "/dev/other", own) } },
   };
   let markers = 0;
-  const shell = (host: HostName): HostShell => {
+  const filesOn = (host: HostName): HostFiles => {
     const found = hosts[host];
     if (found === undefined) throw new Error("no such host");
     const counting = (command: readonly string[]): undefined => void (markers += command[0] === "mktemp" ? 1 : 0);
-    return shellOf({ ...found, refuses: counting });
+    return filesOf({ ...found, refuses: counting });
   };
   const proofs = new Map<string, FolderProof>();
   const store = {
@@ -34,8 +33,8 @@ it("a shared folder is tested once for all hosts, again when another host answer
   } as unknown as Definitions;
   let nowMs = 0;
   const clock = { nowMs: () => nowMs, timestamp: () => `${nowMs}` };
-  const folders = new SharedFolders({ shell, clock } as never, store);
-  const [folder] = await inspectPaths(shell(kvm1), ["/vms"], never);
+  const folders = new SharedFolders({ files: filesOn, clock } as never, store);
+  const [folder] = await filesOn(kvm1).identify(["/vms"], never);
   const image = { backing: { kind: "file", path: "/vms/a" }, path: "/vms/a", folder };
   folders.note({ host: kvm1, disks: [{ target: "vda", images: [image] }] } as unknown as BackedUpVm);
 

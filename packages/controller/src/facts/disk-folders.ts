@@ -3,9 +3,9 @@
  * host has failed.
  */
 import type { FolderOnHost, FolderProof, HostName, ImageObservation, BackedUpVm } from "@trunkline/model";
-import type { Definitions, HostShell, World } from "@trunkline/ports";
+import type { Definitions, HostFiles, World } from "@trunkline/ports";
 import { isSameMount } from "./backed-up-disks.ts";
-import { folderOf, inspectPaths } from "./disk-look.ts";
+import { folderOf } from "./identify-files.ts";
 import { findMarker } from "./disk-marker.ts";
 import { compare } from "./disk-place.ts";
 import { factLimits } from "./limits.ts";
@@ -18,18 +18,18 @@ const limits = {
 
 interface FolderEnd {
   readonly host: HostName;
-  readonly shell: HostShell;
+  readonly files: HostFiles;
 }
 
 export class SharedFolders {
-  readonly #world: Pick<World, "shell" | "clock">;
+  readonly #world: Pick<World, "files" | "clock">;
   readonly #store: Definitions;
   readonly #folders = new Map<string, { readonly host: HostName; readonly folder: string }>();
   readonly #tried = new Map<string, { readonly atMs: number; readonly hosts: ReadonlySet<HostName> }>();
 
   readonly #observed = new Map<string, { readonly atMs: number; readonly observation: ImageObservation | undefined }>();
 
-  constructor(world: Pick<World, "shell" | "clock">, store: Definitions) {
+  constructor(world: Pick<World, "files" | "clock">, store: Definitions) {
     this.#world = world;
     this.#store = store;
   }
@@ -63,8 +63,8 @@ export class SharedFolders {
     for (const [key, { host, folder }] of due.slice(0, limits.folderProofsAtOnce)) {
       if (signal.aborted) return;
       const ends = [host, ...[...up].filter((name) => name !== host)].flatMap((name): readonly FolderEnd[] => {
-        const shell = this.#world.shell(name);
-        return shell === undefined ? [] : [{ host: name, shell }];
+        const files = this.#world.files(name);
+        return files === undefined ? [] : [{ host: name, files }];
       });
       const proof = await proveFolder(ends, folder, this.#world.clock.timestamp(), signal, this.#observe);
       const before = proofs.find((one) => one.folder === folder && one.hosts[0].host === host);
@@ -79,7 +79,7 @@ export class SharedFolders {
 
 type Observe = (end: FolderEnd, folder: string, signal: AbortSignal) => Promise<ImageObservation | undefined>;
 
-const observeNow: Observe = async ({ shell }, folder, signal) => (await inspectPaths(shell, [folder], signal))[0];
+const observeNow: Observe = async ({ files }, folder, signal) => (await files.identify([folder], signal))[0];
 
 /**
  * @param ends the first host writes the test file.
@@ -103,8 +103,12 @@ export async function proveFolder(
   const readers = others.filter(({ observation }) => compare(writer.observation, observation) === undefined);
   if (readers.length === 0) return undefined;
   try {
-    const shells = readers.map(({ shell }) => shell);
-    const search = await findMarker(writer.shell, shells, folder, signal);
+    const search = await findMarker(
+      writer.files,
+      readers.map(({ files }) => files),
+      folder,
+      signal,
+    );
     const found = readers.filter((_, at) => search?.readers[at]?.isFound === true);
     if (search === undefined || found.length === 0) return undefined;
     const inodes = search.readers.filter(({ isFound }) => isFound === true).map(({ inode }) => inode);

@@ -1,3 +1,4 @@
+import { unknown } from "@trunkline/migration";
 import type {
   DiskBacking,
   ImageObservation,
@@ -6,17 +7,17 @@ import type {
   VmDescription,
   VmDisk,
 } from "@trunkline/model";
-import type { HostShell } from "@trunkline/ports";
-import { folderOf, inspectPaths } from "./disk-look.ts";
+import { noShell } from "@trunkline/ports";
+import type { HostFiles } from "@trunkline/ports";
+import { folderOf, identifyFiles } from "./identify-files.ts";
 import { isWrittenTo } from "./disk-place.ts";
-import { volumePath } from "./disk-volume.ts";
 
 /**
  * @param stored the definition that the next start uses.
  * @param running undefined if the VM is stopped. libvirt knows backing chains only for running VMs.
  */
 export async function identifyDisks(
-  shell: HostShell | undefined,
+  files: HostFiles | undefined,
   stored: VmDescription,
   running: VmDescription | undefined,
   signal: AbortSignal,
@@ -30,7 +31,7 @@ export async function identifyDisks(
       return {
         target: disk.target,
         images: await Promise.all(
-          [disk.backing, ...chain].map(async (backing) => await identifyImage(shell, backing, signal)),
+          [disk.backing, ...chain].map(async (backing) => await identifyImage(files, backing, signal)),
         ),
         doubt,
       };
@@ -54,14 +55,14 @@ function uncertaintyOf(
 }
 
 async function identifyImage(
-  shell: HostShell | undefined,
+  files: HostFiles | undefined,
   backing: DiskBacking,
   signal: AbortSignal,
 ): Promise<BackedUpImage> {
-  const place = await pathOf(shell, backing, signal);
+  const place = await pathOf(files, backing, signal);
   if (place === undefined) return { backing };
   if (typeof place !== "string") return { backing, image: place };
-  const [image, folder] = await inspectPaths(shell, [place, folderOf(place)], signal);
+  const [image, folder] = await identifyFiles(files, [place, folderOf(place)], signal);
   return {
     backing,
     path: place,
@@ -72,7 +73,7 @@ async function identifyImage(
 
 /** @returns undefined for images without a path, or the reason if the volume's pool did not answer. */
 export async function pathOf(
-  shell: HostShell | undefined,
+  files: HostFiles | undefined,
   backing: DiskBacking,
   signal: AbortSignal,
 ): Promise<string | ImageObservation | undefined> {
@@ -81,7 +82,7 @@ export async function pathOf(
     case "block":
       return backing.path;
     case "volume": {
-      const path = await volumePath(shell, backing, signal);
+      const path = (await files?.volumePath(backing.pool, backing.volume, signal)) ?? unknown(noShell);
       return path.known ? path.value : { place: { kind: "unseen", why: path.why } };
     }
     case "network":

@@ -1,7 +1,7 @@
 import type { ImagePlace } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
-import { deviceIds, numberOf } from "./disk-look.ts";
-import { compare, mountOf } from "./disk-place.ts";
+import { deviceIds } from "../../../adapters/src/host/files/identify-files.ts";
+import { compare } from "./disk-place.ts";
 
 const row = (type: string, wwn = "", partition = "") => `TYPE="${type}" WWN="${wwn}" PARTUUID="${partition}"\n`;
 const uuid = (text: string) => `/sys/dev/block/253:3/dm/uuid:${text}\n`;
@@ -66,26 +66,4 @@ describe("a block device with the same path on two hosts", () => {
   ])("%s", (_, one, other, kind) => {
     expect(found(one, other)).toBe(kind);
   });
-});
-
-it("a mounted share is identified by data that is the same on every host", () => {
-  const share = (type: string, source: string, options = "rw", root = "/") =>
-    mountOf(String.raw`36 29 0:52 ${root} /my\040vms rw,relatime shared:1 - ${type} ${source} ${options}`)?.share;
-  expect(share("nfs4", "nas:/vms", "rw,vers=4.2,addr=192.0.2.9")).toBe("NFS 192.0.2.9:/vms");
-  expect(share("nfs4", "[2001:db8::9]:/vms")).toBe("NFS [2001:db8::9]:/vms");
-  expect(share("nfs", "nas:/vms", "rw,addr=192.0.2.9", String.raw`/a\040b`)).toBe("NFS 192.0.2.9:/vms/a b");
-  expect(share("cifs", "//nas/vms", "rw,addr=192.0.2.9")).toBe("SMB 192.0.2.9:/vms");
-  expect(share("cifs", "//nas/vms", "rw,noserverino")).toBeUndefined();
-  expect(share("nfs4", "localhost:/vms", "rw,addr=127.0.0.1")).toBeUndefined();
-  expect(share("fuse.glusterfs", "localhost:/vms")).toBe("GlusterFS /vms");
-  expect(share("ext4", "/dev/vda1")).toBeUndefined();
-});
-
-it("a device number is converted to the format of /proc/self/mountinfo", () => {
-  expect([65_024, 52, 2_097_163, 66_311].map((number) => numberOf(String(number)))).toEqual([
-    "254:0",
-    "0:52",
-    "0:523",
-    "259:7",
-  ]);
 });

@@ -1,5 +1,5 @@
 import type { ImageIdentity } from "@trunkline/migration";
-import type { ImageMount, ImageObservation, ImagePlace, VmDisk } from "@trunkline/model";
+import type { ImageObservation, ImagePlace, VmDisk } from "@trunkline/model";
 
 /** The guest may write to the disk. A wrong file would roll the VM back or damage another VM. */
 export const isWrittenTo = ({ device, isReadOnly }: Pick<VmDisk, "device" | "isReadOnly">): boolean =>
@@ -75,37 +75,3 @@ function compareDevices(there: DevicePlace, here: DevicePlace, isOneKernel: bool
     return { kind: "unknown", why: "the hosts have only some of the disk's devices in common" };
   return { kind: "different", by: `WWN ${disks} on the target, ${from.disks.join(", ")} on the source` };
 }
-
-export function mountOf(line: string): (ImageMount & { readonly device: string }) | undefined {
-  const [, , device = "", root = "/"] = line.split(" ");
-  const [type = "", source = "", options = ""] = line.slice(line.indexOf(" - ") + 3).split(" ");
-  if (device === "" || type === "") return undefined;
-  const share = shareOf(type, unescaped(source), options.split(","), unescaped(root));
-  return { device, type, source: unescaped(source), share };
-}
-
-function shareOf(type: string, source: string, options: readonly string[], root: string): string | undefined {
-  const name = shareNames.get(type);
-  // With `noserverino` the client generates the inodes, so they prove nothing (mount.cifs(8)).
-  if (name === undefined || options.includes("noserverino")) return undefined;
-  const [, server = "", path = ""] = /^\/\/([^/]+)(\/.*)$/.exec(source) ?? /^(.+?):(\/?.*)$/.exec(source) ?? [];
-  const folder = path + (root === "/" ? "" : root);
-  // GlusterFS clients may use different servers of one volume. Inodes come from random UUIDs, so they identify the file.
-  if (type === "fuse.glusterfs") return path === "" ? undefined : `${name} ${folder}`;
-  const address = options.find((option) => option.startsWith("addr="))?.slice("addr=".length) ?? server;
-  return path === "" || isLoopback.test(address) ? undefined : `${name} ${address}:${folder}`;
-}
-
-const shareNames = new Map([
-  ["nfs", "NFS"],
-  ["nfs4", "NFS"],
-  ["cifs", "SMB"],
-  ["smb3", "SMB"],
-  ["ceph", "CephFS"],
-  ["fuse.glusterfs", "GlusterFS"],
-]);
-const isLoopback = /^(?:127\.|\[?::1\b|localhost)/;
-
-/** mountinfo escapes spaces and similar characters in octal. */
-const unescaped = (text: string): string =>
-  text.replaceAll(/\\([0-7]{3})/g, (_, code: string) => String.fromCodePoint(Number.parseInt(code, 8)));

@@ -2,15 +2,14 @@ import { known, unknown } from "@trunkline/migration";
 import type { DiskProof, Known, LayerProof, ImageIdentity } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { DiskBacking, VmDisk } from "@trunkline/model";
-import type { HostShell } from "@trunkline/ports";
+import type { HostFiles } from "@trunkline/ports";
 import { compareImages } from "./disk-compare.ts";
 import { nameOf } from "./disk-identity.ts";
-import { volumePath } from "./disk-volume.ts";
-import { lastLine, neverRan, noShell, sharedLimits } from "@trunkline/ports";
+import { noShell } from "@trunkline/ports";
 
 export async function tryDisk(
-  source: HostShell | undefined,
-  target: HostShell | undefined,
+  source: HostFiles | undefined,
+  target: HostFiles | undefined,
   disk: VmDisk,
   signal: AbortSignal,
 ): Promise<DiskProof> {
@@ -27,47 +26,35 @@ export async function tryDisk(
   const [own, ...below] = proofs;
   // Equal network addresses mean the same volume. Only the test on the target shows whether it can be reached.
   const found: ImageIdentity | undefined =
-    isOnNetwork && !opened.known ? { kind: "unknown", why: opened.why } : own?.found;
+    isOnNetwork && !opened.opens.known ? { kind: "unknown", why: opened.why } : own?.found;
   return {
     target: disk.target,
-    opens: opened.known ? known(opened.value === "") : opened,
-    why: opened.known ? opened.value : opened.why,
+    ...opened,
     layers: own === undefined || found === undefined ? [] : [{ ...own, found }, ...below],
   };
 }
 
-/**
- * Opens the disk on the target, read-only and without a lock (`qemu-img info -U`), while the source writes to it.
- * @returns the error; empty on success.
- */
+/** Opens the disk on the target, while the source may write to it. */
 export async function openedBy(
-  shell: HostShell | undefined,
+  files: HostFiles | undefined,
   disk: VmDisk,
   signal: AbortSignal,
-): Promise<Known<string>> {
-  const image = locationOf(disk);
-  if (image === undefined) return unknown("this kind of disk cannot be tested");
-  if (shell === undefined) return unknown(noShell);
-  try {
-    const command = ["qemu-img", "info", "-U", "-f", disk.format, image];
-    const answer = await shell.run(command, { timeoutMs: sharedLimits.shellMs, signal });
-    const why = lastLine(answer.stderr);
-    if (answer.status === 0) return known("");
-    // QEMU's user may have permissions that the login user lacks.
-    const isOurs = neverRan.includes(answer.status) || /permission denied|operation not permitted/i.test(why);
-    return isOurs ? unknown(why) : known(why);
-  } catch (error) {
-    // qemu-img hangs if a storage network drops packets. If the host still runs commands, this counts as a failed access.
-    if (!(await runsCommands(shell, signal))) return unknown(messageOf(error));
-    return known(`no answer within ${sharedLimits.shellMs} ms`);
-  }
+): Promise<Pick<DiskProof, "opens" | "why">> {
+  const location = locationOf(disk);
+  const error: Known<string | null> =
+    location === undefined
+      ? unknown("this kind of disk cannot be tested")
+      : ((await files?.tryOpen(location, disk.format, signal)) ?? unknown(noShell));
+  return error.known
+    ? { opens: known(error.value === null), why: error.value ?? "" }
+    : { opens: error, why: error.why };
 }
 
 export const isOwnAddress = (name: string): boolean => /^(?:127\.|::1$|localhost|\/|$)/.test(name);
 
 async function foundOf(
-  source: HostShell | undefined,
-  target: HostShell | undefined,
+  source: HostFiles | undefined,
+  target: HostFiles | undefined,
   backing: DiskBacking,
   isWritten: boolean,
   signal: AbortSignal,
@@ -82,7 +69,9 @@ async function foundOf(
   try {
     const paths =
       backing.kind === "volume"
-        ? await Promise.all([source, target].map(async (shell) => await volumePath(shell, backing, signal)))
+        ? await Promise.all(
+            [source, target].map(async (files) => await files.volumePath(backing.pool, backing.volume, signal)),
+          )
         : [known(backing.path), known(backing.path)];
     const [there, here] = paths;
     if (there?.known !== true) return { kind: "unknown", why: there?.why ?? "" };
@@ -90,14 +79,6 @@ async function foundOf(
     return await compareImages([source, there.value], [target, here.value], isWritten, signal);
   } catch (error) {
     return { kind: "unknown", why: messageOf(error) };
-  }
-}
-
-async function runsCommands(shell: HostShell, signal: AbortSignal): Promise<boolean> {
-  try {
-    return (await shell.run(["true"], { timeoutMs: sharedLimits.shellMs, signal })).status === 0;
-  } catch {
-    return false;
   }
 }
 

@@ -2,8 +2,8 @@ import { hostName, vmId } from "@trunkline/model";
 import type { DiskBacking } from "@trunkline/model";
 import type { VmImages, World } from "@trunkline/ports";
 import { describe, expect, it } from "vitest";
-import { mounted, shellOf } from "./disk-host.fixture.ts";
-import type { DiskHost } from "./disk-host.fixture.ts";
+import { mounted, filesOf } from "../../../adapters/src/host/files/disk-host.fixture.ts";
+import type { DiskHost } from "../../../adapters/src/host/files/disk-host.fixture.ts";
 import { otherUsersOf } from "./disk-users.ts";
 
 const path = "/vms/quorum.raw";
@@ -30,9 +30,9 @@ async function usersOf(hosts: Readonly<Record<string, Host>>, overwrittenOn?: st
           : await Promise.resolve(images);
       },
     }),
-    shell: (host: string) => {
+    files: (host: string) => {
       const shell = hosts[host]?.shell;
-      return shell === undefined ? undefined : shellOf(shell);
+      return shell === undefined ? undefined : filesOf(shell);
     },
   } as unknown as World;
   const written = overwrittenOn === undefined ? {} : { overwrittenOn: hostName(overwrittenOn) };

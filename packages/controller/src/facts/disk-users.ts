@@ -4,7 +4,7 @@ import type { DiskUsers } from "@trunkline/migration";
 import type { HostName, VmId } from "@trunkline/model";
 import type { VmImages, World } from "@trunkline/ports";
 import { compareImages } from "./disk-compare.ts";
-import { inspectPaths, runAllowed } from "./disk-look.ts";
+import { identifyFiles } from "./identify-files.ts";
 import { isLocalType } from "./disk-place.ts";
 import { noShell, sharedLimits } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
@@ -61,19 +61,8 @@ async function usersOnHost(world: World, { id, host, path, ask }: Question, sign
     .filter(({ vm }) => id === undefined || vm !== id)
     .map((one) => ({ ...one, paths: pathsOf(one) }));
   const others = [...new Set(uses.flatMap(({ paths }) => paths))].filter((other) => other !== path);
-  const shell = world.shell(host);
-  const same = new Set([path]);
-  if (shell !== undefined && others.length > 0) {
-    const stat = await tryRead(runAllowed(shell, ["stat", "-L", "-c", "%d:%i %n", path, ...others], signal));
-    const inodes = new Map(
-      (stat.known ? stat.value.stdout : "").split("\n").map((line) => {
-        const at = line.indexOf(" ");
-        return [line.slice(at + 1), line.slice(0, at)] as const;
-      }),
-    );
-    const own = inodes.get(path);
-    for (const other of others) if (own !== undefined && inodes.get(other) === own) same.add(other);
-  }
+  const aliases = others.length === 0 ? undefined : await world.files(host)?.aliases(path, others, signal);
+  const same = new Set([path, ...(aliases?.known === true ? aliases.value : [])]);
   const users = uses.filter(({ paths }) => paths.some((one) => same.has(one)));
   return { vms: users.map(({ name }) => ({ name, host })), unasked: [] };
 }
@@ -93,7 +82,7 @@ async function usersElsewhere(
       ? []
       : pathsOf(one).flatMap((image) => (basename(image) === fileName ? [{ ...one, image }] : [])),
   );
-  const [source, target] = [world.shell(host), world.shell(other)];
+  const [source, target] = [world.files(host), world.files(other)];
   const users = await Promise.all(
     candidates.map(async ({ name, image }): Promise<DiskUsers> => {
       if (other === overwrittenOn && image === path) return { vms: [{ name, host: other }], unasked: [] };
@@ -112,7 +101,7 @@ async function isOnSharedStorage(
   path: string,
   signal: AbortSignal,
 ): Promise<boolean | undefined> {
-  const [seen] = await inspectPaths(world.shell(host), [path], signal);
+  const [seen] = await identifyFiles(world.files(host), [path], signal);
   const type = seen?.place.kind === "file" ? seen.place.mount?.type : undefined;
   return type === undefined ? undefined : !isLocalType(type);
 }

@@ -18,15 +18,15 @@ import type {
   VmId,
   VmSummary,
 } from "@trunkline/model";
+import { noShell } from "@trunkline/ports";
 import type { Hypervisor, World } from "@trunkline/ports";
 import { tryDisk } from "./disk-proofs.ts";
 import { fabricNow } from "../network/fabric-now.ts";
 import type { Placements } from "../network/fabric-now.ts";
 import { hostNeedsFound } from "./host-needs.ts";
 import { hostSettings } from "./host-settings.ts";
-import { firstPortOf, isPortOpen } from "./migration-port.ts";
 import { inspectDisks } from "./local-disks.ts";
-import { chooseMigrationPath, overNetwork } from "./migration-path.ts";
+import { chooseMigrationPath, firstMigrationPort, overNetwork } from "./migration-path.ts";
 import { inspectNics } from "./inspect-nics.ts";
 import type { PlanView } from "./plan-network.ts";
 import { readFabric } from "../network/read-fabric.ts";
@@ -60,7 +60,8 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
   const target = world.hypervisor(spec.target);
   const { kept } = spec;
   const silence = `${sourceName} does not answer`;
-  const sourceShell = kept === undefined ? world.shell(sourceName) : undefined;
+  const answering = [kept === undefined ? sourceName : undefined, spec.target] as const;
+  const sourceFiles = kept === undefined ? world.files(sourceName) : undefined;
   const seen = kept === undefined ? spec.planView?.described.get(spec.vm.id) : undefined;
   const switches = spec.planView?.reading ?? readFabric(world, signal, { freshAt: [sourceName, spec.target] });
   const described = descriptionOf(spec.vm, kept?.description ?? seen, source, signal);
@@ -82,7 +83,7 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
   nicFacts.catch(() => undefined);
   const vm = await described;
 
-  const shell = world.shell(spec.target);
+  const targetFiles = world.files(spec.target);
   const [
     sourceState,
     targetState,
@@ -108,15 +109,15 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
     compareCpu(target, vm, signal),
     switches,
     spec.planView?.document ?? tryRead(world.fabricDocument()),
-    kept?.disks ?? Promise.all(vm.disks.map(async (disk) => await tryDisk(sourceShell, shell, disk, signal))),
-    hostNeedsFound(sourceShell, shell, vm, signal),
+    kept?.disks ?? Promise.all(vm.disks.map(async (disk) => await tryDisk(sourceFiles, targetFiles, disk, signal))),
+    hostNeedsFound(world, answering, vm, signal),
     kept === undefined ? migrationNetwork(world, spec, signal) : noMigrationNetwork(silence),
     nicFacts,
     tryRead(target.equipment(vm, signal)),
-    hostSettings([sourceShell, shell], vm, spec.stream, signal),
+    hostSettings(world, answering, vm, spec.stream, signal),
     source === undefined || vm.snapshotCount === 0
       ? undefined
-      : inspectSnapshots(source, [sourceShell, shell], vm, signal),
+      : inspectSnapshots(source, [sourceFiles, targetFiles], vm, signal),
   ]);
 
   const storage =
@@ -232,12 +233,11 @@ async function migrationNetwork(
 ): Promise<MigrationNetworkFacts> {
   const [path, port] = await Promise.all([
     chooseMigrationPath(world, vm.host, target, alongside, signal),
-    tryRead(firstPortOf(world.shell(target), signal)),
+    firstMigrationPort(world, target, signal),
   ]);
   if (path.targetAddress === undefined || !path.reaches.known || !path.reaches.value) return path;
   if (path.isPortOpen !== undefined) return path;
-  return {
-    ...path,
-    isPortOpen: port.known ? await isPortOpen(world.shell(vm.host), path.targetAddress, port.value, signal) : port,
-  };
+  if (!port.known) return { ...path, isPortOpen: port };
+  const isPortOpen = await world.packets(vm.host)?.isPortOpen(path.targetAddress, port.value, "long", signal);
+  return { ...path, isPortOpen: isPortOpen ?? unknown(noShell) };
 }

@@ -1,28 +1,26 @@
 import { expect, it } from "vitest";
 import { known, unknown } from "@trunkline/migration";
 import type { HostPath } from "@trunkline/model";
-import { findPath, questionsFor } from "./host-files.ts";
-import type { HostAnswers } from "./host-questions.ts";
+import type { HostResources } from "@trunkline/ports";
+import { findPath, pathsFor } from "./host-files.ts";
 
-/** Output of stat(1) for each path. */
-const answers = (output: Readonly<Record<`/${string}`, string>>): HostAnswers =>
+/** The size of each path, or a word for a path without one. */
+const answers = (sizes: Readonly<Record<string, string>>): HostResources["paths"] =>
   new Map(
-    Object.entries(output).map(([path, text]) => [
-      path as `/${string}`,
-      known({ status: /^\d+$/.test(text) ? 0 : 1, text }),
+    Object.entries(sizes).map(([path, size]) => [
+      path,
+      size === denied
+        ? unknown(size)
+        : known(size === absent ? { exists: false } : { exists: true, bytes: Number(size) }),
     ]),
   );
 
-const absent = "stat: cannot statx '/x': No such file or directory";
+const [absent, denied] = ["absent", "denied"];
 
 it.each([
   ["an existing file", "4096", { known: true, value: true }],
   ["a missing file", absent, { known: true, value: false }],
-  [
-    "an unknown result in a folder that only root can read",
-    "stat: cannot statx '/x': Permission denied",
-    { known: false },
-  ],
+  ["an unknown result in a folder that only root can read", denied, { known: false }],
 ])("the check for files on a host reports %s", (_what, text, isThere) => {
   const file = { role: "kernel", path: "/x" };
   expect(findPath(file, new Map(), answers({ "/x": text }))).toMatchObject({ ...file, isThere });
@@ -34,13 +32,13 @@ it("firmware files are reported with their size on both hosts, if both answer", 
     sourceBytes: 4,
     targetBytes: 2,
   });
-  const unasked: HostAnswers = new Map([["/x", unknown("no shell")]]);
+  const unasked: HostResources["paths"] = new Map([["/x", unknown("no shell")]]);
   expect(findPath(firmware, unasked, answers({ "/x": "2" }))).not.toHaveProperty("targetBytes");
 });
 
 it("a log file needs only its folder, and a named pipe is either one file or a pair with the suffixes .in and .out", () => {
   const log: HostPath = { role: "serial port 1", path: "/srv/log/web1", kind: "created-file" };
-  expect(questionsFor(log)).toEqual(["/srv/log"]);
+  expect(pathsFor(log)).toEqual(["/srv/log"]);
   const pipe: HostPath = { role: "serial port 1", path: "/run/p", kind: "named-pipe" };
   const isThere = (output: Readonly<Record<`/${string}`, string>>) =>
     findPath(pipe, new Map(), answers(output)).isThere;

@@ -1,23 +1,23 @@
 import { known, unknown } from "@trunkline/migration";
 import type { HostPathFound, Known } from "@trunkline/migration";
 import type { HostPath } from "@trunkline/model";
-import { problemIn } from "./host-questions.ts";
-import type { HostAnswers, HostQuestion } from "./host-questions.ts";
+import type { HostResources } from "@trunkline/ports";
 
-export function questionsFor({ path, kind }: HostPath): readonly HostQuestion[] {
+type Paths = HostResources["paths"];
+
+/** Returns the paths of which at least one must exist. */
+export function pathsFor({ path, kind }: HostPath): readonly string[] {
   const folder = path.slice(0, Math.max(1, path.lastIndexOf("/")));
   // QEMU opens PATH.in and PATH.out if they exist (qemu(1), -chardev pipe).
   const paths = kind === "created-file" ? [folder] : kind === "named-pipe" ? [`${path}.in`, path] : [path];
-  return paths.flatMap((one) => (isAbsolute(one) ? [one] : []));
+  return paths.filter((one) => one.startsWith("/"));
 }
-
-const isAbsolute = (path: string): path is `/${string}` => path.startsWith("/");
 
 /** Firmware is part of the guest's memory, so QEMU requires the same size. */
 export const needsSize = ({ role }: HostPath): boolean => role === "firmware";
 
-export function findPath(file: HostPath, source: HostAnswers, target: HostAnswers): HostPathFound {
-  const found = questionsFor(file).map((question) => isThere(target, question));
+export function findPath(file: HostPath, source: Paths, target: Paths): HostPathFound {
+  const found = pathsFor(file).map((path) => exists(target, path));
   const first = found.find((one) => one.known && one.value) ?? found.find((one) => !one.known) ?? found[0];
   const sourceBytes = needsSize(file) ? sizeOf(source, file.path) : undefined;
   const targetBytes = needsSize(file) ? sizeOf(target, file.path) : undefined;
@@ -29,15 +29,12 @@ export function findPath(file: HostPath, source: HostAnswers, target: HostAnswer
   };
 }
 
-function isThere(answers: HostAnswers, question: HostQuestion): Known<boolean> {
-  const answer = answers.get(question) ?? unknown("the host was not queried");
-  if (!answer.known) return answer;
-  if (answer.value.status === 0) return known(true);
-  const why = problemIn(answer.value);
-  return /: (?:No such file or directory|Not a directory)$/.test(why) ? known(false) : unknown(why);
+function exists(paths: Paths, path: string): Known<boolean> {
+  const status = paths.get(path) ?? unknown("the host was not queried");
+  return status.known ? known(status.value.exists) : status;
 }
 
-function sizeOf(answers: HostAnswers, path: string): number | undefined {
-  const answer = isAbsolute(path) ? answers.get(path) : undefined;
-  return answer?.known === true && /^\d+$/.test(answer.value.text) ? Number(answer.value.text) : undefined;
+function sizeOf(paths: Paths, path: string): number | undefined {
+  const status = paths.get(path);
+  return status?.known === true && status.value.exists ? status.value.bytes : undefined;
 }

@@ -1,13 +1,10 @@
+import { unknown } from "@trunkline/migration";
 import type { MoveFacts } from "@trunkline/migration";
-import type { VmDescription, VmReferenceKind } from "@trunkline/model";
-import type { HostShell } from "@trunkline/ports";
-import { findPath, needsSize, questionsFor } from "./host-files.ts";
-import { listeningIn, vsockIdsIn } from "./host-listening.ts";
-import { availableMemory } from "./host-memory.ts";
-import { fullFolders } from "./host-space.ts";
-import { askHost } from "./host-questions.ts";
-import type { HostQuestion } from "./host-questions.ts";
-import { compareFolders, virtiofsdIn, virtiofsdQuestions } from "./shared-folders.ts";
+import type { HostName, VmDescription, VmReferenceKind } from "@trunkline/model";
+import { noShell, unknownResources } from "@trunkline/ports";
+import type { HostResources, ResourceRequest, World } from "@trunkline/ports";
+import { findPath, needsSize, pathsFor } from "./host-files.ts";
+import { compareFolders, decisiveVirtiofsd, virtiofsdPaths } from "./shared-folders.ts";
 
 type HostNeeds = Pick<
   MoveFacts,
@@ -20,44 +17,41 @@ type HostNeeds = Pick<
   | "virtiofsd"
 >;
 
+/** @param source undefined if the VM's host does not answer. */
 export async function hostNeedsFound(
-  source: HostShell | undefined,
-  target: HostShell | undefined,
+  world: Pick<World, "files" | "system">,
+  [source, target]: readonly [source: HostName | undefined, target: HostName],
   vm: VmDescription,
   signal: AbortSignal,
 ): Promise<HostNeeds> {
-  const virtiofsd = virtiofsdQuestions(vm);
-  const ofSource = [...vm.hostFiles.filter(needsSize).flatMap(questionsFor), ...virtiofsd];
-  const ofTarget: readonly HostQuestion[] = [
-    "memory",
-    "room",
-    ...vm.hostFiles.flatMap(questionsFor),
-    ...networkQuestions(vm),
-    ...virtiofsd,
-  ];
-  const [fromSource, fromTarget, sharedFolders] = await Promise.all([
-    askHost(source, [...new Set(ofSource)], signal),
-    askHost(target, [...new Set(ofTarget)], signal),
-    compareFolders(source, target, vm, signal),
+  const virtiofsds = virtiofsdPaths(vm);
+  const resourcesOn = async (host: HostName | undefined, request: ResourceRequest): Promise<HostResources> =>
+    (host && (await world.system(host)?.resources(request, signal))) ?? unknownResources(request, noShell);
+  const facts = ["availableMiB", "fullFolders", ...networkFacts(vm)] as const;
+  const [onSource, onTarget, sharedFolders] = await Promise.all([
+    resourcesOn(source, { facts: [], paths: vm.hostFiles.filter(needsSize).flatMap(pathsFor), virtiofsds }),
+    resourcesOn(target, { facts, paths: vm.hostFiles.flatMap(pathsFor), virtiofsds }),
+    compareFolders(source && world.files(source), world.files(target), vm, signal),
   ]);
+  const unneeded = unknown("no device of the VM depends on it");
   return {
-    hostFiles: vm.hostFiles.map((file) => findPath(file, fromSource, fromTarget)),
-    targetListening: listeningIn(fromTarget),
-    targetVsockIds: vsockIdsIn(fromTarget),
-    targetAvailableMiB: availableMemory(fromTarget),
-    targetFullFolders: fullFolders(fromTarget),
+    hostFiles: vm.hostFiles.map((file) => findPath(file, onSource.paths, onTarget.paths)),
+    targetListening: onTarget.listening ?? unneeded,
+    targetVsockIds: onTarget.vsockIds ?? unneeded,
+    targetAvailableMiB: onTarget.availableMiB ?? unknown("the host was not queried"),
+    targetFullFolders: onTarget.fullFolders,
     sharedFolders,
-    ...(virtiofsd.length === 0
-      ? {}
-      : { virtiofsd: { source: virtiofsdIn(fromSource, virtiofsd), target: virtiofsdIn(fromTarget, virtiofsd) } }),
+    ...(virtiofsds.length > 0 && {
+      virtiofsd: { source: decisiveVirtiofsd(onSource.virtiofsds), target: decisiveVirtiofsd(onTarget.virtiofsds) },
+    }),
   };
 }
 
-function networkQuestions({ needs }: VmDescription): readonly HostQuestion[] {
+function networkFacts({ needs }: VmDescription): ResourceRequest["facts"] {
   const has = (...kinds: readonly VmReferenceKind[]): boolean =>
     needs?.references?.some(({ kind }) => kinds.includes(kind)) === true;
   return [
-    ...(has("listen-address", "tcp-port", "udp-port") ? (["addresses", "listening"] as const) : []),
-    ...(has("vsock-cid") ? (["vsock"] as const) : []),
+    ...(has("listen-address", "tcp-port", "udp-port") ? (["listening"] as const) : []),
+    ...(has("vsock-cid") ? (["vsockIds"] as const) : []),
   ];
 }

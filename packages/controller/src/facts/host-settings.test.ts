@@ -1,9 +1,11 @@
 import type { StreamFacts } from "@trunkline/migration";
+import { hostName } from "@trunkline/model";
 import type { VmDescription } from "@trunkline/model";
-import type { HostShell } from "@trunkline/ports";
 import { describe, expect, it } from "vitest";
-import { mounted, shellOf } from "./disk-host.fixture.ts";
-import { hostSettings, readQemuConfig } from "./host-settings.ts";
+import { mounted, shellOf } from "../../../adapters/src/host/files/disk-host.fixture.ts";
+import { shellPorts } from "../../../adapters/src/host/shell-ports.ts";
+import type { HostShell } from "../../../adapters/src/shell/host-shell.ts";
+import { hostSettings } from "./host-settings.ts";
 
 const never = new AbortController().signal;
 const store = new Map([["web1.qcow2", { inode: 7, content: "" }]]);
@@ -28,11 +30,21 @@ function host(bootId: string, config: string, files: Readonly<Record<string, str
   });
 }
 
+async function settingsOf(shells: readonly (HostShell | undefined)[], stream: StreamFacts | undefined) {
+  const names = [hostName("h1"), hostName("h2")] as const;
+  return await hostSettings(
+    shellPorts((name) => shells[names.indexOf(name)]),
+    names,
+    vm,
+    stream,
+    never,
+  );
+}
+
 describe("the file systems of disks on the source", () => {
   it("are returned for writable disks, with their declaration in qemu.conf", async () => {
     const target = host("b", "");
-    const mounts = async (config: string) =>
-      (await hostSettings([host("a", config), target], vm, undefined, never)).imageMounts;
+    const mounts = async (config: string) => (await settingsOf([host("a", config), target], undefined)).imageMounts;
     const mount = { disk: "vda", path: "/vms/web1.qcow2", type: "fuse.mfs" };
     expect(await mounts("")).toEqual([{ ...mount, isDeclared: { known: true, value: false } }]);
     expect(await mounts('shared_filesystems = [\n  "/vms"\n]')).toEqual([
@@ -41,8 +53,8 @@ describe("the file systems of disks on the source", () => {
   });
 
   it("are not returned if both hosts run on one kernel, or if the source has no shell", async () => {
-    expect((await hostSettings([host("a", ""), host("a", "")], vm, undefined, never)).imageMounts).toEqual([]);
-    expect((await hostSettings([undefined, host("a", "")], vm, undefined, never)).imageMounts).toEqual([]);
+    expect((await settingsOf([host("a", ""), host("a", "")], undefined)).imageMounts).toEqual([]);
+    expect((await settingsOf([undefined, host("a", "")], undefined)).imageMounts).toEqual([]);
   });
 });
 
@@ -55,17 +67,13 @@ describe("userfaultfd, which post-copy needs,", () => {
     ["is allowed by its device", "", { [sysctl]: "0\n", "/dev/userfaultfd": "" }, "by-device"],
     ["is denied otherwise", '#user = "root"', { [sysctl]: "0\n" }, "denied"],
   ] as const)("%s", async (_, config, files, value) => {
-    const { userfaultfd } = await hostSettings([undefined, host("b", config, files)], vm, postCopy, never);
+    const { userfaultfd } = await settingsOf([undefined, host("b", config, files)], postCopy);
     expect(userfaultfd).toEqual({ known: true, value });
   });
 
   it("is not checked for a migration without post-copy", async () => {
-    expect(await hostSettings([undefined, undefined], vm, { ...postCopy, mayPostCopy: false }, never)).toEqual({
+    expect(await settingsOf([undefined, undefined], { ...postCopy, mayPostCopy: false })).toEqual({
       imageMounts: [],
     });
   });
-});
-
-it("comments in qemu.conf are ignored", () => {
-  expect(readQemuConfig('#shared_filesystems = [\n#  "/path"\n#]\n')).toEqual({ sharedFolders: [], runsAsRoot: false });
 });

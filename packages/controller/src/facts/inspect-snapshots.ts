@@ -2,16 +2,16 @@ import { known, unknown } from "@trunkline/migration";
 import type { Known, SnapshotFacts } from "@trunkline/migration";
 import type { VmDescription } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
-import type { HostShell, Hypervisor } from "@trunkline/ports";
+import type { HostFiles, Hypervisor } from "@trunkline/ports";
 import { compareImages } from "./disk-compare.ts";
 import { nameOf } from "./disk-identity.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 
-type Shells = readonly [source: HostShell | undefined, target: HostShell | undefined];
+type Ends = readonly [source: HostFiles | undefined, target: HostFiles | undefined];
 
 export async function inspectSnapshots(
   source: Hypervisor,
-  shells: Shells,
+  ends: Ends,
   vm: VmDescription,
   signal: AbortSignal,
 ): Promise<Known<SnapshotFacts>> {
@@ -24,12 +24,12 @@ export async function inspectSnapshots(
   );
   const paths = new Set(found.flatMap(({ files }) => files).filter((path) => !compared.has(path)));
   const files = await Promise.all(
-    [...paths].map(async (path) => ({ path, isShared: await isShared(shells, path, signal) })),
+    [...paths].map(async (path) => ({ path, isShared: await isShared(ends, path, signal) })),
   );
   return known({ found, files });
 }
 
-async function isShared([source, target]: Shells, path: string, signal: AbortSignal): Promise<Known<boolean>> {
+async function isShared([source, target]: Ends, path: string, signal: AbortSignal): Promise<Known<boolean>> {
   if (source === undefined || target === undefined) return unknown(noShell);
   const found = await tryRead(compareImages([source, path], [target, path], true, signal));
   if (!found.known) return found;

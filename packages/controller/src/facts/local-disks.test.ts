@@ -1,3 +1,4 @@
+import { known } from "@trunkline/migration";
 import { hostName, vmId } from "@trunkline/model";
 import type { MoveRequest, VmDescription } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
@@ -21,7 +22,8 @@ const describe = (name: string): VmDescription =>
 const world = {
   inventory: { hosts: [] },
   clock: { deadline: () => never },
-  shell: () => ({ run: async () => await Promise.resolve({ status: 0, stdout: "65024\n", stderr: "" }) }),
+  files: () => undefined,
+  storage: () => ({ fileSystemId: async () => known("65024") }),
   hypervisor: () => ({
     describeVm: async () => await Promise.resolve(describe("app1")),
     diskSizes: async (_vm: string, disks: readonly string[]) =>

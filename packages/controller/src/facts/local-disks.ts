@@ -4,7 +4,6 @@ import type { ArrivingDisk, DiskRoom, LocalDisk, StorageFacts } from "@trunkline
 import type { HostName, MoveRequest, StorageCopy, VmDescription } from "@trunkline/model";
 import type { DiskSize, StorageRoom, World } from "@trunkline/ports";
 import { otherUsersOf } from "./disk-users.ts";
-import { askShell } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
 
 type DiskBytes = Extract<LocalDisk["size"], { known: true }>["value"];
@@ -65,11 +64,11 @@ async function roomOn(
 ): Promise<(DiskRoom & Pick<StorageRoom, "file">) | undefined> {
   const [room, device] = await Promise.all([
     world.hypervisor(host).roomFor(path, signal),
-    askShell(world.shell(host), ["stat", "-L", "-c", "%d", dirname(path)], signal, ({ status, stdout }) =>
-      status === 0 ? stdout.trim() : undefined,
-    ),
+    world.storage(host)?.fileSystemId(dirname(path), signal),
   ]);
-  return room === undefined ? undefined : { ...room, fileSystem: device.known ? device.value : `pool ${room.pool}` };
+  return room === undefined
+    ? undefined
+    : { ...room, fileSystem: device?.known === true ? device.value : `pool ${room.pool}` };
 }
 
 /** Skips moves whose disks are unknown. They are checked later against the remaining space. */

@@ -3,7 +3,8 @@ import type { Inventory, MoveRequest } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { emptyFabric } from "@trunkline/fabric";
 import { describe, expect, test } from "vitest";
-import { chooseMigrationPath, roundTripOf, overNetwork } from "./migration-path.ts";
+import { shellPorts } from "../../../adapters/src/host/shell-ports.ts";
+import { chooseMigrationPath, overNetwork } from "./migration-path.ts";
 
 const [h1, h2] = [hostName("h1"), hostName("h2")];
 const host = (name: typeof h1, last: number) => ({
@@ -23,9 +24,9 @@ const worldOf = (declared: Inventory, runOn: (host: string) => Run): World =>
   ({
     inventory: declared,
     clock: { nowMs: () => 0 },
-    shell: (host: string) => ({
+    ...shellPorts((host: string) => ({
       run: async (command: readonly string[]) => await runOn(host)(command[0] === "env" ? command.slice(2) : command),
-    }),
+    })),
   }) as unknown as World;
 
 /** A world in which these addresses answer a ping, each with its round-trip time in milliseconds. */
@@ -173,12 +174,4 @@ test.each([
     new AbortController().signal,
   );
   expect({ roundTripMs, longestRoundTripMs }).toEqual(expected);
-});
-
-test.each([
-  ["rtt min/avg/max/mdev = 148.042/150.253/152.070/0.011 ms", 148.042],
-  ["round-trip min/avg/max = 0.070/0.090/0.120 ms", 0.07],
-  ["3 packets transmitted, 0 received, 100% packet loss, time 2040ms", undefined],
-])("the minimum round-trip time is read from: %s", (line, leastMs) => {
-  expect(roundTripOf(`--- 10.0.0.2 ping statistics ---\n${line}\n`)).toBe(leastMs);
 });

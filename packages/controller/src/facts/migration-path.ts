@@ -1,15 +1,12 @@
 import { known, unknown } from "@trunkline/migration";
 import type { Known, MigrationNetworkFacts } from "@trunkline/migration";
 import type { Fabric } from "@trunkline/fabric";
-import { messageOf } from "@trunkline/model";
 import type { HostName, Inventory, MigrationInterface, MoveRequest } from "@trunkline/model";
-import type { HostShell, World } from "@trunkline/ports";
+import type { HostPackets, PingRoute, World } from "@trunkline/ports";
 import { networkOfHost } from "../discovery/known-networks.ts";
 import { sharedNetworks } from "../discovery/shared-networks.ts";
-import { askShell, errorOutputOf, noShell, runNetworkTool, sharedLimits } from "@trunkline/ports";
+import { defaultMigrationPort, noShell } from "@trunkline/ports";
 import { controllerLimits } from "../limits.ts";
-import { firstPortOf, isPortOpen } from "./migration-port.ts";
-import { tryRead } from "../concurrency/try-read.ts";
 
 /**
  * Chooses among the networks that both hosts share and packets can cross: the one with the fewest running moves to the target, else the first in the
@@ -85,20 +82,25 @@ async function withTcpTests(
   signal: AbortSignal,
 ): Promise<readonly MigrationNetworkFacts[]> {
   const first = paths.findIndex(isReached);
-  if (first === 0 || world.shell(from) === undefined) return paths;
-  const port = await tryRead(firstPortOf(world.shell(to), signal));
+  const packets = world.packets(from);
+  if (first === 0 || packets === undefined) return paths;
+  const port = await firstMigrationPort(world, to, signal);
   if (!port.known) return paths;
   return await Promise.all(
     paths.map(async (path, at) => {
       const { targetAddress, reaches } = path;
       if (targetAddress === undefined || (first > 0 && at >= first)) return path;
-      const isOpen = await isPortOpen(world.shell(from), targetAddress, port.value, signal, first > 0);
+      const isOpen = await packets.isPortOpen(targetAddress, port.value, first > 0 ? "brief" : "long", signal);
       if (!isOpen.known) return path;
       const pingFailure = reaches.known ? "ping gets no answer" : `ping failed (${reaches.why})`;
       return { ...path, reaches: isOpen, isPortOpen: isOpen, pingFailure };
     }),
   );
 }
+
+/** A host without a shell is assumed to use libvirt's default. */
+export const firstMigrationPort = async (world: World, host: HostName, signal: AbortSignal): Promise<Known<number>> =>
+  (await world.system(host)?.firstMigrationPort(signal)) ?? known(defaultMigrationPort);
 
 const noPath = (source: MigrationInterface | undefined, why: string): MigrationNetworkFacts => ({
   sourceAddress: source?.address,
@@ -163,22 +165,21 @@ async function tryPath(
     targetAddress: migrationInterface.address,
     vlan: migrationInterface.vlan,
   };
-  const shell = world.shell(from);
-  if (shell === undefined) return { ...path, reaches: unknown(noShell) };
-  const { address } = migrationInterface;
-  const destination = [...(own === undefined ? [] : ["-I", own.address]), address];
+  const packets = world.packets(from);
+  if (packets === undefined) return { ...path, reaches: unknown(noShell) };
+  const route = { from: own?.address, to: migrationInterface.address };
   const mtu = await jumboMtuOf(world, from, own?.address, signal);
-  const [{ reaches, stdout }, isLossy] = await Promise.all([
-    ping(shell, ["-q", ...pings(3), ...destination], signal),
-    mtu !== undefined && losesPackets(shell, mtu, destination, signal),
+  const [{ reaches, shortestMs }, drops] = await Promise.all([
+    packets.ping(route, firstPings, signal),
+    mtu === undefined ? undefined : packets.dropsSilently(route, mtu, signal),
   ]);
   if (!reaches.known || !reaches.value)
     return { ...path, reaches, ...(mtu === undefined ? {} : { untestedBytes: mtu }) };
-  const found = { ...path, reaches, ...(isLossy ? { lostBytes: mtu } : {}) };
-  const delay = await delayOf(shell, stdout, destination, signal);
-  if (delay === undefined) return found;
+  const found = { ...path, reaches, ...(drops?.known === true && drops.value ? { lostBytes: mtu } : {}) };
+  if (shortestMs === undefined) return found;
+  const delay = await delayOf(packets, shortestMs, route, signal);
   if (delay.roundTripMs < nearMs) return { ...found, ...delay };
-  return { ...found, ...delay, windowBytes: await windowOf(shell, world.shell(to), signal) };
+  return { ...found, ...delay, windowBytes: await windowOf(world, [from, to], signal) };
 }
 
 /** Every network carries Ethernet's standard size. Larger packets must be enabled on each switch. */
@@ -194,88 +195,38 @@ async function jumboMtuOf(
   return mtu !== undefined && mtu > 1500 ? mtu : undefined;
 }
 
-/** True if the network silently drops packets of this size. If a router reports that packets are too long, TCP adapts (RFC 1191). */
-async function losesPackets(
-  shell: HostShell,
-  mtu: number,
-  destination: readonly string[],
-  signal: AbortSignal,
-): Promise<boolean> {
-  const headers = destination.at(-1)?.includes(":") === true ? 48 : 28;
-  const size = ["-M", "do", "-s", String(mtu - headers)];
-  const { reaches, stdout, stderr } = await ping(shell, [...pings(3), ...size, ...destination], signal);
-  const isReported = /too long|too big|frag needed|invalid option|unrecognized option|usage/i.test(stdout + stderr);
-  return reaches.known && !reaches.value && !isReported;
-}
-
 /** Measures again if a busy host may explain the delay. Distance delays all packets equally, but load does not. */
 async function delayOf(
-  shell: HostShell,
-  stdout: string,
-  destination: readonly string[],
+  packets: HostPackets,
+  firstMs: number,
+  route: PingRoute,
   signal: AbortSignal,
-): Promise<{ readonly roundTripMs: number; readonly longestRoundTripMs?: number } | undefined> {
-  const firstMs = roundTripOf(stdout);
-  if (firstMs === undefined) return undefined;
+): Promise<{ readonly roundTripMs: number; readonly longestRoundTripMs?: number }> {
   if (firstMs < loadDelay.fromMs || firstMs > loadDelay.toMs) return { roundTripMs: firstMs };
-  const again = await ping(shell, ["-q", ...pings(loadDelay.pings), ...destination], signal);
-  const roundTripMs = Math.min(firstMs, roundTripOf(again.stdout) ?? firstMs);
-  const [, meanMs, longestMs] = roundTripsOf(again.stdout);
+  const { shortestMs = firstMs, meanMs, longestMs } = await packets.ping(route, loadDelay.pings, signal);
+  const roundTripMs = Math.min(firstMs, shortestMs);
   return meanMs !== undefined && meanMs >= loadDelay.meanRatio * roundTripMs
     ? { roundTripMs, longestRoundTripMs: longestMs }
     : { roundTripMs };
 }
 
-/** Status 1 means that no answer came. With any other failure, ping could not test the network (ping(8)). */
-async function ping(
-  shell: HostShell,
-  words: readonly string[],
-  signal: AbortSignal,
-): Promise<{ readonly reaches: Known<boolean>; readonly stdout: string; readonly stderr: string }> {
-  try {
-    const options = { timeoutMs: sharedLimits.shellMs, signal };
-    const { status, stdout, stderr } = await runNetworkTool(shell, ["ping", "-n", ...words], options);
-    // BusyBox ends with status 1 on all errors, but then prints no statistics.
-    const isLost = (status === 1 && (stderr === "" || stdout.includes("transmitted"))) || /unreachable/i.test(stderr);
-    const reaches = status === 0 || isLost ? known(status === 0) : unknown(errorOutputOf({ status, stderr }));
-    return { reaches, stdout, stderr };
-  } catch (error) {
-    return { reaches: unknown(messageOf(error)), stdout: "", stderr: "" };
-  }
-}
-
-/**
- * Returns the shortest round trip, because a busy host may delay the others.
- *
- * Formats: `rtt min/avg/max/mdev = 0.042/0.053/0.070/0.011 ms` (iputils), `round-trip min/avg/max = …` (busybox).
- */
-export const roundTripOf = (stdout: string): number | undefined => roundTripsOf(stdout)[0];
-
-const roundTripsOf = (stdout: string): readonly number[] =>
-  /min\/avg\/max[^=]*= *([\d./]+)/.exec(stdout)?.[1]?.split("/").map(Number) ?? [];
-
-/**
- * Returns the smaller of the maximum TCP windows of sender and receiver. Linux uses half of the receive buffer for itself (ip-sysctl: tcp_wmem, tcp_rmem,
- * tcp_adv_win_scale).
- */
+/** Returns the smaller of the maximum TCP windows of sender and receiver. */
 async function windowOf(
-  source: HostShell,
-  target: HostShell | undefined,
+  world: World,
+  [from, to]: readonly [HostName, HostName],
   signal: AbortSignal,
 ): Promise<number | undefined> {
-  if (target === undefined) return undefined;
-  const largest = async (shell: HostShell, setting: string): Promise<number> => {
-    const file = ["cat", `/proc/sys/net/ipv4/${setting}`];
-    const bytes = await askShell(shell, file, signal, ({ stdout }) => stdout.trim().split(/\s+/)[2]);
-    return bytes.known ? Number(bytes.value) : Number.NaN;
-  };
-  const [sender, receiver] = await Promise.all([largest(source, "tcp_wmem"), largest(target, "tcp_rmem")]);
-  const windowBytes = Math.min(sender, receiver / 2);
-  return Number.isFinite(windowBytes) && windowBytes > 0 ? windowBytes : undefined;
+  const [source, target] = [world.network(from), world.network(to)];
+  if (source === undefined || target === undefined) return undefined;
+  const [sender, receiver] = await Promise.all([
+    source.maxTcpWindowBytes("sender", signal),
+    target.maxTcpWindowBytes("receiver", signal),
+  ]);
+  return sender.known && receiver.known ? Math.min(sender.value, receiver.value) : undefined;
 }
 
-/** With -A, the next packet follows the answer at once. */
-const pings = (count: number): readonly string[] => ["-c", String(count), "-A", "-i", "0.2", "-W", "1"];
+/** The shortest round trip of these pings counts, because a busy host may delay the others. */
+const firstPings = 3;
 
 /** Round-trip times that may be caused by load, the number of further pings, and the ratio of mean to minimum that shows load. */
 const loadDelay = { fromMs: 10, toMs: 50, pings: 10, meanRatio: 1.5 } as const;

@@ -6,10 +6,12 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { known } from "@trunkline/migration";
 import { hostName } from "@trunkline/model";
 import type { HostName, SwitchStatus, VmNic } from "@trunkline/model";
-import type { Clock, HostShell, ShellResult } from "@trunkline/ports";
+import type { Clock } from "@trunkline/ports";
+import { parseLinks, parsePortVlans, withPortVlans } from "../../../adapters/src/host/network/links.ts";
+import { shellPorts } from "../../../adapters/src/host/shell-ports.ts";
+import type { HostShell, ShellResult } from "../../../adapters/src/shell/host-shell.ts";
 import { bridgesOf } from "../network/host-bridges.ts";
 import type { NetworkingReading } from "../network/host-bridges.ts";
-import { parseLinks, parsePortVlans, withPortVlans } from "../discovery/nic-links.ts";
 import type { ProofWorld } from "./vlan-proof-capture.ts";
 
 const vlan = 110;
@@ -142,7 +144,9 @@ export class VlanNetwork {
         services: [],
       },
       clock: this.#clock,
-      shell: (host): HostShell => ({ run: async (command, { signal }) => await this.#run(host, command, signal) }),
+      ...shellPorts((host): HostShell => ({
+        run: async (command, { signal }) => await this.#run(host, command, signal),
+      })),
       neighbours: async (host, cards) =>
         cards.map((port) => ({
           kind: "neighbor",

@@ -1,13 +1,11 @@
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import type { HostName } from "@trunkline/model";
-import type { Hypervisor, World } from "@trunkline/ports";
+import type { FrameFilter, Hypervisor, LearnedAddress, World } from "@trunkline/ports";
 import { noShell } from "@trunkline/ports";
-import { fromMac, fromMembers, fromOthers, captureFrame, inVlans } from "./vlan-proof-listen.ts";
 import { portsOf } from "./vlan-proof-place.ts";
 import type { UplinkPlace, UplinkVlan } from "./vlan-proof-place.ts";
 import { awaitLearned } from "./vlan-proof-table.ts";
-import type { LearnedAddress } from "./vlan-proof-table.ts";
 
 const limits = {
   /** Listening times in seconds. The second is used if the sender was too slow for the first. */
@@ -16,7 +14,7 @@ const limits = {
   sentFrames: 2,
 } as const;
 
-export interface ProofWorld extends Pick<World, "inventory" | "shell" | "clock" | "neighbours"> {
+export interface ProofWorld extends Pick<World, "inventory" | "network" | "packets" | "clock" | "neighbours"> {
   hypervisor(host: HostName): Pick<Hypervisor, "announce" | "guestAddresses">;
 }
 
@@ -53,12 +51,12 @@ export async function captureAtUplink(
   wanted: WantedFrame,
   signal: AbortSignal,
 ): Promise<Known<UplinkFrame | undefined>> {
-  const shell = world.shell(host);
-  if (shell === undefined) return unknown(noShell);
+  const [packets, reader] = [world.packets(host), world.network(host)];
+  if (packets === undefined || reader === undefined) return unknown(noShell);
   const { kind, seconds } = wanted;
   const filter = filterOf(place, wanted);
   const direction = kind === "leaving" ? "out" : "in";
-  const captured = await captureFrame(shell, { devices: portsOf(place.uplinks), direction, filter, seconds }, signal);
+  const captured = await packets.captureFrame({ devices: portsOf(place.uplinks), direction, filter, seconds }, signal);
   if (captured.known) {
     if (captured.value === undefined) return known(undefined);
     const { device, tag } = captured.value;
@@ -67,7 +65,7 @@ export async function captureAtUplink(
   }
   if (!place.hasTable) return captured;
   const fits = (entry: LearnedAddress): boolean => isWanted(entry, place, wanted);
-  const learned = await awaitLearned(shell, { bridge: place.name, seconds, fits }, world.clock, signal);
+  const learned = await awaitLearned(reader, { bridge: place.name, seconds, fits }, world.clock, signal);
   if (!learned.known) return captured;
   if (learned.value === undefined) return known(undefined);
   const uplink = uplinkOf(learned.value, place);
@@ -95,11 +93,11 @@ export async function captureWhileSent(
   return unknown(`the sending host was too slow to send test frames while ${host} listened`);
 }
 
-function filterOf({ uplinks }: UplinkPlace, { kind, mac, members, inAnyVlan }: WantedFrame): readonly string[] {
+function filterOf({ uplinks }: UplinkPlace, { kind, mac, members, inAnyVlan }: WantedFrame): FrameFilter {
   const tags = [...new Set(uplinks.flatMap(({ accepts }) => accepts))];
-  if (members !== undefined) return fromMembers(members, tags);
-  const filter = kind === "others" ? fromOthers(mac) : fromMac(mac);
-  return inAnyVlan === true || kind === "leaving" ? filter : inVlans(tags, filter);
+  if (members !== undefined) return { senders: { kind: "listed", macs: members }, tags };
+  const senders = { kind: kind === "others" ? "others" : "one", mac } as const;
+  return inAnyVlan === true || kind === "leaving" ? { senders } : { senders, tags };
 }
 
 const uplinkOf = ({ port, vlan }: LearnedAddress, { uplinks }: UplinkPlace): UplinkVlan | undefined =>

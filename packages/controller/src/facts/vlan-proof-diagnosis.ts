@@ -4,11 +4,9 @@ import type { Known, VlanProof } from "@trunkline/migration";
 import type { HostName } from "@trunkline/model";
 import { captureAtUplink, captureWhileSent } from "./vlan-proof-capture.ts";
 import type { ProofWorld, SendTimes, UplinkFrame } from "./vlan-proof-capture.ts";
-import { tryRead } from "../concurrency/try-read.ts";
 import { switchPortOf } from "./vlan-proof-neighbour.ts";
 import { forwardingUplinks } from "./vlan-proof-place.ts";
 import type { TriedNic, UplinkPlace } from "./vlan-proof-place.ts";
-import { runNetworkTool, sharedLimits } from "@trunkline/ports";
 
 const limits = {
   vlanDiagnosisS: 4,
@@ -84,33 +82,25 @@ async function membersOf(
   if (!hasDevice) return [];
   const hosts = world.inventory.hosts.filter((host) => !ends.includes(host.name)).slice(0, limits.vlanWitnesses);
   const addresses = hosts.map(async (host): Promise<readonly string[]> => {
-    const file = ["cat", `/sys/class/net/${name}/address`];
-    const answer = await tryRead(
-      Promise.resolve(world.shell(host.name)?.run(file, { timeoutMs: sharedLimits.shellMs, signal })),
-    );
-    const mac = answer.known && answer.value?.status === 0 ? answer.value.stdout.trim() : "";
-    return macShape.test(mac) ? [mac] : [];
+    const mac = await world.network(host.name)?.macAddress(name, signal);
+    return mac?.known === true ? [mac.value] : [];
   });
   return (await Promise.all(addresses)).flat();
 }
 
-const macShape = /^(?:[0-9a-f]{2}:){5}[0-9a-f]{2}$/;
-
 const isFrame = (frame: Known<UplinkFrame | undefined>): Known<boolean> =>
   frame.known ? known(frame.value !== undefined) : frame;
 
-/** Pings all IPv6 nodes, so that a quiet network has traffic (RFC 4291, section 2.7.1). */
+/** Pings all IPv6 nodes, so that a quiet network has traffic. */
 async function greet(
   world: ProofWorld,
   host: HostName,
   { name, hasDevice }: UplinkPlace,
   signal: AbortSignal,
 ): Promise<void> {
-  const shell = world.shell(host);
-  if (!hasDevice || shell === undefined) return;
-  const ping = ["ping", "-6", "-n", "-q", "-c", "3", "-i", "1", "-W", "1", `ff02::1%${name}`];
+  if (!hasDevice) return;
   try {
-    await runNetworkTool(shell, ping, { timeoutMs: sharedLimits.shellMs, signal });
+    await world.packets(host)?.pingAllNodes(name, signal);
   } catch {
     // Ignore a failed ping: its only purpose is to create traffic.
   }

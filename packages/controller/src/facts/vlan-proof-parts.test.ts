@@ -2,11 +2,10 @@ import { describe, expect, it } from "vitest";
 import { known, unknown } from "@trunkline/migration";
 import { hostName } from "@trunkline/model";
 import type { VmNic } from "@trunkline/model";
+import type { HostLink } from "@trunkline/ports";
 import { bridgesOf } from "../network/host-bridges.ts";
 import type { NetworkingReading } from "../network/host-bridges.ts";
-import type { HostLink } from "../discovery/nic-links.ts";
 import { placeOf } from "./vlan-proof-place.ts";
-import { parseLearned } from "./vlan-proof-table.ts";
 import { cablesBelow } from "../discovery/link-stack.ts";
 
 const link = (name: string, more: Partial<HostLink> = {}): HostLink => ({
@@ -66,21 +65,5 @@ describe("cablesBelow", () => {
     expect(cablesBelow(["bond0.30"], devices)).toEqual(["eno1", "eno2"]);
     expect(cablesBelow(["uplink"], devices)).toEqual(["uplink"]);
     expect(cablesBelow(["eno7"], [])).toEqual(["eno7"]);
-  });
-});
-
-describe("parseLearned", () => {
-  it("returns learned MAC addresses, without those of the host itself", () => {
-    const rows = [
-      { mac: "52:54:00:AA:00:01", ifname: "eno3", used: 4, updated: 3, flags: [], state: "" },
-      { mac: "52:54:00:aa:00:02", ifname: "eno3", vlan: 30, used: 9, updated: 9, state: "" },
-      { mac: "3e:16:3b:8f:ad:97", ifname: "eno3", used: 1, updated: 1, state: "permanent" },
-      { mac: "33:33:00:00:00:01", ifname: "eno3", flags: ["self"], state: "permanent" },
-    ];
-    expect(parseLearned(JSON.stringify(rows))).toEqual([
-      { mac: "52:54:00:aa:00:01", port: "eno3", ageS: 3 },
-      { mac: "52:54:00:aa:00:02", port: "eno3", ageS: 9, vlan: 30 },
-    ]);
-    expect(parseLearned("RTNETLINK answers: Operation not permitted")).toBeUndefined();
   });
 });

@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { known, unknown } from "@trunkline/migration";
 import type { Known, ReturnFrame } from "@trunkline/migration";
 import type { HostName } from "@trunkline/model";
-import { errorOutputOf, noShell, runNetworkTool, sharedLimits } from "@trunkline/ports";
+import { noShell } from "@trunkline/ports";
 import type { NetworkingReading } from "../network/host-bridges.ts";
 import { isBond } from "../discovery/link-stack.ts";
 import { tryRead } from "../concurrency/try-read.ts";
@@ -112,44 +112,12 @@ function macOf(host: HostName, { device, tags }: Sender): string {
   return `02${hash.slice(0, 10).replaceAll(/../g, ":$&")}`;
 }
 
-/** A reverse ARP request (RFC 903), like QEMU's announcement of a VM. It changes no ARP cache. */
-function frameOf(mac: string, tags: readonly number[]): string {
-  const sender = mac.replaceAll(":", "");
-  const tagged = tags.map((tag) => `8100${tag.toString(16).padStart(4, "0")}`).join("");
-  const request = `0001080006040003${sender}00000000${sender}00000000`;
-  return `ffffffffffff${sender}${tagged}8035${request}`.padEnd(2 * shortestFrameBytes + tagged.length, "0");
-}
-
-const shortestFrameBytes = 60;
-
 async function sendFrames(
   world: ProofWorld,
   host: HostName,
   senders: readonly Sender[],
   signal: AbortSignal,
 ): Promise<Known<true>> {
-  const shell = world.shell(host);
-  if (shell === undefined) return unknown(noShell);
-  const frames = senders.flatMap((sender) => [sender.device, frameOf(macOf(host, sender), sender.tags)]);
-  const command = ["sh", "-c", script, "trunkline-send", perl, python, ...frames];
-  const answer = await tryRead(runNetworkTool(shell, command, { timeoutMs: sharedLimits.questionMs, signal }));
-  if (!answer.known) return answer;
-  return answer.value.status === 0 ? known(true) : unknown(errorOutputOf(answer.value));
+  const frames = senders.map((sender) => ({ device: sender.device, mac: macOf(host, sender), tags: sender.tags }));
+  return (await world.packets(host)?.sendReverseArp(frames, signal)) ?? unknown(noShell);
 }
-
-/** Debian and SUSE always have perl, and Red Hat has Python. Both programs take pairs of device and frame. */
-const script =
-  'p=$1; shift; if command -v perl >/dev/null; then shift; exec perl -e "$p" -- "$@"; fi; exec python3 -c "$@"';
-
-/** 17 is AF_PACKET, 3 is SOCK_RAW, and 0x8933 is SIOCGIFINDEX (packet(7), netdevice(7)). */
-const perl = [
-  'socket(S, 17, 3, 0) or die "socket: $!\\n"; while (($device, $frame) = splice @ARGV, 0, 2) {',
-  '$request = pack "Z16 x24", $device; ioctl(S, 0x8933, $request) or die "$device: $!\\n";',
-  '$address = pack "S n i x12", 17, 0, unpack "x16 i", $request;',
-  'send(S, pack("H*", $frame), 0, $address) or die "$device: $!\\n" }',
-].join(" ");
-
-const python = [
-  "import socket, sys; raw = socket.socket(socket.AF_PACKET, socket.SOCK_RAW);",
-  "[raw.sendto(bytes.fromhex(frame), (device, 0)) for device, frame in zip(sys.argv[1::2], sys.argv[2::2])]",
-].join(" ");

@@ -1,5 +1,5 @@
 import type { HostName, VmDescription } from "@trunkline/model";
-import { inSystemPath, runNetworkTool, sharedLimits } from "@trunkline/ports";
+import { sharedLimits } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
 import type { ProofWorld, SendTimes } from "./vlan-proof-capture.ts";
 import type { TriedNic } from "./vlan-proof-place.ts";
@@ -65,29 +65,19 @@ async function callVm(
   }
 }
 
-/** `arping -D` (iputils) sends ARP probes. Its result is ignored: the VM's answer is captured at the uplink. */
+/** The VM's answer to the ARP probes is captured at the uplink. */
 async function probeFrom(
   world: ProofWorld,
   { vm, source, target, tried }: TestedVm,
   until: AbortSignal,
 ): Promise<void> {
   const bridges = [...new Set(tried.flatMap(({ there }) => (there.hasDevice ? [there.name] : [])))];
-  const shell = world.shell(target);
-  if (bridges.length === 0 || shell === undefined) return;
+  const packets = world.packets(target);
+  if (bridges.length === 0 || packets === undefined) return;
   const addresses = (await world.hypervisor(source).guestAddresses(vm.id, until)).filter(
     (address) => !address.includes(":"),
   );
-  const options = { timeoutMs: sharedLimits.shellMs, signal: until };
   await Promise.all(
-    bridges.flatMap((bridge) =>
-      addresses.map(
-        async (address) =>
-          await runNetworkTool(
-            shell,
-            inSystemPath(["arping", "-D", "-c", "2", "-w", "2", "-I", bridge, address]),
-            options,
-          ),
-      ),
-    ),
+    bridges.flatMap((bridge) => addresses.map(async (address) => await packets.sendArpProbes(bridge, address, until))),
   );
 }

@@ -72,7 +72,7 @@ export async function tryNics(
 ): Promise<readonly VlanProof[]> {
   const { target } = question;
   if (tried.length === 0) return [];
-  if (world.shell(target) === undefined)
+  if (world.packets(target) === undefined)
     return tried.map(({ nic, there }) => ({ ...aboutOf(nic, there), isHeard: unknown(noShell) }));
   const arrivals = await whileSendingProbes(world, { ...question, tried }, signal, async (sendTimes) =>
     Promise.all(

@@ -1,9 +1,10 @@
 import { expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import { silentLog } from "@trunkline/ports";
-import type { HostShell, World } from "@trunkline/ports";
+import type { World } from "@trunkline/ports";
 import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import { openStore } from "@trunkline/store";
+import { shellLeases } from "../../../adapters/src/host/leases/shell-leases.ts";
 import { Service } from "../index.ts";
 import { plainHosts } from "../plain-hosts.fixture.ts";
 
@@ -15,14 +16,14 @@ it("a login that hangs on a host without power delays neither its proof nor the 
   const hosts = plainHosts(names).map((host) => ({ ...host, lease: {} }));
   const cluster = new SimulatedCluster({ hosts, ...oneSwitch(names, 1e9), vms: [], seed: 1, clock });
   const { world: plain } = cluster.connect("controller");
-  const hanging: HostShell = {
+  const hanging = shellLeases({
     run: async (_, { signal }) => {
       await clock.sleep(600_000, signal);
       throw new Error("no login");
     },
-  };
-  const shell: World["shell"] = (host) => (cluster.host(host).power === "on" ? plain.shell(host) : hanging);
-  const world = Object.create(plain, { shell: { value: shell } }) as World;
+  });
+  const leases: World["leases"] = (host) => (cluster.host(host).power === "on" ? plain.leases(host) : hanging);
+  const world = Object.create(plain, { leases: { value: leases } }) as World;
   const store = await openStore({ path: ":memory:", clock });
   const failover = { automation: "automatic", firstVms: [], startAfter: [], monitoredVms: [] } as const;
   const options = { world, store, failover, observeIntervalMs: 5_000, maxMoves: 2, log: silentLog };

@@ -3,12 +3,12 @@ import { judgeLease, noLease } from "@trunkline/scheduler";
 import type { LeaseVerdict } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
 import type { HostLease, HostName, Snapshot } from "@trunkline/model";
-import { errorOutputOf, noShell, sharedLimits } from "@trunkline/ports";
-import type { World } from "@trunkline/ports";
+import { noShell, sharedLimits } from "@trunkline/ports";
+import type { LeaseManager, World } from "@trunkline/ports";
 import { HostRounds } from "../concurrency/host-rounds.ts";
 import type { HostParts } from "../state/host-records.ts";
 import { failoverLimits } from "./limits.ts";
-import { readLease, resetCommand, takeCommand } from "./read-lease.ts";
+import { readLease } from "./read-lease.ts";
 import type { LeaseReading } from "./read-lease.ts";
 
 const limits = {
@@ -19,7 +19,7 @@ const limits = {
   witnesses: 3,
 } as const;
 
-export type LeaseWorld = Pick<World, "shell" | "clock">;
+export type LeaseWorld = Pick<World, "leases" | "clock">;
 
 export class HostLeases {
   readonly #world: LeaseWorld;
@@ -98,16 +98,16 @@ export class HostLeases {
 
   /** Reads and stores the lease of a host. @throws if the host does not answer. */
   async learnNow(host: HostName, signal: AbortSignal): Promise<LeaseReading | undefined> {
-    const shell = this.#world.shell(host);
-    if (shell === undefined) return undefined;
-    const reading = await readLease(host, shell, this.#withLogin(signal));
+    const manager = this.#world.leases(host);
+    if (manager === undefined) return undefined;
+    const reading = await readLease(host, manager, this.#withLogin(signal));
     this.#unreadSinceMs.delete(host);
     const known = this.#known.get(host);
     // Only the controller that released a lease ends this state, after it is in use again.
     if (known?.releasedAt !== undefined || this.#leaving.has(host)) return reading;
     if (reading !== undefined) await this.keep(reading.own);
     else if (known !== undefined) await this.#known.remove(host);
-    if (reading?.state === "waiting") await this.run(host, takeCommand, signal);
+    if (reading?.state === "waiting") await manager.take(signal);
     return reading;
   }
 
@@ -133,13 +133,14 @@ export class HostLeases {
   async reset(host: HostName, by: HostName, signal: AbortSignal): Promise<void> {
     const lease = this.#known.get(host);
     if (lease === undefined) throw new Error(`${host} has no lease`);
-    await this.run(by, resetCommand(lease), signal);
+    await this.managerOf(by).requestReset(lease, signal);
   }
 
-  /** @throws if the command fails. */
-  async run(host: HostName, command: readonly string[], signal: AbortSignal): Promise<void> {
-    const answer = await this.#world.shell(host)?.run(command, { timeoutMs: sharedLimits.shellMs, signal });
-    if (answer?.status !== 0) throw new Error(answer === undefined ? noShell : errorOutputOf(answer));
+  /** @throws if the host has no shell. */
+  managerOf(host: HostName): LeaseManager {
+    const manager = this.#world.leases(host);
+    if (manager === undefined) throw new Error(noShell);
+    return manager;
   }
 
   /** The timeout of a command excludes the login, and one silent host must not delay the release of other leases. */
@@ -174,8 +175,8 @@ export class HostLeases {
     const witnesses = hosts.filter((name) => name !== host && isAble(name));
     const readings = await Promise.all(
       witnesses.slice(0, limits.witnesses).map(async (name) => {
-        const shell = this.#world.shell(name);
-        return shell && (await readLease(name, shell, this.#withLogin(signal)).catch(() => undefined));
+        const manager = this.#world.leases(name);
+        return manager && (await readLease(name, manager, this.#withLogin(signal)).catch(() => undefined));
       }),
     );
     signal.throwIfAborted();

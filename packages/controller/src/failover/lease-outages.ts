@@ -8,10 +8,9 @@
 import { isOverdue, leasesToRelease } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
 import type { HostLease, HostName } from "@trunkline/model";
-import type { ServiceLog } from "@trunkline/ports";
+import type { LeaseManager, ServiceLog } from "@trunkline/ports";
 import type { HostParts } from "../state/host-records.ts";
 import type { HostLeases, LeaseWorld } from "./host-leases.ts";
-import { joinCommand, releaseCommand, useCommand } from "./read-lease.ts";
 import type { LeaseReading } from "./read-lease.ts";
 
 const limits = {
@@ -27,7 +26,7 @@ const limits = {
 export interface LeaseOutagesOptions {
   readonly world: LeaseWorld;
   readonly known: HostParts<HostLease>;
-  readonly leases: Pick<HostLeases, "learnNow" | "keep" | "run">;
+  readonly leases: Pick<HostLeases, "learnNow" | "keep" | "managerOf">;
   readonly log: ServiceLog;
 }
 
@@ -113,7 +112,7 @@ export class LeaseOutages {
     const { host } = lease;
     await known.put({ ...lease, releasedAt: world.clock.timestamp() });
     log.warn(`the storage of the leases has failed for many hosts, so ${host} gives up its lease`, { host });
-    await this.#run(host, releaseCommand, signal);
+    await this.#change(host, async (manager) => await manager.release(signal), signal);
   }
 
   async #takeAgain({ lease, found }: Reading, signal: AbortSignal): Promise<void> {
@@ -122,7 +121,7 @@ export class LeaseOutages {
     if (found === undefined) return;
     const isUsed = found?.own.problem === null;
     if (found !== null && isOverdue(lease, found.renewedAgoS)) {
-      if (isUsed) await this.#run(host, releaseCommand, signal);
+      if (isUsed) await this.#change(host, async (manager) => await manager.release(signal), signal);
       return;
     }
     if (Date.parse(world.clock.timestamp()) - Date.parse(releasedAt) < limits.leastReleasedMs) return;
@@ -130,20 +129,21 @@ export class LeaseOutages {
       const nowMs = world.clock.nowMs();
       if (nowMs - (this.#joinedMs.get(host) ?? -Infinity) < limits.joinAgainMs) return;
       this.#joinedMs.set(host, nowMs);
-      await this.#run(host, joinCommand(`trunkline:${number}:${path ?? ""}:0`, renewS / 2), signal);
+      const settings = { number, path: path ?? "", ioTimeoutS: renewS / 2 };
+      await this.#change(host, async (manager) => await manager.rejoin(settings, signal), signal);
       return;
     }
-    await this.#run(host, useCommand, signal);
+    await this.#change(host, async (manager) => await manager.use(signal), signal);
     const [after] = await this.#read([lease], signal);
     if (after?.found?.own.problem !== null) return;
     await leases.keep(after.found.own);
     log.info(`${host} has its lease again`, { host });
   }
 
-  async #run(host: HostName, command: readonly string[], signal: AbortSignal): Promise<void> {
+  async #change(host: HostName, change: (manager: LeaseManager) => Promise<void>, signal: AbortSignal): Promise<void> {
     const { leases, log } = this.#options;
     try {
-      await leases.run(host, command, signal);
+      await change(leases.managerOf(host));
     } catch (error) {
       if (signal.aborted) throw error;
       log.warn(`could not change the lease of ${host}: ${messageOf(error)}`, { host });

@@ -2,21 +2,8 @@
  * Finds the time from the last keepalive until the watchdog resets a host. sanlock assumes that this is the timeout that
  * the driver reports, which is wrong for some hardware. Pure.
  */
-
-export interface Watchdog {
-  readonly identity: string;
-  readonly timeoutS: number;
-}
-
-/** The record that `ha prepare --try-watchdog` leaves on the host. */
-export interface WatchdogTrial {
-  readonly watchdogs: readonly Watchdog[];
-  readonly outcome: "running" | "reset" | "failed";
-  /** Last time after the end of wdmd at which the host wrote to its disk. */
-  readonly aliveS: number;
-}
-
-export const softdog = "Software Watchdog";
+import { softdog } from "@trunkline/ports";
+import type { Watchdog, WatchdogTrial } from "@trunkline/ports";
 
 /** Number of timeouts until the reset, by the identity of the driver. Sources are in Linux, `drivers/watchdog`. */
 const timeoutsUntilReset: ReadonlyMap<string, number> = new Map([
@@ -64,23 +51,3 @@ function measuredResetS({ watchdogs, aliveS }: WatchdogTrial, active: readonly W
 
 const namesOf = (watchdogs: readonly Watchdog[]): string =>
   watchdogs.map(({ identity }) => identity || "without a name").join(" or ");
-
-/** Parses lines such as `watchdog0/timeout:60`. */
-export function activeWatchdogsIn(lines: readonly string[]): readonly Watchdog[] {
-  const devices = new Map<string, Map<string, string>>();
-  for (const line of lines) {
-    const [, device = "", key = "", value = ""] = /^([^/]+)\/(\w+):(.*)$/.exec(line) ?? [];
-    devices.set(device, (devices.get(device) ?? new Map<string, string>()).set(key, value));
-  }
-  return [...devices.values()]
-    .filter((fields) => fields.get("state") === "active")
-    .map((fields) => ({ identity: fields.get("identity") ?? "", timeoutS: Number(fields.get("timeout") ?? NaN) }));
-}
-
-export function trialIn(lines: readonly string[], bootId: string | undefined): WatchdogTrial | undefined {
-  if (!lines.some((line) => line.startsWith("boot:"))) return undefined;
-  const aliveS = Math.max(0, ...lines.map((line) => Number(/^alive:(\d+)$/.exec(line)?.[1] ?? 0)));
-  const isOver = bootId !== undefined && bootId !== "" && !lines.includes(`boot:${bootId}`);
-  const outcome = lines.includes("failed") ? "failed" : isOver ? "reset" : "running";
-  return { watchdogs: activeWatchdogsIn(lines), outcome, aliveS };
-}

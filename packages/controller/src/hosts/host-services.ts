@@ -7,10 +7,9 @@ import { messageOf } from "@trunkline/model";
 import type { HostName, HostServices, Snapshot } from "@trunkline/model";
 import { whatHostServes } from "@trunkline/scheduler";
 import type { HostAnswers } from "@trunkline/scheduler";
-import type { World } from "@trunkline/ports";
-import { noShell, sharedLimits } from "@trunkline/ports";
+import type { MachineNetwork, ServiceFacts, World } from "@trunkline/ports";
+import { noShell } from "@trunkline/ports";
 import { vmsWithMemory } from "../state/vms-with-memory.ts";
-import { answersIn, servicesCommand } from "./host-answers.ts";
 
 const limits = {
   servicesAgeMs: 600_000,
@@ -84,16 +83,12 @@ export class HostServicesReader {
     // Reads the VM list first, because VMs may leave the host during the query.
     const listed = this.#snapshot().vms.filter((vm) => vm.host === host);
     try {
-      const shell = world.shell(host);
-      if (shell === undefined) return unknown(noShell);
-      const answer = answersIn(
-        await shell.run(servicesCommand, { timeoutMs: sharedLimits.shellMs, signal }),
-        world.ownMachine,
-      );
-      if (!answer.known) return answer;
+      const facts = (await world.processes(host)?.services(signal)) ?? unknown(noShell);
+      if (!facts.known) return facts;
       const arrived = (await vmsWithMemory(world, host, signal)) ?? [];
       return known({
-        ...answer.value,
+        ...facts.value,
+        isController: isOwnMachine(facts.value, world.ownMachine),
         gatewayAddresses: await this.#gatewayAddresses(),
         vms: [...listed, ...arrived].map(({ name }) => name),
         harmlessServices,
@@ -111,5 +106,9 @@ export class HostServicesReader {
     return gateways.flatMap(({ kind, address }) => (sharedGateways.has(kind) ? [] : [address]));
   }
 }
+
+/** Containers and lab hosts share the boot ID of their machine, but have their own network namespace. */
+const isOwnMachine = ({ bootId, networkNamespace }: ServiceFacts, own: MachineNetwork | undefined): boolean =>
+  own !== undefined && bootId === own.bootId && (networkNamespace ?? own.namespace) === own.namespace;
 
 const sharedGateways: ReadonlySet<string> = new Set(["anycast", "proxy", "mlag", "glbp"]);

@@ -1,8 +1,10 @@
 import { expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
-import type { ShellResult, World } from "@trunkline/ports";
-import { device } from "../discovery/host-network.fixture.ts";
+import type { World } from "@trunkline/ports";
+import { device } from "../../../adapters/src/host/network/host-network.fixture.ts";
+import { shellPorts } from "../../../adapters/src/host/shell-ports.ts";
+import type { ShellResult } from "../../../adapters/src/shell/host-shell.ts";
 import { networkOfHost } from "../discovery/known-networks.ts";
 import { pingFromPeers } from "./ping-from-peers.ts";
 
@@ -59,7 +61,7 @@ async function look({ devices, migration, ping = () => unanswered }: Scene) {
   const world = {
     clock: { nowMs: () => 0 },
     inventory: { hosts: [{ name: h1, ...(migration === undefined ? {} : { migration: { address: migration } }) }] },
-    shell: (host: HostName) => ({ run: async (command: readonly string[]) => await run(host, command) }),
+    ...shellPorts((host: HostName) => ({ run: async (command: readonly string[]) => await run(host, command) })),
   } as unknown as World;
   if (devices !== undefined) await networkOfHost(world, h1, never);
   return await pingFromPeers(world, h1, [h2, h3], never);

@@ -2,13 +2,14 @@
  * Lets other hosts ping a silent host at its migration address, or in all networks that they share with it. A ping that
  * could not be sent proves nothing.
  */
-import type { HostName, HostNetwork } from "@trunkline/model";
+import { unknown } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { HostName, HostNetwork } from "@trunkline/model";
+import type { PingRoute, World } from "@trunkline/ports";
 import { cardsBelow, cardsOf } from "../discovery/cards.ts";
 import { lastNetworkOf, networkOfHost } from "../discovery/known-networks.ts";
 import { sharedNetworks } from "../discovery/shared-networks.ts";
-import { lastLine, noShell, runNetworkTool, sharedLimits } from "@trunkline/ports";
+import { noShell } from "@trunkline/ports";
 import { controllerLimits } from "../limits.ts";
 
 export interface PeerPings {
@@ -34,7 +35,7 @@ export async function pingFromPeers(
 ): Promise<PeerPings> {
   const address = world.inventory.hosts.find(({ name }) => name === host)?.migration?.address;
   if (address !== undefined) {
-    const pings = await Promise.all(others.map(async (from) => await ping(world, from, address, [], signal)));
+    const pings = await Promise.all(others.map(async (from) => await ping(world, from, { to: address }, signal)));
     return judged(pings, "in the migration network");
   }
   const network = lastNetworkOf(world, host);
@@ -82,28 +83,18 @@ async function pingShared(
   const shared = sharedNetworks(own.value, network).slice(0, controllerLimits.sharedNetworks);
   return await Promise.all(
     shared.map(
-      async ({ sourceAddress, targetAddress }) => await ping(world, from, targetAddress, ["-I", sourceAddress], signal),
+      async ({ sourceAddress, targetAddress }) =>
+        await ping(world, from, { from: sourceAddress, to: targetAddress }, signal),
     ),
   );
 }
 
-async function ping(
-  world: World,
-  from: HostName,
-  address: string,
-  bind: readonly string[],
-  signal: AbortSignal,
-): Promise<PingResult> {
-  const words = ["ping", "-n", "-q", "-c", "3", "-i", "0.2", "-W", "1", ...bind, address];
+async function ping(world: World, from: HostName, route: PingRoute, signal: AbortSignal): Promise<PingResult> {
   try {
-    const shell = world.shell(from);
-    if (shell === undefined) return { from, address, isSeen: noShell };
-    const answer = await runNetworkTool(shell, words, { timeoutMs: sharedLimits.hostAnswerMs, signal });
-    if (answer.status === 0) return { from, address, isSeen: true };
-    // ping also fails if it could not send.
-    const isUnseen = /\b0 (packets )?received/.test(answer.stdout);
-    return { from, address, isSeen: isUnseen ? false : lastLine(answer.stderr) || `exit status ${answer.status}` };
+    const isAlive = (await world.packets(from)?.isAlive(route, signal)) ?? unknown(noShell);
+    return { from, address: route.to, isSeen: isAlive.known ? isAlive.value : isAlive.why };
   } catch (error) {
-    return { from, address, isSeen: messageOf(error) };
+    // The witness may have been removed from the inventory meanwhile.
+    return { from, address: route.to, isSeen: messageOf(error) };
   }
 }

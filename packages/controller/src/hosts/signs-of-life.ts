@@ -26,14 +26,10 @@ export async function signsOfLife(
     .slice(0, limits.witnesses);
   // The timeout of a command excludes the login, which can take minutes on the connection to a host without power.
   const withLogin = AbortSignal.any([signal, world.clock.deadline(sharedLimits.shellMs)]);
-  const own = world.shell(host)?.run(["true"], { timeoutMs: sharedLimits.hostAnswerMs, signal: withLogin });
-  const [status, fromOthers] = await Promise.all([
-    own?.then(
-      (answer) => answer.status,
-      () => undefined,
-    ),
+  const [responds, fromOthers] = await Promise.all([
+    world.system(host)?.responds(withLogin),
     pingFromPeers(world, host, others, signal),
   ]);
   signal.throwIfAborted();
-  return { ...fromOthers, signs: [...(status === 0 ? ["the host runs commands"] : []), ...fromOthers.signs] };
+  return { ...fromOthers, signs: [...(responds === true ? ["the host runs commands"] : []), ...fromOthers.signs] };
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { MoveRequest, DomainState } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import type { MoveState } from "@trunkline/migration";
-import { mounted, shellOf } from "../facts/disk-host.fixture.ts";
+import { mounted, filesOf } from "../../../adapters/src/host/files/disk-host.fixture.ts";
 import { cleanUpDisks } from "./clean-up-disks.ts";
 
 const path = "/var/lib/libvirt/images/web 1.raw";
@@ -44,11 +44,11 @@ async function tidied(
         await Promise.resolve();
       },
     }),
-    shell: (host: string) => {
+    files: (host: string) => {
       const inode = inodes[host];
       if (inode === undefined) return undefined;
       const files = new Map([["web 1.raw", { inode: Number(inode), content: "" }]]);
-      return shellOf({ bootId: "a", mounts: { "/var/lib/libvirt/images": mounted("ext4", "/dev/vda1", files) } });
+      return filesOf({ bootId: "a", mounts: { "/var/lib/libvirt/images": mounted("ext4", "/dev/vda1", files) } });
     },
   } as unknown as World;
   const disks = [

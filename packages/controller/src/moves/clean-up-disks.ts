@@ -82,7 +82,7 @@ async function whyKept(
   );
   if (users.length > 0) return `used on ${target} by ${users.map(({ name }) => name).join(", ")}`;
   // If storage was mounted since, this path may be the source's own file.
-  const [there, here] = [world.shell(source), world.shell(target)];
+  const [there, here] = [world.files(source), world.files(target)];
   if (there === undefined || here === undefined)
     return "the hosts may share the file, which can only be tested with commands on both hosts";
   const found = await compareImages([there, path], [here, path], true, signal);

@@ -93,7 +93,7 @@ async function filesMovable(
     ...(tpmState === undefined ? [] : ["TPM state"]),
   ].join(" and ");
   if (kinds === "") return [];
-  return world.shell(target) === undefined
+  return world.firmware(target) === undefined
     ? [{ ...known, severity: "block", message: `${kinds} of ${name} cannot be written on ${target}`, fix }]
     : [{ ...known, severity: "pass", message: `${kinds} of ${name} are copied to ${target}` }];
 }

@@ -6,6 +6,7 @@ import type { MoveState, MoveEvent } from "@trunkline/migration";
 import { TrunklineError, hostName, moveId, vmId } from "@trunkline/model";
 import type { CarriedDescriptions, DomainState, HostName, MoveRequest, VmCheckpoint } from "@trunkline/model";
 import type { Hypervisor, Journal, ReadSnapshot, StoredDefinition, Transfer, World } from "@trunkline/ports";
+import { shellPorts } from "../../../adapters/src/host/shell-ports.ts";
 
 export interface Script {
   /** Calls that fail, with the message of their error. */
@@ -209,7 +210,7 @@ export function scriptedWorld(script: Script = {}): ScriptedWorld {
       virtualSwitches: () => [],
       probes: () => [],
       vantagePoints: () => [],
-      shell: () => undefined,
+      ...shellPorts(() => undefined),
       software: () => {
         throw new Error("a migration updates no host");
       },

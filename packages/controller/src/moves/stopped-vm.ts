@@ -5,12 +5,7 @@
 import { TrunklineError } from "@trunkline/model";
 import type { HostName, MoveRequest, VmId } from "@trunkline/model";
 import type { Hypervisor, World } from "@trunkline/ports";
-import { runAllowed } from "../facts/disk-look.ts";
 import { readVmFiles, writeVmFiles } from "../definitions/vm-files.ts";
-
-const limits = {
-  flushMs: 300_000,
-} as const;
 
 export async function moveStoppedVm(
   world: World,
@@ -35,9 +30,8 @@ async function copyImage(
 ): Promise<void> {
   if (world.copyImage === undefined) throw new TrunklineError("host.failed", `${source} cannot send ${path}`);
   await world.copyImage(source, target, path, signal);
-  const shell = world.shell(target);
   // libvirt does not flush the copy.
-  if (shell !== undefined) await runAllowed(shell, ["sync", path], signal, limits.flushMs);
+  await world.files(target)?.flush(path, signal);
 }
 
 /** @throws host.failed if the VM is not off. */

@@ -1,6 +1,7 @@
 import type { DomainState, MoveRequest } from "@trunkline/model";
 import type { Journal, World } from "@trunkline/ports";
 import { expect, it } from "vitest";
+import { shellPorts } from "../../../adapters/src/host/shell-ports.ts";
 import { withOutage } from "./target-outage.ts";
 
 const second = (at: number): string => new Date(at * 1_000).toISOString();
@@ -12,10 +13,11 @@ const none: DomainState = { kind: "absent" };
 async function targetState(source: DomainState, target: DomainState, uptime: string | undefined): Promise<DomainState> {
   const world = {
     clock: { timestamp: () => second(200) },
-    shell: () =>
+    ...shellPorts(() =>
       uptime === undefined
         ? undefined
         : { run: async () => await Promise.resolve({ status: 0, stdout: uptime, stderr: "" }) },
+    ),
   } as unknown as World;
   const journal = {
     transitions: async () =>

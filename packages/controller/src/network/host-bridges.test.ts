@@ -1,10 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { known, unknown } from "@trunkline/migration";
-import type { HostShell, ShellResult } from "@trunkline/ports";
+import type { HostLink } from "@trunkline/ports";
+import { parseLinks } from "../../../adapters/src/host/network/links.ts";
 import { bridgesOf } from "./host-bridges.ts";
-import { parseLinks } from "../discovery/nic-links.ts";
-import type { HostLink } from "../discovery/nic-links.ts";
-import { listSwitched } from "./nic-switched.ts";
 
 const device = (ifname: string, more: object = {}): object => ({
   ifname,
@@ -97,24 +95,5 @@ describe("bridgesOf", () => {
     const links = known(read(device("eno1"), device("eno2"), device("eno3"), device("vnet1", kind("tun"))));
     const [bridge] = bridgesOf("h", switched, links, []).bridges;
     expect(bridge?.uplinks?.map(({ name }) => name)).toEqual(["eno1", "eno2"]);
-  });
-});
-
-describe("listSwitched", () => {
-  const answering = (answers: Readonly<Record<string, Partial<ShellResult>>>): HostShell => ({
-    run: async (command) => ({ status: 0, stdout: "", stderr: "", ...answers[command.slice(5).join(" ")] }),
-  });
-  const never = new AbortController().signal;
-
-  it("lists bridges with their devices", async () => {
-    const shell = answering({ "list-br": { stdout: "br0\n" }, "list-ifaces br0": { stdout: "eno1\nvnet0\n" } });
-    expect(await listSwitched(shell, never)).toMatchObject({ value: [{ name: "br0", interfaces: ["eno1", "vnet0"] }] });
-  });
-
-  it("returns no bridges for a host without Open vSwitch, and an unknown result if ovs-vsctl fails", async () => {
-    const missing = answering({ "list-br": { status: 127, stderr: "sh: 1: exec: ovs-vsctl: not found" } });
-    expect(await listSwitched(missing, never)).toEqual(known([]));
-    const silent = answering({ "list-br": { status: 1, stderr: "ovs-vsctl: db.sock: Permission denied" } });
-    expect(await listSwitched(silent, never)).toEqual(unknown("ovs-vsctl: db.sock: Permission denied"));
   });
 });

@@ -1,22 +1,11 @@
 import { pvidOf } from "@trunkline/fabric";
 import { known, unknown } from "@trunkline/migration";
 import type { HostBridge, HostCable, HostNetworking, HostUplink, Known } from "@trunkline/migration";
-import { TrunklineError } from "@trunkline/model";
 import type { HostName, InventoryLink } from "@trunkline/model";
-import type { HostShell, SwitchBridge, World } from "@trunkline/ports";
+import type { HostLink, NetworkReader, SwitchBridge, World } from "@trunkline/ports";
 import { cardsBelow, subinterfacesOf } from "../discovery/link-stack.ts";
-import {
-  listLinks,
-  listPortVlans,
-  parseLinks,
-  parsePortVlans,
-  uplinksAmong,
-  withPortVlans,
-} from "../discovery/nic-links.ts";
-import type { HostLink } from "../discovery/nic-links.ts";
-import { listSwitched } from "./nic-switched.ts";
 import type { FabricReading } from "./read-fabric.ts";
-import { errorOutputOf, inSystemPath, neverRan, noShell, sharedLimits } from "@trunkline/ports";
+import { noShell, uplinksAmong } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
 
 export interface NetworkingReading extends HostNetworking {
@@ -47,11 +36,11 @@ async function readNetworking(
   reading: StartedReading,
   signal: AbortSignal,
 ): Promise<NetworkingReading> {
-  const shell = world.shell(host);
+  const reader = world.network(host);
   const [networks, links, switched] = await Promise.all([
     tryRead(world.hypervisor(host).networks(signal)),
-    shell === undefined ? unknown(noShell) : tryRead(readLinks(shell, signal)),
-    switchedBridges(reading, host, shell, signal),
+    reader === undefined ? unknown(noShell) : tryRead(reader.links(signal)),
+    switchedBridges(reading, host, reader, signal),
   ]);
   return { ...bridgesOf(host, switched, links, world.inventory.links), networks, devices: devicesOf(links), links };
 }
@@ -59,7 +48,7 @@ async function readNetworking(
 async function switchedBridges(
   reading: StartedReading,
   host: HostName,
-  shell: HostShell | undefined,
+  reader: NetworkReader | undefined,
   signal: AbortSignal,
 ): Promise<Known<readonly SwitchBridge[]>> {
   const { bridges, silent } = await reading;
@@ -67,24 +56,9 @@ async function switchedBridges(
   if (read !== undefined) return known(read);
   const why = silent.get(host);
   if (why !== undefined) return unknown(why);
-  return shell === undefined
+  return reader === undefined
     ? unknown("the inventory contains no virtual switch for the host")
-    : await listSwitched(shell, signal);
-}
-
-export async function readLinks(shell: HostShell, signal: AbortSignal): Promise<readonly HostLink[]> {
-  const { status, stdout, stderr } = await shell.run(inSystemPath(listLinks), {
-    timeoutMs: sharedLimits.shellMs,
-    signal,
-  });
-  if (neverRan.includes(status) || status !== 0)
-    throw new TrunklineError("host.failed", errorOutputOf({ status, stderr }));
-  const links = parseLinks(stdout);
-  if (links === undefined)
-    throw new TrunklineError("host.failed", "the host's ip command does not support JSON output");
-  if (!links.some(({ isVlanAware }) => isVlanAware)) return links;
-  const vlans = await shell.run(inSystemPath(listPortVlans), { timeoutMs: sharedLimits.shellMs, signal });
-  return withPortVlans(links, vlans.status === 0 ? parsePortVlans(vlans.stdout) : undefined);
+    : await reader.openVSwitchBridges(signal);
 }
 
 export function bridgesOf(

@@ -7,9 +7,9 @@ import { carries, networkVlan, pvidOf } from "@trunkline/fabric";
 import type { Device, ObservedBridge, Port, PortVlans } from "@trunkline/fabric";
 import { defined } from "@trunkline/model";
 import type { VirtualNetwork } from "@trunkline/model";
+import { uplinksAmong } from "@trunkline/ports";
+import type { HostLink } from "@trunkline/ports";
 import { isBond, isCard, subinterfacesOf } from "../discovery/link-stack.ts";
-import { uplinksAmong } from "../discovery/nic-links.ts";
-import type { HostLink } from "../discovery/nic-links.ts";
 
 export interface LinuxHost {
   readonly links: readonly HostLink[];

@@ -5,7 +5,9 @@
 import type { Fabric } from "@trunkline/fabric";
 import { hostName } from "@trunkline/model";
 import type { Inventory, LearnedMac, SwitchStatus, VmDescription, VmNic } from "@trunkline/model";
-import type { HostShell, World } from "@trunkline/ports";
+import type { World } from "@trunkline/ports";
+import { shellPorts } from "../../../adapters/src/host/shell-ports.ts";
+import type { HostShell } from "../../../adapters/src/shell/host-shell.ts";
 import { fabricNow } from "./fabric-now.ts";
 import { readFabric } from "./read-fabric.ts";
 import { readLinuxHosts } from "./read-hosts.ts";
@@ -129,7 +131,7 @@ export function worldOf(setup: Setup): World {
     inventory,
     virtualSwitches: () => [],
     physicalSwitches: () => (setup.hasSwitch === false ? [] : [{ name: "sw", status: async () => switchOf(setup) }]),
-    shell: (host: string) => shellOf(host, setup),
+    ...shellPorts((host) => shellOf(host, setup)),
     hypervisor: () => ({ networks: async () => [] }),
   } as unknown as World;
 }

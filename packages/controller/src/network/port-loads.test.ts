@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { World } from "@trunkline/ports";
-import { PortMeter, loadOfLink, parseDeviceCounters } from "./port-loads.ts";
+import { PortMeter, loadOfLink } from "./port-loads.ts";
 import { loadsBetween } from "@trunkline/ports";
 
 const { signal } = new AbortController();
@@ -84,27 +84,6 @@ describe("the load of a link", () => {
   });
 });
 
-it("the counters of a host without Open vSwitch are read from /proc/net/dev", () => {
-  const text = [
-    "Inter-|   Receive                                                |  Transmit",
-    " face |bytes    packets errs drop fifo frame compressed multicast|bytes    packets errs drop fifo colls carrier compressed",
-    "    lo: 5 1 0 0 0 0 0 0 5 1 0 0 0 0 0 0",
-    "  eno1: 1000 10 1 2 0 0 0 3 4000 40 4 6 0 0 0 0",
-    "",
-  ].join("\n");
-  expect(parseDeviceCounters(text)).toEqual([
-    { port: "lo", receivedBytes: 5, receivedFrames: 1, sentBytes: 5, sentFrames: 1, faults: { errors: 0, drops: 0 } },
-    {
-      port: "eno1",
-      receivedBytes: 1000,
-      receivedFrames: 10,
-      sentBytes: 4000,
-      sentFrames: 40,
-      faults: { errors: 5, drops: 6 },
-    },
-  ]);
-});
-
 it("a device that was silent has no load until it has answered twice", async () => {
   const clock = { ms: 0 };
   let answers: readonly (number | undefined)[] = [];
@@ -121,7 +100,7 @@ it("a device that was silent has no load until it has answered twice", async () 
     clock: { nowMs: () => clock.ms, timestamp: () => "2026-03-01T12:00:00.000Z" },
     inventory: { hosts: [{ name: "h1" }] },
     virtualSwitches: () => [device],
-    shell: () => undefined,
+    network: () => undefined,
   } as unknown as World;
   const meter = new PortMeter(world);
   answers = [0, 1_000, undefined, 5_000, 6_000];

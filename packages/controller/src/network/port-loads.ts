@@ -7,8 +7,8 @@ import type {
   PortLoad,
   PortRef,
 } from "@trunkline/model";
-import type { HostShell, World, Counted } from "@trunkline/ports";
-import { loadsBetween, sharedLimits } from "@trunkline/ports";
+import type { World, Counted } from "@trunkline/ports";
+import { loadsBetween } from "@trunkline/ports";
 
 interface DeviceLoads {
   readonly device: string;
@@ -37,8 +37,8 @@ export class PortMeter {
     const found = await Promise.all([
       ...switches.map(async (device) => await this.#count(device.name, async () => await device.counters(signal))),
       ...world.inventory.hosts.map(async ({ name }) => {
-        const shell = switched.has(name) ? undefined : world.shell(name);
-        return shell && (await this.#count(name, async () => await countersOf(shell, signal)));
+        const reader = switched.has(name) ? undefined : world.network(name);
+        return reader && (await this.#count(name, async () => await reader.counters(signal)));
       }),
       ...(world.physicalSwitches?.() ?? []).map(async (device): Promise<DeviceLoads | undefined> => {
         const { name, readAt, loads } = await device.status(signal);
@@ -93,21 +93,3 @@ function worse(left: LossRatios, right: LossRatios): LossRatios {
 }
 
 const endKey = ({ device, port }: PortRef): string => `${device}\u0000${port}`;
-
-async function countersOf(shell: HostShell, signal: AbortSignal): Promise<readonly PhysicalPortCounters[]> {
-  const { stdout } = await shell.run(["cat", "/proc/net/dev"], { timeoutMs: sharedLimits.shellMs, signal });
-  return parseDeviceCounters(stdout);
-}
-
-/** Parses /proc/net/dev, see proc_net(5): eight columns for received traffic, then eight for sent. */
-export function parseDeviceCounters(text: string): readonly PhysicalPortCounters[] {
-  return text.split("\n").flatMap((line) => {
-    const [, port, figures] = /^\s*(\S+):\s*((?:\d+\s+){15}\d+)\s*$/.exec(line) ?? [];
-    if (port === undefined || figures === undefined) return [];
-    const [received, sent] = [figures.split(/\s+/).map(Number), figures.split(/\s+/).slice(8).map(Number)];
-    const [receivedBytes = 0, receivedFrames = 0, damaged = 0] = received;
-    const [sentBytes = 0, sentFrames = 0, unsent = 0, drops = 0] = sent;
-    const faults = { errors: damaged + unsent, drops };
-    return [{ port, receivedBytes, receivedFrames, sentBytes, sentFrames, faults }];
-  });
-}

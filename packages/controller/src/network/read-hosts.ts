@@ -14,7 +14,7 @@ export async function readLinuxHosts(
 ): Promise<HostReadings> {
   const switched = new Set(world.virtualSwitches().map(({ name }) => name));
   const known = new Set(world.inventory.hosts.map(({ name }) => name));
-  const asked = hosts.filter((host) => known.has(host) && !switched.has(host) && world.shell(host) !== undefined);
+  const asked = hosts.filter((host) => known.has(host) && !switched.has(host) && world.network(host) !== undefined);
   return new Map(
     await Promise.all(asked.map(async (host) => [host, await networkingOf(world, host, reading, signal)] as const)),
   );

@@ -34,15 +34,12 @@ export async function ownHostOf(
 }
 
 /** @returns why the controller must not reboot its own host. null: its service starts with the host. */
-export async function whyNotOwnHost({ ownShell }: World, signal: AbortSignal): Promise<string | null> {
+export async function whyNotOwnHost({ localMachine }: World, signal: AbortSignal): Promise<string | null> {
   const what = "the controller runs on this host, and nothing would continue the update after the reboot";
-  if (ownShell === undefined) return what;
+  if (localMachine === undefined) return what;
   try {
-    const { status } = await ownShell.run(["systemctl", "is-enabled", "--quiet", service], {
-      timeoutMs: limits.askMs,
-      signal,
-    });
-    return status === 0 ? null : `${what}; enable its service: systemctl enable ${service}`;
+    const isEnabled = await localMachine.isServiceEnabled(service, signal);
+    return isEnabled ? null : `${what}; enable its service: systemctl enable ${service}`;
   } catch (error) {
     signal.throwIfAborted();
     return `${what}: ${messageOf(error)}`;

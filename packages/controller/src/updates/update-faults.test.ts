@@ -240,7 +240,7 @@ describe("the controller's own host", () => {
   const onFirstHost = (isEnabled: boolean): StageOptions => ({
     world: (_, cluster) => ({
       ownMachine: { bootId: cluster.host("h1").bootId, namespace: "" },
-      ownShell: { run: async () => ({ status: isEnabled ? 0 : 1, stdout: "", stderr: "" }) },
+      localMachine: { isServiceEnabled: async () => isEnabled, runHook: async () => ({ kind: "passed" }) },
     }),
   });
 

@@ -2,6 +2,8 @@ import { expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { VirtualClock } from "@trunkline/simulator";
+import type { HostShell } from "../../../adapters/src/shell/host-shell.ts";
+import { localMachine } from "../../../adapters/src/system/local-machine.ts";
 import { UpdateHooks } from "./update-hooks.ts";
 
 const never = new AbortController().signal;
@@ -11,13 +13,13 @@ it("a command gets the host's name, and is asked again after a minute if it says
   const clock = new VirtualClock();
   const calls: string[] = [];
   let status = 75;
-  const ownShell: World["ownShell"] = {
+  const shell: HostShell = {
     run: async (words) => {
       calls.push(words.join(" "));
       return { status, stdout: "ceph heals\n", stderr: "" };
     },
   };
-  const hooks = new UpdateHooks({ clock, ownShell } as unknown as World);
+  const hooks = new UpdateHooks({ clock, localMachine: localMachine(shell) } as unknown as World);
   const ask = async () => await hooks.ask(["ceph-flags", "set"], host, never);
   await clock.run(
     (async () => {

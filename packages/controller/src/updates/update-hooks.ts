@@ -1,17 +1,12 @@
 /** Runs an administrator's command before or after the update of a host, for example to set flags of a storage cluster. */
 import { messageOf } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
-import { errorOutputOf, lastLine } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
 import type { HookAnswer } from "@trunkline/scheduler";
 
 const limits = {
-  hookMs: 300_000,
   hookAgainMs: 60_000,
 } as const;
-
-/** EX_TEMPFAIL of sysexits.h. */
-const notYet = 75;
 
 export class UpdateHooks {
   readonly #world: World;
@@ -23,20 +18,19 @@ export class UpdateHooks {
   }
 
   async ask(command: readonly string[], host: HostName, signal: AbortSignal): Promise<HookAnswer> {
-    const { ownShell, clock } = this.#world;
+    const { localMachine, clock } = this.#world;
     if (command.length === 0) return { kind: "passed" };
-    const words = [...command, host];
-    const of = JSON.stringify(words);
+    const of = JSON.stringify([...command, host]);
     const last = this.#later.get(of);
     if (last !== undefined && clock.nowMs() < last.untilMs) return last.answer;
     this.#later.delete(of);
     const [program = ""] = command;
-    if (ownShell === undefined) return { kind: "refused", why: `${program} cannot be run here` };
+    if (localMachine === undefined) return { kind: "refused", why: `${program} cannot be run here` };
     try {
-      const answer = await ownShell.run(words, { timeoutMs: limits.hookMs, signal });
-      if (answer.status === 0) return { kind: "passed" };
-      const why = `${program} ${host}: ${lastLine(answer.stdout) || errorOutputOf(answer)}`;
-      if (answer.status !== notYet) return { kind: "refused", why };
+      const result = await localMachine.runHook(command, host, signal);
+      if (result.kind === "passed") return result;
+      const why = `${program} ${host}: ${result.why}`;
+      if (result.kind === "refused") return { kind: "refused", why };
       this.#later.set(of, { answer: { kind: "later", why }, untilMs: clock.nowMs() + limits.hookAgainMs });
       return { kind: "later", why };
     } catch (error) {

@@ -16,7 +16,6 @@ import type {
   VmPlacements,
   VmPowerResult,
 } from "@trunkline/model";
-import { askShell } from "@trunkline/ports";
 import type { ServiceLog, Store, World } from "@trunkline/ports";
 import { askHosts } from "../facts/ask-hosts.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
@@ -32,7 +31,7 @@ const limits = {
 } as const;
 
 export interface PlacementTrackerOptions {
-  readonly world: Pick<World, "clock" | "shell">;
+  readonly world: Pick<World, "clock" | "processes">;
   readonly store: Pick<Store, "intents" | "journal" | "events">;
   readonly snapshot: () => Snapshot;
   readonly unfinished: Pick<UnfinishedMoves, "all">;
@@ -104,15 +103,12 @@ export class PlacementTracker {
     }
   }
 
-  /** libvirt writes the file when it starts the VM's process. An incoming migration also starts a process. */
+  /** Reads when the processes of the VMs started. An incoming migration also starts a process. */
   async #ask(host: HostName, vms: readonly VmObservation[], signal: AbortSignal): Promise<void> {
-    const command = ["find", "/run/libvirt/qemu", "-maxdepth", "1", "-name", "*.pid", "-printf", "%T@ %f\\n"];
-    const answer = await askShell(this.#options.world.shell(host), command, signal, ({ status, stdout }) =>
-      status === 0 ? startTimesIn(stdout) : undefined,
-    );
+    const answer = await this.#options.world.processes(host)?.vmStartTimes(signal);
     if (signal.aborted) return;
     this.#asked.add(host);
-    if (!answer.known) return;
+    if (answer?.known !== true) return;
     for (const { id, name, reason } of vms) {
       const process = answer.value.get(name);
       if (process === undefined || this.#since.has(id)) continue;
@@ -220,15 +216,3 @@ export class PlacementTracker {
 
 /** A start by Trunkline is also reported as an event of the host, before or after. */
 const isOne = (latest: VmPlacement, { cause }: Place): boolean => latest.cause === "outside" || cause === "outside";
-
-/** @returns start times by name of the VM, ISO 8601 in UTC. */
-function startTimesIn(stdout: string): ReadonlyMap<string, string> {
-  return new Map(
-    stdout.split("\n").flatMap((line) => {
-      const [, seconds, name] = /^(\d+)(?:\.\d+)? (.+)\.pid$/.exec(line) ?? [];
-      return seconds === undefined || name === undefined
-        ? []
-        : [[name, new Date(Number(seconds) * 1_000).toISOString()] as const];
-    }),
-  );
-}

@@ -2,7 +2,7 @@
 import { systemClock, systemRandom } from "@trunkline/adapters";
 import { TrunklineError } from "@trunkline/model";
 import type { ErrorCode, HostName } from "@trunkline/model";
-import type { HostShell, Hypervisor, PowerControl, ShellResult, Transfer, World } from "@trunkline/ports";
+import type { HostPorts, Hypervisor, PowerControl, Transfer, World } from "@trunkline/ports";
 import { isReference } from "./shared-cluster.fixture.ts";
 import type { FromController, Introduction, Target, ToController } from "./shared-cluster.fixture.ts";
 
@@ -84,6 +84,10 @@ export async function distantWorld(): Promise<World> {
   const line = new Line();
   const { inventory, power } = (await line.call(["world"], "introduce", [])) as Introduction;
   const uriOf = (host: HostName): string => inventory.hosts.find(({ name }) => name === host)?.uri ?? "";
+  const hostPort =
+    <Port extends object>(name: keyof HostPorts) =>
+    (host: HostName): Port =>
+      distant<Port>(line, [name, host], {});
   return distant<World>(line, ["world"], {
     inventory,
     declared: new Set(inventory.hosts.map(({ name }) => name)),
@@ -102,10 +106,15 @@ export async function distantWorld(): Promise<World> {
     evpnSwitches: () => [],
     probes: () => [],
     vantagePoints: () => [],
-    shell: (host): HostShell => ({
-      // Signals can be sent only as arguments of their own.
-      run: async (command, { signal, ...options }) =>
-        (await line.call(["shell", host], "run", [command, options, signal])) as ShellResult,
-    }),
+    files: hostPort("files"),
+    storage: hostPort("storage"),
+    firmware: hostPort("firmware"),
+    network: hostPort("network"),
+    packets: hostPort("packets"),
+    processes: hostPort("processes"),
+    system: hostPort("system"),
+    diagnostics: hostPort("diagnostics"),
+    leases: hostPort("leases"),
+    leaseInstaller: hostPort("leaseInstaller"),
   });
 }

@@ -5,13 +5,13 @@
 import type { ChildProcess } from "node:child_process";
 import type { HostName, Inventory, PowerDuty, PowerMethod } from "@trunkline/model";
 import { TrunklineError, messageOf } from "@trunkline/model";
-import type { ShellOptions, World } from "@trunkline/ports";
+import type { HostPorts, World } from "@trunkline/ports";
 import type { SimulatedCluster } from "@trunkline/simulator";
 
 /** The target of a call: the world, a part of the world, or an object that an earlier call returned. */
 export type Target =
   | readonly ["world"]
-  | readonly ["hypervisor" | "shell", HostName]
+  | readonly ["hypervisor" | keyof HostPorts, HostName]
   | readonly ["power", HostName, number]
   | readonly ["object", number];
 
@@ -111,17 +111,12 @@ function objectOf(world: World, objects: readonly object[], target: Target): obj
   switch (target[0]) {
     case "world":
       return world;
-    case "hypervisor":
-      return world.hypervisor(target[1]);
-    case "shell":
-      return {
-        run: async (command: readonly string[], options: ShellOptions, signal: AbortSignal) =>
-          await world.shell(target[1])?.run(command, { ...options, signal }),
-      };
     case "power":
       return world.power(target[1])[target[2]] ?? {};
     case "object":
       return objects[target[1]] ?? {};
+    default:
+      return world[target[0]](target[1]) ?? {};
   }
 }
 

@@ -24,15 +24,15 @@ export const hostEnvironmentContract: readonly ContractClause[] = [
     },
   },
   {
-    duty: "the host's shell runs commands, and returns an exit status other than 0 instead of failing",
-    check: async ({ world, source }) => {
-      const shell = world.shell(source);
-      if (shell === undefined) return;
-      const options = { timeoutMs: 10_000, signal: never };
-      demandEqual((await shell.run(["true"], options)).status, 0, "the status of true");
-      demandEqual((await shell.run(["test", "-r", "/nonexistent/file"], options)).status, 1, "the status of test");
-      const image = await shell.run(["qemu-img", "info", "-U", "-f", "raw", "/nonexistent/disk"], options);
-      demand(image.status === 1 && image.stderr.includes("/nonexistent/disk"), "qemu-img names what it cannot open");
+    duty: "the host responds, finds the QEMU process of its VM, and names an image that it cannot open",
+    check: async ({ world, source, vm }) => {
+      const [system, processes, files] = [world.system(source), world.processes(source), world.files(source)];
+      if (system === undefined || processes === undefined || files === undefined) return;
+      demand(await system.responds(never), "the host responds");
+      const pid = await processes.qemuPid(vm, never);
+      demand(pid.known && pid.value !== undefined, "the VM has a process");
+      const error = await files.tryOpen("/nonexistent/disk", "raw", never);
+      demand(error.known && error.value?.includes("/nonexistent/disk") === true, "the error names the image");
     },
   },
   {

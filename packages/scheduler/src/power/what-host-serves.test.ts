@@ -1,7 +1,8 @@
 import { known, unknown } from "@trunkline/migration";
+import type { HostProcess } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { whatHostServes, whyServing } from "./what-host-serves.ts";
-import type { HostAnswers, HostProcess } from "./what-host-serves.ts";
+import type { HostAnswers } from "./what-host-serves.ts";
 
 const ordinary: readonly HostProcess[] = [
   "systemd",

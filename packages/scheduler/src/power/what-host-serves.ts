@@ -5,15 +5,8 @@
  * If an answer is missing, the result is `unknown`, unless another answer proves that the host serves something.
  */
 import type { Known } from "@trunkline/migration";
-import type { HostServices } from "@trunkline/model";
+import type { HostProcess, HostServices, HostSockets } from "@trunkline/model";
 import { connectedServices, unknownService } from "./connected-services.ts";
-import type { HostSockets } from "./connected-services.ts";
-
-export interface HostProcess {
-  readonly name: string;
-  /** Beginning of the command line; absent: not read, or the process has ended. */
-  readonly words?: readonly string[];
-}
 
 export interface HostAnswers {
   /** Processes in the host's network namespace, including kernel threads and containers. */

@@ -238,8 +238,14 @@ export class SimulatedCluster {
     this.host(host).cutManagement(isCut);
   }
 
-  killEmulator(host: string, vm: string): void {
+  /** libvirt 9.0 loses a running VM if its daemon is killed while it ends the copy of a disk. */
+  loseEmulator(host: string, vm: string): void {
     const copy = this.#copy(host, vm);
+    if (copy !== undefined) this.host(host).loseProcess(copy);
+  }
+
+  killEmulator(host: string, vm: string): void {
+    const copy = this.host(host).processOf(this.vm(vm).id);
     if (copy !== undefined) this.host(host).end(copy, "QEMU died", { excuse: "its QEMU died" });
   }
 
@@ -335,7 +341,7 @@ export class SimulatedCluster {
 
   runningOn(vm: string): readonly string[] {
     const runs = (copy: Copy | undefined): boolean => copy?.memory.runningSinceMs !== undefined;
-    return this.hosts.filter((host) => runs(this.#copy(host.name, vm))).map((host) => host.name);
+    return this.hosts.filter((host) => runs(host.processOf(this.vm(vm).id))).map((host) => host.name);
   }
 
   copiesOf(vm: string): readonly string[] {

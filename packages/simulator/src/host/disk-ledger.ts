@@ -126,9 +126,12 @@ export class DiskLedger {
       );
   }
 
+  isOpen(image: DiskImage): boolean {
+    return [...this.#open.keys()].some((live) => live.image === image || live.copy?.image === image);
+  }
+
   isUsed(image: DiskImage): boolean {
-    const isOpen = [...this.#open.keys()].some((live) => live.image === image || live.copy?.image === image);
-    return isOpen || [...this.#stored.values()].flat().some((use) => use.image === image);
+    return this.isOpen(image) || [...this.#stored.values()].flat().some((use) => use.image === image);
   }
 
   loses(image: DiskImage, path: string): void {

@@ -45,6 +45,7 @@ export interface Copy {
   readonly onEnd: Set<() => void>;
   readonly ports: readonly string[];
   readonly startedMs: number;
+  readonly pid: number;
   cpuTimeNs: number;
   cpuWaitNs: number;
   trafficBytes: number;
@@ -61,6 +62,9 @@ export class Host {
   daemon: "up" | "down" | "hung" = "up";
   power: "on" | "off" | "standby" = "on";
   readonly copies = new Map<VmId, Copy>();
+  /** QEMU processes that still run, although libvirt has lost them. */
+  readonly #lost = new Map<VmId, Copy>();
+  #nextPid = firstPid;
   readonly #definitions = new Map<VmId, Definition>();
   /** Definitions that return if the host loses its power before their folder is written to disk. */
   readonly #unsynced = new Map<VmId, { readonly before: Definition; readonly untilMs: number }>();
@@ -108,6 +112,11 @@ export class Host {
     if (copy !== undefined) return { kind: "present", power: copy.power, reason: copy.reason, job: copy.job };
     if (this.definitions.has(vm)) return { kind: "present", power: "shutoff", reason: "other", job: "none" };
     return { kind: "absent" };
+  }
+
+  /** Returns the QEMU process of a VM, also if libvirt has lost it. */
+  processOf(vm: VmId): Copy | undefined {
+    return this.#lost.get(vm) ?? this.copies.get(vm);
   }
 
   get memoryUsedMiB(): number {
@@ -225,7 +234,7 @@ export class Host {
     this.settleLoad();
     copy.isAlive = false;
     copy.power = "paused";
-    this.copies.delete(copy.vm.id);
+    (this.#lost.get(copy.vm.id) === copy ? this.#lost : this.copies).delete(copy.vm.id);
     if (!this.definitions.has(copy.vm.id)) this.descriptions.delete(copy.vm.id);
     this.#countTraffic();
     for (const port of copy.ports) this.shared.network.unplug(this.name, port);
@@ -272,6 +281,13 @@ export class Host {
     this.#loseDaemon();
   }
 
+  /** Kills the daemon. After its restart it reports that the VM is off, while QEMU continues with its images open. */
+  loseProcess(copy: Copy): void {
+    this.killDaemon();
+    this.copies.delete(copy.vm.id);
+    this.#lost.set(copy.vm.id, copy);
+  }
+
   startDaemon(): void {
     if (this.power !== "on" || this.answers) return;
     const wasHung = this.daemon === "hung";
@@ -312,7 +328,7 @@ export class Host {
     this.lease?.hostStops();
     for (const client of this.clients) client.closeByHost(`${this.name} has no power`);
     this.#loseDaemon();
-    for (const copy of this.copies.values())
+    for (const copy of [...this.copies.values(), ...this.#lost.values()])
       this.end(copy, `${this.name} went ${power}`, excuse === undefined ? {} : { excuse });
     this.daemon = "down";
     for (const { before, untilMs } of this.#unsynced.values())
@@ -446,7 +462,9 @@ export class Host {
       onEnd: new Set(),
       ports,
       startedMs,
+      pid: this.#nextPid,
     };
+    this.#nextPid += 1;
     this.copies.set(vm.id, copy);
     this.lease?.take();
     return copy;
@@ -465,6 +483,7 @@ export class Host {
   }
 }
 
+const firstPid = 1_000;
 const nsPerMs = 1e6;
 const msPerS = 1000;
 const bitsPerByte = 8;

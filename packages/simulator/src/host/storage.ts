@@ -21,7 +21,10 @@ export class Storage {
   /** Thousands of hosts can share a pool and ask for its free space. */
   readonly #pools = new Map<string, PoolFolder>();
   readonly #poolBytes: Readonly<Record<string, number>>;
+  /** Inodes of the empty files with which hosts test whether they share a folder. */
+  readonly #markers = new Map<string, number>();
   #count = 0;
+  #markerCount = 0;
 
   constructor(poolBytes: Readonly<Record<string, number>> = {}) {
     this.#poolBytes = poolBytes;
@@ -46,6 +49,24 @@ export class Storage {
     const place = placeOf(host, path) ?? path;
     this.#images.delete(place);
     this.#pools.get(poolFolderOf(place))?.remove(place);
+  }
+
+  /** @returns the path of a new marker; undefined if the host lacks the folder. */
+  addMarker(host: Place, folder: string): string | undefined {
+    this.#markerCount += 1;
+    const path = `${folder}/.marker-${this.#markerCount}`;
+    const place = placeOf(host, path);
+    if (place === undefined) return undefined;
+    this.#markers.set(place, firstMarkerInode + this.#markerCount);
+    return path;
+  }
+
+  markerInode(host: Place, path: string): number | undefined {
+    return this.#markers.get(placeOf(host, path) ?? path);
+  }
+
+  removeMarker(host: Place, path: string): void {
+    this.#markers.delete(placeOf(host, path) ?? path);
   }
 
   all(): readonly { readonly host: string | undefined; readonly path: string; readonly image: DiskImage }[] {
@@ -135,5 +156,6 @@ function placeOf(host: Place, path: string): string | undefined {
 
 const defaultPools: readonly string[] = ["san"];
 const firstInode = 100;
+const firstMarkerInode = 1_000_000;
 const usualSize = { format: "qcow2", capacityBytes: bytesOf(8 * 1024), heldBytes: bytesOf(1024) } as const;
 const usualPoolBytes = bytesOf(4 * 1024 * 1024);

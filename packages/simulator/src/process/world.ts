@@ -15,11 +15,12 @@ import { simulatedProbe } from "./probe.ts";
 import type { ProbeView } from "./probe.ts";
 import { ControlLine } from "./process.ts";
 import type { ProcessLife } from "./process.ts";
-import { simulatedShell } from "./shell.ts";
 import { simulatedSoftware } from "./software.ts";
 import { openTransfer } from "./transfer.ts";
 import { refusesSnapshots } from "./description-operations.ts";
 import { receiveImage } from "./disk-operations.ts";
+import { HostLine } from "./host-ports/host-line.ts";
+import { simulatedHostPorts } from "./host-ports/host-ports.ts";
 import { receiveDefinition, undefineVm } from "./vm-operations.ts";
 
 function simulatedSwitch(
@@ -217,12 +218,12 @@ export function simulatedWorld(life: ProcessLife, random: SeededRandom, cluster:
       const supply = cluster.supplyOf(host.name);
       return (host.spec.power ?? []).map((path) => simulatedPower(life, name, supply, path));
     },
-    shell: (name) => {
+    ...simulatedHostPorts((name) => {
       const { declared, host } = find(name);
       // As in reality, SSH access to libvirt also allows commands.
       const hasShell = declared.shell !== undefined || declared.uri.startsWith("qemu+ssh://");
-      return !hasShell ? undefined : simulatedShell(life, name, host, () => cluster.hosts());
-    },
+      return hasShell ? new HostLine(life, name, host, () => cluster.hosts()) : undefined;
+    }),
     software: (name) => {
       const { host } = find(name);
       if (host === undefined) throw unknownHost(name, [...known.keys()]);

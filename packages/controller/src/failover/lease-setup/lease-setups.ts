@@ -1,31 +1,17 @@
 /** Configures the leases of hosts: `trunkline ha prepare`. */
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { HostLease, HostName, LeaseSetup, Snapshot } from "@trunkline/model";
-import { errorOutputOf, noShell, sharedLimits } from "@trunkline/ports";
-import type { HostShell, World } from "@trunkline/ports";
+import { noShell, sharedLimits, watchdogTrialS } from "@trunkline/ports";
+import type { LeaseInstaller, World } from "@trunkline/ports";
 import type { LeaseChange } from "../../plane/control-plane.ts";
 import type { HostLeases } from "../host-leases.ts";
-import {
-  installCommand,
-  joinCommand,
-  surveyCommand,
-  trialS,
-  tryWatchdogCommand,
-  undoCommand,
-  writeCommand,
-} from "./host-scripts.ts";
-import { keptNumber, leaseSurveyIn, planLease } from "./plan-lease.ts";
+import { planLease } from "./plan-lease.ts";
 import type { LeasePlan } from "./plan-lease.ts";
 
 const limits = {
   /** Shorter than the time limit of requests. */
   answerMs: 15_000,
   resultMs: 60_000,
-  /** Each package may wait two minutes for the lock of the package manager. */
-  installMs: 600_000,
-  /** wdmd may wait a minute for its watchdog. */
-  joinMs: 180_000,
-  undoMs: 120_000,
   /** The default of sanlock. A shorter time would reset hosts while a disk array fails over. */
   ioTimeoutS: 10,
   watchdogPollMs: 2_000,
@@ -33,15 +19,11 @@ const limits = {
   silentPolls: 3,
 } as const;
 
-const bootIdCommand = ["cat", "/proc/sys/kernel/random/boot_id"];
-
 export interface LeaseSetupsOptions {
-  readonly world: Pick<World, "shell" | "clock" | "inventory">;
+  readonly world: Pick<World, "leaseInstaller" | "clock" | "inventory">;
   readonly snapshot: () => Snapshot;
   readonly leases: HostLeases;
   readonly stopSignal: AbortSignal;
-  /** Root folder of the hosts, for tests. */
-  readonly root?: string;
 }
 
 interface Planned {
@@ -58,13 +40,11 @@ interface Task {
 
 export class LeaseSetups {
   readonly #options: LeaseSetupsOptions;
-  readonly #root: string;
   readonly #tasks = new Map<HostName, Task>();
   readonly #given = new Map<HostName, number>();
 
   constructor(options: LeaseSetupsOptions) {
     this.#options = options;
-    this.#root = options.root ?? "";
   }
 
   /**
@@ -106,30 +86,21 @@ export class LeaseSetups {
     let planned = await this.#planned(host, path, signal);
     refuseIf(host, planned.plan.obstacles);
     if (planned.plan.packages.length > 0) {
-      await this.#run(host, installCommand(this.#root, planned.plan.packages), limits.installMs, signal);
+      await this.#installer(host).install(planned.plan.packages, signal);
       // The packages bring configuration files that need changes.
       planned = await this.#planned(host, path, signal);
       refuseIf(host, planned.plan.obstacles);
     }
     const { plan } = planned;
-    await this.#run(host, writeCommand(this.#root, plan.files), limits.joinMs, signal);
-    const join = joinCommand(this.#root, planned.path, String(limits.ioTimeoutS), plan.createsLeases);
-    await this.#run(host, join, limits.joinMs, signal);
+    await this.#installer(host).write(plan.files, signal);
+    await this.#installer(host).join({ path: planned.path, ioTimeoutS: limits.ioTimeoutS }, plan.createsLeases, signal);
     return await this.#setupOf(host, planned, signal);
   }
 
   async #undo(host: HostName, dryRun: boolean, signal: AbortSignal): Promise<LeaseSetup> {
-    const undo = async (): Promise<string> =>
-      await this.#run(host, undoCommand(this.#root, dryRun), limits.undoMs, signal);
-    const answer = await (dryRun ? undo() : this.#options.leases.leave(host, undo));
+    const undo = async (): Promise<LeaseSetup["changes"]> => await this.#installer(host).undo(dryRun, signal);
+    const changes = await (dryRun ? undo() : this.#options.leases.leave(host, undo));
     if (!dryRun) this.#given.delete(host);
-    const changes = answer.split("\n").flatMap((line) => {
-      const [file = "", before = "", after] = line.split(" ");
-      const text = (encoded: string): string => Buffer.from(encoded, "base64").toString();
-      return file.startsWith("/")
-        ? [{ file, before: text(before), after: after === undefined ? null : text(after) }]
-        : [];
-    });
     return { ...nothing(host), changes };
   }
 
@@ -147,15 +118,15 @@ export class LeaseSetups {
     if (lease === undefined) throw refused(host, ["the host has no lease"]);
     const setup: LeaseSetup = { ...nothing(host), state: "ready", why: lease.problem };
     if (dryRun) return setup;
-    const bootId = await this.#run(host, bootIdCommand, limits.joinMs, signal);
-    await this.#run(host, tryWatchdogCommand(this.#root), limits.joinMs, signal);
+    const installer = this.#installer(host);
+    const bootId = await installer.tryWatchdog(signal);
     const beganMs = world.clock.nowMs();
-    const untilMs = beganMs + trialS * 1_000;
+    const untilMs = beganMs + watchdogTrialS * 1_000;
     let answeredMs = beganMs;
     let missed = 0;
     while (answeredMs < untilMs) {
       const bounded = AbortSignal.any([signal, world.clock.deadline(sharedLimits.shellMs)]);
-      const answer = await this.#run(host, bootIdCommand, sharedLimits.shellMs, bounded).catch(() => undefined);
+      const answer = await installer.bootId(bounded).catch(() => undefined);
       signal.throwIfAborted();
       missed = answer === undefined ? missed + 1 : 0;
       if (answer === bootId) answeredMs = world.clock.nowMs();
@@ -167,7 +138,7 @@ export class LeaseSetups {
       await world.clock.sleep(limits.watchdogPollMs, signal);
     }
     throw refused(host, [
-      `its watchdog did not reset it within ${trialS} s, so its lease is no proof. Reboot the host to start wdmd and sanlock again`,
+      `its watchdog did not reset it within ${watchdogTrialS} s, so its lease is no proof. Reboot the host to start wdmd and sanlock again`,
     ]);
   }
 
@@ -177,10 +148,10 @@ export class LeaseSetups {
     const path = given ?? known.find((lease) => lease.path !== undefined)?.path;
     if (path === undefined)
       throw refused(host, ["name the storage for the leases, which all hosts share: --path /dev/vg/leases"]);
-    const survey = leaseSurveyIn(await this.#run(host, surveyCommand(this.#root, path), limits.joinMs, signal));
-    if (survey === undefined) throw refused(host, ["the answer of the host is incomplete"]);
-    const number = this.#numberOf(host, keptNumber(survey));
-    return { path, plan: planLease(survey, { number, path, ioTimeoutS: limits.ioTimeoutS, others }) };
+    const installer = this.#installer(host);
+    const survey = await installer.survey(path, signal);
+    const settings = { number: this.#numberOf(host, survey.configuredNumber), path, ioTimeoutS: limits.ioTimeoutS };
+    return { path, plan: planLease(survey, { ...settings, others }, installer.filesFor(survey, settings)) };
   }
 
   /** Two hosts with the same number could not both join. */
@@ -212,27 +183,22 @@ export class LeaseSetups {
   }
 
   async #heldLease(host: HostName, signal: AbortSignal): Promise<HostLease | undefined> {
-    this.#shell(host);
+    this.#installer(host);
     const reading = await this.#options.leases.learnNow(host, signal).catch((error: unknown) => {
-      throw signal.aborted || error instanceof TrunklineError ? error : refused(host, [messageOf(error)]);
+      const isRefusal = !(error instanceof TrunklineError) || error.code === "host.failed";
+      throw signal.aborted || !isRefusal ? error : refused(host, [messageOf(error)]);
     });
     return reading?.state === "held" ? reading.own : undefined;
   }
 
-  async #run(host: HostName, command: readonly string[], timeoutMs: number, signal: AbortSignal): Promise<string> {
-    const answer = await this.#shell(host).run(command, { timeoutMs, signal });
-    if (answer.status !== 0) throw refused(host, [errorOutputOf(answer)]);
-    return answer.stdout;
-  }
-
-  #shell(host: HostName): HostShell {
+  #installer(host: HostName): LeaseInstaller {
     const { world } = this.#options;
     const declared = world.inventory.hosts.find(({ name }) => name === host);
     if (declared === undefined)
       throw new TrunklineError("host.unknown", `there is no host ${host}`, { details: { host } });
     // Lab hosts share the software and the watchdog of this machine.
     if (declared.software === "none") throw refused(host, ["the inventory excludes its software (software: none)"]);
-    const found = world.shell(host);
+    const found = world.leaseInstaller(host);
     if (found === undefined) throw refused(host, [noShell]);
     return found;
   }

@@ -1,43 +1,8 @@
 /** Decides whether a host can keep its lease on a file or block device. Pure. */
-
-export interface LeaseStorage {
-  /** `absent`: only the folder exists. The remaining fields then describe the folder. */
-  readonly kind: string;
-  readonly fileSystem: string;
-  /** `empty`, `lease`, `data` or `unreadable`. */
-  readonly content: string;
-  /** `UID:GID` of the user sanlock. undefined: the user does not exist before sanlock is installed. */
-  readonly user: string | undefined;
-  readonly owner: string;
-  readonly mode: string;
-  readonly canSanlockWrite: boolean;
-  readonly canRootWrite: boolean;
-  /** Only for block devices. */
-  readonly bytes: number | undefined;
-  /** Booleans of sanlock that are off, while SELinux enforces its policy. */
-  readonly forbidden: readonly string[];
-}
+import type { LeaseStorage } from "@trunkline/ports";
 
 const leaseBytes = 2 ** 20;
 const sharedFileSystems = /^(?:nfs4?|ceph|gfs2|ocfs2|fuse\.(?:glusterfs|ceph).*)$/;
-
-export function storageIn(lines: readonly string[], forbidden: readonly string[]): LeaseStorage {
-  const fields = new Map(
-    lines.map((line) => line.split(" ")).flatMap(([name, value]) => (value ? [[name, value]] : [])),
-  );
-  return {
-    kind: fields.get("kind") ?? "no-folder",
-    fileSystem: fields.get("fileSystem") ?? "an unknown file system",
-    content: fields.get("content") ?? "empty",
-    user: fields.get("user"),
-    owner: fields.get("owner") ?? "unknown",
-    mode: fields.get("mode") ?? "unknown",
-    canSanlockWrite: fields.has("writer"),
-    canRootWrite: fields.has("rootWrites"),
-    bytes: fields.has("bytes") ? Number(fields.get("bytes")) : undefined,
-    forbidden,
-  };
-}
 
 /** @param others hosts that already have a lease. */
 export function storageObstacle(storage: LeaseStorage, path: string, others: readonly string[]): string | undefined {

@@ -2,7 +2,9 @@ import { expect, it } from "vitest";
 import { known, unknown } from "@trunkline/migration";
 import type { MoveFacts, VlanProof } from "@trunkline/migration";
 import type { HostName, VmDescription } from "@trunkline/model";
-import type { HostShell, World } from "@trunkline/ports";
+import type { World } from "@trunkline/ports";
+import { shellPorts } from "../../../../adapters/src/host/shell-ports.ts";
+import type { HostShell } from "../../../../adapters/src/shell/host-shell.ts";
 import { scriptedWorld } from "../scripted-world.fixture.ts";
 import { broadcastsReceived } from "./broadcasts.ts";
 import { judgeBroadcasts } from "./reach.ts";
@@ -37,7 +39,7 @@ const shellOf = (isCarried: boolean): HostShell => ({
 async function resultAfter(before: VlanProof["isHeard"], isCarried: boolean) {
   const world: World = {
     ...hosts,
-    shell: () => shellOf(isCarried),
+    ...shellPorts(() => shellOf(isCarried)),
     hypervisor: (name: HostName) => ({
       ...hosts.hypervisor(name),
       describeVm: async () => arrived,

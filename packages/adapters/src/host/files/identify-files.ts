@@ -1,0 +1,128 @@
+/** Reads where a host stores images. Uses only plain words, which every login shell accepts, and changes nothing. */
+import { messageOf } from "@trunkline/model";
+import type { DeviceIds, ImageMount, ImageObservation, ImagePlace } from "@trunkline/model";
+import { sharedLimits, unidentified } from "@trunkline/ports";
+import { bootIdCommand, isAbsent, lastLine, neverRan } from "../../shell/commands.ts";
+import type { HostShell } from "../../shell/host-shell.ts";
+import { runAllowed } from "../../shell/privileges.ts";
+import { mountOf } from "./mounts.ts";
+
+export async function identifyFiles(
+  shell: HostShell,
+  paths: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly ImageObservation[]> {
+  try {
+    const [boot, ...places] = await Promise.all([
+      shell.run(bootIdCommand, { timeoutMs: sharedLimits.shellMs, signal }),
+      ...paths.map(async (path) => await placeOf(shell, path, signal)),
+    ]);
+    const bootId = boot.status === 0 && boot.stdout.trim() !== "" ? boot.stdout.trim() : undefined;
+    return places.map((place) => ({ bootId, place }));
+  } catch (error) {
+    return unidentified(paths, messageOf(error));
+  }
+}
+
+async function placeOf(shell: HostShell, path: string, signal: AbortSignal): Promise<ImagePlace> {
+  if (!path.startsWith("/")) return { kind: "unseen", why: "this kind of storage has no path" };
+  const answer = await runAllowed(shell, ["stat", "-L", "-c", "%d:%i:%s:%f:%t:%T:%Y", path], signal);
+  if (isAbsent(answer.stderr) && !neverRan.includes(answer.status))
+    return { kind: "absent", by: "no such file or directory" };
+  const [device = "", inode = "", bytes = "", mode = "", major = "", minor = "", modified] = answer.stdout
+    .trim()
+    .split(":");
+  if (answer.status !== 0 || minor === "") return { kind: "unseen", why: lastLine(answer.stderr) };
+  if ((Number.parseInt(mode, 16) & fileTypeBits) === blockDevice) {
+    const number = `${Number.parseInt(major, 16)}:${Number.parseInt(minor, 16)}`;
+    const ids = await idsOf(shell, path, number, signal);
+    return { kind: "device", number, ids };
+  }
+  const mount = await mountAt(shell, path, numberOf(device), signal);
+  const modifiedS = modified === undefined ? undefined : Number(modified);
+  return { kind: "file", device, inode, bytes: Number(bytes), modifiedS, mount };
+}
+
+/** File type in st_mode (inode(7)). */
+const fileTypeBits = 0o17_0000;
+const blockDevice = 0o06_0000;
+
+/** Converts a device number of stat(1) to the format of mountinfo (makedev(3) of glibc). */
+export function numberOf(device: string): string {
+  const value = BigInt(/^\d+$/.test(device) ? device : 0);
+  const major = ((value >> 8n) & 0xf_ffn) | ((value >> 32n) & ~0xf_ffn);
+  const minor = (value & 0xffn) | ((value >> 12n) & 0xff_ff_ff_00n);
+  return `${major}:${minor}`;
+}
+
+async function mountAt(
+  shell: HostShell,
+  path: string,
+  number: string,
+  signal: AbortSignal,
+): Promise<ImageMount | undefined> {
+  const options = { timeoutMs: sharedLimits.shellMs, signal };
+  const { stdout } = await shell.run(["grep", "-wF", number, "/proc/self/mountinfo"], options);
+  const mounts = stdout
+    .split("\n")
+    .flatMap((line) => mountOf(line) ?? [])
+    .filter(({ device }) => device === number);
+  // Mounts of one file system may have different root folders. Then its share has no single path.
+  const [first] = mounts;
+  if (first !== undefined) {
+    const { type, source = "" } = first;
+    const isOneShare = mounts.every(({ share }) => share === first.share);
+    return { type, source, ...(isOneShare && first.share !== undefined ? { share: first.share } : {}) };
+  }
+  // mountinfo does not list the device numbers of btrfs subvolumes.
+  const type = await shell.run(["stat", "-f", "-L", "-c", "%T", path], options);
+  return type.status === 0 ? { type: type.stdout.trim() } : undefined;
+}
+
+async function idsOf(
+  shell: HostShell,
+  path: string,
+  number: string,
+  signal: AbortSignal,
+): Promise<DeviceIds | undefined> {
+  const options = { timeoutMs: sharedLimits.shellMs, signal };
+  const folder = `/sys/dev/block/${number}`;
+  const [tree, own] = await Promise.all([
+    shell.run(["lsblk", "-s", "-n", "-P", "-o", "TYPE,WWN,PARTUUID", path], options),
+    shell.run(
+      ["grep", "-sH", ".", `${folder}/dm/uuid`, ...rbdNames.map((name) => `${folder}/device/${name}`)],
+      options,
+    ),
+  ]);
+  return deviceIds(tree.stdout, own.stdout);
+}
+
+/** Attributes of a mapped Ceph image (Documentation/ABI/testing/sysfs-bus-rbd). */
+const rbdNames = ["cluster_fsid", "pool_id", "image_id", "current_snap"];
+
+/** @param tree output of lsblk(8) for the device and all devices below it. @param own sysfs attributes, one `path:value` per line. */
+export function deviceIds(tree: string, own: string): DeviceIds | undefined {
+  const line = /^\/sys\/dev\/block\/[\d:]+\/(?:dm|device)\/([a-z_]+):(.*)$/gm;
+  const output = new Map([...own.matchAll(line)].map(([, name = "", value = ""]) => [name, value]));
+  const image = rbdNames.map((name) => output.get(name) ?? "");
+  if (image[0] !== "" && image[2] !== "") return { part: image.slice(1).join("/"), disks: [`Ceph ${image[0]}`] };
+  const rows = tree
+    .split("\n")
+    .filter((line) => line !== "")
+    .map((line) => {
+      const value = (name: string): string => new RegExp(`${name}="([^"]*)"`).exec(line)?.[1] ?? "";
+      return { type: value("TYPE"), wwn: value("WWN"), partition: value("PARTUUID") };
+    });
+  // The disks below an array or a replicated device do not identify it.
+  if (rows.some(({ type }) => !plainTypes.has(type))) return undefined;
+  const physical = rows.filter(({ type }) => type === "disk");
+  if (physical.length === 0 || physical.some(({ wwn }) => wwn === "")) return undefined;
+  const uuid = output.get("uuid") ?? "";
+  const part = uuid.startsWith("mpath-") ? "" : uuid;
+  return {
+    part: part === "" ? (rows[0]?.type === "part" ? (rows[0]?.partition ?? "") : "") : part,
+    disks: [...new Set(physical.map(({ wwn }) => wwn))].toSorted(),
+  };
+}
+
+const plainTypes = new Set(["disk", "part", "lvm", "mpath", "crypt"]);

@@ -1,0 +1,27 @@
+import { known } from "@trunkline/migration";
+import { expect, it } from "vitest";
+import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
+import { shellFiles } from "./shell-files.ts";
+import { shellStorage } from "./shell-storage.ts";
+
+const never = new AbortController().signal;
+const answering = (answer: Partial<ShellResult>): HostShell => ({
+  run: async () => ({ status: 0, stdout: "", stderr: "", ...answer }),
+});
+
+it("space that is reserved for root counts as used", async () => {
+  const spaceFor = async (stdout: string) => await shellStorage(answering({ stdout })).fileSystemSpace("/vms", never);
+  expect(await spaceFor("4096 1000 100\n")).toEqual(known({ capacityBytes: 4_096_000, freeBytes: 409_600 }));
+  expect(await spaceFor("stat: failed")).toMatchObject({ known: false });
+});
+
+it("a qemu-img that fails without a message does not prove that the image can be opened", async () => {
+  const opened = await shellFiles(answering({ status: 137 })).tryOpen("/vms/web1.qcow2", "qcow2", never);
+  expect(opened).toMatchObject({ known: false, why: expect.stringContaining("137") });
+});
+
+it("the mapped share of a qcow2 image comes from its clusters", async () => {
+  const stdout = JSON.stringify({ "total-clusters": 1_000, "allocated-clusters": 250 }, undefined, 4);
+  expect(await shellFiles(answering({ stdout })).mappedShare("/vms/web1.qcow2", never)).toEqual(known(0.25));
+  expect(await shellFiles(answering({ status: 1 })).mappedShare("/vms/a", never)).toMatchObject({ known: false });
+});

@@ -1,0 +1,112 @@
+import { known, unknown } from "@trunkline/migration";
+import type { Known } from "@trunkline/migration";
+import { messageOf } from "@trunkline/model";
+import { sharedLimits } from "@trunkline/ports";
+import type { HostFiles } from "@trunkline/ports";
+import { errorOutputOf, knownOr, lastLine, neverRan, runsCommands, unknownOnError } from "../../shell/commands.ts";
+import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
+import { runAllowed } from "../../shell/privileges.ts";
+import { identifyFiles } from "./identify-files.ts";
+import { shellMarkers } from "./markers.ts";
+
+const limits = {
+  /** Timeout in seconds for the checksum of a medium or template. Disks read 100 MB/s or more. */
+  briefChecksumS: 30,
+  longChecksumMs: 600_000,
+  flushImageMs: 300_000,
+  /** Limits the pause of a guest while its host flushes the definition. */
+  flushDefinitionsMs: 500,
+} as const;
+
+export function shellFiles(shell: HostShell): HostFiles {
+  const ask = async <Found>(
+    command: readonly string[],
+    signal: AbortSignal,
+    read: (answer: ShellResult) => Found | undefined,
+    timeoutMs?: number,
+  ): Promise<Known<Found>> =>
+    await unknownOnError(async () => {
+      const answer = await runAllowed(shell, command, signal, timeoutMs);
+      return knownOr(read(answer), answer);
+    });
+  return {
+    ...shellMarkers(shell),
+    identify: async (paths, signal) => await identifyFiles(shell, paths, signal),
+    aliases: async (path, candidates, signal) =>
+      await ask(["stat", "-L", "-c", "%d:%i %n", path, ...candidates], signal, ({ stdout }) => {
+        const inodes = inodesIn(stdout);
+        const own = inodes.get(path);
+        return own === undefined ? undefined : candidates.filter((other) => inodes.get(other) === own);
+      }),
+    isSymlink: async (path, signal) => {
+      const { status } = await shell.run(["test", "-L", path], { timeoutMs: sharedLimits.shellMs, signal });
+      return status === 0 || status === 1 ? status === 0 : undefined;
+    },
+    volumePath: async (pool, volume, signal) =>
+      await ask(["virsh", "-c", "qemu:///system", "vol-path", "--pool", pool, volume], signal, ({ status, stdout }) =>
+        status === 0 ? stdout.trim() : undefined,
+      ),
+    checksum: async (path, timeout, signal) => {
+      const brief = ["timeout", String(limits.briefChecksumS), "sha256sum", path];
+      const { status, stdout } = await (timeout === "brief"
+        ? runAllowed(shell, brief, signal, (limits.briefChecksumS + 1) * 1000)
+        : runAllowed(shell, ["sha256sum", path], signal, limits.longChecksumMs));
+      return status === 0 ? /^\\?([\da-f]{64})/.exec(stdout)?.[1] : undefined;
+    },
+    tryOpen: async (location, format, signal) => await tryOpen(shell, location, format, signal),
+    // Opens the file for writing, and writes nothing. QEMU then takes its locks, which fails while any host has them.
+    isLocked: async (path, signal) =>
+      await ask(["qemu-io", "-f", "raw", "-c", "quit", path], signal, ({ status, stderr }) => {
+        if (status === 0) return false;
+        return /Failed to (?:get .* lock|lock byte)/.test(stderr) ? true : undefined;
+      }),
+    mappedShare: async (path, signal) =>
+      await ask(["qemu-img", "check", "-U", "--output=json", path], signal, ({ stdout }) => mappedShareIn(stdout)),
+    flush: async (path, signal) => {
+      await runAllowed(shell, ["sync", path], signal, limits.flushImageMs);
+    },
+    flushDefinitions: async (signal) =>
+      await ask<true>(
+        ["sync", "/etc/libvirt/qemu"],
+        signal,
+        ({ status }) => (status === 0 ? true : undefined),
+        limits.flushDefinitionsMs,
+      ),
+  };
+}
+
+async function tryOpen(
+  shell: HostShell,
+  location: string,
+  format: string,
+  signal: AbortSignal,
+): Promise<Known<string | null>> {
+  try {
+    const command = ["qemu-img", "info", "-U", "-f", format, location];
+    const answer = await shell.run(command, { timeoutMs: sharedLimits.shellMs, signal });
+    if (answer.status === 0) return known(null);
+    const why = lastLine(answer.stderr);
+    // QEMU's user may have permissions that the login user lacks.
+    const isDenied = /permission denied|operation not permitted/i.test(why);
+    return why === "" || isDenied || neverRan.includes(answer.status) ? unknown(errorOutputOf(answer)) : known(why);
+  } catch (error) {
+    // qemu-img hangs if a storage network drops packets. If the host still runs commands, this counts as a failed access.
+    if (!(await runsCommands(shell, sharedLimits.shellMs, signal))) return unknown(messageOf(error));
+    return known(`no answer within ${sharedLimits.shellMs} ms`);
+  }
+}
+
+/** Parses lines such as `52:7 /vms/web 1.qcow2` into device and inode by path. */
+const inodesIn = (text: string): ReadonlyMap<string, string> =>
+  new Map(
+    text.split("\n").map((line) => {
+      const at = line.indexOf(" ");
+      return [line.slice(at + 1), line.slice(0, at)];
+    }),
+  );
+
+function mappedShareIn(text: string): number | undefined {
+  const countOf = (name: string): number => Number(new RegExp(`"${name}": (\\d+)`).exec(text)?.[1] ?? Number.NaN);
+  const share = countOf("allocated-clusters") / countOf("total-clusters");
+  return Number.isFinite(share) ? share : undefined;
+}

@@ -1,0 +1,70 @@
+/** The files belong to QEMU, so the commands may need root. They work with BusyBox. */
+import { gzipSync } from "node:zlib";
+import type { VmId } from "@trunkline/model";
+import { sharedLimits } from "@trunkline/ports";
+import type { FirmwareFiles } from "@trunkline/ports";
+import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
+import { runAllowed } from "../../shell/privileges.ts";
+
+export function shellFirmware(shell: HostShell): FirmwareFiles {
+  const run = async (command: readonly string[], signal: AbortSignal, input?: string): Promise<ShellResult> =>
+    await runAllowed(shell, command, signal, sharedLimits.questionMs, input);
+  return {
+    readUefiVariables: async (path, signal) => {
+      const { status, stdout, stderr } = await run(["base64", "-w", "0", path], signal);
+      if (status === 0) return { kind: "read", base64: stdout.trim() };
+      const why = stderr.trim() || `${path} cannot be read`;
+      return { kind: why.endsWith("No such file or directory") ? "absent" : "failed", why };
+    },
+    writeUefiVariables: async ({ path, base64 }, signal) => {
+      // The file has 512 KiB, mostly zeros. Compressed, it fits into a command-line argument.
+      const packed = gzipSync(Buffer.from(base64, "base64")).toString("base64");
+      return problemOf(await run(["sh", "-c", write, "sh", packed, path], signal));
+    },
+    readTpmState: async (vm, signal) => {
+      const answer = await run(["sh", "-c", pack, "sh", tpmFolder(vm)], signal);
+      const [why, base64] = [problemOf(answer), answer.stdout.trim()];
+      if (why !== null) return { kind: "failed", why };
+      return base64 === "" ? { kind: "absent", why: `${tpmFolder(vm)} does not exist` } : { kind: "read", base64 };
+    },
+    writeTpmState: async (vm, base64, signal) =>
+      problemOf(await run(["sh", "-c", unpack, "sh", tpmFolder(vm)], signal, base64)),
+  };
+}
+
+const problemOf = ({ status, stderr }: ShellResult): string | null =>
+  status === 0 ? null : stderr.trim() || `exit status ${status}`;
+
+const write = `umask 077
+printf %s "$1" | base64 -d | gzip -d > "$2.new" || exit
+if cmp -s "$2.new" "$2"; then
+  rm "$2.new"
+  exit
+fi
+if [ -e "$2" ]; then
+  n=1
+  while [ -e "$2.~$n~" ]; do n=$((n + 1)); done
+  mv "$2" "$2.~$n~" || exit
+fi
+mv "$2.new" "$2"`;
+
+/** libvirt's default folder for system VMs (qemu_conf.c, swtpmStorageDir). */
+const tpmFolder = (vm: VmId): string => `/var/lib/libvirt/swtpm/${vm}`;
+
+/** The first tar shows whether everything can be read, because a pipe hides its status. */
+const pack = `[ -e "$1" ] || { ls -d "$1/.." >/dev/null; exit; }
+tar -C "$1" -cf /dev/null . && tar -C "$1" -czf - . | base64 -w 0`;
+
+const unpack = `umask 077
+rm -rf "$1.new"
+mkdir -p "$1.new" && base64 -d | tar -C "$1.new" -xpzf - || exit
+if diff -r "$1.new" "$1" >/dev/null 2>&1; then
+  rm -rf "$1.new"
+  exit
+fi
+if [ -e "$1" ]; then
+  n=1
+  while [ -e "$1.~$n~" ]; do n=$((n + 1)); done
+  mv "$1" "$1.~$n~" || exit
+fi
+mv "$1.new" "$1"`;

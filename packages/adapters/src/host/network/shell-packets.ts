@@ -1,0 +1,22 @@
+import { sharedLimits } from "@trunkline/ports";
+import type { HostPackets } from "@trunkline/ports";
+import { inSystemPath } from "../../shell/commands.ts";
+import type { HostShell } from "../../shell/host-shell.ts";
+import { runNetworkTool } from "../../shell/privileges.ts";
+import { captureFrame } from "./capture-frame.ts";
+import { shellPing } from "./ping.ts";
+import { sendReverseArp } from "./send-frames.ts";
+import { isPortOpen } from "./tcp-port.ts";
+
+export const shellPackets = (shell: HostShell): HostPackets => ({
+  ...shellPing(shell),
+  isPortOpen: async (address, port, timeout, signal) =>
+    await isPortOpen(shell, address, port, signal, timeout === "brief"),
+  captureFrame: async (request, signal) => await captureFrame(shell, request, signal),
+  sendReverseArp: async (frames, signal) => await sendReverseArp(shell, frames, signal),
+  // `arping -D` of iputils sends ARP probes.
+  sendArpProbes: async (device, address, signal) => {
+    const command = inSystemPath(["arping", "-D", "-c", "2", "-w", "2", "-I", device, address]);
+    await runNetworkTool(shell, command, { timeoutMs: sharedLimits.shellMs, signal });
+  },
+});

@@ -1,0 +1,41 @@
+import { known } from "@trunkline/migration";
+import { sharedLimits } from "@trunkline/ports";
+import type { HostProcesses } from "@trunkline/ports";
+import { askShell, knownOr, unknownOnError } from "../../shell/commands.ts";
+import type { HostShell } from "../../shell/host-shell.ts";
+import { servicesCommand, servicesIn } from "./services.ts";
+
+export const shellProcesses = (shell: HostShell): HostProcesses => ({
+  qemuPid: async (vm, signal) =>
+    await unknownOnError(async () => {
+      const answer = await shell.run(["ps", "-e", "-ww", "-o", "pid,args"], {
+        timeoutMs: sharedLimits.shellMs,
+        signal,
+      });
+      const line = answer.stdout.split("\n").find((one) => one.includes(`-uuid ${vm} `));
+      if (line === undefined && answer.status === 0) return known(undefined);
+      return knownOr(line === undefined ? undefined : Number.parseInt(line, 10), answer);
+    }),
+  // libvirt writes the file when it starts the VM's process.
+  vmStartTimes: async (signal) => {
+    const command = ["find", "/run/libvirt/qemu", "-maxdepth", "1", "-name", "*.pid", "-printf", "%T@ %f\\n"];
+    return await askShell(shell, command, signal, ({ status, stdout }) =>
+      status === 0 ? startTimesIn(stdout) : undefined,
+    );
+  },
+  services: async (signal) =>
+    await unknownOnError(async () =>
+      servicesIn(await shell.run(servicesCommand, { timeoutMs: sharedLimits.shellMs, signal })),
+    ),
+});
+
+function startTimesIn(stdout: string): ReadonlyMap<string, string> {
+  return new Map(
+    stdout.split("\n").flatMap((line) => {
+      const [, seconds, name] = /^(\d+)(?:\.\d+)? (.+)\.pid$/.exec(line) ?? [];
+      return seconds === undefined || name === undefined
+        ? []
+        : [[name, new Date(Number(seconds) * 1_000).toISOString()] as const];
+    }),
+  );
+}

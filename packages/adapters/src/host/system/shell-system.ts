@@ -1,0 +1,66 @@
+import { known, unknown } from "@trunkline/migration";
+import type { Known } from "@trunkline/migration";
+import { defaultMigrationPort, sharedLimits } from "@trunkline/ports";
+import type { OperatingSystem, QemuConfig } from "@trunkline/ports";
+import { askShell, lastLine, runsCommands, unknownOnError } from "../../shell/commands.ts";
+import type { HostShell } from "../../shell/host-shell.ts";
+import { runAllowed } from "../../shell/privileges.ts";
+import { readResources } from "./resources.ts";
+import { readSystemProfile } from "./system-profile.ts";
+
+export const shellSystem = (shell: HostShell): OperatingSystem => ({
+  responds: async (signal) => await runsCommands(shell, sharedLimits.hostAnswerMs, signal),
+  uptimeS: async (signal) => await askShell(shell, ["cat", "/proc/uptime"], signal, ({ stdout }) => secondsIn(stdout)),
+  resources: async (request, signal) => await readResources(shell, request, signal),
+  qemuConfig: async (signal) => await qemuConfigOf(shell, signal),
+  firstMigrationPort: async (signal) =>
+    await unknownOnError(async () => {
+      const command = ["grep", "-E", "^ *migration_port_min *=", "/etc/libvirt/qemu.conf"];
+      const { stdout } = await shell.run(command, { timeoutMs: sharedLimits.shellMs, signal });
+      return known(Number(/= *(\d+)/.exec(stdout)?.[1] ?? defaultMigrationPort));
+    }),
+  userfaultfd: async (signal) => await userfaultfdOf(shell, signal),
+  profile: async (signal) => await readSystemProfile(shell, signal),
+});
+
+/** Parses the first number of /proc/uptime, see proc(5). */
+function secondsIn(stdout: string): number | undefined {
+  const [text = ""] = stdout.split(" ");
+  return /^\d+(\.\d+)?$/.test(text) ? Number(text) : undefined;
+}
+
+/** Root may always use userfaultfd(2). */
+async function userfaultfdOf(shell: HostShell, signal: AbortSignal): ReturnType<OperatingSystem["userfaultfd"]> {
+  const [setting, device, config] = await Promise.all([
+    askShell(
+      shell,
+      ["cat", "/proc/sys/vm/unprivileged_userfaultfd"],
+      signal,
+      ({ stdout }) => stdout.trim() || undefined,
+    ),
+    askShell(shell, ["test", "-e", "/dev/userfaultfd"], signal, ({ status }) =>
+      status > 1 ? undefined : status === 0,
+    ),
+    qemuConfigOf(shell, signal),
+  ]);
+  if (!setting.known) return setting;
+  if (setting.value === "1" || (config.known && config.value.runsAsRoot)) return known("allowed");
+  if (!device.known) return device;
+  return known(device.value ? "by-device" : "denied");
+}
+
+const qemuConfigOf = async (shell: HostShell, signal: AbortSignal): Promise<Known<QemuConfig>> =>
+  await unknownOnError(async () => {
+    const { status, stdout, stderr } = await runAllowed(shell, ["cat", "/etc/libvirt/qemu.conf"], signal);
+    return status === 0 ? known(readQemuConfig(stdout)) : unknown(lastLine(stderr));
+  });
+
+export function readQemuConfig(text: string): QemuConfig {
+  const settings = text.replaceAll(/^\s*#.*$/gm, "");
+  const [, folders = ""] = /^\s*shared_filesystems\s*=\s*\[([^\]]*)\]/m.exec(settings) ?? [];
+  const [, user = ""] = /^\s*user\s*=\s*"([^"]*)"/m.exec(settings) ?? [];
+  return {
+    sharedFolders: [...folders.matchAll(/"([^"]+)"/g)].flatMap(([, folder]) => folder ?? []),
+    runsAsRoot: user === "root" || user === "+0" || user === "0",
+  };
+}

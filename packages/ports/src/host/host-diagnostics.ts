@@ -1,0 +1,18 @@
+/** Checks whether one host is set up as Trunkline needs it. Changes nothing. */
+import type { Known } from "@trunkline/migration";
+
+export type PingAccess = { readonly kind: "allowed" | "missing" } | { readonly kind: "denied"; readonly why: string };
+
+export type RootAccess =
+  | { readonly kind: "root" }
+  | { readonly kind: "granted"; readonly user: string }
+  | { readonly kind: "denied"; readonly user: string; readonly why: string };
+
+export interface HostDiagnostics {
+  hasAddress(address: string, signal: AbortSignal): Promise<Known<boolean>>;
+  /** Returns the proven difference to the clock of this machine. The duration of the query does not count. */
+  clockSkewMs(signal: AbortSignal): Promise<Known<number>>;
+  pingAccess(signal: AbortSignal): Promise<Known<PingAccess>>;
+  /** Returns whether the login user is root, or may act as root without a password. */
+  rootAccess(signal: AbortSignal): Promise<Known<RootAccess>>;
+}

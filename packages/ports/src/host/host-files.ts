@@ -1,0 +1,52 @@
+/** Identifies and tests the disk images of one host. Only the methods for markers create or remove a file. */
+import type { Known } from "@trunkline/migration";
+import type { ImageObservation } from "@trunkline/model";
+
+export interface MarkerReading {
+  /** Undefined if the host has no permission to look for the marker. */
+  readonly isFound: boolean | undefined;
+  readonly inode?: string;
+}
+
+export interface HostFiles {
+  /** Returns one observation for each path, and follows symbolic links. Never rejects: the place is then `unseen`. */
+  identify(paths: readonly string[], signal: AbortSignal): Promise<readonly ImageObservation[]>;
+  /** Returns the candidates that lead to the same inode as `path`. */
+  aliases(path: string, candidates: readonly string[], signal: AbortSignal): Promise<Known<readonly string[]>>;
+  /** Returns undefined if the test fails. */
+  isSymlink(path: string, signal: AbortSignal): Promise<boolean | undefined>;
+  /** Returns the path of a volume in a storage pool of libvirt. */
+  volumePath(pool: string, volume: string, signal: AbortSignal): Promise<Known<string>>;
+  /**
+   * Returns undefined if the file cannot be read.
+   * @param patience `brief` gives up after 30 s, which is enough for a medium or a template. `long` waits ten minutes.
+   */
+  checksum(path: string, timeout: "brief" | "long", signal: AbortSignal): Promise<string | undefined>;
+  /**
+   * Opens an image read-only and without a lock, so a VM on another host may write to it meanwhile.
+   * @param location a path, or a URI of QEMU such as `iscsi://…`.
+   * @returns why the image cannot be opened; null if it can.
+   */
+  tryOpen(location: string, format: string, signal: AbortSignal): Promise<Known<string | null>>;
+  /** True if QEMU on any host has the file open, also as a backing image. */
+  isLocked(path: string, signal: AbortSignal): Promise<Known<boolean>>;
+  /** Returns the share of the disk that a qcow2 image maps, with or without data: 0 to 1. */
+  mappedShare(path: string, signal: AbortSignal): Promise<Known<number>>;
+  /** Writes the cached data of a file to its storage. */
+  flush(path: string, signal: AbortSignal): Promise<void>;
+  /** Writes libvirt's folder of VM definitions to disk. Gives up soon, because a paused guest waits for it. */
+  flushDefinitions(signal: AbortSignal): Promise<Known<true>>;
+  /**
+   * Creates an empty file with a random name. Another host that finds this marker shares the folder.
+   * @returns its path; undefined if the host may not write there.
+   */
+  createMarker(folder: string, signal: AbortSignal): Promise<string | undefined>;
+  /** Tries for some seconds, because clients of a shared file system may see a new file late. */
+  findMarker(path: string, signal: AbortSignal): Promise<MarkerReading>;
+  /** Cannot be aborted, so that no marker remains. @param path a result of `createMarker`. */
+  removeMarker(path: string): Promise<void>;
+}
+
+/** The observations of a host that could not be asked. */
+export const unidentified = (paths: readonly string[], why: string): readonly ImageObservation[] =>
+  paths.map(() => ({ bootId: undefined, place: { kind: "unseen", why } }));

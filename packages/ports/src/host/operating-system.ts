@@ -1,0 +1,72 @@
+/** Reads the state and the settings of one host's operating system. Changes nothing. */
+import { unknown } from "@trunkline/migration";
+import type { HostSettings, Known, MoveFacts, Virtiofsd } from "@trunkline/migration";
+import type { HostProfile } from "@trunkline/model";
+
+export interface ResourceFacts {
+  /** Includes the caches that Linux and ZFS can free at once, which libvirt does not report. */
+  readonly availableMiB: Known<number>;
+  /** Folders of libvirt on full file systems, where libvirt could not start a VM. */
+  readonly fullFolders: Known<readonly string[]>;
+  readonly listening: MoveFacts["targetListening"];
+  /** The vsock addresses of all QEMU processes. */
+  readonly vsockIds: Known<readonly number[]>;
+}
+
+export interface ResourceRequest {
+  readonly facts: readonly (keyof ResourceFacts)[];
+  /** Absolute paths of files or folders. */
+  readonly paths: readonly string[];
+  /** Absolute paths of virtiofsd programs, which the host runs to learn their capabilities. */
+  readonly virtiofsds: readonly string[];
+}
+
+export type PathStatus = { readonly exists: true; readonly bytes: number | undefined } | { readonly exists: false };
+
+/** Contains the requested facts, an entry for each path, and an entry for each virtiofsd. */
+export interface HostResources extends Partial<ResourceFacts> {
+  readonly paths: ReadonlyMap<string, Known<PathStatus>>;
+  readonly virtiofsds: readonly Known<Virtiofsd>[];
+}
+
+/** Settings of libvirt's qemu.conf. */
+export interface QemuConfig {
+  readonly sharedFolders: readonly string[];
+  readonly runsAsRoot: boolean;
+}
+
+/** libvirt's first migration port by default (qemu.conf, migration_port_min). */
+export const defaultMigrationPort = 49_152;
+
+export type SystemProfile = Pick<HostProfile, "user" | "network" | "openVSwitch" | "sharedStorage" | "power">;
+
+export interface OperatingSystem {
+  /** True proves that the host is alive. False proves nothing. Never rejects. */
+  responds(signal: AbortSignal): Promise<boolean>;
+  uptimeS(signal: AbortSignal): Promise<Known<number>>;
+  /** Reads what a VM needs on a host in one round trip, because sshd limits parallel sessions. Never rejects. */
+  resources(request: ResourceRequest, signal: AbortSignal): Promise<HostResources>;
+  qemuConfig(signal: AbortSignal): Promise<Known<QemuConfig>>;
+  /** Returns the first TCP port on which QEMU accepts migrations. */
+  firstMigrationPort(signal: AbortSignal): Promise<Known<number>>;
+  /** Returns whether QEMU may use userfaultfd(2), which post-copy needs. */
+  userfaultfd(signal: AbortSignal): Promise<NonNullable<HostSettings["userfaultfd"]>>;
+  /** Discovers a new host. Never rejects. */
+  profile(signal: AbortSignal): Promise<SystemProfile>;
+}
+
+/** The resources of a host that could not be asked. */
+export function unknownResources({ facts, paths, virtiofsds }: ResourceRequest, why: string): HostResources {
+  const answer = unknown(why);
+  return {
+    ...Object.fromEntries(facts.map((fact) => [fact, answer])),
+    paths: new Map(paths.map((path) => [path, answer])),
+    virtiofsds: virtiofsds.map(() => answer),
+  };
+}
+
+/** The profile of a host that could not be asked. */
+export function unknownProfile(why: string): SystemProfile {
+  const answer = { known: false, why } as const;
+  return { user: answer, network: answer, openVSwitch: answer, sharedStorage: answer, power: answer };
+}

@@ -1,0 +1,138 @@
+import { known, unknown } from "@trunkline/migration";
+import { messageOf } from "@trunkline/model";
+import type { ImageMount, ImagePlace } from "@trunkline/model";
+import { unidentified } from "@trunkline/ports";
+import type { FirmwareFiles, HostFiles, HostStorage } from "@trunkline/ports";
+import type { Host } from "../../host/host.ts";
+import { folderOf, poolKind, poolNameOf, poolsOf } from "../../host/storage.ts";
+import type { DiskImage } from "../../host/storage.ts";
+import { notSimulated } from "./host-line.ts";
+import type { HostLine } from "./host-line.ts";
+
+export const simulatedFiles = (line: HostLine): HostFiles => ({
+  identify: async (paths, signal) => {
+    try {
+      const host = await line.reach(signal);
+      const places = paths.map((path) => placeOf(host, path));
+      // A real host reads the mount of a file in a second round trip.
+      if (places.some(({ kind }) => kind === "file")) await line.reach(signal);
+      return places.map((place) => ({ bootId: host.name, place }));
+    } catch (error) {
+      return unidentified(paths, messageOf(error));
+    }
+  },
+  aliases: async (path, candidates, signal) =>
+    await line.ask(signal, (host) => {
+      const image = imageAt(host, path);
+      if (image === undefined) return unknown(missing(path));
+      return known(candidates.filter((other) => imageAt(host, other) === image));
+    }),
+  isSymlink: async (_path, signal) => {
+    await line.reach(signal);
+    return false;
+  },
+  volumePath: async (_pool, _volume, signal) => await line.lacks("disks of the type volume", signal),
+  checksum: async (path, _patience, signal) => {
+    const image = imageAt(await line.reach(signal), path);
+    return image && `${image.holds}@${image.writtenMs}`;
+  },
+  tryOpen: async (location, _format, signal) =>
+    await line.ask(signal, (host) => known(imageAt(host, location) === undefined ? missing(location) : null)),
+  isLocked: async (path, signal) =>
+    await line.ask(signal, (host) => {
+      const image = imageAt(host, path);
+      return image === undefined ? unknown(missing(path)) : known(host.shared.disks.isOpen(image));
+    }),
+  mappedShare: async (_path, signal) => await line.lacks("preallocated images", signal),
+  flush: async (_path, signal) => {
+    await line.reach(signal);
+  },
+  flushDefinitions: async (signal) =>
+    await line.ask<true>(signal, (host) => {
+      host.syncDefinitions();
+      return known(true);
+    }),
+  createMarker: async (folder, signal) => {
+    const { shared, spec } = await line.reach(signal);
+    return shared.storage.addMarker(spec, folder);
+  },
+  findMarker: async (path, signal) => {
+    const { shared, spec } = await line.reach(signal);
+    const inode = shared.storage.markerInode(spec, path);
+    return inode === undefined ? { isFound: false } : { isFound: true, inode: String(inode) };
+  },
+  removeMarker: async (path) => {
+    const { shared, spec } = await line.reach(new AbortController().signal);
+    shared.storage.removeMarker(spec, path);
+  },
+});
+
+export const simulatedStorage = (line: HostLine): HostStorage => ({
+  fileSystemId: async (folder, signal) =>
+    await line.ask(signal, (host) => {
+      const place = placeOf(host, folder);
+      return place.kind === "file" ? known(place.device) : unknown(missing(folder));
+    }),
+  fileSystemSpace: async (folder, signal) =>
+    await line.ask(signal, (host) => {
+      if (placeOf(host, folder).kind !== "file") return unknown(missing(folder));
+      const { capacityBytes, availableBytes } = host.shared.storage.room(host.spec, poolNameOf(folder));
+      return known({ capacityBytes, freeBytes: availableBytes });
+    }),
+  volumeGroup: async (_name, signal) => await line.lacks("volume groups", signal),
+  deviceBytes: async (_path, signal) => await line.lacks("block devices", signal),
+  signatures: async (_path, signal) => await line.lacks("block devices", signal),
+});
+
+export function simulatedFirmware(line: HostLine): FirmwareFiles {
+  const refuse = async (signal: AbortSignal): Promise<string> => {
+    await line.reach(signal);
+    return notSimulated("firmware files");
+  };
+  return {
+    readUefiVariables: async (_path, signal) => ({ kind: "absent", why: await refuse(signal) }),
+    writeUefiVariables: async (_variables, signal) => await refuse(signal),
+    readTpmState: async (_vm, signal) => ({ kind: "absent", why: await refuse(signal) }),
+    writeTpmState: async (_vm, _base64, signal) => await refuse(signal),
+  };
+}
+
+const imageAt = ({ shared, spec }: Host, path: string): DiskImage | undefined => shared.storage.find(spec, path);
+
+const missing = (path: string): string => `${path} does not exist`;
+
+function placeOf(host: Host, path: string): ImagePlace {
+  if (!path.startsWith("/")) return { kind: "unseen", why: "this kind of storage has no path" };
+  const fileSystem = fileSystemOf(host, poolNameOf(path));
+  const image = imageAt(host, path);
+  if (fileSystem === undefined || (image === undefined && path.split("/").length > poolDepth))
+    return { kind: "absent", by: "no such file or directory" };
+  const modifiedS = Math.floor((image?.writtenMs ?? 0) / 1_000);
+  return { kind: "file", ...fileSystem, inode: String(image?.inode ?? folderInode), bytes: 0, modifiedS };
+}
+
+/** Each pool has a file system of its own: a share of one NFS server, or a disk of the host. */
+function fileSystemOf(
+  { spec }: Host,
+  pool: string,
+): { readonly device: string; readonly mount: ImageMount } | undefined {
+  const folder = folderOf(pool);
+  const at = poolsOf(spec).indexOf(pool);
+  switch (poolKind(spec, folder)) {
+    case "shared":
+      return {
+        device: String(firstShare + at),
+        mount: { type: "nfs4", source: `nas:${folder}`, share: `NFS nas:${folder}` },
+      };
+    case "local":
+      return { device: String(firstDisk + at), mount: { type: "ext4", source: `/dev/disk${at}` } };
+    case undefined:
+      return undefined;
+  }
+}
+
+/** Device numbers. */
+const firstShare = 52;
+const firstDisk = 2_048;
+const folderInode = 2;
+const poolDepth = 3;

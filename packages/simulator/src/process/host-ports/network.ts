@@ -1,0 +1,62 @@
+import { known } from "@trunkline/migration";
+import type { Known } from "@trunkline/migration";
+import { TrunklineError } from "@trunkline/model";
+import type { HostLink, HostPackets, NetworkReader, PingRoute } from "@trunkline/ports";
+import type { Host } from "../../host/host.ts";
+import { notSimulated } from "./host-line.ts";
+import type { HostLine } from "./host-line.ts";
+
+/** Bridges, MAC tables and counters of simulated hosts belong to their virtual switch. */
+export const simulatedNetwork = (line: HostLine): NetworkReader => ({
+  links: async (signal) => linksOf(await line.reach(signal)),
+  configuration: async (signal) => {
+    await line.reach(signal);
+    throw new TrunklineError("host.failed", notSimulated("addresses besides those of the inventory"));
+  },
+  openVSwitchBridges: async (signal) => await line.lacks("bridges besides those of their virtual switch", signal),
+  macAddress: async (_device, signal) => await line.lacks("MAC addresses", signal),
+  macTable: async (_bridge, signal) => await line.lacks("Linux bridges", signal),
+  counters: async (signal) => {
+    await line.reach(signal);
+    return [];
+  },
+  maxTcpWindowBytes: async (_side, signal) => await line.lacks("TCP settings", signal),
+});
+
+export function simulatedPackets(line: HostLine): HostPackets {
+  const reaches = async ({ to }: PingRoute, signal: AbortSignal): Promise<Known<boolean>> =>
+    await line.ask(signal, ({ name, spec, shared }) => {
+      const other = line.hosts().find((candidate) => candidate.spec.migration?.address === to);
+      return known(other?.power === "on" && shared.network.reaches(name, other.name, spec.migration?.vlan ?? 0));
+    });
+  return {
+    ping: async (route, _count, signal) => ({ reaches: await reaches(route, signal) }),
+    isAlive: reaches,
+    dropsSilently: async (_route, _mtu, signal) => await line.lacks("limit on the size of packets", signal),
+    isPortOpen: async (_address, _port, _patience, signal) => await line.lacks("TCP ports", signal),
+    captureFrame: async (_request, signal) => {
+      const answer = await line.lacks("packet capture", signal);
+      signal.throwIfAborted();
+      return answer;
+    },
+    sendReverseArp: async (_frames, signal) => await line.lacks("raw sockets", signal),
+    sendArpProbes: async (_device, _address, signal) => {
+      await line.reach(signal);
+    },
+    pingAllNodes: async (_device, signal) => {
+      await line.reach(signal);
+    },
+  };
+}
+
+function linksOf({ name: device, shared: { network } }: Host): readonly HostLink[] {
+  return (network.devices.get(device)?.bridges ?? []).flatMap(({ mtu, ports }) =>
+    ports.map(({ name }): HostLink => {
+      const cables = network.links.filter(({ a, b }) =>
+        [a, b].some((end) => end.device === device && end.port === name),
+      );
+      const isUp = cables.length === 0 || cables.some((cable) => cable.isUp);
+      return { name, mtu, isUp, isVlanAware: false, kind: name.startsWith("vnet") ? "tun" : undefined };
+    }),
+  );
+}
