@@ -21,7 +21,11 @@ const folder = mkdtempSync(join(tmpdir(), "tl-sleep-"));
 const state = join(folder, "state");
 const vms = ["vm1", "vm2", "vm3"] as const;
 const sleepers = ["h1", "h2"] as const;
-/** Measured demand: three idle guests need 0.3 to 0.6 of a host together, and three busy guests need at least 0.8. */
+/**
+ * Demand includes the time that a guest waits for a processor. So three busy guests demand three threads on any machine.
+ * Three idle guests demand half a thread, and more on a busy machine.
+ */
+const cpuThreads = 3;
 const power = { automation: "automatic", lowRatio: 0.4, highRatio: 0.7, sleepWindowMs: 10_000, intervalMs: 2_000 };
 const otherSettings = { failoverHosts: 0, sleepsPerDay: 48, wakeMs: 20_000 };
 const lowLoad = { bufferMiB: 8, workingSetMiB: 4, rateMiBps: 1 } as const;
@@ -59,6 +63,14 @@ async function testWake(host: string): Promise<unknown> {
   return json;
 }
 
+/** A timeout quotes the reason why the host stays awake. */
+async function fallsAsleep(host: string): Promise<void> {
+  await until(async () => lab.hostPower(host) === "off").catch(async (error: unknown) => {
+    const { stdout } = await new RunningCommand(["--state", state, "dpm", "explain", host]).ended;
+    throw new Error(`${host} stays awake: ${stdout.replaceAll(/\s+/g, " ")}`, { cause: error });
+  });
+}
+
 describe.skipIf(!isRoot)("hosts that are not needed", () => {
   beforeAll(async () => {
     await labUp({ name, topology: "three-hosts-bmc" });
@@ -66,9 +78,11 @@ describe.skipIf(!isRoot)("hosts that are not needed", () => {
     for (const vm of vms) await lab.loadGuest(vm, lowLoad);
     const inventory = lab.inventory();
     // The second host prefers IPMI.
-    const hosts = inventory.hosts.map((host) =>
-      host.name === "h2" ? { ...host, power: (host.power ?? []).toReversed() } : host,
-    );
+    const hosts = inventory.hosts.map((host) => ({
+      ...host,
+      cpuThreads,
+      power: host.name === "h2" ? host.power?.toReversed() : host.power,
+    }));
     const [file, config] = [join(folder, "inventory.yaml"), join(folder, "config.json")];
     writeFileSync(file, stringify({ ...inventory, hosts }));
     writeFileSync(config, JSON.stringify({ power: { ...power, ...otherSettings }, balance }));
@@ -92,7 +106,7 @@ describe.skipIf(!isRoot)("hosts that are not needed", () => {
       const json = await testWake(host);
       expect(json).toMatchObject({ host: { lastExit: { outcome: "succeeded", method } } });
     }
-    await until(async () => sleepers.every((host) => lab.hostPower(host) === "off"));
+    for (const host of sleepers) await fallsAsleep(host);
     for (const vm of vms) expect(await copiesOf(vm)).toEqual(["h3"]);
     // The service reads the power state a little later.
     await until(async () => (await states()).join(" ") === "asleep asleep up");
