@@ -1,4 +1,3 @@
-import { TrunklineError } from "@trunkline/model";
 import type { ManagerAccess, ManagerLogin } from "@trunkline/model";
 import type { Clock, Manager, ManagerConnector } from "@trunkline/ports";
 import { connectHttps } from "./https.ts";
@@ -6,13 +5,11 @@ import type { Connect } from "./https.ts";
 import { identifyManager } from "./identify.ts";
 import { proxmoxManager } from "./proxmox/manager.ts";
 import { recordManager } from "./recording.ts";
+import { vsphereManager } from "./vsphere/manager.ts";
 
 export function managerConnector(clock: Clock): ManagerConnector {
-  const open = (access: ManagerAccess, login: ManagerLogin, connect: Connect): Manager => {
-    if (access.product !== "proxmox")
-      throw new TrunklineError("manager.unrecognised", `${access.url} is not Proxmox VE`);
-    return proxmoxManager(access, login, connect, clock);
-  };
+  const open = (access: ManagerAccess, login: ManagerLogin, connect: Connect): Manager =>
+    (access.product === "proxmox" ? proxmoxManager : vsphereManager)(access, login, connect, clock);
   return {
     identify: identifyManager,
     open: (access, login) => open(access, login, connectHttps),

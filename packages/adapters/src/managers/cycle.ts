@@ -1,7 +1,8 @@
 /** Parts of a reading that both products share. */
+import { createHash } from "node:crypto";
 import { setMaxListeners } from "node:events";
-import { grouped } from "@trunkline/model";
-import type { ManagedVm } from "@trunkline/model";
+import { grouped, vmId } from "@trunkline/model";
+import type { ManagedVm, VmId } from "@trunkline/model";
 import { unlessAborted } from "@trunkline/ports";
 import { managerLimits } from "./limits.ts";
 
@@ -47,6 +48,12 @@ export function withUniqueNames(vms: readonly ManagedVm[]): readonly ManagedVm[]
     return { ...vm, name };
   });
   return named.sort((left, right) => (left.name < right.name ? -1 : 1));
+}
+
+/** Returns a UUID of version 8 (RFC 9562) that depends only on the name. */
+export function derivedId(name: string): VmId {
+  const hex = createHash("sha256").update(name).digest("hex");
+  return vmId(`${hex.slice(0, 12)}8${hex.slice(13, 16)}8${hex.slice(17, 32)}`);
 }
 
 export const mebibytes = (bytes: number): number => Math.round(bytes / 2 ** 20);

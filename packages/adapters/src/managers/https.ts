@@ -13,6 +13,7 @@ export interface HttpRequest {
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
   readonly timeoutMs?: number;
+  readonly answerBytes?: number;
   /** The request has an effect. It gets a new connection, and is never repeated. */
   readonly hasEffect?: boolean;
 }
@@ -80,7 +81,7 @@ async function exchange(
   signal: AbortSignal,
 ): Promise<HttpAnswer> {
   signal.throwIfAborted();
-  const { method, path, body, timeoutMs = managerLimits.requestMs } = sent;
+  const { method, path, body, timeoutMs = managerLimits.requestMs, answerBytes = managerLimits.answerBytes } = sent;
   const length = body === undefined ? {} : { "content-length": String(Buffer.byteLength(body)) };
   const outgoing = request({ agent, method, path, headers: { host, ...sent.headers, ...length } });
   const { promise, resolve, reject } = withResolvers();
@@ -98,7 +99,7 @@ async function exchange(
   });
   outgoing.once("response", (response) => {
     const what = `${method} ${path.replace(/\?.*/, "")}`;
-    readAnswer(response, `the answer of ${host} to ${what}`).then(resolve, (cause: unknown) =>
+    readAnswer(response, answerBytes, `the answer of ${host} to ${what}`).then(resolve, (cause: unknown) =>
       fail(cause instanceof TrunklineError ? cause : lost(`broke off its answer to ${what}`)),
     );
   });
@@ -111,13 +112,13 @@ async function exchange(
   }
 }
 
-async function readAnswer(response: IncomingMessage, what: string): Promise<HttpAnswer> {
+async function readAnswer(response: IncomingMessage, bytesMax: number, what: string): Promise<HttpAnswer> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > managerLimits.answerBytes)
-      throw new LostAnswer("manager.failed", `${what} is larger than ${managerLimits.answerBytes / 2 ** 20} MiB`, {
+    if (bytes > bytesMax)
+      throw new LostAnswer("manager.failed", `${what} is larger than ${bytesMax / 2 ** 20} MiB`, {
         hint: "Check that the address leads to the manager itself, and not to a proxy with another page.",
       });
     chunks.push(chunk);

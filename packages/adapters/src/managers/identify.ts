@@ -8,6 +8,7 @@ import { adapterLimits } from "../limits.ts";
 import { LostAnswer, connectHttps } from "./https.ts";
 import type { Transport } from "./https.ts";
 import { apiRoot, jsonOf } from "./proxmox/api.ts";
+import { serviceContentOf } from "./vsphere/session.ts";
 
 export async function identifyManager(text: string, signal: AbortSignal): Promise<ManagerIdentity> {
   const address = addressOf(text);
@@ -74,13 +75,15 @@ async function certificateOf(
 const realms = z.object({ data: z.array(z.object({ type: z.string().optional() })) });
 
 async function productOf(transport: Transport, signal: AbortSignal): Promise<ManagerProduct | undefined> {
-  try {
-    // Proxmox's backup server and mail gateway have this call too, but no realm of the type `pve`.
-    const { text } = await transport.send({ method: "GET", path: `${apiRoot}/access/domains` }, signal);
-    if (realms.safeParse(jsonOf(text)).data?.data.some(({ type }) => type === "pve") === true) return "proxmox";
-    return undefined;
-  } catch (error) {
-    if (error instanceof LostAnswer) return undefined;
+  const unlessOtherServer = (error: unknown): undefined => {
+    if (error instanceof LostAnswer || (error instanceof TrunklineError && error.code === "manager.failed")) return;
     throw error;
-  }
+  };
+  // Proxmox's backup server and mail gateway have this call too, but no realm of the type `pve`.
+  const answer = await transport
+    .send({ method: "GET", path: `${apiRoot}/access/domains` }, signal)
+    .catch(unlessOtherServer);
+  if (realms.safeParse(jsonOf(answer?.text ?? "")).data?.data.some(({ type }) => type === "pve") === true)
+    return "proxmox";
+  return (await serviceContentOf(transport, signal).catch(unlessOtherServer)) === undefined ? undefined : "vsphere";
 }

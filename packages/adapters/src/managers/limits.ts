@@ -7,6 +7,8 @@ export const managerLimits = {
   pageMs: 60_000,
   /** Size of one answer. Proxmox VE lists 5,000 VMs in 2 MiB. */
   answerBytes: 32 * 1024 * 1024,
+  /** Size of one page of vCenter's inventory. VMware's simulator ignores the page size, and sends all VMs at once. */
+  pageBytes: 256 * 1024 * 1024,
   /** Concurrent requests of one reading. */
   parallelRequests: 8,
   /** Age at which the configuration of an unchanged Proxmox VM is read again. */
@@ -25,6 +27,9 @@ export const managerLimits = {
   pages: 10_000,
   /** Age at which the neighbours of an ESXi host are read again. CDP announces every 60 s. */
   neighbourAgeMs: 60_000,
+  /** Age at which the loads of vCenter's hosts and VMs are read again. ESXi measures every 20 s. */
+  loadAgeMs: 20_000,
+  logoutMs: 3_000,
   /** Pause after a refused password. By default, vCenter locks an account after five failures in three minutes. */
   loginPauseMs: 60_000,
   /** Time for vCenter's check of a migration, and the interval at which its task is polled. */

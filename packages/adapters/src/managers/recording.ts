@@ -2,16 +2,23 @@
  * A recording has one JSON document per line: a header, then the exchanges of one reading. It contains no login,
  * cookie or header, and of each VM only the fields that Trunkline reads.
  */
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, defined } from "@trunkline/model";
 import type { ManagerAccess, ManagerLogin, ManagerReading } from "@trunkline/model";
 import type { Clock, Manager } from "@trunkline/ports";
 import { z } from "zod";
 import type { Connect } from "./https.ts";
 import { jsonOf } from "./proxmox/api.ts";
 import { exchangeOf, proxmoxExchange, readProxmoxRecording } from "./proxmox/recording.ts";
+import { vsphereManager } from "./vsphere/manager.ts";
+import { replayVsphere, vsphereExchange, vsphereExchangeOf } from "./vsphere/recording.ts";
 
 const format = "trunkline-manager-recording";
-const header = z.object({ format: z.literal(format), cluster: z.string().optional(), failure: z.string().optional() });
+const header = z.object({
+  format: z.literal(format),
+  product: z.string(),
+  cluster: z.string().optional(),
+  failure: z.string().optional(),
+});
 
 /**
  * A reading that fails on an answer still gives a recording, because bug reports need it most.
@@ -30,7 +37,7 @@ export async function recordManager(
       ...transport,
       send: async (request, own) => {
         const answer = await transport.send(request, own);
-        exchanges.push(exchangeOf(request, answer));
+        exchanges.push((product === "proxmox" ? exchangeOf : vsphereExchangeOf)(request, answer));
         return answer;
       },
     };
@@ -66,10 +73,21 @@ export async function readManagerRecording(text: string, clock: Clock): Promise<
     if (document !== undefined) return [document];
     throw damaged(`line ${at + 1} of the recording is not JSON`);
   });
-  const { failure } = header.safeParse(documents[0]).data ?? {};
+  const { product, cluster, failure } = header.safeParse(documents[0]).data ?? {};
   if (failure !== undefined) throw damaged(`the recorded reading failed: ${failure}`);
-  const exchanges = documents.flatMap((document) => proxmoxExchange.safeParse(document).data ?? []);
-  return await readProxmoxRecording(exchanges, clock, new AbortController().signal);
+  const { signal } = new AbortController();
+  // Recordings of other tools have no header.
+  if (product !== "vsphere")
+    return await readProxmoxRecording(
+      documents.flatMap((line) => proxmoxExchange.safeParse(line).data ?? []),
+      clock,
+      signal,
+    );
+  const transport = replayVsphere(documents.flatMap((line) => vsphereExchange.safeParse(line).data ?? []));
+  const access = { product, url: "https://recording.invalid", ...defined({ cluster }) } as const;
+  return await vsphereManager(access, { kind: "password", user: "", password: "" }, () => transport, clock).read(
+    signal,
+  );
 }
 
 const damaged = (message: string): TrunklineError =>

@@ -135,6 +135,11 @@ describe("Proxmox VE", () => {
     ]);
   });
 
+  test("only warns about the VLAN of a disconnected NIC", () => {
+    const nic = { tag: 20, isConnected: false };
+    expect(judge(complete, "proxmox", bridge("all"), bridge([10]), nic).severities).toEqual(["warn"]);
+  });
+
   test("blocks a NIC without a tag if the native VLAN differs", () => {
     expect(judge(wired("trunk 10,20 native 6"), "proxmox", bridge("all"), bridge("all"), {}).severities).toEqual([
       "block",

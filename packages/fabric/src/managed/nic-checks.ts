@@ -2,7 +2,7 @@
  * Checks whether each NIC of a managed VM works on a host: the network exists there, and both ends of each uplink's
  * cable carry the VLAN. Every connected NIC gets a result, so a NIC that is not understood never passes silently.
  */
-import { defined, managerProductNames, shellWord } from "@trunkline/model";
+import { defined, managerProductNames, remembered, shellWord } from "@trunkline/model";
 import type {
   CheckResult,
   HostName,
@@ -58,14 +58,17 @@ export function managedNicChecks(
   if (from === undefined || to === undefined)
     return [unknown(`${managerProductNames[reading.product]} does not list ${from === undefined ? vm.host : target}`)];
   const table = index.remember(tables, reading, () => new Map<string, readonly NicResult[]>());
-  const results = vm.nics
-    .filter(({ isConnected }) => isConnected)
-    .flatMap((nic) => {
-      const key = [vm.host, target, nicKey(nic)].join("\u0000");
-      const found = table.get(key) ?? nicResults({ index, reading, source: from, target: to, nic });
-      table.set(key, found);
-      return found.map(({ message, ...result }): CheckResult => ({ ...result, message: message(vm.name) }));
+  const results = vm.nics.flatMap((nic) => {
+    if (!nic.isConnected && (from === to || networkNamed(from, nic.network) === undefined)) return [];
+    const key = [vm.host, target, nicKey(nic)].join("\u0000");
+    const found = remembered(table, key, () => nicResults({ index, reading, source: from, target: to, nic }));
+    return found.map(({ message, ...result }): CheckResult => {
+      // Both managers need the network itself also for a disconnected NIC.
+      const isHarmless = !nic.isConnected && result.severity === "block" && result.rule !== "bridge-present";
+      if (!isHarmless) return { ...result, message: message(vm.name) };
+      return { ...result, severity: "warn", message: `${message(vm.name)}, once ${nic.name} is connected` };
     });
+  });
   const unread = vm.nicsUnknown === undefined ? [] : [unknown(`the NICs of ${vm.name} are unknown: ${vm.nicsUnknown}`)];
   return [...unread, ...new Map(results.map((result) => [`${result.subject}\n${result.message}`, result])).values()];
 }

@@ -1,7 +1,6 @@
 /** Reads a cluster of Proxmox VE, and keeps the last values of everything that cannot be read in a later cycle. */
-import { createHash } from "node:crypto";
 import { isIPv6 } from "node:net";
-import { TrunklineError, defined, hostName, vmId } from "@trunkline/model";
+import { TrunklineError, defined, hostName } from "@trunkline/model";
 import type {
   ManagedHost,
   ManagedHostNetwork,
@@ -15,7 +14,7 @@ import type {
 } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
 import type { z } from "zod";
-import { inParallel, mebibytes, withUniqueNames } from "../cycle.ts";
+import { derivedId, inParallel, mebibytes, withUniqueNames } from "../cycle.ts";
 import * as answers from "./answers.ts";
 import type { Resource } from "./answers.ts";
 import { ApiError, explanationOf, isNodeSilent, nodePath } from "./api.ts";
@@ -248,7 +247,8 @@ export class ProxmoxReader {
     const power = powerOf(status);
     const isRunning = power === "running" && !silent.has(node);
     return {
-      id: known?.id ?? idOf(state.name, vmid),
+      // A VM's own UUID is optional, and is not in the list of resources.
+      id: known?.id ?? derivedId(`proxmox/${state.name}/${vmid}`),
       key: vmid,
       // Name and size are missing while the node's statistics are.
       name: name ?? known?.name ?? `vm-${vmid}`,
@@ -293,12 +293,6 @@ export function requireCluster({ cluster }: ManagerAccess, { name }: ClusterStat
 }
 
 const isGuest = (resource: Resource): resource is Guest => resource.vmid !== undefined && resource.node !== undefined;
-
-/** A VM's own UUID is optional, and is not in the list of resources. The result has version 8 of RFC 9562. */
-function idOf(cluster: string, vmid: string): VmId {
-  const hex = createHash("sha256").update(`proxmox/${cluster}/${vmid}`).digest("hex");
-  return vmId(`${hex.slice(0, 12)}8${hex.slice(13, 16)}8${hex.slice(17, 32)}`);
-}
 
 const failedZonesOf = (node: string, resources: readonly Resource[]): ReadonlySet<string> =>
   new Set(
