@@ -1,5 +1,6 @@
 /** Names of the actions in the audit log and the list of tasks. A new action does not compile without a name. */
 import type { OperationId, Operations } from "./operations/table.ts";
+import { bulkTitles } from "@trunkline/model";
 
 type ActionId = {
   [Id in OperationId]: Operations[Id]["acts"] extends "no" ? never : Id;
@@ -75,14 +76,7 @@ const variants: Readonly<Record<string, string>> = {
   "vms.power suspend": "Suspend",
   "vms.power resume": "Resume",
   "vms.power power-off": "Power off",
-  "bulk.create migrate": "Migrate several VMs",
-  "bulk.create start": "Start several VMs",
-  "bulk.create shutdown": "Shut down several VMs",
-  "bulk.create reboot": "Reboot several VMs",
-  "bulk.create reset": "Reset several VMs",
-  "bulk.create suspend": "Suspend several VMs",
-  "bulk.create resume": "Resume several VMs",
-  "bulk.create power-off": "Power off several VMs",
+  ...Object.fromEntries(Object.entries(bulkTitles).map(([action, title]) => [`bulk.create ${action}`, title])),
   "power.change standby": "Enter standby",
   "power.change wake": "Wake up",
   "power.change test-wake": "Test wake-up",

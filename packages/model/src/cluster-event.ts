@@ -16,10 +16,13 @@ import type { StandbyPhase } from "./records/standby.ts";
 import type { UpdatePhase, UpdateRun } from "./records/update-run.ts";
 import type { PowerState } from "./records/vm.ts";
 import type { ValueChange } from "./value-change.ts";
+import type { TaskRecord } from "./records/task.ts";
 
 export type ClusterEvent = Occurrence & {
   /** The operator or automation that made this change. Absent if nobody did, or in events of earlier versions. */
   readonly by?: string;
+  /** The task whose end this event is a part of. The list of tasks shows only the task. */
+  readonly taskId?: string;
 };
 
 type Occurrence =
@@ -115,6 +118,8 @@ type Occurrence =
       readonly phase: UpdatePhase | null;
       readonly why: string | null;
     }
+  /** A task has ended. Migrations, disk moves, batches, bulk tasks and evacuations have their own events instead. */
+  | { readonly kind: "task"; readonly task: TaskRecord }
   | { readonly kind: "automation"; readonly automation: Automation }
   /** A request that has ended with its answer. Requests that start longer tasks have other events. */
   | {

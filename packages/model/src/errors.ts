@@ -280,6 +280,18 @@ export const errorTable = {
     meaning: "The task has ended, so it cannot be cancelled.",
     hint: "Show the task with: trunkline bulk show ID",
   },
+  "task.unknown": {
+    meaning: "There is no task with that ID.",
+    hint: "List the tasks with: trunkline task list",
+  },
+  "task.over": {
+    meaning: "The task has ended, so it cannot be cancelled.",
+    hint: "Show the task with: trunkline task show ID",
+  },
+  "task.not-cancellable": {
+    meaning: "The task cannot be cancelled safely now, or is part of another task. Nothing was changed.",
+    hint: "Wait for its end with: trunkline task wait ID",
+  },
   "rule.unknown": {
     meaning: "There is no rule with that name.",
     hint: "List the rules with: trunkline rule list",

@@ -33,6 +33,8 @@ function isProblem(event: ClusterEvent): boolean {
       return event.phase === "held" || event.phase === "given-up";
     case "bulk-task":
       return event.task.state === "failed";
+    case "task":
+      return event.task.isProblem;
     case "automation":
       return event.automation.paused;
     case "action":

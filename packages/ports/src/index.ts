@@ -28,6 +28,7 @@ export * from "./probe.ts";
 export * from "./random.ts";
 export * from "./storage-pools.ts";
 export * from "./store.ts";
+export type * from "./task-records.ts";
 export * from "./store-with.ts";
 export * from "./vantage-point.ts";
 export * from "./switch-reader.ts";

@@ -10,6 +10,7 @@ export const storeWith = (store: Store, replaced: Partial<Store>): Store => ({
   loads: store.loads,
   definitions: store.definitions,
   disks: store.disks,
+  tasks: store.tasks,
   backup: async (path) => await store.backup(path),
   close: async () => await store.close(),
   ...replaced,

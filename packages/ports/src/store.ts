@@ -44,6 +44,7 @@ import type {
   VmRestart,
 } from "@trunkline/model";
 import type { LoadHistory } from "./load-history.ts";
+import type { TaskChange, TaskRecords } from "./task-records.ts";
 
 export interface Store {
   readonly journal: Journal;
@@ -55,6 +56,7 @@ export interface Store {
   readonly loads: LoadHistory;
   readonly definitions: Definitions;
   readonly disks: DiskRecords;
+  readonly tasks: TaskRecords;
   /** Writes a consistent copy while the store is in use. The file must not exist. */
   backup(path: string): Promise<void>;
   close(): Promise<void>;
@@ -62,8 +64,8 @@ export interface Store {
 
 /**
  * Migration journal. Each step is recorded before it is executed. Records of one migration keep their order and are
- * never changed or removed. Only the request of a queued migration can be amended. Each record is also written to the
- * event log, in the same transaction.
+ * never changed. Only the request of a queued migration can be amended. Each record is also written to the event log
+ * and to the task of the migration, in the same transaction.
  */
 export interface Journal {
   readonly readOnly: boolean;
@@ -128,7 +130,7 @@ export interface EventLog {
 
 /**
  * Desired state set by operators, and the progress towards it. `put` methods add a record or replace the record with
- * the same key. Lists are sorted by their key, except batches.
+ * the same key. Lists are sorted by their key, except batches. A `change` is stored in the transaction of its record.
  */
 export interface Intents {
   hosts(): Promise<readonly InventoryHost[]>;
@@ -137,8 +139,8 @@ export interface Intents {
   automation(): Promise<Automation>;
   putAutomation(automation: Automation): Promise<void>;
   hostRecords(): Promise<readonly HostRecord[]>;
-  putHostRecord(record: HostRecord): Promise<void>;
-  removeHostRecord(host: HostName): Promise<void>;
+  putHostRecord(record: HostRecord, change?: TaskChange): Promise<void>;
+  removeHostRecord(host: HostName, change?: TaskChange): Promise<void>;
   rules(): Promise<readonly Rule[]>;
   putRule(rule: Rule): Promise<void>;
   removeRule(name: string): Promise<void>;
@@ -160,19 +162,19 @@ export interface Intents {
   findPlacements(vm: VmId): Promise<VmPlacements | undefined>;
   putPlacements(placements: VmPlacements): Promise<void>;
   removePlacements(vm: VmId): Promise<void>;
-  addBulkTask(record: BulkRecord, vms: readonly VmId[]): Promise<void>;
+  addBulkTask(record: BulkRecord, vms: readonly VmId[], change?: TaskChange): Promise<void>;
   /** Replaces the record of a task that `addBulkTask` has added. */
-  putBulkTask(record: BulkRecord): Promise<void>;
+  putBulkTask(record: BulkRecord, change?: TaskChange): Promise<void>;
   findBulkTask(id: string): Promise<BulkRecord | undefined>;
   /** Newest first. */
   listBulkTasks(limit: number): Promise<readonly BulkRecord[]>;
   /** Oldest first, with all VMs of the task. */
   runningBulkTasks(): Promise<readonly (readonly [BulkRecord, readonly VmId[]])[]>;
-  putUpdateRun(run: UpdateRun): Promise<void>;
+  putUpdateRun(run: UpdateRun, change?: TaskChange): Promise<void>;
   findUpdateRun(id: string): Promise<UpdateRun | undefined>;
   /** Newest first. */
   listUpdateRuns(limit: number): Promise<readonly UpdateRun[]>;
-  putBatch(batch: Batch): Promise<void>;
+  putBatch(batch: Batch, change?: TaskChange): Promise<void>;
   findBatch(id: BatchId): Promise<Batch | undefined>;
   /** Newest first. */
   listBatches(limit: number): Promise<readonly Batch[]>;

@@ -88,7 +88,10 @@ async function countOn(access: Access): Promise<void> {
     move: "sequence",
     transition: "sequence",
     batch: "sequence",
+    bulk_task: "sequence",
     disk_move: "sequence",
+    update_run: "sequence",
+    task: "sequence",
     audit: "sequence",
     load_subject: "id",
   };

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { planFields, plannedMoveSchema } from "./evacuation.ts";
 import { moveOptionsSchema, moveOriginSchema } from "./move.ts";
-import { batchIdText, hostNameText, moveIdText, record, timestamp } from "./record.ts";
+import { batchIdText, hostNameText, moveIdText, parentField, record, timestamp } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 
 export const onFailureSchema = z.enum(["stop", "continue"]);
@@ -52,6 +52,8 @@ export const batchSchema = record("Batch", {
   requestedBy: z.string(),
   origin: moveOriginSchema.optional().describe("Absent: an operator."),
   requestedAt: timestamp,
+  parent: parentField,
+  returnsTo: hostNameText.optional().describe("Host to which the VMs return after maintenance. Absent: another batch."),
   onFailure: onFailureSchema,
   outlivesProcess: z
     .boolean()
@@ -59,7 +61,11 @@ export const batchSchema = record("Batch", {
   options: moveOptionsSchema,
   state: z.enum(["running", "completed", "failed", "cancelled"]).describe("`failed`: a VM did not reach its target."),
   calledOff: z
-    .object({ kind: z.enum(["failure", "cancel"]), why: z.string() })
+    .object({
+      kind: z.enum(["failure", "cancel"]),
+      why: z.string(),
+      by: z.string().optional().describe("Who cancelled the batch."),
+    })
     .nullable()
     .describe("Why no further migrations start. null: the batch continues."),
   predictedMs: z.number(),

@@ -52,5 +52,6 @@ export const bulkTaskSchema = record("BulkTask", {
   done: z.number(),
   failed: z.number(),
   failures: z.array(failure).describe("The first failures."),
+  cancelledBy: z.string().optional().describe("User who cancelled the task. No further VM begins. Absent: nobody."),
 });
 export interface BulkTask extends RecordOf<typeof bulkTaskSchema> {}

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { checkSchema, unknownsField } from "./check.ts";
 import { predictionSchema } from "./prediction.ts";
-import { hostNameText, moveIdText, record, timestamp, vmIdText } from "./record.ts";
+import { hostNameText, moveIdText, parentField, record, timestamp, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 
 const vm = { vm: vmIdText, name: z.string() };
@@ -59,6 +59,7 @@ export const evacuationSchema = record("Evacuation", {
   host: hostNameText,
   requestedBy: z.string(),
   requestedAt: timestamp,
+  parent: parentField,
   state: z
     .enum(["running", "done", "stuck", "cancelled"])
     .describe(

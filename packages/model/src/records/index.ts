@@ -31,6 +31,7 @@ export * from "./snapshot.ts";
 export * from "./standby.ts";
 export * from "./storage.ts";
 export * from "./switch.ts";
+export * from "./task.ts";
 export * from "./vm.ts";
 export * from "./vm-details.ts";
 export * from "./vm-placement.ts";

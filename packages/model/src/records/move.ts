@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { idleGuestSchema, targetChoiceSchema } from "./move-report.ts";
-import { hostNameText, moveIdText, vmIdText } from "./record.ts";
+import { hostNameText, moveIdText, parentField, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 
 const driver = z.enum(["client", "peer-to-peer"]);
@@ -152,6 +152,7 @@ export const askedSchema = z.object({
     .boolean()
     .describe("true: a restarted controller starts the queued migration. false: it ends with the command."),
   why: z.string().optional().describe("Reason for the migration, from automation. Absent: none given."),
+  parent: parentField,
 });
 export interface Asked extends RecordOf<typeof askedSchema> {}
 

@@ -26,4 +26,6 @@ export const vmIdText = idText<VmId>();
 export const moveIdText = idText<MoveId>();
 export const batchIdText = idText<BatchId>();
 
+export const parentField = z.string().optional().describe("ID of the task that made this request. Absent: none.");
+
 export const timestamp = z.string().describe("Time in UTC, in ISO 8601 format.");

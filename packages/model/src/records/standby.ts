@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { PowerMethod } from "../power.ts";
 import { hostFiguresSchema } from "./host.ts";
-import { hostNameText, record, timestamp } from "./record.ts";
+import { hostNameText, parentField, record, timestamp } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 
 export const powerAutomationSchema = z.enum(["off", "manual", "automatic"]);
@@ -41,7 +41,7 @@ export const standbySchema = record("HostStandby", {
     "`emptying`: the VMs are leaving. `turning-off`: power-off was requested. `asleep`: the host was confirmed off. `waking`: libvirt does not answer yet. `checking`: libvirt answers, and the network is being checked. `lost`: the last action failed, and the state is unknown.",
   ),
   since: timestamp,
-  asked: z.object({ by: z.string(), at: timestamp }).nullable(),
+  asked: z.object({ by: z.string(), at: timestamp, parent: parentField }).nullable(),
   wakesNext: z
     .boolean()
     .describe("The host wakes up as soon as it sleeps, because this is a test or the host is needed again."),

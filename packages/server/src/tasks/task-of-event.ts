@@ -54,6 +54,7 @@ function partOf(event: Exclude<ClusterEvent, EventOf<"move-reported">>): Part | 
     case "move":
     case "move-checked":
     case "move-remark":
+    case "task":
       return undefined;
     case "disk-move":
       return diskMovePart(event);

@@ -6,6 +6,7 @@ import type { NewDatabase } from "./database.fixture.ts";
 import { journalSuite } from "./journal.fixture.ts";
 import { loadHistorySuite } from "./load-history.fixture.ts";
 import { recordsSuite } from "./records.fixture.ts";
+import { tasksSuite } from "./tasks.fixture.ts";
 
 export function storeSuite(create: NewDatabase): void {
   // Separate groups, because the hooks of each suite open a store for all tests of their group.
@@ -20,6 +21,9 @@ export function storeSuite(create: NewDatabase): void {
   });
   describe("disks", () => {
     diskRecordsSuite(create);
+  });
+  describe("tasks", () => {
+    tasksSuite(create);
   });
   describe("loads", () => {
     loadHistorySuite(create);

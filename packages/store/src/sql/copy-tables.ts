@@ -37,6 +37,7 @@ const keys = {
   disk_move: ["sequence"],
   disk_leftover: ["id"],
   update_run: ["sequence"],
+  task: ["sequence"],
   storage_space: ["space"],
   user: ["name"],
   credential: ["id"],

@@ -1,6 +1,6 @@
 import { sql } from "kysely";
 import { isDiskMoveOver } from "@trunkline/migration";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, taskOfDiskMove } from "@trunkline/model";
 import type { ClusterEvent, DiskLeftover, MoveId } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { DiskRecords, JournalDiskMove, MovePage } from "@trunkline/ports";
@@ -10,6 +10,7 @@ import type { SqlEventLog } from "./event-log.ts";
 import { JsonTable } from "./json-table.ts";
 import { replace } from "./replace.ts";
 import { sqlOf } from "./tables.ts";
+import { putTask } from "./tasks.ts";
 
 export class SqlDiskRecords implements DiskRecords {
   readonly #access: Access;
@@ -33,7 +34,7 @@ export class SqlDiskRecords implements DiskRecords {
       record: JSON.stringify(move),
     };
     await this.#events.write(function* (log) {
-      yield* run(replace("disk_move", ["id"], row));
+      yield* run(replace("disk_move", ["id"], row), putTask(taskOfDiskMove(move), "keep"));
       yield* log(eventOf(move), move.changedAt);
     });
   }

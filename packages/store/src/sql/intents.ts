@@ -15,17 +15,19 @@ import type {
   VmRestart,
   UpdateRun,
 } from "@trunkline/model";
-import type { Intents } from "@trunkline/ports";
+import type { Intents, TaskChange } from "@trunkline/ports";
 import { run } from "./access.ts";
 import type { Access } from "./access.ts";
 import { JsonTable } from "./json-table.ts";
 import { replace } from "./replace.ts";
 import { sqlOf } from "./tables.ts";
+import type { SqlTasks } from "./tasks.ts";
 
 type Settings = Awaited<ReturnType<Intents["settings"]>>;
 
 export class SqlIntents implements Intents {
   readonly #access: Access;
+  readonly #tasks: SqlTasks;
   readonly #hosts: JsonTable<InventoryHost>;
   readonly #hostRecords: JsonTable<HostRecord>;
   readonly #rules: JsonTable<Rule>;
@@ -37,7 +39,8 @@ export class SqlIntents implements Intents {
   readonly #settings: JsonTable<Settings, 1>;
   readonly #powerLedger: JsonTable<PowerLedger, 1>;
 
-  constructor(access: Access) {
+  constructor(access: Access, tasks: SqlTasks) {
+    this.#tasks = tasks;
     this.#access = access;
     this.#hosts = new JsonTable(access, "host", "name", "host");
     this.#hostRecords = new JsonTable(access, "host_state", "host", "record");
@@ -56,8 +59,15 @@ export class SqlIntents implements Intents {
   removeHost = async (host: HostName): Promise<void> => await this.#hosts.remove(host);
 
   hostRecords = async (): Promise<readonly HostRecord[]> => await this.#hostRecords.all();
-  putHostRecord = async (record: HostRecord): Promise<void> => await this.#hostRecords.put(record.host, record);
-  removeHostRecord = async (host: HostName): Promise<void> => await this.#hostRecords.remove(host);
+
+  async putHostRecord(record: HostRecord, change?: TaskChange): Promise<void> {
+    const row = { host: record.host, record: JSON.stringify(record) };
+    await this.#tasks.writeWith([replace("host_state", ["host"], row)], change);
+  }
+
+  async removeHostRecord(host: HostName, change?: TaskChange): Promise<void> {
+    await this.#tasks.writeWith([sqlOf.deleteFrom("host_state").where("host", "=", host)], change);
+  }
 
   rules = async (): Promise<readonly Rule[]> => await this.#rules.all();
   putRule = async (rule: Rule): Promise<void> => await this.#rules.put(rule.name, rule);
@@ -89,14 +99,14 @@ export class SqlIntents implements Intents {
   powerLedger = async (): Promise<PowerLedger | undefined> => (await this.#powerLedger.all())[0];
   putPowerLedger = async (ledger: PowerLedger): Promise<void> => await this.#powerLedger.put(1, ledger);
 
-  async addBulkTask(record: BulkRecord, vms: readonly VmId[]): Promise<void> {
+  async addBulkTask(record: BulkRecord, vms: readonly VmId[], change?: TaskChange): Promise<void> {
     const row = { id: record.task.id, vms: JSON.stringify(vms), ...rowOf(record) };
-    await this.#access.write(() => run(sqlOf.insertInto("bulk_task").values(row)));
+    await this.#tasks.writeWith([sqlOf.insertInto("bulk_task").values(row)], change);
   }
 
-  async putBulkTask(record: BulkRecord): Promise<void> {
-    const change = sqlOf.updateTable("bulk_task").set(rowOf(record)).where("id", "=", record.task.id);
-    await this.#access.write(() => run(change));
+  async putBulkTask(record: BulkRecord, change?: TaskChange): Promise<void> {
+    const update = sqlOf.updateTable("bulk_task").set(rowOf(record)).where("id", "=", record.task.id);
+    await this.#tasks.writeWith([update], change);
   }
 
   async findBulkTask(id: string): Promise<BulkRecord | undefined> {
@@ -120,9 +130,9 @@ export class SqlIntents implements Intents {
     );
   }
 
-  async putUpdateRun(updates: UpdateRun): Promise<void> {
+  async putUpdateRun(updates: UpdateRun, change?: TaskChange): Promise<void> {
     const row = { id: updates.id, run: JSON.stringify(updates) };
-    await this.#access.write(() => run(replace("update_run", ["id"], row)));
+    await this.#tasks.writeWith([replace("update_run", ["id"], row)], change);
   }
 
   async findUpdateRun(id: string): Promise<UpdateRun | undefined> {
@@ -135,9 +145,9 @@ export class SqlIntents implements Intents {
     return (await this.#access.all(newest)).map((row) => JSON.parse(row.run) as UpdateRun);
   }
 
-  async putBatch(batch: Batch): Promise<void> {
+  async putBatch(batch: Batch, change?: TaskChange): Promise<void> {
     const row = { id: batch.id, is_over: Number(batch.state !== "running"), batch: JSON.stringify(batch) };
-    await this.#access.write(() => run(replace("batch", ["id"], row)));
+    await this.#tasks.writeWith([replace("batch", ["id"], row)], change);
   }
 
   async findBatch(id: BatchId): Promise<Batch | undefined> {

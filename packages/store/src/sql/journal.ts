@@ -6,7 +6,7 @@ import { sql } from "kysely";
 import type { Selectable } from "kysely";
 import { isOver } from "@trunkline/migration";
 import type { MoveEvent, MoveState } from "@trunkline/migration";
-import { TrunklineError, assert } from "@trunkline/model";
+import { TrunklineError, assert, taskOfMove } from "@trunkline/model";
 import type { CarriedDescriptions, ClusterEvent, MoveId, MoveReport, MoveRequest } from "@trunkline/model";
 import type { Journal, JournalMove, MovePage, Transition } from "@trunkline/ports";
 import { first, run } from "./access.ts";
@@ -16,6 +16,7 @@ import { JsonTable } from "./json-table.ts";
 import { sqlOf } from "./tables.ts";
 import type { Tables } from "./tables.ts";
 import { sharedLimits } from "@trunkline/ports";
+import { putTask } from "./tasks.ts";
 
 type MoveRow = Selectable<Tables["move"]>;
 
@@ -49,6 +50,7 @@ export class SqlJournal implements Journal {
         }),
       );
       yield* run(transition(request.id, null, state, at));
+      yield* run(taskOf({ request, state, createdAt: at, changedAt: at, report: null }));
       yield* log(moveEvent(request, state), at);
     });
   }
@@ -57,7 +59,8 @@ export class SqlJournal implements Journal {
     assert(request.id === id, `move ${id} cannot become move ${request.id}`);
     const at = this.#access.clock.timestamp();
     await this.#events.write(function* (log) {
-      const { state } = yield* moveOf(id);
+      const move = yield* moveOf(id);
+      const { state } = move;
       if (state.phase !== "queued")
         throw new TrunklineError(
           "move.not-waiting",
@@ -68,6 +71,7 @@ export class SqlJournal implements Journal {
           .updateTable("move")
           .set({ request: JSON.stringify(request), changed_at: at })
           .where("id", "=", id),
+        taskOf({ ...move, request }),
       );
       yield* log(moveEvent(request, state), at);
     });
@@ -76,7 +80,8 @@ export class SqlJournal implements Journal {
   async append(id: MoveId, event: MoveEvent, state: MoveState): Promise<void> {
     const at = this.#access.clock.timestamp();
     await this.#events.write(function* (log) {
-      const { request } = yield* moveOf(id);
+      const move = yield* moveOf(id);
+      const { request } = move;
       yield* run(
         sqlOf
           .updateTable("move")
@@ -84,6 +89,8 @@ export class SqlJournal implements Journal {
           .where("id", "=", id),
       );
       yield* run(transition(id, event, state, at));
+      // The task does not change with the later phases, so the switch-over needs no further write.
+      if (move.state.phase === "queued") yield* run(taskOf({ ...move, state }));
       yield* log(moveEvent(request, state), at);
     });
   }
@@ -91,12 +98,14 @@ export class SqlJournal implements Journal {
   async addReport(id: MoveId, report: MoveReport): Promise<void> {
     const at = this.#access.clock.timestamp();
     await this.#events.write(function* (log) {
-      const { request } = yield* moveOf(id);
+      const move = yield* moveOf(id);
+      const { request } = move;
       yield* run(
         sqlOf
           .updateTable("move")
           .set({ report: JSON.stringify(report) })
           .where("id", "=", id),
+        taskOf({ ...move, report }),
       );
       yield* log({ kind: "move-reported", move: id, vmName: request.vmName, outcome: report.outcome }, at);
     });
@@ -164,6 +173,8 @@ export class SqlJournal implements Journal {
     return row?.sequence ?? unknownMove(id);
   }
 }
+
+const taskOf = (move: JournalMove) => putTask(taskOfMove(move), "keep");
 
 const moveRow = (id: MoveId) => sqlOf.selectFrom("move").selectAll().where("id", "=", id);
 

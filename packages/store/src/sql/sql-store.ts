@@ -9,6 +9,7 @@ import { SqlIntents } from "./intents.ts";
 import { SqlJournal } from "./journal.ts";
 import { SqlLoadHistory } from "./load-history.ts";
 import { sharedLimits } from "@trunkline/ports";
+import { SqlTasks } from "./tasks.ts";
 
 export abstract class SqlStore<Kind extends Access> {
   readonly access: Kind;
@@ -21,12 +22,14 @@ export abstract class SqlStore<Kind extends Access> {
   readonly loads: SqlLoadHistory;
   readonly definitions: SqlDefinitions;
   readonly disks: SqlDiskRecords;
+  readonly tasks: SqlTasks;
 
   constructor(access: Kind, keptEvents: number = sharedLimits.storedEvents) {
     this.access = access;
     this.events = new SqlEventLog(access, keptEvents);
     this.journal = new SqlJournal(access, this.events, async () => await this.close());
-    this.intents = new SqlIntents(access);
+    this.tasks = new SqlTasks(access, this.events);
+    this.intents = new SqlIntents(access, this.tasks);
     this.accounts = new SqlAccounts(access);
     this.audit = new SqlAuditLog(access);
     this.answers = new SqlAnswerLog(access);

@@ -82,6 +82,16 @@ export interface Tables {
     readonly record: string;
   };
   readonly update_run: { readonly sequence: Generated<number>; readonly id: string; readonly run: string };
+  readonly task: {
+    readonly sequence: Generated<number>;
+    readonly id: string;
+    readonly parent: string | null;
+    readonly is_over: number;
+    readonly is_queued: number;
+    readonly ended_at: string | null;
+    readonly cancelled_by: string | null;
+    readonly record: string;
+  };
   readonly disk_leftover: { readonly id: string; readonly leftover: string };
   readonly user: {
     readonly name: string;

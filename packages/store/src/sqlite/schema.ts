@@ -140,6 +140,14 @@ export const migrations: readonly (readonly string[])[] = [
   [
     "create table update_run (sequence integer primary key autoincrement, id text not null unique, run text not null) strict",
   ],
+  [
+    // The controller adds the open work of earlier versions at its start.
+    `create table task (
+       sequence integer primary key autoincrement, id text not null unique, parent text, is_over integer not null,
+       is_queued integer not null, ended_at text, cancelled_by text, record text not null) strict`,
+    "create index task_open on task (is_queued, sequence) where is_over = 0",
+    "create index task_by_parent on task (parent, sequence) where parent is not null",
+  ],
 ];
 
 /** The migration to this version also merges older tables. PostgreSQL does that later, see `open-postgres.ts`. */

@@ -40,6 +40,8 @@ export function invalidatedBy(event: ClusterEvent): readonly string[] {
       return ["failover", "hosts", "vms", "alarms"];
     case "guest-reset":
       return ["vms"];
+    case "task":
+      return ["tasks"];
     case "automation":
       return ["automation"];
     case "action":

@@ -126,6 +126,15 @@ export function eventText(event: ClusterEvent): EventText {
     }
     case "guest-reset":
       return { text: `${event.vmName} on ${event.host} was reset: ${event.why}`, tone: "bad", page: vmPage(event.vm) };
+    case "task": {
+      const { title, object, state, isProblem } = event.task;
+      const page = object?.kind === "host" ? hostPage(object.id) : undefined;
+      return {
+        text: `${title}${object === null ? "" : ` ${object.name}`}: ${state}`,
+        tone: isProblem ? "bad" : "plain",
+        page,
+      };
+    }
     case "host-update": {
       const { host, phase, state, why } = event;
       const what = host === null ? `Host updates: ${state}` : `Update of ${host}: ${phase ?? state}`;
