@@ -10,6 +10,9 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
   };
   return {
     cluster: { snapshot: () => snapshot, refresh: async () => snapshot },
+    alarms: { list: async () => [], acknowledge: refuse, test: refuse },
+    tasks: { open: async () => [], stored: async () => [], find: refuse, children: refuse, cancel: refuse },
+    loads: { of: () => [], vms: { of: () => [] } },
     moves: {
       request: refuse,
       preview: refuse,
@@ -35,12 +38,10 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
     balance: { plan: refuse },
     rules: { list: refuse, preview: refuse, add: refuse, setEnabled: refuse, remove: refuse },
     vms: {
-      watchAddresses: () => undefined,
       lookUpAddress: async () => undefined,
       addresses: () => new Map(),
       placements: refuse,
       runningSince: () => undefined,
-      keepDefinitions: () => undefined,
       secondDefinitions: () => [],
       definitions: refuse,
       definition: refuse,
@@ -87,7 +88,6 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
       removeLeftover: refuse,
       plan: refuse,
       carryOut: refuse,
-      watch: () => undefined,
       observed: () => ({ pools: [], stopped: [] }),
     },
     automation: { current: () => ({ paused: false }), pause: refuse, resume: refuse },

@@ -62,7 +62,7 @@ export async function byTrunkline(inventory: Inventory, stateFolder: string, cho
   // The benchmark's own client watches both methods. A second session of the controller would load guest and switches
   // only during Trunkline's migrations.
   const world = share.aroundTransfers(realWorld({ ...inventory, probes: [] }));
-  const { events, intents, accounts, audit, answers, loads, definitions, disks } = store;
+  const { events, intents, accounts, audit, answers, loads, definitions, disks, tasks } = store;
   const backup = async (path: string): Promise<void> => await store.backup(path);
   const close = async (): Promise<void> => await store.close();
   const service = new Service({
@@ -76,6 +76,7 @@ export async function byTrunkline(inventory: Inventory, stateFolder: string, cho
       loads,
       definitions,
       disks,
+      tasks,
       backup,
       close,
       journal: share.around(store.journal),

@@ -42,6 +42,7 @@ const titles: Readonly<Record<ActionId, string>> = {
   "batches.cancel": "Cancel migration of several VMs",
   "bulk.create": "Migrate or power several VMs",
   "bulk.cancel": "Cancel action on several VMs",
+  "tasks.cancel": "Cancel task",
   "power.change": "Change host power",
   "power.set": "Change power management of host",
   "rules.add": "Add rule",

@@ -2,7 +2,7 @@
  * Scope of each group of operations. A new group does not compile without an entry. Accounts and settings have no scope
  * because they could extend the token's own permissions.
  */
-import type { Scope } from "@trunkline/model";
+import type { Scope, TaskKindName } from "@trunkline/model";
 import type { Operation } from "./operation.ts";
 import type { OperationId } from "./operations/table.ts";
 
@@ -42,6 +42,21 @@ const scopeOfGroup: Readonly<Record<GroupOf<OperationId>, Scope | null>> = {
   audit: "audit",
 };
 
+/** `tasks.cancel` needs the scope of the operation that cancels this kind of task. Its handler checks that. */
+export const scopesToCancel: Readonly<Record<TaskKindName, Scope>> = {
+  move: "moves",
+  "disk-move": "moves",
+  batch: "moves",
+  bulk: "vms",
+  evacuation: "hosts",
+  standby: "hosts",
+  update: "hosts",
+  failover: "hosts",
+  lease: "hosts",
+  "storage-drain": "vms",
+  "storage-balance": "vms",
+};
+
 /** Operations that clients need to identify the service and their own account. */
 const forAnyone: ReadonlySet<OperationId> = new Set(["service.about", "accounts.me"]);
 
@@ -52,6 +67,7 @@ export const scopeOf = (id: OperationId): Scope | null =>
 /** @param scopes Scopes of the token. Undefined: the token is limited only by its role. */
 export function isInScope(scopes: readonly Scope[] | undefined, id: OperationId, operation: Operation): boolean {
   if (scopes === undefined || forAnyone.has(id)) return true;
+  if (id === "tasks.cancel") return Object.values(scopesToCancel).some((scope) => scopes.includes(scope));
   const own = scopeOf(id);
   return (operation.acts === "no" && scopes.includes("read")) || (own !== null && scopes.includes(own));
 }

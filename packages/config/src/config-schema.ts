@@ -261,10 +261,16 @@ export const configSchema = z
       .strictObject({
         answersHours: whole(1, 720, 24, "Hours to keep answers to idempotency keys."),
         events: whole(1_000, 10_000_000, sharedLimits.storedEvents, "Events kept, about 300 bytes each."),
+        taskDays: whole(
+          0,
+          36_500,
+          0,
+          "Days to keep finished tasks, such as migrations with their reports; 0: for ever.",
+        ),
         auditDays: whole(0, 36_500, 0, "Days to keep the audit log; 0: for ever."),
       })
       .prefault({})
-      .describe("What is kept. Moves are never removed."),
+      .describe("How long history is kept."),
     log: z
       .strictObject({
         level: z

@@ -23,3 +23,6 @@ export const manualStorage: StorageSettings = { ...readConfig().storage, automat
 export const manualUpdates: UpdateConfig = readConfig().updates;
 
 export const restartsNothing: FailoverConfig = { automation: "off", firstVms: [], startAfter: [], monitoredVms: [] };
+
+/** Only a full host or storage pool raises an alarm. */
+export const noThresholds = { hostCpuRatio: 1, hostMemoryRatio: 1, storageRatio: 1 } as const;

@@ -1,7 +1,4 @@
-export { AlarmList } from "./alarms/alarm-list.ts";
-export { AlarmWatch } from "./alarms/alarm-watch.ts";
-export type { AlarmSending } from "./alarms/alarm-watch.ts";
-export type { LoadThresholds, StoreProblem } from "./alarms/find-alarms.ts";
+export type { StoreProblem } from "./alarms/find-alarms.ts";
 export { followerAlarms } from "./alarms/follower-alarms.ts";
 export type { BalanceSettings } from "./balance/balance-loop.ts";
 export { LoadForecast } from "./balance/load-forecast.ts";
@@ -17,7 +14,6 @@ export { Collector } from "./hosts/collector.ts";
 export type { CollectorLimits, CollectorOptions } from "./hosts/collector.ts";
 export { readHostProfile } from "./discovery/host-profile.ts";
 export { LoadAverages } from "./hosts/load-averages.ts";
-export { LoadRecord } from "./hosts/load-record.ts";
 export { measuredJournal, measuredWorld } from "./metrics/measured-ports.ts";
 export { ServiceMetrics } from "./metrics/service-metrics.ts";
 export type { AnsweredRequest } from "./metrics/service-metrics.ts";

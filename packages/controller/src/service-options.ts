@@ -7,6 +7,9 @@ import type { StorageSettings } from "./disks/storage-plans.ts";
 import type { PowerConfig } from "./power/power-plan.ts";
 import type { UpdateConfig } from "./updates/update-config.ts";
 import type { ServiceLog } from "@trunkline/ports";
+import type { RetentionSettings } from "./tasks/retention.ts";
+import type { AlarmSending } from "./alarms/alarm-watch.ts";
+import type { LoadThresholds, StoreProblem } from "./alarms/find-alarms.ts";
 
 export interface ServiceOptions {
   readonly world: World;
@@ -24,6 +27,12 @@ export interface ServiceOptions {
   readonly failover?: FailoverConfig;
   readonly storage?: StorageSettings;
   readonly updates?: Partial<UpdateConfig>;
+  /** Receivers and load thresholds of alarms. If absent, alarms are only listed on request. */
+  readonly alarms?: AlarmSending & LoadThresholds;
+  /** Reports why the store rejects writes. Without this function, the store is not checked. */
+  readonly storeProblem?: () => StoreProblem | undefined;
+  /** If absent, no history is deleted. */
+  readonly retention?: RetentionSettings;
   readonly log: ServiceLog;
   readonly onReport?: (report: MoveReport) => void;
   /** Called after the update of a host. */

@@ -1,6 +1,6 @@
 /**
  * Wires the components of a controller together. `World` provides hosts, switches and the clock, real or simulated.
- * `Store` is the database.
+ * `Store` is the database. `components.ts` starts and stops them.
  *
  * A `service` settles interrupted migrations, continues the queue and runs the automation. A `command` only settles
  * interrupted migrations and runs one request.
@@ -17,14 +17,20 @@ import { ClusterView } from "./hosts/cluster-view.ts";
 import { Signal } from "./concurrency/signal.ts";
 import type { ControlPlane } from "./plane/control-plane.ts";
 import { CurrentIntents } from "./state/current-intents.ts";
-import { manualBalance, manualPower, manualStorage, manualUpdates, restartsNothing } from "./default-settings.ts";
+import {
+  manualBalance,
+  manualPower,
+  manualStorage,
+  manualUpdates,
+  noThresholds,
+  restartsNothing,
+} from "./default-settings.ts";
 import { DirtyRateWatch } from "./facts/dirty-rate-watch.ts";
 import { VlanProofCache } from "./facts/vlan-proof-cache.ts";
 import { DiskMoveQueue } from "./disks/disk-move-queue.ts";
 import { DiskMoveRequests } from "./disks/disk-move-requests.ts";
 import { Failover } from "./failover/failover.ts";
 import { settlingWorld } from "./failover/settling-world.ts";
-import { attachHosts, inTime } from "./hosts/first-survey.ts";
 import { withOrder } from "./hosts/cluster-changes.ts";
 import { Collector } from "./hosts/collector.ts";
 import { CutOffHosts } from "./maintenance/cut-off-hosts.ts";
@@ -59,6 +65,17 @@ import { VmController } from "./vms/vm-controller.ts";
 import { ManagedAlarms } from "./managers/managed-alarms.ts";
 import { ManagedClusters } from "./managers/managed-clusters.ts";
 import { ManagerRequests } from "./managers/manager-requests.ts";
+import { componentsOf } from "./components.ts";
+import { Lifecycle } from "./concurrency/component.ts";
+import { LoadRecord } from "./hosts/load-record.ts";
+import { TaskLog } from "./state/task-log.ts";
+import { taskKinds } from "./task-kinds.ts";
+import { ParentTasks } from "./tasks/parent-tasks.ts";
+import { Tasks } from "./tasks/tasks.ts";
+import type { Parts } from "./components.ts";
+import type { ProcessRole } from "./concurrency/component.ts";
+import { AlarmList } from "./alarms/alarm-list.ts";
+import { AlarmWatch } from "./alarms/alarm-watch.ts";
 
 export class Service implements ControlPlane {
   readonly collector: Collector;
@@ -81,20 +98,13 @@ export class Service implements ControlPlane {
   readonly storage: StorageController;
   readonly automation: AutomationSwitch;
   readonly managers: ManagerRequests;
-  readonly #managed: ManagedClusters;
-  readonly #options: ServiceOptions;
-  readonly #intents: CurrentIntents;
-  readonly #network: NetworkLoop;
-  readonly #eventWriter: ClusterEventWriter;
-  readonly #rates: RateLimiter;
-  readonly #queue: MoveQueue;
-  readonly #diskQueue: DiskMoveQueue;
-  readonly #hosts: HostController;
-  readonly #maintenance: MaintenanceController;
+  readonly tasks: Tasks;
+  readonly alarms: AlarmWatch;
+  readonly loads = new LoadRecord();
+  readonly #parts: Parts;
+  readonly #role: ProcessRole;
+  readonly #lifecycle: Lifecycle;
   readonly #quarantine: QuarantineController;
-  readonly #cutOff: CutOffHosts;
-  readonly #placements: PlacementTracker;
-  readonly #abortController = new AbortController();
 
   constructor(options: ServiceOptions) {
     const { store, log } = options;
@@ -105,12 +115,16 @@ export class Service implements ControlPlane {
       onEvents: (events) => void eventWriter.add(events),
     });
     const { world } = managed;
-    const stopSignal = this.#abortController.signal;
+    const questions = new AbortController();
+    const stopSignal = questions.signal;
     const outlivesProcess = options.as === "service";
     setMaxListeners(controllerLimits.concurrentQuestions, stopSignal);
 
     const moveEvents = new MoveEvents(store.events, log);
-    const intents = new CurrentIntents({ store: store.intents, clock: world.clock, moveEvents, log });
+    const { clock } = world;
+    const taskLog = new TaskLog({ store: store.tasks, clock, log });
+    const parentTasks = new ParentTasks({ store: store.tasks, clock, log, taskLog });
+    const intents = new CurrentIntents({ store: store.intents, clock, taskLog, log });
     const network = new NetworkLoop(world);
     const isReadOnly = store.journal.readOnly;
     const eventWriter = new ClusterEventWriter({
@@ -155,6 +169,7 @@ export class Service implements ControlPlane {
       unfinished,
       batches,
       moveEvents,
+      taskLog,
       context: () => ({ ...context(), snapshot: cluster.own() }),
       outlivesProcess,
       snapshot: () => cluster.own(),
@@ -194,6 +209,7 @@ export class Service implements ControlPlane {
       ...withManaged,
       requestDiskMove: async (...words) => await this.diskMoves.request(...words),
       diskMoveOf: (vm) => diskQueue.ofVm(vm),
+      isReleasedByUpdate: (host) => this.updates.hasReleased(host),
       power: async (...words) => await this.vms.power(...words),
     });
     const cutOff = new CutOffHosts({
@@ -250,7 +266,7 @@ export class Service implements ControlPlane {
     });
     this.vms = vms;
     this.moves = new MoveRequests({ ...planning, ...withManaged });
-    this.bulk = new BulkTasks({ ...shared, ...withManaged, vms, moves: this.moves, maxMoves: options.maxMoves });
+    this.bulk = new BulkTasks({ ...shared, ...withManaged, vms, moves: this.moves, queue, maxMoves: options.maxMoves });
     this.diskMoves = new DiskMoveRequests({ ...shared, diskQueue });
     this.moveEvents = moveEvents;
     this.batches = batchRequests;
@@ -264,30 +280,48 @@ export class Service implements ControlPlane {
       ...shared,
       isMoving: (vm) => diskQueue.ofVm(vm) !== undefined || unfinished.all().some((move) => move.vm === vm),
       diskMoves: this.diskMoves,
+      parentTasks,
       settings: options.storage ?? manualStorage,
     });
     this.automation = new AutomationSwitch(intents, eventWriter, world.clock);
-    const alarms = new ManagedAlarms(world, () => cluster.snapshot());
+    const managedAlarms = new ManagedAlarms(world, () => cluster.snapshot());
     const release = async (host: HostName, actor: string): Promise<void> => await maintenance.exit(host, actor);
-    this.managers = new ManagerRequests({ ...shared, managed, alarms, release });
-    this.#managed = managed;
-    this.#options = options;
-    this.#intents = intents;
-    this.#network = network;
-    this.#eventWriter = eventWriter;
-    this.#rates = rates;
-    this.#queue = queue;
-    this.#diskQueue = diskQueue;
-    this.#hosts = hosts;
-    this.#maintenance = maintenance;
+    this.managers = new ManagerRequests({ ...shared, managed, alarms: managedAlarms, release });
+    const { bulk, moves, diskMoves, storage, loads } = this;
+    const withTasks = {
+      intents,
+      queue,
+      diskQueue,
+      batches: batchRequests,
+      bulk,
+      maintenance,
+      power,
+      updates,
+      parentTasks,
+    };
+    const kinds = taskKinds({ ...withTasks, store, moves, diskMoves });
+    const tasks = new Tasks({ store: store.tasks, clock, taskLog, kinds });
+    const observing = { eventWriter, collector, hosts, managed, cluster, network, questions, placements, loads };
+    const { alarms: sending, storeProblem = () => undefined } = options;
+    const alarmLoads = { of: (host: HostName) => loads.of(host), thresholds: sending ?? noThresholds };
+    const list = new AlarmList(this, clock, alarmLoads, storeProblem);
+    const hasManagers = (): boolean => cluster.snapshot().hosts.some(({ manager }) => manager !== undefined);
+    const alarms = new AlarmWatch({ list, store: store.intents, clock, log, sending, hasManagers });
+    this.tasks = tasks;
+    this.alarms = alarms;
+    this.#parts = { ...withTasks, ...observing, tasks, rates, failover, balance, cutOff, vms, storage, alarms };
+    this.#role = isReadOnly ? "reader" : options.as;
+    this.#lifecycle = new Lifecycle(componentsOf(this.#parts, options), log);
     this.#quarantine = quarantine;
-    this.#cutOff = cutOff;
-    this.#placements = placements;
 
+    taskLog.cancelled.listen(() => {
+      diskQueue.withdrawCancelled();
+      queue.pump();
+    });
     hostEvents.listen(({ host, event }) => vms.heard(host, event));
     eventWriter.written.listen((events) => this.#observed(events));
     managed.changed.listen(({ cluster: changed, isBack }) => {
-      alarms.note(changed);
+      managedAlarms.note(changed);
       if (isBack) for (const host of changed.added.hosts) queue.hostCameBack(host);
       // A foreign migration may have ended.
       if (cluster.isOpen) this.#observed([]);
@@ -304,90 +338,39 @@ export class Service implements ControlPlane {
    * settled.
    */
   async start(): Promise<void> {
-    const { world, store, as, takesOver, collector } = this.#options;
-    await attachHosts(world, await store.intents.hosts());
-    await this.#intents.load();
-    this.#managed.load();
-    await this.updates.load();
-    await this.power.load();
-    if (as === "service") this.collector.start();
-    if (store.journal.readOnly) return;
-    if (as === "service") await this.#placements.load();
-    this.#placements.listen();
-    await this.#queue.load(as);
-    await this.#diskQueue.load(as);
-    const isSettled = this.#queue.settleAllInterrupted();
-    if (collector !== undefined) await inTime(isSettled, world.clock);
-    const { signal } = this.#abortController;
-    const surveyed = this.#hosts.refresh(signal);
-    const managersRead = as === "service" ? this.#managed.first(signal) : this.#managed.refresh("all", signal);
-    // Failover starts early, because some interrupted migrations can be settled only after a host is confirmed off.
-    if (as === "service") this.failover.startAfter(surveyed);
-    await Promise.all([
-      takesOver === true ? inTime(surveyed, world.clock) : surveyed,
-      managersRead.then(async () => await this.#network.first()),
-    ]);
-    if (as === "command") await Promise.all([isSettled, this.#diskQueue.settled()]);
-    await this.batches.load();
-    this.#queue.open();
-    this.cluster.open();
-    if (as === "service") {
-      this.#network.start();
-      void this.#managed.watch(signal);
-      this.balance.start();
-      this.#cutOff.start();
-      await this.power.start();
-      this.updates.start();
-      await this.bulk.load();
-    }
+    await this.#lifecycle.start(this.#role);
     this.#pumpPlans();
   }
 
   /** Running migrations may finish until `timeout` aborts, then they are cancelled if possible. */
   async stop(timeout: AbortSignal): Promise<void> {
-    await this.updates.stopSteps();
-    await this.bulk.stop();
-    await this.balance.stop();
-    await this.#cutOff.stop();
-    await this.power.stop();
-    await this.failover.stop();
-    const planned = Promise.all([this.#maintenance.stop(), this.batches.stop()]);
-    await this.#queue.drain(timeout);
-    await this.#queue.stop();
-    await this.#diskQueue.stop();
-    await planned;
-    this.#rates.close();
-    this.#abortController.abort();
-    await this.#network.stop();
-    await this.#managed.stop();
-    await this.collector.stop();
-    await this.#eventWriter.end();
+    await this.#lifecycle.stop(timeout);
   }
 
   #observed(events: readonly ClusterEvent[]): void {
+    const { queue, diskQueue, hosts, managed, questions } = this.#parts;
     for (const event of events)
       if (event.kind === "host-reach") {
-        if (clusterOfHost(this.#managed.world, event.host) !== undefined) {
-          if (event.reach.kind === "up") this.#queue.hostCameBack(event.host);
+        if (clusterOfHost(managed.world, event.host) !== undefined) {
+          if (event.reach.kind === "up") queue.hostCameBack(event.host);
           continue;
         }
         void this.#quarantine.heard(event.host, event.reach);
         if (event.reach.kind !== "up") continue;
-        this.#queue.hostCameBack(event.host);
-        this.#diskQueue.heard(event.host);
+        queue.hostCameBack(event.host);
+        diskQueue.heard(event.host);
         this.power.controller.heard(event.host);
         this.failover.heard(event.host);
         this.vms.hostCameBack();
-        if (this.cluster.isOpen)
-          void this.#hosts.leaveOutDuplicates(this.#abortController.signal).catch(() => undefined);
+        if (this.cluster.isOpen) void hosts.leaveOutDuplicates(questions.signal).catch(() => undefined);
       }
-    this.#queue.pump();
+    queue.pump();
     this.#pumpPlans();
   }
 
   #pumpPlans(): void {
     if (!this.cluster.isOpen) return;
-    this.#maintenance.pump();
-    this.batches.pump();
+    const { maintenance, batches, bulk, parentTasks } = this.#parts;
+    for (const tasks of [maintenance, batches, bulk, parentTasks]) tasks.pump();
   }
 }

@@ -21,7 +21,7 @@ import { TrunklineError, hostName, messageOf, moveId } from "@trunkline/model";
 import type { IdleGuest, MoveOptions, MoveId, VmId } from "@trunkline/model";
 import type { Journal, Store } from "@trunkline/ports";
 import { storeWith } from "@trunkline/ports";
-import { SeededRandom, SimulatedCluster, VirtualClock, scenario } from "@trunkline/simulator";
+import { SeededRandom, SimulatedCluster, VirtualClock, scenario, storeOfProcess } from "@trunkline/simulator";
 import type { Call, CallFault, CallName, ClusterSpec, SimulatedProcess } from "@trunkline/simulator";
 import { limits } from "./limits.ts";
 import { drawBatch, drawEvacuation, drawIdle, withSpecialVms } from "./crash-batch.ts";
@@ -453,8 +453,7 @@ function watchedStore(
   { lies = false, forgets = false }: Partial<FixedCase> = {},
 ): Store {
   const { journal } = store;
-  return storeWith(store, {
-    close: async () => undefined,
+  return storeWith(storeOfProcess(store, process, {}), {
     journal: {
       readOnly: false,
       addMove: async (request, state) => {

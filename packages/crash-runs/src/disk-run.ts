@@ -114,7 +114,6 @@ class Run {
       log: silentLog,
     });
     const life = service.start().then(() => {
-      service.vms.keepDefinitions(never());
       void this.#operate(service, process);
       void this.#cleanUp(service, watched, process);
     });

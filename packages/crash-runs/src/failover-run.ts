@@ -27,6 +27,7 @@ import type { FailoverFault, FailoverScenario } from "./failover-scenario.ts";
 import { RunLog } from "./run-log.ts";
 import type { CrashRun } from "./run-log.ts";
 import type { KillPoint } from "./kill-points.ts";
+import { withOwn } from "./with-own.ts";
 
 export interface FailoverOverrides {
   readonly killPoints?: readonly KillPoint[];
@@ -150,7 +151,6 @@ class Run {
       log: silentLog,
     });
     const life = service.start().then(() => {
-      service.vms.keepDefinitions(never());
       void this.#operate(service, process);
     });
     life.catch((error: unknown) => {
@@ -376,25 +376,15 @@ function trustingPaths(store: OpenStore): Store {
 }
 
 function forgetting(store: OpenStore, host: string): Store {
-  const putHostRecord: OpenStore["intents"]["putHostRecord"] = async ({ lease, ...record }) => {
+  const putHostRecord: OpenStore["intents"]["putHostRecord"] = async ({ lease, ...record }, change) => {
     if (lease === undefined || record.host !== host) {
-      await store.intents.putHostRecord(lease === undefined ? record : { ...record, lease });
+      await store.intents.putHostRecord(lease === undefined ? record : { ...record, lease }, change);
       return;
     }
     const { releasedAt: _, ...kept } = lease;
-    await store.intents.putHostRecord({ ...record, lease: kept });
+    await store.intents.putHostRecord({ ...record, lease: kept }, change);
   };
   return storeWith(store, { intents: withOwn(store.intents, "putHostRecord", putHostRecord) });
-}
-
-function withOwn<Port extends object, Name extends keyof Port>(port: Port, name: Name, own: Port[Name]): Port {
-  return new Proxy(port, {
-    get: (target, asked) => {
-      if (asked === name) return own;
-      const found: unknown = Reflect.get(target, asked);
-      return typeof found === "function" ? (found.bind(target) as unknown) : found;
-    },
-  });
 }
 
 const anywhere = { backing: { kind: "network", protocol: "rbd", name: "any", hosts: [], hasSecret: false } } as const;

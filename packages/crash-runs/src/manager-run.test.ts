@@ -1,6 +1,6 @@
 /** The real service works with a simulated cluster of Proxmox VE in virtual time. */
 import { describe, expect, it } from "vitest";
-import { AlarmList, AlarmWatch, Service } from "@trunkline/controller";
+import { Service } from "@trunkline/controller";
 import type { Fabric } from "@trunkline/fabric";
 import { hostName, moveId } from "@trunkline/model";
 import type { Alarm, ManagedActions, MoveReport } from "@trunkline/model";
@@ -23,7 +23,8 @@ interface Scene {
   readonly manager: SimulatedManager;
   readonly service: Service;
   readonly store: OpenStore;
-  readonly list: AlarmList;
+  /** Titles of the alarms that were sent. */
+  readonly sent: readonly string[];
   readonly alarms: () => Promise<readonly Alarm[]>;
   readonly ended: (id: string) => Promise<MoveReport>;
   readonly migrate: (vm: string, target: string, maxRateBps?: number) => Promise<MoveReport>;
@@ -33,6 +34,7 @@ interface Setup {
   readonly allows?: ManagedActions;
   readonly fabric?: Fabric;
   readonly libvirt?: ClusterSpec;
+  readonly sendsAlarms?: boolean;
 }
 
 async function withManager(setup: Setup, play: (scene: Scene) => Promise<void>): Promise<void> {
@@ -41,9 +43,18 @@ async function withManager(setup: Setup, play: (scene: Scene) => Promise<void>):
   const store = await openStore({ path: ":memory:", clock });
   const manager = new SimulatedManager(managerSpec, clock);
   const world = worldWith(manager, new SimulatedCluster({ ...libvirt, fabric, seed: 1, clock }).connect("controller"));
-  const service = new Service({ world, store, as: "service", observeIntervalMs: 20_000, maxMoves: 16, log: silentLog });
+  const sent: string[] = [];
+  const send = async ({ raised }: { readonly raised: readonly Alarm[] }): Promise<void> =>
+    void sent.push(...raised.map(({ title }) => title));
   const thresholds = { hostCpuRatio: 1, hostMemoryRatio: 1, storageRatio: 1 };
-  const list = new AlarmList(service, clock, { of: () => [], thresholds }, () => undefined);
+  const sending = { senders: [{ name: "mail", wants: "changes", send } as const], intervalMs: 60_000, holdMs: 60_000 };
+  const fixed = { as: "service", observeIntervalMs: 20_000, maxMoves: 16, log: silentLog } as const;
+  const service = new Service({
+    ...fixed,
+    world,
+    store,
+    alarms: setup.sendsAlarms === true ? { ...thresholds, ...sending } : undefined,
+  });
   const ended = async (id: string): Promise<MoveReport> => {
     for (;;) {
       await clock.sleep(1_000, never);
@@ -55,12 +66,12 @@ async function withManager(setup: Setup, play: (scene: Scene) => Promise<void>):
     await ended(
       (await service.moves.request({ ...options, vm, target: hostName(target), maxRateBps }, "ann")).request.id,
     );
-  const alarms = async (): Promise<readonly Alarm[]> => await list.list(never);
+  const alarms = async (): Promise<readonly Alarm[]> => await service.alarms.list(never);
   await clock.run(
     (async () => {
       await service.start();
       await service.managers.add({ ...newManager, allows }, "ann", never);
-      await play({ clock, manager, service, store, list, alarms, ended, migrate });
+      await play({ clock, manager, service, store, sent, alarms, ended, migrate });
       await service.stop(AbortSignal.abort());
     })(),
   );
@@ -135,24 +146,7 @@ describe("a manager that is read only", { timeout: timeoutMs }, () => {
   });
 
   it("warns before a foreign migration, and sends an alarm within a minute after it", async () => {
-    await withManager({ allows: [] }, async ({ clock, manager, store, list, alarms }) => {
-      const sent: string[] = [];
-      const sender = {
-        name: "mail",
-        wants: "changes",
-        send: async ({ raised }: { readonly raised: readonly Alarm[] }) =>
-          void sent.push(...raised.map(({ title }) => title)),
-      } as const;
-      const sending = { senders: [sender], intervalMs: 60_000, holdMs: 60_000 };
-      const watch = new AlarmWatch({
-        list,
-        store: store.intents,
-        clock,
-        log: silentLog,
-        sending,
-        hasManagers: () => true,
-      });
-      watch.start(sending);
+    await withManager({ allows: [], sendsAlarms: true }, async ({ clock, manager, sent, alarms }) => {
       expect(await alarms()).toMatchObject([{ kind: "vm-at-risk", title: "db would be cut off on pve3" }]);
       manager.migrate("db", "pve3");
       await clock.sleep(60_000, never);
@@ -160,7 +154,6 @@ describe("a manager that is read only", { timeout: timeoutMs }, () => {
       manager.migrate("db", "pve2");
       await clock.sleep(60_000, never);
       expect((await alarms()).map(({ kind }) => kind)).toEqual(["vm-at-risk"]);
-      await watch.stop();
     });
   });
 

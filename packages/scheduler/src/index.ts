@@ -7,6 +7,7 @@ export * from "./balance/plan.ts";
 export { planDifference } from "./balance/plan-difference.ts";
 export { targetsOf } from "./balance/targets.ts";
 export * from "./batch/next-steps.ts";
+export * from "./batch/bulk-steps.ts";
 export { planBulk } from "./batch/bulk.ts";
 export type { BulkChoice } from "./batch/bulk.ts";
 export { batchQuestions, planBatch } from "./batch/plan.ts";

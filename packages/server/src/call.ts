@@ -3,8 +3,6 @@ import type { FastifyReply } from "fastify";
 import type { OperationId, Operations, ReadInputOf, ReplyOf } from "@trunkline/api";
 import type { ConfigValue } from "@trunkline/config";
 import type { AlarmMail, LiveConfig } from "@trunkline/config";
-import type { LoadRecord } from "@trunkline/controller";
-import type { AlarmWatch } from "@trunkline/controller";
 import type { ControlPlane } from "@trunkline/controller";
 import type { Clock, Random, Store, LoginProvider, ClaimRules } from "@trunkline/ports";
 import type { EventHub } from "./events/event-hub.ts";
@@ -62,14 +60,12 @@ export interface About {
 
 export interface HandlerContext {
   readonly plane: ControlPlane;
-  readonly alarms: AlarmWatch;
   readonly store: Pick<Store, "accounts" | "audit" | "answers" | "events" | "loads">;
   readonly clock: Clock;
   readonly random: Random;
   readonly limits: HttpLimits;
   readonly hub: EventHub;
   readonly consoles: Consoles;
-  readonly loads: LoadRecord;
   readonly isSecure: boolean;
   /** Without a provider, users log in only by name and password. */
   readonly login?: ProviderAccess;

@@ -1,4 +1,4 @@
-import type { z } from "zod";
+import { z } from "zod";
 import { TrunklineError } from "@trunkline/model";
 
 export function cursorOf(place: readonly (string | number | null)[]): string {
@@ -20,3 +20,5 @@ function parsed(cursor: string): unknown {
     return undefined;
   }
 }
+
+export const eventCursor = z.tuple([z.literal("event"), z.int().min(1)]);

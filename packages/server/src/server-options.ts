@@ -1,4 +1,4 @@
-import type { ControlPlane, StoreProblem, AlarmSending, LoadThresholds, AnsweredRequest } from "@trunkline/controller";
+import type { ControlPlane, AnsweredRequest } from "@trunkline/controller";
 import type { Store, Clock, Random, CredentialRecord } from "@trunkline/ports";
 import type { FastifyBaseLogger } from "fastify";
 import type { HttpLimits } from "./limits.ts";
@@ -10,7 +10,7 @@ import type { KeyOf } from "./leader/caller-signature.ts";
 
 export interface ServerOptions {
   readonly plane: ControlPlane;
-  readonly store: Pick<Store, "accounts" | "audit" | "answers" | "events" | "intents" | "loads">;
+  readonly store: Pick<Store, "accounts" | "audit" | "answers" | "events" | "loads">;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: FastifyBaseLogger;
@@ -22,21 +22,11 @@ export interface ServerOptions {
   readonly mailInFile?: NonNullable<HandlerContext["mailInFile"]>;
   readonly trials?: NonNullable<HandlerContext["trials"]>;
   readonly readiness: () => Readiness;
-  /** Reports why the store rejects writes. Without this function, the store is not checked. */
-  readonly storeProblem?: () => StoreProblem | undefined;
   /** PEM texts. Without them, the server uses plain HTTP, and `listen` allows only loopback addresses. */
   readonly tls?: TlsFiles;
   readonly subscribeProgress?: SubscribeProgress;
   /** Credentials that are never stored, for embedding commands and for commands on this machine. */
   readonly memoryCredentials?: readonly CredentialRecord[];
-  readonly keepsLoads?: boolean;
-  /**
-   * Retention time of the audit log, 0 for unlimited. Embedding commands do not set this field and leave the log
-   * unchanged.
-   */
-  readonly auditDays?: number;
-  /** Destinations and load thresholds of alarms. Embedding commands send no alarms. */
-  readonly alarms?: AlarmSending & LoadThresholds;
   /** Addresses and networks of reverse proxies. Their information about clients is trusted. */
   readonly trustedProxies?: readonly string[];
   readonly login?: NonNullable<HandlerContext["login"]>;

@@ -15,10 +15,7 @@ import { operationIds, operations, versionHeader } from "@trunkline/api";
 import type { Operation, OperationId } from "@trunkline/api";
 import { TrunklineError } from "@trunkline/model";
 import type { Snapshot, VmObservation } from "@trunkline/model";
-import { repeat } from "@trunkline/ports";
 import type { Clock } from "@trunkline/ports";
-import { AlarmList, AlarmWatch } from "@trunkline/controller";
-import type { LoadRecord } from "@trunkline/controller";
 import { actionEventOf } from "./action-event.ts";
 import { auditEntryOf, isReadOnly } from "./audit-trail.ts";
 import type { ActionNote } from "./audit-trail.ts";
@@ -44,11 +41,11 @@ import { scenarioHandlers } from "./handlers/scenarios.ts";
 import { searchHandlers } from "./handlers/search.ts";
 import { serviceHandlers } from "./handlers/service.ts";
 import { storageHandlers } from "./handlers/storage.ts";
+import { taskHandlers } from "./handlers/tasks.ts";
 import { updateHandlers } from "./handlers/updates.ts";
 import { vmHandlers } from "./handlers/vms.ts";
 import { Idempotency, sendAgain } from "./idempotency.ts";
 import type { Begun, Effect } from "./idempotency.ts";
-import { addLoadHistory } from "./kept-loads.ts";
 import { httpLimits } from "./limits.ts";
 import { madePlaceOf } from "./made-place.ts";
 import { documentOptions, routeSchemaOf } from "./openapi.ts";
@@ -66,30 +63,6 @@ import { unknownPath } from "./unknown-path.ts";
 import { validatorCompiler } from "./validator.ts";
 import type { ServerOptions } from "./server-options.ts";
 import { managerHandlers } from "./handlers/managers.ts";
-
-/** Completes the chain of the audit log at the start, and removes old entries once a day. */
-const limits = {
-  auditPruneMs: 86_400_000,
-} as const;
-
-const dayMs = 86_400_000;
-
-function pruneAudit(app: FastifyInstance, { store, clock, logger, auditDays }: ServerOptions): void {
-  if (auditDays === undefined) return;
-  const abortController = new AbortController();
-  const tidy = async (): Promise<void> => {
-    const olderThan =
-      auditDays === 0 ? null : new Date(Date.parse(clock.timestamp()) - auditDays * dayMs).toISOString();
-    while (!abortController.signal.aborted && (await store.audit.tidy(olderThan)));
-  };
-  const onError = (error: unknown): void =>
-    logger.warn({ err: error }, "could not remove old entries from the audit log");
-  const running = repeat(tidy, { clock, signal: abortController.signal, pauseMs: limits.auditPruneMs, onError });
-  app.addHook("onClose", async () => {
-    abortController.abort();
-    await running;
-  });
-}
 
 interface RequestState {
   identity: Identity;
@@ -138,19 +111,16 @@ export async function buildServer(options: ServerOptions): Promise<FastifyInstan
   const consoles = new Consoles({ vms: options.plane.vms, known: vms, audit: store.audit, clock, logger });
   closeGracefully(app, hub, consoles);
   const sockets = acceptSockets(app);
-  const loads = addLoadHistory(app, options);
-  pruneAudit(app, options);
   const context: HandlerContext = {
     ...options,
     hub,
     consoles,
-    loads,
-    alarms: watchedAlarms(app, options, loads),
     isSecure: options.tls !== undefined,
     document: () => app.swagger() as { readonly openapi: string },
   };
   const handlers: Handlers = {
     ...serviceHandlers(context),
+    ...taskHandlers(context),
     ...searchHandlers(context),
     ...clusterHandlers(context),
     ...failoverHandlers(context),
@@ -287,32 +257,6 @@ export async function buildServer(options: ServerOptions): Promise<FastifyInstan
   await app.ready();
   return app;
 }
-
-function watchedAlarms(
-  app: FastifyInstance,
-  { plane, clock, store, logger, alarms, storeProblem = () => undefined }: ServerOptions,
-  loads: LoadRecord,
-): AlarmWatch {
-  const watch = new AlarmWatch({
-    list: new AlarmList(
-      plane,
-      clock,
-      { of: (host) => loads.of(host), thresholds: alarms ?? defaultThresholds },
-      storeProblem,
-    ),
-    store: store.intents,
-    clock,
-    log: { warn: (text) => logger.warn(text) },
-    sending: alarms,
-    hasManagers: () => plane.cluster.snapshot().hosts.some(({ manager }) => manager !== undefined),
-  });
-  if (alarms === undefined) return watch;
-  watch.start(alarms);
-  app.addHook("onClose", async () => await watch.stop());
-  return watch;
-}
-
-const defaultThresholds = { hostCpuRatio: 1, hostMemoryRatio: 1, storageRatio: 1 };
 
 /** Messages about invalid requests can quote secrets from the request, so they are not stored. */
 const isExplained = (status: number): boolean => [401, 403, 409].includes(status) || status >= 500;

@@ -2,10 +2,13 @@
 import { hostName, moveId, TrunklineError, vmId } from "@trunkline/model";
 import type { ClusterEvent } from "@trunkline/model";
 import type { AuditRecord } from "@trunkline/ports";
+import { underParents } from "@trunkline/api";
 import type { Task } from "@trunkline/api";
 import { expect, it, vi } from "vitest";
-import { bearer, startService } from "./service.fixture.ts";
+import { bearer, problemIn, startService } from "./service.fixture.ts";
 import type { ServiceFixture } from "./service.fixture.ts";
+import { addToken } from "./auth/credentials.ts";
+import { systemRandom } from "@trunkline/adapters";
 
 const [h1, h2] = [hostName("h1"), hostName("h2")];
 const never = new AbortController().signal;
@@ -95,22 +98,35 @@ it("lists an evacuation as one entry, and the changes of its VMs with their migr
   expect(await tasksOf(service, "until=2020-01-01T00:00:00Z")).toEqual([]);
 });
 
-it("lists a cancelled evacuation as one entry with its duration, the VMs that had left, and who cancelled it", async () => {
+it("lists the migrations of an evacuation with their parent, and who cancelled the evacuation", async () => {
   await using service = await startService();
-  const entry = { vm, name: "vm-0", target: h2, attempts: 1, move: null, why: null } as const;
-  const vms = [
-    { ...entry, state: "moved" as const },
-    { ...entry, state: "waiting" as const },
-  ];
-  const evacuation = { host: h1, requestedBy: "ann", requestedAt: "2026-03-01T12:00:00.000Z", vms };
-  await service.store.events.appendAll([
-    { kind: "maintenance", host: h1, maintenance: "no", by: "bob" },
-    { kind: "evacuation", evacuation: { ...evacuation, state: "cancelled" } },
+  await service.plane.hosts.enterMaintenance(h2, "ann");
+  for (let waited = 0; waited < 600 && service.controller.moves.unfinished.all().length < 2; waited += 1)
+    await service.pass(100);
+  const running = await tasksOf(service, "kind=task");
+  const id = running.find(({ taskKind }) => taskKind === "evacuation")?.id ?? "";
+  expect(underParents(running).map(({ task, depth }) => [task.title, task.by, depth])).toEqual([
+    ["Enter maintenance mode", "ann", 0],
+    ["Migrate", "ann", 1],
+    ["Migrate", "ann", 1],
   ]);
-  expect((await tasksOf(service)).map(brief)).toEqual([
-    ["Enter maintenance mode", "h1", "ann", "cancelled", "1 of 2 VMs migrated. Cancelled by bob"],
+  const url = `/api/v1/tasks/${encodeURIComponent(id)}`;
+  const cancel = async (token: string) =>
+    await service.app.inject({ method: "POST", url: `${url}/cancel`, headers: bearer(token) });
+  const scoped = { actor: "script", role: "operator", livesMs: null, scopes: ["moves"] } as const;
+  const { secret } = await addToken(service.store.accounts, scoped, service.clock, systemRandom);
+  expect(problemIn(await cancel(secret))).toMatchObject({ code: "auth.forbidden", details: { needed: "hosts" } });
+  expect((await cancel(service.tokens.operator)).json()).toMatchObject({
+    id,
+    state: "cancelled",
+    cancelledBy: "the-operator",
+  });
+  expect(problemIn(await cancel(service.tokens.operator)).code).toBe("task.over");
+  const shown = await service.app.inject({ url, headers: bearer(service.tokens.viewer) });
+  expect(shown.json()).toMatchObject({ by: "ann", children: [{ parent: id }, { parent: id }] });
+  expect((await tasksOf(service, "kind=task")).filter(({ parent }) => parent === undefined).map(brief)).toEqual([
+    ["Enter maintenance mode", "h2", "ann", "cancelled", "0 of 2 VMs migrated. Cancelled by the-operator"],
   ]);
-  expect((await tasksOf(service))[0]?.durationMs).toBeGreaterThan(0);
 });
 
 it("lists an action on many VMs as one entry, without the changes of its VMs", async () => {

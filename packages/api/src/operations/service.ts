@@ -2,7 +2,6 @@ import { z } from "zod";
 import { configurationSchema, settingBody, settingSchema } from "../configuration.ts";
 import { eventListQuery, eventListSchema, eventsQuery } from "../events.ts";
 import { operationsOf } from "../operation.ts";
-import { taskListQuery, taskListSchema } from "../tasks.ts";
 
 export const serviceOperations = operationsOf({
   "service.health": {
@@ -97,16 +96,6 @@ export const serviceOperations = operationsOf({
     acts: "no",
     summary: "Returns this document.",
     answers: { 200: z.looseObject({ openapi: z.string() }) },
-    errors: [],
-  },
-  "tasks.list": {
-    method: "GET",
-    path: "/api/v1/tasks",
-    role: "viewer",
-    acts: "no",
-    summary: "Lists tasks and events: running tasks first, then ended tasks and events, newest first.",
-    query: taskListQuery,
-    answers: { 200: taskListSchema },
     errors: [],
   },
   "events.list": {

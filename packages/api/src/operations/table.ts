@@ -17,11 +17,13 @@ import { searchOperations } from "./search.ts";
 import { serviceOperations } from "./service.ts";
 import { storageOperations } from "./storage.ts";
 import { switchOperations } from "./switches.ts";
+import { taskOperations } from "./tasks.ts";
 import { updateOperations } from "./updates.ts";
 import { vmOperations } from "./vms.ts";
 
 export const operations = {
   ...serviceOperations,
+  ...taskOperations,
   ...searchOperations,
   ...clusterOperations,
   ...failoverOperations,

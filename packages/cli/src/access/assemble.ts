@@ -8,7 +8,7 @@ import { configInForce, serviceLogOf } from "@trunkline/config";
 import { measuredJournal, measuredWorld, Service, ServiceMetrics } from "@trunkline/controller";
 import { buildServer } from "@trunkline/server";
 import type { LiveConfig, Logger, ServiceConfig } from "@trunkline/config";
-import type { Collector } from "@trunkline/controller";
+import type { Collector, ServiceOptions } from "@trunkline/controller";
 import type { ServiceLog } from "@trunkline/ports";
 import type { HttpLimits, Readiness, ServerOptions } from "@trunkline/server";
 import type { MoveReport } from "@trunkline/model";
@@ -37,7 +37,7 @@ export interface AssembleOptions {
   /** Policy trials for the web pages. Without this field, the pages offer no scenarios. */
   readonly trials?: NonNullable<ServerOptions["trials"]>;
   readonly readiness: () => Readiness;
-  readonly storeProblem?: NonNullable<ServerOptions["storeProblem"]>;
+  readonly storeProblem?: ServiceOptions["storeProblem"];
   readonly onReport?: (report: MoveReport) => void;
 }
 
@@ -67,6 +67,9 @@ export async function assemble(options: AssembleOptions): Promise<Controller> {
     failover: settings?.failover ?? config.failover,
     storage: settings?.storage ?? config.storage,
     updates: config.updates,
+    retention: config.retention,
+    alarms: options.as === "service" && following === undefined ? alarmsOf(options, world) : undefined,
+    storeProblem: options.storeProblem,
     onHostUpdated: (host) => metrics.hostUpdated(host),
 
     log: options.log ?? serviceLogOf(logger),
@@ -75,8 +78,6 @@ export async function assemble(options: AssembleOptions): Promise<Controller> {
       onReport?.(report);
     },
   });
-  const isLeading = options.as === "service" && following === undefined;
-  const senders = isLeading ? liveAlarmSenders(config.alarms, world.clock, () => settings?.storedMail) : () => [];
   const app = await buildServer({
     plane: service,
     store,
@@ -105,27 +106,12 @@ export async function assemble(options: AssembleOptions): Promise<Controller> {
     settings,
     mailInFile: config.alarms.mail,
     readiness,
-    storeProblem: options.storeProblem,
     ...(options.as === "service"
       ? {
           pages: fileURLToPath(pagesFolder),
           ...openIdLogin(config, world.clock),
           trustedProxies: config.http.trustedProxies,
-          ...(following === undefined
-            ? {
-                keepsLoads: true,
-                auditDays: config.retention.auditDays,
-                alarms: {
-                  ...config.alarms,
-                  get storageRatio() {
-                    return (settings ?? config).storage.fullRatio;
-                  },
-                  get senders() {
-                    return senders();
-                  },
-                },
-              }
-            : { following }),
+          ...(following === undefined ? {} : { following }),
         }
       : {}),
     peers,
@@ -136,6 +122,20 @@ export async function assemble(options: AssembleOptions): Promise<Controller> {
     onAnswered: (answered) => metrics.requestAnswered(answered),
   });
   return { service, app };
+}
+
+/** The threshold of storage pools and the mail server can change while the controller runs. */
+function alarmsOf({ config, settings }: AssembleOptions, { clock }: World): ServiceOptions["alarms"] {
+  const senders = liveAlarmSenders(config.alarms, clock, () => settings?.storedMail);
+  return {
+    ...config.alarms,
+    get storageRatio() {
+      return (settings ?? config).storage.fullRatio;
+    },
+    get senders() {
+      return senders();
+    },
+  };
 }
 
 function aboutOf({ isSimulated = false, following, peers }: AssembleOptions): ServerOptions["about"] {

@@ -45,7 +45,7 @@ export function addAlarmCommands(program: Command): void {
     });
   alarm
     .command("mail")
-    .option("--server <url>", "mail server, such as smtps://user@mail.example.org:465")
+    .option("--smtp <url>", "mail server, such as smtps://user@mail.example.org:465")
     .option("--from <address>", "sender")
     .option("--to <addresses...>", "recipients")
     .option("--password", "read the password of the mail user from standard input")
@@ -79,14 +79,18 @@ export function addAlarmCommands(program: Command): void {
 }
 
 interface MailOptions extends GlobalOptions {
-  readonly server?: string;
+  readonly smtp?: string;
   readonly from?: string;
   readonly to?: readonly string[];
   readonly password?: boolean;
   readonly off?: boolean;
 }
 
-async function mail({ server, from, to, password, off, ...options }: MailOptions): Promise<void> {
+async function mail({ smtp, from, to, password, off, ...globals }: MailOptions): Promise<void> {
+  // Existing scripts name the mail server with --server. A controller's address never has such a scheme.
+  const isMailServer = smtp === undefined && /^smtps?:/i.test(globals.server ?? "");
+  const server = isMailServer ? globals.server : smtp;
+  const options = isMailServer ? { ...globals, server: undefined } : globals;
   const isChange = [server, from, to, password, off].some((option) => option !== undefined);
   const secret = password === true ? await readPassword("trunkline alarm mail --password < password-file") : undefined;
   const now = await withClient(options, { acts: isChange, needsService: true }, async ({ client }) => {
@@ -99,7 +103,7 @@ async function mail({ server, from, to, password, off, ...options }: MailOptions
       ...(secret === undefined ? {} : { password: secret }),
     };
     if (off !== true && (fields.server === "" || fields.from === "" || fields.to.length === 0))
-      throw new TrunklineError("usage.invalid", "the first call needs --server, --from and --to");
+      throw new TrunklineError("usage.invalid", "the first call needs --smtp, --from and --to");
     return await client.call(
       "alarms.change-mail",
       { body: { mail: off === true ? null : fields } },

@@ -1,16 +1,18 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
-import type { InputOf } from "@trunkline/api";
+import type { Client, InputOf } from "@trunkline/api";
 import { TrunklineError, countText, hostName, table } from "@trunkline/model";
 import type { BulkAction, BulkPlan, BulkTask } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { Access } from "../access/open-client.ts";
+import { interruptSignal } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
-import { exitCode, printJson, printText } from "../output/print.ts";
+import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { roughly } from "../output/text.ts";
 import { addMoveOptions, moveOptionsOf } from "./move-options.ts";
 import type { MoveOptionTexts } from "./move-options.ts";
+import { followTask } from "../follow/follow-task.ts";
 
 interface RunOptions extends GlobalOptions, MoveOptionTexts {
   readonly all?: boolean;
@@ -19,6 +21,7 @@ interface RunOptions extends GlobalOptions, MoveOptionTexts {
   readonly to?: string;
   readonly mayVanish?: boolean;
   readonly dryRun?: boolean;
+  readonly wait?: boolean;
 }
 
 const actions: readonly BulkAction[] = [
@@ -32,6 +35,7 @@ const actions: readonly BulkAction[] = [
   "power-off",
 ];
 const listedTasks = 20;
+const pollMs = 500;
 const readOnly = { acts: false, needsInventory: false } as const;
 
 export function addBulkCommands(program: Command): void {
@@ -47,6 +51,7 @@ export function addBulkCommands(program: Command): void {
       .option("--match <text>", "all VMs whose name, IP address, MAC address or UUID contains this text")
       .option("--to <host>", "target of the migrations (default: the best host for each VM)")
       .option("--may-vanish", "also stop VMs without a stored definition, which disappear when they stop")
+      .option("--wait", "wait until all VMs are done; Ctrl-C cancels the task")
       .option("--dry-run", "show what would happen"),
   ).action(async (action: string, vms: readonly string[], _: unknown, command: Command) => {
     await run(action, vms, command.optsWithGlobals<RunOptions>());
@@ -63,8 +68,7 @@ export function addBulkCommands(program: Command): void {
     .description("show the progress and the failures of a task")
     .action(async (id: string, _: unknown, command: Command) => {
       const options = command.optsWithGlobals<GlobalOptions>();
-      const call = async ({ client }: Access) =>
-        await client.call("bulk.show", { params: { id } }, { signal: requestTimeout() });
+      const call = async ({ client }: Access) => await showTask(client, id);
       show(await withClient(options, readOnly, call), options);
     });
   bulk
@@ -73,12 +77,7 @@ export function addBulkCommands(program: Command): void {
     .description("begin no further VM; migrations that have started continue")
     .action(async (id: string, _: unknown, command: Command) => {
       const options = command.optsWithGlobals<GlobalOptions>();
-      const call = async ({ client }: Access) =>
-        await client.call(
-          "bulk.cancel",
-          { params: { id } },
-          { signal: requestTimeout(), idempotencyKey: randomUUID() },
-        );
+      const call = async ({ client }: Access) => await cancelTask(client, id);
       show(await withClient(options, { acts: true, needsService: true, needsInventory: false }, call), options);
     });
 }
@@ -102,11 +101,39 @@ async function run(typed: string, named: readonly string[], options: RunOptions)
     const body: InputOf<"bulk.create">["body"] = { action, vms, target, mayVanish, dryRun, ...moveOptionsOf(options) };
     const callOptions = { signal: requestTimeout("long"), idempotencyKey: randomUUID() };
     const answer = await client.call("bulk.create", { body }, callOptions);
-    if ("id" in answer) show(answer, options);
+    if ("id" in answer) show(options.wait === true ? await ended(client, answer, isJson) : answer, options);
     else if (isJson) printJson({ plan: answer });
     else printText(planText(answer));
   });
 }
+
+async function ended(client: Client, begun: BulkTask, isJson: boolean): Promise<BulkTask> {
+  const interrupt = interruptSignal(() => note("cancelling the task; interrupt again to exit immediately"));
+  try {
+    const task = await followTask<BulkTask>(client, {
+      begin: async () => begun,
+      read: async (before) => {
+        const now = await showTask(client, begun.id);
+        const isNew = now.state === "running" && now.done + now.failed !== before.done + before.failed;
+        if (isNew && !isJson) note(`${now.done} of ${now.vms} done, ${now.failed} failed`);
+        return now;
+      },
+      isOver: ({ state }) => state !== "running",
+      pollMs: () => pollMs,
+      cancel: { signal: interrupt.signal, request: async ({ id }) => await cancelTask(client, id) },
+    });
+    if (task.state !== "completed") process.exitCode = exitCode.failed;
+    return task;
+  } finally {
+    interrupt.release();
+  }
+}
+
+const showTask = async (client: Client, id: string): Promise<BulkTask> =>
+  await client.call("bulk.show", { params: { id } }, { signal: requestTimeout() });
+
+const cancelTask = async (client: Client, id: string): Promise<BulkTask> =>
+  await client.call("bulk.cancel", { params: { id } }, { signal: requestTimeout(), idempotencyKey: randomUUID() });
 
 async function list(options: GlobalOptions): Promise<void> {
   const { items } = await withClient(

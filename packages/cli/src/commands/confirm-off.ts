@@ -1,8 +1,7 @@
 import { randomUUID } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
 import { hostName } from "@trunkline/model";
-import type { FailoverStatus, HostName } from "@trunkline/model";
+import type { FailoverStatus, HostName, VmRestart } from "@trunkline/model";
 import { confirm } from "../access/confirm.ts";
 import type { ConfirmOptions } from "../access/confirm.ts";
 import { withClient } from "../access/open-client.ts";
@@ -11,6 +10,7 @@ import { requestTimeout } from "../access/request-timeout.ts";
 import { limits } from "../limits.ts";
 import { failoverText, restartsText } from "../output/failover-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
+import { followTask } from "../follow/follow-task.ts";
 
 interface ConfirmOffOptions extends ConfirmOptions {
   readonly force?: boolean;
@@ -68,10 +68,9 @@ async function confirmOff(host: HostName, options: ConfirmOffOptions): Promise<v
 /** Polls until no VM of the host is lost or starting. Does not wait for VMs that fit on no other host. */
 async function follow({ client }: Access, host: HostName): Promise<FailoverStatus> {
   const untilMs = performance.now() + limits.restartTimeoutMs;
-  for (;;) {
-    const status = await client.call("failover.status", {}, { signal: requestTimeout() });
-    const isOpen = status.vms.some(({ from, phase }) => from === host && (phase === "lost" || phase === "starting"));
-    if (!isOpen || performance.now() > untilMs) return status;
-    await sleep(limits.standbyAskMs);
-  }
+  const read = async (): Promise<FailoverStatus> =>
+    await client.call("failover.status", {}, { signal: requestTimeout() });
+  const isOpen = ({ from, phase }: VmRestart): boolean => from === host && (phase === "lost" || phase === "starting");
+  const isOver = ({ vms }: FailoverStatus): boolean => !vms.some(isOpen) || performance.now() > untilMs;
+  return await followTask(client, { begin: read, read, isOver, pollMs: () => limits.standbyAskMs });
 }

@@ -1,5 +1,4 @@
 import { randomUUID } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
 import type { InputOf } from "@trunkline/api";
 import { TrunklineError, countText, hostName } from "@trunkline/model";
@@ -12,6 +11,7 @@ import { requestTimeout } from "../access/request-timeout.ts";
 import { limits } from "../limits.ts";
 import { leaseChangesText } from "../output/lease-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
+import { followTask } from "../follow/follow-task.ts";
 
 interface PrepareOptions extends ConfirmOptions {
   readonly path?: string;
@@ -73,14 +73,18 @@ const questions = {
 } as const;
 
 async function call({ client }: Access, host: HostName, body: Change): Promise<LeaseSetup> {
-  let isBegun = false;
-  for (;;) {
+  const send = async (change: Change): Promise<LeaseSetup> => {
     const options = { signal: requestTimeout(), idempotencyKey: randomUUID() };
-    const next = isBegun ? { ...body, dryRun: true } : body;
-    const setup = await client.call("failover.lease", { params: { name: host }, body: next }, options);
-    if (setup.state !== "working") return setup;
-    isBegun = true;
-  }
+    return await client.call("failover.lease", { params: { name: host }, body: change }, options);
+  };
+  // The controller delays each answer while it works, so the polls need no pause.
+  return await followTask<LeaseSetup>(client, {
+    begin: async () => await send(body),
+    read: async () => await send({ ...body, dryRun: true }),
+    isOver: ({ state }) => state !== "working",
+    pollMs: () => 0,
+    failsAtOnce: true,
+  });
 }
 
 /** @param other an earlier host, which must see the new lease. Otherwise the path is different storage on each host. */
@@ -90,20 +94,19 @@ async function joined(
   { path, other }: { readonly path: string | undefined; readonly other: HostName | undefined },
 ): Promise<LeaseSetup> {
   const untilMs = performance.now() + limits.leaseTimeoutMs;
-  for (;;) {
-    const setup = await call(access, host, { action: "prepare", path, dryRun: true });
-    if (setup.state === "ready" && setup.why === null && (other === undefined || setup.seenBy.length > 0)) return setup;
-    if (performance.now() > untilMs) {
-      const why =
-        setup.state !== "ready"
-          ? "sanlock has not joined; see on the host: journalctl -u trunkline-lease -u sanlock"
-          : (setup.why ?? `${other} does not see its lease, so ${setup.path} is not the same storage on both`);
-      throw new TrunklineError("lease.refused", `${host}: ${why}`, {
-        hint: `To restore the files of the host: trunkline ha prepare --undo ${host}`,
-      });
-    }
-    await sleep(limits.standbyAskMs);
-  }
+  const read = async (): Promise<LeaseSetup> => await call(access, host, { action: "prepare", path, dryRun: true });
+  const hasJoined = ({ state, why, seenBy }: LeaseSetup): boolean =>
+    state === "ready" && why === null && (other === undefined || seenBy.length > 0);
+  const isOver = (known: LeaseSetup): boolean => hasJoined(known) || performance.now() > untilMs;
+  const setup = await followTask(access.client, { begin: read, read, isOver, pollMs: () => limits.standbyAskMs });
+  if (hasJoined(setup)) return setup;
+  const why =
+    setup.state !== "ready"
+      ? "sanlock has not joined; see on the host: journalctl -u trunkline-lease -u sanlock"
+      : (setup.why ?? `${other} does not see its lease, so ${setup.path} is not the same storage on both`);
+  throw new TrunklineError("lease.refused", `${host}: ${why}`, {
+    hint: `To restore the files of the host: trunkline ha prepare --undo ${host}`,
+  });
 }
 
 function show(setups: readonly LeaseSetup[], { json }: { readonly json?: boolean }): void {

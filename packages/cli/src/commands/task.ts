@@ -1,10 +1,14 @@
+import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
-import type { Task } from "@trunkline/api";
-import { table } from "@trunkline/model";
+import type { Client, TaskDetails } from "@trunkline/api";
+import { TrunklineError, isTaskOpen } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
-import { printJson, printText } from "../output/print.ts";
+import { exitCode, note, printJson, printText } from "../output/print.ts";
+import { followTask } from "../follow/follow-task.ts";
+import { taskLine, taskTable, taskText } from "../output/task-text.ts";
+import type { Access } from "../access/open-client.ts";
 
 interface ListOptions extends GlobalOptions {
   readonly about?: string;
@@ -15,11 +19,12 @@ interface ListOptions extends GlobalOptions {
 }
 
 const listed = 100;
+const pollMs = 500;
+const readOnly = { acts: false, needsInventory: false } as const;
 
 export function addTaskCommands(program: Command): void {
-  program
-    .command("task")
-    .description("tasks and events: who did what, and with which result")
+  const task = program.command("task").description("tasks and events: who did what, and with which result");
+  task
     .command("list")
     .option("--about <name>", "only those of this host or VM")
     .option("--by <user>", "only those of this user or automation")
@@ -40,22 +45,66 @@ export function addTaskCommands(program: Command): void {
       } as const;
       const { items } = await withClient(
         options,
-        { acts: false, needsInventory: false },
+        readOnly,
         async ({ client }) => await client.call("tasks.list", { query }, { signal: requestTimeout() }),
       );
       if (options.json === true) printJson({ tasks: items });
-      else
-        printText(
-          table(items, [
-            { title: "AT", value: ({ at }) => at },
-            { title: "TASK", value: ({ title }) => title },
-            { title: "OBJECT", value: ({ object }) => object?.name ?? "" },
-            { title: "WHO", value: ({ by: actor }) => actor ?? "" },
-            { title: "STATE", value: stateText },
-            { title: "DETAILS", value: ({ result }) => result },
-          ]),
-        );
+      else printText(taskTable(items));
+    });
+  task
+    .command("show")
+    .argument("<task>", "ID of the task")
+    .description("show a task and the tasks that it has requested")
+    .action(async (id: string, _: unknown, command: Command) => {
+      const options = command.optsWithGlobals<GlobalOptions>();
+      print(await withClient(options, readOnly, async ({ client }) => await showTask(client, id)), options);
+    });
+  task
+    .command("wait")
+    .argument("<task>", "ID of the task")
+    .description("wait until a task has ended; Ctrl-C leaves the task running")
+    .action(async (id: string, _: unknown, command: Command) => {
+      const options = command.optsWithGlobals<GlobalOptions>();
+      const ended = await withClient(options, readOnly, async (access) => await waitFor(access, id, options));
+      if (ended.state !== "completed") process.exitCode = exitCode.failed;
+      print(ended, options);
+    });
+  task
+    .command("cancel")
+    .argument("<task>", "ID of the task")
+    .option("--wait", "wait until the work that has begun is over")
+    .description("cancel a task: it begins no further work, also after a restart of the controller")
+    .action(async (id: string, _: unknown, command: Command) => {
+      const options = command.optsWithGlobals<GlobalOptions & { readonly wait?: boolean }>();
+      const cancel = async (access: Access): Promise<TaskDetails> => {
+        const callOptions = { signal: requestTimeout("long"), idempotencyKey: randomUUID() };
+        const cancelled = await access.client.call("tasks.cancel", { params: { id } }, callOptions);
+        return options.wait === true ? await waitFor(access, id, options) : cancelled;
+      };
+      print(await withClient(options, { acts: true }, cancel), options);
     });
 }
 
-const stateText = ({ state, isProblem }: Task): string => state ?? (isProblem ? "problem" : "");
+async function waitFor({ client, isEmbedded }: Access, id: string, { json }: GlobalOptions): Promise<TaskDetails> {
+  let printed = "";
+  const read = async (): Promise<TaskDetails> => {
+    const task = await showTask(client, id);
+    if (isEmbedded && isTaskOpen(task))
+      throw new TrunklineError("service.unreachable", `the task ${task.id} is ${task.state}, but no controller runs`, {
+        hint: "Start one with: trunkline serve; it continues the task.",
+      });
+    const line = taskLine(task);
+    if (json !== true && isTaskOpen(task) && line !== printed) note(line);
+    printed = line;
+    return task;
+  };
+  return await followTask(client, { begin: read, read, isOver: (task) => !isTaskOpen(task), pollMs: () => pollMs });
+}
+
+const showTask = async (client: Client, id: string): Promise<TaskDetails> =>
+  await client.call("tasks.show", { params: { id } }, { signal: requestTimeout() });
+
+function print(task: TaskDetails, { json }: GlobalOptions): void {
+  if (json === true) printJson({ task });
+  else printText(taskText(task));
+}

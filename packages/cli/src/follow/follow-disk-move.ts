@@ -4,9 +4,11 @@ import { TrunklineError } from "@trunkline/model";
 import type { DiskMoveReport, MoveId } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import type { MovePrinter } from "../output/progress.ts";
+import { followTask } from "./follow-task.ts";
 
 const limits = {
   unsettledMs: 60_000,
+  unsettledPollMs: 2_000,
 } as const;
 
 export type DiskMoveBody = InputOf<"disk-moves.create">["body"];
@@ -18,44 +20,36 @@ export async function followDiskMove(
   printer: MovePrinter,
   cancel: AbortSignal,
 ): Promise<DiskMoveReport> {
-  const ended = new AbortController();
-  let timeout: NodeJS.Timeout | undefined;
-  const stream = client.followEvents({ signal: ended.signal, onLost: (why) => printer.remark(why.message) });
-  try {
-    // The first message confirms that the stream is open.
-    await stream.next();
-    const { request, waitsFor } = await requestDiskMove(client, requested);
-    const { id } = request;
-    printer.waits(waitsFor);
-    const onCancel = (): void => void cancelDiskMove(client, id, printer);
-    cancel.addEventListener("abort", onCancel, { once: true });
-    if (cancel.aborted) onCancel();
-    for await (const message of stream) {
+  let unsettledSinceMs: number | undefined;
+  const { request, report } = await followTask<DiskMove>(client, {
+    begin: async () => {
+      const move = await requestDiskMove(client, requested);
+      printer.waits(move.waitsFor);
+      return move;
+    },
+    read: async (known) => {
+      const move = await showDiskMove(client, known.request.id);
+      unsettledSinceMs = move.state.phase === "unsettled" ? (unsettledSinceMs ?? performance.now()) : undefined;
+      return move;
+    },
+    isOver: (move) => move.report !== null || performance.now() - (unsettledSinceMs ?? Infinity) >= limits.unsettledMs,
+    pollMs: ({ state }) => (state.phase === "unsettled" ? limits.unsettledPollMs : undefined),
+    cancel: { signal: cancel, request: async (move) => await cancelDiskMove(client, move.request.id) },
+    remark: (text) => printer.remark(text),
+    onMessage: (message, { request: { id } }) => {
       if (message.kind === "progress" && message.move === id) printer.progress(message.progress);
-      if (message.kind !== "reset" && (message.kind !== "event" || !("move" in message.event.event))) continue;
-      if (message.kind === "event") {
-        const { event } = message.event;
-        if (!("move" in event) || event.move !== id) continue;
-        if (event.kind === "move-remark") printer.remark(event.text);
-        if (event.kind !== "disk-move") continue;
-        printer.phase(event.phase, event.why);
-      }
-      const { report, state } = await showDiskMove(client, id);
-      if (report !== null) return report;
-      if (state.phase === "unsettled") timeout ??= setTimeout(() => ended.abort(), limits.unsettledMs);
-      else {
-        clearTimeout(timeout);
-        timeout = undefined;
-      }
-    }
-    cancel.removeEventListener("abort", onCancel);
-    throw new TrunklineError("move.unsettled", `it is unknown which image ${request.vmName} uses`, {
-      hint: `The controller asks again. See the result with: trunkline move show ${id}`,
-    });
-  } finally {
-    clearTimeout(timeout);
-    ended.abort();
-  }
+      if (message.kind !== "event") return undefined;
+      const { event } = message.event;
+      if (event.kind === "move-remark" && event.move === id) printer.remark(event.text);
+      if (event.kind !== "disk-move" || event.move !== id) return undefined;
+      printer.phase(event.phase, event.why);
+      return "read";
+    },
+  });
+  if (report !== null) return report;
+  throw new TrunklineError("move.unsettled", `it is unknown which image ${request.vmName} uses`, {
+    hint: `The controller asks again. See the result with: trunkline move show ${request.id}`,
+  });
 }
 
 export async function requestDiskMove(client: Client, request: DiskMoveBody): Promise<DiskMove> {
@@ -68,12 +62,9 @@ export async function requestDiskMove(client: Client, request: DiskMoveBody): Pr
 const showDiskMove = async (client: Client, id: MoveId): Promise<DiskMove> =>
   await client.call("disk-moves.show", { params: { id } }, { signal: requestTimeout() });
 
-async function cancelDiskMove(client: Client, id: MoveId, printer: MovePrinter): Promise<void> {
-  try {
-    const options = { signal: requestTimeout(), idempotencyKey: randomUUID() };
-    await client.call("disk-moves.cancel", { params: { id } }, options);
-  } catch (error) {
-    if (!(error instanceof TrunklineError)) throw error;
-    printer.remark(error.message);
-  }
-}
+const cancelDiskMove = async (client: Client, id: MoveId): Promise<DiskMove> =>
+  await client.call(
+    "disk-moves.cancel",
+    { params: { id } },
+    { signal: requestTimeout(), idempotencyKey: randomUUID() },
+  );

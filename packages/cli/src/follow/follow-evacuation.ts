@@ -3,8 +3,8 @@ import type { Client } from "@trunkline/api";
 import { TrunklineError, hostName } from "@trunkline/model";
 import type { Evacuation } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
-import { note } from "../output/print.ts";
 import { PhasePrinter } from "./phase-printer.ts";
+import { followTask } from "./follow-task.ts";
 
 export interface EvacuationRequest {
   readonly moveStopped: boolean;
@@ -17,31 +17,33 @@ export async function followEvacuation(
   request: EvacuationRequest,
   { waits, json }: { readonly waits: boolean; readonly json: boolean },
 ): Promise<Evacuation> {
-  const abortController = new AbortController();
-  const stream = client.followEvents({ signal: abortController.signal, onLost: (why) => note(why.message) });
-  try {
-    await stream.next();
-    const input = { params: { name: hostName(name) }, body: { action: "enter" as const, ...request } };
-    const answer = await client.call("maintenance.change", input, {
-      signal: requestTimeout(),
-      idempotencyKey: randomUUID(),
-    });
-    if (answer.action !== "enter") throw new TypeError("the controller returned an unexpected answer");
-    if (!waits || answer.evacuation.state !== "running") return answer.evacuation;
+  const phases = new PhasePrinter();
+  const ended = await followTask<Evacuation>(client, {
+    begin: async () => {
+      const input = { params: { name: hostName(name) }, body: { action: "enter" as const, ...request } };
+      const callOptions = { signal: requestTimeout(), idempotencyKey: randomUUID() };
+      const answer = await client.call("maintenance.change", input, callOptions);
+      if (answer.action !== "enter") throw new TypeError("the controller returned an unexpected answer");
+      return answer.evacuation;
+    },
+    waits,
+    isOver: ({ state }) => state !== "running",
+    read: async (known) => {
+      const { evacuation } = await client.call(
+        "maintenance.show",
+        { params: { name: known.host } },
+        { signal: requestTimeout() },
+      );
+      return evacuation ?? { ...known, state: "cancelled" };
+    },
     // Events use the name from the inventory, which may differ from the typed name.
-    const { host } = answer.evacuation;
-    const phasePrinter = new PhasePrinter();
-    for await (const message of stream) {
-      if (message.kind !== "event") continue;
+    onMessage: (message, { host }) => {
+      if (message.kind !== "event") return undefined;
       const { event } = message.event;
-      if (!json) phasePrinter.print(event);
-      if (event.kind === "maintenance" && event.host === host && event.maintenance === "no")
-        throw new TrunklineError("move.cancelled", `the evacuation of ${host} was cancelled`);
-      if (event.kind === "evacuation" && event.evacuation.host === host && event.evacuation.state !== "running")
-        return event.evacuation;
-    }
-    throw new TrunklineError("service.unreachable", "the event stream ended before the evacuation");
-  } finally {
-    abortController.abort();
-  }
+      if (!json) phases.print(event);
+      return event.kind === "evacuation" && event.evacuation.host === host ? event.evacuation : undefined;
+    },
+  });
+  if (ended.state !== "cancelled") return ended;
+  throw new TrunklineError("move.cancelled", `the evacuation of ${ended.host} was cancelled`);
 }

@@ -1,17 +1,21 @@
-/**
- * Requests a move and prints its progress until it is reported. The event stream is opened before the request, so that no event
- * is missed.
- */
+/** Requests a move and prints its progress until it is reported. */
 import { randomUUID } from "node:crypto";
 import type { Client, InputOf } from "@trunkline/api";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, assert } from "@trunkline/model";
 import type { ClusterEvent, MoveId, MoveReport, MoveRequest } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import type { MovePrinter } from "../output/progress.ts";
+import { followTask } from "./follow-task.ts";
 
 export type MoveSpec = InputOf<"moves.create">["body"];
 
 const waitReasonsIntervalMs = 2_000;
+
+interface FollowedMove {
+  readonly id: MoveId;
+  readonly isQueued: boolean;
+  readonly report: MoveReport | null;
+}
 
 /** @param cancel when aborted, the controller is asked to cancel the move; this still returns its report. */
 export async function requestAndFollow(
@@ -20,28 +24,29 @@ export async function requestAndFollow(
   printer: MovePrinter,
   cancel: AbortSignal,
 ): Promise<MoveReport> {
-  const ended = new AbortController();
-  const stream = client.followEvents({ signal: ended.signal, onLost: (why) => printer.remark(why.message) });
-  try {
-    // The first message confirms that the stream is open.
-    await stream.next();
-    const { id, target, choice } = await requestMove(client, spec);
-    if (choice !== undefined) printer.remark(`target ${target}: ${choice.why}`);
-    const onCancel = (): void => void cancelMove(client, id, printer);
-    cancel.addEventListener("abort", onCancel, { once: true });
-    if (cancel.aborted) onCancel();
-    void printWaitReasons(client, id, printer, ended.signal);
-    for await (const message of stream) {
+  const { report } = await followTask<FollowedMove>(client, {
+    begin: async () => {
+      const { id, target, choice } = await requestMove(client, spec);
+      if (choice !== undefined) printer.remark(`target ${target}: ${choice.why}`);
+      return { id, isQueued: true, report: null };
+    },
+    read: async ({ id }) => {
+      const move = await client.call("moves.show", { params: { id } }, { signal: requestTimeout() });
+      const isQueued = move.state.phase === "queued";
+      if (isQueued) printer.waits(move.waitsFor);
+      return { id, isQueued, report: move.report };
+    },
+    isOver: (move) => move.report !== null,
+    pollMs: ({ isQueued }) => (isQueued ? waitReasonsIntervalMs : undefined),
+    cancel: { signal: cancel, request: async ({ id }) => await cancelMove(client, id) },
+    remark: (text) => printer.remark(text),
+    onMessage: (message, { id }) => {
       if (message.kind === "progress" && message.move === id) printer.progress(message.progress);
-      if (message.kind === "event" && printEvent(message.event.event, id, printer)) break;
-      // Events were lost, so the move may have ended.
-      if (message.kind === "reset" && (await isReported(client, id))) break;
-    }
-    cancel.removeEventListener("abort", onCancel);
-    return await reportOf(client, id);
-  } finally {
-    ended.abort();
-  }
+      return message.kind === "event" && printEvent(message.event.event, id, printer) ? "read" : undefined;
+    },
+  });
+  assert(report !== null, "a followed move ends with its report");
+  return report;
 }
 
 export async function requestMove(client: Client, spec: MoveSpec): Promise<MoveRequest> {
@@ -73,45 +78,11 @@ function printEvent(event: ClusterEvent, id: MoveId, printer: MovePrinter): bool
   }
 }
 
-async function cancelMove(client: Client, id: MoveId, printer: MovePrinter): Promise<void> {
+async function cancelMove(client: Client, id: MoveId): Promise<void> {
   try {
     await client.call("moves.cancel", { params: { id } }, { signal: requestTimeout(), idempotencyKey: randomUUID() });
   } catch (error) {
-    if (!(error instanceof TrunklineError)) throw error;
-    printer.remark(
-      error.code === "move.too-late" ? "the move is switching over and can no longer be cancelled" : error.message,
-    );
+    if (!(error instanceof TrunklineError) || error.code !== "move.too-late") throw error;
+    throw new TrunklineError(error.code, "the move is switching over and can no longer be cancelled", { cause: error });
   }
-}
-
-async function printWaitReasons(client: Client, id: MoveId, printer: MovePrinter, signal: AbortSignal): Promise<void> {
-  while (!signal.aborted) {
-    await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, waitReasonsIntervalMs);
-      signal.addEventListener("abort", () => {
-        clearTimeout(timer);
-        resolve();
-      });
-    });
-    if (signal.aborted) return;
-    try {
-      const { state, waitsFor } = await client.call("moves.show", { params: { id } }, { signal });
-      if (state.phase !== "queued") return;
-      printer.waits(waitsFor);
-    } catch {
-      return;
-    }
-  }
-}
-
-async function isReported(client: Client, id: MoveId): Promise<boolean> {
-  return (await client.call("moves.show", { params: { id } }, { signal: requestTimeout() })).report !== null;
-}
-
-async function reportOf(client: Client, id: MoveId): Promise<MoveReport> {
-  const { report, request } = await client.call("moves.show", { params: { id } }, { signal: requestTimeout() });
-  if (report !== null) return report;
-  throw new TrunklineError("move.unsettled", `the result of the move of ${request.vmName} is not available yet`, {
-    hint: `Check again with: trunkline move show ${id}`,
-  });
 }

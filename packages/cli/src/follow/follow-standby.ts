@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@trunkline/api";
 import { hostName } from "@trunkline/model";
 import type { HostStandby } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { limits } from "../limits.ts";
 import { note } from "../output/print.ts";
+import { followTask } from "./follow-task.ts";
 
 export async function followStandby(
   client: Client,
@@ -15,19 +15,19 @@ export async function followStandby(
 ): Promise<HostStandby> {
   const params = { name: hostName(name) };
   const callOptions = { signal: requestTimeout("long"), idempotencyKey: randomUUID() };
-  let standby: HostStandby = await client.call("power.change", { params, body: { action, force } }, callOptions);
-  const printStatus = ({ phase, why }: HostStandby): void => {
-    if (!json) note(`${name} is ${phase}${why === null ? "" : `: ${why}`}`);
+  const printed = (standby: HostStandby, before?: HostStandby): HostStandby => {
+    const { phase, why } = standby;
+    const isNew = phase !== before?.phase || why !== before.why;
+    if (isNew && !json) note(`${name} is ${phase}${why === null ? "" : `: ${why}`}`);
+    return standby;
   };
-  printStatus(standby);
-  if (!waits) return standby;
-  while (!isAtRest(standby)) {
-    await sleep(limits.standbyAskMs);
-    const next = await client.call("power.show", { params }, { signal: requestTimeout() });
-    if (next.phase !== standby.phase || next.why !== standby.why) printStatus(next);
-    standby = next;
-  }
-  return standby;
+  return await followTask<HostStandby>(client, {
+    begin: async () => printed(await client.call("power.change", { params, body: { action, force } }, callOptions)),
+    read: async (before) => printed(await client.call("power.show", { params }, { signal: requestTimeout() }), before),
+    waits,
+    isOver: isAtRest,
+    pollMs: () => limits.standbyAskMs,
+  });
 }
 
 const isAtRest = ({ phase, wakesNext, why }: HostStandby): boolean =>

@@ -166,7 +166,7 @@ export class BalanceLoop implements BalancePlane {
     );
     for (const { name, source, target, reason } of moves)
       log.info(`balancing: ${name} from ${source} to ${target}: ${reason}`);
-    await batchRequests.request(specOf(moves, snapshot.rules), "drs", signal, "drs");
+    await batchRequests.request(specOf(moves, snapshot.rules), "drs", signal, { origin: "drs" });
   }
 }
 

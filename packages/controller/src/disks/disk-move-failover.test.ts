@@ -57,7 +57,6 @@ async function duringMove(play: (played: Played) => Promise<void>, pause = true)
   const end = new AbortController();
   const run = async (): Promise<void> => {
     await service.start();
-    service.vms.keepDefinitions(end.signal);
     // The controller trusts the power control of a host only after some minutes.
     await clock.sleep(400_000, never);
     const requested = { vm: "web1", disk: "vda", to: "nfs", pause, priority: 0 };

@@ -4,10 +4,11 @@
  */
 import { isDiskMoveInDoubt, isDiskMoveOver } from "@trunkline/migration";
 import type { DiskMoveEvent } from "@trunkline/migration";
-import { TrunklineError, isBlocked, messageOf } from "@trunkline/model";
+import { TrunklineError, isBlocked, messageOf, taskId } from "@trunkline/model";
 import type {
   DiskMovePrediction,
   DiskMoveReport,
+  DiskMoveRequest,
   HostName,
   MoveFailure,
   MoveId,
@@ -28,6 +29,7 @@ import type { JudgedDiskMove } from "./disk-move-judge.ts";
 import type { DiskMoveQueueStatus } from "../plane/disk-move-plane.ts";
 import { diskMoveReport, refusalOf } from "./disk-move-report.ts";
 import { DiskMoveRun } from "./disk-move-run.ts";
+import type { TaskLog } from "../state/task-log.ts";
 
 const limits = {
   retryMs: 15_000,
@@ -43,6 +45,7 @@ export interface DiskMoveQueueOptions extends Pick<DiskEffectsOptions, "disksCha
   readonly store: Store;
   readonly snapshot: () => Snapshot;
   readonly moveEvents: MoveEvents;
+  readonly taskLog: TaskLog;
 }
 
 interface Waiting {
@@ -81,7 +84,8 @@ export class DiskMoveQueue implements OtherWork {
     for (const move of await store.disks.unfinishedMoves()) {
       if (!uris.has(move.request.hostUri)) continue;
       if (move.state.phase !== "queued") this.#begin(move, "restarted");
-      else if (!move.request.asked.outlivesProcess) await this.#end(move, { phase: "cancelled" });
+      else if (!move.request.asked.outlivesProcess || this.#isCancelled(move))
+        await this.#end(move, { phase: "cancelled" });
       else if (as === "service") this.#enqueue(move);
     }
   }
@@ -96,8 +100,26 @@ export class DiskMoveQueue implements OtherWork {
         details: { moveId: other.request.id },
       });
     await this.#options.store.disks.putMove(move);
-    this.#enqueue(move);
+    if (this.#isCancelled(move)) await this.#end(move, { phase: "cancelled" });
+    else this.#enqueue(move);
     this.changed.emit();
+  }
+
+  /** Ends the queued disk moves of cancelled tasks. If the store fails, the next controller ends them. */
+  withdrawCancelled(): void {
+    for (const { move } of this.#waiting.values())
+      if (this.#isCancelled(move))
+        this.cancel(move.request.id).catch((error: unknown) => {
+          this.#options.moveEvents.warn(`could not cancel a disk move: ${messageOf(error)}`, move.request);
+        });
+  }
+
+  /** The cancellation of a parent ends only disk moves that have not begun. */
+  #isCancelled({ request: { id, asked }, state }: JournalDiskMove): boolean {
+    return this.#options.taskLog.isCancelled(
+      taskId("disk-move", id),
+      state.phase === "queued" ? asked.parent : undefined,
+    );
   }
 
   async cancel(id: MoveId): Promise<boolean> {
@@ -126,7 +148,7 @@ export class DiskMoveQueue implements OtherWork {
     return true;
   }
 
-  queueStatusOf({ request }: JournalDiskMove): DiskMoveQueueStatus {
+  queueStatusOf({ request }: { readonly request: Pick<DiskMoveRequest, "id" | "maxRateBps"> }): DiskMoveQueueStatus {
     const running = this.#running.get(request.id);
     return {
       waitsFor: this.#waiting.get(request.id)?.waitsFor ?? [],
@@ -250,7 +272,7 @@ export class DiskMoveQueue implements OtherWork {
     const running: Running = {
       move,
       run: undefined,
-      isCancelled: false,
+      isCancelled: this.#isCancelled(move),
       predicted: null,
       progress: null,
       maxRateBps: move.request.maxRateBps,
@@ -309,7 +331,8 @@ export class DiskMoveQueue implements OtherWork {
     running.move = { ...running.move, request: { ...current, maxRateBps: running.maxRateBps } };
     if (isBlocked(checks))
       return await this.#end(running.move, { phase: "refused", failure: refusalOf(checks) }, judged);
-    if (running.isCancelled) return await this.#end(running.move, { phase: "cancelled" }, judged);
+    if (running.isCancelled || this.#isCancelled(running.move))
+      return await this.#end(running.move, { phase: "cancelled" }, judged);
     const start = { kind: "start", volume: makesVolume ? "new" : "given", pauses: request.pause } as const;
     return await this.#runOf(running, judged, start);
   }

@@ -1,5 +1,5 @@
 import { isDiskMoveCancellable, storageLinks } from "@trunkline/migration";
-import { TrunklineError, isBlocked, moveId } from "@trunkline/model";
+import { TrunklineError, defined, isBlocked, moveId, taskId } from "@trunkline/model";
 import type { DiskMovePreview, ErrorCode, MoveId } from "@trunkline/model";
 import type { JournalDiskMove, MovePage, Store, World } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
@@ -10,6 +10,7 @@ import { planDiskMove } from "./disk-move-plan.ts";
 import type { DiskMovePlane, DiskMoveSpec, DiskMoveView } from "../plane/disk-move-plane.ts";
 import type { DiskMoveQueue } from "./disk-move-queue.ts";
 import { diskMoveReport, refusalOf } from "./disk-move-report.ts";
+import type { TaskLog } from "../state/task-log.ts";
 
 export interface DiskMoveRequestsOptions {
   readonly world: World;
@@ -17,6 +18,7 @@ export interface DiskMoveRequestsOptions {
   readonly cluster: ClusterView;
   readonly diskQueue: DiskMoveQueue;
   readonly moveEvents: MoveEvents;
+  readonly taskLog: TaskLog;
   readonly outlivesProcess: boolean;
 }
 
@@ -66,10 +68,13 @@ export class DiskMoveRequests implements DiskMovePlane {
   }
 
   async cancel(id: MoveId, actor: string): Promise<DiskMoveView> {
-    const { diskQueue, moveEvents } = this.#options;
+    const { diskQueue, moveEvents, taskLog } = this.#options;
     const { state, request } = await this.find(id);
     if (isDiskMoveCancellable(state)) moveEvents.remark(request, `${actor} cancels the disk move`);
-    const isDone = isDiskMoveCancellable(state) && (await diskQueue.cancel(id));
+    // The copy ends without waiting for the store, which may hang.
+    const [, isDone] = isDiskMoveCancellable(state)
+      ? await Promise.all([taskLog.markCancelled(taskId("disk-move", id), actor), diskQueue.cancel(id)])
+      : [undefined, false];
     return await this.#changed(id, isDone, "move.too-late", "can no longer be cancelled");
   }
 
@@ -104,7 +109,7 @@ export class DiskMoveRequests implements DiskMovePlane {
     by: string,
   ): JournalDiskMove["request"] {
     const { world, outlivesProcess } = this.#options;
-    const { vm: _, disk, to, priority, ...options } = spec;
+    const { vm: _, disk, to, priority, parent, ...options } = spec;
     return {
       ...options,
       id: moveId(world.random.uuid()),
@@ -115,7 +120,7 @@ export class DiskMoveRequests implements DiskMovePlane {
       disk,
       to,
       plan,
-      asked: { by, origin: "operator", priority, outlivesProcess },
+      asked: { by, origin: "operator", priority, outlivesProcess, ...defined({ parent }) },
     };
   }
 

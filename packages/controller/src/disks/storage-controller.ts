@@ -1,3 +1,4 @@
+import { taskId } from "@trunkline/model";
 import type { DiskUseList, LeftoverStatus, Snapshot, SilentHost, StoragePlan, StoragePoolList } from "@trunkline/model";
 import type { Store, World } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
@@ -12,12 +13,14 @@ import type { StoragePlansOptions } from "./storage-plans.ts";
 import { viewStorage } from "./storage-view.ts";
 import type { StorageView } from "./storage-view.ts";
 import { StorageWatch } from "./storage-watch.ts";
+import type { ParentTasks } from "../tasks/parent-tasks.ts";
 
 export interface StorageOptions extends LeftoversOptions, StoragePlansOptions {
   readonly world: World;
   readonly store: Pick<Store, "disks" | "definitions" | "loads">;
   readonly snapshot: () => Snapshot;
   readonly cluster: ClusterView;
+  readonly parentTasks: ParentTasks;
 }
 
 interface Storages extends StorageView {
@@ -66,7 +69,23 @@ export class StorageController implements StoragePlane {
   }
 
   async carryOut(spec: StorageSpec, actor: string, signal: AbortSignal): Promise<StoragePlan> {
-    return await this.#plans.carryOut(await this.plan(spec, signal), actor, signal);
+    const { world, parentTasks } = this.#options;
+    const plan = await this.plan(spec, signal);
+    if (plan.moves.length === 0) return plan;
+    const subject =
+      spec.kind === "drain"
+        ? ({
+            kind: "storage-drain",
+            title: "Drain storage pool",
+            object: { kind: "other", id: spec.pool, name: spec.pool },
+          } as const)
+        : ({ kind: "storage-balance", title: "Balance storage pools" } as const);
+    const id = taskId(subject.kind, world.random.uuid());
+    const task = { ...subject, id, actor, requestedAt: world.clock.timestamp(), plannedChildren: plan.moves.length };
+    return {
+      ...(await parentTasks.begin(task, async () => await this.#plans.carryOut(plan, actor, signal, id))),
+      task: id,
+    };
   }
 
   watch(signal: AbortSignal): void {

@@ -55,14 +55,14 @@ export class StoragePlans {
     return { ...draft, requested: [], removesOld: settings.automation === "automatic" && settings.removeOld };
   }
 
-  async carryOut(plan: StoragePlan, actor: string, signal: AbortSignal): Promise<StoragePlan> {
+  async carryOut(plan: StoragePlan, actor: string, signal: AbortSignal, parent?: string): Promise<StoragePlan> {
     const requested: MoveId[] = [];
     const moves: StorageMove[] = [];
     const stays: StayingDisk[] = [];
     for (const move of plan.moves) {
       const { vm, vmName, host, target, toName } = move;
       try {
-        const spec = { vm, disk: target, to: toName, pause: true, priority: 0 };
+        const spec = { vm, disk: target, to: toName, pause: true, priority: 0, parent };
         requested.push((await this.#options.diskMoves.request(spec, actor, signal)).request.id);
         moves.push(move);
       } catch (error) {

@@ -7,6 +7,7 @@ import type { MoveQueue } from "../moves/move-queue.ts";
 import type { Verdicts } from "../moves/planned-verdict.ts";
 import type { SecondDefinitions } from "../definitions/second-definitions.ts";
 import type { ServiceLog } from "@trunkline/ports";
+import type { TaskLog } from "../state/task-log.ts";
 
 export interface FailoverConfig extends RestartRules {
   readonly automation: FailoverAutomation;
@@ -23,6 +24,7 @@ export interface FailoverOptions {
   readonly snapshot: () => Snapshot;
   readonly moves: Pick<MoveQueue, "unfinished">;
   readonly moveEvents: MoveEvents;
+  readonly taskLog: TaskLog;
   readonly log: ServiceLog;
   readonly config: FailoverConfig;
   /** Number of hosts that may fail without a lack of memory. */

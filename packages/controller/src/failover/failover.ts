@@ -66,6 +66,7 @@ export class Failover implements FailoverPlane {
       world,
       snapshot,
       leases: this.#hosts.leases,
+      taskLog: options.taskLog,
       stopSignal: this.#abortController.signal,
     });
     this.autostarts = new Autostarts({ ...options, seen });
@@ -174,7 +175,7 @@ export class Failover implements FailoverPlane {
   async changeLease(host: HostName, change: LeaseChange, by: string, signal: AbortSignal): Promise<LeaseSetup> {
     const { log } = this.#options;
     if (!change.dryRun) log.info(`${by} changes the lease of ${host}: ${change.action}`, { host });
-    return await this.#setups.change(host, change, signal);
+    return await this.#setups.change(host, change, by, signal);
   }
 
   /** @throws vm.unknown, store.failed. */

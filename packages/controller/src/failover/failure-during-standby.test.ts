@@ -30,7 +30,6 @@ it("VMs restart elsewhere if their host fails while it is emptied to sleep, also
     (async () => {
       const service = new Service({ ...options, as: "service" });
       await service.start();
-      service.vms.keepDefinitions(never);
       for (const name of ["h5", "h6"]) await service.hosts.changePower(hostName(name), "standby", "ann");
       await clock.sleep(300_000, never);
       expect((await service.hosts.standby(hostName("h6"))).phase).toBe("asleep");

@@ -35,7 +35,6 @@ it("warns before a start uses up the reserve, and gives scarce room to the first
   await clock.run(
     (async () => {
       await service.start();
-      service.vms.keepDefinitions(never);
       await service.vms.power(build, { action: "power-off" }, "ann", never);
       expect(service.failover.status().reserve).toMatchObject({ hosts: 1, warning: null });
       const warnings = [expect.stringContaining("if h1 fails, not all VMs can restart")];

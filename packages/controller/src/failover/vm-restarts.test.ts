@@ -88,7 +88,6 @@ async function phasesOf(
       log: silentLog,
     });
     await service.start();
-    service.vms.keepDefinitions(end.signal);
     return service;
   };
   const run = async (): Promise<void> => {

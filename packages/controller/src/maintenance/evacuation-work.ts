@@ -69,11 +69,11 @@ export class EvacuationWork {
   }
 
   /** @returns what changes in the VM's entry. After a failure, the disks are copied with the VM. */
-  async moveDisks({ vm, diskMoves = [] }: WantedMove, actor: string): Promise<Partial<EvacuatedVm>> {
+  async moveDisks({ vm, diskMoves = [] }: WantedMove, actor: string, parent: string): Promise<Partial<EvacuatedVm>> {
     const moves: MoveId[] = [];
     try {
       for (const { disk, pool } of diskMoves) {
-        const spec = { vm, disk, to: pool, pause: true, priority: 0 };
+        const spec = { vm, disk, to: pool, pause: true, priority: 0, parent };
         moves.push((await this.#options.requestDiskMove(spec, actor, this.#deadline())).request.id);
       }
       return { diskMove: moves.at(-1), diskMoves: moves };

@@ -12,7 +12,6 @@ import {
   evacuationStepQuestions,
   nextEvacuationSteps,
   planEvacuation,
-  powerActor,
   networkActor,
   withAwayVms,
   withCutOff,
@@ -30,7 +29,7 @@ import type {
   VerdictOf,
   WantedMove,
 } from "@trunkline/scheduler";
-import { assert, messageOf } from "@trunkline/model";
+import { assert, evacuationTaskId, messageOf } from "@trunkline/model";
 import type {
   Evacuation,
   EvacuationPlan,
@@ -40,10 +39,10 @@ import type {
   MoveOptions,
   NetworkLoss,
   Snapshot,
+  TaskRecord,
   VmId,
 } from "@trunkline/model";
 import type { Store, World, ServiceLog } from "@trunkline/ports";
-import { Reconciler } from "../concurrency/reconciler.ts";
 import type { MaintenanceOptions } from "../plane/control-plane.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
 import type { MoveQueue } from "../moves/move-queue.ts";
@@ -57,6 +56,10 @@ import type { EvacuationMethods, VerdictOptions } from "../moves/planned-verdict
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { EvacuationWork } from "./evacuation-work.ts";
 import type { EvacuationWorkOptions } from "./evacuation-work.ts";
+import { TaskRunner } from "../tasks/runner.ts";
+import type { Decision } from "../tasks/runner.ts";
+import { notCancellable } from "../tasks/tasks.ts";
+import type { AfterStep } from "../concurrency/reconciler.ts";
 
 const limits = {
   /** Maximum time to check the migrations of an evacuation in advance. Each migration is checked again before it starts. */
@@ -76,6 +79,8 @@ export interface MaintenanceControllerOptions extends EvacuationWorkOptions {
   readonly log: ServiceLog;
   /** Queued migrations of a service continue after a restart. */
   readonly outlivesProcess: boolean;
+  /** True if an update run no longer needs the host empty, and is about to end its hold. */
+  readonly isReleasedByUpdate: (host: HostName) => boolean;
 }
 
 export interface PreviewDetails {
@@ -87,25 +92,35 @@ export interface PreviewDetails {
 
 export class MaintenanceController {
   readonly #options: MaintenanceControllerOptions;
-  readonly #loop: Reconciler<HostName>;
+  readonly #runner: TaskRunner<HostName, Evacuation>;
   readonly #verdicts = new Map<HostName, KnownVerdicts>();
   readonly #work: EvacuationWork;
 
   constructor(options: MaintenanceControllerOptions) {
     this.#options = options;
     this.#work = new EvacuationWork(options);
-    this.#loop = new Reconciler({
+    this.#runner = new TaskRunner({
       clock: options.world.clock,
-      step: async (host) => ((await this.#step(host)) ? { waitMs: limits.workMs } : "rest"),
-      onFailure: (host, error) => {
-        options.log.warn(`could not continue the evacuation of ${host}: ${messageOf(error)}`, { host });
-        return "rest";
+      log: options.log,
+      subject: (host) => `the evacuation of ${host}`,
+      current: (host) => {
+        const evacuation = this.#wanted(host);
+        return evacuation?.state === "running" ? evacuation : undefined;
       },
+      decide: async (evacuation, signal) => await this.#decide(evacuation, signal),
+      save: async (evacuation) => await options.intents.evacuations.put(evacuation),
     });
   }
 
+  /** Cancels the queued migrations of evacuations that ended right before an earlier process died. */
+  async load(): Promise<void> {
+    const queued = [...this.#options.unfinished.waiting.values()].map(({ request }) => request);
+    const hosts = queued.flatMap(({ asked, source }) => (asked.origin === "evacuation" ? [source] : []));
+    for (const host of new Set(hosts)) await this.cancelMoves(host);
+  }
+
   async stop(): Promise<void> {
-    await this.#loop.stop();
+    await this.#runner.stop();
   }
 
   async preview(
@@ -144,7 +159,7 @@ export class MaintenanceController {
       ...(asked.movesStopped === true ? { movesStopped: true } : {}),
       ...(shutDown.length > 0 ? { shutDown } : {}),
     };
-    const { evacuation } = await this.#begin(host, (record, at) => enterMaintenance(record, actor, at, options));
+    const { evacuation } = await this.#begin(host, (record, at) => enterMaintenance(record, actor, at, options), actor);
     assert(evacuation !== undefined, "a host in maintenance has an evacuation");
     return evacuation;
   }
@@ -154,17 +169,18 @@ export class MaintenanceController {
     return shutDown.map((vm) => chooseVm(snapshot, vm, undefined).id);
   }
 
-  async emptyForStandby(host: HostName): Promise<void> {
-    await this.#begin(host, (record, at) => withEvacuation(record, powerActor, at));
+  async emptyForStandby(host: HostName, actor: string, parent: string | undefined): Promise<void> {
+    await this.#begin(host, (record, at) => withEvacuation(record, actor, at, { parent }));
   }
 
   /** @param lastChoices hosts that a VM gets only if no other can take it. */
-  async emptyForUpdate(host: HostName, actor: string, lastChoices: readonly HostName[]): Promise<void> {
-    await this.#begin(host, (record, at) => withUpdateHold(record, actor, at, lastChoices));
+  async emptyForUpdate(host: HostName, actor: string, lastChoices: readonly HostName[], parent: string): Promise<void> {
+    await this.#begin(host, (record, at) => withUpdateHold(record, actor, at, lastChoices, parent));
   }
 
-  async endUpdate(host: HostName): Promise<void> {
-    await this.#end(host, (record) => withoutHold(record, "update", "maintenance"));
+  /** @param by user who ends the update of the host early. */
+  async endUpdate(host: HostName, by?: string): Promise<void> {
+    await this.#end(host, (record) => withoutHold(record, "update", "maintenance"), by);
   }
 
   async emptyCutOff(loss: NetworkLoss): Promise<void> {
@@ -177,14 +193,20 @@ export class MaintenanceController {
 
   async #end(host: HostName, end: (record: HostRecord) => HostRecord, by?: string): Promise<void> {
     const { intents, world } = this.#options;
-    await intents.hosts.change(host, (record) => end(withAwayVms(record, world.clock.timestamp())), by);
+    const change = (record: HostRecord): HostRecord => end(withAwayVms(record, world.clock.timestamp()));
+    await this.#runner.change(async () => await intents.hosts.change(host, change, by));
     await this.cancelMoves(host);
   }
 
-  async #begin(host: HostName, begin: (record: HostRecord, at: string) => HostRecord): Promise<HostRecord> {
+  async #begin(
+    host: HostName,
+    begin: (record: HostRecord, at: string) => HostRecord,
+    by?: string,
+  ): Promise<HostRecord> {
     const { intents, world } = this.#options;
     const before = intents.evacuations.get(host);
-    const record = await intents.hosts.change(host, (current) => begin(current, world.clock.timestamp()));
+    const change = (current: HostRecord): HostRecord => begin(current, world.clock.timestamp());
+    const record = await this.#runner.change(async () => await intents.hosts.change(host, change, by));
     if (record.evacuation !== before) this.#verdicts.delete(host);
     this.pump();
     return record;
@@ -196,26 +218,46 @@ export class MaintenanceController {
     if (evacuation !== undefined) this.#work.startLeft(evacuation, by);
   }
 
+  /**
+   * Cancels an evacuation by ending the operator's maintenance. Queued migrations are cancelled, running ones finish.
+   * @throws task.not-cancellable if standby, an update or a lost network also needs the host empty.
+   */
+  async cancelEvacuation(host: HostName, task: TaskRecord, by: string): Promise<void> {
+    const { holds } = this.#options.intents.stateOf(host);
+    const other = holds.find((hold) => hold.kind === "maintenance" && hold.by !== "operator");
+    if (other === undefined) return await this.exit(host, by);
+    const hint =
+      task.parent === null ? `To end this: ${other.fix}` : `Cancel its parent: trunkline task cancel ${task.parent}`;
+    throw notCancellable(task, `${host} must be emptied: ${other.why}`, hint);
+  }
+
+  /** Cancels the migrations that have not begun, if the evacuation of the host is no longer wanted. */
   async cancelMoves(host: HostName): Promise<void> {
-    const { intents, moves } = this.#options;
-    if (intents.evacuations.get(host) !== undefined) return;
+    const { moves } = this.#options;
+    if (this.#wanted(host) !== undefined) return;
     this.#verdicts.delete(host);
-    for (const { request } of moves.unfinished.waiting.values())
-      if (request.asked.origin === "evacuation" && request.source === host) await moves.cancel(request.id);
+    const { waiting, running } = moves.unfinished;
+    const unbegun = [...waiting.values(), ...[...running.values()].filter(({ isQueued }) => isQueued)];
+    const own = unbegun.filter(({ request }) => request.asked.origin === "evacuation" && request.source === host);
+    await Promise.all([...own.map(async ({ request }) => await moves.cancel(request.id)), moves.withdrawn()]);
   }
 
   pump(): void {
     for (const { host, state } of this.#options.intents.evacuations.all())
-      if (state === "running") void this.#loop.reconcile(host);
+      if (state === "running") this.#runner.wake(host);
   }
 
-  /** @returns true if another step is due soon, because guests shut down or start. */
-  async #step(host: HostName): Promise<boolean> {
-    const { intents, snapshot, moves: queue, world, outlivesProcess } = this.#options;
-    const before = intents.evacuations.get(host);
-    if (before?.state !== "running") return false;
+  /** Returns the evacuation of the host, unless only an update holds the host and has released it. */
+  #wanted(host: HostName): Evacuation | undefined {
+    const { intents, isReleasedByUpdate } = this.#options;
+    const isOnlyUpdate = intents.stateOf(host).holds.every(({ kind, by }) => kind !== "maintenance" || by === "update");
+    return isOnlyUpdate && isReleasedByUpdate(host) ? undefined : intents.evacuations.get(host);
+  }
+
+  async #decide(before: Evacuation, signal: AbortSignal): Promise<Decision<Evacuation>> {
+    const { snapshot, moves: queue, world, outlivesProcess } = this.#options;
     const other = await this.#work.of(before);
-    const verdictOf = await this.#judge(before, other);
+    const verdictOf = await this.#judge(before, other, signal);
     const seen = snapshot();
     const own = await this.#movesOf(before);
     const { evacuation: next, request, start } = nextEvacuationSteps(before, seen, own, verdictOf, other);
@@ -227,42 +269,50 @@ export class MaintenanceController {
         target,
         copyStorage: copiesDisks === true ? ("full" as const) : undefined,
       };
-      const asked = { by: before.requestedBy, origin: "evacuation", outlivesProcess } as const;
+      const asked = {
+        by: before.requestedBy,
+        origin: "evacuation",
+        outlivesProcess,
+        parent: evacuationTaskId(before),
+      } as const;
       return [moveRequest(world, seen, spec, asked)];
     });
     // A VM that is off may have moved before the next step, which then finds its migration by this ID.
     const idOf = new Map(moves.map(({ id, vm }) => [vm, id]));
     const vms = next.vms.map((entry) => ({ ...entry, move: idOf.get(entry.vm) ?? entry.move }));
     const evacuation = { ...next, vms };
-    if (intents.evacuations.get(host) !== before) return false;
-    if (JSON.stringify(evacuation) !== JSON.stringify(before)) await intents.evacuations.put(evacuation);
-    if (intents.evacuations.get(host) === undefined) return false;
-    for (const move of moves) await queue.request(move);
-    return await this.#otherWork(evacuation, request, start);
+    const act = async (): Promise<AfterStep> => {
+      for (const move of moves) if (this.#wanted(before.host) !== undefined) await queue.request(move);
+      await this.cancelMoves(before.host);
+      return (await this.#otherWork(evacuation, request, start)) ? { waitMs: limits.workMs } : "rest";
+    };
+    return { next: evacuation, act };
   }
 
+  /** @returns true if another step is due soon, because guests shut down or start. */
   async #otherWork(
-    { host, requestedBy }: Evacuation,
+    evacuation: Evacuation,
     request: readonly WantedMove[],
     start: readonly WantedMove[],
   ): Promise<boolean> {
     const { intents } = this.#options;
+    const { host, requestedBy } = evacuation;
     const stopping = request.filter(({ shutsDown }) => shutsDown === true);
     for (const wanted of request) {
-      if (wanted.diskMoves === undefined) continue;
-      const change = await this.#work.moveDisks(wanted, requestedBy);
+      if (wanted.diskMoves === undefined || this.#wanted(host) === undefined) continue;
+      const change = await this.#work.moveDisks(wanted, requestedBy, evacuationTaskId(evacuation));
       const current = intents.evacuations.get(host);
       if (current === undefined) return false;
       const vms = current.vms.map((entry) => (entry.vm === wanted.vm ? { ...entry, ...change } : entry));
       await intents.evacuations.put({ ...current, vms });
     }
-    for (const wanted of stopping) await this.#work.shutDown(wanted, requestedBy);
+    for (const wanted of stopping) if (this.#wanted(host) !== undefined) await this.#work.shutDown(wanted, requestedBy);
     for (const wanted of start) await this.#work.start(wanted, requestedBy);
     return stopping.length + start.length > 0;
   }
 
   /** Checks the migrations in advance to avoid useless requests. Each migration is checked again before it starts. */
-  async #judge(evacuation: Evacuation, other: OtherWork): Promise<VerdictOf> {
+  async #judge(evacuation: Evacuation, other: OtherWork, signal: AbortSignal): Promise<VerdictOf> {
     const { world } = this.#options;
     const [now, own] = [this.#options.context(), await this.#movesOf(evacuation)];
     const known = this.#verdicts.get(evacuation.host) ?? new KnownVerdicts();
@@ -278,8 +328,9 @@ export class MaintenanceController {
     const questions = (): readonly PlacementQuestion[] =>
       evacuationStepQuestions(evacuation, now.snapshot, own, known.of, other);
     try {
-      await verdicts.answer(questions, world.clock.deadline(limits.evacuationJudgeMs));
+      await verdicts.answer(questions, AbortSignal.any([signal, world.clock.deadline(limits.evacuationJudgeMs)]));
     } catch (error) {
+      signal.throwIfAborted();
       const { host } = evacuation;
       this.#options.log.warn(
         `could not check all migrations of the evacuation of ${host} in advance: ${messageOf(error)}`,

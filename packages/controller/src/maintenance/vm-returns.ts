@@ -1,11 +1,11 @@
 import { returnableVms } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
-import type { AwayVm, Batch, HostName, MaintenanceVms, MoveOrigin, MovedDisk, PlanProgress } from "@trunkline/model";
+import type { AwayVm, Batch, HostName, MaintenanceVms, MovedDisk, PlanProgress } from "@trunkline/model";
 import type { ServiceLog, Store, World } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { StoragePlane } from "../plane/storage-plane.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
-import type { BatchController } from "../moves/batch-controller.ts";
+import type { BatchCause, BatchController } from "../moves/batch-controller.ts";
 import { defaultMoveOptions } from "../moves/planned-verdict.ts";
 import type { RunningBatches } from "../state/running-batches.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
@@ -67,7 +67,7 @@ export class VmReturns {
   }
 
   /** Returns a running batch again. null: no VM can return. @throws host.in-maintenance, batch.refused. */
-  async begin(host: HostName, actor: string, signal: AbortSignal, origin?: MoveOrigin): Promise<Batch | null> {
+  async begin(host: HostName, actor: string, signal: AbortSignal, cause: BatchCause = {}): Promise<Batch | null> {
     const { intents, cluster, batchRequests, world } = this.#options;
     intents.refuseArrival(host);
     const current = await this.#batchOf(host);
@@ -81,7 +81,7 @@ export class VmReturns {
       { moves, onFailure: "continue", options: { ...defaultMoveOptions, allowOffline: true }, copiesDisks: true },
       actor,
       signal,
-      origin,
+      { ...cause, returnsTo: host },
     );
     await intents.hosts.change(host, (record) =>
       record.away === undefined ? record : { ...record, away: { ...record.away, batch: batch.id } },

@@ -100,7 +100,9 @@ class Controllers {
     const add = journal.addMove.bind(journal);
     const append = journal.append.bind(journal);
     return proxied(store, {
-      intents: proxied(intents, { putBatch: async (batch) => await counted(async () => await put(batch)) }),
+      intents: proxied(intents, {
+        putBatch: async (batch, change) => await counted(async () => await put(batch, change)),
+      }),
       journal: proxied(journal, {
         addMove: async (request, state) => await counted(async () => await add(request, state)),
         append: async (id, event, state) => await counted(async () => await append(id, event, state)),
@@ -209,7 +211,7 @@ describe("a batch on simulated hosts", () => {
       const { service, id } = await begun(controllers, moveSpec());
       await controllers.clock.sleep(5_000, never);
       const off = await service.batches.cancel(id, "bob");
-      expect(off.calledOff).toEqual({ kind: "cancel", why: "the batch was cancelled by bob" });
+      expect(off.calledOff).toEqual({ kind: "cancel", why: "the batch was cancelled by bob", by: "bob" });
       const batch = await controllers.endOf(id);
       expect(batch.state).toBe("cancelled");
       expect(new Set(batch.steps.map(({ state }) => state))).toEqual(new Set(["called-off"]));

@@ -4,27 +4,28 @@
  *
  * INVARIANTS
  * - The record contains a move's ID before the move is requested. A move that is missing in the journal is requested again.
- * - Each batch is processed by one turn at a time.
+ * - A cancellation is in the record before it is answered.
  */
 import { batchQuestions, cancelledBatch, nextBatchTransition, planBatch } from "@trunkline/scheduler";
 import type { BatchMove, BatchRequest, PlacedSpec } from "@trunkline/scheduler";
-import { TrunklineError, batchId, messageOf, moveId } from "@trunkline/model";
+import { TrunklineError, batchId, moveId, taskId, taskOfBatch } from "@trunkline/model";
 import type { Batch, BatchId, BatchPlan, MoveId, MoveOrigin, Snapshot } from "@trunkline/model";
 import { refuseReadOnly } from "@trunkline/ports";
 import type { Store, World } from "@trunkline/ports";
-import { Reconciler } from "../concurrency/reconciler.ts";
 import { batchOf, placedRequests } from "./batch-request.ts";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { BatchPlane, BatchSpec } from "../plane/control-plane.ts";
 import type { MoveQueue } from "./move-queue.ts";
 import { endOf } from "./move-end.ts";
 import { moveRequest } from "./move-request.ts";
-import type { MoveEvents } from "../state/move-events.ts";
 import { planMoves } from "./plan-moves.ts";
 import type { VerdictOptions } from "./planned-verdict.ts";
 import type { RunningBatches } from "../state/running-batches.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import type { ServiceLog } from "@trunkline/ports";
+import type { TaskLog } from "../state/task-log.ts";
+import { TaskRunner } from "../tasks/runner.ts";
+import type { Decision } from "../tasks/runner.ts";
 
 export interface BatchControllerOptions {
   readonly world: World;
@@ -35,31 +36,30 @@ export interface BatchControllerOptions {
   readonly moves: MoveQueue;
   readonly unfinished: UnfinishedMoves;
   readonly context: () => VerdictOptions;
-  readonly moveEvents: MoveEvents;
+  readonly taskLog: TaskLog;
   readonly log: ServiceLog;
   /** True for the service, whose batches continue after a restart. A command's batches end with the command. */
   readonly outlivesProcess: boolean;
 }
 
+export type BatchCause = Pick<Batch, "origin" | "parent" | "returnsTo">;
+
 export class BatchController implements BatchPlane {
   readonly #options: BatchControllerOptions;
   readonly #running: RunningBatches;
-  readonly #loop: Reconciler<BatchId>;
-  /** Batches to cancel, each with the user or cause. */
-  readonly #unwanted = new Map<BatchId, string>();
+  readonly #runner: TaskRunner<BatchId, Batch>;
   readonly #refused = new Map<MoveId, string>();
 
   constructor(options: BatchControllerOptions) {
     this.#options = options;
     this.#running = options.batches;
-    this.#loop = new Reconciler({
+    this.#runner = new TaskRunner({
       clock: options.world.clock,
-      step: async (id) => ((await this.#step(id)) ? "again" : "rest"),
-      // The stored record stays valid, and the next event retries.
-      onFailure: (id, error) => {
-        options.log.warn(`could not continue the batch ${id}: ${messageOf(error)}`, { batch: id });
-        return "rest";
-      },
+      log: options.log,
+      subject: (id) => `the batch ${id}`,
+      current: (id) => this.#running.get(id),
+      decide: async (batch) => await this.#decide(batch),
+      save: async (batch) => await this.#put(batch),
     });
   }
 
@@ -72,13 +72,13 @@ export class BatchController implements BatchPlane {
         ({ source, target }) => known.has(source) && (target === null || known.has(target)),
       );
       if (!isOurs || (batch.outlivesProcess && !outlivesProcess)) continue;
-      this.#running.set(batch.id, batch);
-      if (!batch.outlivesProcess) this.#unwanted.set(batch.id, "the end of the command that started it");
+      if (batch.outlivesProcess) this.#running.set(batch.id, batch);
+      else await this.#put(cancelledBatch(batch, "the end of the command that started it"));
     }
   }
 
   async stop(): Promise<void> {
-    await this.#loop.stop();
+    await this.#runner.stop();
   }
 
   async preview(spec: BatchSpec, signal: AbortSignal): Promise<BatchPlan> {
@@ -87,14 +87,14 @@ export class BatchController implements BatchPlane {
     return await this.#plan(placed, spec, "operator", signal);
   }
 
-  async request(spec: BatchSpec, actor: string, signal: AbortSignal, origin?: MoveOrigin): Promise<Batch> {
+  async request(spec: BatchSpec, actor: string, signal: AbortSignal, cause: BatchCause = {}): Promise<Batch> {
     this.#options.cluster.requireReady();
     const { world, snapshot, outlivesProcess } = this.#options;
     const placed = placedRequests(world, snapshot(), spec);
     for (const { vm } of placed) refuseReadOnly(world, vm.host);
-    const plan = await this.#plan(placed, spec, origin ?? "operator", signal);
+    const plan = await this.#plan(placed, spec, cause.origin ?? "operator", signal);
     const id = batchId(world.random.uuid());
-    const request = { id, requestedBy: actor, origin, requestedAt: world.clock.timestamp(), outlivesProcess };
+    const request = { ...cause, id, requestedBy: actor, requestedAt: world.clock.timestamp(), outlivesProcess };
     const batch = batchOf(spec, plan, placed, request);
     await this.#put(batch);
     this.pump();
@@ -102,14 +102,20 @@ export class BatchController implements BatchPlane {
   }
 
   async cancel(id: BatchId, actor: string): Promise<Batch> {
-    const batch = await this.find(id);
-    if (batch.state !== "running" || !this.#running.has(id))
-      throw new TrunklineError("batch.over", `batch ${id} is ${batch.state} and can no longer be cancelled`);
-    this.#unwanted.set(id, actor);
-    await this.#loop.reconcile(id);
-    const after = await this.find(id);
-    if (after.calledOff !== null || after.state !== "running") return after;
-    throw new TrunklineError("store.failed", `could not store the cancellation of batch ${id}`);
+    const { moves } = this.#options;
+    const { steps } = await this.#runner.change(async () => {
+      const batch = await this.find(id);
+      if (batch.state !== "running")
+        throw new TrunklineError("batch.over", `batch ${id} is ${batch.state} and can no longer be cancelled`);
+      // A command only stores the cancellation of a batch that the service continues.
+      if (this.#running.has(id)) await this.#put(cancelledBatch(batch, actor));
+      else await this.#store(cancelledBatch(batch, actor));
+      return batch;
+    });
+    await moves.withdrawn();
+    for (const { state, move } of steps) if (state === "moving" && move !== null) await moves.cancel(move);
+    await this.#runner.settle(id);
+    return await this.find(id);
   }
 
   async find(id: BatchId): Promise<Batch> {
@@ -123,37 +129,26 @@ export class BatchController implements BatchPlane {
   }
 
   pump(): void {
-    for (const id of this.#running.keys()) void this.#loop.reconcile(id);
+    for (const id of this.#running.keys()) this.#runner.wake(id);
   }
 
-  async #step(id: BatchId): Promise<boolean> {
+  async #decide(before: Batch): Promise<Decision<Batch>> {
     const { moves, world } = this.#options;
-    const known = this.#running.get(id);
-    if (known === undefined) return false;
-    const actor = this.#unwanted.get(id);
-    const before = actor === undefined ? known : cancelledBatch(known, actor);
     const newId = (): MoveId => moveId(world.random.uuid());
     const { batch, request, takeBack } = nextBatchTransition(before, await this.#movesOf(before), newId);
-    if (JSON.stringify(batch) !== JSON.stringify(known)) await this.#put(batch);
-    if (actor !== undefined) this.#unwanted.delete(id);
-    for (const one of request) await this.#ask(batch, one);
-    const unwanted =
-      actor === undefined
-        ? takeBack
-        : batch.steps.flatMap(({ state, move }) => (state === "moving" ? (move ?? []) : []));
-    let isChanged = request.some(({ move }) => this.#refused.has(move));
-    for (const move of unwanted) {
-      // The move may have started since. Then it continues unless a user cancelled the batch.
-      const mayEnd = actor !== undefined || moves.unfinished.waiting.has(move);
-      if (mayEnd && (await moves.cancel(move))) isChanged = true;
-    }
-    return isChanged;
+    const act = async (): Promise<"again" | "rest"> => {
+      for (const one of request) await this.#ask(batch, one);
+      // A move that has started since the decision continues.
+      for (const move of takeBack) if (moves.unfinished.waiting.has(move)) await moves.cancel(move);
+      return takeBack.length > 0 || request.some(({ move }) => this.#refused.has(move)) ? "again" : "rest";
+    };
+    return { next: batch, act };
   }
 
   async #ask(batch: Batch, { step, move, target }: BatchRequest): Promise<void> {
     const { world, moves, snapshot } = this.#options;
     const { requestedBy: by, origin = "operator", outlivesProcess, options } = batch;
-    const asked = { by, origin, outlivesProcess, why: step.reason } as const;
+    const asked = { by, origin, outlivesProcess, why: step.reason, parent: taskId("batch", batch.id) } as const;
     try {
       const copyStorage = step.copiedDiskBytes === undefined ? options.copyStorage : "full";
       const request = moveRequest(world, snapshot(), { ...options, copyStorage, vm: step.vm, target }, asked);
@@ -165,11 +160,18 @@ export class BatchController implements BatchPlane {
   }
 
   async #put(batch: Batch): Promise<void> {
-    const { store, moveEvents } = this.#options;
-    await store.intents.putBatch(batch);
+    await this.#store(batch);
     if (batch.state === "running") this.#running.set(batch.id, batch);
     else this.#forget(batch);
-    await moveEvents.publish({ kind: "batch", batch });
+  }
+
+  async #store(batch: Batch): Promise<void> {
+    const { store, taskLog, world } = this.#options;
+    const change = {
+      tasks: [taskOfBatch(batch, world.clock.timestamp())],
+      events: [{ kind: "batch", batch } as const],
+    };
+    await taskLog.write(change, async (all) => await store.intents.putBatch(batch, all));
   }
 
   #forget({ id, steps }: Batch): void {

@@ -63,7 +63,10 @@ function refuseCircles(specs: readonly PlacedSpec[]): void {
   }
 }
 
-type Request = Pick<Batch, "id" | "requestedBy" | "origin" | "requestedAt" | "outlivesProcess">;
+type Request = Pick<
+  Batch,
+  "id" | "requestedBy" | "origin" | "requestedAt" | "outlivesProcess" | "parent" | "returnsTo"
+>;
 
 /**
  * @param placed the requested VMs.

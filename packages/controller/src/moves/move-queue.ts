@@ -8,13 +8,14 @@
  * - A VM has at most one admitted move (running or interrupted).
  * - A move holds its slots on hosts and links from its admission until it is over; an unsettled one keeps them.
  * - A move is in the journal before its request is answered.
+ * - A move does not begin after its task or the parent of its task was cancelled.
  */
 import { setMaxListeners } from "node:events";
 import { CopyCurve, initialState, isOver } from "@trunkline/migration";
 import { pathFinder } from "@trunkline/fabric";
 import type { PathFinder } from "@trunkline/fabric";
 import { admit } from "@trunkline/scheduler";
-import { countText, TrunklineError, messageOf, networkOf } from "@trunkline/model";
+import { TrunklineError, countText, messageOf, networkOf, taskId } from "@trunkline/model";
 import type { HostName, MoveId, MoveReport, MoveRequest, Network, Snapshot, WaitReason } from "@trunkline/model";
 import { refuseReadOnly } from "@trunkline/ports";
 import type { JournalMove, Store, World } from "@trunkline/ports";
@@ -39,6 +40,7 @@ import type { LeftFile } from "../state/move-observer.ts";
 import { executeManagedMove } from "./managed/execute-managed.ts";
 import { foreignMoves } from "./managed/foreign-moves.ts";
 import type { JudgedManagedMove } from "./managed/judge-managed.ts";
+import type { TaskLog } from "../state/task-log.ts";
 
 const limits = {
   /** Maximum number of waiting moves. A longer queue indicates a client error. */
@@ -57,6 +59,7 @@ export interface MoveQueueOptions {
   readonly vlanProofs: VlanProofCache;
   readonly rates: RateLimiter;
   readonly moveEvents: MoveEvents;
+  readonly taskLog: TaskLog;
   readonly unfinished: UnfinishedMoves;
   readonly batches: RunningBatches;
   readonly policy?: AutomationPolicy;
@@ -73,6 +76,7 @@ export class MoveQueue {
   readonly #left: LeftDescriptions;
   readonly #abortController = new AbortController();
   readonly #underWay = new Set<Promise<void>>();
+  readonly #withdrawals = new Set<Promise<void>>();
   readonly #entering = new Set<MoveRequest>();
   #admits = false;
   #paths: { readonly network: Network; readonly find: PathFinder } | undefined;
@@ -106,6 +110,9 @@ export class MoveQueue {
       await this.#left.adopt(move.request);
       if (move.state.phase === "queued" && move.request.asked.outlivesProcess) this.unfinished.enqueue(move);
       else this.#settling.take(move);
+      // A manager continues its migration without the controller, so a stored cancellation is repeated.
+      const { id, manager } = move.request;
+      if (manager !== undefined && this.#options.taskLog.isCancelled(taskId("move", id))) await this.cancel(id);
     }
     await this.#left.find();
   }
@@ -191,7 +198,32 @@ export class MoveQueue {
       throw error;
     }
     this.pump();
+    this.freed.emit();
     return true;
+  }
+
+  /** Resolves when the queued moves of all cancelled tasks have ended. */
+  async withdrawn(): Promise<void> {
+    this.#withdrawCancelled();
+    await Promise.all(this.#withdrawals);
+  }
+
+  #withdrawCancelled(): void {
+    const { taskLog, world, moveEvents } = this.#options;
+    const isCancelled = ({ id, asked }: MoveRequest): boolean => taskLog.isCancelled(taskId("move", id), asked.parent);
+    for (const { request, isQueued, cancel } of this.unfinished.running.values())
+      if (isQueued && isCancelled(request)) cancel.abort();
+    const nowMs = world.clock.nowMs();
+    for (const move of this.unfinished.waiting.values()) {
+      if (!isCancelled(move.request) || move.notBeforeMs > nowMs) continue;
+      const failed = (error: unknown): void => {
+        moveEvents.warn(`could not cancel the migration of ${move.request.vmName}: ${messageOf(error)}`, move.request);
+        move.notBeforeMs = world.clock.nowMs() + limits.storeRetryMs;
+      };
+      const work = this.cancel(move.request.id).then(() => undefined, failed);
+      this.#withdrawals.add(work);
+      this.#track(work.finally(() => this.#withdrawals.delete(work)));
+    }
   }
 
   async reprioritise(id: MoveId, priority: number): Promise<boolean> {
@@ -237,6 +269,7 @@ export class MoveQueue {
     if (this.#abortController.signal.aborted) return;
     this.#settle();
     if (this.#admits) {
+      this.#withdrawCancelled();
       for (const work of this.#left.begin()) this.#track(work);
       this.#admitDue();
     }
@@ -336,6 +369,7 @@ export class MoveQueue {
       predicted: null,
       curve: new CopyCurve(),
       hasBegun: false,
+      isQueued: true,
     };
     this.unfinished.waiting.delete(request.id);
     this.unfinished.running.set(request.id, running);
@@ -350,7 +384,11 @@ export class MoveQueue {
       running.curve.observe(progress);
     });
     const queuesAdded = (ports: readonly string[]): void => rates.queuesAdded(request.source, ports);
-    const observer = { ...events, queuesAdded, fileLeft: this.#fileLeft };
+    const phase: typeof events.phase = (name, state) => {
+      running.isQueued &&= state.phase === "queued";
+      events.phase(name, state);
+    };
+    const observer = { ...events, phase, queuesAdded, fileLeft: this.#fileLeft };
     if (remark !== undefined) observer.remark(remark);
     try {
       const options: ExecuteOptions = {

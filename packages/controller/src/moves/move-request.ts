@@ -1,4 +1,4 @@
-import { TrunklineError, moveId } from "@trunkline/model";
+import { TrunklineError, defined, moveId } from "@trunkline/model";
 import type { Asked, HostName, MoveRequest, Snapshot } from "@trunkline/model";
 import { clusterOfHost, uriOfHost } from "@trunkline/ports";
 import type { Hypervisor, World } from "@trunkline/ports";
@@ -16,7 +16,15 @@ export type Requester = Omit<Asked, "priority">;
 
 /** @throws host.unknown, vm.unknown, vm.ambiguous, usage.invalid. */
 export function moveRequest(world: RequestWorld, snapshot: Snapshot, spec: PlacedMove, asked: Requester): MoveRequest {
-  const { id = moveId(world.random.uuid()), vm: wanted, target, queue: _, priority, ...options } = spec;
+  const {
+    id = moveId(world.random.uuid()),
+    vm: wanted,
+    target,
+    queue: _,
+    priority,
+    parent = asked.parent,
+    ...options
+  } = spec;
   const targetUri = uriOfHost(world, target);
   if (clusterOfHost(world, target) === undefined) refuseImpossible(world, spec);
   const vm = chooseVm(snapshot, wanted, target);
@@ -33,7 +41,7 @@ export function moveRequest(world: RequestWorld, snapshot: Snapshot, spec: Place
     // A VM that is off needs no memory on the target until it starts there.
     memoryMiB: vm.power === "shutoff" ? 0 : vm.memoryMiB,
     isPersistent: vm.persistent,
-    asked: { ...asked, priority },
+    asked: { ...asked, priority, ...defined({ parent }) },
   };
 }
 

@@ -1,6 +1,6 @@
 import { accuracyOf, isCancellable } from "@trunkline/migration";
 import type { PredictedMove } from "@trunkline/migration";
-import { TrunklineError, defined, isBlocked, unknownsOf } from "@trunkline/model";
+import { TrunklineError, defined, isBlocked, taskId, unknownsOf } from "@trunkline/model";
 import type { Accuracy, ErrorCode, MoveId, MovePreview, MoveReport, MoveRequest, VmId } from "@trunkline/model";
 import { sharedLimits, refuseManaged } from "@trunkline/ports";
 import type { JournalMove, MovePage, Transition } from "@trunkline/ports";
@@ -18,12 +18,14 @@ import type { VerdictOptions } from "./planned-verdict.ts";
 import { reportOf } from "./report.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { clusterOfMove, judgeManagedMove } from "./managed/judge-managed.ts";
+import type { TaskLog } from "../state/task-log.ts";
 
 export interface MoveRequestsOptions {
   readonly cluster: ClusterView;
   readonly intents: CurrentIntents;
   readonly moves: MoveQueue;
   readonly moveEvents: MoveEvents;
+  readonly taskLog: TaskLog;
   readonly context: () => VerdictOptions;
   readonly outlivesProcess: boolean;
   readonly stopSignal: AbortSignal;
@@ -67,10 +69,13 @@ export class MoveRequests implements MovePlane {
   }
 
   async cancel(id: MoveId, actor: string): Promise<MoveView> {
-    const { moves, moveEvents } = this.#options;
+    const { moves, moveEvents, taskLog } = this.#options;
     const { state, request } = await this.find(id);
     if (isCancellable(state)) moveEvents.remark(request, `${actor} cancels the migration`);
-    const isDone = isCancellable(state) && (await moves.cancel(id));
+    // The copy ends without waiting for the store, which may hang.
+    const [, isDone] = isCancellable(state)
+      ? await Promise.all([taskLog.markCancelled(taskId("move", id), actor), moves.cancel(id)])
+      : [undefined, false];
     return await this.#changed(id, isDone, "move.too-late", "can no longer be cancelled");
   }
 

@@ -5,6 +5,7 @@
 import type { Fabric, Observation, PortVlans } from "@trunkline/fabric";
 import type {
   Accuracy,
+  Alarm,
   Automation,
   BalancePlan,
   BalanceThreshold,
@@ -27,6 +28,7 @@ import type {
   HostUpdates,
   InventoryHost,
   LeaseSetup,
+  LoadSample,
   MaintenanceVms,
   MoveId,
   MoveOptions,
@@ -45,6 +47,7 @@ import type {
   Snapshot,
   StandbyPreview,
   SwitchStatus,
+  VmId,
   WaitReason,
 } from "@trunkline/model";
 import type { JournalMove, MovePage, TransferProgress, Transition } from "@trunkline/ports";
@@ -54,6 +57,7 @@ import type { UpdatePlane } from "./update-plane.ts";
 import type { VmPlane } from "./vm-plane.ts";
 import type { CutOffHost } from "@trunkline/scheduler";
 import type { ManagerPlane } from "./manager-plane.ts";
+import type { TaskPlane } from "./task-plane.ts";
 
 export interface FabricAnswer {
   readonly fabric: Fabric;
@@ -81,6 +85,8 @@ export interface MoveSpec extends MoveOptions {
   readonly target?: HostName;
   /** True if the request waits for other migrations of the VM. Otherwise it is rejected while one is pending. */
   readonly queue?: boolean;
+  /** ID of the task that requests the migration. */
+  readonly parent?: string;
 }
 
 export interface MaintenanceOptions {
@@ -334,7 +340,24 @@ export interface AutomationPlane {
   resume(actor: string): Promise<Automation>;
 }
 
+/** Samples of the last hour, oldest first. */
+export interface LoadPlane {
+  of(host: HostName): readonly LoadSample[];
+  readonly vms: { of(vm: VmId): readonly LoadSample[] };
+}
+
+export interface AlarmPlane {
+  list(signal: AbortSignal): Promise<readonly Alarm[]>;
+  /** @throws alarm.unknown, store.failed. */
+  acknowledge(id: string, by: string, comment: string, signal: AbortSignal): Promise<Alarm>;
+  /** Sends a test alarm to every receiver. */
+  test(): Promise<readonly { readonly name: string; readonly problem: string | null }[]>;
+}
+
 export interface ControlPlane {
+  readonly alarms: AlarmPlane;
+  readonly tasks: TaskPlane;
+  readonly loads: LoadPlane;
   readonly cluster: ClusterPlane;
   readonly hosts: HostPlane;
   readonly hostPlans: HostPlansPlane;

@@ -13,6 +13,8 @@ export interface DiskMoveSpec extends DiskMoveOptions {
   readonly vm: string;
   readonly disk: string;
   readonly to: string;
+  /** ID of the task that requests the disk move. */
+  readonly parent?: string;
 }
 
 export interface DiskMoveView extends JournalDiskMove, DiskMoveQueueStatus {}

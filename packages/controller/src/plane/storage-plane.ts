@@ -30,6 +30,5 @@ export interface StoragePlane {
   /** Plans disk moves. Changes nothing. @throws host.unknown, storage.unknown. */
   plan(spec: StorageSpec, signal: AbortSignal): Promise<StoragePlan>;
   carryOut(spec: StorageSpec, actor: string, signal: AbortSignal): Promise<StoragePlan>;
-  watch(signal: AbortSignal): void;
   observed(): { readonly pools: readonly StoragePool[]; readonly stopped: readonly StoppedByDisk[] };
 }

@@ -23,8 +23,6 @@ export interface VmPowerRequest {
 }
 
 export interface VmPlane {
-  watchAddresses(signal: AbortSignal): void;
-  keepDefinitions(signal: AbortSignal): void;
   definitions(): Promise<readonly KeptDefinitionEntry[]>;
   /** Returns a definition with new console passwords, because they are not stored. @throws vm.unknown. */
   definition(vm: VmId): Promise<KeptDefinition>;

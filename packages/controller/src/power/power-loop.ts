@@ -85,8 +85,8 @@ export class PowerLoop {
     this.#meter = new EnergyMeter(this.#options.config, ledger.energy.since, ledger.energy);
   }
 
-  async start(): Promise<void> {
-    await this.controller.start();
+  start(): void {
+    this.controller.start();
     this.#watching ??= this.#watch();
   }
 

@@ -7,12 +7,11 @@
  * - Steps of the same host never run in parallel, and each uses new observations.
  * - The host accepts no VMs until it is awake again and its network was checked.
  */
-import { askedToWake, neverSlept, nextStandbyStep, whyServing } from "@trunkline/scheduler";
+import { askedToWake, neverSlept, nextStandbyStep, powerActor, whyServing, withPart } from "@trunkline/scheduler";
 import type { StandbyAction, StandbyStatus, StandbyStep } from "@trunkline/scheduler";
-import { TrunklineError, messageOf } from "@trunkline/model";
-import type { HostName, HostStandby, PowerAutomation, Snapshot, StandbyPhase } from "@trunkline/model";
+import { TrunklineError, defined, messageOf, openStandbyTask } from "@trunkline/model";
+import type { HostName, HostStandby, PowerAutomation, Snapshot, StandbyPhase, TaskRecord } from "@trunkline/model";
 import type { World, ServiceLog } from "@trunkline/ports";
-import { Reconciler } from "../concurrency/reconciler.ts";
 import type { AfterStep } from "../concurrency/reconciler.ts";
 import { judgePower } from "../hosts/judge-power.ts";
 import { networkProblem, vlansOf } from "../network/network-problem.ts";
@@ -23,6 +22,9 @@ import type { MoveQueue } from "../moves/move-queue.ts";
 import { assertOwnMachine } from "../hosts/own-machine.ts";
 import type { HostServicesReader } from "../hosts/host-services.ts";
 import { canSleepAndWake } from "./power-plan.ts";
+import { TaskRunner } from "../tasks/runner.ts";
+import type { Decision } from "../tasks/runner.ts";
+import { notCancellable } from "../tasks/tasks.ts";
 
 const limits = {
   powerAskMs: 5_000,
@@ -46,6 +48,14 @@ interface PowerPlanner {
   readonly wakeMs: (host: HostName) => number;
 }
 
+interface SleepOptions {
+  /** Wakes the host immediately after it has gone into standby. */
+  readonly wakesNext?: boolean;
+  /** Ignores services that the host provides to other machines. */
+  readonly isForced?: boolean;
+  readonly parent?: string;
+}
+
 const laterAgain = { waitMs: limits.powerAskMs } as const;
 
 interface Given {
@@ -54,36 +64,33 @@ interface Given {
 
 export class StandbyController {
   readonly #options: StandbyControllerOptions;
-  readonly #loop: Reconciler<HostName>;
+  readonly #runner: TaskRunner<HostName, HostStandby>;
   readonly #given = new Map<HostName, Given>();
   readonly #abortController = new AbortController();
 
   constructor(options: StandbyControllerOptions) {
     this.#options = options;
-    this.#loop = new Reconciler({
+    this.#runner = new TaskRunner({
       clock: options.world.clock,
-      step: async (host, signal) => await this.#step(host, signal),
-      onFailure: (host, error) => {
-        options.log.warn(`could not change the power state of ${host}: ${messageOf(error)}`, { host });
-        return laterAgain;
-      },
+      log: options.log,
+      subject: (host) => `the power change of ${host}`,
+      retryMs: limits.powerAskMs,
+      current: (host) => options.intents.standbys.get(host),
+      decide: async (standby, signal) => await this.#decide(standby, signal),
+      save: async (standby) => await this.#put(standby),
     });
   }
 
-  /** Continues the standby changes of an earlier process, and cancels moves that it had no time to cancel. */
-  async start(): Promise<void> {
-    const { intents, maintenance, world } = this.#options;
+  /** Continues the standby changes of an earlier process. */
+  start(): void {
+    const { intents, world } = this.#options;
     const known = new Set(world.inventory.hosts.map(({ name }) => name));
-    for (const { host } of intents.standbys.all()) {
-      if (!known.has(host)) continue;
-      await maintenance.cancelMoves(host);
-      this.#drive(host);
-    }
+    for (const { host } of intents.standbys.all()) if (known.has(host)) this.#drive(host);
   }
 
   async stop(): Promise<void> {
     this.#abortController.abort();
-    await this.#loop.stop();
+    await this.#runner.stop();
   }
 
   phaseOf(host: HostName): StandbyPhase {
@@ -96,11 +103,11 @@ export class StandbyController {
     if (phase === "asleep" || phase === "lost") this.#drive(host);
   }
 
-  /**
-   * @param wakesNext wakes the host immediately after it has gone into standby.
-   * @param isForced ignores services that the host provides to other machines.
-   */
-  async putToSleep(host: HostName, by: string, { wakesNext = false, isForced = false } = {}): Promise<HostStandby> {
+  async putToSleep(
+    host: HostName,
+    by: string,
+    { wakesNext = false, isForced = false, parent }: SleepOptions = {},
+  ): Promise<HostStandby> {
     const before = this.known(host);
     if (before.phase !== "awake")
       throw new TrunklineError("host.not-awake", `${host} has been ${before.phase} since ${before.since}`, {
@@ -124,7 +131,7 @@ export class StandbyController {
       ...before,
       phase: "emptying",
       since: at,
-      asked: { by, at },
+      asked: { by, at, ...defined({ parent }) },
       wakesNext,
       isForced,
       why: null,
@@ -140,16 +147,40 @@ export class StandbyController {
     return standby;
   }
 
-  async wake(host: HostName, by: string): Promise<HostStandby> {
+  async wake(host: HostName, by: string, parent?: string): Promise<HostStandby> {
     const before = this.known(host);
     const seen = this.#options.snapshot().hosts.find(({ name }) => name === host);
-    const asked = { by, at: this.#options.world.clock.timestamp() };
+    const asked = { by, at: this.#options.world.clock.timestamp(), ...defined({ parent }) };
     // A host that reboots for an update is silent, but needs no wake-up.
     const isRebooting = before.phase === "awake" && this.#options.isOffByOrder(host);
     const after = askedToWake(before, asked, seen?.reach.kind === "unreachable" && !isRebooting);
     if (after !== before) await this.#put(after);
     this.#drive(host);
     return after;
+  }
+
+  /** Keeps a host on while it is still being emptied. @throws task.not-cancellable, store.failed. */
+  async cancelStandby(host: HostName, task: TaskRecord, by: string): Promise<void> {
+    const { intents, maintenance, world } = this.#options;
+    if (task.parent !== null)
+      throw notCancellable(task, "it is part of an update", `Cancel its parent: trunkline task cancel ${task.parent}`);
+    await this.#runner.change(async () => {
+      const standby = this.known(host);
+      if (standby.phase !== "emptying")
+        throw notCancellable(task, `${host} is ${standby.phase}, and a power command cannot be taken back`);
+      const since = world.clock.timestamp();
+      const awake: HostStandby = {
+        ...standby,
+        phase: "awake",
+        since,
+        asked: null,
+        wakesNext: false,
+        why: `cancelled by ${by}`,
+      };
+      await intents.hosts.change(host, (record) => withPart(record, "standby", awake), by);
+    });
+    await maintenance.cancelMoves(host);
+    this.#drive(host);
   }
 
   async setAutomation(host: HostName, automation: PowerAutomation | null, by: string): Promise<HostStandby> {
@@ -175,22 +206,22 @@ export class StandbyController {
   }
 
   #drive(host: HostName): void {
-    void this.#loop.reconcile(host);
+    this.#runner.wake(host);
   }
 
-  async #step(host: HostName, signal: AbortSignal): Promise<AfterStep> {
-    const { intents, power } = this.#options;
-    const before = intents.standbys.get(host);
-    if (before === undefined || before.phase === "awake") {
-      power.rested(host);
-      return "rest";
+  async #decide(before: HostStandby, signal: AbortSignal): Promise<Decision<HostStandby>> {
+    const { host, phase } = before;
+    if (phase === "awake") {
+      this.#options.power.rested(host);
+      return { next: before, act: () => "rest" };
     }
     const { standby, action } = await this.#nextStep(before, signal);
-    if (intents.standbys.get(host) !== before) return "again";
-    if (JSON.stringify(standby) !== JSON.stringify(before)) await this.#put(standby);
-    if (action !== null) await this.#carryOut(standby, action, signal);
-    if (action === null && standby === before && standby.phase === "asleep") return "rest";
-    return this.phaseOf(host) === before.phase ? laterAgain : "again";
+    const act = async (): Promise<AfterStep> => {
+      if (action !== null) await this.#carryOut(standby, action, signal);
+      if (action === null && standby === before && standby.phase === "asleep") return "rest";
+      return this.phaseOf(host) === phase ? laterAgain : "again";
+    };
+    return { next: standby, act };
   }
 
   /** Checks the services first, so that libvirt's list of running VMs is the newest information. */
@@ -241,11 +272,12 @@ export class StandbyController {
     };
   }
 
-  async #carryOut({ host }: HostStandby, action: StandbyAction, signal: AbortSignal): Promise<void> {
+  async #carryOut(standby: HostStandby, action: StandbyAction, signal: AbortSignal): Promise<void> {
+    const { host, asked } = standby;
     const { maintenance, log } = this.#options;
     switch (action.kind) {
       case "empty":
-        await maintenance.emptyForStandby(host);
+        await maintenance.emptyForStandby(host, asked?.by ?? powerActor, openStandbyTask(standby)?.id);
         return;
       case "release":
         await maintenance.cancelMoves(host);

@@ -58,7 +58,7 @@ export class CurrentIntents implements OperatorIntents {
       put: async (restart) => await store.putRestart(restart),
       remove: async (vm) => await store.removeRestart(vm),
     });
-    this.hosts = new HostRecords(options);
+    this.hosts = new HostRecords(options, () => this.restarts.all());
     this.evacuations = this.hosts.parts("evacuation");
     this.standbys = this.hosts.parts("standby");
     this.failures = this.hosts.parts("failure");

@@ -6,15 +6,16 @@
  */
 import { hostStateOf, openHost, recordEvents, withPart } from "@trunkline/scheduler";
 import type { HostState, RecordPart } from "@trunkline/scheduler";
-import type { ClusterEvent, HostName, HostRecord } from "@trunkline/model";
+import { isTaskOpen, tasksOfHostChange } from "@trunkline/model";
+import type { ClusterEvent, HostName, HostRecord, TaskRecord, VmRestart } from "@trunkline/model";
 import type { Clock, Intents, ServiceLog } from "@trunkline/ports";
-import type { MoveEvents } from "./move-events.ts";
 import { Records } from "./records.ts";
+import type { TaskLog } from "./task-log.ts";
 
 export interface HostRecordsOptions {
   readonly store: Intents;
   readonly clock: Clock;
-  readonly moveEvents: Pick<MoveEvents, "publish">;
+  readonly taskLog: TaskLog;
   readonly log: ServiceLog;
 }
 
@@ -32,8 +33,10 @@ export class HostRecords {
   readonly #options: HostRecordsOptions;
   readonly #records: Records<HostName, HostRecord>;
   readonly #states = new Map<HostName, KnownState>();
+  readonly #restarts: () => readonly VmRestart[];
 
-  constructor(options: HostRecordsOptions) {
+  constructor(options: HostRecordsOptions, restarts: () => readonly VmRestart[]) {
+    this.#restarts = restarts;
     const { store } = options;
     this.#options = options;
     this.#records = new Records({
@@ -63,9 +66,16 @@ export class HostRecords {
       const before = this.#records.get(host) ?? { host, holds: [] };
       const after = update(before);
       if (after === before) return after;
-      if (isEmpty(after)) await this.#records.remove(host);
-      else await this.#records.put(after);
-      for (const event of recordEvents(before, after, this.#options.clock.timestamp(), by)) await this.#publish(event);
+      const { store, clock, taskLog } = this.#options;
+      const at = clock.timestamp();
+      const restarts = after.failure === before.failure ? [] : this.#restarts();
+      const tasks = tasksOfHostChange({ before, after, at, by, restarts });
+      const events = recordEvents(before, after, at, by).map((event) => withEndedTask(event, tasks));
+      await taskLog.write({ tasks, events }, async (change) => {
+        if (isEmpty(after)) await this.#records.remove(host, async () => await store.removeHostRecord(host, change));
+        else await this.#records.put(after, async () => await store.putHostRecord(after, change));
+      });
+      for (const event of events) this.#log(event);
       return after;
     });
   }
@@ -85,16 +95,22 @@ export class HostRecords {
     return next.state;
   }
 
-  async #publish(event: ClusterEvent): Promise<void> {
-    const { log, moveEvents } = this.#options;
-    if (event.kind === "standby" || event.kind === "host-failure") {
-      const { host, phase, why } = event;
-      const text = `${host} is ${phase}${why === null ? "" : `: ${why}`}`;
-      if (event.kind === "host-failure" || phase === "lost") log.warn(text, { host });
-      else log.info(text, { host });
-    }
-    await moveEvents.publish(event);
+  #log(event: ClusterEvent): void {
+    if (event.kind !== "standby" && event.kind !== "host-failure") return;
+    const { log } = this.#options;
+    const { host, phase, why } = event;
+    const text = `${host} is ${phase}${why === null ? "" : `: ${why}`}`;
+    if (event.kind === "host-failure" || phase === "lost") log.warn(text, { host });
+    else log.info(text, { host });
   }
+}
+
+/** Marks an event that only reports the end of a task once more. */
+function withEndedTask(event: ClusterEvent, tasks: readonly TaskRecord[]): ClusterEvent {
+  const isExit = event.kind === "maintenance" && event.maintenance === "no";
+  const kind = isExit ? "evacuation" : event.kind === "standby" ? "standby" : undefined;
+  const ended = tasks.find((task) => task.kind === kind && !isTaskOpen(task));
+  return ended === undefined ? event : { ...event, taskId: ended.id };
 }
 
 /** Updates the texts of an earlier version, and adds the holds that migrated records lack. */

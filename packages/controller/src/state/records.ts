@@ -33,15 +33,16 @@ export class Records<Key extends string, Value> {
     return this.#byKey.get(key);
   }
 
-  async put(value: Value): Promise<void> {
-    await this.#table.put(value);
+  /** @param write replaces the usual write, such as to store more in the same transaction. */
+  async put(value: Value, write = this.#table.put): Promise<void> {
+    await write(value);
     this.#byKey.set(this.#table.key(value), value);
     this.#sorted = undefined;
   }
 
   /** @throws store.failed. */
-  async remove(key: Key): Promise<void> {
-    await this.#table.remove(key);
+  async remove(key: Key, write = this.#table.remove): Promise<void> {
+    await write(key);
     if (this.#byKey.delete(key)) this.#sorted = undefined;
   }
 

@@ -23,6 +23,8 @@ export interface RunningMove {
   predicted: Prediction | null;
   readonly curve: CopyCurve;
   hasBegun: boolean;
+  /** True until the first state after `queued`. No host has been asked to migrate until then. */
+  isQueued: boolean;
 }
 
 export interface InterruptedMove {

@@ -30,10 +30,18 @@ import {
   withoutReturn,
 } from "@trunkline/scheduler";
 import type { UpdateAction, UpdateStatus } from "@trunkline/scheduler";
-import { TrunklineError, defined, messageOf } from "@trunkline/model";
-import type { HostName, Snapshot, UpdateOptions, UpdatePlan, UpdateRun, UpdatedHost, VmId } from "@trunkline/model";
+import { TrunklineError, defined, messageOf, taskId, taskOfUpdate } from "@trunkline/model";
+import type {
+  ClusterEvent,
+  HostName,
+  Snapshot,
+  UpdateOptions,
+  UpdatePlan,
+  UpdateRun,
+  UpdatedHost,
+  VmId,
+} from "@trunkline/model";
 import type { ServiceLog, Store, World } from "@trunkline/ports";
-import { Reconciler } from "../concurrency/reconciler.ts";
 import type { AfterStep } from "../concurrency/reconciler.ts";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
@@ -41,7 +49,6 @@ import type { MaintenanceController } from "../maintenance/maintenance-controlle
 import type { StandbyController } from "../power/standby-controller.ts";
 import { vmsHeldBy } from "../state/vms-with-memory.ts";
 import type { VmReturns } from "../maintenance/vm-returns.ts";
-import type { MoveEvents } from "../state/move-events.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { chooseVm } from "../state/choose-vm.ts";
 import type { VmPlane, VmPowerRequest } from "../plane/vm-plane.ts";
@@ -54,6 +61,9 @@ import { UpdateHooks } from "./update-hooks.ts";
 import { chooseHosts, mayJoin } from "./update-hosts.ts";
 import type { UpdatePlane, UpdateSpec } from "../plane/update-plane.ts";
 import { planUpdates } from "./update-plan.ts";
+import type { TaskLog } from "../state/task-log.ts";
+import { TaskRunner } from "../tasks/runner.ts";
+import type { Decision } from "../tasks/runner.ts";
 
 const limits = {
   stepMs: 5_000,
@@ -75,7 +85,7 @@ export interface UpdateControllerOptions {
   readonly unfinished: UnfinishedMoves;
   readonly maintenance: MaintenanceController;
   readonly returns: VmReturns;
-  readonly moveEvents: MoveEvents;
+  readonly taskLog: TaskLog;
   readonly log: ServiceLog;
   readonly settings: UpdateConfig;
   readonly isOffByOrder: (host: HostName) => boolean;
@@ -90,10 +100,9 @@ const later = { waitMs: limits.stepMs } as const;
 
 export class UpdateController implements UpdatePlane {
   readonly #options: UpdateControllerOptions;
-  readonly #loop: Reconciler<"run">;
+  readonly #runner: TaskRunner<"run", UpdateRun>;
   /** The newest run. */
   #run: UpdateRun | undefined;
-  #lastChange: Promise<unknown> = Promise.resolve();
   /** Hosts whose last order was given by this process and answered. */
   readonly #ordered = new Set<HostName>();
   readonly #hooks: UpdateHooks;
@@ -102,13 +111,14 @@ export class UpdateController implements UpdatePlane {
   constructor(options: UpdateControllerOptions) {
     this.#options = options;
     this.#hooks = new UpdateHooks(options.world);
-    this.#loop = new Reconciler({
+    this.#runner = new TaskRunner({
       clock: options.world.clock,
-      step: async (_, signal) => await this.#step(signal),
-      onFailure: (_, error) => {
-        options.log.warn(`could not continue the host updates: ${messageOf(error)}`);
-        return later;
-      },
+      log: options.log,
+      subject: () => "the host updates",
+      retryMs: limits.stepMs,
+      current: () => (this.#run?.state === "running" ? this.#run : undefined),
+      decide: async (run, signal) => await this.#decide(run, signal),
+      save: async (run) => await this.#put(run),
     });
   }
 
@@ -118,13 +128,13 @@ export class UpdateController implements UpdatePlane {
   }
 
   start(): void {
-    void this.#loop.reconcile("run");
+    this.#runner.wake("run");
     void watchUpdates({ ...this.#options, updates: this }, this.#abortController.signal);
   }
 
   async stopSteps(): Promise<void> {
     this.#abortController.abort();
-    await this.#loop.stop();
+    await this.#runner.stop();
   }
 
   isOpen(): boolean {
@@ -136,6 +146,10 @@ export class UpdateController implements UpdatePlane {
     const updated = this.#run?.hosts.find((one) => one.host === host);
     const isReady = updated?.phase === "returning" || updated?.phase === "done";
     return this.isOpen() && !(isReady && updated.wasAsleep === true);
+  }
+
+  hasReleased(host: HostName): boolean {
+    return this.#run?.hosts.some((one) => one.host === host && one.phase === "returning") === true;
   }
 
   get newest(): UpdateRun | undefined {
@@ -208,6 +222,7 @@ export class UpdateController implements UpdatePlane {
       if (!isRunOpen(run)) throw new TrunklineError("update.over", `the update run ${id} is ${run.state}`);
       const after = stoppedRun(run, actor, this.#options.world.clock.timestamp());
       await this.#put(after, actor);
+      for (const { host } of currentHostsOf(after)) await this.#options.maintenance.cancelMoves(host);
       return after;
     });
   }
@@ -246,7 +261,7 @@ export class UpdateController implements UpdatePlane {
       const at = this.#options.world.clock.timestamp();
       const done = { ...inUpdatePhase(updated, "done", at), autostarts: [], why: `taken back by ${actor}` };
       await this.#put(withHost(run, done), actor);
-      await this.#options.maintenance.endUpdate(host);
+      await this.#options.maintenance.endUpdate(host, actor);
       if ((done.shutDown ?? []).length === 0) return;
       const { shutDown, why } = await this.#startVms(done, actor);
       await this.#put(withHost(run, { ...done, shutDown, why: why ?? done.why }), actor);
@@ -277,66 +292,72 @@ export class UpdateController implements UpdatePlane {
   }
 
   async #change<Result>(change: () => Promise<Result>): Promise<Result> {
-    const turn = this.#lastChange.then(change);
-    this.#lastChange = turn.catch(() => undefined);
-    const result = await turn;
-    void this.#loop.reconcile("run");
+    const result = await this.#runner.change(change);
+    this.#runner.wake("run");
     return result;
   }
 
   async #put(run: UpdateRun, by?: string): Promise<void> {
-    const { store, moveEvents, onUpdated } = this.#options;
+    const { store, taskLog, onUpdated } = this.#options;
     const before = this.#run?.id === run.id ? this.#run : undefined;
-    await store.intents.putUpdateRun(run);
-    this.#run = run;
-    const { id, state, why } = run;
-    for (const updated of run.hosts) {
-      const { host, phase, why: reason } = updated;
+    const { id, state, why, requestedBy } = run;
+    const changed = run.hosts.filter(({ host, phase, why: reason }) => {
       const earlier = before?.hosts.find((one) => one.host === host);
       // The event of a host that has ended counts as a task, so it is not repeated.
       const isNewReason = reason !== null && reason !== earlier?.why && phase !== "done" && phase !== "failed";
-      if ((earlier?.phase ?? "waiting") === phase && !(isNewReason && state === "running")) continue;
-      if (phase === "done" && updated.after !== null) onUpdated?.(updated);
-      await moveEvents.publish({ kind: "host-update", run: id, state, host, phase, why: reason });
-    }
+      return (earlier?.phase ?? "waiting") !== phase || (isNewReason && state === "running");
+    });
+    const common = { kind: "host-update", run: id, state } as const;
+    const events = changed.map(({ host, phase, why: reason }): ClusterEvent => ({
+      ...common,
+      host,
+      phase,
+      why: reason,
+      by: requestedBy,
+    }));
+    const task = taskOfUpdate(run, this.#now());
     if (before?.state !== state)
-      await moveEvents.publish({ kind: "host-update", run: id, state, host: null, phase: null, why, by });
+      events.push({ ...common, host: null, phase: null, why, by, taskId: isRunOpen(run) ? undefined : task.id });
+    await taskLog.write({ tasks: [task], events }, async (change) => {
+      await store.intents.putUpdateRun(run, change);
+      this.#run = run;
+    });
+    for (const updated of changed) if (updated.phase === "done" && updated.after !== null) onUpdated?.(updated);
   }
 
-  async #step(signal: AbortSignal): Promise<AfterStep> {
-    const run = this.#run;
-    if (run?.state !== "running") return "rest";
+  async #decide(run: UpdateRun, signal: AbortSignal): Promise<Decision<UpdateRun>> {
     const current = currentHostsOf(run);
     if (current.length === 0) {
       const next = nextRunStep(run, this.#now(), await this.#heldBack(run));
-      await this.#replace(run, next);
-      return next.state !== "running" ? "rest" : currentHostsOf(next).length === 0 ? later : "again";
+      return {
+        next,
+        act: () => (next.state !== "running" ? "rest" : currentHostsOf(next).length === 0 ? later : "again"),
+      };
     }
-    if (await this.#release(run)) return "again";
+    const released = this.#released(run);
+    if (released !== undefined) return { next: released, act: () => "again" };
     const { settings } = this.#options;
     const steps = await Promise.all(
       current.map(async (host) => nextHostUpdateStep(host, await this.#observe(run, host, signal), run, settings)),
     );
     const failed = steps.find(({ host }) => host.phase === "failed");
-    if (failed !== undefined) {
-      // The failure is stored first, so that no other host begins its installation in the same step.
-      await this.#replace(run, withHost(run, failed.host));
-      return "again";
-    }
+    // The failure is stored first, so that no other host begins its installation in the same step.
+    if (failed !== undefined) return { next: withHost(run, failed.host), act: () => "again" };
     const after = steps.reduce((changed, { host }) => withHost(changed, host), run);
     const pauses = steps.flatMap(({ host, pause }) => (pause === undefined ? [] : [`${host.host}: ${pause}`]));
     const isPaused = pauses.length === steps.length;
     const next = isPaused ? { ...after, state: "paused" as const, why: pauses.join("; ") } : after;
-    const stored = await this.#replace(run, next);
-    if (stored === undefined) return "again";
-    await Promise.all(
-      steps.map(async ({ host, action }) => {
-        if (action !== null) await this.#act(stored, host, action, signal);
-      }),
-    );
-    if (await this.#addHost(signal)) return "again";
-    if (steps.some(({ host }, at) => host.phase !== current[at]?.phase)) return "again";
-    return steps.every(({ host }) => host.phase === "preparing") ? { waitMs: limits.prepareAgainMs } : later;
+    const act = async (): Promise<AfterStep> => {
+      await Promise.all(
+        steps.map(async ({ host, action }) => {
+          if (action !== null) await this.#act(next, host, action, signal);
+        }),
+      );
+      if (await this.#addHost(signal)) return "again";
+      if (steps.some(({ host }, at) => host.phase !== current[at]?.phase)) return "again";
+      return steps.every(({ host }) => host.phase === "preparing") ? { waitMs: limits.prepareAgainMs } : later;
+    };
+    return { next, act };
   }
 
   #now(): string {
@@ -344,17 +365,16 @@ export class UpdateController implements UpdatePlane {
   }
 
   /** When another host or its update fails, hosts that are being emptied take VMs again: their memory is needed. */
-  async #release(run: UpdateRun): Promise<boolean> {
+  #released(run: UpdateRun): UpdateRun | undefined {
     const isRebooting = (host: HostName): boolean =>
       run.hosts.some((one) => one.host === host && isRebootingForUpdate(one));
     const hasFailed =
       run.hosts.some(({ phase }) => phase === "failed") ||
       this.#options.intents.failures.all().some(({ host, phase }) => phase !== "silent" && !isRebooting(host));
     const hosts = hasFailed ? run.hosts.map((host) => releasedHost(host, this.#now())) : run.hosts;
-    if (hosts.every((host, at) => host === run.hosts[at])) return false;
+    if (hosts.every((host, at) => host === run.hosts[at])) return undefined;
     this.#options.log.warn("a host has failed, so no further host is emptied for updates");
-    await this.#replace(run, { ...run, hosts });
-    return true;
+    return { ...run, hosts };
   }
 
   /** @returns true if the update of another host has begun beside the current ones. */
@@ -363,31 +383,18 @@ export class UpdateController implements UpdatePlane {
     const next = run && hostToAdd(run);
     if (run === undefined || next === undefined || (await this.#heldBack(run)) !== null) return false;
     if (!(await mayJoin(this.#options, run, next.host, signal))) return false;
-    return (await this.#replace(run, withHost(run, inUpdatePhase(next, "preparing", this.#now())))) !== undefined;
-  }
-
-  /** @returns the current run. undefined: an operator has changed it since it was read. */
-  async #replace(before: UpdateRun, after: UpdateRun): Promise<UpdateRun | undefined> {
-    const turn = this.#lastChange.then(async () => {
-      if (this.#run !== before) return undefined;
-      if (JSON.stringify(after) !== JSON.stringify(before)) await this.#put(after);
-      return this.#run;
-    });
-    this.#lastChange = turn.catch(() => undefined);
-    return await turn;
+    return await this.#runner.replace("run", run, withHost(run, inUpdatePhase(next, "preparing", this.#now())));
   }
 
   /** Has no effect if the host has changed since it was read. @param pause why the run waits for an operator. */
   async #replaceHost(before: UpdatedHost, after: UpdatedHost, pause?: string): Promise<void> {
-    const turn = this.#lastChange.then(async () => {
+    await this.#runner.change(async () => {
       const run = this.#run;
       const now = run?.hosts.find(({ host }) => host === before.host);
       if (run === undefined || JSON.stringify(now) !== JSON.stringify(before)) return;
       const next = withHost(run, after);
       await this.#put(pause === undefined ? next : { ...next, state: "paused", why: pause });
     });
-    this.#lastChange = turn.catch(() => undefined);
-    await turn;
   }
 
   async #heldBack(run: UpdateRun): Promise<string | null> {
@@ -574,14 +581,15 @@ export class UpdateController implements UpdatePlane {
   }
 
   async #carryOut(run: UpdateRun, updated: UpdatedHost, action: UpdateAction, signal: AbortSignal): Promise<void> {
-    const { world, maintenance, standby, log } = this.#options;
+    const { world, intents, maintenance, standby, log } = this.#options;
+    const parent = taskId("update", run.id);
     const { host, before } = updated;
     switch (action) {
       case "wake":
-        await standby.wake(host, run.requestedBy);
+        await standby.wake(host, run.requestedBy, parent);
         return;
       case "sleep":
-        await standby.putToSleep(host, run.requestedBy, { isForced: true }).catch(async (error: unknown) => {
+        await standby.putToSleep(host, run.requestedBy, { isForced: true, parent }).catch(async (error: unknown) => {
           const { wasAsleep: _, ...awake } = updated;
           await this.#replaceHost(updated, { ...awake, why: `it stays on: ${messageOf(error)}` });
         });
@@ -622,9 +630,11 @@ export class UpdateController implements UpdatePlane {
         await this.#setAutostart(updated, true, signal);
         await this.#replaceHost(updated, { ...updated, autostarts: [] });
         return;
-      case "open":
-        await maintenance.endUpdate(host);
+      case "open": {
+        const isCutShort = intents.evacuations.get(host)?.state === "running";
+        await maintenance.endUpdate(host, (isCutShort ? run.stoppedBy : null) ?? run.requestedBy);
         return;
+      }
       case "return":
         await this.#return(run, updated, signal);
     }
@@ -634,7 +644,8 @@ export class UpdateController implements UpdatePlane {
     const { maintenance, snapshot } = this.#options;
     const waiting = run.hosts.flatMap((one) => (one.phase === "waiting" ? [one.host] : []));
     const next = waiting.slice(0, (run.options.atOnce ?? 1) - 1);
-    await maintenance.emptyForUpdate(host, actor, [...hostsWithoutWayBack(snapshot(), host, packages), ...next]);
+    const lastChoices = [...hostsWithoutWayBack(snapshot(), host, packages), ...next];
+    await maintenance.emptyForUpdate(host, actor, lastChoices, taskId("update", run.id));
   }
 
   /** VMs on a silent host cannot return, and would be left out. A short loss of the connection must not cause this. */
@@ -654,7 +665,10 @@ export class UpdateController implements UpdatePlane {
     if (await this.#awaitsSilentHost(updated)) return;
     const over = (why: string | null): UpdatedHost => withoutReturn(updated, why, this.#now());
     try {
-      const batch = await returns.begin(host, run.requestedBy, signal, "update");
+      const batch = await returns.begin(host, run.requestedBy, signal, {
+        origin: "update",
+        parent: taskId("update", run.id),
+      });
       await this.#replaceHost(updated, batch === null ? over(null) : { ...updated, batch: batch.id });
     } catch (error) {
       if (signal.aborted || !(error instanceof TrunklineError) || error.code === "store.failed") throw error;

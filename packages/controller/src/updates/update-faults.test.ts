@@ -191,7 +191,6 @@ it.each([3, 6])("the VMs of another of %i hosts restart if that host is isolated
   const failover = { automation: "automatic", firstVms: [], startAfter: [], monitoredVms: [] } as const;
   const act = async (stage: UpdateScenario): Promise<void> => {
     const { cluster, clock } = stage;
-    stage.service.vms.keepDefinitions(never);
     // Failover first verifies the power controls and stores the definitions.
     await clock.sleep(120_000, never);
     await stage.begin(["h1"]);

@@ -144,8 +144,6 @@ it("a VM knows who started it and since when it runs; a reboot counts as a new s
       const seen = service.cluster.snapshot().vms.find((vm) => vm.id === id);
       return seen === undefined ? undefined : service.vms.runningSince(seen);
     };
-    const watching = new AbortController();
-    service.vms.watchAddresses(watching.signal);
     await clock.sleep(5_000, never);
     // The VM ran long before Trunkline began.
     expect(Date.parse(since() ?? "")).toBeLessThan(Date.parse(clock.timestamp()) - 86_400_000);
@@ -165,6 +163,5 @@ it("a VM knows who started it and since when it runs; a reboot counts as a new s
     await clock.sleep(5_000, never);
     const [latest] = (await service.vms.placements(id)).places;
     expect(latest).toMatchObject({ host, cause: "outside", by: null });
-    watching.abort();
   });
 });

@@ -4,14 +4,24 @@
  * INVARIANTS
  * - The store contains a VM as begun before its action begins. After a crash, no reboot or power-off is repeated.
  * - An action that may have been carried out, but has no known result, is reported as failed.
+ * - A cancellation is in the record before it is answered. After that, no further VM begins.
  */
-import { setMaxListeners } from "node:events";
-import { planBulk } from "@trunkline/scheduler";
+import { bulkMigrationsAtOnce, nextBulkStep, planBulk, withBulkResults } from "@trunkline/scheduler";
 import type { BulkChoice, BulkPace } from "@trunkline/scheduler";
-import { TrunklineError, countText, grouped, messageOf, moveId, vmId, vmsNamed } from "@trunkline/model";
+import {
+  TrunklineError,
+  assert,
+  countText,
+  grouped,
+  messageOf,
+  moveId,
+  taskId,
+  taskOfBulk,
+  vmId,
+  vmsNamed,
+} from "@trunkline/model";
 import type {
   BulkAction,
-  BulkFailure,
   BulkPlan,
   BulkRecord,
   BulkStep,
@@ -22,27 +32,26 @@ import type {
   VmId,
 } from "@trunkline/model";
 import { uriOfHost } from "@trunkline/ports";
-import type { ServiceLog, Store, World } from "@trunkline/ports";
+import type { ServiceLog, Store, TaskChange, World } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { BulkPlane, BulkSpec, MovePlane } from "../plane/control-plane.ts";
-import { controllerLimits } from "../limits.ts";
 import { endOf } from "../moves/move-end.ts";
-import type { MoveEvents } from "../state/move-events.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { bulkPaceOf } from "./bulk-pace.ts";
 import type { VmPlane } from "../plane/vm-plane.ts";
+import type { TaskLog } from "../state/task-log.ts";
+import { TaskRunner } from "../tasks/runner.ts";
+import type { Decision } from "../tasks/runner.ts";
+import type { MoveQueue } from "../moves/move-queue.ts";
+import type { AfterStep } from "../concurrency/reconciler.ts";
 
 const limits = {
-  migrationsAtOnce: 32,
   paceMoves: 50,
-  /** Starting many VMs at the same time would slow down all of them. */
-  powerActionsAtOnce: 16,
   powerActionMs: 120_000,
-  migrationPollMs: 1_000,
+  /** Pause between two steps, so that one write stores the results of several VMs. */
   gatherMs: 100,
   storeRetryMs: 5_000,
   stopMs: 10_000,
-  failures: 200,
 } as const;
 
 export interface BulkTasksOptions {
@@ -51,51 +60,77 @@ export interface BulkTasksOptions {
   readonly cluster: Pick<ClusterView, "requireReady">;
   readonly snapshot: () => Snapshot;
   readonly unfinished: UnfinishedMoves;
-  readonly moves: Pick<MovePlane, "request" | "cancel">;
+  readonly moves: Pick<MovePlane, "request">;
+  readonly queue: Pick<MoveQueue, "withdrawn">;
   readonly vms: Pick<VmPlane, "power">;
-  readonly moveEvents: Pick<MoveEvents, "publish">;
+  readonly taskLog: TaskLog;
   readonly log: ServiceLog;
   readonly maxMoves: number;
+  /** True for the service. A command can cancel the tasks of the service, but does not continue them. */
+  readonly outlivesProcess: boolean;
 }
 
 interface RunningTask {
   record: BulkRecord;
   readonly vms: readonly VmId[];
-  readonly migrations: Map<VmId, MoveId>;
-  cancelledBy: string | null;
-  readonly cancel: AbortController;
+  /** Open steps that this process has begun. */
+  readonly begun: Set<VmId>;
+  /** Results of open steps that the record does not contain yet. */
+  readonly results: Map<VmId, string | null>;
 }
 
 export class BulkTasks implements BulkPlane {
   readonly #options: BulkTasksOptions;
   readonly #running = new Map<string, RunningTask>();
-  readonly #work = new Set<Promise<void>>();
-  readonly #abortController = new AbortController();
+  readonly #powerActions = new Set<Promise<void>>();
+  readonly #runner: TaskRunner<string, BulkRecord>;
 
   constructor(options: BulkTasksOptions) {
     this.#options = options;
-    setMaxListeners(controllerLimits.concurrentQuestions, this.#abortController.signal);
+    this.#runner = new TaskRunner({
+      clock: options.world.clock,
+      log: options.log,
+      subject: (id) => `the task ${id}`,
+      retryMs: limits.storeRetryMs,
+      current: (id) => this.#running.get(id)?.record,
+      decide: async (record) => await this.#decide(record),
+      save: async (record) => await this.#put(record),
+    });
   }
 
-  /** Continues the tasks of an earlier process. */
+  /** Loads the tasks of an earlier process, which continue with the next `pump`. */
   async load(): Promise<void> {
-    for (const [record, vms] of await this.#options.store.intents.runningBulkTasks()) this.#begin(record, vms);
+    if (!this.#options.outlivesProcess) return;
+    for (const [record, vms] of await this.#options.store.intents.runningBulkTasks()) {
+      // Earlier versions did not store the ID of a migration, so such steps have no known result either.
+      const unknown = record.open.filter(({ move }) => move === undefined).map(({ vm }) => vm);
+      const results = new Map(unknown.map((vm) => [vm, unknownResult]));
+      this.#running.set(record.task.id, { record, vms, begun: new Set(unknown), results });
+    }
   }
 
   /** The tasks continue with the next process. Power actions that have begun get some time to end. */
   async stop(): Promise<void> {
-    this.#abortController.abort();
+    await this.#runner.stop();
+    if (this.#running.size === 0) return;
     const ended = new AbortController();
     const timeout = this.#options.world.clock.sleep(limits.stopMs, ended.signal).catch(() => undefined);
-    await Promise.race([Promise.all(this.#work), timeout]);
+    await Promise.race([Promise.all(this.#powerActions), timeout]);
     ended.abort();
+    for (const task of this.#running.values())
+      if (task.results.size > 0)
+        await this.#runner.change(async () => await this.#put(withBulkResults(task.record, task.results)));
+  }
+
+  pump(): void {
+    for (const id of this.#running.keys()) this.#runner.wake(id);
   }
 
   async preview(spec: BulkSpec): Promise<BulkPlan> {
     const { store, world, maxMoves } = this.#options;
     if (spec.action !== "migrate") return this.#choose(spec).plan;
     const recent = await store.journal.pageMoves({ isOver: true, limit: limits.paceMoves });
-    return this.#choose(spec, bulkPaceOf(world, recent, Math.min(maxMoves, limits.migrationsAtOnce))).plan;
+    return this.#choose(spec, bulkPaceOf(world, recent, Math.min(maxMoves, bulkMigrationsAtOnce))).plan;
   }
 
   async request(spec: BulkSpec, actor: string): Promise<BulkTask> {
@@ -119,24 +154,27 @@ export class BulkTasks implements BulkPlane {
     log.info(`${actor} requests ${action} of ${countText(vms.length, "VM")}`);
     const record = { task, options, mayVanish, next: 0, open: [] };
     const ids = vms.map(({ id }) => id);
-    await store.intents.addBulkTask(record, ids);
-    this.#begin(record, ids);
-    await this.#options.moveEvents.publish({ kind: "bulk-task", task });
+    await this.#store(record, true, async (change) => await store.intents.addBulkTask(record, ids, change));
+    this.#running.set(task.id, { record, vms: ids, begun: new Set(), results: new Map() });
+    this.#runner.wake(task.id);
     return task;
   }
 
   async cancel(id: string, actor: string): Promise<BulkTask> {
-    const task = this.#running.get(id);
-    if (task === undefined) {
-      const { state } = await this.find(id);
-      throw new TrunklineError("bulk.over", `the task ${id} is ${state} and can no longer be cancelled`);
-    }
-    task.cancelledBy = actor;
-    task.cancel.abort();
-    const { unfinished, moves } = this.#options;
-    for (const move of task.migrations.values())
-      if (unfinished.waiting.has(move)) await moves.cancel(move, actor).catch(() => undefined);
-    return task.record.task;
+    const { store, queue } = this.#options;
+    const cancelled = await this.#runner.change(async () => {
+      const record = this.#running.get(id)?.record ?? (await store.intents.findBulkTask(id));
+      if (record === undefined) throw new TrunklineError("bulk.unknown", `there is no task ${id}`);
+      const { state, cancelledBy = actor } = record.task;
+      if (state !== "running")
+        throw new TrunklineError("bulk.over", `the task ${id} is ${state} and can no longer be cancelled`);
+      const task = { ...record.task, cancelledBy };
+      await this.#put({ ...record, task });
+      return task;
+    });
+    await queue.withdrawn();
+    this.#runner.wake(id);
+    return cancelled;
   }
 
   async find(id: string): Promise<BulkTask> {
@@ -160,56 +198,63 @@ export class BulkTasks implements BulkPlane {
     return planBulk({ action, vms: ids, target, mayVanish, mayBeOff, snapshot: seen, arrivals, pace });
   }
 
-  #begin(record: BulkRecord, vms: readonly VmId[]): void {
-    const task = { record, vms, migrations: new Map(), cancelledBy: null, cancel: new AbortController() };
-    this.#running.set(record.task.id, task);
-    const work = this.#run(task).catch((error: unknown) => {
-      if (!this.#abortController.signal.aborted)
-        this.#options.log.warn(`could not continue the task ${record.task.id}: ${messageOf(error)}`);
+  async #decide(record: BulkRecord): Promise<Decision<BulkRecord>> {
+    const { id, action } = record.task;
+    const task = this.#running.get(id);
+    assert(task !== undefined, "a task with a current record runs");
+    for (const { vm, move } of record.open) if (move !== undefined) await this.#readResult(task, vm, move);
+    const next = nextBulkStep(record, {
+      at: this.#options.world.clock.timestamp(),
+      results: task.results,
+      stepsOf: (from, until) => this.#stepsOf(action, task.vms.slice(from, until)),
     });
-    this.#work.add(work);
-    void work.finally(() => this.#work.delete(work));
-  }
-
-  async #run(task: RunningTask): Promise<void> {
-    const { clock } = this.#options.world;
-    const { action } = task.record.task;
-    const atOnce = action === "migrate" ? limits.migrationsAtOnce : limits.powerActionsAtOnce;
-    const underWay = new Set<Promise<void>>();
-    const cancelled = new Promise<void>((resolve) => {
-      task.cancel.signal.addEventListener("abort", () => resolve(), { once: true });
-    });
-    const track = (step: BulkStep, isResumed: boolean): void => {
-      const work: Promise<void> = this.#step(task, step, isResumed).finally(() => underWay.delete(work));
-      underWay.add(work);
-    };
-    for (const step of task.record.open) track(step, true);
-    while (!this.#abortController.signal.aborted) {
-      const { next } = task.record;
-      const free = task.cancelledBy === null ? Math.max(0, atOnce - underWay.size) : 0;
-      const begun = this.#stepsOf(action, task.vms.slice(next, next + free));
-      if (begun.length > 0) {
-        task.record = { ...task.record, next: next + begun.length, open: [...task.record.open, ...begun] };
-        await this.#put(task.record);
-        for (const step of begun) track(step, false);
+    const act = (): AfterStep => {
+      const open = new Set(next.open.map(({ vm }) => vm));
+      for (const vm of task.begun) {
+        if (open.has(vm)) continue;
+        task.begun.delete(vm);
+        task.results.delete(vm);
       }
-      if (underWay.size === 0) break;
-      await Promise.race([...underWay, cancelled]);
-      await clock.sleep(limits.gatherMs, this.#abortController.signal).catch(() => undefined);
-    }
-    await Promise.all(underWay);
-    if (this.#abortController.signal.aborted) await this.#put(task.record);
-    else await this.#end(task);
+      const due = next.open.filter(({ vm }) => !task.begun.has(vm));
+      for (const step of due) this.#begin(task, step);
+      return due.length > 0 ? { waitMs: limits.gatherMs } : "rest";
+    };
+    return { next, act };
   }
 
-  async #end(task: RunningTask): Promise<void> {
-    const { failed } = task.record.task;
-    const state = task.cancelledBy !== null ? "cancelled" : failed > 0 ? "failed" : "completed";
-    const ended = { ...task.record.task, state, endedAt: this.#options.world.clock.timestamp() } as const;
-    task.record = { ...task.record, task: ended };
-    await this.#put(task.record);
-    this.#running.delete(ended.id);
-    await this.#options.moveEvents.publish({ kind: "bulk-task", task: ended });
+  /** The migration of a step may have been requested, and may even have ended, before this process began. */
+  async #readResult({ begun, results }: RunningTask, vm: VmId, id: MoveId): Promise<void> {
+    const { unfinished, store } = this.#options;
+    const isOpen = unfinished.waiting.has(id) || unfinished.running.has(id) || unfinished.interrupted.has(id);
+    const move = isOpen || results.has(vm) ? undefined : await store.journal.findMove(id);
+    if (isOpen || move !== undefined) begun.add(vm);
+    const end = move === undefined ? null : endOf(move);
+    if (end === null) return;
+    const isDone = end.outcome === "completed" && end.isCutOff !== true;
+    results.set(vm, isDone ? null : (end.why ?? `the migration was ${end.outcome}`));
+  }
+
+  #begin(running: RunningTask, { vm, move }: BulkStep): void {
+    const { id } = running.record.task;
+    const ended = (why: string | null): void => {
+      running.results.set(vm, why);
+      this.#runner.wake(id);
+    };
+    running.begun.add(vm);
+    if (move !== undefined) {
+      this.#migrate(running.record, vm, move).then(
+        () => this.#runner.wake(id),
+        (error: unknown) => ended(messageOf(error)),
+      );
+      return;
+    }
+    const action: Promise<void> = this.#power(running.record, vm)
+      .then(
+        () => ended(null),
+        (error: unknown) => ended(messageOf(error)),
+      )
+      .finally(() => this.#powerActions.delete(action));
+    this.#powerActions.add(action);
   }
 
   #stepsOf(action: BulkAction, ids: readonly VmId[]): readonly BulkStep[] {
@@ -222,79 +267,40 @@ export class BulkTasks implements BulkPlane {
     return ids.map((vm) => ({ vm, name: names.get(vm) ?? vm, ...(action === "migrate" ? newMove() : {}) }));
   }
 
-  /** Never rejects. While the controller stops, the step stays open. */
-  async #step(task: RunningTask, step: BulkStep, isResumed: boolean): Promise<void> {
-    let why: string | null;
-    try {
-      // Earlier versions did not store the ID of a migration.
-      if (isResumed && step.move === undefined)
-        why = "the controller was restarted before the result was known; check the VM";
-      else if (step.move !== undefined) why = await this.#migrate(task, step.vm, step.move);
-      else why = await this.#power(task, step.vm);
-    } catch (error) {
-      if (this.#abortController.signal.aborted && step.move !== undefined) return;
-      why = messageOf(error);
-    }
-    task.migrations.delete(step.vm);
-    task.record = withResult(task.record, step, why);
+  async #migrate({ task, options }: BulkRecord, vm: VmId, id: MoveId): Promise<void> {
+    if (task.cancelledBy !== undefined) throw new TrunklineError("move.cancelled", "the migration was cancelled");
+    const spec = { ...options, id, vm, target: task.target ?? undefined, parent: taskId("bulk", task.id) };
+    await this.#options.moves.request(spec, task.requestedBy);
   }
 
-  /** @returns null, or why the VM is not on another host. */
-  async #migrate(running: RunningTask, vm: VmId, id: MoveId): Promise<string | null> {
-    const { moves, store, unfinished } = this.#options;
-    const { task, options } = running.record;
-    const target = task.target ?? undefined;
-    // The controller may have been restarted after the request.
-    if ((await store.journal.findMove(id)) === undefined)
-      await moves.request({ ...options, id, vm, target }, task.requestedBy);
-    running.migrations.set(vm, id);
-    // The task may have been cancelled during the search for a host.
-    if (running.cancelledBy !== null && unfinished.waiting.has(id)) await moves.cancel(id, running.cancelledBy);
-    return await this.#endOf(id);
-  }
-
-  async #endOf(id: MoveId): Promise<string | null> {
-    const { unfinished, store, world } = this.#options;
-    for (;;) {
-      this.#abortController.signal.throwIfAborted();
-      if (!unfinished.waiting.has(id) && !unfinished.running.has(id) && !unfinished.interrupted.has(id)) {
-        const move = await store.journal.findMove(id);
-        const end = move === undefined ? null : endOf(move);
-        if (end?.outcome === "completed" && end.isCutOff !== true) return null;
-        if (end !== null) return end.why ?? `the migration was ${end.outcome}`;
-      }
-      await world.clock.sleep(limits.migrationPollMs, this.#abortController.signal);
-    }
-  }
-
-  async #power({ record }: RunningTask, vm: VmId): Promise<string | null> {
+  async #power({ task, mayVanish }: BulkRecord, vm: VmId): Promise<void> {
     const { vms, world } = this.#options;
-    const { task, mayVanish } = record;
-    if (task.action === "migrate") return null;
+    if (task.action === "migrate") return;
     try {
       const deadline = world.clock.deadline(limits.powerActionMs);
       await vms.power(vm, { action: task.action, mayVanish }, task.requestedBy, deadline);
-      return null;
     } catch (error) {
-      if (error instanceof TrunklineError && error.code === reached[task.action]) return null;
-      throw error;
+      if (!(error instanceof TrunklineError) || error.code !== reached[task.action]) throw error;
     }
   }
 
-  /** Retries until the record is stored, because no step may begin before that. */
   async #put(record: BulkRecord): Promise<void> {
-    const { store, world, log } = this.#options;
-    for (;;)
-      try {
-        await store.intents.putBulkTask(record);
-        return;
-      } catch (error) {
-        if (this.#abortController.signal.aborted) throw error;
-        log.warn(`could not store the task ${record.task.id}: ${messageOf(error)}`);
-        await world.clock.sleep(limits.storeRetryMs, this.#abortController.signal);
-      }
+    const { id, state } = record.task;
+    const { intents } = this.#options.store;
+    await this.#store(record, state !== "running", async (change) => await intents.putBulkTask(record, change));
+    const running = this.#running.get(id);
+    if (running !== undefined) running.record = record;
+    if (state !== "running") this.#running.delete(id);
+  }
+
+  /** @param hasEvent true at the begin and the end. Events for each of thousands of VMs would push others out of the log. */
+  async #store({ task }: BulkRecord, hasEvent: boolean, save: (change: TaskChange) => Promise<void>): Promise<void> {
+    const events = hasEvent ? [{ kind: "bulk-task", task } as const] : [];
+    await this.#options.taskLog.write({ tasks: [taskOfBulk(task)], events }, save);
   }
 }
+
+const unknownResult = "the controller was restarted before the result was known; check the VM";
 
 /** Errors which show that the VM already is in the requested state. */
 const reached: Readonly<Record<Exclude<BulkTask["action"], "migrate">, ErrorCode | undefined>> = {
@@ -306,21 +312,6 @@ const reached: Readonly<Record<Exclude<BulkTask["action"], "migrate">, ErrorCode
   suspend: undefined,
   resume: "vm.running",
 };
-
-function withResult(record: BulkRecord, { vm, name }: BulkStep, why: string | null): BulkRecord {
-  const { task } = record;
-  const failures: readonly BulkFailure[] = why === null ? [] : [{ vm, name, why }];
-  return {
-    ...record,
-    open: record.open.filter((step) => step.vm !== vm),
-    task: {
-      ...task,
-      done: task.done + (why === null ? 1 : 0),
-      failed: task.failed + failures.length,
-      failures: [...task.failures, ...failures].slice(0, limits.failures),
-    },
-  };
-}
 
 const uuid = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 

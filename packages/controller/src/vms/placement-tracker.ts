@@ -88,7 +88,10 @@ export class PlacementTracker {
     while (!signal.aborted) {
       const { hosts, vms } = snapshot();
       const due = new Set(
-        hosts.flatMap(({ name, reach }) => (reach.kind === "up" && !this.#asked.has(name) ? [name] : [])),
+        // Hosts of a manager have no ports to ask for their processes.
+        hosts.flatMap(({ name, reach, manager }) =>
+          reach.kind === "up" && manager === undefined && !this.#asked.has(name) ? [name] : [],
+        ),
       );
       const running = vms.filter(({ host, power }) => due.has(host) && power === "running");
       const { clock } = world;

@@ -78,6 +78,7 @@ export const storagePlanSchema = record("StoragePlan", {
   stays: z.array(stayingDisk).describe("Disks that should move but cannot."),
   problems: z.array(z.string()).describe("Pools that stay too full."),
   requested: z.array(moveIdText).describe("IDs of the requested disk moves. Empty: nothing was changed."),
+  task: z.string().optional().describe("ID of the task that contains the disk moves. Absent: nothing was changed."),
   removesOld: z
     .boolean()
     .describe("Unused old files are removed after the moves. Otherwise, the moves free no space until they are."),

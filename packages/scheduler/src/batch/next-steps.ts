@@ -66,7 +66,7 @@ export function nextBatchTransition(before: Batch, moves: readonly BatchMove[], 
 
 export const cancelledBatch = (batch: Batch, by: string): Batch => ({
   ...batch,
-  calledOff: batch.calledOff ?? { kind: "cancel", why: `the batch was cancelled by ${by}` },
+  calledOff: { kind: "cancel", why: `the batch was cancelled by ${by}`, by, ...batch.calledOff },
 });
 
 const isWaiting = (move: MoveId | null, known: ReadonlyMap<MoveId, BatchMove>): boolean =>

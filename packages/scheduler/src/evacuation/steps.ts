@@ -73,7 +73,10 @@ export interface EvacuationStep {
   readonly start: readonly WantedMove[];
 }
 
-export type EvacuationOptions = Pick<Evacuation, "movesStopped" | "copiesDisks" | "shutDown" | "lastChoices">;
+export type EvacuationOptions = Pick<
+  Evacuation,
+  "movesStopped" | "copiesDisks" | "shutDown" | "lastChoices" | "parent"
+>;
 
 const noOtherWork: OtherWork = { diskMoves: [], failedStarts: new Map() };
 

@@ -15,13 +15,13 @@ import {
   maintenanceHold,
   networkActor,
   networkHold,
-  powerActor,
   powerHold,
   quarantineIn,
   updateHold,
   withHold,
   withoutHold,
 } from "./record.ts";
+import { endsMaintenance } from "@trunkline/model";
 
 export type RecordPart = "evacuation" | "standby" | "failure" | "powerTrust" | "lease" | "networkLoss" | "away";
 
@@ -89,11 +89,12 @@ export function withUpdateHold(
   actor: string,
   at: string,
   lastChoices: readonly HostName[] = [],
+  parent?: string,
 ): HostRecord {
   const held = withHold(record, updateHold(actor, at));
   return held.evacuation?.state === "running"
     ? held
-    : withNewEvacuation(held, actor, at, { copiesDisks: true, lastChoices });
+    : withNewEvacuation(held, actor, at, { copiesDisks: true, lastChoices, parent });
 }
 
 export function withCutOff(record: HostRecord, loss: NetworkLoss, at: string): HostRecord {
@@ -114,12 +115,8 @@ function withNewEvacuation(record: HostRecord, actor: string, at: string, option
  * Returns the events that tell users about a change.
  * @param by user who ended maintenance or quarantine.
  */
-export function recordEvents(
-  before: HostRecord,
-  after: HostRecord,
-  at: string,
-  by = powerActor,
-): readonly ClusterEvent[] {
+/** @param by user who ends a hold. Default: the one who requested the hold. */
+export function recordEvents(before: HostRecord, after: HostRecord, at: string, by?: string): readonly ClusterEvent[] {
   const { host, standby, evacuation, failure } = after;
   const events: ClusterEvent[] = [];
   if (standby !== undefined && standby.phase !== (before.standby?.phase ?? "awake"))
@@ -127,7 +124,12 @@ export function recordEvents(
   if (evacuation !== undefined && evacuation !== before.evacuation) events.push({ kind: "evacuation", evacuation });
   const { maintenance } = hostStateOf(after, at);
   if (maintenance !== hostStateOf(before, at).maintenance)
-    events.push({ kind: "maintenance", host, maintenance, ...(maintenance === "no" ? { by } : {}) });
+    events.push({
+      kind: "maintenance",
+      host,
+      maintenance,
+      ...(maintenance === "no" ? { by: endsMaintenance(before, by) } : {}),
+    });
   // Clients that wait for the evacuation expect the end of maintenance first.
   if (evacuation === undefined && before.evacuation?.state === "running")
     events.push({ kind: "evacuation", evacuation: { ...before.evacuation, state: "cancelled" } });

@@ -3,7 +3,7 @@ import type { AnswerOf } from "@trunkline/api";
 import type { HandlersOf, HandlerContext } from "../call.ts";
 import { changesOf, secretChange } from "../changed-values.ts";
 
-export function alarmHandlers({ alarms, settings, mailInFile }: HandlerContext): HandlersOf<"alarms"> {
+export function alarmHandlers({ plane: { alarms }, settings, mailInFile }: HandlerContext): HandlersOf<"alarms"> {
   const mail = (): AnswerOf<"alarms.mail"> => {
     const known = mailInFile ?? settings?.storedMail;
     const isChangeable = settings !== undefined && !settings.isMailFixed;

@@ -6,7 +6,6 @@ import type { Caller } from "../auth/credentials.ts";
 
 export function clusterHandlers({
   plane,
-  loads,
   store,
   clock,
 }: HandlerContext): HandlersOf<"hosts" | "compatibility" | "maintenance" | "quarantine" | "snapshot" | "automation"> {
@@ -49,7 +48,10 @@ export function clusterHandlers({
       hostOf(name);
       return {
         status: 200,
-        body: { host: name, items: span === "hour" ? loads.of(name) : await history.of({ host: name }, span, now()) },
+        body: {
+          host: name,
+          items: span === "hour" ? plane.loads.of(name) : await history.of({ host: name }, span, now()),
+        },
       };
     },
     "compatibility.show": async ({ params: { name, other }, signal }) => ({

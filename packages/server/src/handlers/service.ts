@@ -1,25 +1,15 @@
-import { z } from "zod";
-import type { Task } from "@trunkline/api";
 import { TrunklineError } from "@trunkline/model";
-import type { MoveId } from "@trunkline/model";
-import type { JournalMove } from "@trunkline/ports";
 import type { HandlersOf, HandlerContext } from "../call.ts";
 import { changesOf } from "../changed-values.ts";
 import { findEvents } from "../find-events.ts";
-import { findTasks, matcherOf } from "../tasks/find-tasks.ts";
-import { runningTasks } from "../tasks/running-tasks.ts";
-import { cursorOf, placeOf } from "../cursors.ts";
+import { cursorOf, eventCursor, placeOf } from "../cursors.ts";
 
 /** These groups contain no secrets and no files of the controller, so viewers may read them. */
 const clusterSettings = /^(?:balance|power|failover|storage)\./;
 
-export function serviceHandlers(context: HandlerContext): HandlersOf<"service" | "events" | "tasks"> {
+export function serviceHandlers(context: HandlerContext): HandlersOf<"service" | "events"> {
   const { about, configuration = [], settings, readiness, metrics, document, hub } = context;
-  const { plane, clock } = context;
   const { events } = context.store;
-  const endedMoves = new Map<number, Task>();
-  const findMove = async (id: MoveId): Promise<JournalMove | undefined> =>
-    await plane.moves.find(id).catch(withoutUnknown);
   return {
     "service.health": async () => ({
       status: 200,
@@ -52,18 +42,6 @@ export function serviceHandlers(context: HandlerContext): HandlersOf<"service" |
       return { status: 200, body };
     },
     "service.document": async () => ({ status: 200, body: document() }),
-    "tasks.list": async ({ query: { limit, cursor, ...filter } }) => {
-      const before = cursor === undefined ? undefined : placeOf(cursor, eventCursor)[1];
-      const isPast = filter.until !== undefined && Date.parse(filter.until) < Date.parse(clock.timestamp());
-      const running = before === undefined && !isPast ? await runningTasks(plane) : [];
-      const matches = matcherOf(filter);
-      const found = await findTasks({ events, findMove, endedMoves }, filter, { before, limit });
-      const items = [...running.filter((task) => matches(task)), ...found.tasks];
-      return {
-        status: 200,
-        body: { items, nextCursor: found.before === null ? null : cursorOf(["event", found.before]) },
-      };
-    },
     "events.list": async ({ query: { limit, cursor, ...filter } }) => {
       if (Object.keys(filter).length > 0) {
         const before = cursor === undefined ? undefined : placeOf(cursor, eventCursor)[1];
@@ -92,13 +70,6 @@ export function serviceHandlers(context: HandlerContext): HandlersOf<"service" |
     },
   };
 }
-
-function withoutUnknown(error: unknown): undefined {
-  if (error instanceof TrunklineError && error.code === "move.unknown") return undefined;
-  throw error;
-}
-
-const eventCursor = z.tuple([z.literal("event"), z.int().min(1)]);
 
 function sequenceOf(lastEventId: string): number {
   const sequence = /^\d{1,16}$/.test(lastEventId) ? Number(lastEventId) : Number.NaN;

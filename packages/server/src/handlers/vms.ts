@@ -4,7 +4,7 @@ import type { HandlersOf, HandlerContext } from "../call.ts";
 import { entryOf, vmNames, vmPage } from "../vm-pages.ts";
 import type { VmSources } from "../vm-pages.ts";
 
-export function vmHandlers({ plane, loads, consoles, store, clock }: HandlerContext): HandlersOf<"vms"> {
+export function vmHandlers({ plane, consoles, store, clock }: HandlerContext): HandlersOf<"vms"> {
   const { vms } = plane;
   const { loads: history } = store;
   const now = (): number => Date.parse(clock.timestamp());
@@ -32,7 +32,7 @@ export function vmHandlers({ plane, loads, consoles, store, clock }: HandlerCont
       if (!plane.cluster.snapshot().vms.some((vm) => vm.id === id)) throw noVm(id);
       return {
         status: 200,
-        body: { id, items: span === "hour" ? loads.vms.of(id) : await history.of({ vm: id }, span, now()) },
+        body: { id, items: span === "hour" ? plane.loads.vms.of(id) : await history.of({ vm: id }, span, now()) },
       };
     },
     "vms.details": async ({ params, signal }) => ({ status: 200, body: await vms.details(params.id, signal) }),

@@ -1,9 +1,18 @@
 import { setImmediate as turn } from "node:timers/promises";
 import type { Task } from "@trunkline/api";
-import type { BulkAction, ClusterEvent, HostName, LoggedEvent, MoveId, PowerState, VmId } from "@trunkline/model";
+import type {
+  BulkAction,
+  ClusterEvent,
+  HostName,
+  LoggedEvent,
+  MoveId,
+  PowerState,
+  TaskRecord,
+  VmId,
+} from "@trunkline/model";
 import type { EventLog, Journal } from "@trunkline/ports";
 import { valuesOf } from "../find-events.ts";
-import { actorName, taskOfEvent } from "./task-of-event.ts";
+import { endedTaskId, taskOfEvent } from "./task-of-event.ts";
 
 const limits = {
   /** Maximum number of events per search, and batch size. Other requests run between the batches. */
@@ -13,8 +22,6 @@ const limits = {
   eventsOutOfOrderMs: 60_000,
   /** Time after a task in which changes of its VM still belong to it. Hosts are polled at intervals. */
   lateEventMs: 30_000,
-  /** Maximum time between the request that ends maintenance mode and the end of the evacuation that it cancels. */
-  cancelMs: 30_000,
   endedMoves: 5_000,
 } as const;
 
@@ -37,6 +44,7 @@ export interface FoundTasks {
 
 export interface TaskSources {
   readonly events: EventLog;
+  readonly stored: (ids: readonly string[]) => Promise<readonly TaskRecord[]>;
   readonly findMove: Journal["findMove"];
   /** Entries for ended migrations, by the number of their event. Their reports are long and never change. */
   readonly endedMoves: Map<number, Task>;
@@ -56,21 +64,25 @@ export async function findTasks(
   // All changes of an object are shown to users who look for this object.
   const spans = new Spans(filter.about === undefined);
   const tasks: Task[] = [];
+  // A task that was continued after its end has ended twice.
+  const listed = new Set<string>();
   let end = before === undefined ? newest : Math.min(newest, before - 1);
   for (let scanned = 0; end >= oldest && scanned < limits.eventsSearched;) {
     const start = Math.max(oldest - 1, end - limits.eventsSearchedAtOnce);
     const batch = (await log.since(start, end - start)).toReversed();
     spans.add(batch);
+    const unread = batch.filter(({ sequence }) => !sources.endedMoves.has(sequence));
+    const ids = unread.flatMap(({ event }) => endedTaskId(event) ?? []);
+    const stored = new Map((await sources.stored(ids)).map((task) => [task.id, task]));
     for (const logged of batch) {
       end = logged.sequence - 1;
       const atMs = Date.parse(logged.at);
       if (atMs < sinceMs - limits.eventsOutOfOrderMs) return { tasks, before: null };
       if (atMs < sinceMs || atMs >= untilMs || spans.cover(logged)) continue;
-      const found = await taskOf(logged, sources);
-      const by = spans.cancelledBy(logged);
-      const task =
-        found === undefined || by === undefined ? found : { ...found, result: `${found.result}. Cancelled by ${by}` };
-      if (task !== undefined && matches(task, logged.event)) tasks.push(task);
+      const task = await taskOf(logged, stored.get(endedTaskId(logged.event) ?? ""), sources);
+      if (task === undefined || listed.has(task.id)) continue;
+      listed.add(task.id);
+      if (matches(task, logged.event)) tasks.push(task);
       if (tasks.length === limit) return { tasks, before: end >= oldest ? end + 1 : null };
     }
     // The events were removed during the search.
@@ -81,12 +93,16 @@ export async function findTasks(
   return { tasks, before: end >= oldest ? end + 1 : null };
 }
 
-async function taskOf(logged: LoggedEvent, { findMove, endedMoves }: TaskSources): Promise<Task | undefined> {
+async function taskOf(
+  logged: LoggedEvent,
+  stored: TaskRecord | undefined,
+  { findMove, endedMoves }: TaskSources,
+): Promise<Task | undefined> {
   const { sequence, event } = logged;
-  if (event.kind !== "move-reported") return await taskOfEvent(logged, findMove);
+  if (event.kind !== "move-reported") return await taskOfEvent(logged, stored, findMove);
   const known = endedMoves.get(sequence);
   if (known !== undefined) return known;
-  const task = await taskOfEvent(logged, findMove);
+  const task = await taskOfEvent(logged, stored, findMove);
   if (endedMoves.size >= limits.endedMoves) endedMoves.clear();
   if (task !== undefined) endedMoves.set(sequence, task);
   return task;
@@ -124,8 +140,6 @@ class Spans {
   readonly #coversBulk: boolean;
   readonly #moves = new Map<MoveId, Span>();
   readonly #actions: Span[] = [];
-  readonly #exits: { readonly host: HostName; readonly by: string | undefined; readonly atMs: number }[] = [];
-  readonly #cancelled: { readonly host: HostName; readonly atMs: number }[] = [];
   readonly #bulk: { readonly power: PowerState; readonly fromMs: number; readonly toMs: number }[] = [];
 
   /** @param coversBulk true also covers changes that match an action on many VMs, whose VMs are not known here. */
@@ -138,10 +152,6 @@ class Spans {
     for (const { at, event } of events) {
       const atMs = Date.parse(at);
       if (event.kind === "move") this.#addMove(event, atMs);
-      if (event.kind === "maintenance" && event.maintenance === "no")
-        this.#exits.push({ host: event.host, by: event.by, atMs });
-      if (event.kind === "evacuation" && event.evacuation.state === "cancelled")
-        this.#cancelled.push({ host: event.evacuation.host, atMs });
       if (event.kind === "bulk-task" && event.task.endedAt !== null) {
         const power = powerAfter[event.task.action];
         const fromMs = Date.parse(event.task.requestedAt);
@@ -158,18 +168,7 @@ class Spans {
     }
   }
 
-  cancelledBy({ at, event }: LoggedEvent): string | undefined {
-    if (event.kind !== "evacuation" || event.evacuation.state !== "cancelled") return undefined;
-    const { host } = event.evacuation;
-    const exit = this.#exits.find((each) => each.host === host && isCancel(each.atMs, Date.parse(at)));
-    return exit?.by === undefined ? undefined : actorName(exit.by);
-  }
-
   cover({ at, event }: LoggedEvent): boolean {
-    if (event.kind === "maintenance") {
-      const exitMs = Date.parse(at);
-      return this.#cancelled.some(({ host, atMs }) => host === event.host && isCancel(exitMs, atMs));
-    }
     if (event.kind !== "vm" || event.power === "crashed") return false;
     const atMs = Date.parse(at);
     const isIn = ({ vm, hosts, fromMs, toMs }: Span): boolean =>
@@ -193,9 +192,6 @@ class Spans {
     this.#moves.set(move, span);
   }
 }
-
-const isCancel = (exitMs: number, cancelledMs: number): boolean =>
-  exitMs <= cancelledMs && cancelledMs - exitMs <= limits.cancelMs;
 
 /** State in which an action on many VMs leaves them at once. Guests may need minutes to shut down. */
 const powerAfter: Partial<Readonly<Record<BulkAction, PowerState>>> = {

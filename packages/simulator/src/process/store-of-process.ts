@@ -4,12 +4,15 @@
  */
 import { storeWith } from "@trunkline/ports";
 import type { HostName, HostRecord } from "@trunkline/model";
-import type { DiskRecords, Intents, Journal, Store } from "@trunkline/ports";
+import type { DiskRecords, Intents, Journal, Store, TaskRecords } from "@trunkline/ports";
 import type { SimulatedProcess } from "../cluster/cluster.ts";
 
-/** Called with the written value before the write returns. */
-export type Watched = { readonly [K in keyof Parts]?: (value: Parameters<Parts[K]>[0]) => void };
-type Parts = Intents & DiskRecords & Pick<Journal, "putCarried">;
+/** Called with the arguments of a write before the write returns. */
+export type Watched = { readonly [K in keyof Parts]?: (...written: Parameters<Parts[K]>) => void };
+type Parts = Intents &
+  DiskRecords &
+  Pick<Journal, "addMove" | "append" | "addReport" | "putCarried"> &
+  Pick<TaskRecords, "put" | "markCancelled">;
 
 /**
  * Finds writes that change one part of a host's record. Use one function for all processes of a run.
@@ -31,6 +34,9 @@ export function storeOfProcess(store: Store, process: SimulatedProcess, watched:
     intents: whileAlive(store.intents, process, watched),
     definitions: whileAlive(store.definitions, process),
     disks: whileAlive(store.disks, process, watched),
+    tasks: whileAlive(store.tasks, process, watched),
+    loads: whileAlive(store.loads, process),
+    audit: whileAlive(store.audit, process),
     close: async () => undefined,
   });
 }
@@ -38,7 +44,7 @@ export function storeOfProcess(store: Store, process: SimulatedProcess, watched:
 function whileAlive<T extends object>(
   part: T,
   process: SimulatedProcess,
-  watched: Readonly<Partial<Record<string, (value: never) => void>>> = {},
+  watched: Readonly<Partial<Record<string, (...written: never) => void>>> = {},
 ): T {
   return new Proxy(part, {
     get(target, name) {
@@ -47,7 +53,7 @@ function whileAlive<T extends object>(
       return async (...args: readonly unknown[]): Promise<unknown> => {
         if (!process.isAlive) return await process.whileAlive(Promise.resolve());
         const result: unknown = await process.whileAlive(Promise.resolve(Reflect.apply(own, target, args)));
-        watched[String(name)]?.(args[0] as never);
+        watched[String(name)]?.(...(args as never));
         return await process.whileAlive(Promise.resolve(result));
       };
     },

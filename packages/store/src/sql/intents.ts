@@ -16,7 +16,6 @@ import type {
   UpdateRun,
 } from "@trunkline/model";
 import type { Intents, TaskChange } from "@trunkline/ports";
-import { run } from "./access.ts";
 import type { Access } from "./access.ts";
 import { JsonTable } from "./json-table.ts";
 import { replace } from "./replace.ts";

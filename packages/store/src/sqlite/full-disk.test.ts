@@ -11,6 +11,7 @@ import { SqlJournal } from "../sql/journal.ts";
 import { migrate } from "./schema.ts";
 import { frozenClock, requestOf, storeFolder } from "./store.fixture.ts";
 import type { StoreFolder } from "./store.fixture.ts";
+import { SqlTasks } from "../sql/tasks.ts";
 
 const queued = initialState("client");
 const started = step(queued, { kind: "start" }).state;
@@ -61,14 +62,15 @@ describe("a store that cannot grow", () => {
     expect(await events.range()).toEqual({ oldest: 1, newest: written });
     await expect(journal.append(id, { kind: "start" }, bulky)).rejects.toMatchObject({ code: "store.failed" });
     const host = { name: requestOf("a").source, uri: `qemu:///${"x".repeat(9_000)}` };
-    await expect(new SqlIntents(access).putHost(host)).rejects.toMatchObject({ code: "store.failed" });
-    expect(await new SqlIntents(access).hosts()).toEqual([]);
+    const intents = new SqlIntents(access, new SqlTasks(access, events));
+    await expect(intents.putHost(host)).rejects.toMatchObject({ code: "store.failed" });
+    expect(await intents.hosts()).toEqual([]);
 
     setRoom(1_000);
     await journal.append(id, { kind: "start" }, started);
     expect((await journal.findMove(id))?.state).toEqual(started);
     expect(await events.range()).toEqual({ oldest: 1, newest: written + 1 });
-    await new SqlIntents(access).putHost(host);
-    expect(await new SqlIntents(access).hosts()).toEqual([host]);
+    await intents.putHost(host);
+    expect(await intents.hosts()).toEqual([host]);
   });
 });

@@ -1,5 +1,5 @@
 /** Configures the leases of hosts: `trunkline ha prepare`. */
-import { TrunklineError, messageOf } from "@trunkline/model";
+import { TrunklineError, hostObject, messageOf, taskId } from "@trunkline/model";
 import type { HostLease, HostName, LeaseSetup, Snapshot } from "@trunkline/model";
 import { noShell, sharedLimits, watchdogTrialS } from "@trunkline/ports";
 import type { LeaseInstaller, World } from "@trunkline/ports";
@@ -7,6 +7,7 @@ import type { LeaseChange } from "../../plane/control-plane.ts";
 import type { HostLeases } from "../host-leases.ts";
 import { planLease } from "./plan-lease.ts";
 import type { LeasePlan } from "./plan-lease.ts";
+import type { TaskLog } from "../../state/task-log.ts";
 
 const limits = {
   /** Shorter than the time limit of requests. */
@@ -23,6 +24,7 @@ export interface LeaseSetupsOptions {
   readonly world: Pick<World, "leaseInstaller" | "clock" | "inventory">;
   readonly snapshot: () => Snapshot;
   readonly leases: HostLeases;
+  readonly taskLog: TaskLog;
   readonly stopSignal: AbortSignal;
 }
 
@@ -38,6 +40,8 @@ interface Task {
   readonly validUntilMs: number;
 }
 
+const titles = { prepare: "Set up lease", undo: "Remove lease", "try-watchdog": "Try watchdog" } as const;
+
 export class LeaseSetups {
   readonly #options: LeaseSetupsOptions;
   readonly #tasks = new Map<HostName, Task>();
@@ -51,20 +55,23 @@ export class LeaseSetups {
    * Continues in the background if it takes long. The next call with the same action returns or throws the result.
    * @throws host.unknown, lease.refused, host.unreachable.
    */
-  async change(host: HostName, change: LeaseChange, signal: AbortSignal): Promise<LeaseSetup> {
+  async change(host: HostName, change: LeaseChange, actor: string, signal: AbortSignal): Promise<LeaseSetup> {
     const { clock } = this.#options.world;
     const known = this.#tasks.get(host);
     const isOutdated = known?.isOver === true && (known.action !== change.action || clock.nowMs() > known.validUntilMs);
-    const task = known === undefined || isOutdated ? this.#begin(host, change) : known;
+    const task = known === undefined || isOutdated ? this.#begin(host, change, actor) : known;
     await Promise.race([task.result.catch(() => undefined), clock.sleep(limits.answerMs, signal)]);
     if (!task.isOver) return { ...nothing(host), state: "working" };
     this.#tasks.delete(host);
     return await task.result;
   }
 
-  #begin(host: HostName, change: LeaseChange): Task {
-    const { stopSignal, world } = this.#options;
-    const result = this.#carryOut(host, change, stopSignal);
+  #begin(host: HostName, change: LeaseChange, actor: string): Task {
+    const { stopSignal, world, taskLog } = this.#options;
+    const work = async (): Promise<LeaseSetup> => await this.#carryOut(host, change, stopSignal);
+    const requestedAt = world.clock.timestamp();
+    const fields = { id: taskId("lease", host, requestedAt), title: titles[change.action], object: hostObject(host) };
+    const result = change.dryRun ? work() : taskLog.run({ ...fields, kind: "lease", actor, requestedAt }, work);
     const task = { action: change.action, result, isOver: false, validUntilMs: 0 };
     const end = (): void => {
       task.isOver = true;

@@ -1,6 +1,7 @@
 /** Tasks and events in one list. A task stays in the same row while it runs. */
 import { Button } from "@patternfly/react-core";
-import type { Task } from "@trunkline/api";
+import { underParents } from "@trunkline/api";
+import type { NestedTask, Task } from "@trunkline/api";
 import { NextPage } from "../../controls/next-page.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { StateLabel } from "../../controls/state-label.tsx";
@@ -42,7 +43,12 @@ export function TaskTable() {
       {({ items, nextCursor }) => (
         <>
           {items.length > 0 ? (
-            <DataTable caption="Tasks and events" columns={columns} rows={items} keyOf={({ id }) => id} />
+            <DataTable
+              caption="Tasks and events"
+              columns={columns}
+              rows={underParents(items)}
+              keyOf={({ task }) => task.id}
+            />
           ) : isFiltered ? (
             <StateView
               kind="no-results"
@@ -82,15 +88,29 @@ const states: Readonly<Record<NonNullable<Task["state"]>, readonly [string, Stat
   cancelled: ["Cancelled", "warning"],
 };
 
-const columns: readonly Column<Task>[] = [
-  { title: "Time", cell: ({ at }) => <LogTime at={at} /> },
-  { title: "Task or event", cell: (task) => <Title of={task} /> },
-  { title: "Object", cell: ({ object }) => <ObjectLink object={object} /> },
-  { title: "User", cell: ({ by }) => by ?? "" },
-  { title: "Status", cell: (task) => <State of={task} /> },
-  { title: "Details", cell: (task) => <Result of={task} /> },
-  { title: "Duration", cell: ({ durationMs }) => (durationMs === null ? "" : duration(durationMs)), isNumber: true },
+const columns: readonly Column<NestedTask>[] = [
+  { title: "Time", cell: ({ task }) => <LogTime at={task.at} /> },
+  { title: "Task or event", cell: (row) => <NestedTitle of={row} /> },
+  { title: "Object", cell: ({ task }) => <ObjectLink object={task.object} /> },
+  { title: "User", cell: ({ task }) => task.by ?? "" },
+  { title: "Status", cell: ({ task }) => <State of={task} /> },
+  { title: "Details", cell: ({ task }) => <Result of={task} /> },
+  {
+    title: "Duration",
+    cell: ({ task: { durationMs } }) => (durationMs === null ? "" : duration(durationMs)),
+    isNumber: true,
+  },
 ];
+
+function NestedTitle({ of: { task, depth } }: { readonly of: NestedTask }) {
+  if (depth === 0) return <Title of={task} />;
+  return (
+    <span className={depth === 1 ? "tl-subtask" : "tl-subtask tl-subtask--deep"}>
+      <span className="tl-spoken">Subtask: </span>
+      <Title of={task} />
+    </span>
+  );
+}
 
 function State({ of: { state, isProblem } }: { readonly of: Task }) {
   if (state === null) return isProblem ? <StateLabel status="danger">Problem</StateLabel> : null;

@@ -72,7 +72,7 @@ function MailForm({ mail }: { readonly mail: Mail }) {
       { onError: (error) => notify(refusalNotice("Could not turn off mail notifications", error)) },
     );
   const command = [
-    "trunkline alarm mail --server",
+    "trunkline alarm mail --smtp",
     shellWord(server.host === "" ? "SERVER" : address),
     "--from",
     shellWord(from || "SENDER"),
