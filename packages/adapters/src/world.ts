@@ -12,6 +12,8 @@ import { commandLineSwitch } from "./evpn-switch/command-line-switch.ts";
 import { frrSwitch } from "./frr/frr-switch.ts";
 import { shellPorts } from "./host/shell-ports.ts";
 import { hostNeighbours } from "./lldpd/host-neighbours.ts";
+import { managerConnector } from "./managers/connector.ts";
+import { ManagerFile } from "./managers/manager-file.ts";
 import { clearFrameHandover, openFrameHandover } from "./openvswitch/frame-handover.ts";
 import { migrationQueues } from "./openvswitch/migration-queues.ts";
 import type { QueuedHost } from "./openvswitch/migration-queues.ts";
@@ -104,6 +106,10 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
     declared: new Set(declared.hosts.map(({ name }) => name)),
     clock: systemClock,
     random: systemRandom,
+    managers:
+      stateFolder === undefined
+        ? undefined
+        : { connector: managerConnector(systemClock), registry: new ManagerFile(stateFolder) },
     ...ownMachine(),
     localMachine: localMachine(commandShell("the controller", [])),
     reach: async (name, signal) => {
