@@ -1,4 +1,4 @@
-/** Checks that external packages have an exact version and a reason in docs/dependencies.md. */
+/** Checks that external packages have an exact version and a reason in docs/contributors/dependencies.md. */
 import { dependenciesOf, type Dependency } from "./manifest.ts";
 import type { SourceFile } from "./repository.ts";
 

@@ -2,20 +2,19 @@
  * Messages must refer to pages with the command that prints them, because users of a package do not know where docs/
  * is.
  */
+import { basename } from "node:path";
 import { expect, test } from "vitest";
 import { isTest, isTypeScript, readFiles, type SourceFile } from "./repository.ts";
 import { scan } from "./tokens.ts";
 
-const topics = new Set(
-  readFiles((path) => /^docs\/[\w-]+\.md$/.test(path)).map(({ path }) => path.slice("docs/".length, -".md".length)),
-);
+const topics = new Set(readFiles((path) => /^docs\/.*\.md$/.test(path)).map(({ path }) => basename(path, ".md")));
 
 function wrongPagesOf({ path, text }: SourceFile): readonly string[] {
   return scan(text)
     .filter(({ kind }) => kind === "string")
     .flatMap(({ text: message, line }) =>
       [
-        ...[...message.matchAll(/\bdocs\/([\w-]+)\.md\b/g)].map(([, page]) => `say: trunkline help ${page}`),
+        ...[...message.matchAll(/\bdocs\/(?:\w+\/)?([\w-]+)\.md\b/g)].map(([, page]) => `say: trunkline help ${page}`),
         ...[...message.matchAll(/\btrunkline help ([a-z-]+)/g)].flatMap(([, page = ""]) =>
           topics.has(page) ? [] : [`there is no page ${page}`],
         ),
@@ -24,10 +23,10 @@ function wrongPagesOf({ path, text }: SourceFile): readonly string[] {
 }
 
 test.each([
-  ['"see: trunkline help moves"', []],
+  ['"see: trunkline help migrate"', []],
   ['"see: trunkline help mvoes"', ["a.ts:1: there is no page mvoes"]],
-  ["`${1} (docs/moves.md)`", ["a.ts:1: say: trunkline help moves"]],
-  ["// docs/moves.md", []],
+  ["`${1} (docs/tasks/migrate.md)`", ["a.ts:1: say: trunkline help migrate"]],
+  ["// docs/tasks/migrate.md", []],
 ])("%s", (text, problems) => {
   expect(wrongPagesOf({ path: "a.ts", text })).toEqual(problems);
 });

@@ -1,5 +1,5 @@
 /**
- * The packages, and which may import which, as docs/architecture.md says. This table is the only place
+ * The packages, and which may import which, as docs/contributors/architecture.md says. This table is the only place
  * where they stand in code: a new package fails the test until it has a row.
  */
 import { posix } from "node:path";

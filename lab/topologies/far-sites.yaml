@@ -1,5 +1,5 @@
 # Two sites with a latency of 150 ms and 250 Mbit/s between them, the limits that live migration is designed for. The
-# hosts have Linux bridges and a shared folder. File format: docs/lab.md.
+# hosts have Linux bridges and a shared folder. File format: docs/contributors/lab.md.
 vlans:
   management: { id: 10, subnet: 192.168.10.0/24 }
   migration: { id: 20, subnet: 10.0.20.0/24 }

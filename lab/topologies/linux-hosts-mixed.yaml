@@ -1,5 +1,5 @@
 # The hosts of linux-hosts with different Debian releases: 12, 13 and testing. `trunkline host update run` upgrades each to
-# the next one. The first start builds the releases, which takes some minutes. File format: docs/lab.md.
+# the next one. The first start builds the releases, which takes some minutes. File format: docs/contributors/lab.md.
 vlans:
   management: { id: 10, subnet: 192.168.10.0/24 }
   migration: { id: 20, subnet: 10.0.20.0/24 }

@@ -1,5 +1,5 @@
 # Three typical hosts with Linux bridges, SSH, a shared folder and VMs created by virt-install, an administrator
-# machine, and a switch without login. File format: docs/lab.md.
+# machine, and a switch without login. File format: docs/contributors/lab.md.
 vlans:
   management: { id: 10, subnet: 192.168.10.0/24 }
   migration: { id: 20, subnet: 10.0.20.0/24 }

@@ -1,6 +1,6 @@
 # One data centre with two layer-3 switches and a host on each. With VRRP, sw1 is the gateway of both tenant segments,
 # so traffic between VMs behind sw2 takes a detour over sw1 if they are in different segments (trombone). An edge
-# router and a client are outside. File format: docs/lab.md.
+# router and a client are outside. File format: docs/contributors/lab.md.
 vlans:
   management: { id: 5, subnet: 10.79.5.0/24 }
   migration: { id: 20, subnet: 10.79.20.0/24 }

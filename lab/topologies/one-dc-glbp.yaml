@@ -1,5 +1,5 @@
 # Like one-dc-fhrp, but with GLBP, so both layer-3 switches forward packets. sw1 answers ARP requests for the gateways.
-# It assigns forwarders by the host's MAC in `web`, and by weight in `db`. File format: docs/lab.md.
+# It assigns forwarders by the host's MAC in `web`, and by weight in `db`. File format: docs/contributors/lab.md.
 vlans:
   management: { id: 5, subnet: 10.79.5.0/24 }
   migration: { id: 20, subnet: 10.79.20.0/24 }

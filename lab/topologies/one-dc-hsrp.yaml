@@ -1,5 +1,5 @@
 # Like one-dc-fhrp, but with HSRP. `web` uses version 1, `db` uses version 2 with MD5 authentication. Short hello
-# intervals make failovers fast enough for tests. File format: docs/lab.md.
+# intervals make failovers fast enough for tests. File format: docs/contributors/lab.md.
 vlans:
   management: { id: 5, subnet: 10.79.5.0/24 }
   migration: { id: 20, subnet: 10.79.20.0/24 }

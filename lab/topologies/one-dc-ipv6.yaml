@@ -1,5 +1,5 @@
 # Like one-dc-fhrp, with IPv6 in addition to IPv4. Each gateway is a virtual router for both and sends router
-# advertisements. web2 and db1 have only IPv6 addresses. File format: docs/lab.md.
+# advertisements. web2 and db1 have only IPv6 addresses. File format: docs/contributors/lab.md.
 vlans:
   management: { id: 5, subnet: 10.79.5.0/24 }
   migration: { id: 20, subnet: 10.79.20.0/24 }

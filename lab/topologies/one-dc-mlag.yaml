@@ -1,5 +1,5 @@
 # Like one-dc-fhrp, but with an MLAG pair: both layer-3 switches have the same gateway addresses and MACs and forward
-# packets, so little traffic crosses the peer link. Hosts have one cable each. File format: docs/lab.md.
+# packets, so little traffic crosses the peer link. Hosts have one cable each. File format: docs/contributors/lab.md.
 vlans:
   management: { id: 5, subnet: 10.79.5.0/24 }
   migration: { id: 20, subnet: 10.79.20.0/24 }

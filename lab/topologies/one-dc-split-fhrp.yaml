@@ -1,5 +1,5 @@
 # Like one-dc-fhrp, but the link between the switches drops VRRP hellos and virtual MACs. Both gateways are active, and
-# each host uses the nearer one. File format: docs/lab.md.
+# each host uses the nearer one. File format: docs/contributors/lab.md.
 vlans:
   management: { id: 5, subnet: 10.79.5.0/24 }
   migration: { id: 20, subnet: 10.79.20.0/24 }

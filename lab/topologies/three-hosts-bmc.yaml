@@ -1,5 +1,5 @@
 # Three hosts with power control by IPMI and Redfish, and three small VMs. At low load, the VMs fit on fewer hosts.
-# File format: docs/lab.md.
+# File format: docs/contributors/lab.md.
 vlans:
   management: { id: 5, subnet: 10.81.5.0/24 }
   tenant: { id: 10, subnet: 10.81.10.0/24 }

@@ -1,6 +1,6 @@
 # Two data centres with an EVPN fabric: a leaf and a host in each, and a border router. Both sites have the tenant
 # segments, and every leaf is their gateway. Host routes follow the VMs, so there is no detour after a migration. File
-# format: docs/lab.md.
+# format: docs/contributors/lab.md.
 sites: [dc1, dc2]
 
 vlans:

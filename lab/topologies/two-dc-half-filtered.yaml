@@ -1,5 +1,5 @@
 # Like two-dc-stretched, but the link between the sites drops only gateway hellos. Both gateways are active, and
-# switches learn the virtual MAC from the site that sent last. File format: docs/lab.md.
+# switches learn the virtual MAC from the site that sent last. File format: docs/contributors/lab.md.
 sites: [dc1, dc2]
 
 vlans:

@@ -1,6 +1,6 @@
 # Two data centres with LISP: a leaf and a host in each, and a router to the outside. Tenant VLANs are not stretched
 # between the sites. Each leaf is the gateway of its own VLANs with the same address, and packets are routed to the
-# site of the VM. File format: docs/lab.md.
+# site of the VM. File format: docs/contributors/lab.md.
 sites: [dc1, dc2]
 
 vlans:

@@ -1,6 +1,6 @@
 # Like two-dc-stretched, but the link between the sites drops gateway hellos, virtual MACs and ARP for gateway
 # addresses. Each site has its own active gateway, and the edge router has a host route to the site of each VM. File
-# format: docs/lab.md.
+# format: docs/contributors/lab.md.
 sites: [dc1, dc2]
 
 vlans:

@@ -1,6 +1,6 @@
 # Two data centres with a layer-3 switch and a host each. A VXLAN tunnel stretches the tenant segments between them.
 # One VRRP group spans both sites, so sw1 in dc1 is the gateway for all VMs, and traffic of VMs in dc2 takes a detour
-# over dc1 (trombone). The edge router can reach both sites and prefers dc1. File format: docs/lab.md.
+# over dc1 (trombone). The edge router can reach both sites and prefers dc1. File format: docs/contributors/lab.md.
 sites: [dc1, dc2]
 
 vlans:

@@ -1,4 +1,4 @@
-# Two hosts, one switch, a SAN, a client and one VM: the smallest lab with live migration. File format: docs/lab.md.
+# Two hosts, one switch, a SAN, a client and one VM: the smallest lab with live migration. File format: docs/contributors/lab.md.
 vlans:
   management: { id: 5, subnet: 10.77.5.0/24 }
   tenant: { id: 10, subnet: 10.77.10.0/24 }

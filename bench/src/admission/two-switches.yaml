@@ -1,4 +1,4 @@
-# Four hosts, two behind each switch, 200 Mbit/s between the switches, and six VMs that write to their memory meanwhile. Reference: docs/lab.md.
+# Four hosts, two behind each switch, 200 Mbit/s between the switches, and six VMs that write to their memory meanwhile. Reference: docs/contributors/lab.md.
 vlans:
   management: { id: 5, subnet: 10.77.5.0/24 }
   tenant: { id: 10, subnet: 10.77.10.0/24 }

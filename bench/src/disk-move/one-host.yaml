@@ -1,4 +1,4 @@
-# One host with a VM whose disk is a local file. Reference: docs/lab.md.
+# One host with a VM whose disk is a local file. Reference: docs/contributors/lab.md.
 vlans:
   management: { id: 5, subnet: 10.77.5.0/24 }
   tenant: { id: 10, subnet: 10.77.10.0/24 }

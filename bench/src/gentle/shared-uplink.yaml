@@ -1,4 +1,4 @@
-# Two hosts with three VMs, and uplinks of 100 Mbit/s that migrations share with other traffic. Reference: docs/lab.md.
+# Two hosts with three VMs, and uplinks of 100 Mbit/s that migrations share with other traffic. Reference: docs/contributors/lab.md.
 vlans:
   management: { id: 5, subnet: 10.77.5.0/24 }
   tenant: { id: 10, subnet: 10.77.10.0/24 }

@@ -1,7 +1,7 @@
 /**
  * Kills the target's libvirtd right after it has resumed the guest, the most dangerous moment of a migration. In a
  * peer-to-peer migration, the source receives an error and resumes its own copy, so that two guests write to one disk
- * (docs/state-machine.md, row 18). With Trunkline, the source stays paused until the target has answered (row 33).
+ * (docs/contributors/state-machine.md, row 18). With Trunkline, the source stays paused until the target has answered (row 33).
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

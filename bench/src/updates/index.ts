@@ -39,7 +39,7 @@ interface Times {
 export async function run(options: BenchOptions): Promise<BenchResult> {
   const { signal } = options;
   const state = mkdtempSync(join(tmpdir(), "tl-bench-updates-"));
-  // VMs that have booted on Debian 13 cannot migrate to testing (docs/lab.md), so all boot on the first host.
+  // VMs that have booted on Debian 13 cannot migrate to testing (docs/contributors/lab.md), so all boot on the first host.
   const topology = join(state, "linux-hosts-mixed.yaml");
   writeFileSync(topology, readFileSync(mixedHosts, "utf8").replaceAll(/^ {4}host: kvm\d$/gm, "    host: kvm1"));
   return await withLab(

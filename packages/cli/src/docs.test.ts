@@ -1,6 +1,6 @@
 /**
- * Compares README.md and docs/*.md with the command tree. Pages must not contain unknown commands or options, and
- * docs/cli.md must contain all of them.
+ * Compares README.md and the pages in docs/ with the command tree. Pages must not contain unknown commands or options, and
+ * docs/reference/cli.md must contain all of them.
  */
 import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,7 +13,9 @@ const root = join(import.meta.dirname, "../../..");
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
 const pages = [
   "README.md",
-  ...readdirSync(join(root, "docs")).flatMap((name) => (name.endsWith(".md") ? [`docs/${name}`] : [])),
+  ...readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" }).flatMap((name) =>
+    name.endsWith(".md") ? [`docs/${name}`] : [],
+  ),
 ];
 const program = await buildProgram();
 
@@ -21,8 +23,8 @@ it.each(pages)("%s contains only existing commands and options", (page) => {
   expect(codeOf(read(page)).flatMap(problemsOf)).toEqual([]);
 });
 
-it("docs/cli.md names every command and every option", () => {
-  const text = read("docs/cli.md");
+it("docs/reference/cli.md names every command and every option", () => {
+  const text = read("docs/reference/cli.md");
   const missing = everyCommand(program).flatMap(({ path, command }) => [
     ...(command.commands.length > 0 || text.includes(path) ? [] : [path]),
     ...command.options.flatMap((option) => (text.includes(longOf(option)) ? [] : [`${path} ${longOf(option)}`])),
@@ -30,20 +32,20 @@ it("docs/cli.md names every command and every option", () => {
   expect(missing).toEqual([]);
 });
 
-it.each(readdirSync(join(root, "packages")))("docs/architecture.md describes the package %s", (name) => {
-  expect(read("docs/architecture.md")).toMatch(new RegExp(`^ {6}${name}/ `, "m"));
+it.each(readdirSync(join(root, "packages")))("docs/contributors/architecture.md describes the package %s", (name) => {
+  expect(read("docs/contributors/architecture.md")).toMatch(new RegExp(`^ {6}${name}/ `, "m"));
 });
 
-it("docs/cli.md has the options of the program", () => {
-  const wanted = withOptions(read("docs/cli.md"), program);
-  if (process.env["UPDATE_PAGES"] === "1") writeFileSync(join(root, "docs/cli.md"), wanted);
-  expect(read("docs/cli.md")).toBe(wanted);
+it("docs/reference/cli.md has the options of the program", () => {
+  const wanted = withOptions(read("docs/reference/cli.md"), program);
+  if (process.env["UPDATE_PAGES"] === "1") writeFileSync(join(root, "docs/reference/cli.md"), wanted);
+  expect(read("docs/reference/cli.md")).toBe(wanted);
   expect(withoutOptions(wanted, program)).toEqual([]);
 });
 
-it("docs/openapi.json contains the schemas that docs/cli.md names", () => {
+it("docs/openapi.json contains the schemas that docs/reference/cli.md names", () => {
   const { components } = JSON.parse(read("docs/openapi.json")) as { components: { schemas: object } };
-  const spans = [...read("docs/cli.md").matchAll(/`([^`\n]+)`/g)].map(([, span = ""]) => span);
+  const spans = [...read("docs/reference/cli.md").matchAll(/`([^`\n]+)`/g)].map(([, span = ""]) => span);
   const named = spans
     .filter((span) => span.startsWith("{") || /^[A-Z]\w+$/.test(span))
     .flatMap((span) => span.match(/\b[A-Z][a-z]\w*/g) ?? []);

@@ -1,5 +1,5 @@
 /**
- * Generates the commands and options in docs/cli.md from the command tree. `UPDATE_PAGES=1` writes them.
+ * Generates the commands and options in docs/reference/cli.md from the command tree. `UPDATE_PAGES=1` writes them.
  *
  * They follow a comment such as `[//]: # (options: switch)`, which is not rendered. The page explains the options of
  * `migrate` and `serve`. For all other commands it lists only the names, and `--help` explains them.
@@ -110,7 +110,7 @@ function commandOf(program: Command, path: string): Command {
   let command = program;
   for (const name of path.split(" ")) {
     const next = command.commands.find((child) => child.name() === name);
-    if (next === undefined) throw new Error(`docs/cli.md: there is no command ${path}`);
+    if (next === undefined) throw new Error(`docs/reference/cli.md: there is no command ${path}`);
     command = next;
   }
   return command;

@@ -14,11 +14,11 @@ it("docs/config.schema.json matches the schema", () => {
   expect(readFileSync(path, "utf8")).toBe(configJsonSchema());
 });
 
-it("docs/operations.md lists every field with its default", () => {
+it("docs/tasks/operations.md lists every field with its default", () => {
   const rows = configFields().flatMap(({ path, usual, meaning, keys }) =>
     keys.length > 0 ? [] : [[`\`${path}\``, usual === null ? "" : `\`${usual}\``, meaning]],
   );
-  const { found, wanted } = tableOf(join(docs, "operations.md"), ["field", "default", "meaning"], rows);
+  const { found, wanted } = tableOf(join(docs, "tasks/operations.md"), ["field", "default", "meaning"], rows);
   expect(found).toBe(wanted);
 });
 

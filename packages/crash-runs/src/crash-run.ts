@@ -364,7 +364,7 @@ class Run {
       return {
         vm,
         target: hostName(this.#anyHost()),
-        // In peer-to-peer mode, libvirt itself can leave a VM on both hosts (docs/state-machine.md). Only staged runs
+        // In peer-to-peer mode, libvirt itself can leave a VM on both hosts (docs/contributors/state-machine.md). Only staged runs
         // use this mode.
         driver: "client",
         afterMs: this.#random.next() * 3_000,

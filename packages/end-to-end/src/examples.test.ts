@@ -1,4 +1,4 @@
-/** Tests the examples in ops/examples, which docs/integration.md describes. maintenance-play.lab.test.ts tests the slow one. */
+/** Tests the examples in ops/examples, which docs/reference/integration.md describes. maintenance-play.lab.test.ts tests the slow one. */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";

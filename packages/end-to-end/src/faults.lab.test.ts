@@ -1,7 +1,7 @@
 /**
  * Kills or stops the participants of migrations on real hosts. After each fault the VM runs exactly once, no record is
  * lost, and the next command reports the real state and settles the migration. The rows are those of
- * docs/state-machine.md.
+ * docs/contributors/state-machine.md.
  *
  * To kill the command between two calls, a test stops the command (SIGSTOP) as soon as libvirt reports that the guest was
  * suspended or resumed. Running calls then complete, and the test kills the command.

@@ -1,5 +1,5 @@
 /**
- * Runs the program in docs/api.md with a client that is generated from docs/openapi.json. The client uses a proxy that adds
+ * Runs the program in docs/reference/api.md with a client that is generated from docs/openapi.json. The client uses a proxy that adds
  * a field to every object, like a later version of the controller.
  */
 import { spawn } from "node:child_process";
@@ -111,13 +111,13 @@ async function run(args: readonly string[], env: Readonly<Record<string, string>
 }
 
 it(
-  "the program in docs/api.md compiles and migrates a VM, even if answers have additional fields",
+  "the program in docs/reference/api.md compiles and migrates a VM, even if answers have additional fields",
   { timeout: timeoutMs },
   async () => {
     const packages = join(root, "node_modules");
     symlinkSync(packages, join(folder, "node_modules"));
     writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
-    const [, program = ""] = /```ts\n([^]*?)```/.exec(readFileSync(join(root, "docs/api.md"), "utf8")) ?? [];
+    const [, program = ""] = /```ts\n([^]*?)```/.exec(readFileSync(join(root, "docs/reference/api.md"), "utf8")) ?? [];
     writeFileSync(join(folder, "program.ts"), program);
     await run([join(packages, "oazapfts/dist/cli.js"), "--futureStripLegacyMethods", page, "trunkline.ts"]);
     const options = "--noEmit --strict --target es2023 --module nodenext --allowImportingTsExtensions --types node";

@@ -1,4 +1,4 @@
-/** The Ansible play of docs/integration.md, on a host of a simulated cluster. */
+/** The Ansible play of docs/reference/integration.md, on a host of a simulated cluster. */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,6 +1,6 @@
 /**
  * Builds and removes virtual hosts on one machine from a YAML topology: network namespaces, Open vSwitch, libvirt, an
- * iSCSI SAN, and guests that detect damage by migrations. See docs/lab.md.
+ * iSCSI SAN, and guests that detect damage by migrations. See docs/contributors/lab.md.
  */
 export { openCompleteLab } from "./complete/complete-lab.ts";
 export type { CompleteLab } from "./complete/complete-lab.ts";

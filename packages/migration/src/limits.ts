@@ -8,7 +8,7 @@ export const limits = {
   /** Maximum number of queries while another client drives the migration: one day. */
   adoptAttempts: 172_800,
   /**
-   * Number of queries before Trunkline removes an incoming copy that libvirt left behind (docs/state-machine.md, row
+   * Number of queries before Trunkline removes an incoming copy that libvirt left behind (docs/contributors/state-machine.md, row
    * 30: 250 ms).
    */
   reconcileMaxPolls: 6,

@@ -1,4 +1,4 @@
-/** Generates docs/error-codes.md. A test compares the committed page with this output. */
+/** Generates docs/reference/error-codes.md. A test compares the committed page with this output. */
 import type { ErrorEntry } from "./errors.ts";
 
 export function errorPage(table: Readonly<Record<string, ErrorEntry>>): string {

@@ -58,8 +58,8 @@ describe("the table of errors", () => {
     expect(hint.length).toBeGreaterThan(10);
   });
 
-  it("matches docs/error-codes.md", () => {
-    const path = join(import.meta.dirname, "../../../docs/error-codes.md");
+  it("matches docs/reference/error-codes.md", () => {
+    const path = join(import.meta.dirname, "../../../docs/reference/error-codes.md");
     if (process.env["UPDATE_PAGES"] === "1") writeFileSync(path, errorPage(errorTable));
     expect(readFileSync(path, "utf8")).toBe(errorPage(errorTable));
   });

@@ -1,5 +1,5 @@
 /**
- * All errors that Trunkline shows. The command line, the JSON output and docs/error-codes.md use the codes of this
+ * All errors that Trunkline shows. The command line, the JSON output and docs/reference/error-codes.md use the codes of this
  * table, which must stay stable.
  */
 import type { ErrorDetails } from "./records/record.ts";

@@ -1,6 +1,6 @@
 /**
  * Forwards frames that reach the source while the guest is paused to its copy on the target, which receives them when
- * it resumes. Clients then need not wait for their retransmission timer (docs/silence.md).
+ * it resumes. Clients then need not wait for their retransmission timer (docs/contributors/client-outage.md).
  *
  * Duties of an implementation:
  * 1. `prepare` does not affect traffic.

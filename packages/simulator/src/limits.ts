@@ -11,7 +11,7 @@ export const limits = {
   devicesVisited: 10_000,
 } as const;
 
-/** In milliseconds unless the name says otherwise. Measured with libvirt 9.0 and QEMU 7.2 (docs/state-machine.md). */
+/** In milliseconds unless the name says otherwise. Measured with libvirt 9.0 and QEMU 7.2 (docs/contributors/state-machine.md). */
 export const pace = {
   /** One-way latency between the controller and a daemon. Each message takes between 50 % and 150 % of it. */
   latencyMs: 0.4,

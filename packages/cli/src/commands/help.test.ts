@@ -2,6 +2,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { afterEach, describe, expect, it, vi } from "vitest";
+import { topicAliases } from "../pages.ts";
 import { runProgram } from "../run-program.ts";
 
 afterEach(() => {
@@ -22,9 +23,12 @@ describe("trunkline help", () => {
     const { exitCode, out } = await help();
     expect(exitCode).toBe(0);
     expect(out).toMatch(/^ {2}migrate \[options\] <vm> /m);
-    const pages = readdirSync(join(import.meta.dirname, "../../../../docs")).flatMap(
-      (name) => /^([a-z].*)\.md$/.exec(name)?.[1] ?? [],
-    );
+    const pages = readdirSync(join(import.meta.dirname, "../../../../docs"), {
+      recursive: true,
+      encoding: "utf8",
+    }).flatMap((path) => /\/([a-z-]+)\.md$/.exec(path)?.[1] ?? []);
+    expect(pages).toContain("operations");
+    expect(new Set(pages).size).toBe(pages.length);
     const [, listed = ""] = out.split("Pages");
     expect(pages.filter((page) => !new RegExp(`(?:^|,) +${page}(?:,| )`, "m").test(listed))).toEqual([]);
   });
@@ -32,12 +36,19 @@ describe("trunkline help", () => {
   it.each([
     [["operations"], /^Operations$/m],
     [["operations.md"], /^Operations$/m],
+    [["tasks/operations.md"], /^Operations$/m],
     [["migrate"], /^Usage: trunkline migrate /],
     [["host", "add"], /^Usage: trunkline host add /],
     [["balance"], /^Usage: trunkline balance [^]*^Balanc/m],
   ])("shows the page or the usage for %j", async (words, text) => {
     const { exitCode, out } = await help(...words);
     expect([exitCode, out]).toEqual([0, expect.stringMatching(text)]);
+  });
+
+  it.each([...topicAliases])("shows for the earlier topic %s the page %s", async (alias, topic) => {
+    const pageOf = async (word: string) => (JSON.parse((await help(word, "--json")).out) as { page: string }).page;
+    expect(await pageOf(alias)).toMatch(/^# /);
+    expect(await pageOf(alias)).toBe(await pageOf(topic));
   });
 
   it("suggests a similar name for an unknown one", async () => {

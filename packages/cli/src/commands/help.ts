@@ -1,9 +1,10 @@
 import { readFileSync } from "node:fs";
+import { basename } from "node:path";
 import { Command, CommanderError } from "commander";
 import { TrunklineError } from "@trunkline/model";
 import { indexRows, pageText } from "../output/page-text.ts";
 import { printJson, printText } from "../output/print.ts";
-import { pageNames, pagesFolder } from "../pages.ts";
+import { pageFiles, topicAliases } from "../pages.ts";
 
 export function addHelpCommand(program: Command): void {
   program
@@ -21,7 +22,7 @@ export function addHelpCommand(program: Command): void {
         return;
       }
       const usage = commandAt(await buildProgram(words), words)?.helpInformation();
-      const page = words.length === 1 ? pages.get((words[0] ?? "").replace(/\.md$/, "")) : undefined;
+      const page = words.length === 1 ? pages.get(topicOf(words[0] ?? "")) : undefined;
       if (usage === undefined && page === undefined)
         throw unknownTopic(words, [...namesOf(await outlinedProgram()), ...pages.keys()]);
       if (isJson) printJson({ topic: words.join(" "), usage: usage ?? null, page: page ?? null });
@@ -30,7 +31,13 @@ export function addHelpCommand(program: Command): void {
 }
 
 const readPages = (): ReadonlyMap<string, string> =>
-  new Map(pageNames().map((topic) => [topic, readFileSync(new URL(`${topic}.md`, pagesFolder), "utf8")]));
+  new Map([...pageFiles()].map(([topic, file]) => [topic, readFileSync(file, "utf8")]));
+
+/** Accepts a topic, an alias, or a path such as `tasks/migrate.md`. */
+function topicOf(word: string): string {
+  const name = basename(word, ".md");
+  return topicAliases.get(name) ?? name;
+}
 
 const columns = (): number => Math.min(process.stdout.columns ?? 100, 120);
 

@@ -25,7 +25,7 @@ export function addMoveOptions(command: Command): Command {
     .option("--p2p", "peer-to-peer: the source's libvirt drives the move (trunkline help state-machine)")
     .option(
       "--no-handover",
-      "do not forward network frames to the target while the guest is paused (trunkline help silence)",
+      "do not forward network frames to the target while the guest is paused (trunkline help client-outage)",
     )
     .option("--rate <bps>", "bandwidth limit in bits per second, such as 200M or 1G")
     .option("--max-downtime <ms>", "maximum time for which the guest is paused")

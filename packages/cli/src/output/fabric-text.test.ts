@@ -17,7 +17,7 @@ endpoints:
   "fabric.yaml",
 );
 
-it("the JSON of a path has the fields in docs/cli.md, and `ways` with the same content as `paths`", () => {
+it("the JSON of a path has the fields in docs/reference/cli.md, and `ways` with the same content as `paths`", () => {
   const flow = { name: "vm1 to vm2", from: "vm1", to: "vm2", rateBps: 0 };
   const view = pathView(flowPath(indexFabric(fabric), flow, placementOf([])));
   expect(view).toMatchObject({

@@ -8,7 +8,7 @@ describe("a page in a terminal", () => {
   it.each([
     ["# Title\n\nSome *words* and `code`.", "Title\n\nSome words and code."],
     ["[moves.md](moves.md#checks) has more", "trunkline help moves has more"],
-    ["a [budget](admission.md)", "a budget (see: trunkline help admission)"],
+    ["a [budget](../reference/admission.md)", "a budget (see: trunkline help admission)"],
     ["the [unit](../ops/trunkline.service), [here](#there)", "the unit, here"],
     ["[Node](https://nodejs.org)", "Node (https://nodejs.org)"],
     ["[//]: # (options: move)\n\n    trunkline  move", "    trunkline  move"],

@@ -25,7 +25,8 @@ export function pageText(markdown: string, width: number): string {
 const read = (markdown: string): readonly Token[] => new Marked().lexer(markdown);
 
 /** @returns undefined unless the link leads to a page of docs/. Examples are `../ops/trunkline.yaml` and `#health`. */
-const topicOf = (href: string): string | undefined => /^([\w-]+)\.md(?:#.*)?$/.exec(href)?.[1];
+const topicOf = (href: string): string | undefined =>
+  /^(?:(?:\.\.\/)?(?:start|tasks|reference|contributors)\/)?([\w-]+)\.md(?:#.*)?$/.exec(href)?.[1];
 
 const linksIn = (tokens: readonly Token[]): readonly string[] =>
   tokens.flatMap((token) => (token.type === "link" ? [(token as Tokens.Link).href] : []));

@@ -1,6 +1,6 @@
 /**
  * Prints one document to standard output and everything else to standard error. Exit codes are described in
- * docs/cli.md.
+ * docs/reference/cli.md.
  */
 import pc from "picocolors";
 import { LabError } from "@trunkline/lab";

@@ -17,8 +17,8 @@ it("docs/inventory.schema.json matches the schema", () => {
   expect(readFileSync(path, "utf8")).toBe(inventoryJsonSchema());
 });
 
-it("the example in docs/inventory.md is valid, and the schema contains all its keys", () => {
-  const [, example = ""] = /```yaml\n([^]*?)```/.exec(readFileSync(join(docs, "inventory.md"), "utf8")) ?? [];
+it("the example in docs/reference/inventory.md is valid, and the schema contains all its keys", () => {
+  const [, example = ""] = /```yaml\n([^]*?)```/.exec(readFileSync(join(docs, "reference/inventory.md"), "utf8")) ?? [];
   expect(parseInventory(example, "example.yaml").hosts).toHaveLength(2);
   const schema = inventoryJsonSchema();
   expect(keysOf(parse(example)).filter((key) => !schema.includes(`"${key}": {`))).toEqual([]);

@@ -1,5 +1,5 @@
 # Two hosts with two VMs. Trunkline runs in the VM "control", which is in the management network like the first client, the
-# administrator's machine. Reference: docs/lab.md.
+# administrator's machine. Reference: docs/contributors/lab.md.
 vlans:
   management: { id: 5, subnet: 10.77.5.0/24 }
   tenant: { id: 10, subnet: 10.77.10.0/24 }

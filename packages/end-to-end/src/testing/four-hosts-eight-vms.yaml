@@ -1,5 +1,5 @@
 # Four hosts with two small VMs each. All hosts share the CPUs of this machine. Each host declares one thread for its VMs, so
-# that the load of the other hosts is not counted. Reference: docs/lab.md.
+# that the load of the other hosts is not counted. Reference: docs/contributors/lab.md.
 vlans:
   management: { id: 5, subnet: 10.82.5.0/24 }
   tenant: { id: 10, subnet: 10.82.10.0/24 }

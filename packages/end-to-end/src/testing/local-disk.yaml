@@ -1,4 +1,4 @@
-# Two hosts and one VM whose disk is a local file of its host. The hosts share only the network. Reference: docs/lab.md.
+# Two hosts and one VM whose disk is a local file of its host. The hosts share only the network. Reference: docs/contributors/lab.md.
 vlans:
   management: { id: 5, subnet: 10.77.5.0/24 }
   tenant: { id: 10, subnet: 10.77.10.0/24 }

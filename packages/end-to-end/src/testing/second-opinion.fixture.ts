@@ -129,7 +129,7 @@ export interface SmallGuest {
   readonly disk?: string;
 }
 
-/** A guest with firmware but without an operating system, which idles. docs/lab.md explains why it uses the lab's emulator. */
+/** A guest with firmware but without an operating system, which idles. docs/contributors/lab.md explains why it uses the lab's emulator. */
 export function smallGuestXml(lab: Lab, guest: SmallGuest): string {
   const [vm1] = lab.plan.vms;
   const [, type, emulator] =

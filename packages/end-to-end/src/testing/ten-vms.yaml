@@ -1,4 +1,4 @@
-# Two hosts with Linux bridges and a shared folder, and ten VMs on the first one. Reference: docs/lab.md.
+# Two hosts with Linux bridges and a shared folder, and ten VMs on the first one. Reference: docs/contributors/lab.md.
 vlans:
   management: { id: 10, subnet: 192.168.10.0/24 }
   migration: { id: 20, subnet: 10.0.20.0/24 }

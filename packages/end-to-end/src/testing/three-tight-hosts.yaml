@@ -1,5 +1,5 @@
 # Three hosts and three VMs: the first two hosts have room for their own VM only, the third for one more. Reference:
-# docs/lab.md.
+# docs/contributors/lab.md.
 vlans:
   management: { id: 5, subnet: 10.79.5.0/24 }
   tenant: { id: 10, subnet: 10.79.10.0/24 }

@@ -1,4 +1,4 @@
-/** Compares docs/fabric.schema.json and docs/fabric-document.md with the code. `UPDATE_PAGES=1` updates the schema. */
+/** Compares docs/fabric.schema.json and docs/reference/fabric-document.md with the code. `UPDATE_PAGES=1` updates the schema. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -6,7 +6,7 @@ import { fabricJsonSchema } from "./json-schema.ts";
 import { parseFabricDocument } from "./parse.ts";
 
 const docs = join(import.meta.dirname, "../../../../docs");
-const page = readFileSync(join(docs, "fabric-document.md"), "utf8");
+const page = readFileSync(join(docs, "reference/fabric-document.md"), "utf8");
 const examples = [...page.matchAll(/```yaml\n([^]*?)```/g)].map(([, text = ""]) => text);
 
 test("docs/fabric.schema.json contains the schema of the code", () => {
@@ -15,14 +15,14 @@ test("docs/fabric.schema.json contains the schema of the code", () => {
   expect(readFileSync(path, "utf8")).toBe(fabricJsonSchema());
 });
 
-test("docs/fabric-document.md describes every key of the schema", () => {
+test("docs/reference/fabric-document.md describes every key of the schema", () => {
   const described = new Set(
     [...page.matchAll(/`([\w.]+)`|^### (\w+)$/gm)].map(([, field, section]) => field ?? section),
   );
   expect([...keysOf(JSON.parse(fabricJsonSchema()))].filter((key) => !described.has(key))).toEqual([]);
 });
 
-test("the examples in docs/fabric-document.md are parsed as described there", () => {
+test("the examples in docs/reference/fabric-document.md are parsed as described there", () => {
   expect(examples).toHaveLength(2);
   const [whole = "", vlans = ""] = examples;
   const fabric = parseFabricDocument(whole, "example.yaml");

@@ -1,11 +1,11 @@
-/** Compares docs/findings.md with the golden files: rules, severities and example messages. */
+/** Compares docs/reference/findings.md with the golden files: rules, severities and example messages. */
 import { readFileSync, readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { ruleNumbers } from "./order.ts";
 import { defaultPolicy, distanceLimits } from "./policy.ts";
 
-const page = readFileSync(fileURLToPath(new URL("../../../../docs/findings.md", import.meta.url)), "utf8");
+const page = readFileSync(fileURLToPath(new URL("../../../../docs/reference/findings.md", import.meta.url)), "utf8");
 const golden = new URL("__golden__/", import.meta.url);
 const findings = readdirSync(fileURLToPath(golden)).flatMap((file) =>
   [...readFileSync(fileURLToPath(new URL(file, golden)), "utf8").matchAll(/^((\w+): .*)\n {2}rule: ([\w-]+)/gm)].map(
@@ -13,20 +13,20 @@ const findings = readdirSync(fileURLToPath(golden)).flatMap((file) =>
   ),
 );
 
-test("docs/findings.md lists every rule with all its severities in the golden files", () => {
+test("docs/reference/findings.md lists every rule with all its severities in the golden files", () => {
   const severitiesByRule = severitiesOf(page);
   expect([...severitiesByRule.keys()].toSorted()).toEqual(Object.keys(ruleNumbers).toSorted());
   expect(findings.length).toBeGreaterThan(0);
   expect(findings.filter(({ rule, severity }) => severitiesByRule.get(rule)?.includes(severity) !== true)).toEqual([]);
 });
 
-test("the examples in docs/findings.md are messages of the golden files", () => {
+test("the examples in docs/reference/findings.md are messages of the golden files", () => {
   const examples = [...page.matchAll(/^ {4}((?:block|warn|info): .*)$/gm)].map(([, example]) => example);
   expect(examples.length).toBeGreaterThan(0);
   expect(findings.map(({ sentence }) => sentence)).toEqual(expect.arrayContaining(examples));
 });
 
-test("docs/findings.md names every threshold and every distance limit", () => {
+test("docs/reference/findings.md names every threshold and every distance limit", () => {
   const names = [...Object.keys(defaultPolicy), "moveRateBps", "budgetBps", ...Object.keys(distanceLimits)];
   expect(names.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
 });

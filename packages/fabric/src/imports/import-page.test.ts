@@ -1,12 +1,12 @@
-/** Compares docs/fabric-import.md with the code: the NetBox objects that are read, and the kinds of differences. */
+/** Compares docs/reference/fabric-import.md with the code: the NetBox objects that are read, and the kinds of differences. */
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { differenceKinds } from "../observed/difference.ts";
 
-const page = readFileSync(join(import.meta.dirname, "../../../../docs/fabric-import.md"), "utf8");
+const page = readFileSync(join(import.meta.dirname, "../../../../docs/reference/fabric-import.md"), "utf8");
 
-describe("docs/fabric-import.md", () => {
+describe("docs/reference/fabric-import.md", () => {
   it("exports and describes exactly the NetBox API paths that the import reads", () => {
     const [, section = ""] = page.split("\n## NetBox\n");
     const [, loop = ""] = /for path in ([^;]*);/.exec(section) ?? [];

@@ -1,6 +1,6 @@
 import type { Tri } from "../fabric.ts";
 
-/** Stable names, described in docs/fabric-import.md. */
+/** Stable names, described in docs/reference/fabric-import.md. */
 export const differenceKinds = [
   "undocumented-device",
   "undocumented-port",

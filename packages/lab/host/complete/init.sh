@@ -1,6 +1,6 @@
 #!/bin/bash
 # Process 1 of the switch and of the hosts kvm1 and kvm2. Under emulation, systemd would triple the time of a boot.
-# The kernel's command line sets $machine. docs/lab.md shows the network.
+# The kernel's command line sets $machine. docs/contributors/lab.md shows the network.
 export PATH=/usr/sbin:/usr/bin
 
 start_switch() {

@@ -1,4 +1,4 @@
-/** The machines of the topologies with complete hosts, and QEMU's options for them. docs/lab.md shows the network. */
+/** The machines of the topologies with complete hosts, and QEMU's options for them. docs/contributors/lab.md shows the network. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 

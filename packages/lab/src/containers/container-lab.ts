@@ -1,6 +1,6 @@
 /**
  * Hosts as containers with Debian 13: systemd, sudo, libvirt and a real package manager, at the speed of the machine
- * (host/containers/run.sh). They share the machine's kernel. docs/lab.md describes them.
+ * (host/containers/run.sh). They share the machine's kernel. docs/contributors/lab.md describes them.
  */
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";

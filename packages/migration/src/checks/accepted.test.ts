@@ -29,7 +29,7 @@ it("checks that do not block stay unchanged", () => {
 });
 
 it("the manual lists the rules that cannot be accepted", () => {
-  const page = readFileSync(new URL("../../../../docs/checks.md", import.meta.url), "utf8");
+  const page = readFileSync(new URL("../../../../docs/reference/checks.md", import.meta.url), "utf8");
   const [, list = ""] = /the move's record keeps\. (.*?) cannot be accepted/s.exec(page) ?? [];
   expect([...list.matchAll(/`([^`]+)`/g)].map(([, rule]) => rule)).toEqual(bindingRules);
 });

@@ -132,7 +132,7 @@ describe("checks", () => {
   });
 
   it("are all documented", () => {
-    const docs = join(import.meta.dirname, "../../../../docs");
+    const docs = join(import.meta.dirname, "../../../../docs/reference");
     const pages = readdirSync(docs).filter((name) => /^checks(-[a-z]+)?\.md$/.test(name));
     const text = pages.map((name) => readFileSync(join(docs, name), "utf8")).join("\n");
     const described = new Set([...text.matchAll(/^(?:#{2,3}|\|) `([a-z-]+)`/gm)].map((match) => match[1] ?? ""));

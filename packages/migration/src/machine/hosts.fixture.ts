@@ -1,5 +1,5 @@
 /**
- * Two simulated libvirt hosts. They behave as docs/state-machine.md describes when a daemon, a QEMU process or the
+ * Two simulated libvirt hosts. They behave as docs/contributors/state-machine.md describes when a daemon, a QEMU process or the
  * client dies. Time is counted in ticks. Random choices come from a list of numbers. After its end, nothing fails.
  */
 import type { PowerReason, DomainState } from "@trunkline/model";
@@ -307,7 +307,7 @@ export class Hosts {
   }
 
   /**
-   * One stage of libvirt's own driver. Its flaw is row 18 of docs/state-machine.md: it resumes the source if it gets
+   * One stage of libvirt's own driver. Its flaw is row 18 of docs/contributors/state-machine.md: it resumes the source if it gets
    * no answer.
    */
   private advancePeer(): void {

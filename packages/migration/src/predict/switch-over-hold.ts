@@ -1,5 +1,5 @@
 /**
- * Keeps QEMU from pausing the guest before the path for its frames is ready (docs/silence.md).
+ * Keeps QEMU from pausing the guest before the path for its frames is ready (docs/contributors/client-outage.md).
  *
  *   held ──▶ the dirty memory will soon fit into the limit ──▶ frames are shared ──▶ released
  *

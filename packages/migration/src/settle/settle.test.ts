@@ -12,7 +12,7 @@ const ours: Partial<SettleContext> = { transferIsOurs: true };
 const neverOnTarget: Partial<SettleContext> = { mayRunOnTarget: false };
 const ran: Partial<SettleContext> = { ranOnTarget: true };
 
-/** The tests of docs/state-machine.md, row by row: state on the source, state on the target, expected verdict. */
+/** The tests of docs/contributors/state-machine.md, row by row: state on the source, state on the target, expected verdict. */
 const runs: readonly (readonly [
   row: string,
   source: string,

@@ -1,7 +1,7 @@
 /**
  * Decides how to end a broken move from the states that both hosts report.
  *
- * docs/state-machine.md lists the tests behind it, in which each party was killed in each phase. The rules:
+ * docs/contributors/state-machine.md lists the tests behind it, in which each party was killed in each phase. The rules:
  * 1. Only the states of both hosts decide. The result of a call decides nothing.
  * 2. A silent host is not an empty host: while a host is silent, nothing is resumed and nothing is destroyed.
  * 3. The source is resumed only if the target reported that it has no copy of the VM.

@@ -23,7 +23,7 @@ export const automationSchema = z
   });
 export type Automation = RecordOf<typeof automationSchema>;
 
-/** The fields are described in docs/inventory.md. */
+/** The fields are described in docs/reference/inventory.md. */
 const inventory = z.looseObject({
   hosts: z.array(z.looseObject({ name: z.string(), uri: z.string() })),
   switches: z.array(z.looseObject({ name: z.string() })),

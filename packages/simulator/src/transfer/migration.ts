@@ -1,6 +1,6 @@
 /**
  * One transfer as libvirt and QEMU see it on both hosts, and what they do if a process dies or a link fails. The
- * behaviour must match the rows of docs/state-machine.md.
+ * behaviour must match the rows of docs/contributors/state-machine.md.
  *
  * Stages: `begun` (the source has a job), `prepared` (an empty copy waits on the target), `sending` (the guest runs),
  * `last-pass` (the guest is stopped), `sent` (the target's copy is complete, and the source's copy stays stopped until
@@ -17,7 +17,7 @@ import { unlimitedBps } from "./pre-copy.ts";
 
 /**
  * Post-copy: the guest runs on the target before its memory is complete, and the missing pages follow. Its newest
- * memory is spread over two hosts, so the guest is lost if either of them fails (docs/state-machine.md, rows 22 to 29).
+ * memory is spread over two hosts, so the guest is lost if either of them fails (docs/contributors/state-machine.md, rows 22 to 29).
  * In peer-to-peer mode the guest runs at once, otherwise after Finish.
  */
 class PostCopy {

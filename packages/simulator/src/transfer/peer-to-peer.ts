@@ -1,7 +1,7 @@
 /**
  * A migration that the source's libvirt controls by itself. If it does not receive the target's answer to Finish, it
  * resumes the guest on the source, although the guest may run on the target. This is a defect of libvirt
- * (docs/state-machine.md, row 18), and is simulated on purpose.
+ * (docs/contributors/state-machine.md, row 18), and is simulated on purpose.
  */
 import type { Copy, Host } from "../host/host.ts";
 import { pace } from "../limits.ts";

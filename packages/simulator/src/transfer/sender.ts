@@ -44,7 +44,7 @@ class DataChannel {
   cut(link: Link): void {
     if (!this.#links.includes(link) || !this.#ends.isOpen()) return;
     const suspendedMs = this.#ends.suspendedMs();
-    // QEMU blocks if the link fails at the moment of the suspension (docs/state-machine.md, row 15).
+    // QEMU blocks if the link fails at the moment of the suspension (docs/contributors/state-machine.md, row 15).
     if (suspendedMs !== undefined && this.#timers.nowMs() - suspendedMs < blockedSendMs) this.isMonitorHung = true;
     this.#timers.after(pace.channelTimeoutMs, () => {
       if (link.isUp || !this.#ends.isOpen()) return;

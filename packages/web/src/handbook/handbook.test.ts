@@ -28,7 +28,11 @@ it("pages contain only drawings that are part of the build", () => {
 });
 
 it("links to other files become text, and HTML is escaped", () => {
-  const html = pageOf("# A <b>\n\n[one](x.md#y), [two](../ops/z.yaml) <script>alert(1)</script>", new Set(["x.md"]));
+  const html = pageOf(
+    "# A <b>\n\n[one](../b/x.md#y), [two](../ops/z.yaml) <script>alert(1)</script>",
+    "a/page.md",
+    new Set(["b/x.md"]),
+  );
   expect(html).toContain('<a href="x.html#y">one</a>, two');
   expect(html).toContain("<title>A &lt;b&gt; · Trunkline</title>");
   expect(html).not.toContain("<script>");

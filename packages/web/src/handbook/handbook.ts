@@ -1,19 +1,22 @@
 /** Converts docs/ to HTML during the build, so that the controller serves the documentation of its own release. */
 import { readFileSync, readdirSync } from "node:fs";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { Marked } from "marked";
 
 export function handbookOf(folder: string): ReadonlyMap<string, string> {
-  const names = readdirSync(folder).filter((name) => name.endsWith(".md"));
-  return new Map(names.map((name) => [fileOf(name), pageOf(readFileSync(join(folder, name), "utf8"), new Set(names))]));
+  const paths = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((path) => path.endsWith(".md"));
+  const pages = new Set(paths);
+  return new Map(paths.map((path) => [fileOf(path), pageOf(readFileSync(join(folder, path), "utf8"), path, pages)]));
 }
 
-const fileOf = (name: string): string => (name === "README.md" ? "index.html" : name.replace(/\.md$/, ".html"));
+/** All HTML pages are in one folder, so that an address stays valid when a page moves to another part of the manual. */
+const fileOf = (path: string): string => (path === "README.md" ? "index.html" : `${basename(path, ".md")}.html`);
 
 /**
- * @param pages file names in docs/. Links to other files become plain text because the controller does not serve them.
+ * @param page path of this page in docs/.
+ * @param pages paths of all pages. Links to other files become plain text because the controller does not serve them.
  */
-export function pageOf(markdown: string, pages: ReadonlySet<string>): string {
+export function pageOf(markdown: string, page: string, pages: ReadonlySet<string>): string {
   const title = /^# (.*)$/m.exec(markdown)?.[1] ?? "Trunkline";
   const marked = new Marked({
     renderer: {
@@ -26,8 +29,10 @@ export function pageOf(markdown: string, pages: ReadonlySet<string>): string {
         const target = anchor === undefined ? "" : `#${anchor}`;
         if (/^https?:/.test(href)) return `<a href="${escaped(href)}" rel="noreferrer">${words}</a>`;
         if (path === "") return `<a href="${escaped(target)}">${words}</a>`;
-        return pages.has(path) ? `<a href="${escaped(fileOf(path) + target)}">${words}</a>` : words;
+        const linked = join(dirname(page), path);
+        return pages.has(linked) ? `<a href="${escaped(fileOf(linked) + target)}">${words}</a>` : words;
       },
+      image: ({ href, text }) => `<img src="${escaped(join(dirname(page), href))}" alt="${escaped(text)}">`,
       html: ({ text }) => escaped(text),
     },
   });

@@ -15,7 +15,7 @@ export const screen: ScreenEntry = {
     "evacuate",
     "drain",
   ],
-  help: "guide",
+  help: "first-migration",
   nav: { order: 30 },
   shortcut: "g h",
   commands: [{ label: "Add host", address: "/hosts?add=yes" }],

@@ -3,6 +3,6 @@ import type { ScreenEntry } from "../../app/screen.ts";
 export const screen: ScreenEntry = {
   path: "/migrate",
   title: "Migrate",
-  help: "moves",
+  help: "migrate",
   within: "/vms",
 };

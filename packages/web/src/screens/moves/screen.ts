@@ -4,7 +4,7 @@ export const screen: ScreenEntry = {
   path: "/moves",
   title: "Migrations",
   alsoCalled: ["moves", "tasks", "history"],
-  help: "moves",
+  help: "migrate",
   nav: { order: 50 },
   shortcut: "g m",
 };

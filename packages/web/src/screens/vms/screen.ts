@@ -15,7 +15,7 @@ export const screen: ScreenEntry = {
     "templates",
     "edit settings",
   ],
-  help: "guide",
+  help: "first-migration",
   nav: { order: 40 },
   shortcut: "g v",
   commands: [
