@@ -115,6 +115,7 @@ describe("a manager that is read only", { timeout: timeoutMs }, () => {
         service.hosts.remove(pve3, "ann"),
         service.failover.confirmOff(pve3, "ann", true, never),
         service.hostPlans.failover(pve1, never),
+        service.failover.changeLease(pve1, { action: "undo", dryRun: false }, "ann", never),
         service.diskMoves.request({ vm: "db", disk: "scsi0", to: "fast", pause: false, priority: 0 }, "ann", never),
         service.moves.preview({ ...options, vm: "db", target: pve2, mode: "postcopy" }, never),
       ];
@@ -194,6 +195,12 @@ describe("a manager that is read only", { timeout: timeoutMs }, () => {
       manager.migrate("web", "pve1");
       await clock.sleep(30_000, never);
       expect(await trombones()).toEqual([]);
+    });
+  });
+
+  it("does not look healthy while the switch ports are unknown", async () => {
+    await withManager({ fabric: { ...managerFabric, links: [] } }, async ({ alarms }) => {
+      expect(await alarms()).toMatchObject([{ title: "could not check the network of 4 VMs in the cluster pve" }]);
     });
   });
 

@@ -246,6 +246,9 @@ async function enter(name: string, options: MaintenanceOptions): Promise<void> {
     const plan = await planOf(client, name, request);
     const warning = await reserveWarning(access, name);
     if (warning !== null) note(`warning: while ${name} is in maintenance: ${warning}`);
+    const { manager } = await client.call("hosts.show", { params: { name: plan.host } }, { signal: requestTimeout() });
+    if (manager !== undefined)
+      note(`containers stay on ${name}, and its manager may still place guests there: use its maintenance mode, too`);
     if (options.dryRun === true) return { plan };
     if (options.json !== true) note(planText(plan));
     const waits = options.wait !== false;

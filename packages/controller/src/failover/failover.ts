@@ -29,7 +29,7 @@ import { LeaseSetups } from "./lease-setup/lease-setups.ts";
 import { whyHeld } from "./start-elsewhere.ts";
 import { VmRestarts } from "./vm-restarts.ts";
 import { controllerLimits } from "../limits.ts";
-import { repeat } from "@trunkline/ports";
+import { repeat, refuseManaged } from "@trunkline/ports";
 import { isNamed } from "../state/vm-names.ts";
 
 const limits = {
@@ -173,7 +173,8 @@ export class Failover implements FailoverPlane {
   }
 
   async changeLease(host: HostName, change: LeaseChange, by: string, signal: AbortSignal): Promise<LeaseSetup> {
-    const { log } = this.#options;
+    const { log, world } = this.#options;
+    refuseManaged(world, host, "fencing");
     if (!change.dryRun) log.info(`${by} changes the lease of ${host}: ${change.action}`, { host });
     return await this.#setups.change(host, change, by, signal);
   }

@@ -46,11 +46,14 @@ export function networkAlarms(
   const alarms: Alarm[] = [];
   const harmless = new Map<VmId, boolean>();
   const connected: ManagedVm[] = [];
+  const unchecked: CheckResult[] = [];
   for (const vm of running) {
     const checks = effects.get(vm.id);
     const moved = checks === undefined ? undefined : relocations.get(vm.id);
     const lost = checks?.filter((check) => isBlock(check) && cuttingRules.has(check.rule)) ?? [];
-    const cuts = lost.length > 0 ? lost : managedNicChecks(index, reading, vm, vm.host).filter(isBlock);
+    const present = managedNicChecks(index, reading, vm, vm.host);
+    const cuts = lost.length > 0 ? lost : present.filter(isBlock);
+    unchecked.push(...present.filter(({ severity }) => severity === "unknown").slice(0, 1));
     const detours = checks?.filter(({ rule, severity }) => rule.startsWith("trombone") && isProblem(severity)) ?? [];
     const about = { since: moved?.since ?? null, vm: vm.id, host: vm.host };
     const cause = moved === undefined ? "" : ` since its migration from ${moved.from}`;
@@ -83,7 +86,18 @@ export function networkAlarms(
         checks.every(({ severity }) => severity !== "unknown"),
       );
   }
-  return { alarms: [...alarms, ...riskAlarms(index, reading, connected)], harmless };
+  return {
+    alarms: [...alarms, ...riskAlarms(index, reading, connected), ...uncheckedAlarm(reading, unchecked)],
+    harmless,
+  };
+}
+
+/** Without this alarm, a cluster whose switch ports are unknown would look healthy. @param checks one for each VM. */
+function uncheckedAlarm({ cluster }: ManagerReading, checks: readonly CheckResult[]): readonly Alarm[] {
+  if (checks.length === 0) return [];
+  const title = `could not check the network of ${countText(checks.length, "VM")} in the cluster ${cluster}`;
+  const why = whyOf([...new Map(checks.map((check) => [check.subject, check])).values()]);
+  return [{ id: `not-known:VLANs of ${cluster}`, kind: "not-known", severity: "warning", title, why, since: null }];
 }
 
 const isProblem = (severity: CheckResult["severity"]): boolean => severity === "warn" || severity === "block";

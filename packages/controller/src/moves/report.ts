@@ -109,7 +109,9 @@ function reachOf(
   const { reached, check } = judgeReach(
     request,
     [],
-    "the controller was restarted during the migration, so the VM was not monitored",
+    request.manager === undefined
+      ? "the controller was restarted during the migration, so the VM was not monitored"
+      : "Trunkline sends no packets from the hosts of a manager",
   );
   return { field: { reached }, evidence: [check] };
 }
@@ -186,7 +188,8 @@ function placeEvidence(state: MoveState, request: MoveRequest): readonly CheckRe
     off: `${vmName} is off, and only ${target} has its definition`,
   }[guest ?? "running"];
   const note = state.note === null ? "" : ` (${state.note})`;
-  return [...alarm, { rule: "runs-once", severity: "pass", subject: vmName, message: place + note }];
+  const message = (request.manager === undefined ? place : `the manager reports ${vmName} on ${target}`) + note;
+  return [...alarm, { rule: "runs-once", severity: "pass", subject: vmName, message }];
 }
 
 const alarmOf = (alarm: string, request: MoveRequest): CheckResult => ({

@@ -68,8 +68,12 @@ export function managedStep(move: Move, state: MoveState, event: ManagedEvent): 
       const next = decide(move, state, start, event);
       return next === undefined ? observe(state, start) : { state: next, effects: [] };
     }
-    case "marked":
     case "restarted":
+      // The earlier process may have died before it cancelled the task.
+      if (isCancelled && state.phase === "copying" && start.task !== undefined)
+        return observe(state, start, { kind: "cancel", task: start.task });
+      return observe(state, start);
+    case "marked":
       return observe(state, start);
   }
 }

@@ -5,6 +5,13 @@ import { StateLabel } from "./state-label.tsx";
 export function HostState({ host }: { readonly host: HostObservation }) {
   const { reach, maintenance, quarantine, holds = [] } = host;
   const why = holds.map((hold) => `${hold.why} (${hold.fix})`).join("\n");
+  if (host.manager?.silentSince !== undefined) {
+    return (
+      <span title={`The manager ${host.manager.name} cannot be read. The host may be working normally.`}>
+        <StateLabel status="warning">Data is old</StateLabel> <Age at={host.observedAt} />
+      </span>
+    );
+  }
   if (reach.kind === "unreachable") {
     return (
       <span title={reach.why}>

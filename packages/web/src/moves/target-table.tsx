@@ -34,7 +34,10 @@ export function TargetTable({ vm, source, options, isFrozen, chosen = null, host
   return (
     <AnswerView answer={hosts} name="hosts">
       {({ items }) => {
-        const others = items.filter(({ name }) => name !== source).toSorted(byFreeMemory);
+        const cluster = items.find(({ name }) => name === source)?.manager?.name;
+        const others = items
+          .filter(({ name, manager }) => name !== source && manager?.name === cluster)
+          .toSorted(byFreeMemory);
         const asked = isAll ? others : others.filter(({ name }, at) => at < limits.checkedTargets || name === chosen);
         return (
           <>

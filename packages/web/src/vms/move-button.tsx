@@ -6,7 +6,13 @@ import type { SelectedVms } from "./selection.ts";
 
 const migrateSelected = "/migrate?vms=selected";
 
-export function MoveButton({ vms, isPrimary = true }: { readonly vms: SelectedVms; readonly isPrimary?: boolean }) {
+export interface MoveButtonProps {
+  readonly vms: SelectedVms;
+  readonly isPrimary?: boolean;
+  readonly label?: string | undefined;
+}
+
+export function MoveButton({ vms, isPrimary = true, label = "Migrate" }: MoveButtonProps) {
   const navigate = useNavigate();
   if (!hasScreen("/migrate")) return null;
   const [first] = vms.keys();
@@ -17,7 +23,7 @@ export function MoveButton({ vms, isPrimary = true }: { readonly vms: SelectedVm
       isDisabled={first === undefined}
       onAct={() => void navigate(vms.size > 1 ? migrateSelected : `/migrate?vm=${first ?? ""}`)}
     >
-      {vms.size > 1 ? `Migrate ${plural(vms.size, "VM")}` : "Migrate"}
+      {vms.size > 1 ? `Migrate ${plural(vms.size, "VM")}` : label}
     </ActButton>
   );
 }

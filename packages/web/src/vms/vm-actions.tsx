@@ -16,6 +16,10 @@ export interface VmActionsProps {
 export function VmActions({ vm, isConsole = false }: VmActionsProps) {
   const navigate = useNavigate();
   const isActive = vm.power !== "shutoff";
+  if (vm.allows !== undefined) {
+    const label = vm.allows.includes("migrate") ? undefined : "Check migration";
+    return isActive && <MoveButton vms={new Map([[vm.id, vm]])} label={label} />;
+  }
   return (
     <>
       <PowerButtons vm={vm} />

@@ -57,7 +57,9 @@ export function VmTable({ vms, columns = columnsOnHost, ...others }: VmTableProp
 }
 
 function actionsOf(vm: VmEntry, ask: (vm: VmEntry, action: VmPowerAction) => void): readonly RowAction[] {
-  const { id, name, power } = vm;
+  const { id, name, power, allows } = vm;
+  if (allows !== undefined)
+    return [{ label: allows.includes("migrate") ? "Migrate" : "Check migration", address: `/migrate?vm=${id}` }];
   return [
     { label: "Migrate", address: `/migrate?vm=${id}` },
     ...(power === "shutoff" ? [] : [{ label: "Console", address: `/vms/${id}/console` }]),

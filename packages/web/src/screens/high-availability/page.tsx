@@ -40,7 +40,13 @@ export function Page() {
       </ScreenHead>
       <AnswerView answer={hosts} name="hosts">
         {({ items }) =>
-          items.length === 0 ? (
+          items.length > 0 && items.every(({ manager }) => manager !== undefined) ? (
+            <StateView
+              kind="empty"
+              title="No libvirt hosts"
+              what="Proxmox VE and vSphere restart the VMs of their own hosts."
+            />
+          ) : items.length === 0 ? (
             <StateView
               kind="empty"
               title="No hosts"
@@ -52,7 +58,11 @@ export function Page() {
               {({ automation, protection = [] }) => (
                 <Stack>
                   <FailoverPanel />
-                  <Plans hosts={items} automation={automation} protection={protection} />
+                  <Plans
+                    hosts={items.filter(({ manager }) => manager === undefined)}
+                    automation={automation}
+                    protection={protection}
+                  />
                 </Stack>
               )}
             </AnswerView>

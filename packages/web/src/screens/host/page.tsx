@@ -1,5 +1,5 @@
 import { useNavigate, useParams } from "react-router";
-import { hostName, versionText } from "@trunkline/model";
+import { hostName, versionText, managerProductNames } from "@trunkline/model";
 import type { HostObservation } from "@trunkline/model";
 import { LoadCurves, spanOf } from "../../charts/load-curves.tsx";
 import { ActButton } from "../../controls/act-button.tsx";
@@ -34,16 +34,19 @@ export function Page() {
   const loads = useAnswer("hosts.loads", { params: { name }, query: { span } }, { everyMs: limits.chartRefreshMs });
   const maintenance = useAnswer("maintenance.show", { params: { name } });
   const navigate = useNavigate();
+  const manager = host.data?.manager;
   return (
     <>
       <ScreenHead title={name} beside={host.data !== undefined && <HostState host={host.data} />}>
-        <ScreenLink to={`/high-availability?host=${encodeURIComponent(name)}`}>Restart plan</ScreenLink>
+        {manager === undefined && (
+          <ScreenLink to={`/high-availability?host=${encodeURIComponent(name)}`}>Restart plan</ScreenLink>
+        )}
         <ActButton
           needs="operator"
           variant="secondary"
           onAct={() => void navigate(`/hosts/${encodeURIComponent(name)}/maintenance`)}
         >
-          Maintenance mode
+          {manager?.allows.length === 0 ? "Check evacuation" : "Maintenance mode"}
         </ActButton>
       </ScreenHead>
       {maintenance.data !== undefined && <VmReturn status={maintenance.data} />}
@@ -79,9 +82,11 @@ export function Page() {
                       kind="all-good"
                       title="No VMs"
                       what={
-                        observed.maintenance === "in"
-                          ? "You can service the host or power it off."
-                          : "VMs may arrive here. Enter maintenance mode before you service the host."
+                        manager !== undefined
+                          ? "The manager may start VMs or containers here."
+                          : observed.maintenance === "in"
+                            ? "You can service the host or power it off."
+                            : "VMs may arrive here. Enter maintenance mode before you service the host."
                       }
                     />
                   ) : (
@@ -117,9 +122,12 @@ function capacityOf(host: HostObservation): readonly (readonly [string, string])
   ];
 }
 
-function factsOf({ uri, reach, figures }: HostObservation): readonly (readonly [string, string])[] {
+function factsOf({ uri, reach, figures, manager }: HostObservation): readonly (readonly [string, string])[] {
+  const problem = reach.kind === "unreachable" ? [["Not responding", reach.why] as const] : [];
+  if (manager !== undefined)
+    return [...problem, ["Manager", `${manager.name} (${managerProductNames[manager.product]})`], ["Address", uri]];
   return [
-    ...(reach.kind === "unreachable" ? [["Not responding", reach.why] as const] : []),
+    ...problem,
     ["URI", uri],
     ["Hostname", figures?.hostname ?? unknown],
     ["libvirt", figures === null ? unknown : versionText(figures.libvirtVersion)],

@@ -1,7 +1,7 @@
 /** Actions for several hosts. Each host has its own request, so that one failure does not affect the others. */
 import { useState } from "react";
-import { TrunklineError, hostName } from "@trunkline/model";
-import type { HostName } from "@trunkline/model";
+import { TrunklineError } from "@trunkline/model";
+import type { HostName, HostObservation } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Dialog } from "../../controls/dialog.tsx";
@@ -35,16 +35,18 @@ const actions = {
 type Action = keyof typeof actions;
 
 export interface HostActionsProps {
-  readonly chosen: ReadonlySet<string>;
+  readonly hosts: readonly HostObservation[];
   readonly onDone: () => void;
 }
 
-export function HostActions({ chosen, onDone }: HostActionsProps) {
+export function HostActions({ hosts: chosen, onDone }: HostActionsProps) {
   const [action, setAction] = useState<Action>();
-  const hosts = [...chosen].map((name) => hostName(name));
+  const hosts = chosen.map(({ name }) => name);
+  const isPossible = (each: Action): boolean =>
+    chosen.some(({ manager }) => manager === undefined || (each === "maintenance" && manager.allows.length > 0));
   return (
     <>
-      {(["maintenance", "standby", "wake"] as const).map((each) => (
+      {(["maintenance", "standby", "wake"] as const).filter(isPossible).map((each) => (
         <ActButton key={each} needs="operator" variant="secondary" onAct={() => setAction(each)}>
           {actions[each].title}
         </ActButton>

@@ -28,7 +28,9 @@ export function Page() {
   return (
     <>
       <ScreenHead title="Hosts" beside={hosts.data?.items.length}>
-        {chosen.size > 0 && <HostActions chosen={chosen} onDone={() => setChosen(new Set())} />}
+        {chosen.size > 0 && (
+          <HostActions hosts={rows.filter(({ name }) => chosen.has(name))} onDone={() => setChosen(new Set())} />
+        )}
         <ActButton needs="operator" variant="secondary" onAct={() => address.set({ add: "yes" })}>
           Add host
         </ActButton>
@@ -63,9 +65,16 @@ export function Page() {
 const pageOf = ({ name }: HostObservation): string => `/hosts/${encodeURIComponent(name)}`;
 
 const actionsOf = (host: HostObservation) => [
-  { label: "Maintenance mode", address: `${pageOf(host)}/maintenance` },
-  { label: "Standby and wake-up", address: "/power" },
-  { label: "Restart plan", address: `/high-availability?host=${encodeURIComponent(host.name)}` },
+  {
+    label: host.manager?.allows.length === 0 ? "Check evacuation" : "Maintenance mode",
+    address: `${pageOf(host)}/maintenance`,
+  },
+  ...(host.manager === undefined
+    ? [
+        { label: "Standby and wake-up", address: "/power" },
+        { label: "Restart plan", address: `/high-availability?host=${encodeURIComponent(host.name)}` },
+      ]
+    : [{ label: `Manager ${host.manager.name}`, address: "/managers" }]),
   { label: "Tasks and events", address: `/events?about=${encodeURIComponent(host.name)}` },
   { label: "VMs", address: `/vms?host=${encodeURIComponent(host.name)}` },
   { label: "Show on map", address: `/topology?at=${encodeURIComponent(host.name)}` },
@@ -94,7 +103,8 @@ const columns: readonly Column<HostObservation>[] = [
   {
     title: "QEMU",
     isNumber: true,
-    cell: ({ figures }) => (figures === null ? unknown : versionText(figures.hypervisorVersion)),
+    cell: ({ figures, manager }) =>
+      figures === null || manager !== undefined ? unknown : versionText(figures.hypervisorVersion),
   },
   { title: "Last contact", isNumber: true, cell: ({ observedAt }) => <Age at={observedAt} /> },
 ];

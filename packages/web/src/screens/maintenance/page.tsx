@@ -22,7 +22,8 @@ import { EvacuationPreview } from "./evacuation-preview.tsx";
 
 type Status = AnswerOf<"maintenance.show">;
 
-function EvacuationStatus({ status: { host, maintenance, evacuation, progress } }: { readonly status: Status }) {
+function EvacuationStatus({ status, isManaged }: { readonly status: Status; readonly isManaged: boolean }) {
+  const { host, maintenance, evacuation, progress } = status;
   if (evacuation === null) return null;
   const { vms, requestedBy, state } = evacuation;
   const { moved, all, staying } = evacuated(vms);
@@ -33,7 +34,11 @@ function EvacuationStatus({ status: { host, maintenance, evacuation, progress } 
         <StateView
           kind="all-good"
           title={`${host} is in maintenance mode`}
-          what="You can service it or power it off."
+          what={
+            isManaged
+              ? "Containers stay, and the manager may still place guests here. Check the host in its manager before you service it."
+              : "You can service it or power it off."
+          }
         />
       )}
       {hasBar && <PlanProgress name={`Evacuation of ${host}`} progress={progress} />}
@@ -59,6 +64,7 @@ const bodyOf = (action: "enter" | "exit") => (action === "enter" ? { action, mov
 export function Page() {
   const name = hostName(useParams()["name"] ?? "");
   const maintenance = useAnswer("maintenance.show", { params: { name } }, { everyMs: limits.migrationRefreshMs });
+  const manager = useAnswer("hosts.show", { params: { name } }).data?.manager;
   const change = useAct("maintenance.change");
   const notify = useNotices();
   const act = (action: "enter" | "exit") => (): void =>
@@ -72,7 +78,7 @@ export function Page() {
   return (
     <>
       <ScreenHead title={`${name} maintenance`}>
-        {state === "no" && (
+        {state === "no" && manager?.allows.length !== 0 && (
           <ActButton needs="operator" isPending={change.isPending} onAct={act("enter")}>
             Enter maintenance mode
           </ActButton>
@@ -82,7 +88,7 @@ export function Page() {
             Retry blocked VMs
           </ActButton>
         )}
-        {state !== undefined && state !== "no" && (
+        {state !== undefined && state !== "no" && (manager === undefined || evacuation !== undefined) && (
           <ActButton needs="operator" variant="secondary" isPending={change.isPending} onAct={act("exit")}>
             {evacuation === "running" ? "Cancel evacuation" : "Exit maintenance mode"}
           </ActButton>
@@ -95,7 +101,7 @@ export function Page() {
             {status.maintenance === "no" ? (
               status.returning?.state !== "running" && <EvacuationPreview host={name} />
             ) : (
-              <EvacuationStatus status={status} />
+              <EvacuationStatus status={status} isManaged={manager !== undefined} />
             )}
           </>
         )}

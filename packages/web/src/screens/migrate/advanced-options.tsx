@@ -14,8 +14,14 @@ const modeTexts = {
 
 const downtimesMs = [50, 100, 300, 500, 1_000, 3_000];
 
-/** The only option for a VM that is off concerns its disks. */
-export function AdvancedOptions({ isOff = false }: { readonly isOff?: boolean }) {
+/** The only option for a VM that is off concerns its disks. A manager takes only a rate. */
+export function AdvancedOptions({
+  isOff = false,
+  isManaged = false,
+}: {
+  readonly isOff?: boolean;
+  readonly isManaged?: boolean;
+}) {
   const [search, setSearch] = useSearchParams();
   const set = (name: string, value: string): void => {
     const next = new URLSearchParams(search);
@@ -44,6 +50,12 @@ export function AdvancedOptions({ isOff = false }: { readonly isOff?: boolean })
       </FormSelect>
     </Field>
   );
+  const rate = (
+    <Field name="rate" label="Bandwidth limit">
+      {choice("rate", "Available bandwidth", ratesMbps, (mbps) => megabits(mbps * 1e6))}
+    </Field>
+  );
+  if (isManaged) return <div className="tl-how__fields">{rate}</div>;
   if (isOff) return <div className="tl-how__fields">{disks}</div>;
   const hasOptions = ["mode", "rate", "downtime", "disks", "postcopy", "handover"].some((name) => search.has(name));
   return (
@@ -61,9 +73,7 @@ export function AdvancedOptions({ isOff = false }: { readonly isOff?: boolean })
             ))}
           </FormSelect>
         </Field>
-        <Field name="rate" label="Bandwidth limit">
-          {choice("rate", "Available bandwidth", ratesMbps, (mbps) => megabits(mbps * 1e6))}
-        </Field>
+        {rate}
         <Field name="downtime" label="Maximum downtime">
           {choice("downtime", "Automatic", downtimesMs, duration)}
         </Field>

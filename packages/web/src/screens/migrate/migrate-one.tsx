@@ -77,7 +77,8 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
   const network = useNetwork();
   const navigate = useNavigate();
   const close = useClose();
-  const mayAct = useMay("operator");
+  const isReadOnly = observed.allows?.length === 0;
+  const mayAct = useMay("operator") && !isReadOnly;
   const isOnTarget = target !== undefined && target === source;
   const obstacle = report.data === undefined || isOnTarget ? undefined : obstacleOf(report.data);
   const isReady = target !== undefined && report.data !== undefined && obstacle === undefined && !isOnTarget && mayAct;
@@ -141,7 +142,7 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
               {...{ vm, source, options, isFrozen, chosen, choose }}
               automatic={hasNoTarget ? "No compatible host" : automaticText(automatic.data)}
             />
-            <AdvancedOptions isOff={isOff} />
+            {!isReadOnly && <AdvancedOptions isOff={isOff} isManaged={observed.allows !== undefined} />}
             {report.data?.network !== undefined && predicted?.bytes !== 0 && (
               <div className="tl-migrate__network">
                 <Panel title="Network">
@@ -197,9 +198,13 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
         <Button variant="link" onClick={close}>
           Cancel
         </Button>
-        <Button ref={button} type="submit" isLoading={isFrozen} isAriaDisabled={!isReady || isFrozen}>
-          {target === undefined ? "Migrate" : `Migrate to ${target}`}
-        </Button>
+        {isReadOnly ? (
+          <span className="tl-subtle">Read only: start the migration in {observed.manager}.</span>
+        ) : (
+          <Button ref={button} type="submit" isLoading={isFrozen} isAriaDisabled={!isReady || isFrozen}>
+            {target === undefined ? "Migrate" : `Migrate to ${target}`}
+          </Button>
+        )}
       </div>
     </form>
   );

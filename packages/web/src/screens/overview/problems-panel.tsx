@@ -31,7 +31,7 @@ const pageOf = ({ kind, move, vm, host }: Alarm): string => {
 
 export function ProblemsPanel({ hosts }: { readonly hosts: readonly HostObservation[] }) {
   const alarms = useAnswer("alarms.list", {}, { everyMs: limits.slowRefreshMs });
-  const up = hosts.filter(({ reach }) => reach.kind === "up").length;
+  const up = hosts.filter(({ reach, manager }) => reach.kind === "up" && manager?.silentSince === undefined).length;
   return (
     <Panel title="Needs attention" beside={`${up} of ${plural(hosts.length, "host")} connected`}>
       <AnswerView answer={alarms} name="alarms">

@@ -73,7 +73,11 @@ const columns: readonly Column<RuleStatus>[] = [
       `${vms.map(({ name }) => name).join(", ")} ${level} ${kindTexts[kind]} ${hosts.join(", ")}`.trim(),
   },
   { title: "Reason", cell: ({ why }) => why.join("; ") },
-  { title: "Actions", cell: (status) => <RuleActions status={status} /> },
+  {
+    title: "Actions",
+    cell: (status) =>
+      status.rule.manager === undefined ? <RuleActions status={status} /> : `Change it in ${status.rule.createdBy}`,
+  },
 ];
 
 function RuleActions({ status: { rule, state } }: { readonly status: RuleStatus }) {

@@ -15,7 +15,8 @@ const reachTexts = { unreachable: "Not responding", "not-asked-yet": "Connecting
 
 export function hostSummary(host: HostObservation, vms?: readonly unknown[]): HostSummary {
   const { reach, maintenance, figures } = host;
-  const state = reach.kind === "up" ? maintenanceTexts[maintenance] : reachTexts[reach.kind];
+  const known = reach.kind === "up" ? maintenanceTexts[maintenance] : reachTexts[reach.kind];
+  const state = host.manager?.silentSince === undefined ? known : "Data is old";
   const cpuRatio = figures?.cpuUsedRatio ?? null;
   const memoryRatio = memoryUsedRatio(host);
   const count = vms === undefined ? "" : `, ${plural(vms.length, "VM")}`;

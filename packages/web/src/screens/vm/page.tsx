@@ -58,7 +58,9 @@ function Targets({ vm, name, source, isOff }: TargetsProps) {
 export function Page() {
   const id = useVmParam();
   const vm = useAnswer("vms.show", { params: { id } });
-  const details = useAnswer("vms.details", { params: { id } }, { everyMs: limits.slowRefreshMs });
+  const isManaged = vm.data?.copies[0]?.allows !== undefined;
+  const hasDetails = vm.data !== undefined && !isManaged;
+  const details = useAnswer("vms.details", { params: { id } }, { everyMs: limits.slowRefreshMs, enabled: hasDetails });
   const rules = useAnswer("rules.list", {}, { everyMs: limits.slowRefreshMs });
   const span = spanOf(useAddress());
   const loads = useAnswer("vms.loads", { params: { id }, query: { span } }, { everyMs: limits.chartRefreshMs });
@@ -86,7 +88,7 @@ export function Page() {
                   <Facts rows={factsOf(copy)} />
                 </Panel>
               ))}
-              <Guest details={details} />
+              {!isManaged && <Guest details={details} />}
               <Stack>
                 {" "}
                 <Panel title="Placement rules">
@@ -154,6 +156,7 @@ const factsOf = (vm: VmEntry) =>
         {vm.host}
       </ScreenLink>,
     ],
+    ...(vm.manager === undefined ? [] : [["Managed by", vm.manager] as const]),
     ["State", stateText(vm)],
     ["IP address", vm.addresses === undefined || vm.addresses.length === 0 ? unknown : vm.addresses.join(", ")],
     ...(vm.power === "shutoff"

@@ -97,7 +97,7 @@ export function Page() {
         }
       >
         <RuleButton vms={selected} />
-        <PowerMenu vms={selected} />
+        {hosts.data?.items.some(({ manager }) => manager === undefined) !== false && <PowerMenu vms={selected} />}
         <MoveButton vms={selected} />
       </ScreenHead>
       <BulkProgress />
