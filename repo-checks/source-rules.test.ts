@@ -19,6 +19,9 @@ test.each([
   "describe.concurrent.skip('a', f);",
   "it.todo('a');",
   "xit('a', f);",
+  "type MoveWish = {};",
+  "const limits = { diskLookMs: 1 };",
+  "class A { #news = []; }",
 ])("refused: %s", (text) => {
   expect(broken(text)).toHaveLength(1);
 });
@@ -28,6 +31,7 @@ test("the same words are allowed in strings, as members and with a condition", (
     const message = "oxlint-disable any test.only"; // not any value
     await Promise.any(list); AbortSignal.any([a, b]); any(1); const o = { any: 1 };
     test.skipIf(!isRoot)("a", f); cursor.skip(3); iterator.only(2);
+    lookUpAddress(readWorkbook(state.sight)); // addressBook
   `;
   expect(broken(text)).toEqual([]);
 });

@@ -1,13 +1,15 @@
 /** Rules for TypeScript files that the linter does not support or that comments could disable. */
 import { isTest, type SourceFile } from "./repository.ts";
-import { codeOf, scan, type Token } from "./tokens.ts";
+import { scan, type Token } from "./tokens.ts";
 
 export function brokenRulesOf(file: SourceFile): readonly string[] {
   const tokens = scan(file.text);
+  const code = tokens.filter((token) => token.kind !== "comment");
   return [
     ...at(file, tokens.filter(isWaiver), "a waiver: fix the code or change the rule for all"),
-    ...at(file, anyTypes(codeOf(file.text)), "the type any: say unknown and look"),
-    ...(isTest(file.path) ? at(file, mutedTests(codeOf(file.text)), "a skipped or focused test") : []),
+    ...at(file, anyTypes(code), "the type any: use unknown and check the value"),
+    ...code.flatMap((token) => metaphorsIn(token).flatMap((advice) => at(file, [token], advice))),
+    ...(isTest(file.path) ? at(file, mutedTests(code), "a skipped or focused test") : []),
   ];
 }
 
@@ -28,6 +30,28 @@ function anyTypes(code: readonly Token[]): readonly Token[] {
     const before = code[index - 1]?.text ?? "";
     const after = code[index + 1]?.text ?? "";
     return before !== "." && before !== "?." && after !== "(" && after !== ":";
+  });
+}
+
+const USUAL_TERMS: ReadonlyMap<string, string> = new Map([
+  ["book", "registry, cache or index"],
+  ["heir", "successor"],
+  ["look", "poll, sample or observe"],
+  ["news", "events or notification"],
+  ["patience", "timeout"],
+  ["sight", "observation"],
+  ["strike", "kill point or fault"],
+  ["tell", "report, print or read"],
+  ["wish", "request"],
+]);
+
+/** Checks names of several words and private names. A single word can be a published field, or text in JSX. */
+function metaphorsIn({ kind, text }: Token): readonly string[] {
+  if (kind !== "word" || !/^#|[a-z][A-Z]/.test(text)) return [];
+  const words = text.replaceAll(/[lL]ookUp/g, "Lookup").match(/[A-Z]?[a-z]+/g) ?? [];
+  return words.flatMap((word) => {
+    const usual = USUAL_TERMS.get(word.toLowerCase());
+    return usual === undefined ? [] : [`the word "${word}" in ${text}: use ${usual}`];
   });
 }
 
