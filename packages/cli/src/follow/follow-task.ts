@@ -60,8 +60,8 @@ export async function followTask<State>(client: Client, task: FollowedTask<State
           answeredMs = performance.now();
         } catch (error) {
           // An event stream reconnects by itself, and reports when it gives up.
-          const isPatient = stream !== undefined || performance.now() - answeredMs < limits.unreachableMs;
-          if (!isTemporary(error) || !isPatient || task.failsAtOnce === true) throw error;
+          const isWithinTimeout = stream !== undefined || performance.now() - answeredMs < limits.unreachableMs;
+          if (!isTemporary(error) || !isWithinTimeout || task.failsAtOnce === true) throw error;
         }
         continue;
       }

@@ -71,8 +71,8 @@ class Stack {
     const base = { name: bridge.iface, kind: "linux-bridge", switch: bridge.iface } as const;
     const ports = wordsOf(bridge.bridge_ports);
     const kernel = this.#answers.kernel.find(({ name }) => name === bridge.iface);
-    const doubt = this.#doubtAbout(bridge, ports, kernel);
-    if (doubt !== undefined) return unknownNetwork(base, doubt);
+    const uncertainty = this.#doubtAbout(bridge, ports, kernel);
+    if (uncertainty !== undefined) return unknownNetwork(base, uncertainty);
     const [first = "", ...more] = ports;
     const device = this.#vlanDevice(first);
     if (device !== undefined && more.length === 0) return this.#onVlanDevice(bridge, device);
@@ -97,8 +97,8 @@ class Stack {
     const ports = [...new Set([...wordsOf(bridge.ovs_ports), ...members.map(({ iface }) => iface)])].filter(
       (port) => this.#entries.get(port)?.type !== "OVSIntPort",
     );
-    const doubt = this.#doubtAbout(bridge, ports, undefined);
-    if (doubt !== undefined) return unknownNetwork(base, doubt);
+    const uncertainty = this.#doubtAbout(bridge, ports, undefined);
+    if (uncertainty !== undefined) return unknownNetwork(base, uncertainty);
     const cables = ports.flatMap((port) => this.#cable(port) ?? []);
     if (cables.length < ports.length)
       return unknownNetwork(

@@ -96,7 +96,7 @@ const switchNameOf = (owner: Element): string => plainName(textAt(owner, "dvsNam
 
 function uplinkOf(name: string, card: Element | undefined, hint: Element | undefined): ManagedUplink {
   const megabits = numberOf(find(card, "linkSpeed.speedMb"));
-  const heard = [...findAll(hint, "subnet"), ...findAll(hint, "network")].flatMap(
+  const received = [...findAll(hint, "subnet"), ...findAll(hint, "network")].flatMap(
     (one) => parseVlan(textAt(one, "vlanId")) ?? [],
   );
   return defined({
@@ -107,7 +107,7 @@ function uplinkOf(name: string, card: Element | undefined, hint: Element | undef
     // A card without a link has no speed.
     isUp: megabits !== undefined,
     neighbour: neighbourOf(hint),
-    heardVlans: heard.length === 0 ? undefined : [...new Set(heard)].sort((left, right) => left - right),
+    heardVlans: received.length === 0 ? undefined : [...new Set(received)].sort((left, right) => left - right),
   });
 }
 
