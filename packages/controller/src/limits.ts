@@ -1,4 +1,5 @@
 export const controllerLimits = {
+  /** Maximum number of common networks that are tried between two hosts. */
   sharedNetworks: 4,
   /** Maximum number of places that observe a VM. Also limits its NICs and parallel queries. */
   vantagePoints: 4,
@@ -16,6 +17,7 @@ export const controllerLimits = {
   emptiedAtOnce: 4,
   /** Minimum time between two balancing migrations of a VM, so that its load on the new host is measured first. */
   balanceCooldownMs: 600_000,
+  /** Time during which balancing does not return a VM to a host that it has left. */
   balanceReturnMs: 3_600_000,
   definitionRoundMs: 60_000,
 } as const;

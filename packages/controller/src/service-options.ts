@@ -19,12 +19,17 @@ export interface ServiceOptions {
   readonly observeLimits?: Partial<CollectorLimits>;
   /** True if this controller takes over from another one. Slow hosts then do not delay the start. */
   readonly takesOver?: boolean;
+  /** Collector of a former standby controller, with its readings. */
   readonly collector?: Collector;
+  /** Maximum number of parallel migrations in the cluster. Hosts and links have their own limits. */
   readonly maxMoves: number;
+  /** If absent, the balance is only planned on request. */
   readonly balance?: BalanceSettings;
+  /** If absent, hosts enter and leave standby only on request. */
   readonly power?: PowerConfig;
   /** If absent, VMs of a failed host are not restarted. */
   readonly failover?: FailoverConfig;
+  /** If absent, disks move only on request. */
   readonly storage?: StorageSettings;
   readonly updates?: Partial<UpdateConfig>;
   /** Receivers and load thresholds of alarms. If absent, alarms are only listed on request. */

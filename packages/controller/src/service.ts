@@ -342,7 +342,7 @@ export class Service implements ControlPlane {
     this.#pumpPlans();
   }
 
-  /** Running migrations may finish until `timeout` aborts, then they are cancelled if possible. */
+  /** Stops the service. Running migrations may finish until `timeout` aborts, then they are cancelled if possible. */
   async stop(timeout: AbortSignal): Promise<void> {
     await this.#lifecycle.stop(timeout);
   }

@@ -38,6 +38,7 @@ export interface FixedCase {
   readonly killPoints: readonly KillPoint[];
   /** State of the guest before and after the move. Default: running. */
   readonly guest?: IdleGuest;
+  /** Writes reports with the wrong host, to test the invariants. */
   readonly lies?: boolean;
   /** The journal loses the snapshots and checkpoints that a migration carries, to test the invariants. */
   readonly forgets?: boolean;
@@ -94,6 +95,7 @@ class Run {
     return { ...run, seen: Object.fromEntries(this.#seen) };
   }
 
+  /** Runs one controller after another until all kill points are used and everything is settled. */
   async #lead(first: OpenStore, onSuccessor: (store: OpenStore) => void): Promise<void> {
     const never = new AbortController().signal;
     let store = first;
@@ -139,6 +141,7 @@ class Run {
     }
   }
 
+  /** Ends the wait for a kill point when no work is left. */
   async #whenIdle(store: OpenStore, process: SimulatedProcess, idle: AbortController): Promise<void> {
     while (process.isAlive) {
       await process.world.clock.sleep(limits.simulatedAskMs, new AbortController().signal);
@@ -379,9 +382,13 @@ class Run {
   }
 }
 
+/** Options of every move. The move of a VM that already moves is queued. */
 const usual = { mode: "auto", handover: false, priority: 0, queue: true, allowOffline: true } as const;
 
-/** The report is written after the last state, because disks and definitions are checked in between. */
+/**
+ * True if all work has ended and has its report. The report is written after the last state, because disks and
+ * definitions are checked in between.
+ */
 const isAllFinished = async ({ journal, intents, disks }: OpenStore): Promise<boolean> =>
   (await disks.unfinishedMoves()).length === 0 &&
   (await intents.hostRecords()).every(({ evacuation }) => evacuation?.state !== "running") &&
@@ -404,6 +411,7 @@ async function isBeforeCopy(service: Service, id: MoveId): Promise<boolean> {
   return phase === "queued" || phase === "preparing";
 }
 
+/** The source fails during the copy, and long enough for requests to fail. */
 const sourceDiesAfterMs = 300;
 const sourceIsDeadMs = 20_000;
 

@@ -23,6 +23,7 @@ const scenarios: Readonly<Record<string, (seed: number) => Promise<CrashRun>>> =
 export const scenarioNames: readonly string[] = Object.keys(scenarios);
 
 export interface CrashRuns {
+  /** Contains the run only if a single seed was requested. */
   readonly runs: readonly CrashRun[];
   readonly seeds: number;
   readonly violations: readonly { readonly seed: number; readonly law: string; readonly message: string }[];

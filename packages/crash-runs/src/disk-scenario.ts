@@ -98,6 +98,7 @@ export function drawDiskScenario(random: SeededRandom): DiskScenario {
       })),
       ...oneSwitch(hosts, 1e9),
       vms,
+      // Some copies find their target full.
       poolBytes: { fast: random.next() < 0.2 ? 3e9 : 1e13 },
     },
     moves,

@@ -1,3 +1,4 @@
+/** Draws clusters with failing hosts from a seed, including their power controls, faults and times. */
 import { oneSwitch, SeededRandom } from "@trunkline/simulator";
 import type { ClusterSpec, HostSpec, LeaseSpec, VmSpec } from "@trunkline/simulator";
 import { paths } from "./power-scenario.ts";
@@ -19,6 +20,7 @@ export interface FailoverFault {
    * state.
    */
   readonly controller?: "says-off" | "silent";
+  /** The host also loses the storage of its lease. */
   readonly losesLease?: boolean;
 }
 

@@ -230,11 +230,13 @@ class Run {
   }
 }
 
+/** True if the host is awake, or if the change failed for a reason that an operator has to check. */
 const isSettled = ({ phase, lastExit, why }: HostStandby): boolean =>
   phase === "awake" ||
   (phase === "lost" && lastExit?.outcome === "failed") ||
   (phase === "turning-off" && why !== null);
 
+/** The controller runs until all faults have ended and is then killed. */
 const untilFaultsEnd: KillPoint = { kind: "time", afterMs: Infinity };
 
 const never = new AbortController().signal;

@@ -1,3 +1,4 @@
+/** Draws clusters with sleeping hosts from a seed, including power controls, roles of hosts and earlier wake tests. */
 import { emptyFabric } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
 import { neverSlept } from "@trunkline/scheduler";

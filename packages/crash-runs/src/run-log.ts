@@ -12,6 +12,7 @@ export interface CrashRun {
   readonly violations: readonly { readonly law: string; readonly message: string }[];
   readonly hits: readonly Hit[];
   readonly lives: number;
+  /** Occurrences of each possible kill point in the first process. */
   readonly seen: Readonly<Record<string, number>>;
   readonly moves: number;
   readonly outcomes: Readonly<Record<string, number>>;

@@ -183,6 +183,7 @@ class Run {
     return this.#scenario.options.atOnce ?? 1;
   }
 
+  /** Faults begin with the installation of their host. */
   #inject(name: string): void {
     const fault = this.#scenario.faults.get(name);
     const packages = this.#cluster.packages(name);

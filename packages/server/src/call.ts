@@ -1,3 +1,4 @@
+/** Input and output of request handlers, derived from the table of operations. */
 import type { Readable } from "node:stream";
 import type { FastifyReply } from "fastify";
 import type { OperationId, Operations, ReadInputOf, ReplyOf } from "@trunkline/api";

@@ -2,6 +2,7 @@ import { carries } from "@trunkline/fabric";
 import type { PortVlans } from "@trunkline/fabric";
 import type { ValueChange } from "@trunkline/model";
 
+/** Compares the fields of `after` with those of `before`, and names them by `prefix` and their path. */
 export function changesOf(before: object, after: object, prefix = ""): readonly ValueChange[] {
   const old = new Map<string, unknown>(Object.entries(before));
   return Object.entries(after).flatMap(([name, value]: [string, unknown]) => {

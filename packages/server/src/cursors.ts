@@ -5,6 +5,7 @@ export function cursorOf(place: readonly (string | number | null)[]): string {
   return Buffer.from(JSON.stringify(place), "utf8").toString("base64url");
 }
 
+/** @throws request.invalid */
 export function placeOf<S extends z.ZodType>(cursor: string, schema: S): z.output<S> {
   const { data, success } = schema.safeParse(parsed(cursor));
   if (success) return data;

@@ -27,6 +27,7 @@ export interface EventFilter {
 
 export interface FoundEvents {
   readonly events: readonly LoggedEvent[];
+  /** Events before this number were not searched. Null if the search is complete. */
   readonly before: number | null;
 }
 

@@ -51,11 +51,13 @@ export const httpLimits = {
    * Interval of comments in the event stream. They keep proxies from closing an idle stream and reveal lost clients.
    */
   heartbeatMs: 15_000,
+  /** Delay before a disconnected or rejected client should try again. */
   eventRetryS: 5,
   /** Maximum number of open consoles. Each console has its own connection to a host. */
   consoles: 100,
   /** Maximum unsent data for a browser: some pictures of a large screen. */
   consoleUnsentBytes: 64 * 1024 * 1024,
+  /** Maximum size of a message from a browser, such as pasted text. */
   socketMessageBytes: 1024 * 1024,
   rateWindowMs: 60_000,
   /** Maximum age of a forwarded request. Allows for small clock differences. */

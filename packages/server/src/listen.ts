@@ -7,9 +7,11 @@ import { TrunklineError, messageOf } from "@trunkline/model";
 
 export interface ListenSpec {
   readonly host: string;
+  /** Port 0 selects a free port. */
   readonly port: number;
 }
 
+/** @throws listen.refused */
 export async function listen(app: FastifyInstance, { host, port }: ListenSpec): Promise<string> {
   const isSecure = app.server instanceof TlsServer;
   if (!isSecure && !(await isLoopback(host)))

@@ -96,7 +96,9 @@ function open(value: unknown): unknown {
   return Object.fromEntries(fields.map(([key, field]) => [key, open(field)]));
 }
 
-/** Schemas of requests have names that end with `Input`. */
+/**
+ * Allows additional fields in the schemas of answers. Schemas of requests, whose names end with `Input`, stay strict.
+ */
 function withOpenAnswers<T extends object>(document: T): T {
   const { components }: { readonly components?: { schemas?: Record<string, unknown> } } = document;
   if (components?.schemas !== undefined)

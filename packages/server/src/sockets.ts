@@ -17,6 +17,7 @@ export interface SocketAnswer {
 }
 
 export interface Sockets {
+  /** @throws request.invalid */
   readonly refuseOthers: (request: IncomingMessage) => void;
   readonly changeOver: (request: IncomingMessage, answer: SocketAnswer) => void;
 }

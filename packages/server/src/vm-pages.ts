@@ -28,6 +28,7 @@ export interface VmPage {
 type SortValue = string | number | null;
 type Place = readonly [value: SortValue, id: string, host: string];
 
+/** @throws request.invalid */
 export function vmPage(snapshot: Snapshot, sources: VmSources, query: Settled<VmListQuery>): VmPage {
   const { sort, order, limit, cursor } = query;
   const after = cursor === undefined ? undefined : placeIn(cursor, sort, order);

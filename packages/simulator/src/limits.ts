@@ -6,6 +6,7 @@ export const limits = {
   timers: 1_000_000,
   /** One day. Node.js fires timers of more than 24.8 days at once. */
   timerMs: 86_400_000,
+  /** Recorded violations and lines of history. A run that breaks a rule usually breaks it often. */
   violations: 100,
   historyLines: 64,
   devicesVisited: 10_000,
@@ -50,9 +51,12 @@ export const pace = {
   watchdogMs: 50_000,
   /** Time until the kernel writes a renamed file's folder to disk without a request. */
   folderSyncMs: 5_000,
+  /** Connection timeout for a host that is off. */
   connectMs: 5_000,
+  /** Answer time of management controllers, and the timeout if one does not answer. */
   powerMs: 50,
   powerDeadlineMs: 10_000,
+  /** Times for an orderly shutdown, for cutting the power, and for booting until libvirt answers. */
   shutDownMs: 15_000,
   cutMs: 1_000,
   bootMs: 90_000,

@@ -9,6 +9,7 @@ import { followTask } from "./follow-task.ts";
 
 export type BatchBody = InputOf<"batches.create">["body"];
 
+/** @param begin requests the batch. null: there is nothing to follow. */
 export async function followBatch<Begun extends Batch | null>(
   client: Client,
   begin: () => Promise<Begun>,

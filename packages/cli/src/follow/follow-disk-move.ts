@@ -7,6 +7,7 @@ import type { MovePrinter } from "../output/progress.ts";
 import { followTask } from "./follow-task.ts";
 
 const limits = {
+  /** Time to wait for an unknown result, because a restart of libvirt takes a few seconds. */
   unsettledMs: 60_000,
   unsettledPollMs: 2_000,
 } as const;

@@ -5,6 +5,7 @@ import { note } from "../output/print.ts";
 import { updateEventText } from "../output/update-text.ts";
 import { followTask } from "./follow-task.ts";
 
+/** Returns when the run no longer changes without an operator. */
 export async function followUpdates(
   client: Client,
   begin: () => Promise<UpdateRun>,

@@ -5,6 +5,7 @@
 import type { Acknowledgement, Alarm, AlarmRecord } from "@trunkline/model";
 import type { AlarmNotification, AlarmSender } from "@trunkline/ports";
 
+/** Drops a record if its alarm is over and was never sent. */
 export function recordsAfter(
   before: readonly AlarmRecord[],
   seen: readonly Alarm[],

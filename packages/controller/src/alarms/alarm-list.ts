@@ -1,3 +1,4 @@
+/** Collects the current alarms. If a source cannot be read, that is an alarm as well. */
 import { checkFabric, indexFabric } from "@trunkline/fabric";
 import { messageOf } from "@trunkline/model";
 import type { Alarm, HostName, LoadSample } from "@trunkline/model";
@@ -9,6 +10,7 @@ import { sharedLimits } from "@trunkline/ports";
 
 const limits = {
   alarmMoves: 1_000,
+  /** Maximum age of the cached network faults. */
   alarmNetworkMs: 30_000,
 } as const;
 

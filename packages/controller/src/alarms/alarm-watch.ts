@@ -55,6 +55,7 @@ export class AlarmWatch {
     });
   }
 
+  /** @throws alarm.unknown */
   async acknowledge(id: string, by: string, comment: string, signal: AbortSignal): Promise<Alarm> {
     return await this.#oneByOne(async () => {
       const { store, clock } = this.#options;

@@ -23,6 +23,7 @@ import type {
 import type { StoppedByDisk } from "../plane/storage-plane.ts";
 
 const limits = {
+  /** Number of load samples for the average: five minutes. */
   alarmLoadSamples: 20,
   /** A pool that is full within this time needs attention, even if it has more free space than the threshold. */
   fullSoonMs: 7 * 86_400_000,
@@ -109,6 +110,7 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
   return [...found.map(named), ...(sources.ofManagers ?? [])].toSorted((one, other) => rank(one) - rank(other));
 }
 
+/** Returns the only alarms of a controller that does not lead. */
 export const storeAlarms = (trouble: StoreProblem | undefined): readonly Alarm[] => failedStore(trouble).map(named);
 
 const named = ({ of, ...alarm }: Untitled): Alarm => ({ id: `${alarm.kind}:${of}`, ...alarm });
@@ -120,7 +122,7 @@ function failedStore(trouble: StoreProblem | undefined): readonly Untitled[] {
   return [{ ...critical("store-failed", machine), title, why, since }];
 }
 
-/** Silent hosts have their own alarm. */
+/** Returns alarms about failover that would not work. Skips silent hosts, which have their own alarm. */
 function weakFailover({ failover, snapshot }: AlarmSources): readonly Untitled[] {
   if (failover === undefined || failover.automation === "off") return [];
   const up = new Set(snapshot.hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));
@@ -181,6 +183,7 @@ function movedVms({ snapshot, moves }: AlarmSources): readonly Untitled[] {
   });
 }
 
+/** Only the newest disk move of each disk counts. */
 function movedDisks({ snapshot, diskMoves }: AlarmSources): readonly Untitled[] {
   const newest = new Map<string, JournalDiskMove>();
   for (const move of diskMoves) {

@@ -8,6 +8,7 @@ import type { StoreProblem } from "./find-alarms.ts";
 
 const limits = {
   storePollMs: 10_000,
+  /** Minimum free space on the disk of the store. */
   storeRoomBytes: 1024 ** 2,
 } as const;
 

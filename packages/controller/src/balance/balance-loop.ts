@@ -100,6 +100,7 @@ export class BalanceLoop implements BalancePlane {
     );
   }
 
+  /** @param rules replaces the current rules. */
   async planWith(rules: readonly Rule[], spec: BalanceSpec, signal: AbortSignal): Promise<BalancePlan> {
     return await this.#planOf(spec, signal, { rules });
   }

@@ -1,3 +1,4 @@
+/** Logs how a second threshold would change the balance, without moving VMs. */
 import { planDifference } from "@trunkline/scheduler";
 import type { BalanceThreshold, Recommendation } from "@trunkline/model";
 import type { ServiceLog } from "@trunkline/ports";
@@ -12,6 +13,7 @@ export class BalanceShadow {
     this.#log = log;
   }
 
+  /** @param made actual migrations; empty with manual balancing. */
   compare(made: readonly Recommendation[], wouldMake: readonly Recommendation[]): void {
     const { missing, added } = planDifference(made, wouldMake);
     const lines = [

@@ -7,7 +7,7 @@ import { tryRead } from "../concurrency/try-read.ts";
 
 const limits = {
   vmsPerHost: 16,
-  /** With fewer requests between two readings, a single slow one would decide. */
+  /** Minimum number of disk requests between two readings. With fewer, a single slow one would decide. */
   minRequests: 20,
 } as const;
 

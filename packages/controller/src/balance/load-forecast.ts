@@ -4,7 +4,7 @@ import type { LoadHistory } from "@trunkline/ports";
 import { withExpectedLoads } from "@trunkline/scheduler";
 import type { ExpectedLoads } from "@trunkline/scheduler";
 
-/** Stored loads are averages of 15 minutes. */
+/** Interval between reads of the stored loads, which are averages of 15 minutes. */
 const readIntervalMs = 900_000;
 
 export class LoadForecast {

@@ -1,3 +1,4 @@
+/** Runs a periodic task for each host that answers, with limited parallelism. */
 import type { HostName, HostObservation, Snapshot } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
 

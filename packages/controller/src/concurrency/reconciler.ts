@@ -1,3 +1,4 @@
+/** Runs steps for each key, one at a time, until nothing is left to do. */
 import { setMaxListeners } from "node:events";
 import type { Clock } from "@trunkline/ports";
 import { controllerLimits } from "../limits.ts";

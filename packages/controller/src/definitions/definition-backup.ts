@@ -22,6 +22,7 @@ import { vmLimits } from "./limits.ts";
 import { sharedLimits } from "@trunkline/ports";
 
 const limits = {
+  /** Interval between attempts to read definitions until the first VM is observed. */
   definitionFirstMs: 5_000,
   /** Delay between an event and the next read. The snapshot shows the VM's new host by then. */
   definitionEventMs: 1_000,
@@ -42,7 +43,9 @@ export class DefinitionBackup {
   readonly second: SecondDefinitions;
   /** VMs whose last query failed. The next round reads them last. */
   readonly #silent = new Set<VmId>();
+  /** VMs whose definition this process has read. Earlier changes may have been missed. */
   readonly #read = new Set<VmId>();
+  /** VMs whose definition must be read again, with the number of the last event from each host. */
   readonly #changed = new Map<VmId, ReadonlyMap<HostName, number>>();
   #events = 0;
   readonly #recorded = new Set<VmId>();

@@ -27,6 +27,7 @@ interface Found {
 
 interface Copies {
   readonly vm: VmId;
+  /** Host that runs the VM or has its newest definition. */
   readonly place: HostName;
   readonly host: HostName;
 }
@@ -58,6 +59,7 @@ export class SecondDefinitions {
     return [...this.#found.values()].flatMap(({ definition, sinceMs }) => (sinceMs <= beforeMs ? [definition] : []));
   }
 
+  /** @param homeOf host with the newest definition of a stopped VM. */
   async round(
     { vms, hosts }: Pick<Snapshot, "hosts" | "vms">,
     homeOf: (vm: VmId) => HostName | undefined,

@@ -1,3 +1,4 @@
+/** Finds the physical network cards of a host and those below a given device. Pure. */
 import type { HostNetwork, NetworkDevice } from "@trunkline/model";
 
 /**

@@ -17,6 +17,7 @@ interface Reading {
 
 const readings = new WeakMap<World, Map<HostName, Reading>>();
 
+/** Failed reads are not cached. */
 export async function networkOfHost(world: World, host: HostName, signal: AbortSignal): Promise<Known<HostNetwork>> {
   const known = readings.get(world) ?? new Map<HostName, Reading>();
   readings.set(world, known);

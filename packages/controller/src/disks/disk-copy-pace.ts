@@ -10,6 +10,7 @@ interface Reading extends DiskFlushes {
 
 const firstShare = 0.75;
 
+/** Sets the rate of a disk copy, so that the guest's own writes stay fast. */
 export class DiskCopyPace {
   readonly #world: World;
   readonly #request: Pick<DiskMoveRequest, "host" | "vm" | "disk" | "plan">;

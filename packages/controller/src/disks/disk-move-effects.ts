@@ -130,7 +130,10 @@ export class DiskEffects {
     return { kind: "proved", sight: await this.#observe(), note: null };
   }
 
-  /** Somebody may have switched the VM to the new image, or to a third one. */
+  /**
+   * Cleans up after a disk move that did not complete. Somebody may have switched the VM to the new image, or to a
+   * third one.
+   */
   async #clean(removes: boolean): Promise<void> {
     const { request } = this.#options;
     const { to, from } = request.plan;
@@ -145,6 +148,7 @@ export class DiskEffects {
     await this.#leave(to, usedPath);
   }
 
+  /** @throws host.failed if a VM uses the image. */
   async #remove(path: string, signal: AbortSignal): Promise<void> {
     const users = (await this.#host.imagesInUse(signal, basename(path))).filter(({ images }) =>
       images.some((image) => "path" in image && image.path === path),
@@ -205,6 +209,7 @@ export class DiskEffects {
     return await diskHostOf(world, host).diskPlaces(request.vm, request.disk, this.#deadline());
   }
 
+  /** Returns another host that runs the VM, for example after a failover. */
   #presentHost(): HostName | undefined {
     const { snapshot, request } = this.#options;
     return snapshot().vms.find(

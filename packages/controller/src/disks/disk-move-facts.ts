@@ -44,6 +44,7 @@ export async function gatherDiskFacts(
   };
 }
 
+/** Returns undefined if the host does not report snapshots one by one. */
 async function snapshotsOf(
   hypervisor: Hypervisor,
   vm: VmId,
@@ -68,6 +69,7 @@ async function roomIn(
     if (!size.known) throw new TrunklineError("host.failed", size.why);
     return { neededBytes: capacityBytes, fullBytes: capacityBytes, availableBytes: size.value, promisedBytes: 0 };
   }
+  // Refreshes the pool, because other programs use it as well.
   const current = to.kind === "file" ? await world.hypervisor(host).roomFor(to.path, signal) : undefined;
   const freeBytes = current?.availableBytes ?? pool.availableBytes;
   const others = pool.volumes.filter(({ path }) => path !== from.path);
@@ -99,7 +101,7 @@ async function contentOf(
   if (user !== undefined) return known(`a disk of ${user.name} on ${user.host}`);
   const [silent] = users.unasked;
   if (silent !== undefined) return unknown(`${silent.host}: ${silent.why}`);
-  // Unused devices have no signature of a partition table, file system, volume group or encryption.
+  // Reads the signature of a partition table, file system, volume group or encryption. An unused device has none.
   const kinds = (await world.storage(host)?.signatures(to.path, signal)) ?? unknown(noShell);
   if (!kinds.known) return kinds;
   return known(kinds.value.length === 0 ? null : `data (${kinds.value.join(", ")})`);

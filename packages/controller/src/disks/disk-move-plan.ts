@@ -14,12 +14,14 @@ export interface DiskMoveBody {
 
 export interface DiskMoveTarget {
   readonly plan: DiskMovePlan;
+  /** Image that the next start of the VM uses. */
   readonly storedPath: string | undefined;
   readonly pools: readonly StoragePoolReading[];
 }
 
 export type DiskHost = Hypervisor & DiskJobs;
 
+/** @throws host.failed if the host does not support disk copies. */
 export function diskHostOf(world: Pick<World, "hypervisor">, host: VmObservation["host"]): DiskHost {
   const hypervisor = world.hypervisor(host);
   if (hypervisor.startDiskCopy !== undefined) return hypervisor as DiskHost;

@@ -64,6 +64,7 @@ interface Running {
 }
 
 export class DiskMoveQueue implements OtherWork {
+  /** Sent when a disk move was requested or has ended, because other work may then start. */
   readonly changed = new Signal<void>();
   readonly #options: DiskMoveQueueOptions;
   readonly #waiting = new Map<MoveId, Waiting>();
@@ -122,6 +123,7 @@ export class DiskMoveQueue implements OtherWork {
     );
   }
 
+  /** @returns false if the disk move can no longer be cancelled. */
   async cancel(id: MoveId): Promise<boolean> {
     const waiting = this.#waiting.get(id);
     if (waiting !== undefined) {
@@ -158,6 +160,7 @@ export class DiskMoveQueue implements OtherWork {
     };
   }
 
+  /** Returns the unfinished disk move of a VM, which may also wait. */
   ofVm(vm: VmId): JournalDiskMove | undefined {
     return this.#all().find(({ request }) => request.vm === vm);
   }
@@ -170,6 +173,7 @@ export class DiskMoveQueue implements OtherWork {
     return this.#all().filter(({ request }) => request.host === host);
   }
 
+  /** Something has changed on the host, or the host answers again. */
   heard(host: HostName): void {
     for (const { move, run } of this.#running.values()) if (move.request.host === host) run?.wake();
   }

@@ -13,6 +13,7 @@ import { DiskWriteWatch } from "./disk-write-watch.ts";
 
 export interface DiskMoveRunOptions extends Omit<DiskEffectsOptions, "request" | "copies" | "isSwitchOrdered"> {
   readonly move: JournalDiskMove;
+  /** Absent if another process began the disk move. */
   readonly judged?: JudgedDiskMove;
   readonly onProgress: (progress: DiskCopyProgress) => void;
 }
@@ -50,6 +51,7 @@ export class DiskMoveRun {
     return true;
   }
 
+  /** Queries the host at once, because something has changed there. */
   wake(): void {
     this.#effects.wake();
   }

@@ -21,6 +21,7 @@ export class DiskRoomWatch {
     this.#request = request;
   }
 
+  /** Queries the host every few seconds. Returns undefined if it does not answer. */
   async observe(signal: AbortSignal): Promise<MoveFailure | undefined> {
     const { host, plan } = this.#request;
     const nowMs = this.#world.clock.nowMs();

@@ -1,3 +1,4 @@
+/** Reads the storage pools of a host, and which of them share a file system or folder with other pools. */
 import { basename } from "node:path";
 import type { FolderProof, HostName, ImageObservation } from "@trunkline/model";
 import type { StoragePoolReading, World } from "@trunkline/ports";
@@ -5,8 +6,10 @@ import { identifyFiles } from "../facts/identify-files.ts";
 
 export interface HostPool extends Pick<StoragePoolReading, "name" | "type" | "path" | "isActive"> {
   readonly host: HostName;
+  /** Undefined: the host did not report it. */
   readonly capacityBytes: number | undefined;
   readonly freeBytes: number | undefined;
+  /** Identifies the file system or volume group. Equal on all hosts that share it. */
   readonly space: string;
   /** Folder in `space`. Equal on all hosts that share it. */
   readonly folder: string;

@@ -11,6 +11,7 @@ export interface HostStorages {
   readonly silent: readonly SilentHost[];
 }
 
+/** Never rejects because a host fails or does not answer. */
 export async function readStorage(
   world: World,
   { hosts }: Pick<Snapshot, "hosts">,

@@ -114,6 +114,7 @@ async function isSameContent(
   return old !== undefined && old === current;
 }
 
+/** Asks each host once for all leftovers. */
 export function askedOnce(world: World, leftovers: readonly DiskLeftover[]): AskForImages {
   const names = [...new Set(leftovers.map(({ path }) => basename(path)))];
   const answers = new Map<string, Promise<readonly ImageUse[]>>();
@@ -125,6 +126,7 @@ export function askedOnce(world: World, leftovers: readonly DiskLeftover[]): Ask
   };
 }
 
+/** Also finds images that are layered on another image, even if no VM uses them. */
 export const askedWithLayers =
   (world: World): AskForImages =>
   async (host, signal, fileName) => {

@@ -11,6 +11,10 @@ export interface SharedPlaces {
   readonly totalMs: number;
 }
 
+/**
+ * Finds storage pools of the VM's host that the target shares, and that can take these disks.
+ * @returns undefined if a disk has no such place.
+ */
 export async function findSharedPlaces(
   context: DiskMoveContext & { readonly store: Pick<Store, "definitions"> },
   vm: VmObservation,
@@ -30,6 +34,7 @@ export async function findSharedPlaces(
   return { diskMoves, totalMs };
 }
 
+/** The pool with the most free space is the first. */
 async function sharedPools(
   { world, store }: DiskMoveContext & { readonly store: Pick<Store, "definitions"> },
   host: HostName,

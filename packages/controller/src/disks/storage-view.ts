@@ -101,6 +101,7 @@ export function viewStorage({ pools: read, disks, proofs, histories, nowMs }: St
 
 interface FoundImage extends Pick<DiskUse, "vm" | "vmName" | "host"> {
   readonly disk: SizedDisk;
+  /** Identifies the image. Equal for all VMs that use the same image. */
   readonly image: string;
   readonly pool: HostPool | undefined;
   readonly counts: Pick<DiskUse, "snapshots" | "checkpoints">;

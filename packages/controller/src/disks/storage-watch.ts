@@ -11,6 +11,7 @@ const limits = {
   storageRoundMs: 15_000,
   storagePoolsMs: 300_000,
   spaceSampleMs: 2 * 3_600_000,
+  /** Number of stored samples of used space, which cover one week. */
   spaceSamples: 85,
 } as const;
 

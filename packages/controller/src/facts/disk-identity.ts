@@ -39,7 +39,10 @@ export async function identifyDisks(
   );
 }
 
-/** The stored definition may name an older image than the one in use. A start from it would roll the VM back. */
+/**
+ * Returns why the stored definition may name an older image than the one in use. A start from that image would roll the
+ * VM back.
+ */
 function uncertaintyOf(
   stored: VmDisk,
   inUse: VmDisk | undefined,

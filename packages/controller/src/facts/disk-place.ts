@@ -1,7 +1,7 @@
 import type { ImageIdentity } from "@trunkline/migration";
 import type { ImageObservation, ImagePlace, VmDisk } from "@trunkline/model";
 
-/** The guest may write to the disk. A wrong file would roll the VM back or damage another VM. */
+/** True if the guest may write to the disk. A wrong file would then roll the VM back or damage another VM. */
 export const isWrittenTo = ({ device, isReadOnly }: Pick<VmDisk, "device" | "isReadOnly">): boolean =>
   (device === "disk" || device === "lun") && !isReadOnly;
 

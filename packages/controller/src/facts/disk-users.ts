@@ -10,6 +10,7 @@ import { noShell, sharedLimits } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
 
 export interface UsedDisk {
+  /** VM whose use does not count. */
   readonly id?: VmId;
   readonly host: HostName;
   readonly path: string;
@@ -21,6 +22,7 @@ export interface ImageUse extends Pick<VmImages, "name" | "images"> {
   readonly vm?: VmId;
 }
 
+/** Returns the images in use on a host, at least those with the file name. */
 export type AskForImages = (host: HostName, signal: AbortSignal, fileName?: string) => Promise<readonly ImageUse[]>;
 
 /** @param ask default: the images of VMs and of their stored definitions. */

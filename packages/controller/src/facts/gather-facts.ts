@@ -36,6 +36,7 @@ import { tryRead } from "../concurrency/try-read.ts";
 import type { VlanProofCache } from "./vlan-proof-cache.ts";
 
 const limits = {
+  /** Attempts to read a VM's state from a host that answers other queries. */
   observeTries: 4,
 } as const;
 

@@ -13,7 +13,10 @@ export function pathsFor({ path, kind }: HostPath): readonly string[] {
   return paths.filter((one) => one.startsWith("/"));
 }
 
-/** Firmware is part of the guest's memory, so QEMU requires the same size. */
+/**
+ * True if the file must have the same size on both hosts. QEMU requires this of firmware, which is part of the guest's
+ * memory.
+ */
 export const needsSize = ({ role }: HostPath): boolean => role === "firmware";
 
 export function findPath(file: HostPath, source: Paths, target: Paths): HostPathFound {

@@ -10,6 +10,7 @@ import { nicsToTry, tryNics } from "./vlan-proof.ts";
 import type { ProofQuestion } from "./vlan-proof.ts";
 
 const limits = {
+  /** Maximum age of a successful test for plans. */
   vlanPassedFreshMs: 10 * 60_000,
   /** Maximum age of a failed test for plans. It is short because the switch port may have been corrected. */
   vlanFailedFreshMs: 60_000,

@@ -13,6 +13,7 @@ import { whyNotStart } from "../moves/planned-verdict.ts";
 import type { Verdicts } from "../moves/planned-verdict.ts";
 
 const limits = {
+  /** Maximum age of a cached answer. */
   diskPlaceMs: 20_000,
   diskPlacesAtOnce: 16,
 } as const;
@@ -28,7 +29,7 @@ export interface DiskPlacesOptions extends StartFromBackupOptions {
   readonly vmOf: (vm: VmId) => VmObservation | undefined;
 }
 
-/** The restart queue does these checks itself, for all VMs together. */
+/** Checks that are skipped here, because the restart queue does them for all VMs together. */
 const checkedByQueue = ["memory-fits", "identity-collision", placementRule, reservationRule];
 
 export class DiskPlaces {

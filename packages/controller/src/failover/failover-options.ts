@@ -32,5 +32,6 @@ export interface FailoverOptions {
   /** Stopped copies of VMs that belong to another host. */
   readonly second: Pick<SecondDefinitions, "all" | "notAutostarted">;
   readonly startVerdicts: () => Verdicts;
+  /** True if the controller put the host to sleep, or is suspending or waking it. */
   readonly isOffByOrder: (host: HostName) => boolean;
 }

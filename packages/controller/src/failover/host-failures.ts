@@ -143,7 +143,10 @@ export class HostFailures {
     if (config.automation === "automatic") this.#networks.observe(snapshot(), signal);
   }
 
-  /** Other hosts need these addresses to ping a silent host without a migration address in the inventory. */
+  /**
+   * Reads the addresses of a host. Other hosts need them to ping it when it is silent and the inventory has no
+   * migration address.
+   */
   async #learnNetwork(host: HostName, signal: AbortSignal): Promise<void> {
     const { world } = this.#options;
     const isNamed = world.inventory.hosts.some(

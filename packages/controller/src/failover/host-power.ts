@@ -24,7 +24,9 @@ export interface PowerProblem {
 
 export interface PowerEvidence {
   readonly power: HostPower;
+  /** Source of the state, or the reason why it is unknown. */
   readonly why: string;
+  /** True if a power control has reported the state, not only libvirt. */
   readonly isReported: boolean;
   readonly problem?: string;
 }

@@ -84,7 +84,7 @@ function copyThatCounts(
   return paused ?? copies.find(atHome) ?? copies.find(({ host }) => failing.has(host)) ?? copies[0];
 }
 
-/** A paused guest also has its memory on the host. */
+/** True for running and paused guests, because both have their memory on the host. */
 export const ran = ({ power }: Pick<LastSeenVm, "power">): boolean => power === "running" || power === "paused";
 
 const seenOf = (vm: VmObservation, before: LastSeenVm | undefined): LastSeenVm => ({

@@ -14,11 +14,14 @@ import type { HostLeases, LeaseWorld } from "./host-leases.ts";
 import type { LeaseReading } from "./read-lease.ts";
 
 const limits = {
-  /** A lease must be released within 80 s of its last renewal. */
+  /**
+   * Interval between checks for an outage of the lease storage. A lease must be released within 80 s of its last
+   * renewal.
+   */
   outagePollMs: 5_000,
   /** Hosts that are asked in each round. If a third of all hosts fails, one of them is among these. */
   sampledHosts: 16,
-  /** A command to release the lease may arrive this late. */
+  /** Minimum time that a lease counts as released, because the command to release it may arrive this late. */
   leastReleasedMs: 30_000,
   joinAgainMs: 20_000,
 } as const;

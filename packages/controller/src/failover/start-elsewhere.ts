@@ -138,6 +138,7 @@ const refused = (why: string): RestartStatus["outcome"] => ({ why, isLocked: fal
 export const isLeftByMove = ({ power, reason }: Pick<VmObservation, "power" | "reason">): boolean =>
   power === "paused" && reason === "migration";
 
+/** @returns `unknown` if the failed host may run the VM. */
 async function copyOnFailedHost(
   { world, isOffNow, seen }: VmRestartsOptions,
   { vm, from }: VmRestart,

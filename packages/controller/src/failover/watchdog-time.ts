@@ -19,7 +19,10 @@ const timeoutsUntilReset: ReadonlyMap<string, number> = new Map([
   [softdog, 1],
 ]);
 
-/** The host writes once a second during a trial, and the last writes may be lost. */
+/**
+ * Margin that is added to the time that a trial measured. The host writes once a second during a trial, and the last
+ * writes may be lost.
+ */
 const trialMarginS = 5;
 /** A trial of a known driver may exceed the expected time by this much, because timers and records are inexact. */
 const trialToleranceS = 2;

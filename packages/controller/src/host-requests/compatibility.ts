@@ -30,7 +30,10 @@ export async function compatibilityOf(
 
 type JudgedVm = readonly [vm: Pick<VmObservation, "name">, checks: MoveVerdict["checks"]];
 
-/** A rule that warns for one VM and blocks another gives two obstacles. */
+/**
+ * Groups the obstacles of all VMs by check and severity. A check that warns for one VM and blocks another is listed
+ * twice.
+ */
 export function obstaclesOf(judged: readonly JudgedVm[]): readonly Obstacle[] {
   const found = new Map<string, Obstacle>();
   for (const [{ name }, checks] of judged)

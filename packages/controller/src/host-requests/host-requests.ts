@@ -1,3 +1,4 @@
+/** Requests of operators that concern one host: add and remove, maintenance, quarantine, standby. */
 import type {
   Batch,
   Evacuation,
@@ -36,6 +37,7 @@ export interface HostRequestsOptions {
   readonly returns: VmReturns;
   readonly updates: UpdateController;
   readonly cutOff: CutOffHosts;
+  /** Signal that aborts when the controller stops. */
   readonly stopSignal: AbortSignal;
 }
 

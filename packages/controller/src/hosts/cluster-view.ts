@@ -73,6 +73,7 @@ export class ClusterView implements ClusterPlane {
     );
   }
 
+  /** Resolves after every host was surveyed once. */
   async observe(signal: AbortSignal): Promise<void> {
     if (this.#options.isReadOnly) await this.refresh(signal);
     else this.requireReady();

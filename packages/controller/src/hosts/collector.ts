@@ -18,6 +18,7 @@ import { snapshotOf, unasked } from "./snapshot-builder.ts";
 import type { HostReading } from "./snapshot-builder.ts";
 import type { CollectorStats } from "../metrics/collector-stats.ts";
 
+/** Measures how long it takes to survey every host once, in any order. */
 class Rounds {
   readonly #missing = new Set<string>();
   #beganMs = 0;
@@ -42,12 +43,14 @@ class Rounds {
 }
 
 const limits = {
+  /** Minimum time after which a slow survey gives up its slot. */
   slotMs: 2_000,
   /** The slot timeout is at least this multiple of the average survey duration. */
   slotTimes: 4,
   /** Weight of the moving average of survey durations: one new survey counts 1/8. */
   slotAnswers: 8,
   housekeepingMs: 500,
+  /** The first surveys after a start are spread over this time. */
   firstQuestionsMs: 1_000,
 } as const;
 
@@ -56,8 +59,13 @@ export interface CollectorOptions {
   readonly intervalMs: number;
   /** Must not throw. */
   readonly onEvents: (events: readonly ClusterEvent[]) => void;
+  /** Called for each libvirt event of a host. Must not throw. */
   readonly onHostEvent?: (host: HostName, event: HypervisorEvent) => void;
   readonly intents: OperatorIntents;
+  /**
+   * Links of the network. Returns the same array until the network is read again, and undefined before the first
+   * reading.
+   */
   readonly links?: () => readonly NetworkLink[] | undefined;
   readonly limits?: Partial<CollectorLimits>;
 }
@@ -117,6 +125,7 @@ export class Collector {
     this.#options = { ...this.#options, onEvents: () => undefined };
   }
 
+  /** Starts periodic surveys. Before this call, hosts are surveyed only on request. */
   start(): void {
     this.#isStarted = true;
     for (const observer of this.#observers.values()) this.#startObserver(observer);
@@ -261,6 +270,7 @@ export class Collector {
   }
 }
 
+/** Compares only the fields that surveys use. */
 function isSameHost(now: InventoryHost | undefined, before: InventoryHost): boolean {
   return (["uri", "memoryMiB", "cpuThreads", "cpuSpeed"] as const).every((field) => now?.[field] === before[field]);
 }

@@ -1,9 +1,12 @@
+/** Polls guests for their IP addresses, which are used to find VMs. */
 import type { HostName, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { askHosts, silentLast } from "../facts/ask-hosts.ts";
 
 const limits = {
+  /** Interval between polls for missing or outdated addresses. */
   addressRoundMs: 30_000,
+  /** Interval between polls until the first host has answered. */
   addressFirstMs: 1_000,
   addressCacheMs: 900_000,
   addressHostsAtOnce: 8,

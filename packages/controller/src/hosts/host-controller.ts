@@ -23,6 +23,7 @@ export class HostController {
   /** Hosts are added one at a time, so that two requests for the same host cannot both succeed. */
   #lastCall: Promise<unknown> = Promise.resolve();
   readonly #identities = new Map<HostName, HostIdentity>();
+  /** Pairs of hosts that have the same UUID but are different machines. */
   readonly #different = new Set<string>();
 
   constructor(options: HostControllerOptions) {
@@ -150,6 +151,7 @@ export class HostController {
     return await world.identify({ ...host, name }, bounded);
   }
 
+  /** If the host does not answer, returns its last observed identity. */
   async #identityOf(name: HostName, signal: AbortSignal): Promise<HostIdentity> {
     const host = this.#options.world.inventory.hosts.find((known) => known.name === name);
     const { hostname = name, hostUuid = "" } = this.observationOf(name).figures ?? {};

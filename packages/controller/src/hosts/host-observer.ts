@@ -14,13 +14,17 @@ import type { HostReading } from "./snapshot-builder.ts";
 import { sharedLimits } from "@trunkline/ports";
 
 const limits = {
+  /** Timeout to subscribe to the events of a host before its survey. */
   watchMs: 2_000,
   /** From this interval on, the second surveys of all hosts are spread over the whole interval. */
   longIntervalMs: 15_000,
+  /** Random variation, as a share of the interval. */
   intervalSpreadRatio: 0.1,
   /** Time to gather events before a survey. Changes by other tools must show within two seconds. */
   eventGatherMs: 100,
+  /** Maximum time to gather events if surveys are slow. */
   eventGatherMaxMs: 500,
+  /** First retry delay for a silent host. It doubles up to `silentRetryMaxMs`. */
   silentRetryFirstMs: 1_000,
   silentRetryDoublings: 10,
   silentRetryMaxMs: 15_000,
@@ -29,8 +33,10 @@ const limits = {
 export interface HostObserverOptions {
   readonly world: World;
   readonly intervalMs: number;
+  /** Survey timeout. */
   readonly deadlines: Deadlines;
   readonly slots: Slots;
+  /** Called after each survey, successful or not. Must not throw. */
   readonly onReading: (before: HostReading, after: HostReading) => void;
   /** Must not throw. */
   readonly onEvent?: (host: HostName, event: HypervisorEvent) => void;
@@ -301,6 +307,7 @@ class Question {
   }
 }
 
+/** Compares only the fields that the next survey reuses. */
 const isAsKnown = (vms: readonly VmSummary[], known: ReadonlyMap<VmId, VmSummary>): boolean =>
   vms.length === known.size &&
   vms.every(({ id, name, memoryMiB, macs, persistent }) => {

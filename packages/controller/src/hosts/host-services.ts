@@ -14,6 +14,7 @@ import { vmsWithMemory } from "../state/vms-with-memory.ts";
 const limits = {
   servicesAgeMs: 600_000,
   servicesAskedAtOnce: 8,
+  /** Maximum time that a plan waits for all answers. */
   servicesPlanMs: 20_000,
 } as const;
 
@@ -42,6 +43,7 @@ export class HostServicesReader {
     );
   }
 
+  /** Returns after `limits.servicesPlanMs` at the latest. */
   async refresh(hosts: readonly HostName[], signal: AbortSignal): Promise<void> {
     const { clock } = this.#world;
     const oldestMs = clock.nowMs() - limits.servicesAgeMs;

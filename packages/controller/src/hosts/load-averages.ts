@@ -23,6 +23,7 @@ export class LoadAverages {
     this.#onFailure = onFailure;
   }
 
+  /** The first sample of a new slot writes the averages of the previous one. */
   async add(snapshot: Snapshot): Promise<void> {
     const { slotMs } = loadGrains.day;
     const startMs = Math.floor(Date.parse(snapshot.takenAt) / slotMs) * slotMs;

@@ -62,6 +62,7 @@ class VmLoads {
 }
 
 const limits = {
+  /** Interval between samples. */
   loadSampleMs: 15_000,
 } as const;
 
@@ -111,6 +112,7 @@ export function hostSampleOf(
   };
 }
 
+/** Null if no value is known. 0 for a host without VMs. */
 function sumOf(values: readonly (number | null)[]): number | null {
   const known = values.filter((value) => value !== null);
   return values.length > 0 && known.length === 0 ? null : known.reduce((sum, value) => sum + value, 0);

@@ -15,6 +15,7 @@ import { controllerLimits } from "../limits.ts";
 export interface PeerPings {
   /** Messages that each prove that the host is alive. */
   readonly signs: readonly string[];
+  /** Number of hosts that could send pings, whether answered or not. */
   readonly witnesses: number;
   /** Reason why no host could send a ping. Null if at least one could. */
   readonly whyBlind: string | null;

@@ -15,7 +15,10 @@ export function hostWithSameController(
     ?.name;
 }
 
-/** The same address behind a different `via` may be another controller. */
+/**
+ * Returns a key that identifies the management controller. The same address behind a different `via` may be another
+ * controller.
+ */
 function controllerOf(access: PowerAccess): string | undefined {
   if (access.method === "ipmi") return JSON.stringify([access.via, access.address.toLowerCase(), access.port ?? 623]);
   // A chassis manager has one address for several systems.

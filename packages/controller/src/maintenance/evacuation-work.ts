@@ -8,7 +8,10 @@ import type { VmPlane } from "../plane/vm-plane.ts";
 
 const limits = {
   requestMs: 30_000,
-  /** Guests may ignore the first request to shut down, and a host may need time before a start. */
+  /**
+   * Interval at which shutdowns and starts are repeated. Guests may ignore the first request to shut down, and a host
+   * may need time before a start.
+   */
   repeatMs: 30_000,
   starts: 3,
   shutdownMs: 300_000,
@@ -21,6 +24,7 @@ export interface EvacuationWorkOptions {
   readonly requestDiskMove: DiskMovePlane["request"];
   readonly diskMoveOf: (vm: VmId) => JournalDiskMove | undefined;
   readonly power: VmPlane["power"];
+  /** Aborted when the controller stops. */
   readonly stopSignal: AbortSignal;
 }
 
@@ -115,6 +119,7 @@ export class EvacuationWork {
         await power(vm, { action: "start" }, actor, this.#deadline());
         return;
       } catch (error) {
+        // The guest may still be shutting down.
         if (world.clock.nowMs() < endMs) await world.clock.sleep(limits.repeatMs, stopSignal).catch(() => undefined);
         else {
           const isRunning = error instanceof TrunklineError && error.code === "vm.running";

@@ -1,8 +1,9 @@
+/** Progress of several migrations, weighted by the memory of their VMs. Pure. */
 import type { Batch, Evacuation, MoveId, PlanProgress, Snapshot, VmId } from "@trunkline/model";
 import type { TransferProgress } from "@trunkline/ports";
 
 const limits = {
-  /** Earlier estimates of the remaining time would be too inaccurate. */
+  /** Time and progress after which the remaining time is estimated. Earlier estimates would be too inaccurate. */
   estimateAfterMs: 5_000,
   estimateAfterRatio: 0.05,
 } as const;
@@ -40,6 +41,7 @@ export function planProgress({ vms, snapshot, progressOf, elapsedMs }: ProgressI
     const progress = one.state !== "open" || one.move === null ? null : progressOf(one.move);
     return sum + weightOf(one) * (one.state === "open" ? copied(progress) : 1);
   }, 0);
+  // A VM that moves through an intermediate host has two entries.
   const left = new Set(vms.flatMap(({ vm, state }) => (state === "moved" ? [] : [vm])));
   const count = new Set(vms.map(({ vm }) => vm)).size;
   const ratio = all === 0 ? 0 : done / all;

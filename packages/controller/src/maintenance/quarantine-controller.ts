@@ -1,3 +1,6 @@
+/**
+ * Quarantines unreliable hosts, on request or after repeated connection losses. The balance then moves their VMs away.
+ */
 import { quarantineHold, withHold, withoutHold } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
 import type { HostName, HostReach, Quarantine, Snapshot } from "@trunkline/model";
@@ -6,8 +9,10 @@ import type { BalanceLoop } from "../balance/balance-loop.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
 
 const limits = {
+  /** Number of connection losses within `quarantineWindowMs` that lead to a quarantine. */
   quarantineLosses: 3,
   quarantineWindowMs: 3_600_000,
+  /** Duration of an automatic quarantine after the last connection loss. */
   quarantineMs: 21_600_000,
 } as const;
 
@@ -31,6 +36,7 @@ export class QuarantineController {
     this.#options = options;
   }
 
+  /** @param reason null ends the quarantine. */
   async change(host: HostName, reason: string | null, actor: string): Promise<void> {
     const { world } = this.#options;
     world.hypervisor(host);

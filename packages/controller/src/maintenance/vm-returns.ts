@@ -1,3 +1,4 @@
+/** Moves VMs back to a host after its maintenance. The batch has the checks and the queue of every other migration. */
 import { returnableVms } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
 import type { AwayVm, Batch, HostName, MaintenanceVms, MovedDisk, PlanProgress } from "@trunkline/model";

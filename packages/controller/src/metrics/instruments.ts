@@ -34,7 +34,9 @@ export const httpMethods: ReadonlySet<string> = new Set(["GET", "HEAD", "POST", 
 /** Migrations take seconds to hours. Pauses and client outages take milliseconds to half a minute. */
 const moveSeconds = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1_800, 3_600, 7_200];
 const pauseSeconds = [0.01, 0.02, 0.05, 0.1, 0.2, 0.3, 0.5, 1, 2, 5, 10, 30];
+/** Histogram buckets for the size of migrations: 16 MiB to 4 TiB, each four times the previous one. */
 const moveBytes = Array.from({ length: 10 }, (_, power) => 16 * 1024 ** 2 * 4 ** power);
+/** Histogram buckets for predicted values divided by measured values. */
 const ratios = [0.25, 0.5, 0.67, 0.8, 0.9, 1.1, 1.25, 1.5, 2, 4];
 const callSeconds = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 15];
 const writeSeconds = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.5, 1, 5];

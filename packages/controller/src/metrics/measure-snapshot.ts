@@ -24,6 +24,7 @@ export function measureSnapshot(
   instruments.snapshotTime.set(Date.parse(snapshot.takenAt) / msPerSecond);
 }
 
+/** Prefers current observations, then the running copy of a migrating VM. */
 function eachOnce(observations: readonly VmObservation[]): readonly VmObservation[] {
   const rank = (vm: VmObservation): number => (vm.isLastSeen ? 0 : 2) + (vm.power === "running" ? 1 : 0);
   const byId = new Map<string, VmObservation>();

@@ -22,6 +22,7 @@ export interface MetricsOptions {
 
 export interface AnsweredRequest {
   readonly method: string;
+  /** Route template such as `/api/v1/vms/:id`. Undefined if no route matched. */
   readonly route: string | undefined;
   readonly status: number;
   readonly seconds: number;
@@ -45,6 +46,7 @@ export class ServiceMetrics {
     return await this.#register.metrics();
   }
 
+  /** Records a finished migration. Not called for previews. */
   moveReported(report: MoveReport): void {
     measureMove(this.#instruments, report);
   }

@@ -118,6 +118,7 @@ export class BatchController implements BatchPlane {
     return await this.find(id);
   }
 
+  /** @throws batch.unknown. */
   async find(id: BatchId): Promise<Batch> {
     const batch = this.#running.get(id) ?? (await this.#options.store.intents.findBatch(id));
     if (batch !== undefined) return batch;

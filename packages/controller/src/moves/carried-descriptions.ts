@@ -36,7 +36,7 @@ export async function noteDescriptions(
 ): Promise<HeldDescriptions | undefined> {
   const host = world.hypervisor(source);
   const deadline = world.clock.deadline(moveLimits.descriptionsMs);
-  // An earlier migration may not have restored all descriptions yet.
+  // Includes the snapshots and checkpoints that an earlier migration of this VM has not restored yet.
   const earlier = (await journal.carried()).filter((one) => one.vm === vm);
   // Descriptions of an earlier migration may have been restored after the checks of this one.
   const now = await host.describeVm(vm, deadline);
@@ -165,7 +165,10 @@ interface Failed<Item> {
   readonly isRefused: boolean;
 }
 
-/** An earlier process may have restored some of them before it died. @returns the items that could not be added. */
+/**
+ * Adds the snapshots or checkpoints that the host lacks. An earlier process may have restored some before it died.
+ * Returns those that could not be added.
+ */
 async function addMissing<Item extends { readonly name: string }>(
   wanted: readonly Item[],
   host: {

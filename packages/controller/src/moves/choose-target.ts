@@ -24,6 +24,7 @@ import { moveVerdicts } from "./planned-verdict.ts";
 import type { VerdictOptions } from "./planned-verdict.ts";
 
 const limits = {
+  /** Number of candidate hosts that are checked in parallel when the request names no target. */
   targetsAskedAtOnce: 8,
 } as const;
 
@@ -119,6 +120,7 @@ const bestFirst = (one: Judged, other: Judged): number =>
   Number(isFull(one)) - Number(isFull(other)) ||
   cost(one) - cost(other);
 
+/** Load of the host's scarcer resource, memory or CPU, after the VM's arrival. */
 const fullness = ({ cpuRatio, candidate }: Judged): number => Math.max(candidate.memoryRatio, cpuRatio ?? 0);
 
 /** A host without reserve is chosen only if every other host is full, too. */

@@ -50,6 +50,7 @@ export interface ExecuteOptions {
   readonly signal: AbortSignal;
 }
 
+/** The move has not begun and is due again after this time. */
 export interface Postponed {
   readonly postponedMs: number;
   readonly why: string;
@@ -90,6 +91,7 @@ export async function endBeforeTransfer(journal: Journal, event: MoveEvent, repo
   return report;
 }
 
+/** @returns null if the VM is off. */
 export const runningOn = ({ vms }: Snapshot, { vm, source }: MoveRequest): HostName | null =>
   vms.some((copy) => copy.id === vm && copy.host === source && copy.power !== "shutoff") ? source : null;
 
@@ -147,6 +149,7 @@ async function judge(options: ExecuteOptions): Promise<JudgedMove | MoveReport |
   return await endBeforeTransfer(journal, { kind: "refused", failure: report.failure }, report);
 }
 
+/** Confirms the VM's host and state, since the VM may have been migrated by hand. Refreshes all hosts if the snapshot is outdated. */
 async function find({ world, snapshot, refreshHosts, request, signal }: ExecuteOptions): Promise<VmObservation> {
   const known = copyToMove(snapshot(), request);
   const domainState = await world.hypervisor(known.host).domainState(request.vm, signal);

@@ -6,7 +6,10 @@ import { carries, indexFabric } from "@trunkline/fabric";
 import type { Fabric, FabricIndex } from "@trunkline/fabric";
 import type { HostName, VmDescription } from "@trunkline/model";
 
-/** A description can be wrong, so no host is left out if fewer others remain. */
+/**
+ * Minimum number of hosts that must remain when hosts without the VM's VLANs are skipped, because the description of
+ * the network can be wrong.
+ */
 const remainingHosts = 8;
 
 export class HostsWithoutVlans {

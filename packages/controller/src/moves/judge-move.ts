@@ -1,3 +1,4 @@
+/** Checks and predicts one move from facts about both hosts, the network and the guest's dirty rate. Changes nothing. */
 import { setMaxListeners } from "node:events";
 import { acceptBlocks, checkMove, firstSampleMs, memoryTraffic, networkImpact, olderQemu } from "@trunkline/migration";
 import { HostReservations, RuleIndex, whyHeld } from "@trunkline/scheduler";
@@ -162,6 +163,7 @@ const noWrites: DirtySample = { overMs: 1_000, bytes: 0 };
 
 const lowCpuRatio = 0.5;
 
+/** Saves the chosen migration address. If the inventory defines exactly one, it is read when the move starts. */
 function networkOf({ hosts }: Inventory, target: HostName, facts: MoveFacts): { readonly targetAddress?: string } {
   const { targetAddress } = facts.migrationNetwork;
   const declared = hosts.find(({ name }) => name === target)?.migration;

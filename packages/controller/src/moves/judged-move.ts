@@ -41,6 +41,7 @@ export interface MoveContext {
   readonly rates: RateOffers;
   readonly shareBps?: number;
   readonly policy?: AutomationPolicy;
+  /** Switch state shared by all moves of a plan; absent: read for this move. */
   readonly planView?: PlanView;
   /** True if the move starts right after its checks; absent for previews and plans. */
   readonly begins?: boolean;

@@ -2,6 +2,7 @@ import type { CheckResult, MoveReport } from "@trunkline/model";
 import type { JournalMove } from "@trunkline/ports";
 import type { MoveEnd } from "@trunkline/scheduler";
 
+/** @returns null while the move is unfinished or its result is unknown. */
 export function endOf({ report, changedAt }: JournalMove): MoveEnd | null {
   if (report === null || report.outcome === "unsettled") return null;
   const { outcome, reached, evidence } = report;

@@ -45,6 +45,7 @@ import type { TaskLog } from "../state/task-log.ts";
 const limits = {
   /** Maximum number of waiting moves. A longer queue indicates a client error. */
   waitingMoves: 10_000,
+  /** Retry delay for a move that had not begun when the store failed. */
   storeRetryMs: 5_000,
 } as const;
 
@@ -61,6 +62,7 @@ export interface MoveQueueOptions {
   readonly moveEvents: MoveEvents;
   readonly taskLog: TaskLog;
   readonly unfinished: UnfinishedMoves;
+  /** Running batches. A move of a batch waits in cases in which a single move is refused. */
   readonly batches: RunningBatches;
   readonly policy?: AutomationPolicy;
   readonly otherWork: OtherWork;
@@ -140,7 +142,10 @@ export class MoveQueue {
     this.pump();
   }
 
-  /** The journal may contain moves of other clusters, and a command must not take over the service's queue. */
+  /**
+   * True if this process is responsible for the move. The journal may contain moves of other clusters, and a command
+   * must not take over the service's queue.
+   */
   #isOurs({ request, state }: JournalMove, as: "service" | "command"): boolean {
     const { world } = this.#options;
     const uris = world.inventory.hosts.map((host) => host.uri);
@@ -282,6 +287,7 @@ export class MoveQueue {
     await Promise.all(this.#underWay);
   }
 
+  /** Resolves when the running moves are over or the signal aborts. */
   async drain(timeout: AbortSignal): Promise<void> {
     this.#admits = false;
     const isOut = new Promise<void>((resolve) => {

@@ -12,6 +12,7 @@ export type RequestWorld = Pick<World, "inventory" | "random" | "managedClusters
 
 type PlacedMove = MoveSpec & { readonly target: HostName };
 
+/** Who requests a move. The priority comes from the options of the move. */
 export type Requester = Omit<Asked, "priority">;
 
 /** @throws host.unknown, vm.unknown, vm.ambiguous, usage.invalid. */

@@ -28,6 +28,7 @@ export interface MoveRequestsOptions {
   readonly taskLog: TaskLog;
   readonly context: () => VerdictOptions;
   readonly outlivesProcess: boolean;
+  /** Aborts when the controller stops. */
   readonly stopSignal: AbortSignal;
 }
 
@@ -129,6 +130,7 @@ export class MoveRequests implements MovePlane {
     return await requestWithTarget({ ...context(), arrivals: this.unfinished.all() }, spec, asked, signal);
   }
 
+  /** @throws move.unsettled. */
   #refuseUnsettled(vm: VmId): void {
     for (const { request, state } of this.unfinished.interrupted.values()) {
       if (request.vm !== vm || state.phase !== "reconciling") continue;

@@ -1,3 +1,4 @@
+/** Plans the moves of a batch or an evacuation with the checks of the hosts that they involve. Changes nothing. */
 import { batchImpact } from "@trunkline/migration";
 import { unknownsOf } from "@trunkline/model";
 import type { CheckResult, MoveOptions, MoveOrigin, PlannedMove, Snapshot, Unknown } from "@trunkline/model";

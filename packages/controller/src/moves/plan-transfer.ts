@@ -23,6 +23,7 @@ const limits = {
   dirtyRateTimes: 3,
   historyRows: 100,
   historyMoves: 5,
+  /** Finished moves between two hosts, of any VM, from which their pace is estimated. */
   paceMoves: 20,
   /** From this predicted duration on, the measurements of the dirty rate add less than a fifth. */
   knownCopyMs: 45_000,

@@ -22,6 +22,7 @@ export type ReportInput = {
   readonly checks: readonly CheckResult[];
   readonly predicted: Prediction | null;
   readonly network?: NetworkReport;
+  /** A string is the reason why frames were not handed over. Undefined: not requested. */
   readonly handedOver?: HandoverFigures | string | undefined;
   /** Results of the work after the transfer: left disk files, restored snapshots. */
   readonly after?: readonly CheckResult[];

@@ -47,6 +47,7 @@ class Mailbox<T> {
   }
 }
 
+/** Why Trunkline cancelled the move: its deadline passed, its copy did not converge, or the target received no more data. */
 export type AutoCancelReason = "deadline" | "endless" | "stalled";
 
 export interface MoveRun {
@@ -69,6 +70,7 @@ export interface RunOptions {
   readonly journal: Journal;
   readonly request: MoveRequest;
   readonly verification: Promise<Verification> | undefined;
+  /** The VM's definition before the move; absent if another process started the move. */
   readonly before?: DefinitionBefore;
   /** Forwards frames to the target during the switch-over. The caller removes the hand-over after the move. */
   readonly handover: FrameHandover | undefined;
@@ -191,7 +193,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
   }
 }
 
-/** Cancelling post-copy would destroy the copy with the newer memory. */
+/** True if the move may be in post-copy. Cancelling it then would destroy the copy with the newer memory. */
 const mayBeInPostCopy = (state: MoveState): boolean => "postCopy" in state && state.postCopy === true;
 
 /** @returns false if the move ended first or has no deadline. Settling an interrupted move has no deadline. */

@@ -1,6 +1,7 @@
 import type { DiskCopy, TransferFigures } from "@trunkline/model";
 import type { TransferProgress } from "@trunkline/ports";
 
+/** Bytes that the migration has sent, including copied disks. */
 export const sentBytes = ({ memorySentBytes, disks }: TransferProgress): number =>
   memorySentBytes + (disks === undefined ? 0 : disks.totalBytes - disks.remainingBytes);
 

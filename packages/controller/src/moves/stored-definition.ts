@@ -94,7 +94,7 @@ function comparison(
   return [{ rule: "stored-definition", subject: vmName, severity: "warn", message, fix }];
 }
 
-/** Groups of settings are XML, which is too long for a message. */
+/** Formats a setting for a message. Groups of settings are XML, which is too long to show. */
 const shown = (value: string | undefined): string =>
   value === undefined ? "absent" : value.startsWith("<") ? "other" : `"${value}"`;
 

@@ -16,6 +16,7 @@ import type { HostReadings } from "./read-hosts.ts";
 import { placedNics } from "./vm-endpoints.ts";
 import type { PlacedNic } from "./vm-endpoints.ts";
 
+/** Current host of each VM by name, and the measured load of links. */
 export interface Placements extends Pick<ReadonlyMap<string, string>, "get"> {
   readonly loadOf?: LoadOfLink | undefined;
 }
@@ -175,6 +176,7 @@ function linksOf(
   });
 }
 
+/** Adds segments that the document lacks, with the VLAN names of the switches. */
 function segmentsOf(
   document: Fabric,
   inventory: Inventory,

@@ -1,3 +1,4 @@
+/** Converts data from switches to observations, which are compared with the fabric document. */
 import type { FabricDevice, MacEntrySeen, PortSeen } from "@trunkline/fabric";
 import type { MacEntry } from "@trunkline/ports";
 

@@ -32,6 +32,7 @@ export class NetworkLoop {
     this.#meter = new PortMeter(world);
   }
 
+  /** Links of the network. Returns the same array until the next reading, and undefined before the first one. */
   get links(): readonly NetworkLink[] | undefined {
     return this.#links;
   }

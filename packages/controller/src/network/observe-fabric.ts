@@ -1,3 +1,4 @@
+/** Reads ports and MAC tables of the switches, and LLDP neighbours of the hosts on request. */
 import type { Observation } from "@trunkline/fabric";
 import { messageOf } from "@trunkline/model";
 import type { World } from "@trunkline/ports";

@@ -16,6 +16,7 @@ interface DeviceLoads {
   readonly loads: readonly PortLoad[];
 }
 
+/** @returns undefined if neither end of the link has a known load. */
 export type LoadOfLink = (link: Pick<InventoryLink, "a" | "b">) => MeasuredLoad | undefined;
 
 export class PortMeter {

@@ -1,3 +1,4 @@
+/** Finds switches that are neighbours of known ones but not in the inventory. Pure. */
 import { deviceNamed, endName, portNamed } from "@trunkline/fabric";
 import type { Fabric, FabricEnd } from "@trunkline/fabric";
 import type { SwitchStatus } from "@trunkline/model";

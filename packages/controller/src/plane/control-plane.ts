@@ -82,6 +82,7 @@ export interface MoveSpec extends MoveOptions {
   readonly id?: MoveId;
   /** Name or UUID. */
   readonly vm: string;
+  /** Target host. If absent, placement selects a host. */
   readonly target?: HostName;
   /** True if the request waits for other migrations of the VM. Otherwise it is rejected while one is pending. */
   readonly queue?: boolean;
@@ -100,6 +101,7 @@ export interface BatchSpec {
   readonly moves: readonly BatchMoveSpec[];
   readonly onFailure: OnFailure;
   readonly options: MoveOptions;
+  /** Disks that only a VM's host has are copied with the VM. */
   readonly copiesDisks?: boolean;
 }
 
@@ -157,6 +159,7 @@ export interface MoveView extends JournalMove, MoveQueueStatus {}
 export interface HostPlansPlane {
   compatibility(host: HostName, other: HostName, signal: AbortSignal): Promise<HostCompatibility>;
   failover(host: HostName, signal: AbortSignal): Promise<FailoverPlan>;
+  /** @throws host.unknown. */
   standby(host: HostName, action: StandbyPreview["action"], signal: AbortSignal): Promise<StandbyPreview>;
 }
 
@@ -174,6 +177,7 @@ export interface PoolPlane {
     actor: string,
     signal: AbortSignal,
   ): Promise<PoolStatus>;
+  /** @throws pool.unknown, vm.unknown, store.failed. */
   release(name: string, vm: string, actor: string): Promise<PoolStatus>;
 }
 
@@ -224,6 +228,7 @@ export interface MovePlane {
    * store.failed.
    */
   request(spec: MoveSpec, actor: string, signal?: AbortSignal): Promise<MoveView>;
+  /** Changes nothing. */
   preview(spec: MoveSpec, signal: AbortSignal): Promise<MovePreview>;
   /** @throws move.unknown, move.too-late. */
   cancel(id: MoveId, actor: string): Promise<MoveView>;
@@ -231,9 +236,12 @@ export interface MovePlane {
   setPriority(id: MoveId, priority: number, actor: string): Promise<MoveView>;
   /** Maximum rate in bits per second. @throws move.unknown, move.too-late. */
   limitRate(id: MoveId, maxRateBps: number, actor: string): Promise<MoveView>;
+  /** @throws move.unknown. */
   find(id: MoveId): Promise<MoveView>;
   page(page: MovePage): Promise<readonly MoveView[]>;
+  /** Compares predictions with results. Omits migrations without a prediction. */
   accuracy(of: Pick<MovePage, "vm" | "host">): Promise<Accuracy>;
+  /** @throws move.unknown. */
   transitions(id: MoveId): Promise<readonly Transition[]>;
 }
 
@@ -244,6 +252,7 @@ export interface BatchPlane {
   request(spec: BatchSpec, actor: string, signal: AbortSignal): Promise<Batch>;
   /** Running migrations finish if they cannot be cancelled. @throws batch.unknown, batch.over. */
   cancel(id: BatchId, actor: string): Promise<Batch>;
+  /** @throws batch.unknown. */
   find(id: BatchId): Promise<Batch>;
   /** Newest first. */
   list(limit: number): Promise<readonly Batch[]>;
@@ -256,12 +265,14 @@ export interface BulkPlane {
   request(spec: BulkSpec, actor: string): Promise<BulkTask>;
   /** VMs whose action has begun are not interrupted, except for queued migrations. @throws bulk.unknown, bulk.over. */
   cancel(id: string, actor: string): Promise<BulkTask>;
+  /** @throws bulk.unknown. */
   find(id: string): Promise<BulkTask>;
   /** Newest first. */
   list(limit: number): Promise<readonly BulkTask[]>;
 }
 
 export interface BalancePlane {
+  /** Changes nothing. */
   plan(spec: BalanceSpec, signal: AbortSignal): Promise<BalancePlan>;
 }
 
@@ -271,6 +282,7 @@ export interface RulePlane {
   preview(spec: RuleSpec, signal: AbortSignal): Promise<RulePreview>;
   /** @throws rule.exists, rule.invalid, vm.unknown, vm.ambiguous, host.unknown, store.failed. */
   add(spec: RuleSpec, actor: string): Promise<RuleStatus>;
+  /** @throws rule.unknown, store.failed. */
   setEnabled(name: string, isEnabled: boolean, actor: string): Promise<RuleStatus>;
   /** @throws rule.unknown, store.failed. */
   remove(name: string, actor: string): Promise<void>;
@@ -279,6 +291,7 @@ export interface RulePlane {
 export type NewHost = Omit<InventoryHost, "name"> & { readonly name?: HostName };
 
 export interface HostPlane {
+  /** @throws host.unknown. */
   profile(host: HostName, signal: AbortSignal): Promise<HostProfile>;
   /** Refreshes the package lists of the host, and installs nothing. @throws host.unknown, host.unreachable, host.failed. */
   updates(host: HostName, signal: AbortSignal): Promise<HostUpdates>;
@@ -299,6 +312,7 @@ export interface HostPlane {
    * @throws host.unknown, host.in-maintenance, host.in-quarantine, batch.refused if no VM passes its checks.
    */
   returnVms(host: HostName, actor: string, signal: AbortSignal): Promise<Batch | null>;
+  /** @throws host.unknown. */
   maintenanceVms(host: HostName): Promise<MaintenanceVms>;
   evacuation(host: HostName): Promise<Evacuation | undefined>;
   /** @param reason null ends the quarantine. @throws host.unknown, store.failed. */
@@ -308,6 +322,7 @@ export interface HostPlane {
   cutOff(): readonly CutOffHost[];
 
   planPower(signal: AbortSignal): Promise<PowerOverview>;
+  /** @throws host.unknown. */
   standby(host: HostName): Promise<HostStandby>;
   /**
    * Starts the change and returns immediately.

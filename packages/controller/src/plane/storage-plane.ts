@@ -21,6 +21,7 @@ export interface StoppedByDisk {
 }
 
 export interface StoragePlane {
+  /** Reads all hosts. The fullest pool is the first. */
   pools(signal: AbortSignal): Promise<StoragePoolList>;
   /** Reads all hosts. */
   disks(signal: AbortSignal): Promise<DiskUseList>;

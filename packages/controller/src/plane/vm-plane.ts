@@ -34,6 +34,7 @@ export interface VmPlane {
   addresses(): ReadonlyMap<VmId, readonly string[]>;
   /** Searches hosts and switches for the guest and adds it to `addresses`. Takes seconds. */
   lookUpAddress(address: string, signal: AbortSignal): Promise<void>;
+  /** @throws vm.unknown, host.unreachable, host.failed. */
   details(vm: VmId, signal: AbortSignal): Promise<VmDetails>;
   /** Changes nothing. @throws the errors of a start, except host.failed. */
   planStart(vm: VmId, host: HostName | undefined, signal: AbortSignal): Promise<StartPlan>;

@@ -1,3 +1,4 @@
+/** Measures the energy that hosts use and that standby saves. Hosts without a power reading use a linear model. */
 import { countText } from "@trunkline/model";
 import { wattsOf } from "@trunkline/scheduler";
 import type { PowerFigures } from "@trunkline/scheduler";

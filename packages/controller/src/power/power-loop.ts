@@ -108,6 +108,7 @@ export class PowerLoop {
     return { plan, energy: this.energy(), hosts: intents.standbys.all().filter(({ host }) => known.has(host)) };
   }
 
+  /** Returns the reason why this host must stay awake, or null. */
   async against(host: HostName): Promise<string | null> {
     return this.#options.isKeptOn(host) ? "hosts are being updated" : whyNotWithout(await this.#input(), host);
   }

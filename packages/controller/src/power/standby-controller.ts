@@ -43,6 +43,7 @@ export interface StandbyControllerOptions {
 
 interface PowerPlanner {
   readonly services: HostServicesReader;
+  /** Why the host must stay on; null: it may sleep. */
   readonly against: (host: HostName) => Promise<string | null>;
   readonly rested: (host: HostName) => void;
   readonly wakeMs: (host: HostName) => number;
@@ -147,6 +148,7 @@ export class StandbyController {
     return standby;
   }
 
+  /** Wakes a host or cancels its standby. Idempotent. */
   async wake(host: HostName, by: string, parent?: string): Promise<HostStandby> {
     const before = this.known(host);
     const seen = this.#options.snapshot().hosts.find(({ name }) => name === host);

@@ -57,6 +57,7 @@ export class PoolController implements PoolPlane {
     });
   }
 
+  /** VMs in the request leave their previous pool. */
   async assign(
     name: string,
     vms: readonly string[],

@@ -97,6 +97,7 @@ export class RuleController implements RulePlane {
     const others = after.filter((one) => one.rule !== rule && before.get(one.rule) !== one.state);
     const status = after.find((one) => one.rule === rule);
     assert(status !== undefined, "a rule has a status");
+    // Lowest balance level that applies rules of this kind.
     const wanted = { threshold: spec.level === "must" ? 1 : 2, maxMoves: limits.ruleMoves } as const;
     const { balance } = this.#options;
     const plan = await balance.planWith(this.#withImported(rules), wanted, signal);

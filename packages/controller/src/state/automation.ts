@@ -4,6 +4,7 @@ import type { ClusterEventWriter } from "./cluster-event-writer.ts";
 import type { AutomationPlane } from "../plane/control-plane.ts";
 import type { CurrentIntents } from "./current-intents.ts";
 
+/** Pauses and resumes all moves that no operator has requested. */
 export class AutomationSwitch implements AutomationPlane {
   readonly #intents: CurrentIntents;
   readonly #eventWriter: ClusterEventWriter;

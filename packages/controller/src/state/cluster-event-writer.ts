@@ -7,6 +7,7 @@ import type { Clock, EventLog, ServiceLog } from "@trunkline/ports";
 import { Signal } from "../concurrency/signal.ts";
 
 const limits = {
+  /** Minimum time between two writes. Events in between are written together. */
   eventBatchPauseMs: 50,
 } as const;
 

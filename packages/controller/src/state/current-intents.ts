@@ -86,6 +86,7 @@ export class CurrentIntents implements OperatorIntents {
     return this.hosts.stateOf(host);
   }
 
+  /** @throws host.in-maintenance, host.in-quarantine. */
   refuseArrival(name: HostName): void {
     refuseHeld({ name, ...this.stateOf(name) });
   }

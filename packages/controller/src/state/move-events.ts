@@ -1,3 +1,4 @@
+/** Writes the events of moves to the event log. Errors are logged and never end a move. */
 import { messageOf } from "@trunkline/model";
 import type { ClusterEvent, MoveId, MoveReport, MoveRequest } from "@trunkline/model";
 import type { DiskCopyProgress, EventLog, TransferProgress, World } from "@trunkline/ports";

@@ -24,6 +24,7 @@ export class Records<Key extends string, Value> {
     this.#sorted = undefined;
   }
 
+  /** Returns the records sorted by key. Returns the same array until a record changes. */
   all(): readonly Value[] {
     this.#sorted ??= [...this.#byKey].toSorted(([one], [other]) => (one < other ? -1 : 1)).map(([, value]) => value);
     return this.#sorted;

@@ -11,6 +11,7 @@ export class RunningBatches extends Map<BatchId, Batch> {
     return [...this.values()].some(({ steps }) => steps.some(({ move }) => move === id));
   }
 
+  /** Returns the waiting and running moves of all batches. */
   planned(): readonly Arrival[] {
     const steps = [...this.values()].flatMap((batch) => batch.steps);
     return steps.flatMap(({ vm, target, state }) =>

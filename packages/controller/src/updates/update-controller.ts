@@ -476,6 +476,7 @@ export class UpdateController implements UpdatePlane {
       hook,
       hasOrdered: this.#ordered.has(host),
       batch,
+      // The host is asked for its running VMs last, so that this is the newest information.
       running: isBusy && !isFailing ? await vmsHeldBy(world, unfinished, host, signal) : null,
     };
   }
@@ -648,7 +649,10 @@ export class UpdateController implements UpdatePlane {
     await maintenance.emptyForUpdate(host, actor, lastChoices, taskId("update", run.id));
   }
 
-  /** VMs on a silent host cannot return, and would be left out. A short loss of the connection must not cause this. */
+  /**
+   * True while the update waits for a silent host. VMs on it cannot return and would be left out, which a short loss of
+   * the connection must not cause.
+   */
   async #awaitsSilentHost({ host, since }: UpdatedHost): Promise<boolean> {
     const { refreshHosts, snapshot, intents } = this.#options;
     if (Date.parse(this.#now()) - Date.parse(since) >= limits.silenceMs) return false;

@@ -17,6 +17,7 @@ export class UpdateHooks {
     this.#world = world;
   }
 
+  /** @param command empty: there is no command. */
   async ask(command: readonly string[], host: HostName, signal: AbortSignal): Promise<HookAnswer> {
     const { localMachine, clock } = this.#world;
     if (command.length === 0) return { kind: "passed" };

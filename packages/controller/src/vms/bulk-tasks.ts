@@ -47,6 +47,7 @@ import type { AfterStep } from "../concurrency/reconciler.ts";
 
 const limits = {
   paceMoves: 50,
+  /** Maximum time of one power action, including the search for a host. */
   powerActionMs: 120_000,
   /** Pause between two steps, so that one write stores the results of several VMs. */
   gatherMs: 100,
@@ -315,6 +316,7 @@ const reached: Readonly<Record<Exclude<BulkTask["action"], "migrate">, ErrorCode
 
 const uuid = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
+/** @throws vm.unknown, vm.ambiguous. */
 function idsOf(names: readonly string[], { vms }: Snapshot): readonly VmId[] {
   const byName = names.every((name) => uuid.test(name)) ? undefined : grouped(vms, ({ name }) => name);
   return names.map((name) => {

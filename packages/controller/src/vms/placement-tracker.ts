@@ -26,6 +26,7 @@ const limits = {
   sameStartMs: 120_000,
   /** Interval between queries for start times. Each host is asked once, and again after it was unreachable. */
   startTimesMs: 30_000,
+  /** Interval until the first host has answered. */
   firstStartTimesMs: 1_000,
   hostsAtOnce: 8,
 } as const;
@@ -217,5 +218,8 @@ export class PlacementTracker {
   }
 }
 
-/** A start by Trunkline is also reported as an event of the host, before or after. */
+/**
+ * True if two placements are the same start. A start by Trunkline is also reported as an event of the host, before or
+ * after.
+ */
 const isOne = (latest: VmPlacement, { cause }: Place): boolean => latest.cause === "outside" || cause === "outside";

@@ -448,6 +448,7 @@ function refusalOf(answer: Exclude<StartAnswer, { readonly kind: "start" }>, vm:
   }
 }
 
+/** Reads the details of a VM. Failed queries leave their fields empty. */
 async function gatherVmDetails(hypervisor: Hypervisor, vm: VmId, signal: AbortSignal): Promise<VmDetails | undefined> {
   const description = await hypervisor.describeVm(vm, signal);
   if (description === undefined) return undefined;

@@ -1,5 +1,5 @@
-import { defined } from "@trunkline/model";
 /** Thresholds of the findings, with defaults and their sources. Callers may override each value. */
+import { defined } from "@trunkline/model";
 
 export interface FindingPolicy {
   /** Share of the capacity, in one direction, above which a link counts as full. */

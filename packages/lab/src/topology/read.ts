@@ -1,5 +1,5 @@
-import { countText } from "@trunkline/model";
 /** Reads a topology document. Reports all errors at once, each with path, line, column and a hint. */
+import { countText } from "@trunkline/model";
 import { LineCounter, parseDocument } from "yaml";
 import { z } from "zod";
 import { LabError } from "../lab-error.ts";

@@ -13,7 +13,7 @@ import type { BulkFailure, BulkRecord, BulkStep, VmId } from "@trunkline/model";
 
 const limits = {
   migrationsAtOnce: 32,
-  /** Starting many VMs at the same time would slow down all of them. */
+  /** Maximum number of parallel power actions. Starting many VMs at the same time would slow down all of them. */
   powerActionsAtOnce: 16,
   failures: 200,
 } as const;

@@ -14,6 +14,7 @@ export interface TokenSpec {
   readonly kind: CredentialRecord["kind"];
   readonly actor: string;
   readonly role: Role;
+  /** Lifetime of the credential. Null: it does not expire. */
   readonly livesMs: number | null;
   readonly scopes?: readonly Scope[];
 }
@@ -38,6 +39,7 @@ export function mintCredential(spec: TokenSpec, clock: Clock, random: Random): M
   };
 }
 
+/** @throws account.exists. */
 export async function addToken(
   accounts: Accounts,
   spec: Omit<TokenSpec, "kind">,

@@ -38,6 +38,7 @@ export class EventClient {
     });
   }
 
+  /** @param after last event that the client received. If undefined, the client gets only new events. */
   async begin(after: number | undefined): Promise<void> {
     const { oldest, newest } = await this.#log.range();
     if (this.#isOver) return;

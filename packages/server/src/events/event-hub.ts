@@ -56,6 +56,7 @@ export class EventHub {
     return this.#clients.size;
   }
 
+  /** @throws request.too-many, service.unavailable. */
   follow(caller: Caller, after: number | undefined): Readable {
     if (this.#isClosed) throw new TrunklineError("service.unavailable", "the service is stopping");
     const { maxClients, log, onFailure } = this.#options;

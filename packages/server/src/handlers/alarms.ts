@@ -41,7 +41,9 @@ const fieldsOf = ({ mail }: AnswerOf<"alarms.mail">): object => ({
   to: mail?.to,
 });
 
-/** The address in a configuration file may contain the password. */
+/**
+ * Separates the password from the address of a mail server, because the address in a configuration file may contain it.
+ */
 function withoutPassword(server: string): { readonly server: string; readonly password: string } {
   const url = new URL(server);
   const { password } = url;

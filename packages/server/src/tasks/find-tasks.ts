@@ -1,3 +1,4 @@
+/** Searches the event log for ended tasks and events, newest first. */
 import { setImmediate as turn } from "node:timers/promises";
 import type { Task } from "@trunkline/api";
 import type {
@@ -22,6 +23,7 @@ const limits = {
   eventsOutOfOrderMs: 60_000,
   /** Time after a task in which changes of its VM still belong to it. Hosts are polled at intervals. */
   lateEventMs: 30_000,
+  /** Maximum number of entries for ended migrations in memory. */
   endedMoves: 5_000,
 } as const;
 
@@ -39,6 +41,7 @@ export interface TaskFilter {
 
 export interface FoundTasks {
   readonly tasks: readonly Task[];
+  /** Events before this number were not searched. Null if the search is complete. */
   readonly before: number | null;
 }
 
@@ -122,6 +125,7 @@ export function matcherOf(filter: TaskFilter): (task: Task, event?: ClusterEvent
     if (actor !== undefined && task.by?.toLowerCase() !== actor) return false;
     if (object === undefined && wanted.length === 0) return true;
     const values = [...valuesOf(task), ...valuesOf(event)];
+    // The result of a migration names its hosts.
     const names = (): readonly string[] => [...values, ...task.result.toLowerCase().split(/[\s,;:]+|\.(?=\s|$)/)];
     if (object !== undefined && !names().includes(object)) return false;
     return wanted.every((word) => values.some((value) => value.includes(word)));

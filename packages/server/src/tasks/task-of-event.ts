@@ -92,6 +92,7 @@ function partOf(event: Exclude<ClusterEvent, EventOf<"move-reported">>): Part | 
       return { title: "Host connected", object };
     }
     case "maintenance":
+      // The evacuation is the entry for entering maintenance mode.
       if (event.maintenance !== "no") return undefined;
       return { title: "Exit maintenance mode", object: hostObject(event.host), ...done };
     case "rule":

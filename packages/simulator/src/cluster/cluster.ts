@@ -1,3 +1,7 @@
+/**
+ * A simulated cluster of libvirt hosts with VMs, links and switches. Tests can cause faults, and the ledger detects
+ * violations. Controllers access the cluster through `connect`.
+ */
 import { assert, defined, hostName } from "@trunkline/model";
 import type { Inventory, VmId } from "@trunkline/model";
 import type { Clock, World } from "@trunkline/ports";
@@ -210,7 +214,7 @@ export class SimulatedCluster {
     this.host(host).startDaemon();
   }
 
-  /** The daemon accepts connections but does not answer, until it is started again. */
+  /** Cuts the host off from the storage of its lease, or connects it again. */
   cutLeases(name: string, isCut: boolean): void {
     const supply = this.supply(name);
     const { lease } = supply.host;
@@ -234,6 +238,7 @@ export class SimulatedCluster {
     this.host(host).turnOn();
   }
 
+  /** Cuts the host off from all controllers, or connects it again. Its VMs continue. */
   cutManagement(host: string, isCut: boolean): void {
     this.host(host).cutManagement(isCut);
   }
@@ -249,6 +254,7 @@ export class SimulatedCluster {
     if (copy !== undefined) this.host(host).end(copy, "QEMU died", { excuse: "its QEMU died" });
   }
 
+  /** The guest hangs until it is reset. */
   hangGuest(host: string, vm: string): void {
     const copy = this.#copy(host, vm);
     if (copy !== undefined) copy.isHung = true;
@@ -266,11 +272,13 @@ export class SimulatedCluster {
     for (const peer of peers) peer.mayBeSilent();
   }
 
+  /** A silent switch answers no queries, but still forwards frames. */
   setSwitchSilent(device: string, isSilent: boolean): void {
     const found = this.#shared.network.devices.get(device);
     if (found !== undefined) found.isSilent = isSilent;
   }
 
+  /** Changes the running transfer of the VM, as an operator can with QEMU's monitor. */
   postCopy(vm: string, what: "start" | "break" | "recover"): void {
     const { id } = this.vm(vm);
     const copies = this.hosts.map((host) => host.copies.get(id));

@@ -1,3 +1,4 @@
+/** Simplest fabric: each host has one link to a single switch, which forwards all VLANs. */
 import type { ClusterSpec } from "./spec.ts";
 
 export function oneSwitch(hosts: readonly string[], rateBps: number): Pick<ClusterSpec, "switches" | "links"> {

@@ -9,6 +9,7 @@ export interface ClusterSpec {
   readonly switches?: readonly SwitchSpec[];
   readonly links?: readonly LinkSpec[];
   readonly vms: readonly VmSpec[];
+  /** Size of storage pools by name, for each host with a local pool of this name. Default: 4 TiB. */
   readonly poolBytes?: Readonly<Record<string, number>>;
   /** Fabric document of the operators, which may be wrong. */
   readonly fabric?: Fabric;
@@ -28,6 +29,7 @@ export interface LinkSpec {
   readonly a: PortRef;
   readonly b: PortRef;
   readonly rateBps: number;
+  /** Capacity according to the inventory; absent: the inventory has none. */
   readonly capacityBps?: number;
   readonly moveBudget?: { readonly moves?: number; readonly rateBps?: number };
 }

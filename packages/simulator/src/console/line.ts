@@ -1,3 +1,4 @@
+/** Consoles of a simulated VM. They close when the VM's copy ends. */
 import type { ConsoleKind } from "@trunkline/model";
 import type { VmConsoleLine } from "@trunkline/ports";
 import { RfbServer } from "./rfb.ts";

@@ -1,3 +1,5 @@
+/** Console of a simulated guest: a login that accepts every name, and a shell with a few commands. */
+
 const columns = 64;
 const lineKept = 200;
 

@@ -59,6 +59,7 @@ interface Kind {
   readonly diskGib: number;
 }
 
+/** Typical loads: web servers write little memory, databases write much. */
 const kinds: readonly Kind[] = [
   {
     name: "web",
@@ -183,6 +184,7 @@ function vmOfKind(kind: Kind, number: number, random: SeededRandom, freeMiB: Map
 const hostMemoryMiB = 98_304;
 const mibPerGib = 1_024;
 const archiveMib = 1_000 * mibPerGib;
+/** Sizes of the storage pools that all hosts share. */
 const poolGib = { san: 2_400, archive: 4_000 } as const;
 const machine = {
   pools: Object.keys(poolGib),

@@ -1,3 +1,7 @@
+/**
+ * Fabric document of the demonstration: two sites with a rack and a router each, segments that are stretched over both,
+ * and flows. The flows cross the sites when VMs move.
+ */
 import { emptyFabric } from "@trunkline/fabric";
 import type { Device, Endpoint, Fabric, Flow, Gateway, Link, Segment } from "@trunkline/fabric";
 import type { LinkSpec } from "../cluster/spec.ts";

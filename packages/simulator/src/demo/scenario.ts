@@ -1,3 +1,7 @@
+/**
+ * Small clusters for thousands of seeded runs: two to four hosts on one switch, with a few small VMs that fit on any
+ * host.
+ */
 import { SeededRandom } from "../clock/seeded-random.ts";
 import type { ClusterSpec, VmSpec } from "../cluster/spec.ts";
 

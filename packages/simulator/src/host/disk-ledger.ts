@@ -42,6 +42,7 @@ export class DiskLedger {
     this.#newest.set(image.holds, image);
   }
 
+  /** @returns true if the image contains this disk. */
   opens(live: LiveDisk, disk: string, use: Use): boolean {
     const { image } = live;
     const { vm, host, path } = use;
@@ -101,6 +102,7 @@ export class DiskLedger {
     for (const live of disks) this.#open.delete(live);
   }
 
+  /** QEMU switches a disk to a complete copy. */
   switches(live: LiveDisk, ref: DiskImageRef, image: DiskImage): void {
     const { image: old } = live;
     const use = this.#open.get(live);
@@ -134,6 +136,7 @@ export class DiskLedger {
     return this.isOpen(image) || [...this.#stored.values()].flat().some((use) => use.image === image);
   }
 
+  /** Called before an image is removed or overwritten. */
   loses(image: DiskImage, path: string): void {
     const reportViolation = ({ vm, host }: Use, why: string): void =>
       this.#ledger.violate("removed-in-use", vm.id, `${path} was removed on ${host}, but ${vm.name} ${why}`);

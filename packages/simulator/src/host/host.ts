@@ -49,6 +49,7 @@ export interface Copy {
   cpuTimeNs: number;
   cpuWaitNs: number;
   trafficBytes: number;
+  /** The guest does nothing, and its agent does not answer. */
   isHung: boolean;
 }
 
@@ -76,6 +77,7 @@ export class Host {
   readonly lease: HostLease | undefined;
   /** Called when another host asks this one through the storage to reset itself. Returns the effect of the reset. */
   onResetRequest: (() => () => void) | undefined;
+  /** The management network is cut, so libvirt and the shell cannot be reached. */
   isCutOff = false;
   cpuBusyNs = 0;
   daemonLife = 0;
@@ -119,10 +121,12 @@ export class Host {
     return this.#lost.get(vm) ?? this.copies.get(vm);
   }
 
+  /** Memory assigned to its VMs. */
   get memoryUsedMiB(): number {
     return [...this.copies.values()].reduce((sum, copy) => sum + copy.vm.memoryMiB, 0);
   }
 
+  /** Memory that its VMs really use. */
   get memoryHeldMiB(): number {
     const bytes = [...this.copies.values()].reduce((sum, copy) => sum + copy.vm.memoryInUseBytes, 0);
     return Math.ceil(bytes / bytesOf(1));
@@ -139,6 +143,7 @@ export class Host {
     this.#store({ vm, disks });
   }
 
+  /** @returns false if the host has no definition of the VM. */
   undefine(vm: Vm): boolean {
     this.shared.disks.stores(vm, this.name, undefined);
     this.#unsynced.delete(vm.id);
@@ -158,6 +163,7 @@ export class Host {
     this.shared.disks.stores(vm, this.name, new Map(images));
   }
 
+  /** True if a disk has another image with data of the same disk. */
   #hasSwitched(before: DiskRefs, after: DiskRefs): boolean {
     const holds = (ref: DiskImageRef | undefined): string | undefined =>
       ref && this.shared.storage.find(this.spec, ref.path)?.holds;
@@ -178,6 +184,7 @@ export class Host {
     return this.#definitions.get(vm.id)?.disks ?? vm.disks;
   }
 
+  /** Starts a VM that has run since the host booted, for the beginning of a simulation. */
   bootWithHost(vm: Vm): Copy {
     return this.boot(vm, this.#bootedMs);
   }
@@ -189,6 +196,7 @@ export class Host {
     return copy;
   }
 
+  /** @param copied disks whose data arrives with the VM. */
   receive(vm: Vm, transfer: HostedTransfer, copied: readonly string[] = []): Copy {
     const copy = this.#make(vm, this.#open(vm, vm.disks, copied), "incoming");
     copy.transfer = transfer;
@@ -302,6 +310,7 @@ export class Host {
     for (const peer of this.shared.peers) peer.mayBeSilent();
   }
 
+  /** Why the host cannot take the VM, as an error message of libvirt or QEMU. */
   refusal(vm: Vm, disks = vm.disks): string | undefined {
     if (this.copies.has(vm.id)) return `operation failed: domain '${vm.name}' is already active`;
     for (const { bridge } of vm.nics)
@@ -315,6 +324,7 @@ export class Host {
     return undefined;
   }
 
+  /** The dead daemon loses its state and the migrations that it controlled. */
   #loseDaemon(): void {
     this.#held.length = 0;
     this.daemonLife += 1;

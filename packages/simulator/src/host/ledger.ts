@@ -124,6 +124,7 @@ export class Ledger {
     return this.#account(vm).history;
   }
 
+  /** Advances the counters of running copies and of the disk by the time since the last call. */
   #settle(account: Account): void {
     const now = this.#nowMs();
     for (const copy of account.copies.keys()) {

@@ -8,6 +8,7 @@ import type { Ledger } from "./ledger.ts";
 import type { Storage } from "./storage.ts";
 import type { Vm } from "./vm.ts";
 
+/** Receives events that may disconnect two daemons. */
 export interface PeerListener {
   daemonDied(host: string): void;
   /** Called when a daemon hangs or a link has changed, because two daemons may have lost their connection. */

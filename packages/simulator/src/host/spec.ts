@@ -7,6 +7,7 @@ export interface SimulatedPowerControl {
 }
 
 export interface SimulatedUpdates {
+  /** Number of packages with an update. Default: none. */
   readonly packages?: number;
   readonly installMs?: number;
   /** Default: the updates contain a kernel. */
@@ -34,14 +35,17 @@ export interface HostSpec {
   /** Default: `br0` with one uplink port `up0` for all VLANs. */
   readonly bridges?: readonly BridgeSpec[];
   readonly migration?: InventoryHost["migration"];
+  /** Storage pools that the host can open. Default: `san`. */
   readonly pools?: readonly string[];
   /** Pools on the host's own disk. Other hosts may have other files with the same paths. */
   readonly localPools?: readonly string[];
   readonly libvirtVersion?: Version;
   readonly hypervisorVersion?: Version;
   readonly machines?: readonly string[];
+  /** CPU models of the emulator. Default: all. */
   readonly cpuModels?: readonly string[];
   readonly moveBudget?: InventoryHost["moveBudget"];
+  /** Power controls of the host, in order of preference. Default: none. */
   readonly power?: readonly SimulatedPowerControl[];
   readonly lease?: LeaseSpec;
   /** Time from power-on until libvirt answers. Default: 90 s. */
@@ -67,6 +71,7 @@ export interface VmSpec {
   readonly memoryMiB: number;
   /** Memory that the guest uses, which the first round sends. Default: all. */
   readonly memoryInUseMiB?: number;
+  /** Memory that the guest writes repeatedly, and how fast. */
   readonly workingSetMiB?: number;
   readonly dirtyRateBps?: number;
   readonly vcpus?: number;
@@ -75,11 +80,13 @@ export interface VmSpec {
   readonly nics?: readonly Pick<VmNic, "vlans" | "bridge">[];
   readonly persistent?: boolean;
   readonly pool?: string;
+  /** Default: one disk `vda`. */
   readonly disks?: readonly DiskSpec[];
   /** Hosts with a file of another VM at the path of this VM's disk, which is in a local pool. */
   readonly strangersOn?: readonly string[];
   readonly oldDefinitionsOn?: readonly string[];
   readonly cpuModel?: string;
+  /** Numbers of snapshots and checkpoints. Default: none. */
   readonly snapshots?: number;
   readonly checkpoints?: number;
   readonly hostDevices?: readonly string[];
@@ -90,7 +97,9 @@ export interface VmSpec {
 
 export interface DiskSpec {
   readonly target: string;
+  /** Default: the VM's pool. */
   readonly pool?: string;
+  /** Default: qcow2. */
   readonly format?: string;
   readonly capacityMiB?: number;
   readonly heldMiB?: number;

@@ -69,6 +69,7 @@ export class Storage {
     this.#markers.delete(placeOf(host, path) ?? path);
   }
 
+  /** Host is undefined for images that all hosts share. */
   all(): readonly { readonly host: string | undefined; readonly path: string; readonly image: DiskImage }[] {
     return [...this.#images].map(([place, image]) => {
       const at = place.indexOf("/");

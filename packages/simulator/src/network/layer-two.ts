@@ -34,6 +34,7 @@ interface End {
 export class LayerTwo {
   readonly devices = new Map<string, Device>();
   readonly links: Link[] = [];
+  /** Device of the VMs' clients; undefined: VM traffic uses no links. */
   clientsAt: string | undefined;
   readonly #wire: Wire;
   readonly #traffic = new Map<string, { readonly wires: readonly number[]; readonly bps: number }>();

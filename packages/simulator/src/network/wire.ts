@@ -31,6 +31,7 @@ export class Wire {
     return Math.round((this.#carriedBytes[link] ?? 0) + this.#steadyBytes(link));
   }
 
+  /** Changes the steady traffic of the link by this rate, which may be negative. */
   addSteady(link: number, bps: number): void {
     const bytes = this.#steadyBytes(link);
     this.#steady.set(link, { bps: (this.#steady.get(link)?.bps ?? 0) + bps, bytes, sinceMs: this.#timers.nowMs() });

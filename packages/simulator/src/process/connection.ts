@@ -224,4 +224,5 @@ export const unreachable = (host: HostName, doing: string, why: string): Trunkli
 const refused = (host: HostName, doing: string, message: string, libvirtCode: number): TrunklineError =>
   new TrunklineError("host.failed", `${host} refused to ${doing}: ${message}`, { details: { host, libvirtCode } });
 
+/** VIR_ERR_INTERNAL_ERROR. */
 const internalError = 1;

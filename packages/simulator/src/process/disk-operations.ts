@@ -231,6 +231,7 @@ function diskOf(
 
 const noJob = (target: string): string => `invalid argument: disk ${target} does not have an active block job`;
 
+/** Codes of libvirt's virterror.h. */
 const invalidArgument = 8;
 const noStoragePool = 49;
 const timedOut = 68;

@@ -1,3 +1,4 @@
+/** Points at which tests inject faults: each call before and after its effect, and each event. */
 import type { VmId } from "@trunkline/model";
 import type { HypervisorEvent } from "@trunkline/ports";
 
@@ -73,6 +74,7 @@ export interface Call {
 export type CallFault = "lose" | { readonly refuse: string } | { readonly delayMs: number };
 
 export interface FaultHooks {
+  /** The hook may also cause other faults, for example kill the process or a daemon. */
   onCall?: (call: Call) => CallFault | undefined;
   onEvent?: (report: {
     readonly process: string;

@@ -119,6 +119,7 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
     const question = { name: "domainState", doing: "report the state of its copy", vm, signal } as const;
     try {
       return await this.#answered<DomainState>({ ...question, deadlineMs: pace.observeDeadlineMs }, (host, answer) => {
+        // A hung monitor does not answer the query for the migration job.
         if (migrationOf(host.copies.get(vm))?.isMonitorHung !== true) answer.done(host.domainState(vm));
       });
     } catch (error) {

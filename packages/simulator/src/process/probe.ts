@@ -12,6 +12,7 @@ import type { ProcessLife } from "./process.ts";
 export interface ProbeView {
   readonly ledger: Ledger;
   vmAt(address: string, echoPort: number): Vm | undefined;
+  /** True if the VM runs and frames from this probe reach it. */
   isReached(vm: Vm): boolean;
 }
 

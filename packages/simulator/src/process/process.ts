@@ -42,6 +42,7 @@ export class ProcessLife implements Caller {
     };
   }
 
+  /** Returns a promise that never settles after the process has died. */
   async whileAlive<T>(work: Promise<T>): Promise<T> {
     return await new Promise<T>((resolve, reject) => {
       work.then(
@@ -87,6 +88,7 @@ export class ProcessLife implements Caller {
   }
 }
 
+/** The connection for queries. Opened when it is needed, and again after it broke. */
 export class ControlLine {
   readonly #life: ProcessLife;
   readonly #host: Host | undefined;

@@ -17,6 +17,7 @@ import type { ProcessLife } from "./process.ts";
 export interface TransferEnds {
   readonly source: { readonly name: HostName; readonly host: Host | undefined };
   readonly target: { readonly name: HostName; readonly host: Host | undefined };
+  /** The host that the source's libvirt finds at a URI. */
   readonly hostAt: (uri: string) => Host | undefined;
 }
 
@@ -294,6 +295,7 @@ class SimulatedTransfer implements Transfer {
     this.#reached = "over";
   }
 
+  /** Returns the copy if a migration can begin. Otherwise refuses with libvirt's message. */
   #idleCopy(host: Host, answer: Answer<never>): Copy | undefined {
     const { vm, vmName } = this.#options;
     const copy = host.copies.get(vm);
@@ -325,5 +327,6 @@ class SimulatedTransfer implements Transfer {
   }
 }
 
+/** VIR_ERR_NO_DOMAIN, VIR_ERR_OPERATION_INVALID. */
 const noDomain = 42;
 const operationInvalid = 55;

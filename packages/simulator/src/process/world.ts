@@ -1,3 +1,4 @@
+/** Connects all ports of a controller process to the simulated cluster. */
 import { TrunklineError } from "@trunkline/model";
 import type { HostName, Inventory, InventoryHost, SwitchAccess } from "@trunkline/model";
 import { isSamePortVlans } from "@trunkline/fabric";
@@ -23,6 +24,7 @@ import { HostLine } from "./host-ports/host-line.ts";
 import { simulatedHostPorts } from "./host-ports/host-ports.ts";
 import { receiveDefinition, undefineVm } from "./vm-operations.ts";
 
+/** The `VirtualSwitch` port: reads the current ports and MAC tables of a device. */
 function simulatedSwitch(
   life: ProcessLife,
   name: string,

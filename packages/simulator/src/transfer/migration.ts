@@ -90,6 +90,7 @@ class PostCopy {
   }
 }
 
+/** The VM's copy on the target while it waits for memory, and the events that can end this copy. */
 class WaitingCopy {
   readonly copy: Copy;
   readonly #transfer: HostedTransfer;
@@ -152,6 +153,7 @@ export class Migration implements HostedTransfer {
   #sender: Sender | undefined;
   #done: ((problem?: string) => void) | undefined;
   #postCopy: PostCopy | undefined;
+  /** Callback of Finish in post-copy mode, which waits for the last page. */
   #finishing: ((problem?: string) => void) | undefined;
 
   constructor(copy: Copy, owner: Client | undefined, options: MigrationOptions) {
@@ -229,6 +231,7 @@ export class Migration implements HostedTransfer {
     return true;
   }
 
+  /** Ends the source's copy. @returns false if it no longer belongs to this transfer. */
   confirm(): boolean {
     const sender = this.#sender;
     if (this.copy.transfer !== this || this.stage !== "sent" || sender === undefined) return false;
@@ -241,6 +244,7 @@ export class Migration implements HostedTransfer {
     return true;
   }
 
+  /** Finish after a cancellation: ends the copy that waits on the target. */
   discardIncoming(): void {
     this.#waiting?.end("the move was cancelled");
   }
@@ -287,6 +291,7 @@ export class Migration implements HostedTransfer {
     if (awaitsFinish) this.#answer();
   }
 
+  /** Breaks the data channel. `recoverPostCopy` opens a new one. */
   breakPostCopy(): void {
     if (this.stage !== "post-copy") return;
     this.#postCopy?.break();
@@ -309,6 +314,7 @@ export class Migration implements HostedTransfer {
       this.#cancel("operation aborted: migration out job: canceled by client", "unpaused", pace.abortMs);
   }
 
+  /** Cancels a peer-to-peer migration on the source, even if the guest already runs on the target. */
   failOnSource(): void {
     const runsOnTarget = this.incoming?.power === "running";
     this.#cancel("the target was lost", runsOnTarget ? "migration-canceled" : "unpaused");

@@ -96,6 +96,7 @@ export function movePeerToPeer(
     migration.clearIncoming();
     end(why);
   };
+  /** Runs the next step after this time, if the source's daemon is still alive. */
   const next = (ms: number, step: () => void): void => {
     timers.after(ms, () => {
       if (isOver) return;

@@ -68,6 +68,7 @@ export class PreCopy {
     return this.#timers.nowMs() - this.#startedMs;
   }
 
+  /** The rest of this round, and the memory dirtied since it began. */
   get remainingBytes(): number {
     const left = this.#stream === undefined ? 0 : this.#wire.leftOf(this.#stream);
     return left + this.#dirtied(this.#timers.nowMs() - this.#roundSinceMs);
@@ -129,6 +130,7 @@ export class PreCopy {
     });
   }
 
+  /** A throttled guest dirties less memory in the same time. */
   #dirtied(ms: number): number {
     return this.#options.dirtiedBytes(ms * this.#cpuThrottle.guestShare);
   }

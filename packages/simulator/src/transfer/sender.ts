@@ -37,6 +37,7 @@ class DataChannel {
     this.#ends = ends;
   }
 
+  /** Links may already be down when the transfer begins. */
   begin(): void {
     for (const link of this.#links) if (!link.isUp) this.cut(link);
   }
@@ -156,6 +157,7 @@ export class Sender {
     });
   }
 
+  /** Continues in post-copy mode. @returns the remaining bytes and the path for them. */
   leaveToPostCopy(): { readonly leftBytes: number; readonly wires: readonly number[] } {
     const leftBytes = this.#stream.remainingBytes;
     this.#stream.stop();

@@ -51,7 +51,7 @@ mv "$2.new" "$2"`;
 /** libvirt's default folder for system VMs (qemu_conf.c, swtpmStorageDir). */
 const tpmFolder = (vm: VmId): string => `/var/lib/libvirt/swtpm/${vm}`;
 
-/** The first tar shows whether everything can be read, because a pipe hides its status. */
+/** Script that packs a folder. The first tar shows whether everything can be read, because a pipe hides its status. */
 const pack = `[ -e "$1" ] || { ls -d "$1/.." >/dev/null; exit; }
 tar -C "$1" -cf /dev/null . && tar -C "$1" -czf - . | base64 -w 0`;
 

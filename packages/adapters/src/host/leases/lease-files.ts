@@ -13,7 +13,10 @@ export const leaseFilesFor = (survey: LeaseSurvey, settings: LeaseSettings): rea
   { file: leaseFiles.watchdogWait, text: watchdogWaitText },
 ];
 
-/** Without a fixed name, sanlock takes a new one at each start, and then waits for its own old lease to end. */
+/**
+ * Returns sanlock's configuration with a fixed host name. Without one, sanlock takes a new name at each start, and then
+ * waits for its own old lease to end.
+ */
 function namesText({ files, hostname }: LeaseSurvey): string {
   const before = files.get(leaseFiles.names) ?? "";
   if (/^\s*our_host_name\s*=/m.test(before)) return before;

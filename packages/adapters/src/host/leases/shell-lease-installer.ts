@@ -17,9 +17,9 @@ import {
 } from "./setup-scripts.ts";
 
 const limits = {
-  /** Each package may wait two minutes for the lock of the package manager. */
+  /** Timeout of the installation. Each package may wait two minutes for the lock of the package manager. */
   installMs: 600_000,
-  /** wdmd may wait a minute for its watchdog. */
+  /** Timeout for joining the lockspace. wdmd may wait a minute for its watchdog. */
   joinMs: 180_000,
   undoMs: 120_000,
 } as const;

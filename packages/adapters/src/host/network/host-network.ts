@@ -11,9 +11,11 @@ import { jsonList } from "./json-list.ts";
 import { listPortVlans, parseLinks, parsePortVlans } from "./links.ts";
 
 export interface NetworkAnswers {
+  /** Output of `ip -j -d address show`. */
   readonly addresses: string;
   /** Lines of the form `/sys/class/net/NAME/speed:MBIT/S`. */
   readonly speeds: string;
+  /** Output of `bridge -j vlan show`. */
   readonly vlans: string;
   /** Output of `ip -j route show default`. */
   readonly routes: string;

@@ -30,7 +30,10 @@ function frameOf(mac: string, tags: readonly number[]): string {
 
 const shortestFrameBytes = 60;
 
-/** Debian and SUSE always have perl, and Red Hat has Python. Both programs take pairs of device and frame. */
+/**
+ * Sends frames with perl, or else with Python. Debian and SUSE always have perl, and Red Hat has Python. Both programs
+ * take pairs of device and frame.
+ */
 const script =
   'p=$1; shift; if command -v perl >/dev/null; then shift; exec perl -e "$p" -- "$@"; fi; exec python3 -c "$@"';
 

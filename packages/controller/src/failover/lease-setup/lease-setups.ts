@@ -16,7 +16,7 @@ const limits = {
   /** The default of sanlock. A shorter time would reset hosts while a disk array fails over. */
   ioTimeoutS: 10,
   watchdogPollMs: 2_000,
-  /** A busy host may miss one question. */
+  /** Number of unanswered queries after which a host counts as silent. A busy host may miss one. */
   silentPolls: 3,
 } as const;
 

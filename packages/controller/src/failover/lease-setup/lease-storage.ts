@@ -23,7 +23,10 @@ export function storageObstacle(storage: LeaseStorage, path: string, others: rea
   return kind === "absent" ? creationDenial(storage, path) : undefined;
 }
 
-/** Both booleans are off by default (selinux-policy, `sanlock.te`). */
+/**
+ * Explains that SELinux denies sanlock access to the storage. The SELinux booleans that allow it are off by default
+ * (selinux-policy, `sanlock.te`).
+ */
 function selinuxDenial({ kind, fileSystem, forbidden }: LeaseStorage): string | undefined {
   const name = fileSystem.startsWith("nfs")
     ? "sanlock_use_nfs"

@@ -1,3 +1,4 @@
+/** Monitors whether a VM answers during its move, through a client session or pings from several hosts. */
 import type { CheckResult, ClientFigures } from "@trunkline/model";
 import type { Reception } from "./reach.ts";
 

@@ -1,3 +1,4 @@
+/** Measures when the network learned the VM's new port. Polls the MAC table of each switch until it forwards the VM's address towards the target. */
 import { carries, indexFabric, vlanReach } from "@trunkline/fabric";
 import type { Fabric, PortVlans } from "@trunkline/fabric";
 import { messageOf } from "@trunkline/model";
@@ -6,6 +7,7 @@ import type { World } from "@trunkline/ports";
 import type { TaggedVm } from "../../facts/evpn-moves.ts";
 
 const limits = {
+  /** Timeout for learning, and polling intervals for virtual and physical switches. */
   learnMs: 3_000,
   learnPauseMs: 10,
   latePauseMs: 50,
@@ -61,6 +63,7 @@ function expectationsOf(world: World, fabric: Fabric, vm: TaggedVm, target: stri
       readable.flatMap((device): Expectation[] => {
         const reach = vlanReach(index, vlan, device.name, target);
         const next = reach.kind === "disconnected" ? undefined : reach.path[1];
+        // Parallel links may carry different VLANs.
         const link = index
           .linksOf(device.name)
           .find(({ near, far }) => far.device === next && mayCarry(index.port(near)?.vlans, vlan));

@@ -9,6 +9,7 @@ import { controllerLimits } from "../../limits.ts";
 const limits = {
   /** Timeout for an answer after the second announcement. Neighbours resolve an address again after about 3 s (RFC 4861, section 10). */
   reachAgainMs: 5_000,
+  /** Maximum number of monitored NICs, and of parallel ping series for a VM. */
   watchedNics: 4,
   watches: 16,
 } as const;

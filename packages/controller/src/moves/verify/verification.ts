@@ -13,12 +13,14 @@ import { judgeBroadcasts, judgeReach } from "./reach.ts";
 const limits = {
   /** Timeout for an answer after the move. The target then announces the VM again. */
   reachMs: 3_000,
+  /** Timeout for VMs that did not answer before the move. */
   unheardMs: 1_000,
 } as const;
 
 export interface VerificationResult {
   readonly client: ClientFigures | undefined;
   readonly switchLearnedMs: number | undefined;
+  /** True if the VM answered after the move. Null: unknown. */
   readonly reached: boolean | null;
   readonly evidence: readonly CheckResult[];
 }
