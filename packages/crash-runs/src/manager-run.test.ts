@@ -93,7 +93,8 @@ describe("a manager that is read only", { timeout: timeoutMs }, () => {
         { rule: "vlan-trunked", subject: "sw1/pve3" },
       ]);
       expect((await service.moves.preview({ ...options, vm: "db" }, never)).target).toBe("pve2");
-      expect((await service.hosts.previewEvacuation(pve1, never)).waves.flat()).toHaveLength(3);
+      const plan = await service.hosts.previewEvacuation(pve1, never);
+      expect([plan.waves.flat().length, plan.network]).toEqual([3, []]);
       const { id } = manager.vm("db");
       const moves = [{ vm: "db", target: pve2, after: [] }];
       const codeOf = async (request: Promise<unknown>): Promise<unknown> =>

@@ -50,7 +50,7 @@ export class ManagerFile implements ManagerRegistry {
   }
 
   list(): readonly AddedManager[] {
-    return this.#read().map(({ secret: _, ...manager }) => manager);
+    return this.#read().map(({ secret: _secret, ...manager }) => manager);
   }
 
   login(name: string): ManagerLogin {

@@ -1,8 +1,9 @@
 /** Plans the moves of a batch or an evacuation with the checks of the hosts that they involve. Changes nothing. */
-import { batchImpact } from "@trunkline/migration";
+import { batchImpact, isLeftToManager } from "@trunkline/migration";
 import { unknownsOf } from "@trunkline/model";
 import type { CheckResult, MoveOptions, MoveOrigin, PlannedMove, Snapshot, Unknown } from "@trunkline/model";
 import type { Arrival, PlacementQuestion, VerdictOf } from "@trunkline/scheduler";
+import { clusterOfHost } from "@trunkline/ports";
 import { askFabric } from "../network/fabric-view.ts";
 import { moveVerdicts } from "./planned-verdict.ts";
 import type { VerdictOptions } from "./planned-verdict.ts";
@@ -34,5 +35,7 @@ export async function planMoves<Plan>(
   const { fabric } = await askFabric(world, snapshot, signal);
   const moves = movesOf(plan);
   const judged = moves.map(({ vm, name, target }) => ({ vm: name, checks: verdicts.of(vm, target)?.checks ?? [] }));
-  return { ...plan, network: batchImpact(fabric, moves), unknowns: unknownsOf(judged) };
+  const isManaged = moves.every(({ target }) => clusterOfHost(world, target) !== undefined);
+  const network = batchImpact(fabric, moves).filter((check) => !isManaged || !isLeftToManager(check));
+  return { ...plan, network, unknowns: unknownsOf(judged) };
 }

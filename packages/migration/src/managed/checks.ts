@@ -54,10 +54,12 @@ export function checkManagedNetwork(
       ? severity === "block" && problems.some((one) => one.severity === "block" && one.rule === "bridge-present")
       : rule === "vlan-path" &&
         problems.some((one) => one.subject === subject && (severity !== "block" || one.severity === "block"));
-  // The manager chooses the migration network. If that network fails, the VM stays where it is.
-  const isOpen = ({ rule, severity }: CheckResult): boolean => rule === "move-network" && severity === "unknown";
-  return { checks: [...ofNics, ...checks.filter((check) => !isRepeated(check) && !isOpen(check))], network };
+  return { checks: [...ofNics, ...checks.filter((check) => !isRepeated(check) && !isLeftToManager(check))], network };
 }
+
+/** The manager chooses the migration network. If that network fails, the VM stays where it is. */
+export const isLeftToManager = ({ rule, severity }: CheckResult): boolean =>
+  rule === "move-network" && severity === "unknown";
 
 function vmLocation({ reading, vm, silence }: ManagedMoveFacts): CheckResult {
   const about = { rule: "vm-location", subject: vm.name } as const;

@@ -42,7 +42,7 @@ export async function executeManagedMove(options: ExecuteManagedOptions): Promis
       () => undefined,
     );
     // The fixes are commands for libvirt.
-    return learning?.evidence.map(({ fix: _, ...check }) => check) ?? [];
+    return learning?.evidence.map((check) => ({ ...check, fix: undefined })) ?? [];
   };
   const run = { ...judged, world, journal, observer, cancel, verify };
   return await runManagedMove(run, initialState("manager"), { kind: "marked", mark });
