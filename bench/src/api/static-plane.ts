@@ -91,6 +91,15 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
       observed: () => ({ pools: [], stopped: [] }),
     },
     automation: { current: () => ({ paused: false }), pause: refuse, resume: refuse },
+    managers: {
+      list: async () => [],
+      alarms: async () => [],
+      identify: refuse,
+      add: refuse,
+      test: refuse,
+      remove: refuse,
+      record: refuse,
+    },
   };
 }
 
