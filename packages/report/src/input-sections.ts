@@ -39,6 +39,7 @@ const kindNames: Readonly<Record<Exclude<InputFile["kind"], "unused">, string>> 
   cables: "Cable lists",
   sites: "Site lists",
   rvtools: "RVTools",
+  manager: "Recordings of managers",
   fabric: "Fabric documents",
 };
 

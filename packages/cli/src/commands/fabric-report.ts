@@ -7,7 +7,7 @@ export function addFabricReportCommand(fabric: Command): void {
     .command("report")
     .argument(
       "<files...>",
-      "files or folders: switch configurations, neighbour tables, cable lists, RVTools exports, fabric documents",
+      "files or folders: switch configurations, neighbour tables, cable lists, RVTools exports, recordings of managers, fabric documents",
     )
     .option("--out <file>", "write the report as one HTML page")
     .option("--force", "overwrite a file that is not an earlier report")
@@ -20,6 +20,6 @@ export function addFabricReportCommand(fabric: Command): void {
     .description("check saved switch configurations and RVTools exports, and write a report")
     .action(async (files: readonly string[], _: unknown, command: Command) => {
       const { createReport } = await import("../fabric/create-report.ts");
-      createReport(files, command.optsWithGlobals<ReportOptions>());
+      await createReport(files, command.optsWithGlobals<ReportOptions>());
     });
 }

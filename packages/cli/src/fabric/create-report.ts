@@ -17,10 +17,10 @@ export interface ReportOptions extends GlobalOptions {
 /** Problems in the terminal. The page has the others. */
 const problemsPrinted = 10;
 
-export function createReport(paths: readonly string[], options: ReportOptions): void {
+export async function createReport(paths: readonly string[], options: ReportOptions): Promise<void> {
   const { out, failOn } = options;
   if (out !== undefined && options.force !== true) demandReplaceable(out);
-  const { fabric, sources } = readInputs(paths, options);
+  const { fabric, sources } = await readInputs(paths, options);
   for (const { name, kind, why } of sources.files) if (kind === "unused") note(`${name} was not used: ${why}`);
   const report = fabricReport(fabric, sources);
   const { headline, critical, warnings, restrictedVms } = verdictOf(report);

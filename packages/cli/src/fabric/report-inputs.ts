@@ -12,6 +12,7 @@ import type { ConfigImport, Fabric, ImportResult, InputFile, ReportSources, Save
 import { TrunklineError } from "@trunkline/model";
 import { importRvtools, isRvtoolsFile } from "@trunkline/importers";
 import { readSavedFiles } from "./config-files.ts";
+import { recordingsIn, withRecordings } from "./report-recordings.ts";
 
 interface InputOptions {
   readonly out?: string;
@@ -19,14 +20,16 @@ interface InputOptions {
 }
 
 /** @throws fabric.import if no file can be used, and the error of any file that was named directly and is invalid. */
-export function readInputs(
+export async function readInputs(
   paths: readonly string[],
   options: InputOptions,
-): { readonly fabric: Fabric; readonly sources: ReportSources } {
+): Promise<{ readonly fabric: Fabric; readonly sources: ReportSources }> {
   const saved = readSavedFiles(paths);
   const isInput = ({ name }: { readonly name: string }): boolean =>
     options.out === undefined || resolve(name) !== resolve(options.out);
-  const [texts, skipped] = [saved.files.filter(isInput), saved.skipped.filter(isInput)];
+  const recordings = await recordingsIn(saved.files.filter(isInput));
+  const texts = saved.files.filter((file) => isInput(file) && !recordings.has(file.name));
+  const skipped = saved.skipped.filter(isInput);
   const uses = new Map<string, InputFile>(skipped.map(({ name, why }) => [name, unused(name, why)]));
   const record = (files: readonly InputFile[]): void => {
     for (const file of files) uses.set(file.name, file);
@@ -54,14 +57,17 @@ export function readInputs(
     record,
   );
 
+  record([...recordings.keys()].map((name) => ({ name, kind: "manager" })));
+
   const files = [...uses.values()].sort((left, right) => (left.name < right.name ? -1 : 1));
-  if (known === undefined && exported === undefined) throw nothingUsable(files);
+  if (known === undefined && exported === undefined && recordings.size === 0) throw nothingUsable(files);
   if (exported === undefined && options.vmotion !== undefined)
     throw new TrunklineError("usage.invalid", "--vmotion needs an RVTools export among the files");
-  const fabric = exported?.fabric ?? known?.fabric ?? emptyFabric;
+  const managed = withRecordings(exported?.fabric ?? known?.fabric ?? emptyFabric, recordings, configs?.portHints);
+  const { fabric, unknownNetworks } = managed;
   const linked = new Set(fabric.links.flatMap(({ a, b }) => [endName(a), endName(b)]));
   const openTrunks = configs?.openTrunks.filter((trunk) => !linked.has(endName(trunk))) ?? [];
-  const notes = [...(known?.notes ?? []), ...(exported?.notes ?? [])];
+  const notes = [...(known?.notes ?? []), ...(exported?.notes ?? []), ...managed.notes];
   return {
     fabric,
     sources: {
@@ -73,6 +79,7 @@ export function readInputs(
           ),
       ),
       places: configs?.places ?? new Map(),
+      unknownNetworks,
       rows: exported?.origins ?? new Map(),
       cableTemplate: openTrunks.length === 0 ? undefined : openTrunksCsv(openTrunks),
     },
@@ -124,7 +131,7 @@ function configsIn(files: readonly SavedFile[], record: Recorder): ConfigImport 
     const why = (name: string): string =>
       error.details["path"] === name
         ? error.message.replace(name, "it")
-        : "it is not a supported switch configuration, RVTools export or fabric document";
+        : "it is not a supported switch configuration, RVTools export, recording or fabric document";
     record(files.map(({ name }) => unused(name, why(name))));
     return undefined;
   }
@@ -166,6 +173,6 @@ function nothingUsable([first, ...others]: readonly InputFile[]): TrunklineError
   const message =
     first === undefined ? "the input contains no files" : `${first.name} could not be used (${first.why})${more}`;
   return new TrunklineError("fabric.import", message, {
-    hint: "Name saved switch configurations, an RVTools export or a fabric document, or a folder that contains them.",
+    hint: "Name saved switch configurations, an RVTools export, a recording of a manager or a fabric document, or a folder that contains them.",
   });
 }

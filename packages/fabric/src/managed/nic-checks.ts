@@ -70,7 +70,10 @@ export function managedNicChecks(
     });
   });
   const unread = vm.nicsUnknown === undefined ? [] : [unknown(`the NICs of ${vm.name} are unknown: ${vm.nicsUnknown}`)];
-  return [...unread, ...new Map(results.map((result) => [`${result.subject}\n${result.message}`, result])).values()];
+  return [
+    ...unread,
+    ...new Map(results.map((result) => [`${result.rule} ${result.subject} ${result.message}`, result])).values(),
+  ];
 }
 
 function nicResults(question: Question): readonly NicResult[] {

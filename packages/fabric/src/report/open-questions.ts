@@ -31,11 +31,14 @@ export interface OpenQuestion {
 
 const neighbourTables = 'the output of "show cdp neighbors detail" or "show lldp neighbors detail" of each switch';
 
-export function openQuestions(index: FabricIndex, { places, cableTemplate }: ReportSources): readonly OpenQuestion[] {
+export function openQuestions(index: FabricIndex, sources: ReportSources): readonly OpenQuestion[] {
+  const { places, cableTemplate, unknownNetworks } = sources;
   const { devices, links, endpoints, gateways, flows } = ordered(index);
   const hosts = devices.filter(({ kind }) => kind === "host");
   const switches = devices.filter(({ kind }) => kind !== "host" && kind !== "external");
   const hasVms = endpoints.some(({ kind }) => kind === "vm");
+  const isRecorded = (host: string): boolean =>
+    unknownNetworks !== undefined && ["proxmox", "esxi"].includes(index.device(host)?.platform ?? "");
   const named = (list: readonly { readonly name: string }[]) => list.map(({ name }) => ({ name }));
   const ifAny = (question: Omit<OpenQuestion, "what">, what: (count: number) => string): readonly OpenQuestion[] =>
     question.items.length === 0 ? [] : [{ ...question, what: what(question.items.length) }];
@@ -57,9 +60,20 @@ export function openQuestions(index: FabricIndex, { places, cableTemplate }: Rep
         kind: "vm-networks",
         settledBy:
           "an RVTools export with the sheets vNetwork, vPort and dvPort. The notes at the end name other causes",
-        items: named(endpoints.filter(({ kind, nics }) => kind === "vm" && nics.length === 0)),
+        items: named(
+          endpoints.filter(({ kind, nics, device }) => kind === "vm" && nics.length === 0 && !isRecorded(device)),
+        ),
       },
       (count) => `No VLAN is known for ${countText(count, "VM")}.`,
+    ),
+    ...ifAny(
+      {
+        kind: "vm-networks",
+        settledBy: "a new recording and the switch configurations, after the listed causes are removed",
+        items: unknownNetworks ?? [],
+      },
+      (count) =>
+        `The networks are unknown for ${countText(count, "NIC or host", "NICs or hosts")} of a recorded cluster.`,
     ),
     ...ifAny(
       {

@@ -9,13 +9,24 @@ export interface ReportSources {
   readonly places: ReadonlyMap<string, DevicePlaces>;
   /** Rows of RVTools sheets, by `HOST`, `HOST/UPLINK`, `HOST/PORT GROUP` or `VM`. */
   readonly rows: ReadonlyMap<string, { readonly file: string; readonly sheet?: string; readonly row: number }>;
+  /** NICs and hosts in recordings of managers whose networks are not understood. */
+  readonly unknownNetworks?: readonly { readonly name: string; readonly why: string }[];
   /** The trunks with unknown cables, as a CSV to fill in. */
   readonly cableTemplate?: string;
 }
 
 export interface InputFile {
   readonly name: string;
-  readonly kind: "configuration" | "neighbours" | "mac-table" | "cables" | "sites" | "rvtools" | "fabric" | "unused";
+  readonly kind:
+    | "configuration"
+    | "neighbours"
+    | "mac-table"
+    | "cables"
+    | "sites"
+    | "rvtools"
+    | "manager"
+    | "fabric"
+    | "unused";
   readonly device?: string;
   /** Reason why the file was not used. */
   readonly why?: string;

@@ -22,8 +22,13 @@ const withoutSession = (text: string): string => text.replaceAll(/session\[[^\]]
 export function vsphereExchangeOf(request: HttpRequest, { status, text }: HttpAnswer): VsphereExchange {
   const { call, object } = callOf(request);
   if (call === "Login") return { call, object, status, response: "<Envelope><Body><LoginResponse/></Body></Envelope>" };
-  // People keep passwords in descriptions.
-  return { call, object, status, response: withoutSession(text).replaceAll(/<description>[^<]*<\/description>/g, "") };
+  const response = withoutSession(text)
+    // People keep passwords in descriptions.
+    .replaceAll(/<description>[^<]*<\/description>/g, "")
+    .replaceAll(/<VirtualDevice\b.*?<\/VirtualDevice>/gs, (device) =>
+      /<(?:macAddress|addressType)>/.test(device) ? device : "",
+    );
+  return { call, object, status, response };
 }
 
 /** Answers each method of each object in the recorded order. */

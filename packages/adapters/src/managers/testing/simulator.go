@@ -2,7 +2,7 @@
 //
 // It prints its URL, then reads one command per line and prints "done" after each:
 //
-//	move VM HOST   relocates a VM, both given by their keys
+//	move VM HOST   relocates the VM with this key to the host with this name
 //	expire         ends the sessions of all other clients
 //
 // It ends with its standard input. The login is user and pass.
@@ -21,6 +21,7 @@ import (
 	"strings"
 
 	"github.com/vmware/govmomi"
+	"github.com/vmware/govmomi/find"
 	"github.com/vmware/govmomi/object"
 	"github.com/vmware/govmomi/simulator"
 	"github.com/vmware/govmomi/vim25/mo"
@@ -67,7 +68,9 @@ func run(address *url.URL, words []string) {
 	switch words[0] {
 	case "move":
 		vm := object.NewVirtualMachine(client.Client, types.ManagedObjectReference{Type: "VirtualMachine", Value: words[1]})
-		host := types.ManagedObjectReference{Type: "HostSystem", Value: words[2]}
+		found, err := find.NewFinder(client.Client).HostSystem(ctx, "/DC0/host/*/"+words[2])
+		must(err)
+		host := found.Reference()
 		task, err := vm.Relocate(ctx, types.VirtualMachineRelocateSpec{Host: &host}, types.VirtualMachineMovePriorityDefaultPriority)
 		must(err)
 		must(task.Wait(ctx))
