@@ -133,7 +133,8 @@ async function readAnswer(response: IncomingMessage, bytesMax: number, what: str
 
 /** Like `Promise.withResolvers`, which needs Node 22. */
 function withResolvers() {
-  let [resolve, reject] = [(_: HttpAnswer): void => undefined, (_: unknown): void => undefined];
+  let resolve: (answer: HttpAnswer) => void = () => undefined;
+  let reject: (error: unknown) => void = () => undefined;
   const promise = new Promise<HttpAnswer>((onAnswer, onError) => {
     [resolve, reject] = [onAnswer, onError];
   });

@@ -11,6 +11,8 @@ export const managerLimits = {
   pageBytes: 256 * 1024 * 1024,
   /** Concurrent requests of one reading. */
   parallelRequests: 8,
+  /** Interval at which the configured address is tried again while another node answers. A try can take 5 s. */
+  firstAddressMs: 300_000,
   /** Age at which the configuration of an unchanged Proxmox VM is read again. */
   configAgeMs: 60_000,
   /** Unchanged Proxmox VMs whose configuration is read in one cycle. */

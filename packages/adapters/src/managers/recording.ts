@@ -57,7 +57,7 @@ export async function recordManager(
 }
 
 /** Cheap enough for every file of a folder. */
-export const isManagerRecording = (text: string): boolean =>
+const isManagerRecording = (text: string): boolean =>
   new RegExp(
     String.raw`^\s*\{[^\n]{0,200}"(?:format":\s*"${format}"|path":\s*"/(?:version|cluster/|access/|nodes/))`,
   ).test(text);

@@ -87,6 +87,11 @@ export class ProxmoxApi {
     }
   }
 
+  useFirstAddress(): void {
+    this.#current = this.#first;
+    this.#firstFailure = undefined;
+  }
+
   useNextAddress(): void {
     this.#current = this.#addresses[this.#addresses.indexOf(this.#current) + 1] ?? this.#first;
   }

@@ -37,7 +37,7 @@ async function placeOn(api: ProxmoxApi, node: string, vm: string, signal: AbortS
     const { status, qmpstatus, lock } = await api.get(`${vmPath(node, vm)}/status/current`, vmStatus, signal);
     const state = status === "running" ? (qmpstatus ?? status) : status;
     // The configuration moves only after the switch-over, so the target may already run the VM.
-    if (/migrate$/.test(state) || (lock === "migrate" && state === "stopped"))
+    if (state.endsWith("migrate") || (lock === "migrate" && state === "stopped"))
       return {
         kind: "unknown",
         why: `${node} has the VM's configuration, but its state there is ${state} during a migration`,

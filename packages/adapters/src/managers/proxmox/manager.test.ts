@@ -46,7 +46,7 @@ async function started(migrations: ManagerMigrations, rateBps?: number): Promise
 }
 
 function gate<T>(): { readonly wait: () => Promise<T>; readonly open: (value: T) => void } {
-  let open = (_: T): void => undefined;
+  let open: (value: T) => void = () => undefined;
   const promise = new Promise<T>((resolve) => {
     open = resolve;
   });
@@ -124,6 +124,16 @@ describe("connecting", () => {
     await expect(open().read(signal)).rejects.toMatchObject({ code: "manager.unreachable" });
   });
 
+  test("returns to the configured address when it answers again", async () => {
+    const { pve, manager, time } = await setUp();
+    await manager.read(signal);
+    await pve.setListening("pve1", false);
+    expect((await manager.read(signal)).remarks).toHaveLength(1);
+    await pve.setListening("pve1", true);
+    time.nowMs += managerLimits.firstAddressMs;
+    expect((await manager.read(signal)).remarks).toEqual([]);
+  });
+
   test("refuses oversized and damaged answers, and reads again afterwards", async () => {
     const { pve, manager } = await setUp();
     const { vms } = await manager.read(signal);
@@ -147,7 +157,9 @@ describe("reading", () => {
     const configsRead = async (fresh?: readonly string[]) => {
       pve.requests.length = 0;
       await manager.read(signal, fresh);
-      return pve.requests.flatMap(({ path, params }) => (params["current"] === "1" ? [path.split("/")[4]] : [])).sort();
+      return pve.requests
+        .flatMap(({ path, params }) => (params["current"] === "1" ? [path.split("/")[4] ?? ""] : []))
+        .sort();
     };
     expect(await configsRead()).toEqual(["100", "101"]);
     expect(await configsRead()).toEqual([]);

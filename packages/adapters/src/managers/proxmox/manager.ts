@@ -3,6 +3,7 @@ import type { ManagerAccess, ManagerLogin } from "@trunkline/model";
 import type { Clock, Manager } from "@trunkline/ports";
 import { ReadQueue } from "../cycle.ts";
 import type { Connect } from "../https.ts";
+import { managerLimits } from "../limits.ts";
 import { permissions, version } from "./answers.ts";
 import { ProxmoxApi } from "./api.ts";
 import { clusterState } from "./cluster-state.ts";
@@ -20,6 +21,7 @@ export function proxmoxManager(access: ManagerAccess, given: ManagerLogin, conne
   const logs = new TaskLogs(api);
   const reader = new ProxmoxReader(api, access, logs, clock);
   const queue = new ReadQueue();
+  let firstTriedMs = clock.nowMs();
   return {
     test: async (signal) => {
       // Without peers, so that a problem of the configured address is reported.
@@ -37,6 +39,10 @@ export function proxmoxManager(access: ManagerAccess, given: ManagerLogin, conne
     },
     read: async (outer, fresh = []) =>
       await queue.run(outer, async (signal) => {
+        if (clock.nowMs() >= firstTriedMs + managerLimits.firstAddressMs) {
+          firstTriedMs = clock.nowMs();
+          api.useFirstAddress();
+        }
         // Rights can be withdrawn at any time.
         requireReadingRights(await api.get("/access/permissions", permissions, signal), api.user);
         return await reader.read(fresh, signal);

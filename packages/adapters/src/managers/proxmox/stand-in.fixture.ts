@@ -21,7 +21,7 @@ import { StandInCluster } from "./stand-in-cluster.fixture.ts";
 import type { StandInAnswer, StandInSpec } from "./stand-in-cluster.fixture.ts";
 
 export { vlanAwareBridge } from "./stand-in-cluster.fixture.ts";
-export type { StandInMove, StandInOutcome, StandInSpec, StandInVm } from "./stand-in-cluster.fixture.ts";
+export type { StandInOutcome, StandInSpec } from "./stand-in-cluster.fixture.ts";
 
 const secret = "5f0c1a52-aaaa-4000-8000-000000000001";
 

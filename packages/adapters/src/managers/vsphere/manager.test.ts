@@ -158,7 +158,8 @@ test.each(["rootFolder", "domain-c1", "pool-1"])("a login that may not read %s i
 test("does not repeat a refused password at once, which would lock the account", async () => {
   const { vcenter, manager, time, calls } = setUp();
   vcenter.faults.set("Login", "InvalidLogin");
-  for (const _ of [1, 2]) await expect(manager.read(signal)).rejects.toMatchObject({ code: "manager.login" });
+  for (let tries = 0; tries < 2; tries += 1)
+    await expect(manager.read(signal)).rejects.toMatchObject({ code: "manager.login" });
   expect(calls().filter((call) => call === "Login")).toHaveLength(1);
   vcenter.faults.clear();
   time.nowMs += managerLimits.loginPauseMs;
