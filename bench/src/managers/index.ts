@@ -73,7 +73,7 @@ async function measureProxmox(count: number, signal: AbortSignal): Promise<Measu
   await using server = await startProxmoxProcess({ nodes, vms });
   return await measure(
     server,
-    { kind: "token", token: await server.run("token") },
+    { kind: "token", token: server.tokens.move },
     { vms: count, command: "migrate" },
     signal,
   );

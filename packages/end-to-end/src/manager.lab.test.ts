@@ -5,9 +5,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { startProxmoxProcess } from "@trunkline/adapters/testing";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { CompleteHosts, completeHostsMs, linesOf } from "./testing/complete-hosts.fixture.ts";
-import { startProxmoxProcess } from "./testing/proxmox.fixture.ts";
 
 const web1 = "10.91.110.51";
 const interfaces = [

@@ -2,10 +2,10 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { startProxmoxProcess } from "@trunkline/adapters/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { RunningCommand } from "./testing/command.fixture.ts";
 import type { Ended } from "./testing/command.fixture.ts";
-import { startProxmoxProcess } from "./testing/proxmox.fixture.ts";
 import { startService } from "./testing/service.fixture.ts";
 
 const nodes = ["pve1", "pve2", "pve3"];

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startProxmoxProcess } from "@trunkline/adapters/testing";
-import type { ManagerServer } from "@trunkline/adapters/testing";
+import type { ProxmoxProcess } from "@trunkline/adapters/testing";
 import type { Alarm } from "@trunkline/model";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CompleteHosts, completeHostsMs, linesOf } from "./testing/complete-hosts.fixture.ts";
@@ -37,14 +37,14 @@ describe.runIf(process.getuid?.() === 0)("complete hosts behind Proxmox VE", { t
   const hosts = new CompleteHosts();
   const folder = mkdtempSync(join(tmpdir(), "tl-proxmox-"));
   let admin: Administrator;
-  let proxmox: ManagerServer | undefined;
+  let proxmox: ProxmoxProcess | undefined;
 
   beforeAll(async () => {
     await hosts.up("complete-hosts");
     if (!(await hosts.answers(web1))) throw new Error("web1 does not answer");
     await hosts.lab.on("sw", "bridge vlan del vid 110 dev lag2");
     proxmox = await startProxmoxProcess(spec, hosts.lab.machineCommand("adm"));
-    writeFileSync(join(folder, "token"), await proxmox.run("token"), { mode: 0o600 });
+    writeFileSync(join(folder, "token"), proxmox.tokens.move, { mode: 0o600 });
     admin = hosts.newAdministrator();
     await admin.runs(
       "manager",
@@ -79,8 +79,8 @@ describe.runIf(process.getuid?.() === 0)("complete hosts behind Proxmox VE", { t
     const blocks = (await admin.dryRun("web1", "kvm2")).checks.filter(({ severity }) => severity === "block");
     expect(linesOf(blocks)).toMatch(/lag2.*VLAN 110/);
     expect((await admin.tries("migrate", "web1", "--to", "kvm2", "--json")).json).toMatchObject({ outcome: "refused" });
-    expect([await proxmox?.run("migrations"), await runsOn("kvm1"), await hosts.answers(web1)]).toEqual([
-      "0",
+    expect([(await proxmox?.ask("state"))?.migrations, await runsOn("kvm1"), await hosts.answers(web1)]).toEqual([
+      0,
       true,
       true,
     ]);
@@ -88,7 +88,7 @@ describe.runIf(process.getuid?.() === 0)("complete hosts behind Proxmox VE", { t
   });
 
   test("the same migration by somebody else loses every ping, and raises the alarm", async () => {
-    expect(await proxmox?.run("migrate", "100", "kvm2")).toBe("kvm2");
+    expect(await proxmox?.ask("migrate 100 kvm2")).toMatchObject({ nodes: { web1: "kvm2" } });
     expect([await runsOn("kvm2"), await hosts.answers(web1, false)]).toEqual([true, false]);
     await expect.poll(async () => (await alarmsOf("vm-cut-off")).join("\n"), waiting).toMatch(/web1[^]*lag2/);
   });

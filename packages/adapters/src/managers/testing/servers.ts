@@ -16,6 +16,12 @@ export interface ManagerServer extends AsyncDisposable {
   run(...words: readonly string[]): Promise<string>;
 }
 
+export interface ProxmoxProcess extends ManagerServer {
+  readonly fingerprint: string;
+  readonly tokens: Readonly<Record<"read" | "move" | "none", string>>;
+  ask(request: string): Promise<{ readonly nodes: Readonly<Record<string, string>>; readonly migrations: number }>;
+}
+
 const goPath = "/usr/share/gocode";
 const library = join(goPath, "src/github.com/vmware/govmomi/simulator");
 
@@ -25,27 +31,37 @@ export const whyNoSimulator: string | undefined =
 export const simulatorLogin = { kind: "password", user: "user", password: "pass" } as const;
 
 /** Starts VMware's simulator of vCenter. @param flags of simulator.go. */
-export const startSimulator = async (...flags: readonly string[]): Promise<ManagerServer> =>
-  await startServer([await builtSimulator(), ...flags]);
+export async function startSimulator(...flags: readonly string[]): Promise<ManagerServer> {
+  const { greeting, ...server } = await startServer([await builtSimulator(), ...flags]);
+  return { ...server, url: greeting };
+}
 
 /**
  * Starts stand-in-process.fixture.ts, which describes `spec` and the commands.
  * @param prefix a command that runs the server elsewhere, such as in a lab's namespace.
  */
-export async function startProxmoxProcess(spec: object, prefix: readonly string[] = []): Promise<ManagerServer> {
+export async function startProxmoxProcess(spec: object, prefix: readonly string[] = []): Promise<ProxmoxProcess> {
   const program = fileURLToPath(new URL("../proxmox/stand-in-process.fixture.ts", import.meta.url));
-  return await startServer(
-    [...prefix, process.execPath, "--conditions=source", "--import", "tsx", program],
-    JSON.stringify(spec),
-  );
+  const command = [...prefix, process.execPath, "--conditions=source", "--import", "tsx", program];
+  const { greeting, ...server } = await startServer(command, JSON.stringify(spec));
+  return {
+    ...server,
+    ...(JSON.parse(greeting) as Pick<ProxmoxProcess, "url" | "fingerprint" | "tokens">),
+    ask: async (request) => JSON.parse(await server.run(request)) as Awaited<ReturnType<ProxmoxProcess["ask"]>>,
+  };
 }
 
-async function startServer([file = "", ...words]: readonly string[], firstLine?: string): Promise<ManagerServer> {
+async function startServer(
+  [file = "", ...words]: readonly string[],
+  firstLine?: string,
+): Promise<Omit<ManagerServer, "url"> & { readonly greeting: string }> {
   const child = spawn(file, words, {
     cwd: fileURLToPath(new URL(".", import.meta.url)),
     stdio: ["pipe", "pipe", "inherit"],
   });
   const ended = once(child, "exit");
+  // `ask` reports a server that has ended.
+  child.stdin.on("error", () => undefined);
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   const ask = async (line: string | undefined): Promise<string> => {
     if (line !== undefined) child.stdin.write(`${line}\n`);
@@ -54,7 +70,7 @@ async function startServer([file = "", ...words]: readonly string[], firstLine?:
     return answer.value;
   };
   return {
-    url: await ask(firstLine),
+    greeting: await ask(firstLine),
     pid: child.pid ?? 0,
     run: async (...command) => await ask(command.join(" ")),
     [Symbol.asyncDispose]: async () => {
