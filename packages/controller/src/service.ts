@@ -348,7 +348,7 @@ export class Service implements ControlPlane {
   }
 
   #observed(events: readonly ClusterEvent[]): void {
-    const { queue, diskQueue, hosts, managed, questions } = this.#parts;
+    const { queue, diskQueue, hosts, managed, maintenance, questions } = this.#parts;
     for (const event of events)
       if (event.kind === "host-reach") {
         if (clusterOfHost(managed.world, event.host) !== undefined) {
@@ -362,6 +362,7 @@ export class Service implements ControlPlane {
         this.power.controller.heard(event.host);
         this.failover.heard(event.host);
         this.vms.hostCameBack();
+        maintenance.hostCameBack();
         if (this.cluster.isOpen) void hosts.leaveOutDuplicates(questions.signal).catch(() => undefined);
       }
     queue.pump();

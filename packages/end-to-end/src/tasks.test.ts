@@ -3,7 +3,6 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { z } from "zod";
 import { RunningCommand } from "./testing/command.fixture.ts";
 import type { Ended } from "./testing/command.fixture.ts";
 
@@ -11,7 +10,6 @@ const folder = mkdtempSync(join(tmpdir(), "trunkline-tasks-"));
 const state = join(folder, "simulated");
 const trunkline = async (...args: readonly string[]): Promise<Ended> =>
   await new RunningCommand([...args, "--json", "--state", state]).ended;
-const withId = z.object({ task: z.object({ id: z.string() }) });
 
 beforeAll(async () => {
   await new RunningCommand(["serve", "--simulated", "--detach", "--port", "0", "--state", folder, "--json"]).ended;
@@ -22,7 +20,8 @@ afterAll(async () => {
 });
 
 it("`task cancel` ends a bulk migration, and `task wait` shows its migrations below it", async () => {
-  const { id } = withId.parse((await trunkline("bulk", "run", "migrate", "--all")).json).task;
+  const { stdout } = await trunkline("bulk", "run", "migrate", "--all");
+  const id = /"id": "([^"]+)"/.exec(stdout)?.[1] ?? "";
   expect(await trunkline("task", "cancel", id)).toMatchObject({ exitCode: 0, json: { task: { id: `bulk:${id}` } } });
   expect(await trunkline("task", "wait", `bulk:${id}`)).toMatchObject({
     exitCode: 1,

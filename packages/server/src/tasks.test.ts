@@ -124,7 +124,7 @@ it("lists the migrations of an evacuation with their parent, and who cancelled t
   expect(problemIn(await cancel(service.tokens.operator)).code).toBe("task.over");
   const shown = await service.app.inject({ url, headers: bearer(service.tokens.viewer) });
   expect(shown.json()).toMatchObject({ by: "ann", children: [{ parent: id }, { parent: id }] });
-  expect((await tasksOf(service, "kind=task")).filter(({ parent }) => parent === undefined).map(brief)).toEqual([
+  expect((await tasksOf(service, "by=ann")).filter(({ parent }) => parent === undefined).map(brief)).toEqual([
     ["Enter maintenance mode", "h2", "ann", "cancelled", "0 of 2 VMs migrated. Cancelled by the-operator"],
   ]);
 });

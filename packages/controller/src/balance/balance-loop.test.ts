@@ -103,6 +103,9 @@ it("a balance plan reads each switch once, however many migrations it checks", a
 const callsBeforeAbort = 15;
 
 it("a balance plan sends no further calls to hosts after its request was cancelled", async () => {
+  // The background work asks all hosts once after the start.
+  await clock.run(clock.sleep(1_000, new AbortController().signal));
+  hostCalls = 0;
   const gone = new AbortController();
   const plan = service.balance.plan({ threshold: 5, maxMoves: 10 }, gone.signal);
   onHostCall = () => {

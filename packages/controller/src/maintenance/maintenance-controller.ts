@@ -242,6 +242,11 @@ export class MaintenanceController {
     await Promise.all([...own.map(async ({ request }) => await moves.cancel(request.id)), moves.withdrawn()]);
   }
 
+  /** Checks that failed because a host was silent must not keep the VMs from moving after it answers again. */
+  hostCameBack(): void {
+    this.#verdicts.clear();
+  }
+
   pump(): void {
     for (const { host, state } of this.#options.intents.evacuations.all())
       if (state === "running") this.#runner.wake(host);
