@@ -107,6 +107,7 @@ export class ManagerRequests implements ManagerPlane {
   }
 
   async alarms(signal: AbortSignal): Promise<readonly Alarm[]> {
+    if (this.#clusters.length > 0) await this.#options.cluster.observe(signal);
     return await this.#options.alarms.list(signal);
   }
 

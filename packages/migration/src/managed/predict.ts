@@ -27,7 +27,9 @@ export interface ManagedPredictionInput {
 }
 
 export function predictManagedMove({ vm, limitBps, pathBps, earlier }: ManagedPredictionInput): Prediction {
-  const bytes = Math.round((vm.memoryInUseMiB ?? vm.memoryMiB) * 2 ** 20);
+  // A running VM uses some memory, so 0 means that the manager has not measured it.
+  const inUseMiB = vm.memoryInUseMiB === 0 ? null : vm.memoryInUseMiB;
+  const bytes = Math.round((inUseMiB ?? vm.memoryMiB) * 2 ** 20);
   const rates = earlier
     .flatMap(({ moveMs, bytesSent = 0 }) =>
       bytesSent > 0 && moveMs > assumed.fixedMs ? [(bytesSent * 8_000) / (moveMs - assumed.fixedMs)] : [],
@@ -52,7 +54,7 @@ export function predictManagedMove({ vm, limitBps, pathBps, earlier }: ManagedPr
     bytes,
     rounds: 1,
     converges: true,
-    basis: `rough estimate: ${vm.memoryInUseMiB === null ? "all memory" : "the memory in use"} at ${Math.round(rateBps / 1e6)} Mbit/s (${isLimited ? "the limit" : source}); the manager reports no dirty rate`,
+    basis: `rough estimate: ${inUseMiB === null ? "all memory" : "the memory in use"} at ${Math.round(rateBps / 1e6)} Mbit/s (${isLimited ? "the limit" : source}); the manager reports no dirty rate`,
     ranges: { totalMs: { low: msOf(range.low), high: msOf(range.high) }, downtimeMs: { low, high }, bytes: range },
     verdict: "uncertain",
     ...(isLimited ? { limitedBy: "bound" as const } : {}),
