@@ -117,6 +117,12 @@ test("uses Vitest's exit code if its report contains no failure", () => {
   expect(runTest("unit")).toMatchObject({ exitCode: 1, lastLine: "tests: 1 passed, 1 failed, 0 skipped" });
 });
 
+test("counts the failures of browser tests that run beside the lab tests", () => {
+  setReport("web", 1, "passed");
+  setReport("lab", 1, "passed", "failed");
+  expect(runTest("web", "lab")).toMatchObject({ exitCode: 1, lastLine: "tests: 2 passed, 2 failed, 0 skipped" });
+});
+
 test("counts a failure if the tests cannot be counted", () => {
   machine.command("node", `if [ "$1" = --version ]; then echo v20.19.0; else exit 1; fi`);
   expect(runTest("unit")).toMatchObject({ exitCode: 1, lastLine: "tests: 0 passed, 1 failed, 0 skipped" });
