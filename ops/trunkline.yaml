@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Configuration of `trunkline serve`. Every field is optional. `trunkline help operations` lists all fields. This file
+# Configuration of `trunkline serve`. Every field is optional. `trunkline help configuration` lists all fields. This file
 # contains the most common ones.
 
 listen:

@@ -34,7 +34,7 @@ check() {
 test_main_commands() {
   local state=$home/.local/state/trunkline/simulated url bundle
   run trunkline --version -- "$1"
-  run trunkline help operations -- "Installation"
+  run trunkline help install -- "Start the service"
   run trunkline serve --simulated --detach --port 0 -- "http://"
   run trunkline migrate web-01 --to ada --dry-run --state "$state" -- "can move to ada"
   run trunkline migrate web-01 --to ada --state "$state" -- "web-01 moved from grace to ada"

@@ -3,7 +3,9 @@
  * docs/reference/cli.md must contain all of them.
  */
 import { readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { CommanderError } from "commander";
 import type { Command, Option } from "commander";
 import { expect, it } from "vitest";
 import { withOptions, withoutOptions } from "./options-page.fixture.ts";
@@ -21,6 +23,51 @@ const program = await buildProgram();
 
 it.each(pages)("%s contains only existing commands and options", (page) => {
   expect(codeOf(read(page)).flatMap(problemsOf)).toEqual([]);
+});
+
+const guides = pages.filter((page) => /^(?:README|docs\/(?:start|tasks)\/)/.test(page));
+
+it.each(guides)("the program accepts every command that %s asks the reader to type", async (page) => {
+  const refusals: string[] = [];
+  for (const args of typedCommands(read(page))) refusals.push(...(await refusalsOf(args)));
+  expect(refusals).toEqual([]);
+});
+
+it("commands are found in blocks of code, but not in their output or in prose", () => {
+  const page = [
+    "Run `trunkline migrate`:",
+    '    ./trunkline setting set power.hours "[a b]"    # comment',
+    "    trunkline user add ada < password-file\n    runuser -u trunkline -- ssh kvm1",
+    "    $ trunkline disk move a vda --to b\n      unused: trunkline disk leftovers\n    trunkline is done",
+  ].join("\n\n");
+  expect(typedCommands(page)).toEqual([
+    ["setting", "set", "power.hours", "[a b]"],
+    ["user", "add", "ada"],
+    ["disk", "move", "a", "vda", "--to", "b"],
+  ]);
+  expect(guides.flatMap((guide) => typedCommands(read(guide))).length).toBeGreaterThan(100);
+});
+
+it.each([
+  ["migrate", /missing required argument/],
+  ["migrate vm1 --to", /argument missing/],
+  ["migrate vm1 --too h2", /unknown option/],
+  ["migrate vm1 vm2", /too many arguments/],
+  ["host maintenance", /outputHelp/],
+])("the command line %s is refused", async (line, reason) => {
+  expect(await refusalsOf(line.split(" "))).toEqual([expect.stringMatching(reason)]);
+});
+
+it("Start and Tasks can be read in an hour", () => {
+  const words = guides.flatMap((page) => (page === "README.md" ? [] : (read(page).match(/\S+/g) ?? [])));
+  expect(words.length).toBeLessThan(14_000);
+});
+
+it("every table of the manual has a heading for each column", () => {
+  const headsOf = (page: string) => read(page).match(/^\|.*\|(?=\n\|[-:| ]+\|$)/gm) ?? [];
+  expect(
+    pages.flatMap((page) => headsOf(page).flatMap((head) => (/\|\s*\|/.test(head) ? [`${page}: ${head}`] : []))),
+  ).toEqual([]);
 });
 
 it("docs/reference/cli.md names every command and every option", () => {
@@ -41,6 +88,15 @@ it("docs/reference/cli.md has the options of the program", () => {
   if (process.env["UPDATE_PAGES"] === "1") writeFileSync(join(root, "docs/reference/cli.md"), wanted);
   expect(read("docs/reference/cli.md")).toBe(wanted);
   expect(withoutOptions(wanted, program)).toEqual([]);
+});
+
+it("docs/reference/alarms.md has a row for each kind of alarm, and for no other", () => {
+  const { components } = JSON.parse(read("docs/openapi.json")) as {
+    components: { schemas: { Alarm: { properties: { kind: { enum: string[] } } } } };
+  };
+  const cells = read("docs/reference/alarms.md").match(/^\| `[^|]*/gm) ?? [];
+  const listed = cells.flatMap((cell) => cell.match(/[a-z-]+/g) ?? []);
+  expect(listed.toSorted()).toEqual(components.schemas.Alarm.properties.kind.enum.toSorted());
 });
 
 it("docs/openapi.json contains the schemas that docs/reference/cli.md names", () => {
@@ -72,6 +128,34 @@ it.each([
   expect(problemsOf(line)).toEqual(problems);
 });
 
+/** Returns the arguments of each trunkline command in indented blocks. In a block with `$`, other lines are output. */
+function typedCommands(markdown: string): readonly (readonly string[])[] {
+  return (markdown.match(/(?:^ {4}.*\n?)+/gm) ?? []).flatMap((block) => {
+    const command = /^ {4}\$ /m.test(block) ? /^ {4}\$ (?:\.\/)?trunkline (.*)/gm : /^ {4}(?:\.\/)?trunkline (.*)/gm;
+    return [...block.matchAll(command)].map(([, rest = ""]) => {
+      const [line = ""] = rest.split(/\s[#<>|&]/);
+      return (line.match(/"[^"]*"|\S+/g) ?? []).map((word) => word.replaceAll('"', ""));
+    });
+  });
+}
+
+/** Parses a command line with the real command tree, but runs no action. Values that an action checks are not checked. */
+async function refusalsOf(args: readonly string[]): Promise<readonly string[]> {
+  const parser = await buildProgram(args);
+  for (const { command } of everyCommand(parser)) {
+    command.configureOutput({ writeOut: () => {}, writeErr: () => {} });
+    if (command.commands.length === 0) command.action(() => {});
+  }
+  try {
+    // With --state, the program does not search this machine for a lab or a service.
+    await parser.parseAsync(["--state", tmpdir(), ...args], { from: "user" });
+    return [];
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error;
+    return [`trunkline ${args.join(" ")}: ${error.message}`];
+  }
+}
+
 /** Fenced and indented lines, and code spans that are commands. */
 function codeOf(markdown: string): readonly string[] {
   const lines: string[] = [];
@@ -88,14 +172,12 @@ function codeOf(markdown: string): readonly string[] {
 
 /** @returns the problem with the first trunkline command in a line, if there is one. */
 function problemsOf(line: string): readonly string[] {
+  // Text in quotes is one word.
   const [call = ""] = line
+    .replaceAll(/"[^"]*"/g, (text) => text.replaceAll(/\s/g, "_"))
     .split(/\s[|&<>#]|[;#]|\s{3,}(?=\S)|, /)
     .filter((part) => /(?:^|\s)(?:\.\/)?trunkline\s/.test(part));
-  // Text in quotes is one word.
-  const words = call
-    .trim()
-    .replaceAll(/"[^"]*"/g, (text) => text.replaceAll(/\s/g, "_"))
-    .split(/\s+/);
+  const words = call.trim().split(/\s+/);
   // After an option, "trunkline" is a value, such as the name of a user or unit.
   const start = words.findIndex(
     (word, at) => word === "./trunkline" || (word === "trunkline" && words[at - 1]?.startsWith("-") !== true),

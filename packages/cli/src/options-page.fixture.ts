@@ -1,8 +1,8 @@
 /**
  * Generates the commands and options in docs/reference/cli.md from the command tree. `UPDATE_PAGES=1` writes them.
  *
- * They follow a comment such as `[//]: # (options: switch)`, which is not rendered. The page explains the options of
- * `migrate` and `serve`. For all other commands it lists only the names, and `--help` explains them.
+ * They follow a comment such as `[//]: # (options: switch)`, which is not rendered. Options that a command shares with
+ * an earlier command are listed by name only.
  */
 import type { Command, Option } from "commander";
 
@@ -35,22 +35,19 @@ function linesOf(command: Command, everywhere: ReadonlySet<string>, ofMigrate: R
   const lines = leavesOf(command, command.name()).flatMap(({ path, command: leaf }): readonly Line[] => {
     const head = { left: `trunkline ${path}${argumentsOf(leaf)}`, right: leaf.description() };
     const options = optionsOf(leaf, everywhere);
-    if (explained.has(path))
-      return [head, ...options.map((option) => ({ left: `  ${option.flags}`, right: meaningOf(option) }))];
     // If several options are the same as those of an earlier command, one line stands for all of them.
     const earlierOf = (option: Option): string => first.get(textOf(option)) ?? "";
     const shared = [...new Set(options.map(earlierOf))]
       .map((earlier) => ({ earlier, same: options.filter((option) => earlierOf(option) === earlier) }))
       .filter(({ earlier, same }) => earlier !== "" && same.length > 2);
     const own = options.filter((option) => !shared.some(({ same }) => same.includes(option)));
-    for (const option of own) if (!first.has(textOf(option))) first.set(textOf(option), path.split(" ").at(-1) ?? path);
+    for (const option of own) if (!first.has(textOf(option))) first.set(textOf(option), path);
     return [
       head,
-      ...wrapped(own.map(({ flags }) => flags)).map((left) => ({ left: `  ${left}`, right: "" })),
-      ...shared.map(({ earlier, same }) => ({
-        left: `  ${same.slice(0, 1).map(nameOf).join("")} …`,
-        right: `as for ${earlier}, to ${same.slice(-1).map(nameOf).join("")}`,
-      })),
+      ...own.map((option) => ({ left: `  ${option.flags}`, right: meaningOf(option) })),
+      ...shared.flatMap(({ earlier, same }) =>
+        wrapped(`as for ${earlier}:`, same.map(nameOf)).map((left) => ({ left: `  ${left}`, right: "" })),
+      ),
     ];
   });
   const inColumn = lines.filter(({ left, right }) => right !== "" && left.length <= longest);
@@ -60,19 +57,16 @@ function linesOf(command: Command, everywhere: ReadonlySet<string>, ofMigrate: R
   );
 }
 
-/** Commands whose options are explained on the page. */
-const explained: ReadonlySet<string> = new Set(["migrate", "serve"]);
-
 /** Longer entries do not move the column with the descriptions. */
 const longest = 48;
 
-/** Joins names with commas, in lines that fit the page. */
-function wrapped(names: readonly string[]): readonly string[] {
-  const lines: string[] = [];
+/** Lists names after a label, in lines that fit the page. */
+function wrapped(label: string, names: readonly string[]): readonly string[] {
+  const lines = [label];
   for (const name of names) {
-    const last = lines.at(-1);
-    if (last !== undefined && last.length + name.length < 100) lines[lines.length - 1] = `${last}, ${name}`;
-    else lines.push(name);
+    const last = lines.at(-1) ?? "";
+    if (last.length + name.length < 100) lines[lines.length - 1] = `${last} ${name}`;
+    else lines.push(`  ${name}`);
   }
   return lines;
 }

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { configFields } from "./config-field.ts";
 import { configJsonSchema } from "./config-schema.ts";
+import { changeable } from "./live-config.ts";
 import { tableOf } from "./page-table.fixture.ts";
 
 const docs = join(import.meta.dirname, "../../../docs");
@@ -14,11 +15,17 @@ it("docs/config.schema.json matches the schema", () => {
   expect(readFileSync(path, "utf8")).toBe(configJsonSchema());
 });
 
-it("docs/tasks/operations.md lists every field with its default", () => {
+it("docs/reference/configuration.md lists every field with its default", () => {
   const rows = configFields().flatMap(({ path, usual, meaning, keys }) =>
-    keys.length > 0 ? [] : [[`\`${path}\``, usual === null ? "" : `\`${usual}\``, meaning]],
+    keys.length > 0
+      ? []
+      : [[`\`${path}\``, usual === null ? "" : `\`${usual}\``, changeable.has(path) ? "yes" : "", meaning]],
   );
-  const { found, wanted } = tableOf(join(docs, "tasks/operations.md"), ["field", "default", "meaning"], rows);
+  const { found, wanted } = tableOf(
+    join(docs, "reference/configuration.md"),
+    ["field", "default", "live", "meaning"],
+    rows,
+  );
   expect(found).toBe(wanted);
 });
 

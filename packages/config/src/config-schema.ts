@@ -1,6 +1,6 @@
 /**
  * Schema of the configuration file, with limits, default and description of each field. Types, messages,
- * docs/config.schema.json and the table in docs/tasks/operations.md are generated from this schema.
+ * docs/config.schema.json and the table in docs/reference/configuration.md are generated from this schema.
  *
  * The limits prevent outages caused by typing errors. The defaults suit clusters of a few dozen hosts.
  */

@@ -24,7 +24,7 @@ const groups = ["balance", "power", "failover", "storage"] as const;
 type Group = (typeof groups)[number];
 
 /** Settings that can change while the controller runs. All other fields are read only when it starts. */
-const changeable: ReadonlySet<string> = new Set([
+export const changeable: ReadonlySet<string> = new Set([
   "balance.automation",
   "balance.threshold",
   "balance.maxMoves",

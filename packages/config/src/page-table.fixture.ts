@@ -7,7 +7,7 @@ export function tableOf(
   titles: readonly string[],
   rows: readonly (readonly string[])[],
 ): { readonly found: string; readonly wanted: string } {
-  const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`.replaceAll("|  |", "| |");
+  const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`.replaceAll(/\|  (?=\|)/g, "| ");
   const head = `${line(titles)}\n|${"---|".repeat(titles.length)}\n`;
   const wanted = `${head}${rows.map(line).join("\n")}\n`;
   const text = readFileSync(page, "utf8");

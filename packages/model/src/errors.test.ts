@@ -64,14 +64,9 @@ describe("the table of errors", () => {
     expect(readFileSync(path, "utf8")).toBe(errorPage(errorTable));
   });
 
-  it("shows all codes for unknown names in one row of the page", () => {
-    const hint = "List them with: trunkline rule list";
-    const page = errorPage({
-      "rule.unknown": { meaning: "There is no rule with that name.", hint },
-      "vm.unknown": { meaning: "No host has it.", hint },
-    });
-    expect(page).toContain("| `rule.unknown` | There is no object with that name or ID. |");
-    expect(page).toContain("| `vm.unknown` | No host has it. |");
+  it("shows the next step of each code on the page", () => {
+    const page = errorPage({ "rule.unknown": { meaning: "There is no such rule.", hint: "List the rules." } });
+    expect(page).toContain("| `rule.unknown` | There is no such rule. | List the rules. |");
   });
 
   it("escapes bars and angle brackets on the page", () => {

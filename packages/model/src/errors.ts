@@ -367,7 +367,7 @@ export const errorTable = {
   },
   "login.no-provider": {
     meaning: "No OpenID provider is configured.",
-    hint: "Log in with a username and password; trunkline help operations describes the setting login.oidc.",
+    hint: "Log in with a username and password; trunkline help configuration describes the setting login.oidc.",
   },
   "login.provider-failed": {
     meaning: "The OpenID provider did not answer, or its settings are wrong.",
@@ -447,7 +447,7 @@ export const errorTable = {
   },
   "config.invalid": {
     meaning: "The configuration file is not valid.",
-    hint: "Correct the lines named above; trunkline help operations lists every field.",
+    hint: "Correct the lines named above; trunkline help configuration lists every field.",
   },
   "failover.off": {
     meaning: "Failover is off, so VMs of a failed host are not restarted on other hosts.",
@@ -467,7 +467,7 @@ export const errorTable = {
   },
   "plan.import": {
     meaning: "The file is not a list of VMs or hosts that Trunkline can read, or a value in it is not clear.",
-    hint: "Correct the place in the message; trunkline help planning lists the formats.",
+    hint: "Correct the place in the message; trunkline help plan-files lists the formats.",
   },
   "listen.refused": {
     meaning: "The service cannot listen on that address.",

@@ -29,14 +29,15 @@ describe("trunkline help", () => {
     }).flatMap((path) => /\/([a-z-]+)\.md$/.exec(path)?.[1] ?? []);
     expect(pages).toContain("operations");
     expect(new Set(pages).size).toBe(pages.length);
+    expect(out).toMatch(/^Start:\n {2}try-it [^]*^Tasks:\n {2}migrate /m);
     const [, listed = ""] = out.split("Pages");
     expect(pages.filter((page) => !new RegExp(`(?:^|,) +${page}(?:,| )`, "m").test(listed))).toEqual([]);
   });
 
   it.each([
-    [["operations"], /^Operations$/m],
-    [["operations.md"], /^Operations$/m],
-    [["tasks/operations.md"], /^Operations$/m],
+    [["operations"], /^Run the service$/m],
+    [["operations.md"], /^Run the service$/m],
+    [["tasks/operations.md"], /^Run the service$/m],
     [["migrate"], /^Usage: trunkline migrate /],
     [["host", "add"], /^Usage: trunkline host add /],
     [["balance"], /^Usage: trunkline balance [^]*^Balanc/m],

@@ -53,13 +53,16 @@ function topicsText(pages: ReadonlyMap<string, string>): string {
   const index = indexRows(pages.get("README") ?? "");
   const listed = new Set(["README", ...index.flatMap(({ topics }) => topics)]);
   const rows = [
-    ...index.map(({ topics, about }) => ({ names: topics.join(", "), about })),
+    ...index.map(({ part, topics, about }) => ({ part, names: topics.join(", "), about })),
     ...[...pages]
       .filter(([topic]) => !listed.has(topic))
-      .map(([topic, page]) => ({ names: topic, about: /^# (.*)$/m.exec(page)?.[1] ?? "" })),
+      .map(([topic, page]) => ({ part: "Other", names: topic, about: /^# (.*)$/m.exec(page)?.[1] ?? "" })),
   ];
   const width = Math.max(...rows.map(({ names }) => names.length));
-  const lines = rows.map(({ names, about }) => `  ${names.padEnd(width)}  ${about}`);
+  const lines = rows.flatMap(({ part, names, about }, at) => [
+    ...(part === rows[at - 1]?.part ? [] : ["", `${part}:`]),
+    `  ${names.padEnd(width)}  ${about}`,
+  ]);
   return ["Pages of the manual; read one with trunkline help NAME:", ...lines].join("\n");
 }
 

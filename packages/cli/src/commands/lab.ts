@@ -59,7 +59,7 @@ async function linux(options: GlobalOptions & { readonly lab: string }): Promise
 export function addLabCommands(program: Command): void {
   const lab = program
     .command("lab")
-    .description("test environment with real hosts, switches and storage on this machine");
+    .description("test environment with libvirt hosts, switches and storage on this machine");
   const nameOf = (options: LabCommandOptions): string => options.lab ?? process.env["TRUNKLINE_LAB"] ?? defaultLab;
 
   lab

@@ -8,7 +8,7 @@ export function addServeCommand(program: Command): void {
   program
     .command("serve")
     .description("run the controller: observe hosts, queue moves, serve the API and the web pages")
-    .option("--config <file>", "configuration file (trunkline help operations)")
+    .option("--config <file>", "configuration file (trunkline help configuration)")
     .option("--host <address>", "address to listen on; any address except loopback needs TLS (default: 127.0.0.1)")
     .option("--port <n>", "port to listen on (default: 8440; 0 chooses a free port)")
     .option("--simulated", "simulate a cluster; needs neither hosts nor root")

@@ -4,18 +4,22 @@ import type { Token, Tokens } from "marked";
 import pc from "picocolors";
 
 export interface IndexRow {
+  /** The heading above the row's table. */
+  readonly part: string;
   readonly topics: readonly string[];
   readonly about: string;
 }
 
 export function indexRows(index: string): readonly IndexRow[] {
-  const tables = read(index).filter((token): token is Tokens.Table => token.type === "table");
-  return tables.flatMap(({ rows }) =>
-    rows.flatMap(([first, second]) => {
+  let part = "";
+  return read(index).flatMap((token) => {
+    if (token.type === "heading") part = (token as Tokens.Heading).text;
+    if (token.type !== "table") return [];
+    return (token as Tokens.Table).rows.flatMap(([first, second]) => {
       const topics = linksIn(first?.tokens ?? []).flatMap((href) => topicOf(href) ?? []);
-      return topics.length === 0 ? [] : [{ topics, about: inline(second?.tokens ?? [], false) }];
-    }),
-  );
+      return topics.length === 0 ? [] : [{ part, topics, about: inline(second?.tokens ?? [], false) }];
+    });
+  });
 }
 
 export function pageText(markdown: string, width: number): string {

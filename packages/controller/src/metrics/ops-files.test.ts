@@ -103,10 +103,10 @@ describe("the dashboard", () => {
   });
 });
 
-describe("docs/tasks/operations.md", () => {
+describe("docs/reference/monitoring.md", () => {
   it("names every metric, and no other", async () => {
     const metrics = readExposition(await new ServiceMetrics({ version: "0.1.0", ofProcess: false }).text());
-    const named = new Set(read("docs/tasks/operations.md").match(/\btrunkline_[a-z][a-z_]*/g));
+    const named = new Set(read("docs/reference/monitoring.md").match(/\btrunkline_[a-z][a-z_]*/g));
     expect([...named].toSorted()).toEqual(metrics.map(({ name }) => name).toSorted());
   });
 });

@@ -122,7 +122,7 @@ function encryptionEvidence({ encryption, state }: MoveRun, request: MoveRequest
   const known = { rule: "stream-encrypted", subject: `${request.source} to ${request.target}` } as const;
   if (encryption.isEncrypted) return [{ ...known, severity: "pass", message: "the memory was encrypted with TLS" }];
   const message = `the memory was not encrypted: ${encryption.why ?? "reason unknown"}`;
-  const fix = `install certificates for memory streams on ${request.target} (trunkline help first-migration, Encrypting the memory)`;
+  const fix = `install certificates for memory streams on ${request.target} (trunkline help security, Encrypt migrations)`;
   return [{ ...known, severity: "warn", message, fix }];
 }
 

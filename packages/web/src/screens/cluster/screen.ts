@@ -4,7 +4,7 @@ export const screen: ScreenEntry = {
   path: "/cluster",
   title: "Cluster",
   alsoCalled: ["DRS settings", "HA settings", "DPM settings", "resource pools", "shares", "reservations"],
-  help: "balance",
+  help: "balance-load",
   nav: { order: 55 },
   shortcut: "g c",
   commands: [{ label: "Add resource pool", address: "/cluster?pool=%2B", alsoCalled: ["new resource pool"] }],

@@ -3,5 +3,5 @@ import type { ScreenEntry } from "../../app/screen.ts";
 export const screen: ScreenEntry = {
   path: "/vms/:id/console",
   title: "Console",
-  help: "first-migration",
+  help: "manage-vms",
 };

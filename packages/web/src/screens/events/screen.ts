@@ -4,7 +4,7 @@ export const screen: ScreenEntry = {
   path: "/events",
   title: "Tasks and events",
   alsoCalled: ["events", "recent tasks", "audit log", "logs"],
-  help: "observation",
+  help: "tasks",
   nav: { order: 90 },
   shortcut: "g e",
 };

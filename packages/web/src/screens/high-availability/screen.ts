@@ -4,7 +4,7 @@ export const screen: ScreenEntry = {
   path: "/high-availability",
   title: "High availability",
   alsoCalled: ["HA", "failover", "host failure", "restart of VMs", "admission control", "fencing"],
-  help: "failover",
+  help: "set-up-failover",
   within: "/cluster",
   nav: { order: 62 },
   shortcut: "g a",

@@ -3,5 +3,5 @@ import type { ScreenEntry } from "../../app/screen.ts";
 export const screen: ScreenEntry = {
   path: "/hosts/:name",
   title: "Host",
-  help: "first-migration",
+  help: "maintenance",
 };

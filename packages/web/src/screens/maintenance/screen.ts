@@ -3,5 +3,5 @@ import type { ScreenEntry } from "../../app/screen.ts";
 export const screen: ScreenEntry = {
   path: "/hosts/:name/maintenance",
   title: "Maintenance",
-  help: "admission",
+  help: "maintenance",
 };

@@ -4,7 +4,7 @@ export const screen: ScreenEntry = {
   path: "/power",
   title: "Power",
   alsoCalled: ["DPM", "standby", "wake"],
-  help: "power",
+  help: "save-power",
   within: "/cluster",
   nav: { order: 70 },
   shortcut: "g p",

@@ -4,7 +4,7 @@ export const screen: ScreenEntry = {
   path: "/recommendations",
   title: "Recommendations",
   alsoCalled: ["DRS", "balance", "load balancing"],
-  help: "balance",
+  help: "balance-load",
   within: "/cluster",
   nav: { order: 60 },
   shortcut: "g r",

@@ -4,7 +4,7 @@ export const screen: ScreenEntry = {
   path: "/settings",
   title: "Settings",
   alsoCalled: ["users", "tokens", "roles", "permissions", "password", "configuration", "email", "SMTP"],
-  help: "operations",
+  help: "configuration",
   nav: { order: 100 },
   shortcut: "g s",
 };

@@ -4,7 +4,7 @@ export const screen: ScreenEntry = {
   path: "/storage",
   title: "Storage",
   alsoCalled: ["datastores", "storage pools", "disks", "free space", "storage vMotion", "storage DRS"],
-  help: "storage",
+  help: "manage-storage",
   nav: { order: 45 },
   shortcut: "g d",
   commands: [

@@ -4,7 +4,7 @@ export const screen: ScreenEntry = {
   path: "/topology",
   title: "Topology",
   alsoCalled: ["map", "network map"],
-  help: "fabric",
+  help: "check-network",
   nav: { order: 20 },
   shortcut: "g t",
 };

@@ -4,7 +4,7 @@ export const screen: ScreenEntry = {
   path: "/updates",
   title: "Host updates",
   alsoCalled: ["patches", "upgrade", "reboot", "Lifecycle Manager", "Update Manager", "remediate"],
-  help: "host-updates",
+  help: "update-hosts",
   within: "/cluster",
   nav: { order: 74 },
 };

@@ -15,7 +15,7 @@ export const screen: ScreenEntry = {
     "templates",
     "edit settings",
   ],
-  help: "first-migration",
+  help: "manage-vms",
   nav: { order: 40 },
   shortcut: "g v",
   commands: [
