@@ -25,3 +25,10 @@ it("finds a bulk task that continues because its cancellation was not stored", a
   });
   expect(violations.map(({ law }) => law)).toContain("after-cancel");
 });
+
+it("an update continues if the controller dies right after it has stored the return of the VMs", async () => {
+  const { story } = await taskRun(1, { work: "update", killPoints: [] });
+  const number = Number(/record (\d+): batch running/.exec(story.join("\n"))?.[1]);
+  const { violations, hits } = await taskRun(1, { work: "update", killPoints: [{ kind: "record", number }] });
+  expect([hits, violations]).toEqual([["record batch running"], []]);
+});

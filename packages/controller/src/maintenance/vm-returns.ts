@@ -109,6 +109,9 @@ export class VmReturns {
 
   async #batchOf(host: HostName): Promise<Batch | undefined> {
     const { intents, batches, store } = this.#options;
+    // A controller can die after it has stored the batch, and before it has named the batch in the host's record.
+    const running = [...batches.values()].find(({ returnsTo }) => returnsTo === host);
+    if (running !== undefined) return running;
     const id = intents.away.get(host)?.batch;
     return id === undefined ? undefined : (batches.get(id) ?? (await store.intents.findBatch(id)));
   }
