@@ -36,7 +36,7 @@ it("copies all rows into a database and back, continues the numbering, and keeps
     await before.close();
 
     const copied = await moveStore({ to: "database", path, address, clock });
-    expect(copied.rows).toBe(2 + 3 + 3 + 1 + 1 + 1);
+    expect(copied.rows).toBe(2 + 2 + 3 + 3 + 1 + 1 + 1);
     expect(existsSync(path)).toBe(false);
     expect(existsSync(copied.kept ?? "")).toBe(true);
     const shared = await openPostgres({ address, clock });
