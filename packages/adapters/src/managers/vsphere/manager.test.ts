@@ -206,7 +206,7 @@ test("records a reading without secrets, and reads the same from the recording",
   expect([replayed?.vms, replayed?.hosts[0]?.network]).toEqual([live.vms, live.hosts[0]?.network]);
 });
 
-test.each(["", "Bad Gateway", "<a><b></a>", "<a><b></b>", `${"<a>".repeat(200)}`])(
+test.each(["", "Bad Gateway", "<a><b></a>", "<a><b></b>", "<a>".repeat(200)])(
   "refuses the answer %#, which is no complete document",
   (text) => {
     expect(() => parseXml(text)).toThrow(/./);
