@@ -104,7 +104,7 @@ async function loginOf({ tokenFile, user, passwordFile }: AddOptions): Promise<M
   });
 }
 
-/** @returns undefined if the certificate is signed, or if nobody can be asked. The controller then decides. */
+/** @returns undefined if the certificate is signed, or if the command cannot prompt. The controller then decides. */
 async function confirmedFingerprint(client: Client, url: string, options: AddOptions): Promise<string | undefined> {
   if (options.yes !== true && (options.json === true || !process.stdin.isTTY)) return undefined;
   const identity = await client.call("managers.identify", { query: { url } }, { signal: requestTimeout() });

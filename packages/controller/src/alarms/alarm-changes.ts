@@ -44,7 +44,7 @@ export function notificationFor(
   return { raised: raised.map(({ alarm }) => alarm), ended: ended.map(({ alarm }) => alarm) };
 }
 
-/** No report tells anybody about the damage of a migration that Trunkline has not started. */
+/** Migrations that Trunkline did not start have no report, so only an alarm shows their damage. */
 const isUrgent = ({ kind, move }: Alarm): boolean =>
   (kind === "vm-cut-off" || kind === "trombone") && move === undefined;
 

@@ -146,7 +146,7 @@ const imageEndings: ReadonlySet<string> = new Set([".qcow2", ".raw", ".img"]);
 const poolOf = (pools: readonly StoragePoolReading[], path: string): StoragePoolReading | undefined =>
   pools.find((pool) => pool.isActive && pool.path === dirname(path));
 
-/** True for a block device that somebody has prepared. Otherwise the disk move creates the image. */
+/** True for an existing block device. Otherwise the disk move creates the image. */
 export const isExistingDevice = ({ kind, path }: DiskPlace, pools: readonly StoragePoolReading[]): boolean => {
   const pool = poolOf(pools, path);
   return kind === "block" && (pool?.type !== "logical" || pool.volumes.some((volume) => volume.path === path));
