@@ -45,7 +45,7 @@ it("copies all rows into a database and back, continues the numbering, and keeps
     await expect(moveStore({ to: "file", path, address, clock })).rejects.toMatchObject({ code: "store.locked" });
     await shared.close();
 
-    expect(await moveStore({ to: "file", path, address, clock })).toEqual({ rows: copied.rows + 3, kept: null });
+    expect(await moveStore({ to: "file", path, address, clock })).toEqual({ rows: copied.rows + 4, kept: null });
     expect(readdirSync(dirname(path)).filter((name) => name.includes("moving"))).toEqual([]);
     const restored = await openStore({ path, clock });
     expect((await restored.journal.transitions(moveId("a"))).map(({ state }) => state.phase)).toEqual([
