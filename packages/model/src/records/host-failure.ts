@@ -27,6 +27,9 @@ const hostFailure = z.object({
   seenOffSince: timestamp
     .nullable()
     .describe("When a power control first reported `off`, without a contradicting report since."),
+  contradictedSince: timestamp
+    .optional()
+    .describe("Since when a power control reports `off`, although other hosts reach the host."),
   turnedOnAt: timestamp.nullable().describe("When the power was first reported on after having been off."),
   proof: offProof.nullable().describe("Proof that the host is off. null: not proven."),
   orders: z.array(powerOrderSchema).describe("Power-off commands that were sent."),

@@ -87,6 +87,18 @@ describe("a silent host", () => {
     expect(play({ 61: { signs }, 90: {} })).toEqual(["unproven", "unproven"]);
   });
 
+  it("is not proven off by a power control that reported off while it ran, when the other hosts fail too", () => {
+    const signs = ["h2 reaches it in the migration network"];
+    const blind = { signs: [], witnesses: 0 };
+    expect(play({ 16: { ...off, signs }, 22: {}, 70: blind, 600: {} })).toEqual(Array(4).fill("unproven"));
+  });
+
+  it("is proven off if it lost its power between a ping and the reading of its power control", () => {
+    const signs = ["h2 reaches it in the migration network"];
+    const observed = { 16: { signs }, 40: off, 42: { signs: [] }, 48: {} };
+    expect(play(observed)).toEqual(["unproven", "unproven", "suspect", "fenced"]);
+  });
+
   it("needs confirmation by a person unless failover is automatic", () => {
     expect(play({ 16: { ...off, automation: "manual" }, 22: {} })).toEqual(["suspect", "unproven"]);
     expect(play({ 61: { automation: "manual" } })).toEqual(["unproven"]);

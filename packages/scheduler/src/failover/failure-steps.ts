@@ -9,6 +9,7 @@
  * INVARIANTS
  * - A host counts as off only after two "off" readings without a sign of life, if its lease is dead, or after
  *   confirmation by a person.
+ * - A power control that keeps reporting "off" while other hosts reach the host proves nothing for the rest of the failure.
  * - A proof becomes invalid with the first contradicting reading or the first answer of the host.
  * - The power of a host is never cut while another host can reach it, or while the controller itself may be isolated.
  *   The same holds for a reset through the storage.
@@ -159,7 +160,9 @@ function whyNotCut(failure: HostFailure, status: FailureStatus): string | null {
     return `failover is not automatic, so a person must confirm that it is off: ${waitingText(status)}`;
   if (!status.controls.some(cuts)) return noPowerControl(status);
   if (!failure.isPowerTrusted)
-    return `${status.powerWhy}, but its power control has never reported the correct state while the host ran`;
+    return failure.contradictedSince === undefined
+      ? `${status.powerWhy}, but its power control has never reported the correct state while the host ran`
+      : `${status.powerWhy}, but its power control also reported "off" while other hosts reached it`;
   // After a cut, the same wrong report would count as a proof.
   if (status.power === "off" && status.lease.state === "renewed") return `${status.powerWhy}, but ${status.lease.why}`;
   return whyLeftRunning(failure, status);
@@ -284,8 +287,18 @@ function recover(failure: HostFailure, status: FailureStatus): FailureStep {
 const signsOf = ({ signs, lease }: FailureStatus): readonly string[] =>
   lease.state === "renewed" ? [...signs, lease.why ?? "it renews its lease"] : signs;
 
-function withPowerReading(failure: HostFailure, status: FailureStatus): HostFailure {
+/** One contradiction is no reason for distrust, because the host may have lost its power between the two readings. */
+function withTrust(failure: HostFailure, { power, signs, at }: FailureStatus): HostFailure {
+  if (!failure.isPowerTrusted) return failure;
+  const { contradictedSince, ...rest } = failure;
+  if (power !== "off" || signs.length === 0) return contradictedSince === undefined ? failure : rest;
+  if (contradictedSince === undefined) return { ...failure, contradictedSince: at };
+  return { ...failure, isPowerTrusted: msBetween(contradictedSince, at) < limits.offConfirmationMs };
+}
+
+function withPowerReading(before: HostFailure, status: FailureStatus): HostFailure {
   const { power, at } = status;
+  const failure = withTrust(before, status);
   const isOff = power === "off" && signsOf(status).length === 0;
   if (isOff === (failure.seenOffSince !== null)) return failure;
   if (isOff) return { ...failure, seenOffSince: at };
