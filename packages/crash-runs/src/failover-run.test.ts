@@ -209,6 +209,14 @@ it.each(rareSeeds)(
 );
 
 it(
+  "a wrong power report proves nothing after the last witness has failed, and a VM returns after a second failure",
+  async () => {
+    expect((await failoverRun(1230)).violations).toEqual([]);
+  },
+  timeoutMs,
+);
+
+it(
   "a VM with autostart does not run twice if its new host fails right after the migration",
   async () => {
     expect((await failoverRun(6816)).violations).toEqual([]);

@@ -311,7 +311,7 @@ class Run {
     const { power, lease } = this.#cluster.host(host);
     const wasReset = proof?.by === "lease" && lease?.hasEnded === true;
     if (phase === "fenced" && proof !== null && power === "on" && !wasReset)
-      this.#run.violate("unproven", `${host} is recorded as off because of ${proof.name}, but is on`);
+      this.#run.violate("unproven", `${host} is on, but is recorded as off: ${proof.name}`);
   }
 
   #logRestart({ name, phase, from, target, why }: VmRestart): void {

@@ -55,7 +55,9 @@ export class VmRestarts {
     if (restart === undefined) return false;
     // A later migration has brought the VM back to this host, so it has failed again.
     const isBack = restart.target !== host && this.#options.seen.get(vm)?.host === host;
-    if (restart.phase === "running" && isBack) return false;
+    // The VM was restarted on this host, which then failed again.
+    const ranHere = restart.target === host && restart.since <= silentSince;
+    if (restart.phase === "running" && (isBack || ranHere)) return false;
     const isOfHost = restart.from === host || restart.oldCopies.includes(host);
     // The snapshot may not show the new host of a VM that was just started.
     const hasStarted =
