@@ -34,6 +34,7 @@ test.each([
   ["ended", on("pve1", { lock: "migrate" }), 5_000, { phase: "copying" }],
   ["waiting", on("pve1"), 60_000, { phase: "copying" }],
   ["unknown", on("pve1", { lock: "migrate" }), 600_000, { phase: "reconciling", step: "unsettled" }],
+  ["missing", on("pve1", { lock: "migrate" }), 600_000, { phase: "failed", runsOn: "source" }],
   ["ended", { kind: "unknown", why: "no quorum" }, 30_000, { phase: "reconciling", step: "unsettled" }],
 ] as const)("a task that is %s with the VM at %o for %i ms gives %o", (task, place, quietMs, state) => {
   expect(after(marked, started, observed(task, place, quietMs)).state).toMatchObject(state);

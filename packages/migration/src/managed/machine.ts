@@ -148,8 +148,8 @@ function atSource(
   const { vmName, source } = move;
   const isLocked = place.lock === "migrate";
   if (task !== "ended" && quietMs < managedMoveLimits.beginMs) return undefined;
-  // The lock may belong to a migration that is still running.
-  if (task !== "ended" && isLocked)
+  // The lock may belong to this migration, unless the manager has answered that no such task exists.
+  if (task !== "ended" && task !== "missing" && isLocked)
     return unsettled(state, start, quietMs, `${vmName} is locked on ${source}, and its task cannot be read`);
   if (!runs(place)) return failed("nowhere", `${vmName} is on ${source}, but does not run`);
   if (task === "ended" && isCancelRequested(state) && !isLocked) return { phase: "cancelled" };
