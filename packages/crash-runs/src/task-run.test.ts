@@ -16,6 +16,12 @@ it.each(workNames.filter((name) => !uncancellable.has(name)))(
   timeoutMs,
 );
 
+it("a storage drain can be cancelled while the next controller is still starting", async () => {
+  const killPoints = [{ kind: "record", number: 7 }, "cancellation"] as const;
+  const { violations } = await taskRun(1858, { work: "storage drain", cancelsAfter: 8, killPoints });
+  expect(violations).toEqual([]);
+});
+
 it("finds a bulk task that continues because its cancellation was not stored", async () => {
   const { violations } = await taskRun(1, {
     work: "bulk power-off",

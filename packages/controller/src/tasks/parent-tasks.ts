@@ -42,7 +42,7 @@ export class ParentTasks {
 
   async load(): Promise<void> {
     for (const task of await this.#options.store.open())
-      if (task.plannedChildren !== undefined) this.#open.set(task.id, task);
+      if (task.plannedChildren !== undefined && !this.#open.has(task.id)) this.#open.set(task.id, task);
   }
 
   async stop(): Promise<void> {
@@ -66,7 +66,8 @@ export class ParentTasks {
 
   async cancel(id: string, actor: string): Promise<void> {
     await this.#runner.change(async () => {
-      const task = this.#open.get(id);
+      // A cancellation can arrive while the controller starts, before `load`.
+      const task = this.#open.get(id) ?? (await this.#options.store.find([id])).find(isTaskOpen);
       if (task?.cancelledBy === null) await this.#save({ ...task, cancelledBy: actor });
     });
     this.#runner.wake(id);
