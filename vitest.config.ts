@@ -40,7 +40,7 @@ export default defineConfig({
         ssr: { resolve },
         test: {
           name: "web",
-          include: ["packages/web/src/**/*.web.test.ts"],
+          include: ["packages/*/src/**/*.web.test.ts"],
           globalSetup: "packages/web/src/browser/build-pages.ts",
           // Each file mostly waits for its own service and browser.
           maxWorkers: 2,

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { alarmSchema } from "@trunkline/model/records";
+import { alarmSchema, clusterVerdictSchema } from "@trunkline/model/records";
 import { limits } from "./limits.ts";
 import { plainText } from "./names.ts";
 
@@ -50,4 +50,10 @@ export const alarmMailSchema = z.object({
   isChangeable: z.boolean().describe("false: the configuration file sets the mail server."),
 });
 
-export const alarmListSchema = z.object({ items: z.array(alarmSchema) });
+export const alarmListSchema = z.object({
+  items: z.array(alarmSchema),
+  verdicts: z
+    .array(clusterVerdictSchema)
+    .optional()
+    .describe("State of failover, network and host updates. A subject that is not checked may raise no alarm."),
+});

@@ -22,6 +22,7 @@ export const newRuleBody = z.strictObject({
     .literal("domain")
     .optional()
     .describe("For `apart`: the VMs do not share a fault domain either. The inventory assigns hosts to fault domains."),
+  replace: z.boolean().default(false).describe("Replaces the rule with this name, which stays enabled or disabled."),
   dryRun: z.boolean().default(false).describe("Returns the effects of the rule without adding the rule."),
 });
 

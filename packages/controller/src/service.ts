@@ -76,6 +76,7 @@ import type { Parts } from "./components.ts";
 import type { ProcessRole } from "./concurrency/component.ts";
 import { AlarmList } from "./alarms/alarm-list.ts";
 import { AlarmWatch } from "./alarms/alarm-watch.ts";
+import { ClusterVerdicts } from "./alarms/cluster-verdicts.ts";
 
 export class Service implements ControlPlane {
   readonly collector: Collector;
@@ -100,6 +101,7 @@ export class Service implements ControlPlane {
   readonly managers: ManagerRequests;
   readonly tasks: Tasks;
   readonly alarms: AlarmWatch;
+  readonly verdicts: ClusterVerdicts;
   readonly loads = new LoadRecord();
   readonly #parts: Parts;
   readonly #role: ProcessRole;
@@ -257,7 +259,17 @@ export class Service implements ControlPlane {
       settings: { ...manualUpdates, ...options.updates },
     });
     this.updates = updates;
-    this.hosts = new HostRequests({ ...shared, hosts, maintenance, quarantine, power, returns, updates, cutOff });
+    this.hosts = new HostRequests({
+      ...shared,
+      hosts,
+      maintenance,
+      quarantine,
+      power,
+      returns,
+      updates,
+      cutOff,
+      failover: outlivesProcess ? failover : undefined,
+    });
     this.hostPlans = new HostPlans({
       context: async (signal) => (await cluster.observe(signal), context()),
       arrivals: () => unfinished.all(),
@@ -304,11 +316,12 @@ export class Service implements ControlPlane {
     const observing = { eventWriter, collector, hosts, managed, cluster, network, questions, placements, loads };
     const { alarms: sending, storeProblem = () => undefined } = options;
     const alarmLoads = { of: (host: HostName) => loads.of(host), thresholds: sending ?? noThresholds };
-    const list = new AlarmList(this, clock, alarmLoads, storeProblem);
+    const list = new AlarmList(this, alarmLoads, storeProblem);
     const hasManagers = (): boolean => cluster.snapshot().hosts.some(({ manager }) => manager !== undefined);
     const alarms = new AlarmWatch({ list, store: store.intents, clock, log, sending, hasManagers });
     this.tasks = tasks;
     this.alarms = alarms;
+    this.verdicts = new ClusterVerdicts(this);
     this.#parts = { ...withTasks, ...observing, tasks, rates, failover, balance, cutOff, vms, storage, alarms };
     this.#role = isReadOnly ? "reader" : options.as;
     this.#lifecycle = new Lifecycle(componentsOf(this.#parts, options), log);

@@ -11,6 +11,7 @@ export * from "./findings/finding.ts";
 export * from "./findings/policy.ts";
 export * from "./findings/sprawl-report.ts";
 export * from "./findings/uplink-faults.ts";
+export * from "./findings/verdict.ts";
 export * from "./findings/vlan-ports.ts";
 export { isCutOff, isIsolated, reachesOwnTag } from "./findings/vlan-uplinks.ts";
 export { gapSubject, gapText } from "./findings/segment-parts.ts";

@@ -83,7 +83,11 @@ type Occurrence =
   | { readonly kind: "evacuation"; readonly evacuation: Evacuation }
   | { readonly kind: "batch"; readonly batch: Batch }
   | { readonly kind: "bulk-task"; readonly task: BulkTask }
-  | { readonly kind: "rule"; readonly rule: string; readonly change: "added" | "enabled" | "disabled" | "removed" }
+  | {
+      readonly kind: "rule";
+      readonly rule: string;
+      readonly change: "added" | "changed" | "enabled" | "disabled" | "removed";
+    }
   | { readonly kind: "quarantine"; readonly host: HostName; readonly quarantine: Quarantine | null }
   | { readonly kind: "pool"; readonly pool: string; readonly change: "set" | "removed" }
   | { readonly kind: "standby"; readonly host: HostName; readonly phase: StandbyPhase; readonly why: string | null }

@@ -23,6 +23,8 @@ export const limits = {
   plansPerRequest: 5,
   /** Maximum number of hosts that are checked as targets immediately. Others are checked on request. */
   checkedTargets: 12,
+  /** Largest cluster whose hosts are checked for updates when the page opens. Each check downloads package lists. */
+  hostsCheckedForUpdates: 50,
   replayMigrations: 200,
   /** Maximum number of running and queued migrations whose state is shown on the maintenance page. */
   evacuatedVms: 500,

@@ -23,6 +23,7 @@ export const ruleOperations = operationsOf({
     answers: { 200: rulePreviewSchema, 201: ruleStatusSchema },
     errors: [
       "rule.exists",
+      "rule.unknown",
       "rule.invalid",
       "vm.unknown",
       "vm.ambiguous",

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { updateOptionFields, updatePlanSchema, updateRunSchema } from "@trunkline/model/records";
+import { pendingUpdatesSchema, updateOptionFields, updatePlanSchema, updateRunSchema } from "@trunkline/model/records";
 import { limits } from "../limits.ts";
 import { hostRef, plainText } from "../names.ts";
 import { operationsOf } from "../operation.ts";
@@ -35,6 +35,15 @@ export const updateOperations = operationsOf({
     summary: "Lists the newest update runs.",
     query: z.strictObject({ limit: wholeNumber(1, limits.pageItems).default(limits.pageItemsUsual) }),
     answers: { 200: z.object({ items: z.array(updateRunSchema) }) },
+    errors: [],
+  },
+  "updates.pending": {
+    method: "GET",
+    path: "/api/v1/pending-updates",
+    role: "viewer",
+    acts: "no",
+    summary: "Returns the result of the last check for updates on each host. Queries no host.",
+    answers: { 200: pendingUpdatesSchema },
     errors: [],
   },
   "updates.show": {

@@ -7,6 +7,7 @@ import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
 import { exitCode, printJson, printText } from "../output/print.ts";
+import { verdictLine } from "../output/verdict-text.ts";
 
 export function addAlarmCommands(program: Command): void {
   const alarm = program.command("alarm").description("problems that need attention");
@@ -15,13 +16,14 @@ export function addAlarmCommands(program: Command): void {
     .description("list all alarms, most severe first")
     .action(async (_: unknown, command: Command) => {
       const options = command.optsWithGlobals<GlobalOptions>();
-      const { items } = await withClient(
+      const { items, verdicts = [] } = await withClient(
         options,
         { acts: false },
         async ({ client }) => await client.call("alarms.list", {}, { signal: requestTimeout("long") }),
       );
-      if (options.json === true) printJson({ alarms: items });
-      else printText(items.length === 0 ? "no alarms" : items.map(alarmText).join("\n"));
+      const alarms = items.length === 0 ? ["no alarms"] : items.map(alarmText);
+      if (options.json === true) printJson({ alarms: items, verdicts });
+      else printText([...alarms, "", ...verdicts.map((one) => verdictLine(one.subject, one))].join("\n").trimEnd());
     });
   alarm
     .command("acknowledge")

@@ -26,7 +26,7 @@ export function addAutomationCommands(program: Command): void {
   automation
     .command("pause")
     .argument("<reason>", "reason, visible to all users")
-    .description("stop new moves by load balancing and evacuations; migrate still works")
+    .description("stop automatic migrations and the power-off of failed hosts; migrate still works")
     .action(async (reason: string, _: unknown, command: Command) => {
       await change(command.optsWithGlobals<GlobalOptions>(), reason);
     });
@@ -48,8 +48,13 @@ async function change(options: GlobalOptions, reason: string | undefined): Promi
   print(automation, options);
 }
 
+const whilePaused = "failed hosts are not powered off, so their VMs may wait until you confirm that the host is off";
+
 function print(automation: Automation, options: GlobalOptions): void {
   if (options.json === true) printJson({ automation });
   else if (!automation.paused) printText("automation is on");
-  else printText(`automation has been paused since ${automation.since} by ${automation.by}: ${automation.reason}`);
+  else
+    printText(
+      `automation has been paused since ${automation.since} by ${automation.by}: ${automation.reason}\n${whilePaused}`,
+    );
 }

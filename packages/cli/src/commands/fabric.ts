@@ -2,6 +2,7 @@ import type { Command } from "commander";
 import {
   flowPath,
   indexFabric,
+  networkVerdict,
   placementOf,
   sprawlReport,
   writeFabricDocument,
@@ -11,11 +12,12 @@ import type { Fabric, Flow } from "@trunkline/fabric";
 import { TrunklineError, table } from "@trunkline/model";
 import { findingsOf } from "../fabric/findings-of.ts";
 import { fixFabric } from "../fabric/fix.ts";
-import { demandKnown, movesOf, openFabric } from "../fabric/open-fabric.ts";
+import { demandKnown, movesOf, openFabric, openWithGaps } from "../fabric/open-fabric.ts";
 import type { FabricOptions } from "../fabric/open-fabric.ts";
 import { effectsWithout } from "../fabric/without.ts";
 import { exitCode, printJson, printText, note } from "../output/print.ts";
 import { effectLines, findingLines, moveFindingLines, pathText, pathView, sprawlText } from "../output/fabric-text.ts";
+import { verdictLine } from "../output/verdict-text.ts";
 import { addFabricLoadCommand } from "./fabric-load.ts";
 import { addFabricReportCommand } from "./fabric-report.ts";
 import { addFabricSourceCommands } from "./fabric-sources.ts";
@@ -139,7 +141,7 @@ const gatewaysIn = (fabric: Fabric, segment: string): string =>
     .join(", ") || "–";
 
 async function check(options: CheckOptions): Promise<void> {
-  const fabric = await openFabric(options);
+  const { fabric, ...gaps } = await openWithGaps(options);
   if (options.without !== undefined) {
     const { without, effects } = effectsWithout(fabric, options.without, movesOf(options.move, fabric));
     if (options.json === true) printJson({ without, effects });
@@ -148,8 +150,11 @@ async function check(options: CheckOptions): Promise<void> {
     return;
   }
   const findings = findingsOf(fabric, movesOf(options.move, fabric));
-  if (options.json === true) printJson({ findings });
-  else printText(options.move === undefined ? findingLines(findings) : moveFindingLines(findings));
+  const verdict = networkVerdict(indexFabric(fabric), gaps);
+  const summary = verdictLine("network", verdict);
+  if (options.json === true) printJson({ findings, verdict });
+  else if (options.move !== undefined) printText(`${moveFindingLines(findings)}\n\n${summary}`);
+  else printText(findings.length === 0 ? summary : `${summary}\n${findingLines(findings)}`);
   process.exitCode = findings.some(({ severity }) => severity === "block") ? exitCode.failed : exitCode.success;
 }
 

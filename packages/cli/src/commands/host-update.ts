@@ -1,12 +1,14 @@
 import type { Command } from "commander";
 import { countText, hostName, table } from "@trunkline/model";
 import type { HostUpdates } from "@trunkline/model";
+import { updatesVerdict } from "@trunkline/scheduler";
 import { freshSnapshot } from "../access/fresh-snapshot.ts";
 import { withClient } from "../access/open-client.ts";
 import { requestTimeout } from "../access/request-timeout.ts";
 import type { GlobalOptions } from "../context.ts";
 import { addUpdateRunCommands } from "./update-runs.ts";
 import { asKnownError, exitCode, note, printJson, printText } from "../output/print.ts";
+import { verdictLine } from "../output/verdict-text.ts";
 
 export function addUpdateCommands(host: Command): void {
   const update = host.command("update").description("updates of the hosts' own software");
@@ -26,10 +28,10 @@ interface Unchecked {
 }
 
 async function check(names: readonly string[], options: GlobalOptions): Promise<void> {
-  const answers = await withClient(options, { acts: false }, async (access) => {
+  const { answers, pending } = await withClient(options, { acts: false }, async (access) => {
     const { hosts } = await freshSnapshot(access);
     const named = names.length > 0 ? names : hosts.flatMap((host) => (host.reach.kind === "up" ? [host.name] : []));
-    return await Promise.all(
+    const results = await Promise.all(
       named.map(async (name): Promise<HostUpdates | Unchecked> => {
         try {
           const params = { name: hostName(name) };
@@ -39,11 +41,14 @@ async function check(names: readonly string[], options: GlobalOptions): Promise<
         }
       }),
     );
+    return { answers: results, pending: await access.client.call("updates.pending", {}, { signal: requestTimeout() }) };
   });
+  const verdict = updatesVerdict(pending.hosts.filter(({ host }) => names.length === 0 || names.includes(host)));
   const hosts = answers.flatMap((answer) => ("error" in answer ? [] : [answer]));
   const failed = answers.flatMap((answer) => ("error" in answer ? [answer] : []));
-  if (options.json === true) printJson({ hosts, failed });
+  if (options.json === true) printJson({ hosts, failed, verdict });
   else {
+    printText(verdictLine("updates", verdict));
     if (hosts.length > 0) printText(textOf(hosts));
     for (const { error } of failed) note(`${error.message}\n  ${error.hint}`);
   }

@@ -20,7 +20,7 @@ import type {
   Snapshot,
   StandbyPhase,
 } from "@trunkline/model";
-import { failoverReserve, whyHeld } from "@trunkline/scheduler";
+import { whyHeld } from "@trunkline/scheduler";
 import { randomUUID } from "node:crypto";
 import { evacuationOfSnapshot } from "@trunkline/planning";
 import { withClient } from "../access/open-client.ts";
@@ -244,8 +244,8 @@ async function enter(name: string, options: MaintenanceOptions): Promise<void> {
     const { client, isEmbedded } = access;
     const request = { moveStopped: options.leaveStopped !== true, shutDown: options.shutDown };
     const plan = await planOf(client, name, request);
-    const warning = await reserveWarning(access, name);
-    if (warning !== null) note(`warning: while ${name} is in maintenance: ${warning}`);
+    if (plan.failoverCapacity?.state === "bad")
+      note(`warning: while ${name} is in maintenance: ${plan.failoverCapacity.summary}`);
     const { manager } = await client.call("hosts.show", { params: { name: plan.host } }, { signal: requestTimeout() });
     if (manager !== undefined)
       note(`containers stay on ${name}, and its manager may still place guests there: use its maintenance mode, too`);
@@ -262,14 +262,6 @@ async function enter(name: string, options: MaintenanceOptions): Promise<void> {
     };
   });
   showOutcome(entered, options);
-}
-
-async function reserveWarning(access: Access, name: string): Promise<string | null> {
-  // Only a running controller restarts VMs.
-  if (access.isEmbedded) return null;
-  const { automation, reserve } = await access.client.call("failover.status", {}, { signal: requestTimeout() });
-  if (automation === "off" || reserve === undefined) return null;
-  return failoverReserve(await freshSnapshot(access), reserve.hosts, { without: hostName(name) }).warning;
 }
 
 function showOutcome({ plan, evacuation }: Entered, options: MaintenanceOptions): void {

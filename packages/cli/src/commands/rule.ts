@@ -11,6 +11,7 @@ import { previewText, ruleListText, ruleStatusText } from "../output/rule-text.t
 
 interface AddOptions extends GlobalOptions {
   readonly should?: boolean;
+  readonly replace?: boolean;
   readonly host?: readonly string[];
   readonly domains?: boolean;
   readonly dryRun?: boolean;
@@ -67,6 +68,7 @@ function addKind(add: Command, kind: RuleKind, description: string): void {
     .argument("<name>", "name of the rule")
     .argument("<vms...>", "names or UUIDs")
     .option("--should", "preference only: may be violated for capacity, maintenance or a rule without --should")
+    .option("--replace", "replace the rule with this name")
     .option("--dry-run", "show the resulting moves and conflicting rules only")
     .description(description);
   if (fieldTexts[kind] !== undefined) command.alias(kind);
@@ -89,12 +91,13 @@ async function list(options: GlobalOptions): Promise<void> {
 }
 
 async function addRule(kind: RuleKind, name: string, vms: readonly string[], options: AddOptions): Promise<void> {
-  const { should, host = [], domains, dryRun = false } = options;
+  const { should, host = [], domains, replace, dryRun = false } = options;
   const rule = { name, kind, level: should === true ? ("should" as const) : ("must" as const), vms: [...vms] };
   const body = {
     ...rule,
     hosts: host.map((each) => hostName(each)),
     ...(domains === true ? { per: "domain" as const } : {}),
+    replace,
     dryRun,
   };
   const answer = await withClient(options, { acts: !dryRun }, async ({ client }): Promise<RulePreview | RuleStatus> => {

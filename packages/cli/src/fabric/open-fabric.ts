@@ -1,6 +1,6 @@
 import { readTextFile } from "@trunkline/config";
 import { nearestOf, parseFabricDocument } from "@trunkline/fabric";
-import type { Fabric, PlannedMove } from "@trunkline/fabric";
+import type { Fabric, NetworkGaps, PlannedMove } from "@trunkline/fabric";
 import { TrunklineError } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -12,14 +12,17 @@ export interface FabricOptions extends GlobalOptions {
   readonly file?: string;
 }
 
-export async function openFabric(options: FabricOptions): Promise<Fabric> {
-  if (options.file !== undefined) return readFabricFile(options.file);
+export const openFabric = async (options: FabricOptions): Promise<Fabric> => (await openWithGaps(options)).fabric;
+
+export async function openWithGaps(options: FabricOptions): Promise<NetworkGaps & { readonly fabric: Fabric }> {
+  if (options.file !== undefined) return { fabric: readFabricFile(options.file) };
   const answer = await withClient(options, { acts: false }, async ({ client }) => {
     return await client.call("fabric.show", {}, { signal: requestTimeout("long") });
   });
   for (const { device, why } of answer.silent) note(`${device} could not be read: ${why}`);
   if (answer.documentProblem !== null) note(`the fabric document was ignored: ${answer.documentProblem}`);
-  return answer.fabric;
+  const unread = answer.silent.map(({ device }) => device);
+  return { fabric: answer.fabric, unread, isDocumentIgnored: answer.documentProblem !== null };
 }
 
 export function readFabricFile(path: string): Fabric {

@@ -19,7 +19,6 @@ const marks: Readonly<Record<FindingSeverity, string>> = {
 };
 
 export function findingLines(findings: readonly ShownFinding[]): string {
-  if (findings.length === 0) return "no problems found in the known part of the fabric";
   return findings
     .flatMap((finding, at) => [
       `${marks[finding.severity]}  ${finding.rule.padEnd(20)} ${finding.message}${finding.certainty === "unknown" ? " (not certain)" : ""}`,

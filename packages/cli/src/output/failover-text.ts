@@ -1,4 +1,4 @@
-import { countText, table } from "@trunkline/model";
+import { countText, failoverVerdicts, table } from "@trunkline/model";
 import type {
   Column,
   FailoverPlan,
@@ -9,6 +9,7 @@ import type {
   VmRestart,
 } from "@trunkline/model";
 import { fenceAfterMs } from "@trunkline/scheduler";
+import { verdictLine } from "./verdict-text.ts";
 
 const columns: readonly Column<PlannedRestart>[] = [
   { title: "VM", value: ({ name }) => name },
@@ -17,14 +18,17 @@ const columns: readonly Column<PlannedRestart>[] = [
   { title: "WHY", value: ({ reason }) => reason },
 ];
 
-export function failoverText({ host, restarts, lost, protection }: FailoverPlan): string {
-  const count = restarts.length + lost.length;
-  if (count === 0) return `if ${host} fails: no VM runs on it`;
+export function failoverText({ host, restarts, lost, protection, confirmation, verdict }: FailoverPlan): string {
+  const summary =
+    verdict?.summary ?? `${restarts.length} of ${countText(restarts.length + lost.length, "VM")} have a new host`;
+  const head = `if ${host} fails: ${verdict?.state === "not-checked" ? "not checked: " : ""}${summary}`;
+  if (restarts.length + lost.length === 0) return head;
   return [
-    `if ${host} fails: ${restarts.length} of ${countText(count, "VM")} would restart on other hosts, in this order`,
-    ...(restarts.length === 0 ? [] : [table(restarts, columns)]),
+    head,
+    ...(restarts.length === 0 ? [] : ["restart order:", table(restarts, columns)]),
     ...restarts.flatMap(({ name, warnings }) => warnings.map((text) => `  warn   ${name}: ${text}`)),
     ...lost.map(({ name, why }) => `  block  ${name}: ${why}`),
+    ...(typeof confirmation === "string" && protection?.by !== "person" ? [`  warn   ${confirmation}`] : []),
     ...(protection === undefined ? [] : [protectionText(protection), ...leaseLines(protection)]),
   ].join("\n");
 }
@@ -49,19 +53,19 @@ export const restartsText = (vms: readonly VmRestart[]): string =>
   ]);
 
 export function failoverStatusText(status: FailoverStatus, plans: readonly FailoverPlan[], now: string): string {
-  const { automation, hosts, vms, protection = [], reserve } = status;
+  const { automation, hosts, vms, protection = [] } = status;
   const head = `failover is ${automation}; ${hosts.length === 0 ? "no host is failing" : countText(hosts.length, "host is failing", "hosts are failing")}`;
   const proofOf = (name: string) => protection.find(({ host }) => host === name)?.by;
   const next = hosts.map((one) => nextText(one, automation, proofOf(one.host), now)).filter((text) => text !== "");
   return [
     head,
+    ...failoverVerdicts(status).map((one) => verdictLine(one.subject, one)),
     ...(hosts.length === 0 ? [] : [table(hosts, hostColumns(now))]),
     ...next,
     ...(vms.length === 0 ? [] : ["", restartsText(vms)]),
     ...(hosts.length > 0 || protection.length === 0
       ? []
       : [table(protection, protectionColumns), ...protection.flatMap(leaseLines)]),
-    ...(automation === "off" || typeof reserve?.warning !== "string" ? [] : [`  warn   ${reserve.warning}`]),
     ...plans.flatMap((plan) => ["", failoverText(plan)]),
   ].join("\n");
 }

@@ -1,17 +1,11 @@
 /** Collects the current alarms. If a source cannot be read, that is an alarm as well. */
-import { checkFabric, indexFabric } from "@trunkline/fabric";
-import { messageOf } from "@trunkline/model";
 import type { Alarm, HostName, LoadSample } from "@trunkline/model";
-import type { Clock } from "@trunkline/ports";
 import { findAlarms } from "./find-alarms.ts";
-import type { AlarmSources, LoadThresholds, StoreProblem } from "./find-alarms.ts";
+import type { LoadThresholds, StoreProblem } from "./find-alarms.ts";
 import type { ControlPlane } from "../plane/control-plane.ts";
-import { sharedLimits } from "@trunkline/ports";
 
 const limits = {
   alarmMoves: 1_000,
-  /** Maximum age of the cached network faults. */
-  alarmNetworkMs: 30_000,
 } as const;
 
 type Plane = Pick<
@@ -28,7 +22,6 @@ type Plane = Pick<
   | "storage"
   | "updates"
 >;
-type Network = Pick<AlarmSources, "findings" | "gaps">;
 
 export interface AlarmLoads {
   /** Oldest first. */
@@ -38,15 +31,11 @@ export interface AlarmLoads {
 
 export class AlarmList {
   readonly #plane: Plane;
-  readonly #clock: Clock;
   readonly #loads: AlarmLoads;
   readonly #storeProblem: () => StoreProblem | undefined;
-  /** Network faults are cached, because each check queries all switches. */
-  #network: { readonly atMs: number; readonly seen: Promise<Network> } | undefined;
 
-  constructor(plane: Plane, clock: Clock, loads: AlarmLoads, storeProblem: () => StoreProblem | undefined) {
+  constructor(plane: Plane, loads: AlarmLoads, storeProblem: () => StoreProblem | undefined) {
     this.#plane = plane;
-    this.#clock = clock;
     this.#loads = loads;
     this.#storeProblem = storeProblem;
   }
@@ -63,7 +52,7 @@ export class AlarmList {
       Promise.all(names.map(async (name: HostName) => await plane.hosts.standby(name))),
       plane.updates.list(1),
       plane.rules.list(signal),
-      this.#currentNetwork(),
+      plane.fabric.health(),
       plane.managers.alarms(signal),
     ]);
     const failover = plane.failover.status();
@@ -86,26 +75,9 @@ export class AlarmList {
       rules,
       storage: plane.storage.observed(),
       storeProblem: this.#storeProblem(),
-      ...network,
+      findings: network.findings,
+      gaps: network.gaps,
       ofManagers,
     });
-  }
-
-  async #currentNetwork(): Promise<Network> {
-    const nowMs = this.#clock.nowMs();
-    if (this.#network === undefined || nowMs - this.#network.atMs >= limits.alarmNetworkMs)
-      this.#network = { atMs: nowMs, seen: this.#readNetwork(this.#clock.deadline(sharedLimits.questionMs)) };
-    return await this.#network.seen;
-  }
-
-  async #readNetwork(signal: AbortSignal): Promise<Network> {
-    try {
-      const { fabric, silent, documentProblem } = await this.#plane.fabric.read(signal);
-      const gaps = [...silent].map(([device, why]) => ({ subject: `switch ${device}`, why }));
-      const document = documentProblem === undefined ? [] : [{ subject: "the fabric document", why: documentProblem }];
-      return { findings: checkFabric(indexFabric(fabric)), gaps: [...gaps, ...document] };
-    } catch (error) {
-      return { findings: [], gaps: [{ subject: "the network", why: messageOf(error) }] };
-    }
   }
 }

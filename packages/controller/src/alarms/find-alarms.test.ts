@@ -217,15 +217,17 @@ describe("alarms", () => {
   });
 });
 
-it("raises alarms for leases that protect nothing, and for a missing reserve of an automatic failover", () => {
+it("raises alarms for leases that protect nothing, for a missing reserve, and for an automatic failover that would wait", () => {
   const weak = { by: "person", withinS: null, why: null, leaseProblem: "no watchdog device is active" } as const;
+  const verdict = { state: "bad", summary: "some reason" } as const;
   const failover = {
     protection: ["kvm1", "silent"].map((name) => ({ host: hostName(name), ...weak })),
-    reserve: { hosts: 1, spareMiB: -1, warning: "if kvm1 fails, not all VMs can restart" },
+    reserve: { hosts: 1, spareMiB: -1, warning: verdict.summary, verdict },
+    verdict,
   };
   const idsWith = (automation: "off" | "manual" | "automatic") =>
     findAlarms({ ...none, failover: { ...failover, automation } }).map(({ id }) => id);
-  expect(idsWith("automatic")).toEqual(["host-lease:kvm1", "failover-reserve:memory"]);
-  expect(idsWith("manual")).toEqual(["host-lease:kvm1"]);
+  expect(idsWith("automatic")).toEqual(["host-lease:kvm1", "failover-reserve:memory", "failover-unprotected:cluster"]);
+  expect(idsWith("manual")).toEqual(["host-lease:kvm1", "failover-reserve:memory"]);
   expect(idsWith("off")).toEqual([]);
 });

@@ -1,3 +1,4 @@
+import { isCriticalFinding } from "@trunkline/fabric";
 import type { Finding } from "@trunkline/fabric";
 import { commandLine } from "@trunkline/model";
 import type { JournalDiskMove } from "@trunkline/ports";
@@ -16,6 +17,7 @@ import type {
   Snapshot,
   StoragePool,
   UpdateRun,
+  Verdict,
   VmId,
   VmRestart,
 } from "@trunkline/model";
@@ -45,7 +47,7 @@ export interface AlarmSources {
   readonly standbys: readonly HostStandby[];
   readonly updates: UpdateRun | undefined;
   readonly restarts: readonly VmRestart[];
-  readonly failover?: Pick<FailoverStatus, "automation" | "protection" | "reserve">;
+  readonly failover?: Pick<FailoverStatus, "automation" | "protection" | "reserve" | "verdict">;
   readonly secondDefinitions: readonly SecondDefinition[];
   readonly cutOff?: readonly CutOffHost[];
   readonly powerProblems: readonly { readonly host: HostName; readonly why: string }[];
@@ -85,6 +87,7 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
     ...silentHosts(sources),
     ...(sources.cutOff ?? []).map(cutOffHost),
     ...failedUpdates(sources.updates),
+    ...pausedUpdates(sources.updates),
     ...standbys.flatMap(notWaking),
     ...sources.powerProblems.map(({ host, why }) => ({
       ...warning("power-control", host),
@@ -98,7 +101,7 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
     ...busyHosts(sources),
     ...fillingPools(sources),
     ...quarantinedHosts(snapshot),
-    ...findings.filter(isCertainFault).map(networkFault),
+    ...findings.filter(isCriticalFinding).map(networkFault),
     ...rules.filter(({ state }) => state === "broken" || state === "suspended").map(brokenRule),
     ...gaps.map(({ subject, why }) => ({
       ...warning("not-known", subject),
@@ -132,11 +135,15 @@ function weakFailover({ failover, snapshot }: AlarmSources): readonly Untitled[]
       ? []
       : [{ ...warning("host-lease", host), title, why, since: null, host }];
   });
-  const why = failover.automation === "automatic" && snapshot.hosts.length > 1 ? failover.reserve?.warning : null;
-  if (typeof why !== "string") return leases;
+  const ofVerdict = (alarm: Omit<Untitled, "why" | "since">, verdict: Verdict | undefined): readonly Untitled[] =>
+    verdict?.state === "bad" ? [{ ...alarm, why: verdict.summary, since: null }] : [];
+  const capacity = { ...warning("failover-reserve", "memory"), title: "too little memory for a failover" };
+  const protection = { ...warning("failover-unprotected", "cluster"), title: "a failover may not start automatically" };
   return [
     ...leases,
-    { ...warning("failover-reserve", "memory"), title: "too little memory for a failover", why, since: null },
+    ...ofVerdict(capacity, failover.reserve?.verdict),
+    // A manual failover is the operator's choice.
+    ...(failover.automation === "automatic" ? ofVerdict(protection, failover.verdict) : []),
   ];
 }
 
@@ -225,6 +232,13 @@ function failedUpdates(run: UpdateRun | undefined): readonly Untitled[] {
     const next = `after a repair, continue with: ${commandLine(["trunkline", "host", "update", "continue"])}`;
     return [{ ...warning("update-failed", host), title, why: `${why ?? "reason unknown"}; ${next}`, since, host }];
   });
+}
+
+/** A failed host has its own alarm. */
+function pausedUpdates(run: UpdateRun | undefined): readonly Untitled[] {
+  if (run?.state !== "paused" || run.hosts.some(({ phase }) => phase === "failed")) return [];
+  const title = "the host updates wait for an operator";
+  return [{ ...warning("update-paused", run.id), title, why: run.why ?? "reason unknown", since: null }];
 }
 
 function silentHosts({ snapshot: { hosts, vms }, standbys, updates }: AlarmSources): readonly Untitled[] {
@@ -358,8 +372,6 @@ function stuckEvacuation({ host, state, vms, requestedAt }: Evacuation): readonl
   const title = `${vmsText(left.length)} cannot leave ${host} for its maintenance`;
   return [{ ...warning("evacuation-stuck", host), title, why, since: requestedAt, host }];
 }
-
-const isCertainFault = ({ severity, certainty }: Finding): boolean => severity === "block" && certainty === "yes";
 
 const networkFault = ({ rule, subjects, message, advice, fix }: Finding): Untitled => ({
   ...critical("network-fault", `${rule} ${subjects.join(" ")}`),

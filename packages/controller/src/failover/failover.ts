@@ -3,16 +3,21 @@
  * can continue.
  */
 import { setMaxListeners } from "node:events";
-import { failoverReserve, isProvenOff } from "@trunkline/scheduler";
+import { failoverReserve, isProvenOff, protectionVerdict, whyConfirmed } from "@trunkline/scheduler";
+import type { ReserveChange } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
 import type {
+  FailoverAutomation,
+  FailoverReserve,
   FailoverStatus,
   HostName,
   HostProtection,
   LeaseSetup,
   MoveReport,
   MoveRequest,
+  PlannedMove,
   PlannedRestart,
+  Verdict,
   VmId,
   VmObservation,
 } from "@trunkline/model";
@@ -87,25 +92,51 @@ export class Failover implements FailoverPlane {
   }
 
   status(): FailoverStatus {
-    const { intents, config, snapshot, reservedHosts } = this.#options;
+    const { intents, snapshot } = this.#options;
+    const { automation } = this;
+    const protection = this.#hosts.protection();
     return {
-      automation: config.automation,
+      automation,
       hosts: intents.failures.all(),
       vms: this.#vms.open(),
-      protection: this.#hosts.protection(),
-      reserve: failoverReserve(snapshot(), reservedHosts()),
+      protection,
+      reserve: this.#reserve(),
+      verdict: protectionVerdict({ automation, snapshot: snapshot(), protection }),
     };
+  }
+
+  get automation(): FailoverAutomation {
+    return this.#options.config.automation;
+  }
+
+  whyConfirmed(host: HostName): string | null {
+    const { automation } = this;
+    return whyConfirmed(host, { automation, snapshot: this.#options.snapshot(), protection: this.#hosts.protection() });
+  }
+
+  /** Returns the capacity after an evacuation of the host. undefined: Trunkline would not restart its VMs anyway. */
+  capacityWithout(host: HostName, moves: readonly PlannedMove[]): Verdict | undefined {
+    const isOwn = this.#options.world.inventory.hosts.some(({ name }) => name === host);
+    return this.automation === "off" || !isOwn ? undefined : this.#reserve({ without: { host, moves } }).verdict;
+  }
+
+  #reserve(change: ReserveChange = {}): FailoverReserve {
+    const { snapshot, reservedHosts, moves } = this.#options;
+    return failoverReserve(snapshot(), reservedHosts(), {
+      ...change,
+      arrivals: moves.unfinished.all(),
+      ranksOf: (vms) => this.ranksOf(vms),
+    });
   }
 
   protectionOf(host: HostName): HostProtection | undefined {
     return this.#hosts.protection().find((one) => one.host === host);
   }
 
-  /** Warns if the cluster could not restart all VMs after this start. A single host has no failover to lose. */
+  /** Warns if the cluster could not restart all VMs after this start. */
   warningsOfStart(vm: VmId): readonly string[] {
-    const { config, snapshot, reservedHosts, world } = this.#options;
-    if (config.automation === "off" || world.inventory.hosts.length < 2) return [];
-    const { warning } = failoverReserve(snapshot(), reservedHosts(), { starts: vm });
+    if (this.automation === "off") return [];
+    const { warning } = this.#reserve({ starts: vm });
     return warning === null ? [] : [warning];
   }
 

@@ -37,7 +37,7 @@ it("warns before a start uses up the reserve, and gives scarce room to the first
       await service.start();
       await service.vms.power(build, { action: "power-off" }, "ann", never);
       expect(service.failover.status().reserve).toMatchObject({ hosts: 1, warning: null });
-      const warnings = [expect.stringContaining("if h1 fails, not all VMs can restart")];
+      const warnings = [expect.stringContaining("if h1 fails, 1 of 3 VMs cannot restart")];
       expect(await service.vms.planStart(build, h1, never)).toMatchObject({ warnings });
       expect(await service.vms.power(build, { action: "start", host: h1 }, "ann", never)).toMatchObject({ warnings });
       await clock.sleep(120_000, never);

@@ -1,5 +1,5 @@
 import type { FailoverPlan, HostCompatibility, HostName, StandbyPreview } from "@trunkline/model";
-import { failoverQuestions, planFailover } from "@trunkline/scheduler";
+import { failoverQuestions, planFailover, planVerdict } from "@trunkline/scheduler";
 import type { Arrival, FailoverInput } from "@trunkline/scheduler";
 import { startVerdicts } from "../moves/planned-verdict.ts";
 import type { VerdictOptions } from "../moves/planned-verdict.ts";
@@ -12,7 +12,10 @@ export interface HostPlansOptions {
   readonly arrivals: () => readonly Arrival[];
   readonly power: Pick<PowerLoop, "preview">;
   /** Failover data. Only a service has them, because only a service restarts VMs after a host failure. */
-  readonly failover?: Pick<Failover, "lastSeenOn" | "whyHeld" | "inOrder" | "ranksOf" | "protectionOf">;
+  readonly failover?: Pick<
+    Failover,
+    "lastSeenOn" | "whyHeld" | "inOrder" | "ranksOf" | "protectionOf" | "whyConfirmed" | "automation"
+  >;
 }
 
 export class HostPlans {
@@ -41,13 +44,19 @@ export class HostPlans {
     const ranks = failover?.ranksOf(vms.filter((vm) => vm.host === host));
     const around = { ...now, snapshot: { ...now.snapshot, vms } };
     const plan = await failoverPlanOf(around, { host, arrivals: arrivals(), ranks }, signal);
-    if (failover === undefined) return plan;
+    if (failover === undefined) return { ...plan, verdict: planVerdict(plan, undefined, around.snapshot) };
     const restarts = failover.inOrder(plan.restarts).map(async (restart) => {
       const held = await failover.whyHeld(restart.vm, host);
       if (held === null) return { ...restart, held };
       return { ...restart, held, warnings: [...restart.warnings, `the VM would not restart automatically: ${held}`] };
     });
-    return { ...plan, restarts: await Promise.all(restarts), protection: failover.protectionOf(host) };
+    const complete = {
+      ...plan,
+      restarts: await Promise.all(restarts),
+      protection: failover.protectionOf(host),
+      confirmation: failover.whyConfirmed(host),
+    };
+    return { ...complete, verdict: planVerdict(complete, failover.automation, around.snapshot) };
   }
 }
 

@@ -19,6 +19,7 @@ import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { HostPlane, MaintenanceOptions, NewHost, PowerSpec } from "../plane/control-plane.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
 import type { CutOffHosts } from "../maintenance/cut-off-hosts.ts";
+import type { Failover } from "../failover/failover.ts";
 import type { HostController } from "../hosts/host-controller.ts";
 import type { MaintenanceController } from "../maintenance/maintenance-controller.ts";
 import type { PowerLoop } from "../power/power-loop.ts";
@@ -37,6 +38,8 @@ export interface HostRequestsOptions {
   readonly returns: VmReturns;
   readonly updates: UpdateController;
   readonly cutOff: CutOffHosts;
+  /** Absent in a command, because only a service restarts VMs. */
+  readonly failover: Pick<Failover, "capacityWithout"> | undefined;
   /** Signal that aborts when the controller stops. */
   readonly stopSignal: AbortSignal;
 }
@@ -53,9 +56,7 @@ export class HostRequests implements HostPlane {
   }
 
   async updates(host: HostName, signal: AbortSignal): Promise<HostUpdates> {
-    const { world } = this.#options;
-    const waiting = await world.software(host).waiting(signal);
-    return { host, checkedAt: world.clock.timestamp(), ...waiting };
+    return await this.#options.updates.checks.check(host, signal);
   }
 
   async add(host: NewHost, actor: string): Promise<HostObservation> {
@@ -77,7 +78,8 @@ export class HostRequests implements HostPlane {
   ): Promise<EvacuationPlan> {
     uriOfHost(this.#options.world, host);
     await this.#options.cluster.observe(signal);
-    return await this.#options.maintenance.preview(host, this.#possible(host, options), signal);
+    const plan = await this.#options.maintenance.preview(host, this.#possible(host, options), signal);
+    return { ...plan, failoverCapacity: this.#options.failover?.capacityWithout(host, plan.waves.flat()) };
   }
 
   async enterMaintenance(host: HostName, actor: string, options: MaintenanceOptions = {}): Promise<Evacuation> {

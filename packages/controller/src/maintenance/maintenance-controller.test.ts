@@ -68,3 +68,36 @@ test("maintenance empties a host, which accepts VMs again only after its operato
   );
   await store.close();
 });
+
+test("a VM whose migration an operator cancels stays until the operator retries", async () => {
+  const clock = new VirtualClock();
+  const cluster = new SimulatedCluster({
+    hosts: plainHosts(names),
+    ...oneSwitch(names, 1e9),
+    vms: ["vm1", "vm2"].map((name) => ({ name, host: "h1", memoryMiB: 2_048 })),
+    seed: 1,
+    clock,
+  });
+  const { world } = cluster.connect("controller");
+  const store = await openStore({ path: ":memory:", clock });
+  const service = new Service({ world, store, as: "service", observeIntervalMs: 10_000, maxMoves: 4, log: silentLog });
+  await clock.run(
+    (async () => {
+      await service.start();
+      await service.hosts.enterMaintenance(h1, "ann");
+      await clock.sleep(8_000, never);
+      const moves = await service.moves.page({ isOver: false, limit: 10 });
+      for (const { request } of moves) if (request.vmName === "vm1") await service.moves.cancel(request.id, "bob");
+      await clock.sleep(300_000, never);
+      expect(await service.hosts.evacuation(h1)).toMatchObject({
+        state: "stuck",
+        vms: [{ name: "vm1", state: "stuck", why: "bob cancelled its migration" }, { state: "moved" }],
+      });
+      await service.hosts.enterMaintenance(h1, "ann");
+      await clock.sleep(300_000, never);
+      expect(await service.hosts.evacuation(h1)).toMatchObject({ state: "done" });
+      await service.stop(AbortSignal.abort());
+    })(),
+  );
+  await store.close();
+});

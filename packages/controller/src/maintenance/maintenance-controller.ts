@@ -29,7 +29,7 @@ import type {
   VerdictOf,
   WantedMove,
 } from "@trunkline/scheduler";
-import { assert, evacuationTaskId, messageOf } from "@trunkline/model";
+import { assert, evacuationTaskId, messageOf, taskId } from "@trunkline/model";
 import type {
   Evacuation,
   EvacuationPlan,
@@ -358,8 +358,11 @@ export class MaintenanceController {
   async #ended(id: MoveId): Promise<EvacuationMove | undefined> {
     const move = await this.#options.store.journal.findMove(id);
     if (move === undefined) return undefined;
-    const { vm, target, memoryMiB } = move.request;
-    return { id, vm, target, memoryMiB, end: endOf(move) };
+    const { vm, target, memoryMiB, asked } = move.request;
+    const end = endOf(move);
+    if (end?.outcome !== "cancelled" || asked.origin !== "evacuation") return { id, vm, target, memoryMiB, end };
+    const [task] = await this.#options.store.tasks.find([taskId("move", id)]);
+    return { id, vm, target, memoryMiB, end: { ...end, skippedBy: task?.cancelledBy ?? undefined } };
   }
 }
 

@@ -16,15 +16,25 @@ import type {
   FabricAnswer,
   FabricObservations,
   FabricPlane,
+  NetworkHealth,
   PortChange,
 } from "../plane/control-plane.ts";
 import { fabricNow, placementsOf } from "./fabric-now.ts";
 import type { FabricParts } from "./fabric-now.ts";
+import { healthOf } from "./network-health.ts";
+import type { NetworkReading } from "./network-health.ts";
 import { observeFabric } from "./observe-fabric.ts";
 import { readFabric } from "./read-fabric.ts";
 import { readLinuxHosts } from "./read-hosts.ts";
 import { VmDescriptions } from "./vm-descriptions.ts";
 import { sharedLimits } from "@trunkline/ports";
+
+const limits = {
+  /** Maximum age of the reading on which alarms are based. */
+  healthMs: 30_000,
+  /** Largest cluster whose hosts are read for alarms. Each reading runs a command on every host. */
+  healthHosts: 64,
+} as const;
 
 export interface FabricAccessOptions {
   readonly world: World;
@@ -36,6 +46,9 @@ export class FabricAccess implements FabricPlane {
   readonly #options: FabricAccessOptions;
 
   readonly #vms: VmDescriptions;
+  #recent:
+    | { readonly atMs: number; readonly reading: Promise<NetworkReading>; health?: Promise<NetworkHealth> }
+    | undefined;
 
   constructor(options: FabricAccessOptions) {
     this.#options = options;
@@ -43,14 +56,40 @@ export class FabricAccess implements FabricPlane {
   }
 
   async readWithHosts(signal: AbortSignal): Promise<FabricAnswer> {
+    const atMs = this.#options.world.clock.nowMs();
+    const reading = await this.#readAll(true, signal);
+    // Alarms then report what the user has just seen. An aborted reading lists devices as unread for no reason.
+    if (!signal.aborted && atMs >= (this.#recent?.atMs ?? atMs))
+      this.#recent = { atMs, reading: Promise.resolve(reading) };
+    return reading;
+  }
+
+  async health(): Promise<NetworkHealth> {
+    const { clock, inventory } = this.#options.world;
+    const atMs = clock.nowMs();
+    if (this.#recent === undefined || atMs - this.#recent.atMs >= limits.healthMs) {
+      const deadline = clock.deadline(sharedLimits.questionMs);
+      const isLarge = inventory.hosts.length > limits.healthHosts;
+      this.#recent = { atMs, reading: isLarge ? this.#readSwitches(deadline) : this.#readAll(false, deadline) };
+    }
+    return await (this.#recent.health ??= healthOf(this.#recent.reading));
+  }
+
+  async #readSwitches(signal: AbortSignal): Promise<NetworkReading> {
+    const answer = await this.read(signal);
+    return { ...answer, gaps: gapsOf("switch", answer.silent), isPartial: true };
+  }
+
+  /** @param isFresh false uses the last regular reading of physical switches, and reads few known VMs again. */
+  async #readAll(isFresh: boolean, signal: AbortSignal): Promise<NetworkReading> {
     const { world, cluster } = this.#options;
     await cluster.observe(signal);
     const snapshot = cluster.own();
     const up = snapshot.hosts.filter(({ reach }) => reach.kind !== "unreachable").map(({ name }) => name);
-    const reading = readFabric(world, signal, { freshAt: "all" });
+    const reading = readFabric(world, signal, { freshAt: isFresh ? "all" : [] });
     const [hosts, { vms, hosts: places, silent }] = await Promise.all([
       readLinuxHosts(world, up, reading, signal),
-      this.#vms.read(snapshot, signal),
+      this.#vms.read(snapshot, signal, isFresh),
       reading,
     ]);
     const unread = [...hosts].flatMap(([host, { links }]) => (links.known ? [] : [[host, links.why] as const]));
@@ -62,6 +101,7 @@ export class FabricAccess implements FabricPlane {
     return {
       ...answer,
       silent: new Map([...down, ...silent, ...unread, ...answer.silent, ...managedGaps(world, answer.fabric)]),
+      gaps: new Map([...gapsOf("the network of", [...silent, ...unread]), ...gapsOf("switch", answer.silent)]),
     };
   }
 
@@ -92,10 +132,14 @@ export class FabricAccess implements FabricPlane {
   ): Promise<readonly PortChange[]> {
     const { world, log } = this.#options;
     const changed = await changePorts(world, changes, signal);
+    this.#recent = undefined;
     for (const { device, port } of changed) log.info(`${actor} changed the VLANs of port ${port} on ${device}`);
     return changed;
   }
 }
+
+const gapsOf = (prefix: string, unread: Iterable<readonly [string, string]>): ReadonlyMap<string, string> =>
+  new Map([...unread].map(([device, why]) => [`${prefix} ${device}`, why]));
 
 export async function askFabric(world: World, snapshot: Snapshot, signal: AbortSignal): Promise<FabricAnswer> {
   return await answerOf(world, { reading: await readFabric(world, signal), placements: placementsOf(snapshot) });

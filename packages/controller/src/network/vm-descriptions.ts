@@ -6,6 +6,8 @@ import type { World } from "@trunkline/ports";
 const limits = {
   /** Maximum number of known VMs of one host that a call reads again, oldest first. Each costs five calls to libvirt. */
   refreshedVms: 20,
+  /** The same for the regular reading that alarms use. */
+  regularVms: 2,
   /** Time limit for the VMs of one host. A command waits longer for the whole answer. */
   hostMs: 45_000,
 } as const;
@@ -34,7 +36,8 @@ export class VmDescriptions {
     this.#world = world;
   }
 
-  async read(snapshot: Snapshot, signal: AbortSignal): Promise<ActiveVms> {
+  async read(snapshot: Snapshot, signal: AbortSignal, isFresh = true): Promise<ActiveVms> {
+    const refreshed = isFresh ? limits.refreshedVms : limits.regularVms;
     const inState = (state: string) => snapshot.vms.filter(({ power, isLastSeen }) => power === state && !isLastSeen);
     // A migrating VM has a paused copy on its target, which the running copy replaces here.
     const active = [...new Map([...inState("paused"), ...inState("running")].map((vm) => [vm.id, vm])).values()];
@@ -50,7 +53,7 @@ export class VmDescriptions {
         const deadline = AbortSignal.any([signal, this.#world.clock.deadline(limits.hostMs)]);
         const ageOf = ({ id }: VmObservation): number => cached.get(id)?.readAtMs ?? 0;
         const known = vms.filter(({ id }) => cached.has(id)).toSorted((left, right) => ageOf(left) - ageOf(right));
-        for (const vm of [...vms.filter(({ id }) => !cached.has(id)), ...known.slice(0, limits.refreshedVms)])
+        for (const vm of [...vms.filter(({ id }) => !cached.has(id)), ...known.slice(0, refreshed)])
           try {
             const description = await this.#world.hypervisor(host).describeVm(vm.id, deadline);
             if (description !== undefined)

@@ -2,7 +2,7 @@
  * Interface of the controller for the HTTP API, the command line and tests. Errors are TrunklineErrors with the codes
  * of model/errors.ts and leave no partial changes.
  */
-import type { Fabric, Observation, PortVlans } from "@trunkline/fabric";
+import type { Fabric, Finding, Observation, PortVlans } from "@trunkline/fabric";
 import type {
   Accuracy,
   Alarm,
@@ -15,6 +15,7 @@ import type {
   BulkAction,
   BulkPlan,
   BulkTask,
+  ClusterVerdict,
   CopyPoint,
   Evacuation,
   EvacuationPlan,
@@ -47,6 +48,7 @@ import type {
   Snapshot,
   StandbyPreview,
   SwitchStatus,
+  Verdict,
   VmId,
   WaitReason,
 } from "@trunkline/model";
@@ -63,6 +65,13 @@ export interface FabricAnswer {
   readonly fabric: Fabric;
   readonly silent: ReadonlyMap<string, string>;
   readonly documentProblem?: string;
+}
+
+export interface NetworkHealth {
+  readonly verdict: Verdict;
+  readonly findings: readonly Finding[];
+  /** Parts that could not be read. Omits hosts and managers, which have their own alarms. */
+  readonly gaps: readonly { readonly subject: string; readonly why: string }[];
 }
 
 export interface FabricObservations {
@@ -142,6 +151,8 @@ export interface RuleSpec {
   readonly hosts: readonly HostName[];
   /** For `apart`: requires different fault domains. */
   readonly per?: "domain";
+  /** Replaces the rule with this name. */
+  readonly replace?: boolean;
 }
 
 export type PoolSpec = Omit<ResourcePool, "vms">;
@@ -339,6 +350,8 @@ export interface FabricPlane {
   read(signal: AbortSignal): Promise<FabricAnswer>;
   /** Like read(), but also reads the Linux bridges of all hosts and the NICs of their running and paused VMs. */
   readWithHosts(signal: AbortSignal): Promise<FabricAnswer>;
+  /** Checks the result of a recent `readWithHosts`, or reads the network again. Never rejects. */
+  health(): Promise<NetworkHealth>;
   /** @param listenMs time to wait for LLDP packets; 0 disables LLDP. @throws fabric.missing, fabric.invalid. */
   observe(
     listenMs: number,
@@ -369,7 +382,12 @@ export interface AlarmPlane {
   test(): Promise<readonly { readonly name: string; readonly problem: string | null }[]>;
 }
 
+export interface VerdictPlane {
+  list(): Promise<readonly ClusterVerdict[]>;
+}
+
 export interface ControlPlane {
+  readonly verdicts: VerdictPlane;
   readonly alarms: AlarmPlane;
   readonly tasks: TaskPlane;
   readonly loads: LoadPlane;

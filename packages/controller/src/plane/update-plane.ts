@@ -1,4 +1,4 @@
-import type { HostName, UpdateOptions, UpdatePlan, UpdateRun } from "@trunkline/model";
+import type { HostName, PendingUpdates, UpdateOptions, UpdatePlan, UpdateRun } from "@trunkline/model";
 
 export interface UpdateSpec {
   /** In the order of their update. Empty: all hosts that answer. */
@@ -7,6 +7,8 @@ export interface UpdateSpec {
 }
 
 export interface UpdatePlane {
+  /** Returns the results of earlier checks. */
+  pending(): PendingUpdates;
   /** Changes nothing but package lists. @throws host.unknown. */
   preview(spec: UpdateSpec, signal: AbortSignal): Promise<UpdatePlan>;
   /** @throws host.unknown, update.refused, update.running, store.failed. */

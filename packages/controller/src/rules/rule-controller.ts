@@ -44,12 +44,13 @@ export class RuleController implements RulePlane {
     return this.#statusesWith(this.#rules.all());
   }
 
-  #ruleOf({ name, kind, level, vms, hosts, per }: RuleSpec, createdBy: string): Rule {
+  #ruleOf({ name, kind, level, vms, hosts, per, replace }: RuleSpec, createdBy: string): Rule {
     const { world, snapshot } = this.#options;
     const seen = snapshot();
-    if (this.#rules.get(name) !== undefined)
+    const replaced = replace === true ? this.#find(name) : undefined;
+    if (replaced === undefined && this.#rules.get(name) !== undefined)
       throw new TrunklineError("rule.exists", `a rule named ${name} already exists`);
-    if (this.#rules.all().length >= limits.rules)
+    if (replaced === undefined && this.#rules.all().length >= limits.rules)
       throw new TrunklineError("rule.invalid", `the limit of ${limits.rules} rules is reached`);
     const meant = new Map(
       vms.map((wanted) => {
@@ -82,7 +83,7 @@ export class RuleController implements RulePlane {
       vms: [...meant.values()],
       hosts: [...new Set(hosts)],
       per,
-      isEnabled: true,
+      isEnabled: replaced?.isEnabled ?? true,
       createdAt,
       createdBy,
     };
@@ -91,7 +92,7 @@ export class RuleController implements RulePlane {
   async preview(spec: RuleSpec, signal: AbortSignal): Promise<RulePreview> {
     await this.#options.cluster.observe(signal);
     const rule = this.#ruleOf(spec, "preview");
-    const rules = [...this.#rules.all(), rule];
+    const rules = [...this.#rules.all().filter(({ name }) => name !== rule.name), rule];
     const before = new Map(this.#statusesWith(this.#rules.all()).map((status) => [status.rule, status.state]));
     const after = this.#statusesWith(rules);
     const others = after.filter((one) => one.rule !== rule && before.get(one.rule) !== one.state);
@@ -109,7 +110,8 @@ export class RuleController implements RulePlane {
 
   async add(spec: RuleSpec, actor: string): Promise<RuleStatus> {
     this.#options.cluster.requireReady();
-    return await this.#rules.inTurn(async () => await this.#put(this.#ruleOf(spec, actor), "added", actor));
+    const change = spec.replace === true ? "changed" : "added";
+    return await this.#rules.inTurn(async () => await this.#put(this.#ruleOf(spec, actor), change, actor));
   }
 
   async setEnabled(name: string, isEnabled: boolean, actor: string): Promise<RuleStatus> {
@@ -129,7 +131,7 @@ export class RuleController implements RulePlane {
     });
   }
 
-  async #put(rule: Rule, change: "added" | "enabled" | "disabled", by: string): Promise<RuleStatus> {
+  async #put(rule: Rule, change: "added" | "changed" | "enabled" | "disabled", by: string): Promise<RuleStatus> {
     await this.#rules.put(rule);
     await this.#options.moveEvents.publish({ kind: "rule", rule: rule.name, change, by });
     this.#options.balance.pollSoon();

@@ -34,6 +34,7 @@ import { TrunklineError, defined, messageOf, taskId, taskOfUpdate } from "@trunk
 import type {
   ClusterEvent,
   HostName,
+  PendingUpdates,
   Snapshot,
   UpdateOptions,
   UpdatePlan,
@@ -56,6 +57,7 @@ import { readHealth } from "./host-health.ts";
 import { isOwnBoot, whyNotOwnHost } from "./own-host.ts";
 import { powerToCycle, switchPower } from "./power-cycle.ts";
 import { watchUpdates } from "./update-automation.ts";
+import { UpdateChecks } from "./update-checks.ts";
 import type { UpdateConfig } from "./update-config.ts";
 import { UpdateHooks } from "./update-hooks.ts";
 import { chooseHosts, mayJoin } from "./update-hosts.ts";
@@ -99,6 +101,7 @@ export interface UpdateControllerOptions {
 const later = { waitMs: limits.stepMs } as const;
 
 export class UpdateController implements UpdatePlane {
+  readonly checks: UpdateChecks;
   readonly #options: UpdateControllerOptions;
   readonly #runner: TaskRunner<"run", UpdateRun>;
   /** The newest run. */
@@ -110,6 +113,7 @@ export class UpdateController implements UpdatePlane {
 
   constructor(options: UpdateControllerOptions) {
     this.#options = options;
+    this.checks = new UpdateChecks(options.world);
     this.#hooks = new UpdateHooks(options.world);
     this.#runner = new TaskRunner({
       clock: options.world.clock,
@@ -156,10 +160,19 @@ export class UpdateController implements UpdatePlane {
     return this.#run;
   }
 
+  pending(): PendingUpdates {
+    return this.checks.pending(this.#options.snapshot());
+  }
+
   async preview(spec: UpdateSpec, signal: AbortSignal): Promise<UpdatePlan> {
     await this.#options.cluster.observe(signal);
     const chosen = await chooseHosts(this.#options, spec.hosts, signal);
-    return await planUpdates({ ...this.#options, last: this.#run }, chosen, this.#withVmIds(spec), signal);
+    return await planUpdates(
+      { ...this.#options, checks: this.checks, last: this.#run },
+      chosen,
+      this.#withVmIds(spec),
+      signal,
+    );
   }
 
   async begin(spec: UpdateSpec, actor: string): Promise<UpdateRun> {
@@ -322,6 +335,8 @@ export class UpdateController implements UpdatePlane {
       await store.intents.putUpdateRun(run, change);
       this.#run = run;
     });
+    for (const { host, phase, before: health } of changed)
+      if (health !== null && phase !== "emptying") this.checks.forget(host);
     for (const updated of changed) if (updated.phase === "done" && updated.after !== null) onUpdated?.(updated);
   }
 

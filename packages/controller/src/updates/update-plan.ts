@@ -22,6 +22,7 @@ import type { HostSoftware, World } from "@trunkline/ports";
 import type { MaintenanceController } from "../maintenance/maintenance-controller.ts";
 import type { StandbyController } from "../power/standby-controller.ts";
 import { whyNotOwnHost } from "./own-host.ts";
+import type { UpdateChecks } from "./update-checks.ts";
 import type { ChosenHosts } from "./update-hosts.ts";
 
 interface PlanOptions {
@@ -30,6 +31,7 @@ interface PlanOptions {
   readonly snapshot: () => Snapshot;
   readonly standby: Pick<StandbyController, "phaseOf">;
   readonly whyNeeded: (host: HostName) => Promise<string | null>;
+  readonly checks: UpdateChecks;
   readonly last: UpdateRun | undefined;
 }
 
@@ -47,11 +49,11 @@ export async function planUpdates(
   options: UpdateOptions,
   signal: AbortSignal,
 ): Promise<UpdatePlan> {
-  const { world, standby, snapshot } = given;
+  const { world, standby, snapshot, checks } = given;
   const deadline = AbortSignal.any([signal, world.clock.deadline(limits.planMs)]);
   const asked = await Promise.all(
     hosts.map(async (host) =>
-      standby.phaseOf(host) === "asleep" ? undefined : await answerOf(world.software(host).waiting(deadline), signal),
+      standby.phaseOf(host) === "asleep" ? undefined : await answerOf(checks.check(host, deadline), signal),
     ),
   );
   const ownProblem = own === undefined ? null : await whyNotOwnHost(world, signal);

@@ -17,7 +17,7 @@ import { areJoined, gapSubject, gapsKey, gapsText, partOf, reachBetween, repairO
 import type { JudgedMove, MoveSituation } from "./situation.ts";
 import { peersInSegment } from "./situation.ts";
 import { isCutOff, uplinkMove, uplinksOfNic, uplinkState } from "./vlan-uplinks.ts";
-import { countText, listText } from "./words.ts";
+import { listText } from "./words.ts";
 import { ordered } from "./ordered.ts";
 import { routersIn } from "../path/routers.ts";
 import { endName } from "../path/text.ts";
@@ -47,8 +47,9 @@ function cutOff(index: FabricIndex, segment: string, reported: ReadonlySet<strin
       !isRoutedAcross(index, segment, device, main),
   );
   return groupsOf(index, segment, apart, main).map(({ reach, devices }) => {
-    const count = devices.reduce((sum, device) => sum + (endpoints.get(device) ?? 0), 0);
-    const affected = `${countText(count, "endpoint")} on ${listText(devices)} ${count === 1 ? "is" : "are"}`;
+    const places = new Set(devices);
+    const names = index.endpointsIn(segment).flatMap(({ name, device }) => (places.has(device) ? [name] : []));
+    const affected = `${listText(names)} on ${listText(devices)} ${names.length === 1 ? "is" : "are"}`;
     return reachFinding(index, segment, reach, `${affected} cut off from ${main}`, "block", devices);
   });
 }

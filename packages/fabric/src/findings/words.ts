@@ -1,4 +1,4 @@
-export { countText } from "@trunkline/model";
+export { countText, listText } from "@trunkline/model";
 
 const multiples = [
   { from: 1e9, text: "Gbit/s" },
@@ -19,13 +19,4 @@ export const ratioText = (ratio: number): string => `${Math.round(ratio * 100)} 
 
 export const figureText = (value: number): string => String(Number(value.toPrecision(3)));
 
-export function listText(names: readonly string[], joint: "and" | "or" = "and"): string {
-  if (names.length > namesListed)
-    return `${names.slice(0, namesListed).join(", ")} ${joint} ${names.length - namesListed} more`;
-  if (names.length < 2) return names.join("");
-  return `${names.slice(0, -1).join(", ")} ${joint} ${names.at(-1) ?? ""}`;
-}
-
 export const bothText = (count: number): string => (count === 2 ? "both" : "all");
-
-const namesListed = 4;

@@ -20,11 +20,14 @@ const kind = z.enum([
   "power-control",
   "host-lease",
   "failover-reserve",
+  /** Failover is set to automatic, but would wait for a user. */
+  "failover-unprotected",
   "host-quarantined",
   "host-cpu",
   "host-memory",
   "evacuation-stuck",
   "update-failed",
+  "update-paused",
   "storage-full",
   "storage-filling",
   /** A VM is paused because the storage of a disk reported an error. */

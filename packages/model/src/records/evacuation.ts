@@ -3,6 +3,7 @@ import { checkSchema, unknownsField } from "./check.ts";
 import { predictionSchema } from "./prediction.ts";
 import { hostNameText, moveIdText, parentField, record, timestamp, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
+import { verdictSchema } from "./verdict.ts";
 
 const vm = { vm: vmIdText, name: z.string() };
 
@@ -125,5 +126,8 @@ export const evacuationPlanSchema = record("EvacuationPlan", {
     .array(z.array(plannedMoveSchema))
     .describe("The migrations of one wave run in parallel. The waves run one after the other."),
   predictedMs: z.number().describe("Sum of the longest migration of each wave."),
+  failoverCapacity: verdictSchema
+    .optional()
+    .describe("Capacity for a failover after the evacuation. Absent: Trunkline does not restart these VMs."),
 });
 export interface EvacuationPlan extends RecordOf<typeof evacuationPlanSchema> {}

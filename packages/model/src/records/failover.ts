@@ -2,6 +2,7 @@ import { z } from "zod";
 import { hostProtectionSchema } from "./host-failure.ts";
 import { hostNameText, record, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
+import { verdictSchema } from "./verdict.ts";
 
 const vm = { vm: vmIdText, name: z.string(), memoryMiB: z.number() };
 
@@ -31,5 +32,11 @@ export const failoverSchema = record("FailoverPlan", {
   restarts: z.array(restart).describe("VMs that can restart, in the recommended order."),
   lost: z.array(lost).describe("VMs that no other host can start."),
   protection: hostProtectionSchema.optional().describe("How the failure would be proven. Absent without a controller."),
+  confirmation: z
+    .string()
+    .nullable()
+    .optional()
+    .describe("Why a user may have to confirm the failure first. null: no reason. Absent without a controller."),
+  verdict: verdictSchema.optional().describe("Good only if all VMs would restart without a user."),
 });
 export interface FailoverPlan extends RecordOf<typeof failoverSchema> {}

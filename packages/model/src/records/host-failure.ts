@@ -3,6 +3,7 @@ import { failoverAutomations } from "../host-failure.ts";
 import { hostNameText, record, timestamp, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 import { powerOrderSchema } from "./standby.ts";
+import { verdictSchema } from "./verdict.ts";
 
 const failurePhase = z.enum(["silent", "suspect", "fencing", "fenced", "emptied", "returning", "unproven"]);
 export type FailurePhase = z.output<typeof failurePhase>;
@@ -97,8 +98,11 @@ export interface HostProtection extends RecordOf<typeof hostProtectionSchema> {}
 
 const failoverReserve = z.object({
   hosts: z.number().describe("Number of hosts that may fail, the largest first: the setting `power.failoverHosts`."),
-  spareMiB: z.number().describe("Memory that the other hosts have left with all VMs. Negative: missing memory."),
-  warning: z.string().nullable(),
+  spareMiB: z
+    .number()
+    .describe("Memory that the other hosts have left after the worst failure. Negative: missing memory."),
+  warning: z.string().nullable().describe("The summary of a bad verdict. null: the verdict is not bad."),
+  verdict: verdictSchema.describe("Whether each VM would find a host with enough memory."),
 });
 export interface FailoverReserve extends RecordOf<typeof failoverReserve> {}
 
@@ -112,5 +116,6 @@ export const failoverStatusSchema = record("FailoverStatus", {
   vms: z.array(vmRestart).describe("VMs of these hosts."),
   protection: z.array(hostProtectionSchema).optional().describe("For each host, how its failure would be proven."),
   reserve: failoverReserve.optional(),
+  verdict: verdictSchema.optional().describe("Whether the VMs of a failed host would restart without a user."),
 });
 export interface FailoverStatus extends RecordOf<typeof failoverStatusSchema> {}

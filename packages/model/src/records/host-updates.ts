@@ -2,6 +2,7 @@ import { z } from "zod";
 import { packageManagers } from "../inventory.ts";
 import { hostNameText, record, timestamp } from "./record.ts";
 import type { RecordOf } from "./record.ts";
+import { verdictSchema } from "./verdict.ts";
 
 export const waitingUpdateSchema = z.object({
   name: z.string(),
@@ -39,3 +40,18 @@ export const hostUpdatesSchema = record("HostUpdates", {
   problems: z.array(z.string()).describe("What would prevent an installation. Empty: nothing known."),
 });
 export interface HostUpdates extends RecordOf<typeof hostUpdatesSchema> {}
+
+const checkedHost = z.object({
+  host: hostNameText,
+  updates: hostUpdatesSchema.nullable().describe("Result of the last check. null: there is no current result."),
+  verdict: verdictSchema,
+});
+export interface CheckedHostUpdates extends RecordOf<typeof checkedHost> {}
+
+export const pendingUpdatesSchema = record("PendingUpdates", {
+  hosts: z
+    .array(checkedHost)
+    .describe("Without hosts of managers, and hosts that the inventory excludes from updates."),
+  verdict: verdictSchema,
+});
+export interface PendingUpdates extends RecordOf<typeof pendingUpdatesSchema> {}

@@ -10,6 +10,8 @@ export interface MoveEnd {
   readonly why: string | null;
   /** The VM runs on the target, but the network cannot reach it. No further VM should move there. */
   readonly isCutOff?: true;
+  /** User who cancelled this migration of an evacuation. The VM is not tried again. */
+  readonly skippedBy?: string;
 }
 
 export const holdsMemory = ({ power }: { readonly power: PowerState }): boolean =>

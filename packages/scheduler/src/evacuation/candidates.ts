@@ -149,6 +149,11 @@ export class FreeMemory {
     return Math.max(memoryRatio, room.usedThreads / Math.max(1, room.threads));
   }
 
+  leftMiBOf(host: HostName): number {
+    const room = this.#freeMemory.get(host);
+    return room === undefined ? 0 : leftMiB(room);
+  }
+
   memoryRatioOf(host: HostName): number | undefined {
     const room = this.#freeMemory.get(host);
     return room === undefined ? undefined : 1 - leftMiB(room) / Math.max(1, room.capacityMiB);

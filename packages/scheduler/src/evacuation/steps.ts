@@ -324,6 +324,17 @@ class Observer {
       const { reached: _, ...moved } = { ...entry, state: "moved", why: end.why } as const;
       return end.isCutOff === true ? { ...moved, reached: false } : moved;
     }
+    if (end?.skippedBy !== undefined) {
+      // A VM that is off is tried again as long as it has attempts left.
+      const attempts = entry.isOff === true ? limits.attemptsPerVm : entry.attempts;
+      return {
+        ...entry,
+        state: givenUp(entry),
+        target: null,
+        attempts,
+        why: `${end.skippedBy} cancelled its migration`,
+      };
+    }
     const attempts = entry.attempts + 1;
     const why =
       end === null ? "its last migration has no record" : (end.why ?? `its last migration was ${end.outcome}`);

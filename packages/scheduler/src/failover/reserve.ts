@@ -1,33 +1,149 @@
 /**
- * Checks whether the other hosts have memory for all VMs if the largest hosts fail. Compares sums, so migrations do not
- * change the result. `planFailover` shows whether each single VM finds a host. Pure.
+ * Checks whether each VM finds a host with enough memory if hosts fail. Places the VMs as `planFailover` does, but
+ * without rules and without the checks that query hosts. Pure.
  */
-import { countText, memoryText, ordinaryMemoryMiB } from "@trunkline/model";
-import type { FailoverReserve, HostName, Snapshot, VmId } from "@trunkline/model";
+import { otherManager } from "@trunkline/migration";
+import {
+  badVerdict,
+  countText,
+  goodVerdict,
+  grouped,
+  listText,
+  memoryText,
+  notChecked,
+  ordinaryMemoryMiB,
+} from "@trunkline/model";
+import type { FailoverReserve, HostName, Snapshot, Verdict, VmId, VmObservation } from "@trunkline/model";
 import { holdsMemory } from "../evacuation/arrival.ts";
+import type { Arrival } from "../evacuation/arrival.ts";
+import { FreeMemory } from "../evacuation/candidates.ts";
+import { noPrediction } from "../evacuation/placement.ts";
 import { whyUnavailable } from "../host/availability.ts";
+import { planFailover } from "./plan-failover.ts";
 
 export interface ReserveChange {
+  /** Migrations that are queued or running. */
+  readonly arrivals?: readonly Arrival[];
+  /** Decides which VMs get scarce room first. */
+  readonly ranksOf?: (vms: readonly VmObservation[]) => ReadonlyMap<VmId, number>;
   readonly starts?: VmId;
-  /** A host that enters maintenance. */
-  readonly without?: HostName;
+  /** A host that enters maintenance, and the new hosts of its VMs. */
+  readonly without?: { readonly host: HostName; readonly moves: readonly Pick<Arrival, "vm" | "target">[] };
 }
 
-/** @param failing number of hosts that may fail. */
-export function failoverReserve(snapshot: Snapshot, failing: number, change: ReserveChange = {}): FailoverReserve {
-  const open = snapshot.hosts.filter((host) => host.name !== change.without && whyUnavailable(host) === undefined);
-  const bySize = open
-    .map(({ name, figures }) => ({ name, memoryMiB: figures?.memoryMiB ?? 0 }))
-    .toSorted((one, other) => other.memoryMiB - one.memoryMiB || (one.name < other.name ? -1 : 1));
-  // A migrating VM is on two hosts. VMs of silent hosts and of hosts in maintenance need room on the others.
-  const vms = snapshot.vms.filter((vm) => holdsMemory(vm) || vm.id === change.starts);
-  const neededMiB = sum([...new Map(vms.map((vm) => [vm.id, ordinaryMemoryMiB(vm)])).values()]);
-  const leftMiB = sum(bySize.slice(failing).map(({ memoryMiB }) => memoryMiB));
-  const spareMiB = leftMiB - neededMiB;
-  const largest = bySize.slice(0, failing).map(({ name }) => name);
-  const fails = largest.length === 1 ? `${largest[0]} fails` : `${countText(largest.length, "host")} fail`;
-  const warning = `if ${fails}, not all VMs can restart: they need ${memoryText(neededMiB)}, and the other hosts have ${memoryText(leftMiB)}`;
-  return { hosts: failing, spareMiB, warning: spareMiB < 0 && largest.length > 0 ? warning : null };
+interface Failure {
+  readonly hosts: readonly [HostName, ...HostName[]];
+  readonly vms: readonly VmObservation[];
+  /** Memory that the other hosts have left after taking the VMs. */
+  readonly spareMiB: number;
+}
+
+/** @param failing number of hosts that may fail together. Checks each single host, and that many of the largest. */
+export function failoverReserve(current: Snapshot, failing: number, change: ReserveChange = {}): FailoverReserve {
+  const { arrivals = [] } = change;
+  const snapshot = changed(current, change);
+  const memory = new FreeMemory(snapshot, arrivals);
+  const open = snapshot.hosts.filter((host) => whyUnavailable(host) === undefined);
+  const left = new Map(open.map(({ name }) => [name, Math.max(0, memory.leftMiBOf(name))]));
+  const restartable = snapshot.vms.filter((vm) => otherManager(vm, snapshot.inventory) === undefined);
+  const vmsByHost = grouped(restartable, ({ host }) => host);
+  const allLeftMiB = sum([...left.values()]);
+  const failureOf = (hosts: Failure["hosts"]): Failure => {
+    const vms = hosts.flatMap((host) => vmsByHost.get(host) ?? []);
+    const leftMiB = allLeftMiB - sum(hosts.map((host) => left.get(host) ?? 0));
+    return { hosts, vms, spareMiB: leftMiB - sum(vms.map(ordinaryMemoryMiB)) };
+  };
+  const singles = snapshot.hosts
+    .filter(({ name }) => left.has(name) || vmsByHost.has(name))
+    .map(({ name }) => failureOf([name]))
+    .toSorted((one, other) => one.spareMiB - other.spareMiB || (one.hosts[0] < other.hosts[0] ? -1 : 1));
+  const [first, ...others] = singles.slice(0, failing).map(({ hosts }) => hosts[0]);
+  const failures = first === undefined || others.length === 0 ? singles : [failureOf([first, ...others]), ...singles];
+  const verdictOf = (): Verdict => {
+    if (current.hosts.length < 2) return notChecked("a failover needs at least two libvirt hosts");
+    if (failing === 0) return notChecked("no memory is reserved, because power.failoverHosts is 0");
+    for (const failure of failures) {
+      const lost = surelyFits(failure, left) ? 0 : vmsWithoutRoom(failure, snapshot, change);
+      if (lost > 0) return badVerdict(shortageText(failure, lost));
+    }
+    const unknown = hostsWithUnknownVms(current);
+    if (unknown.length > 0) return notChecked(`there is no current data of ${listText(unknown)}`);
+    return goodVerdict(`all VMs find enough memory if ${failing === 1 ? "one host fails" : `${failing} hosts fail`}`);
+  };
+  const verdict = verdictOf();
+  const spareMiB = failing === 0 ? allLeftMiB : (failures[0]?.spareMiB ?? 0);
+  return { hosts: failing, spareMiB, warning: verdict.state === "bad" ? verdict.summary : null, verdict };
+}
+
+/** Returns the unreachable hosts that may run VMs. */
+export function hostsWithUnknownVms({ hosts, vms }: Snapshot): readonly HostName[] {
+  const silent = hosts.filter(({ reach }) => reach.kind !== "up");
+  if (silent.length === 0) return [];
+  const used = new Set(withoutOldCopies(vms, []).map(({ host }) => host));
+  return silent.flatMap(({ name, figures, maintenance }) =>
+    used.has(name) || (figures === null && maintenance !== "in") ? [name] : [],
+  );
+}
+
+/** Returns the cluster after the change, with only the VMs that use memory. */
+function changed(snapshot: Snapshot, { arrivals = [], starts, without }: ReserveChange): Snapshot {
+  const targets = new Map(without?.moves.map(({ vm, target }) => [vm, target]));
+  const started = snapshot.vms.map((vm): VmObservation => (vm.id === starts ? { ...vm, power: "running" } : vm));
+  const vms = withoutOldCopies(started, arrivals).map((vm) => {
+    const target = targets.get(vm.id);
+    return target === undefined ? vm : { ...vm, host: target };
+  });
+  const hosts = snapshot.hosts.map((host) =>
+    host.name === without?.host ? { ...host, maintenance: "in" as const, holds: undefined } : host,
+  );
+  return { ...snapshot, hosts, vms, rules: [], pools: [] };
+}
+
+/** Keeps one copy of each VM that uses memory, and the copies on the targets of migrations. */
+function withoutOldCopies(vms: readonly VmObservation[], arrivals: readonly Arrival[]): readonly VmObservation[] {
+  const rankOf = ({ isLastSeen, power }: VmObservation): number => (isLastSeen ? 0 : power === "running" ? 2 : 1);
+  const active = vms.filter(holdsMemory);
+  const best = new Map<VmId, VmObservation>();
+  for (const vm of active) {
+    const known = best.get(vm.id);
+    if (known === undefined || rankOf(vm) > rankOf(known)) best.set(vm.id, vm);
+  }
+  const targets = new Map(arrivals.map(({ vm, target }) => [vm, target]));
+  return active.filter((vm) => best.get(vm.id) === vm || targets.get(vm.id) === vm.host);
+}
+
+/** Saves the placement: it can fail only after every host has less room left than the largest VM needs. */
+function surelyFits({ hosts, vms }: Failure, left: ReadonlyMap<HostName, number>): boolean {
+  const sizes = vms.map(ordinaryMemoryMiB);
+  const largestMiB = sizes.reduce((most, size) => Math.max(most, size), 0);
+  let missingMiB = sum(sizes);
+  for (const [host, leftMiB] of left) {
+    if (missingMiB <= 0) break;
+    if (!hosts.includes(host)) missingMiB -= Math.max(0, leftMiB - largestMiB);
+  }
+  return missingMiB <= 0;
+}
+
+function vmsWithoutRoom(
+  { hosts, vms }: Failure,
+  snapshot: Snapshot,
+  { arrivals = [], ranksOf }: ReserveChange,
+): number {
+  const [host, ...others] = hosts;
+  const failed: Snapshot = {
+    ...snapshot,
+    hosts: snapshot.hosts.filter(({ name }) => !others.includes(name)),
+    vms: [...snapshot.vms.filter((vm) => !hosts.includes(vm.host)), ...vms.map((vm) => ({ ...vm, host }))],
+  };
+  const verdictOf = () => ({ checks: [], predicted: noPrediction });
+  return planFailover({ host, snapshot: failed, arrivals, verdictOf, ranks: ranksOf?.(vms) }).lost.length;
+}
+
+function shortageText({ hosts, vms, spareMiB }: Failure, lost: number): string {
+  const fails = hosts.length === 1 ? `${hosts[0]} fails` : `${hosts.length} hosts fail`;
+  const cause =
+    spareMiB < 0 ? `the other hosts lack ${memoryText(-spareMiB)} of memory` : "no single host has enough free memory";
+  return `if ${fails}, ${lost} of ${countText(vms.length, "VM")} cannot restart: ${cause}`;
 }
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);

@@ -3,7 +3,11 @@ import type { AnswerOf } from "@trunkline/api";
 import type { HandlersOf, HandlerContext } from "../call.ts";
 import { changesOf, secretChange } from "../changed-values.ts";
 
-export function alarmHandlers({ plane: { alarms }, settings, mailInFile }: HandlerContext): HandlersOf<"alarms"> {
+export function alarmHandlers({
+  plane: { alarms, verdicts },
+  settings,
+  mailInFile,
+}: HandlerContext): HandlersOf<"alarms"> {
   const mail = (): AnswerOf<"alarms.mail"> => {
     const known = mailInFile ?? settings?.storedMail;
     const isChangeable = settings !== undefined && !settings.isMailFixed;
@@ -14,7 +18,10 @@ export function alarmHandlers({ plane: { alarms }, settings, mailInFile }: Handl
     return { mail: { server, from, to: [...to], hasPassword }, isChangeable };
   };
   return {
-    "alarms.list": async ({ signal }) => ({ status: 200, body: { items: await alarms.list(signal) } }),
+    "alarms.list": async ({ signal }) => ({
+      status: 200,
+      body: { items: await alarms.list(signal), verdicts: await verdicts.list() },
+    }),
     "alarms.acknowledge": async ({ body: { id, comment }, caller, signal }) => ({
       status: 200,
       body: await alarms.acknowledge(id, caller.actor, comment, signal),

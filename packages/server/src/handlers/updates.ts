@@ -6,6 +6,7 @@ export const updateHandlers = ({ plane: { updates } }: HandlerContext): Handlers
       ? { status: 200, body: await updates.preview({ hosts, options }, signal) }
       : { status: 202, body: await updates.begin({ hosts, options }, caller.actor) },
   "updates.list": async ({ query: { limit } }) => ({ status: 200, body: { items: await updates.list(limit) } }),
+  "updates.pending": async () => ({ status: 200, body: updates.pending() }),
   "updates.show": async ({ params: { id } }) => ({ status: 200, body: await updates.find(id) }),
   "updates.continue": async ({ params: { id }, caller }) => ({
     status: 200,

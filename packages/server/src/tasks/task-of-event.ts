@@ -138,6 +138,7 @@ const byTrunkline = { kind: "task", by: "Trunkline" } as const;
 
 const ruleTitles: Readonly<Record<EventOf<"rule">["change"], string>> = {
   added: "Add rule",
+  changed: "Change rule",
   enabled: "Enable rule",
   disabled: "Disable rule",
   removed: "Remove rule",

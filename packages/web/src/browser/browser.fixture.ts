@@ -47,7 +47,11 @@ export interface PageSpec {
 }
 
 /** Opens a page in a new browser context without a login. */
-export async function openPage(browser: Browser, service: ServiceFixture, spec: PageSpec = {}): Promise<OpenPage> {
+export async function openPage(
+  browser: Browser,
+  service: Pick<ServiceFixture, "url">,
+  spec: PageSpec = {},
+): Promise<OpenPage> {
   const { theme = "light", width = 1_280, height = 800 } = spec;
   const context = await browser.newContext({
     baseURL: service.url,

@@ -27,6 +27,7 @@ export async function everyDialog({ client }: ServiceFixture): Promise<readonly 
     { name: "maintenance", address: "/hosts", open: selected("Select ada", "Enter maintenance mode") },
     { name: "standby", address: "/power", open: pressInRow(/^hedy /, "Test wake-up") },
     { name: "level", address: "/cluster", open: press("Change level of DRS") },
+    { name: "update", address: "/updates?start=yes" },
     { name: "pool", address: "/cluster?pool=%2B" },
     { name: "fix", address: "/fabric?fix=critical" },
     { name: "reboot", address: "/vms/web-01?ask=reboot" },

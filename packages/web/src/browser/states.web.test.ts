@@ -151,7 +151,9 @@ test("empty: without hosts, every screen explains what is missing", async () => 
   for (const { address } of screens.filter(({ name }) => name !== "settings")) {
     await visit(page, address);
     await settled(page);
-    const kinds = ["empty", "all-good", "not-found"].map((kind) => `.tl-screen [data-state="${kind}"]`).join(", ");
+    const kinds = ["empty", "all-good", "not-checked", "not-found"]
+      .map((kind) => `.tl-screen [data-state="${kind}"]`)
+      .join(", ");
     await page
       .locator(kinds)
       .first()

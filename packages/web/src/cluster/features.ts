@@ -1,6 +1,5 @@
 /**
- * The automatic functions of a cluster. A setting of the controller selects the level of each function. The first level
- * starts nothing automatically.
+ * The automatic functions of a cluster. A setting of the controller selects the level of each function.
  */
 export interface Level {
   readonly value: string;
@@ -13,8 +12,9 @@ export interface Feature {
   /** Abbreviation that administrators know. */
   readonly name: string;
   readonly title: string;
-  /** Label of the switch, if the function also works at its first level. */
-  readonly switchLabel?: string;
+  readonly switchLabel: string;
+  /** The level that the switch selects when it is turned off. The levels after it act without a user. */
+  readonly offLevel: string;
   readonly levels: readonly Level[];
 }
 
@@ -23,6 +23,7 @@ export const drs: Feature = {
   name: "DRS",
   title: "Load balancing",
   switchLabel: "DRS automation",
+  offLevel: "manual",
   levels: [
     { value: "manual", label: "Manual", effect: "Trunkline recommends migrations, and starts none of them." },
     {
@@ -42,6 +43,8 @@ export const ha: Feature = {
   path: "failover.automation",
   name: "HA",
   title: "High availability",
+  switchLabel: "HA automation",
+  offLevel: "manual",
   levels: [
     { value: "off", label: "Off", effect: "VMs of a failed host stay off." },
     {
@@ -62,6 +65,8 @@ export const dpm: Feature = {
   path: "power.automation",
   name: "DPM",
   title: "Power management",
+  switchLabel: "DPM automation",
+  offLevel: "manual",
   levels: [
     { value: "off", label: "Off", effect: "Hosts change their power state only on request." },
     { value: "manual", label: "Manual", effect: "Trunkline recommends which hosts to put into standby or to wake up." },

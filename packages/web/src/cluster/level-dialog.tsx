@@ -49,7 +49,7 @@ export function LevelDialog({ feature: { path, name, title, levels }, current, i
       onAct={apply}
       close={close}
     >
-      <fieldset className="tl-levels">
+      <fieldset className="tl-choices">
         <legend className="tl-spoken">Automation level</legend>
         {levels.map((level) => (
           <Radio

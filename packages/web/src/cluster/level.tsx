@@ -50,15 +50,16 @@ export function LevelButton({ feature }: { readonly feature: Feature }) {
 
 export function LevelSwitch({ feature, known }: { readonly feature: Feature; readonly known: KnownLevel }) {
   const { level, why, choose } = known;
-  const [off, on] = feature.levels;
+  const { levels, offLevel, switchLabel } = feature;
+  const automatic = levels.slice(levels.findIndex(({ value }) => value === offLevel) + 1);
   return (
     <span title={why}>
       <Switch
         id={`switch-${feature.name}`}
-        label={feature.switchLabel ?? feature.name}
-        isChecked={level !== undefined && level !== off}
+        label={switchLabel}
+        isChecked={level !== undefined && automatic.includes(level)}
         isDisabled={level === undefined || why !== undefined}
-        onChange={(_, isOn) => choose((isOn ? on : off)?.value)}
+        onChange={(_, isOn) => choose(isOn ? automatic[0]?.value : offLevel)}
       />
     </span>
   );

@@ -9,13 +9,16 @@ export interface DialogProps extends Omit<ActButtonProps, "form"> {
   readonly title: string;
   readonly description?: string;
   readonly label: ReactNode;
+  /** For dialogs that cancel something, where "Cancel" would be ambiguous. */
+  readonly closeLabel?: string;
   readonly isWide?: boolean;
   /** Enter in a field acts. Not for dialogs whose action is risky. */
   readonly isForm?: boolean;
   readonly close: () => void;
 }
 
-export function Dialog({ title, description, label, isWide, isForm, close, children, ...act }: DialogProps) {
+export function Dialog(props: DialogProps) {
+  const { title, description, label, closeLabel = "Cancel", isWide, isForm, close, children, ...act } = props;
   const id = useId();
   return (
     <Modal
@@ -46,7 +49,7 @@ export function Dialog({ title, description, label, isWide, isForm, close, child
           {label}
         </ActButton>
         <Button size="sm" variant="link" onClick={close}>
-          Cancel
+          {closeLabel}
         </Button>
       </ModalFooter>
     </Modal>

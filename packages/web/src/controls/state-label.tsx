@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import "./state-label.css";
 
-export type Status = "success" | "info" | "warning" | "danger";
+export type Status = "success" | "info" | "warning" | "danger" | "unknown";
 
 export interface StateLabelProps {
   /** undefined: neutral. */

@@ -18,8 +18,9 @@ export function invalidatedBy(event: ClusterEvent): readonly string[] {
       return ["vms"];
     case "host":
     case "host-reach":
-      return ["hosts", "vms", "fabric", "alarms"];
+      return ["hosts", "vms", "fabric", "alarms", "failover"];
     case "maintenance":
+      return ["maintenance", "hosts", "alarms", "updates", "failover"];
     case "evacuation":
     case "host-update":
       return ["maintenance", "hosts", "alarms", "updates"];
@@ -28,9 +29,9 @@ export function invalidatedBy(event: ClusterEvent): readonly string[] {
     case "bulk-task":
       return ["bulk"];
     case "rule":
-      return ["rules", "balance", "alarms"];
+      return ["rules", "balance", "alarms", "failover"];
     case "quarantine":
-      return ["hosts", "balance", "alarms"];
+      return ["hosts", "balance", "alarms", "failover"];
     case "pool":
       return ["pools", "balance"];
     case "standby":
@@ -43,7 +44,7 @@ export function invalidatedBy(event: ClusterEvent): readonly string[] {
     case "task":
       return ["tasks"];
     case "automation":
-      return ["automation"];
+      return ["automation", "failover", "alarms"];
     case "action":
       return [event.action.split(".")[0] ?? ""];
   }

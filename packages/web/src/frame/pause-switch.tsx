@@ -1,5 +1,5 @@
 /** Pauses all automatic actions. All users see the reason. */
-import { Button, FormGroup, TextInput } from "@patternfly/react-core";
+import { Alert, Button, FormGroup, TextInput } from "@patternfly/react-core";
 import { PauseIcon } from "@patternfly/react-icons/dist/esm/icons/pause-icon";
 import { PlayIcon } from "@patternfly/react-icons/dist/esm/icons/play-icon";
 import { useState } from "react";
@@ -59,7 +59,7 @@ export function PauseSwitch() {
           isLost
             ? "No connection to the server"
             : may
-              ? "Pauses balancing, evacuations and power management"
+              ? "Pauses balancing, evacuations, power management and the power-off of failed hosts"
               : "Requires the operator role"
         }
         onClick={() => setAsking(true)}
@@ -76,6 +76,7 @@ export function PauseSwitch() {
           onAct={submit}
           close={() => setAsking(false)}
         >
+          <FailoverWarning />
           <FormGroup label="Reason (visible to all users)" fieldId="pause-reason">
             <TextInput
               id="pause-reason"
@@ -87,5 +88,15 @@ export function PauseSwitch() {
         </Dialog>
       )}
     </>
+  );
+}
+
+function FailoverWarning() {
+  const automation = useAnswer("failover.status", {}).data?.automation;
+  if (automation === "off" || automation === "manual") return null;
+  return (
+    <Alert component="p" isInline variant="warning" title="This also pauses a part of the automatic failover">
+      A failed host is not powered off. Its VMs may wait until you confirm that the host is off.
+    </Alert>
   );
 }

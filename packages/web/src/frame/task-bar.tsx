@@ -4,11 +4,10 @@ import { AngleUpIcon } from "@patternfly/react-icons/dist/esm/icons/angle-up-ico
 import { useState } from "react";
 import type { AnswerOf, ProgressMessage } from "@trunkline/api";
 import { DiskTask } from "../disks/disk-task.tsx";
-import { useAct } from "../data/use-act.ts";
 import { useAnswer } from "../data/use-answer.ts";
 import { useLive } from "../live/live-provider.tsx";
+import { useCancelMigration } from "../moves/cancel-migration.tsx";
 import { phaseTexts } from "../moves/outcome-label.tsx";
-import { refusalNotice, useNotices } from "../notices/notices.tsx";
 import { useMay } from "../session/session.ts";
 import { useCommand } from "../commands/commands.tsx";
 import { ScreenLink } from "../controls/screen-link.tsx";
@@ -63,8 +62,7 @@ function summaryOf(moves: readonly { readonly state: { readonly phase: string } 
 function Task({ move: { request, state, waitsFor, progress: lastRead } }: { readonly move: Move }) {
   const live = useLive(({ progress }) => progress.get(request.id));
   const progress: ProgressMessage["progress"] | null = live ?? lastRead;
-  const cancel = useAct("moves.cancel");
-  const notify = useNotices();
+  const { cancel, isPending, dialog } = useCancelMigration(request);
   const isLost = useLive(({ connection }) => connection.kind === "lost");
   const may = useMay("operator") && !isLost;
   const ratio = progress === null ? null : copiedRatio(progress);
@@ -75,19 +73,10 @@ function Task({ move: { request, state, waitsFor, progress: lastRead } }: { read
       <span>{waitsFor[0]?.message ?? phaseTexts[state.phase]}</span>
       {ratio === null ? <span /> : <progress aria-label={`${title}: memory copied`} max={1} value={ratio} />}
       <span className="tl-number">{percent(ratio)}</span>
-      <Button
-        variant="link"
-        size="sm"
-        isAriaDisabled={!may || cancel.isPending}
-        onClick={() =>
-          cancel.mutate(
-            { params: { id: request.id } },
-            { onError: (error) => notify(refusalNotice(`Could not cancel the migration of ${request.vmName}`, error)) },
-          )
-        }
-      >
+      <Button variant="link" size="sm" isAriaDisabled={!may || isPending} onClick={cancel}>
         Cancel
       </Button>
+      {dialog}
     </div>
   );
 }

@@ -8,17 +8,14 @@ const host = (memoryMiB: number, memoryFreeMiB: number, maintenance: HostObserva
   reach: { kind: "up" } as const,
 });
 
-it("calculates the free memory after losing the largest host", () => {
-  // 300 of 700 MiB are used. Without the host of 400 MiB, 300 MiB remain for them.
+it("adds up the memory of the hosts", () => {
   expect(memoryOf([host(400, 200), host(300, 200)])).toEqual({
     available: 2,
     allMiB: 700,
     usedMiB: 300,
     assignedMiB: 300,
     freeMiB: 400,
-    freeWithoutLargestMiB: 0,
   });
-  expect(memoryOf([host(400, 0), host(300, 200)]).freeWithoutLargestMiB).toBe(-200);
 });
 
 it("ignores hosts in maintenance and unreachable hosts", () => {
@@ -46,7 +43,6 @@ it("is zero without hosts", () => {
     usedMiB: 0,
     assignedMiB: 0,
     freeMiB: 0,
-    freeWithoutLargestMiB: 0,
   });
 });
 

@@ -9,8 +9,6 @@ export interface ClusterMemory {
   /** Configured memory of the running VMs. */
   readonly assignedMiB: number;
   readonly freeMiB: number;
-  /** Free memory after the VMs of the largest host were restarted elsewhere. Negative: missing memory. */
-  readonly freeWithoutLargestMiB: number;
 }
 
 type Host = Pick<HostObservation, "figures" | "maintenance" | "reach">;
@@ -44,6 +42,5 @@ export function memoryOf(hosts: readonly Host[]): ClusterMemory {
     usedMiB: allMiB - sum(({ memoryFreeMiB }) => memoryFreeMiB),
     assignedMiB: sum(({ memoryAssignedMiB = 0 }) => memoryAssignedMiB),
     freeMiB,
-    freeWithoutLargestMiB: freeMiB - Math.max(0, ...rooms.map(({ memoryMiB }) => memoryMiB)),
   };
 }

@@ -1,7 +1,7 @@
 import type { FailurePhase, RestartPhase } from "@trunkline/model";
 
 export const failureTexts: Readonly<Record<FailurePhase | "up", string>> = {
-  silent: "Not responding",
+  silent: "Unreachable",
   suspect: "Suspected failure",
   fencing: "Powering off",
   fenced: "Powered off, restarting VMs",

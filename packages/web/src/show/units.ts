@@ -37,6 +37,12 @@ export function duration(ms: number | null | undefined): string {
   return `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }
 
+/** Formats an estimate in whole minutes. */
+export function roughly(ms: number): string {
+  const minutes = Math.max(1, Math.round(ms / 60_000));
+  return minutes < 60 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
+}
+
 export function ago(ms: number): string {
   if (ms < 1_000) return "now";
   const seconds = Math.floor(ms / 1_000);

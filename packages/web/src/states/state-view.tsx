@@ -5,6 +5,7 @@ import { CheckCircleIcon } from "@patternfly/react-icons/dist/esm/icons/check-ci
 import { DisconnectedIcon } from "@patternfly/react-icons/dist/esm/icons/disconnected-icon";
 import { ExclamationCircleIcon } from "@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon";
 import { OutlinedClockIcon } from "@patternfly/react-icons/dist/esm/icons/outlined-clock-icon";
+import { OutlinedQuestionCircleIcon } from "@patternfly/react-icons/dist/esm/icons/outlined-question-circle-icon";
 import { PlusCircleIcon } from "@patternfly/react-icons/dist/esm/icons/plus-circle-icon";
 import { SearchIcon } from "@patternfly/react-icons/dist/esm/icons/search-icon";
 import { CodeLine } from "../controls/code-line.tsx";
@@ -15,6 +16,8 @@ export type StateKind =
   | "empty"
   | "no-results"
   | "all-good"
+  /** No problem is known, but data is missing. */
+  | "not-checked"
   | "error"
   /** The server is reachable, but did not answer in time. */
   | "timeout"
@@ -39,6 +42,7 @@ const icons: Readonly<Record<StateKind, ComponentType>> = {
   empty: PlusCircleIcon,
   "no-results": SearchIcon,
   "all-good": CheckCircleIcon,
+  "not-checked": OutlinedQuestionCircleIcon,
   error: ExclamationCircleIcon,
   timeout: OutlinedClockIcon,
   forbidden: BanIcon,

@@ -61,12 +61,12 @@ test("the switch of DRS shows which migrations start, and changes nothing before
 test("HA and DPM explain their levels before they change", async () => {
   await using open = await stage.openAsAdmin("/cluster");
   const { page } = open;
-  await toggle(page, "HA");
+  await toggle(page, "HA automation");
   const ha = page.getByRole("dialog", { name: "High availability (HA)" });
   await ha.getByText("VMs of a failed host stay off.").waitFor();
   await ha.getByText("Nothing, because no host has failed.").waitFor();
   await ha.getByRole("button", { name: "Cancel" }).click();
-  await toggle(page, "DPM");
+  await toggle(page, "DPM automation");
   const dpm = page.getByRole("dialog", { name: "Power management (DPM)" });
   await dpm.getByRole("radio", { name: "Automatic" }).check();
   await dpm.getByText("No host changes its power state at the moment.").waitFor();
@@ -93,9 +93,9 @@ test("viewers see the levels, but cannot change them", async () => {
   await page.keyboard.press("Enter");
   await page.getByText("Requires the admin role").first().waitFor();
   expect(await page.getByRole("switch", { name: "HA" }).isDisabled()).toBe(true);
-  expect(await page.getByRole("switch", { name: "HA" }).isChecked()).toBe(true);
+  expect(await page.getByRole("switch", { name: "HA" }).isChecked()).toBe(false);
   await page.goto("/high-availability");
-  await page.getByText("All VMs restart").first().waitFor();
+  await page.getByText("All VMs restart after confirmation").first().waitFor();
   expect(await page.getByLabel("Host failures to tolerate").isDisabled()).toBe(true);
   await expectAccessible(page);
 });
@@ -132,7 +132,7 @@ test("high availability shows where and in which order the VMs of a host restart
   await client.call("rules.add", { body: { ...body, vms: [...body.vms], hosts: [home] } }, once());
   await using open = await stage.openAsAdmin("/high-availability");
   const { page, faults } = open;
-  await page.getByRole("row", { name: new RegExp(`^${home} 1 VM of \\d+ will not restart`) }).waitFor();
+  await page.getByRole("row", { name: new RegExp(`^${home} 1 of \\d+ VMs will not restart`) }).waitFor();
   await page.getByRole("table", { name: "Host failures" }).getByRole("link", { name: home }).click();
   await page.getByRole("heading", { name: `If ${home} fails` }).waitFor();
   const lost = page.getByRole("table", { name: "VMs that no other host can start" }).getByRole("row");
@@ -171,6 +171,22 @@ test("a violated rule leads to the migration that fixes it, which has priority 1
   expect(await page.getByText("Rule databases", { exact: true }).count()).toBe(0);
   await page.getByText("DRS: Manual").waitFor();
   await page.getByText(/^1: 1 migration$/).waitFor();
+  expect(faults).toEqual([]);
+});
+
+test("a rule is edited in place", async () => {
+  await using open = await stage.openAsAdmin("/cluster");
+  const { page, faults } = open;
+  await page
+    .getByRole("row", { name: /^databases / })
+    .getByRole("button", { name: "Edit" })
+    .click();
+  await page.getByLabel("Enforcement").selectOption("should");
+  await page.getByLabel("VMs", { exact: true }).fill("db-03");
+  await expectAccessible(page);
+  await page.getByRole("button", { name: "Save rule" }).click();
+  await page.getByRole("cell", { name: "db-01, db-02, db-03 should run on different hosts" }).waitFor();
+  expect((await stage.service.client.call("rules.list", {}, once())).items).toHaveLength(1);
   expect(faults).toEqual([]);
 });
 

@@ -1,6 +1,7 @@
 import { Button } from "@patternfly/react-core";
 import { useNavigate } from "react-router";
 import type { ReactNode } from "react";
+import { failoverVerdicts } from "@trunkline/model";
 import { dpm, drs, ha } from "../../cluster/features.ts";
 import type { Feature } from "../../cluster/features.ts";
 import { LevelSwitch, useLevel } from "../../cluster/level.tsx";
@@ -10,10 +11,10 @@ import { Facts } from "../../controls/facts.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
+import { VerdictList } from "../../controls/verdict.tsx";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
-import { memoryOf } from "../../show/cluster-memory.ts";
-import { gibibytes, plural } from "../../show/units.ts";
+import { plural } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { RuleTable } from "../rules/rule-table.tsx";
 import { Pools } from "./pools.tsx";
@@ -113,20 +114,14 @@ function BalanceFacts() {
 }
 
 function FailoverFacts() {
-  const hosts = useAnswer("hosts.list", {});
   const status = useAnswer("failover.status", {});
   return (
     <AnswerView answer={status} name="failover status">
-      {({ hosts: failed }) => (
-        <Facts
-          rows={[
-            ["Failed hosts", failed.length === 0 ? "None" : failed.map(({ host }) => host).join(", ")],
-            [
-              "Free after losing the largest host",
-              gibibytes(hosts.data === undefined ? null : memoryOf(hosts.data.items).freeWithoutLargestMiB),
-            ],
-          ]}
-        />
+      {(now) => (
+        <>
+          {now.hosts.length > 0 && <Facts rows={[["Failed hosts", now.hosts.map(({ host }) => host).join(", ")]]} />}
+          <VerdictList verdicts={failoverVerdicts(now)} />
+        </>
       )}
     </AnswerView>
   );

@@ -25,7 +25,7 @@ export function Drift() {
   const observed = useAnswer("fabric.observe", { query: {} }, { everyMs: limits.slowRefreshMs });
   return (
     <AnswerView answer={observed} name="network observations">
-      {({ document, observations }) =>
+      {({ document, observations, silent }) =>
         document === null ? (
           <StateView
             kind="empty"
@@ -34,7 +34,7 @@ export function Drift() {
             command="trunkline fabric import --help"
           />
         ) : (
-          <Differences document={document} observations={observations} />
+          <Differences document={document} observations={observations} isComplete={silent.length === 0} />
         )
       }
     </AnswerView>
@@ -44,17 +44,19 @@ export function Drift() {
 interface DifferencesProps {
   readonly document: Fabric;
   readonly observations: AnswerOf<"fabric.observe">["observations"];
+  /** True if every device could be read. */
+  readonly isComplete: boolean;
 }
 
-function Differences({ document, observations }: DifferencesProps) {
+function Differences({ document, observations, isComplete }: DifferencesProps) {
   const differences = diffFabric(document, observations);
   const missing = differences.filter(({ kind }) => kind === "undocumented-port");
   const others = differences.filter(({ kind }) => kind !== "undocumented-port");
   if (differences.length === 0)
     return (
       <StateView
-        kind="all-good"
-        title="No configuration drift"
+        kind={isComplete && observations.length > 0 ? "all-good" : "not-checked"}
+        title={isComplete && observations.length > 0 ? "No configuration drift" : "Not every device could be compared"}
         what={`The fabric document matches ${plural(observations.length, "observation")} of switches and hosts.`}
       />
     );

@@ -1,11 +1,12 @@
 import { Button } from "@patternfly/react-core";
-import { renderChanges } from "@trunkline/fabric";
+import { isCriticalFinding, renderChanges } from "@trunkline/fabric";
 import type { Finding, FindingFigure } from "@trunkline/fabric";
 import { CodeLine } from "../../controls/code-line.tsx";
+import { VerdictText } from "../../controls/verdict.tsx";
 import { useAddress } from "../../data/use-address.ts";
 import { findingsOf } from "../../network/findings-of.ts";
 import { sentence } from "../../show/error-text.ts";
-import { duration, megabits, percent, plural, unknown } from "../../show/units.ts";
+import { duration, megabits, percent, unknown } from "../../show/units.ts";
 import { StateView } from "../../states/state-view.tsx";
 import { findingKey, isNamed } from "./compare-findings.ts";
 import { FixDialog } from "./fix-dialog.tsx";
@@ -18,31 +19,30 @@ const severities = {
   info: { status: "info", text: "Info" },
 } as const;
 
-export function Findings({ index }: PartProps) {
+export function Findings({ index, verdict }: PartProps) {
   const findings = findingsOf(index);
   const address = useAddress();
-  const blocking = findings.filter(({ severity, certainty }) => severity === "block" && certainty === "yes");
+  const blocking = findings.filter(isCriticalFinding);
   const allFixes = blocking.flatMap(({ fix = [] }) => fix);
   const wanted = address.get("fix");
   const chosenFix =
     wanted === allCritical ? allFixes : (findings.find((finding) => isNamed(finding, wanted))?.fix ?? []);
   const choose = (fix: string | undefined): void => address.set({ fix });
+  const summary = <VerdictText subject="network" verdict={verdict} />;
   if (findings.length === 0)
-    return (
+    return verdict.state === "good" ? (
+      <StateView kind="all-good" title="No problems" what={summary} />
+    ) : (
       <StateView
-        kind="all-good"
-        title="No problems"
-        what="No check found a problem in the known parts of the network."
+        kind="not-checked"
+        title={index.fabric.devices.length === 0 ? "Nothing could be checked" : "The network is not fully checked"}
+        what={summary}
       />
     );
   return (
     <>
       <div className="tl-findings__head">
-        <p>
-          {blocking.length === 0
-            ? "No critical issues"
-            : `${plural(blocking.length, "critical issue")}, ${plural(findings.length, "finding")} in total`}
-        </p>
+        <p>{summary}</p>
         {allFixes.length > 0 && (
           <Button size="sm" onClick={() => choose(allCritical)}>
             Fix critical issues …
@@ -87,9 +87,7 @@ function FindingItem({ finding, lines, apply }: FindingItemProps) {
         </p>
         {advice !== undefined && <p className="tl-subtle">Fix: {advice}.</p>}
         <details>
-          <summary>
-            {rule}: details{lines.length > 0 ? " and fix commands" : ""}
-          </summary>
+          <summary>Details{lines.length > 0 ? " and fix commands" : ""}</summary>
           <ul>
             {figures.map((figure) => (
               <li key={figure.name}>{figureText(figure)}</li>
@@ -97,6 +95,7 @@ function FindingItem({ finding, lines, apply }: FindingItemProps) {
             {evidence.map((line) => (
               <li key={line}>{line}</li>
             ))}
+            <li>Name of the check: {rule}</li>
           </ul>
           {lines.length > 0 && <CodeLine text={lines.join("\n")} label={`Copy the commands for ${rule}`} isOpen />}
         </details>

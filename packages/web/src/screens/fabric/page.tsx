@@ -3,7 +3,7 @@ import { Alert, ToggleGroup, ToggleGroupItem } from "@patternfly/react-core";
 import { useMemo } from "react";
 import { useSearchParams } from "react-router";
 import type { AnswerOf } from "@trunkline/api";
-import { indexFabric, renderChange, sprawlReport } from "@trunkline/fabric";
+import { indexFabric, networkVerdict, renderChange, sprawlReport } from "@trunkline/fabric";
 import type { SprawlPort } from "@trunkline/fabric";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { useAnswer } from "../../data/use-answer.ts";
@@ -20,8 +20,16 @@ import { CodeLine } from "../../controls/code-line.tsx";
 import type { PartProps } from "./part.ts";
 
 /** VLANs that trunks allow but no device uses, with commands that remove them. */
-function Sprawl({ index }: PartProps) {
+function Sprawl({ index, isComplete }: PartProps) {
   const { ports, removable, instancesBefore, instancesAfter } = sprawlReport(index);
+  if (removable === 0 && (!isComplete || ports.length === 0))
+    return (
+      <StateView
+        kind="not-checked"
+        title="No unused VLANs are known"
+        what={isComplete ? "No known trunk has a list of allowed VLANs." : "Some devices could not be read."}
+      />
+    );
   if (removable === 0)
     return (
       <StateView kind="all-good" title="No unused VLANs" what="Known devices use all VLANs that the trunks list." />
@@ -100,6 +108,8 @@ interface FabricViewProps {
 
 function FabricView({ answer: { fabric, silent, documentProblem }, Part }: FabricViewProps) {
   const index = useMemo(() => indexFabric(fabric), [fabric]);
+  const unread = silent.map(({ device }) => device);
+  const verdict = networkVerdict(index, { unread, isDocumentIgnored: documentProblem !== null });
   return (
     <>
       {silent.map(({ device, why }) => (
@@ -117,7 +127,7 @@ function FabricView({ answer: { fabric, silent, documentProblem }, Part }: Fabri
           {documentProblem}
         </Alert>
       )}
-      <Part index={index} />
+      <Part index={index} verdict={verdict} isComplete={unread.length === 0} />
     </>
   );
 }

@@ -1,4 +1,4 @@
-import type { FailoverAutomation, HostName, PlannedRestart } from "@trunkline/model";
+import type { FailoverAutomation, FailoverPlan, HostName, PlannedRestart } from "@trunkline/model";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
@@ -26,10 +26,22 @@ export function HostPlan({ host, automation }: HostPlanProps) {
       beside={plan.data && plural(plan.data.restarts.length + plan.data.lost.length, "VM")}
     >
       <AnswerView answer={plan} name="restart plan">
-        {({ restarts, lost }) => (
+        {({ restarts, lost, confirmation, verdict }) => (
           <>
-            {restarts.length + lost.length === 0 && (
-              <StateView kind="all-good" title={`No running VMs on ${host}`} what="Nothing would have to restart." />
+            {restarts.length + lost.length === 0 &&
+              (verdict?.state === "good" ? (
+                <StateView kind="all-good" title={`No running VMs on ${host}`} what="Nothing would have to restart." />
+              ) : (
+                <StateView
+                  kind="not-checked"
+                  title={`The VMs of ${host} are unknown`}
+                  what="The host is unreachable."
+                />
+              ))}
+            {restarts.length > 0 && automation !== "off" && typeof confirmation === "string" && (
+              <p className="tl-confirmation">
+                You may have to confirm that {host} is off: {confirmation}.
+              </p>
             )}
             {lost.length > 0 && (
               <DataTable
@@ -43,7 +55,7 @@ export function HostPlan({ host, automation }: HostPlanProps) {
                 ]}
               />
             )}
-            {restarts.length > 0 && <Restarts restarts={restarts} automation={automation} />}
+            {restarts.length > 0 && <Restarts {...{ restarts, confirmation, automation }} />}
           </>
         )}
       </AnswerView>
@@ -52,10 +64,7 @@ export function HostPlan({ host, automation }: HostPlanProps) {
   );
 }
 
-function Restarts({
-  restarts,
-  automation,
-}: { readonly restarts: readonly PlannedRestart[] } & Omit<HostPlanProps, "host">) {
+function Restarts({ restarts, ...conditions }: Pick<FailoverPlan, "restarts"> & Conditions) {
   const rows = restarts.map((restart, at) => ({ ...restart, order: at + 1 }));
   return (
     <DataTable
@@ -67,20 +76,19 @@ function Restarts({
         { title: "VM", cell: ({ vm, name }) => <ScreenLink to={`/vms/${vm}`}>{name}</ScreenLink> },
         { title: "Memory", isNumber: true, cell: ({ memoryMiB }) => gibibytes(memoryMiB) },
         { title: "New host", cell: ({ target }) => target },
-        { title: "Protection", cell: (restart) => <ProtectionCell restart={restart} automation={automation} /> },
+        { title: "Protection", cell: (restart) => <ProtectionCell restart={restart} {...conditions} /> },
       ]}
     />
   );
 }
 
-interface ProtectionCellProps {
-  readonly restart: PlannedRestart;
+interface Conditions extends Pick<FailoverPlan, "confirmation"> {
   readonly automation: FailoverAutomation;
 }
 
-function ProtectionCell({ restart, automation }: ProtectionCellProps) {
+function ProtectionCell({ restart, confirmation, automation }: Conditions & { readonly restart: PlannedRestart }) {
   const { startsAfter = [], isMonitored, held, warnings } = restart;
-  const { status, text, why } = protectionOf(restart, automation);
+  const { status, text, why } = protectionOf(restart, { confirmation }, automation);
   // The last warning repeats why the VM is held.
   const notes = typeof held === "string" ? warnings.slice(0, -1) : warnings;
   return (

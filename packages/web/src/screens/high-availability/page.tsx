@@ -1,23 +1,29 @@
 import { Button, SearchInput } from "@patternfly/react-core";
 import { useSearchParams } from "react-router";
-import type { AnswerOf } from "@trunkline/api";
-import type { FailoverAutomation, HostName, HostObservation, HostProtection } from "@trunkline/model";
+import { failoverVerdicts } from "@trunkline/model";
+import type {
+  FailoverAutomation,
+  FailoverReserve,
+  FailoverStatus,
+  HostName,
+  HostObservation,
+  HostProtection,
+} from "@trunkline/model";
 import { ha } from "../../cluster/features.ts";
 import { LevelButton } from "../../cluster/level.tsx";
 import { SettingForm } from "../../cluster/setting-form.tsx";
 import { settingsOf, useSettings } from "../../cluster/use-setting.ts";
 import { Columns, Stack } from "../../controls/columns.tsx";
-import { Facts } from "../../controls/facts.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { StateLabel } from "../../controls/state-label.tsx";
+import { VerdictList, verdictStatuses } from "../../controls/verdict.tsx";
 import { useAddress } from "../../data/use-address.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { useTyped } from "../../data/use-typed.ts";
 import { limits } from "../../limits.ts";
-import { memoryOf } from "../../show/cluster-memory.ts";
-import { errorText } from "../../show/error-text.ts";
+import { capitalized, errorText } from "../../show/error-text.ts";
 import { gibibytes, plural } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
@@ -26,7 +32,7 @@ import { FailoverPanel } from "../overview/failover-panel.tsx";
 import { HostPlan } from "./host-plan.tsx";
 import { ProofPanel } from "./proof-panel.tsx";
 import { outcomeOf } from "./protection.ts";
-import { usePlans } from "./use-plans.ts";
+import { usePlans, useRefreshedPlans } from "./use-plans.ts";
 import type { KnownPlan } from "./use-plans.ts";
 import "./high-availability.css";
 
@@ -55,13 +61,14 @@ export function Page() {
             />
           ) : (
             <AnswerView answer={status} name="failover status">
-              {({ automation, protection = [] }) => (
+              {(now) => (
                 <Stack>
                   <FailoverPanel />
+                  <Summary status={now} />
                   <Plans
                     hosts={items.filter(({ manager }) => manager === undefined)}
-                    automation={automation}
-                    protection={protection}
+                    automation={now.automation}
+                    protection={now.protection ?? []}
                   />
                 </Stack>
               )}
@@ -117,10 +124,7 @@ function Plans({ hosts, automation, protection }: PlansProps) {
         {chosen !== undefined && <HostPlan key={chosen.name} host={chosen.name} automation={automation} />}
         <ProofPanel protection={protection.filter(({ host }) => shown.some(({ name }) => name === host))} />
       </Stack>
-      <Stack>
-        <Capacity hosts={hosts} />
-        <RestartSettings />
-      </Stack>
+      <RestartSettings />
     </Columns>
   );
 }
@@ -146,7 +150,12 @@ function HostTable({ shown, plans, automation, chosen }: HostTableProps) {
   };
   const rows = shown.map(({ name }) => {
     const { data, error = null } = plans.get(name) ?? {};
-    return { name, error, outcome: data === undefined ? undefined : outcomeOf(data, automation) };
+    return {
+      name,
+      error,
+      verdict: data?.verdict,
+      outcome: data === undefined ? undefined : outcomeOf(data, automation),
+    };
   });
   const figure = (value: number | undefined): string => (value === undefined ? "" : String(value));
   return (
@@ -166,14 +175,17 @@ function HostTable({ shown, plans, automation, chosen }: HostTableProps) {
         },
         {
           title: "Result",
-          cell: ({ outcome, error }) => {
-            if (outcome !== undefined)
-              return <StateLabel status={outcome.summary.status}>{outcome.summary.text}</StateLabel>;
+          cell: ({ verdict, outcome, error }) => {
+            // After a failed refresh, the earlier plan may be outdated.
+            if (verdict !== undefined && error === null) {
+              const status = (outcome?.lost ?? 0) > 0 ? "danger" : verdictStatuses[verdict.state];
+              return <StateLabel status={status}>{capitalized(verdict.summary)}</StateLabel>;
+            }
             return error === null ? (
               <span className="tl-subtle">Checking …</span>
             ) : (
-              <StateLabel status="warning" title={errorText(error)}>
-                Unknown
+              <StateLabel status="unknown" title={errorText(error)}>
+                Not checked
               </StateLabel>
             );
           },
@@ -186,29 +198,18 @@ function HostTable({ shown, plans, automation, chosen }: HostTableProps) {
   );
 }
 
-function Capacity({ hosts }: { readonly hosts: AnswerOf<"hosts.list">["items"] }) {
-  const { freeMiB, freeWithoutLargestMiB } = memoryOf(hosts);
-  const isShort = freeWithoutLargestMiB < 0;
+function Summary({ status }: { readonly status: FailoverStatus }) {
+  const verdicts = failoverVerdicts(status);
+  useRefreshedPlans(verdicts.map(({ summary }) => summary).join());
   return (
-    <Panel title="Capacity">
-      <Facts
-        rows={[
-          ["Free for VMs", gibibytes(freeMiB)],
-          [
-            "After losing the largest host",
-            isShort ? (
-              <StateLabel key="short" status="danger">
-                {gibibytes(-freeWithoutLargestMiB)} missing
-              </StateLabel>
-            ) : (
-              gibibytes(freeWithoutLargestMiB)
-            ),
-          ],
-        ]}
-      />
+    <Panel title="Summary" beside={status.reserve && spareText(status.reserve)}>
+      <VerdictList verdicts={verdicts} />
     </Panel>
   );
 }
+
+const spareText = ({ spareMiB }: FailoverReserve): string =>
+  `${gibibytes(Math.abs(spareMiB))} ${spareMiB < 0 ? "missing" : "free"} after the worst failure`;
 
 function RestartSettings() {
   const settings = useSettings();

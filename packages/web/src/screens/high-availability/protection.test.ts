@@ -16,21 +16,18 @@ const host = hostName("ada");
 const lost = { vm: vm("db").vm, name: "db", memoryMiB: 65_536, why: "no host has room" };
 
 test("a VM is protected as far as the settings and its own needs allow", () => {
-  expect(protectionOf(vm("web"), "automatic").text).toBe("Automatic restart");
-  expect(protectionOf(vm("web"), "manual").text).toBe("Restart after confirmation");
-  expect(protectionOf(vm("web", "its TPM state is only on ada"), "automatic")).toMatchObject({
+  const [alone, paused] = [{ confirmation: null }, { confirmation: "automation is paused" }];
+  expect(protectionOf(vm("web"), alone, "automatic").text).toBe("Automatic restart");
+  expect(protectionOf(vm("web"), paused, "automatic").text).toBe("Restart after confirmation");
+  expect(protectionOf(vm("web", "its TPM state is only on ada"), alone, "automatic")).toMatchObject({
     text: "Manual start",
     why: "its TPM state is only on ada",
   });
-  expect(protectionOf(vm("web"), "off").text).toBe("Stays off");
+  expect(protectionOf(vm("web"), alone, "off").text).toBe("Stays off");
 });
 
-test("the summary of a host counts the VMs that stay off", () => {
-  const summary = (restarts: readonly PlannedRestart[], left: readonly (typeof lost)[], automation = "manual") =>
-    outcomeOf({ host, restarts: [...restarts], lost: [...left] }, automation as "manual").summary;
-  expect(summary([], [])).toEqual({ status: undefined, text: "No running VMs" });
-  expect(summary([vm("a"), vm("b")], [])).toEqual({ status: "success", text: "All VMs restart" });
-  expect(summary([vm("a"), vm("b", "no copy")], [])).toEqual({ status: "warning", text: "1 VM of 2 will not restart" });
-  expect(summary([vm("a")], [lost])).toEqual({ status: "danger", text: "1 VM of 2 will not restart" });
-  expect(summary([vm("a"), vm("b")], [], "off")).toEqual({ status: "danger", text: "No VM restarts" });
+test("the outcome of a host counts the VMs that stay off", () => {
+  const plan = { host, restarts: [vm("a"), vm("b", "no copy")], lost: [lost] };
+  expect(outcomeOf(plan, "manual")).toEqual({ restarting: 1, held: 1, lost: 1 });
+  expect(outcomeOf(plan, "off")).toEqual({ restarting: 0, held: 2, lost: 1 });
 });

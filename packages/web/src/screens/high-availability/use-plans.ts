@@ -1,5 +1,5 @@
-import { useQueries } from "@tanstack/react-query";
-import { useState } from "react";
+import { useQueries, useQueryClient } from "@tanstack/react-query";
+import { useEffect, useRef, useState } from "react";
 import type { FailoverPlan, HostName, TrunklineError } from "@trunkline/model";
 import { useService } from "../../data/service.ts";
 import { keyOf } from "../../data/use-answer.ts";
@@ -38,4 +38,16 @@ export function usePlans(hosts: readonly HostName[]): ReadonlyMap<HostName, Know
       { data: plans[at]?.data, error: (plans[at]?.error ?? null) as TrunklineError | null },
     ]),
   );
+}
+
+/** Reads the plans again when the verdicts of the cluster change, so that both never contradict each other. */
+export function useRefreshedPlans(verdicts: string): void {
+  const queries = useQueryClient();
+  const known = useRef<string>(undefined);
+  useEffect(() => {
+    if (known.current === verdicts) return;
+    // Plans of an earlier visit may be outdated, too.
+    void queries.invalidateQueries({ queryKey: ["failover.show"] }, { cancelRefetch: known.current !== undefined });
+    known.current = verdicts;
+  }, [queries, verdicts]);
 }

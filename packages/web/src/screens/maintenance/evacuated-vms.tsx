@@ -1,11 +1,14 @@
 import { useMemo } from "react";
+import { isCancellable } from "@trunkline/migration";
 import type { AnswerOf } from "@trunkline/api";
 import type { EvacuatedVm, HostName, MoveId } from "@trunkline/model";
+import { ActButton } from "../../controls/act-button.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAnswer } from "../../data/use-answer.ts";
 import { copiedRatio } from "../../frame/copied-ratio.ts";
 import { limits } from "../../limits.ts";
 import { useLive } from "../../live/live-provider.tsx";
+import { useCancelMigration } from "../../moves/cancel-migration.tsx";
 import { phaseTexts } from "../../moves/outcome-label.tsx";
 import { percent, plural, unknown } from "../../show/units.ts";
 import { DataTable } from "../../table/data-table.tsx";
@@ -47,8 +50,27 @@ const columnsFor = (moves: Moves): readonly Column<EvacuatedVm>[] => {
         );
       },
     },
+    {
+      title: "Actions",
+      cell: (entry) => {
+        const move = moveOf(entry);
+        return move !== undefined && isCancellable(move.state) && <Cancel move={move} />;
+      },
+    },
   ];
 };
+
+function Cancel({ move: { request } }: { readonly move: Move }) {
+  const { cancel, isPending, dialog } = useCancelMigration(request);
+  return (
+    <>
+      <ActButton needs="operator" variant="link" isPending={isPending} onAct={cancel}>
+        Cancel <span className="tl-spoken">migration of {request.vmName}</span>
+      </ActButton>
+      {dialog}
+    </>
+  );
+}
 
 const stateTexts: Readonly<Record<EvacuatedVm["state"], string>> = {
   waiting: "Queued",

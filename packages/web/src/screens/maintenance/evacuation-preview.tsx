@@ -1,10 +1,13 @@
-import type { EvacuationPlan, HostName, PlannedMove } from "@trunkline/model";
+import { Alert } from "@patternfly/react-core";
+import type { EvacuationPlan, HostName, PlannedMove, Verdict } from "@trunkline/model";
 import { BriefText } from "../../controls/brief.tsx";
 import { CheckList } from "../../controls/check-list.tsx";
+import { Stack } from "../../controls/columns.tsx";
 import { Panel, Panels } from "../../controls/panel.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useActionPreview } from "../../data/use-preview.ts";
 import { useMay } from "../../session/session.ts";
+import { capitalized } from "../../show/error-text.ts";
 import { duration, plural } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
@@ -32,8 +35,31 @@ export function EvacuationPreview({ host }: { readonly host: HostName }) {
   }
   return (
     <AnswerView answer={preview} name="evacuation plan">
-      {(answer) => (answer.action === "preview" ? <Plan plan={answer.plan} /> : null)}
+      {(answer) =>
+        answer.action === "preview" && (
+          <Stack>
+            <CapacityWarning host={host} verdict={answer.plan.failoverCapacity} />
+            <Plan plan={answer.plan} />
+          </Stack>
+        )
+      }
     </AnswerView>
+  );
+}
+
+function CapacityWarning({ host, verdict }: { readonly host: HostName; readonly verdict: Verdict | undefined }) {
+  if (verdict === undefined || verdict.state === "good") return null;
+  const isBad = verdict.state === "bad";
+  const title = isBad ? "Too little memory for a failover" : "The memory for a failover was not checked";
+  return (
+    <Alert
+      component="p"
+      isInline
+      variant={isBad ? "warning" : "info"}
+      title={`${title} while ${host} is in maintenance`}
+    >
+      {capitalized(verdict.summary)}.
+    </Alert>
   );
 }
 
@@ -86,7 +112,7 @@ function Plan({ plan: { blocked, waves, stays, predictedMs, network, unknowns } 
 }
 
 const columns: readonly Column<PlannedMove & { readonly wave: number }>[] = [
-  { title: "Batch", isNumber: true, cell: ({ wave }) => wave },
+  { title: "Wave", isNumber: true, cell: ({ wave }) => wave },
   { title: "VM", cell: ({ vm, name }) => <ScreenLink to={`/vms/${vm}`}>{name}</ScreenLink> },
   { title: "Target", cell: ({ target }) => target },
   { title: "Duration", isNumber: true, cell: ({ predicted }) => duration(predicted.totalMs) },

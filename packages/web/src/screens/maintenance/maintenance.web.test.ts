@@ -25,6 +25,7 @@ test("the plan has one line for a warning that concerns several VMs", async () =
     .waitFor(timeout);
   const lines = await impact.locator(".tl-warnings > li > details > summary").allTextContents();
   expect(new Set(lines).size).toBe(lines.length);
+  await page.getByText("Too little memory for a failover while ada is in maintenance").waitFor();
   await expectAccessible(page);
   expect(faults).toEqual([]);
 });
@@ -58,6 +59,13 @@ test("VMs are queued or show their progress, with the remaining time of the evac
   await page.getByRole("progressbar", { name: "Evacuation of ada" }).waitFor();
   await page.getByText(/\d+ of \d+ VMs migrated, about .+ left/).waitFor(timeout);
   await expectAccessible(page);
+  await vms
+    .getByRole("row", { name: /Queued/ })
+    .last()
+    .getByRole("button", { name: /^Cancel migration/ })
+    .click();
+  await page.getByRole("dialog").getByRole("button", { name: "Skip VM" }).click();
+  await vms.getByRole("row", { name: /Blocked .* first-admin cancelled its migration/ }).waitFor(timeout);
   await page.goto("/moves");
   const queue = page.getByRole("table", { name: "Running and queued migrations" }).getByRole("row");
   await queue.last().getByText("Queued", { exact: true }).waitFor();

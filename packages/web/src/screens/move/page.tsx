@@ -7,14 +7,13 @@ import { ScreenHead } from "../../controls/screen-head.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { Columns, Stack } from "../../controls/columns.tsx";
 import { Panel } from "../../controls/panel.tsx";
-import { useAct } from "../../data/use-act.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
+import { useCancelMigration } from "../../moves/cancel-migration.tsx";
 import { FoldedChecks } from "../../moves/folded-checks.tsx";
 import { Forecast } from "../../moves/forecast.tsx";
 import { NetworkImpact } from "../../moves/network-impact.tsx";
 import { OutcomeLabel } from "../../moves/outcome-label.tsx";
-import { refusalNotice, useNotices } from "../../notices/notices.tsx";
 import { useMay } from "../../session/session.ts";
 import { Age } from "../../show/age.tsx";
 import { AnswerView } from "../../states/answer-view.tsx";
@@ -95,8 +94,7 @@ function Shows({ move }: { readonly move: Move }) {
 }
 
 function Cancel({ move: { request, state } }: { readonly move: Move }) {
-  const cancel = useAct("moves.cancel");
-  const notify = useNotices();
+  const { cancel, isPending, dialog } = useCancelMigration(request);
   const may = useMay("operator");
   const isPossible = isCancellable(state);
   const isCancelling = "cancelRequested" in state && state.cancelRequested;
@@ -108,16 +106,12 @@ function Cancel({ move: { request, state } }: { readonly move: Move }) {
       <Button
         variant="danger"
         size="sm"
-        isAriaDisabled={!isPossible || !may || isCancelling || cancel.isPending}
-        onClick={() =>
-          cancel.mutate(
-            { params: { id: request.id } },
-            { onError: (error) => notify(refusalNotice(`Could not cancel the migration of ${request.vmName}`, error)) },
-          )
-        }
+        isAriaDisabled={!isPossible || !may || isCancelling || isPending}
+        onClick={cancel}
       >
         {isCancelling ? "Cancelling …" : "Cancel migration"}
       </Button>
+      {dialog}
     </>
   );
 }

@@ -5,6 +5,7 @@ import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { copiedRatio } from "../../frame/copied-ratio.ts";
 import { useLive } from "../../live/live-provider.tsx";
+import { useCancelMigration } from "../../moves/cancel-migration.tsx";
 import { OutcomeLabel } from "../../moves/outcome-label.tsx";
 import { refusalNotice, useNotices } from "../../notices/notices.tsx";
 import { useMay } from "../../session/session.ts";
@@ -90,24 +91,21 @@ function Urgency({ move: { request, state } }: { readonly move: Move }) {
 }
 
 function Cancel({ move: { request, state } }: { readonly move: Move }) {
-  const cancel = useAct("moves.cancel");
-  const notify = useNotices();
+  const { cancel, isPending, dialog } = useCancelMigration(request);
   const may = useMay("operator");
   return (
-    <Button
-      variant="link"
-      size="sm"
-      isInline
-      isAriaDisabled={!may || !isCancellable(state) || cancel.isPending}
-      aria-label={`Cancel migration of ${request.vmName}`}
-      onClick={() =>
-        cancel.mutate(
-          { params: { id: request.id } },
-          { onError: (error) => notify(refusalNotice(`Could not cancel the migration of ${request.vmName}`, error)) },
-        )
-      }
-    >
-      Cancel
-    </Button>
+    <>
+      <Button
+        variant="link"
+        size="sm"
+        isInline
+        isAriaDisabled={!may || !isCancellable(state) || isPending}
+        aria-label={`Cancel migration of ${request.vmName}`}
+        onClick={cancel}
+      >
+        Cancel
+      </Button>
+      {dialog}
+    </>
   );
 }

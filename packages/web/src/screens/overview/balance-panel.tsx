@@ -21,7 +21,7 @@ export function BalancePanel({ balance }: { readonly balance: Answer<AnswerOf<"b
         {({ score, moves, held }) =>
           moves.length === 0 ? (
             <p className="tl-score">
-              {held[0]?.why ?? "Balanced"} ({points(score.before)} of 100)
+              {held[0]?.why ?? "No migration is recommended"} ({points(score.before)} of 100)
             </p>
           ) : (
             <div className="tl-score">

@@ -1,5 +1,6 @@
 import type { AnswerOf } from "@trunkline/api";
 import type { HostObservation } from "@trunkline/model";
+import { HostState } from "../../controls/host-state.tsx";
 import { LoadBar } from "../../controls/load-bar.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
@@ -23,6 +24,7 @@ export function LoadPanel({ hosts, pressures }: LoadPanelProps) {
   const fullest = hosts.toSorted((one, other) => load(other) - load(one)).slice(0, shownHosts);
   const columns: readonly Column<HostObservation>[] = [
     { title: "Host", cell: ({ name }) => <ScreenLink to={`/hosts/${encodeURIComponent(name)}`}>{name}</ScreenLink> },
+    { title: "State", cell: (host) => <HostState host={host} /> },
     {
       title: "CPU",
       cell: ({ name, figures }) => <LoadBar name={`CPU of ${name}`} ratio={figures?.cpuUsedRatio ?? null} />,

@@ -44,7 +44,7 @@ test("the balance is short, and its panel uses the width of its column", async (
 
 test("the capacity after a host failure leads to the restart plans", async () => {
   await using open = await stage.openAsAdmin("/");
-  await open.page.getByRole("link", { name: "restart plan" }).click();
+  await open.page.getByRole("link", { name: "Failover capacity" }).click();
   await open.page.getByRole("heading", { name: "If ada fails" }).waitFor();
   expect(open.faults).toEqual([]);
 });
@@ -59,6 +59,7 @@ test("the capacity names the hosts that it counts", async () => {
   const { page, faults } = open;
   const capacity = page.getByRole("region", { name: "Capacity (available hosts)" });
   await capacity.getByRole("link", { name: "3 of 4" }).waitFor();
+  await page.getByRole("row", { name: /^edsger (Evacuating|Maintenance mode)/ }).waitFor();
   await change("exit");
   await capacity.getByRole("link", { name: "4", exact: true }).waitFor();
   expect(faults).toEqual([]);

@@ -7,6 +7,7 @@ import { AnswerView } from "../../states/answer-view.tsx";
 import { BalancePanel } from "./balance-panel.tsx";
 import { FailoverPanel } from "./failover-panel.tsx";
 import { FirstSteps } from "./first-steps.tsx";
+import { HealthPanel } from "./health-panel.tsx";
 import { LatestPanel } from "./latest-panel.tsx";
 import { LoadPanel } from "./load-panel.tsx";
 import { SizePanel } from "./size-panel.tsx";
@@ -45,6 +46,7 @@ export function Page() {
                   <BalancePanel balance={balance} />
                 </Stack>
                 <Stack>
+                  <HealthPanel />
                   <SizePanel hosts={items} />
                   <LatestPanel />
                 </Stack>

@@ -1,6 +1,7 @@
 import { Button } from "@patternfly/react-core";
 import { useNavigate } from "react-router";
-import type { Alarm, HostObservation } from "@trunkline/model";
+import { listText, verdictSubjects } from "@trunkline/model";
+import type { Alarm, ClusterVerdict, HostObservation } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
@@ -23,6 +24,9 @@ const severities = {
 
 const pageOf = ({ kind, move, vm, host }: Alarm): string => {
   if (kind === "move-failed" && move !== undefined) return `/moves/${move}`;
+  if (kind === "update-paused" || kind === "update-failed") return "/updates";
+  if (kind === "failover-reserve" || kind === "failover-unprotected") return "/high-availability";
+  if (kind === "storage-filling") return "/storage";
   if (vm !== undefined) return `/vms/${vm}`;
   if (host !== undefined)
     return `/hosts/${encodeURIComponent(host)}${kind === "evacuation-stuck" ? "/maintenance" : ""}`;
@@ -35,13 +39,9 @@ export function ProblemsPanel({ hosts }: { readonly hosts: readonly HostObservat
   return (
     <Panel title="Needs attention" beside={`${up} of ${plural(hosts.length, "host")} connected`}>
       <AnswerView answer={alarms} name="alarms">
-        {({ items }) =>
+        {({ items, verdicts = [] }) =>
           items.length === 0 ? (
-            <StateView
-              kind="all-good"
-              title="No problems"
-              what="All hosts are connected. No alarms for VMs, rules or the network."
-            />
+            <NoAlarms verdicts={verdicts} />
           ) : (
             <ul className="tl-troubles">
               {items.map((alarm) => (
@@ -68,6 +68,17 @@ export function ProblemsPanel({ hosts }: { readonly hosts: readonly HostObservat
         }
       </AnswerView>
     </Panel>
+  );
+}
+
+function NoAlarms({ verdicts }: { readonly verdicts: readonly ClusterVerdict[] }) {
+  const open = verdicts.flatMap(({ subject, state }) =>
+    state === "good" ? [] : verdictSubjects[subject].toLowerCase(),
+  );
+  return open.length === 0 ? (
+    <StateView kind="all-good" title="No problems" what="There are no alarms, and all health checks passed." />
+  ) : (
+    <StateView kind="not-checked" title="No alarms" what={`See Health for ${listText(open)}.`} />
   );
 }
 

@@ -1,5 +1,4 @@
 import type { HostObservation } from "@trunkline/model";
-import { hasScreen } from "../../app/screens.ts";
 import { Panel } from "../../controls/panel.tsx";
 import { Facts } from "../../controls/facts.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
@@ -10,7 +9,7 @@ import { gibibytes, percent, unknown } from "../../show/units.ts";
 
 export function SizePanel({ hosts }: { readonly hosts: readonly HostObservation[] }) {
   const running = useAnswer("vms.list", { query: { power: "running", limit: 1 } }, { everyMs: limits.slowRefreshMs });
-  const { available, allMiB, usedMiB, assignedMiB, freeMiB, freeWithoutLargestMiB } = memoryOf(hosts);
+  const { available, allMiB, usedMiB, assignedMiB, freeMiB } = memoryOf(hosts);
   const threads = threadsOf(hosts);
   return (
     <Panel title="Capacity (available hosts)">
@@ -43,23 +42,8 @@ export function SizePanel({ hosts }: { readonly hosts: readonly HostObservation[
             `${gibibytes(assignedMiB)} of ${gibibytes(allMiB)} (${percent(allMiB === 0 ? null : assignedMiB / allMiB)})`,
           ],
           ["Free for VMs", gibibytes(freeMiB)],
-          [
-            "Free after losing the largest host",
-            <span key="failure">
-              {restText(freeWithoutLargestMiB)}
-              {hasScreen("/high-availability") && (
-                <>
-                  {" "}
-                  (<ScreenLink to="/high-availability">restart plan</ScreenLink>)
-                </>
-              )}
-            </span>,
-          ],
         ]}
       />
     </Panel>
   );
 }
-
-const restText = (freeMiB: number): string =>
-  freeMiB >= 0 ? gibibytes(freeMiB) : `None, ${gibibytes(-freeMiB)} short`;

@@ -1,15 +1,18 @@
 import "./recommendations.css";
 import { Button } from "@patternfly/react-core";
 import { useSearchParams, useNavigate } from "react-router";
+import { listText } from "@trunkline/model";
 import type { BalancePlan, BalanceThreshold } from "@trunkline/model";
 import { useEffect, useRef } from "react";
 import type { InputOf } from "@trunkline/api";
 import { drs } from "../../cluster/features.ts";
 import { LevelButton } from "../../cluster/level.tsx";
-import { settingIn, useSettings } from "../../cluster/use-setting.ts";
+import { settingIn, useSettings, useWhyFixed } from "../../cluster/use-setting.ts";
 import { ScoreHistogram } from "../../charts/score-histogram.tsx";
+import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Columns, Stack } from "../../controls/columns.tsx";
+import { bandOf } from "../../controls/load-bar.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { useAnswer } from "../../data/use-answer.ts";
@@ -122,15 +125,7 @@ interface MovesProps {
 function Moves({ plan, dismissed, toggle }: MovesProps) {
   const { accept, mayAccept, why } = useAccept();
   const { score, moves, threshold } = plan;
-  if (moves.length === 0) {
-    return (
-      <StateView
-        kind="all-good"
-        title={`No recommendations at threshold ${threshold}`}
-        what={`Balance score ${points(score.before)} of 100`}
-      />
-    );
-  }
+  if (moves.length === 0) return <NoMoves plan={plan} />;
   const accepted = moves.filter(({ vm }) => !dismissed.has(vm));
   return (
     <Panel title="Recommendations" beside={`score ${points(score.before)} → ${points(score.after)} of 100`}>
@@ -140,6 +135,9 @@ function Moves({ plan, dismissed, toggle }: MovesProps) {
         rows={moves}
         keyOf={({ vm, target }) => `${vm} ${target}`}
       />
+      <p className="tl-recommended__note">
+        Gain: points that the scores of all VMs rise in sum. Cost: points for the impact of the migration.
+      </p>
       <div className="tl-recommended__end">
         <CodeLine
           text={`trunkline balance --threshold ${threshold} --apply`}
@@ -151,6 +149,29 @@ function Moves({ plan, dismissed, toggle }: MovesProps) {
         </Button>
       </div>
     </Panel>
+  );
+}
+
+function NoMoves({ plan: { hosts, score, threshold, held, rules } }: { readonly plan: BalancePlan }) {
+  const title = `No recommendations at threshold ${threshold}`;
+  if (hosts.length === 0) return <StateView kind="empty" title={title} what="There are no hosts to balance." />;
+  const scoreText = `Balance score: ${points(score.before)} of 100.`;
+  const isShort = hosts.some(({ before }) => Math.max(before.cpuRatio, before.memoryDemandRatio ?? 0) > 1);
+  if (isShort || held.length > 0 || rules.some(({ state }) => state !== "kept"))
+    return (
+      <Panel title={title}>
+        <p>No migration solves the remaining problems. {scoreText}</p>
+      </Panel>
+    );
+  const full = hosts.flatMap(({ host, before }) => (bandOf(before.memoryRatio) === "full" ? [host] : []));
+  const fullText = `The memory of ${listText(full)} is almost completely assigned. That slows no VM, so balancing leaves it as it is.`;
+  return (
+    <StateView
+      kind="all-good"
+      title={title}
+      what={`No VM is short of CPU or memory. ${scoreText}`}
+      next={full.length === 0 ? undefined : fullText}
+    />
   );
 }
 
@@ -200,9 +221,21 @@ function ThresholdChoice({ threshold, counts, choose }: ThresholdChoiceProps) {
     if (awaited.current === threshold) awaited.current = null;
   }, [threshold]);
   const settings = useSettings();
-  const usual = settingIn(settings.data?.items, "balance.threshold")?.value;
+  const setting = settingIn(settings.data?.items, "balance.threshold");
+  const saved = thresholds.find((each) => each === setting?.value);
+  const whyFixed = useWhyFixed();
+  const change = useAct("service.set");
+  const notify = useNotices();
+  const save = (): void =>
+    change.mutate(
+      { body: { path: "balance.threshold", value: threshold } },
+      {
+        onSuccess: () => notify({ variant: "success", title: `Migration threshold ${threshold} saved` }),
+        onError: (error) => notify(refusalNotice("Could not save the migration threshold", error)),
+      },
+    );
   const summaryOf = (level: number): string =>
-    `${level}${level === usual ? " (default)" : ""}: ${plural(counts[level - 1] ?? 0, "migration")}`;
+    `${level}${level === saved ? " (saved)" : ""}: ${plural(counts[level - 1] ?? 0, "migration")}`;
   return (
     <Panel title="Migration threshold" beside={summaryOf(threshold)}>
       <div className="tl-threshold">
@@ -224,6 +257,16 @@ function ThresholdChoice({ threshold, counts, choose }: ThresholdChoiceProps) {
           <span>Conservative</span>
           <span>Aggressive</span>
         </span>
+        {saved !== undefined && saved !== threshold && (
+          <div className="tl-threshold__preview">
+            <span role="status">
+              <strong>Preview.</strong> DRS still uses threshold {saved}.
+            </span>
+            <ActButton needs="admin" why={whyFixed(setting)} isPending={change.isPending} onAct={save}>
+              Save threshold {threshold}
+            </ActButton>
+          </div>
+        )}
       </div>
     </Panel>
   );
@@ -306,25 +349,24 @@ const moveColumns = ({ dismissed, toggle, accept, mayAccept }: MoveActions): rea
     ),
   },
   // A migration for a rule need not improve the balance.
-  { title: "Gain", isNumber: true, cell: ({ gain, mends }) => (mends.length > 0 ? "" : gain.toFixed(1)) },
-  { title: "Cost", isNumber: true, cell: ({ cost }) => cost.toFixed(1) },
+  { title: "Gain (points)", isNumber: true, cell: ({ gain, mends }) => (mends.length > 0 ? "" : gain.toFixed(1)) },
+  { title: "Cost (points)", isNumber: true, cell: ({ cost }) => cost.toFixed(1) },
   { title: "Duration", isNumber: true, cell: ({ predicted }) => duration(predicted.totalMs) },
   { title: "Downtime", isNumber: true, cell: ({ predicted }) => duration(predicted.downtimeMs) },
   {
     title: "Action",
     cell: (move) => (
-      <>
+      <span className="tl-recommended__actions">
         <Button
-          variant="link"
+          variant="secondary"
           size="sm"
-          isInline
           aria-label={`Accept migration of ${move.name}`}
           // A temporary migration only makes room for another one, so it cannot be accepted alone.
           isAriaDisabled={!mayAccept || move.isTemporary || dismissed.has(move.vm)}
           onClick={() => accept([move])}
         >
           Accept
-        </Button>{" "}
+        </Button>
         <Button
           variant="link"
           size="sm"
@@ -336,7 +378,7 @@ const moveColumns = ({ dismissed, toggle, accept, mayAccept }: MoveActions): rea
         >
           {dismissed.has(move.vm) ? "Restore" : "Dismiss"}
         </Button>
-      </>
+      </span>
     ),
   },
 ];

@@ -1,7 +1,7 @@
-/** Form for a new rule. Its preview shows the migrations that the rule would cause, and conflicts with other rules. */
+/** Form for a new or changed rule. Its preview shows the migrations that the rule would cause, and conflicts with other rules. */
 import { Button, Form, FormGroup, FormSelect, FormSelectOption, Alert } from "@patternfly/react-core";
 import { useState } from "react";
-import type { HostName, RuleKind, RuleLevel, RulePreview } from "@trunkline/model";
+import type { HostName, Rule, RuleKind, RuleLevel, RulePreview } from "@trunkline/model";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { NameField, isPlainName } from "../../controls/name-field.tsx";
@@ -28,19 +28,29 @@ const fieldTexts: Partial<Readonly<Record<RuleKind, string>>> = { together: "aff
 
 export interface NewRuleProps {
   readonly vms: readonly string[];
+  readonly edited?: Rule;
   readonly onClose: () => void;
 }
 
-export function NewRule({ vms: picked, onClose }: NewRuleProps) {
-  const [name, setName] = useState("");
-  const [kind, setKind] = useState<RuleKind>("apart");
-  const [level, setLevel] = useState<RuleLevel>("must");
-  const [vms, setVms] = useState(picked);
-  const [hosts, setHosts] = useState<readonly HostName[]>([]);
+export function NewRule({ vms: picked, edited, onClose }: NewRuleProps) {
+  const [name, setName] = useState(edited?.name ?? "");
+  const [kind, setKind] = useState<RuleKind>(edited?.kind ?? "apart");
+  const [level, setLevel] = useState<RuleLevel>(edited?.level ?? "must");
+  const [vms, setVms] = useState<readonly string[]>(edited?.vms.map((vm) => vm.name) ?? picked);
+  const [hosts, setHosts] = useState<readonly HostName[]>(edited?.hosts ?? []);
   const preview = useAct("rules.add");
   const add = useAct("rules.add");
   const takesHosts = kind === "on" || kind === "off";
-  const body = { name, kind, level, vms: [...vms], hosts: takesHosts ? [...hosts] : [] };
+  // A VM of the rule may have another name by now.
+  const idOf = (vm: string): string => edited?.vms.find((one) => one.name === vm)?.id ?? vm;
+  const body = {
+    name,
+    kind,
+    level,
+    vms: vms.map(idOf),
+    hosts: takesHosts ? [...hosts] : [],
+    ...(edited === undefined ? {} : { replace: true, per: kind === "apart" ? edited.per : undefined }),
+  };
   const error = add.error ?? preview.error;
   const missing = [
     ...(isPlainName(name) ? [] : ["a valid name"]),
@@ -56,12 +66,14 @@ export function NewRule({ vms: picked, onClose }: NewRuleProps) {
   const command = [
     "trunkline rule add",
     fieldTexts[kind] ?? kind,
-    ...[name === "" ? "NAME" : name, ...body.vms].map(shellWord),
+    ...[name === "" ? "NAME" : name, ...vms].map(shellWord),
     ...(body.hosts.length > 0 ? ["--host", ...body.hosts.map(shellWord)] : []),
     ...(level === "should" ? ["--should"] : []),
+    ...(body.per === undefined ? [] : ["--domains"]),
+    ...(edited === undefined ? [] : ["--replace"]),
   ].join(" ");
   return (
-    <Panel title="New rule">
+    <Panel title={edited === undefined ? "New rule" : `Edit rule ${name}`}>
       <Form
         isHorizontal
         onSubmit={(event) => {
@@ -69,7 +81,7 @@ export function NewRule({ vms: picked, onClose }: NewRuleProps) {
           ifComplete(() => preview.mutate({ body: { ...body, dryRun: true } }))();
         }}
       >
-        <NameField id="rule-name" label="Name" name={name} change={setName} />
+        {edited === undefined && <NameField id="rule-name" label="Name" name={name} change={setName} />}
         <FormGroup label="Type" fieldId="rule-kind">
           <FormSelect
             id="rule-kind"

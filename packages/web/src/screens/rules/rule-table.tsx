@@ -1,3 +1,4 @@
+import { useNavigate } from "react-router";
 import type { RuleState, RuleStatus } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { ConfirmButton } from "../../controls/confirm-button.tsx";
@@ -85,6 +86,7 @@ function RuleActions({ status: { rule, state } }: { readonly status: RuleStatus 
   const change = useAct("rules.change");
   const remove = useAct("rules.remove");
   const notify = useNotices();
+  const navigate = useNavigate();
   const onError = (error: Parameters<typeof refusalNotice>[1]): void =>
     notify(refusalNotice(`Could not change rule ${name}`, error));
   const params = { name };
@@ -94,6 +96,9 @@ function RuleActions({ status: { rule, state } }: { readonly status: RuleStatus 
         // The lowest threshold that recommends migrations for a rule of this level.
         <ScreenLink to={`/recommendations?threshold=${level === "must" ? 1 : 2}`}>Fix</ScreenLink>
       )}
+      <ActButton needs="operator" variant="link" onAct={() => void navigate(`/rules?edit=${encodeURIComponent(name)}`)}>
+        Edit
+      </ActButton>
       <ActButton
         needs="operator"
         variant="link"

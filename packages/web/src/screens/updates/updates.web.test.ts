@@ -7,15 +7,21 @@ const stage = setStage();
 test("hosts are updated from the page, and their state is shown", async () => {
   await using open = await stage.openAsAdmin("/updates");
   const { page, faults } = open;
-  await page.getByText("No host updates").waitFor();
+  await page.getByText("12 updates pending on 4 of 4 hosts").waitFor();
   await page.getByRole("button", { name: "Update hosts" }).click();
   const dialog = page.getByRole("dialog");
   await dialog
-    .getByText(/: 3 updates, \d+ VMs? to migrate/)
-    .first()
-    .waitFor();
+    .getByRole("row", { name: /ada 3 packages/ })
+    .getByText("3 packages")
+    .click();
+  await dialog.getByRole("listitem").filter({ hasText: " → " }).first().waitFor();
+  await dialog.getByLabel("Select ada").uncheck();
+  await dialog.getByLabel("Reboot").selectOption("never");
+  await dialog.getByText("--reboot never --pause first").waitFor();
+  await dialog.getByText(/^Duration: about \d+ min/).waitFor();
   await expectAccessible(page);
-  await dialog.getByRole("button", { name: "Start" }).click();
+  await dialog.getByRole("button", { name: "Update 3 hosts" }).click();
+  await page.getByText("0 of 3 hosts done").waitFor();
   await page.getByRole("cell", { name: "Migrating VMs" }).waitFor();
   await expectAccessible(page);
   await page.getByRole("button", { name: "Stop" }).click();

@@ -1,0 +1,23 @@
+/** Collects the verdicts from the sources that the alarms use. */
+import { failoverVerdicts } from "@trunkline/model";
+import type { ClusterVerdict } from "@trunkline/model";
+import type { ControlPlane, VerdictPlane } from "../plane/control-plane.ts";
+
+type Plane = Pick<ControlPlane, "cluster" | "fabric" | "failover" | "updates">;
+
+export class ClusterVerdicts implements VerdictPlane {
+  readonly #plane: Plane;
+
+  constructor(plane: Plane) {
+    this.#plane = plane;
+  }
+
+  async list(): Promise<readonly ClusterVerdict[]> {
+    const { cluster, fabric, failover, updates } = this.#plane;
+    const network: ClusterVerdict = { subject: "network", ...(await fabric.health()).verdict };
+    const { hosts } = cluster.snapshot();
+    // Managers restart and update their own hosts.
+    if (hosts.length > 0 && hosts.every(({ manager }) => manager !== undefined)) return [network];
+    return [...failoverVerdicts(failover.status()), network, { subject: "updates", ...updates.pending().verdict }];
+  }
+}

@@ -1,0 +1,66 @@
+/** Decides whether the VMs of a failed host would restart without a user. Pure. */
+import { badVerdict, countText, goodVerdict, listText, notChecked } from "@trunkline/model";
+import type { FailoverAutomation, FailoverPlan, HostName, HostProtection, Snapshot, Verdict } from "@trunkline/model";
+import { hostsWithUnknownVms } from "./reserve.ts";
+
+interface ProtectionFacts {
+  readonly automation: FailoverAutomation;
+  readonly snapshot: Snapshot;
+  readonly protection: readonly HostProtection[];
+}
+
+const isOff = "failover is off, so the VMs of a failed host stay off";
+
+export function protectionVerdict(facts: ProtectionFacts): Verdict {
+  const { automation, snapshot, protection } = facts;
+  if (snapshot.hosts.length < 2) return notChecked("a failover needs at least two libvirt hosts");
+  if (automation === "off") return badVerdict(isOff);
+  const general = whyNeverAutomatic(facts);
+  if (general !== null) return badVerdict(`${general}, so VMs may wait until a user confirms that their host is off`);
+  const used = new Set(snapshot.hosts.flatMap(({ name, maintenance }) => (maintenance === "in" ? [] : [name])));
+  const up = new Set(snapshot.hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));
+  const unproven = protection.flatMap(({ host, by }) =>
+    by === "person" && used.has(host) && up.has(host) ? host : [],
+  );
+  if (unproven.length > 0)
+    return badVerdict(
+      `a user must confirm a failure of ${listText(unproven, "or")}: no power control or lease proves it`,
+    );
+  const unknown = hostsWithUnknownVms(snapshot);
+  if (unknown.length > 0) return notChecked(`there is no current data of ${listText(unknown)}`);
+  return goodVerdict("VMs of a failed host restart automatically");
+}
+
+/** Returns why a user may have to confirm the failure of this host before its VMs restart. null: no reason. */
+export function whyConfirmed(host: HostName, facts: ProtectionFacts): string | null {
+  const general = whyNeverAutomatic(facts);
+  if (general !== null) return general;
+  if (facts.protection.find((one) => one.host === host)?.by === "person")
+    return `no power control or lease proves that ${host} is off`;
+  const holds = facts.snapshot.hosts.find(({ name }) => name === host)?.holds ?? [];
+  const isServiced = holds.some(({ by, kind }) => by === "operator" && kind === "maintenance");
+  return isServiced ? "a host in maintenance is not powered off" : null;
+}
+
+function whyNeverAutomatic({ automation, snapshot }: ProtectionFacts): string | null {
+  if (automation !== "automatic") return `failover is ${automation}`;
+  return snapshot.automation.paused ? "no failed host is powered off while automation is paused" : null;
+}
+
+/** @param automation undefined: no controller runs. */
+export function planVerdict(
+  { host, restarts, lost, confirmation = null }: FailoverPlan,
+  automation: FailoverAutomation | undefined,
+  snapshot: Snapshot,
+): Verdict {
+  const all = restarts.length + lost.length;
+  const isUnknown = hostsWithUnknownVms(snapshot).includes(host);
+  if (all === 0) return isUnknown ? notChecked(`the VMs of ${host} are unknown`) : goodVerdict("no running VMs");
+  if (automation === "off") return badVerdict("no VM restarts, because failover is off");
+  const staying = lost.length + restarts.filter(({ held }) => typeof held === "string").length;
+  if (staying > 0) return badVerdict(`${staying} of ${countText(all, "VM")} will not restart`);
+  if (automation === undefined)
+    return notChecked("all VMs have a new host, but only a running controller restarts them");
+  if (confirmation !== null) return badVerdict("all VMs restart after confirmation");
+  return isUnknown ? notChecked(`the plan uses the last data of ${host}`) : goodVerdict("all VMs restart");
+}

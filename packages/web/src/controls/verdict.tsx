@@ -1,0 +1,61 @@
+import { verdictLabels, verdictSubjects } from "@trunkline/model";
+import type { ClusterVerdict, Verdict } from "@trunkline/model";
+import { capitalized } from "../show/error-text.ts";
+import { ScreenLink } from "./screen-link.tsx";
+import { StateLabel } from "./state-label.tsx";
+import type { Status } from "./state-label.tsx";
+import "./verdict.css";
+
+export const verdictStatuses: Readonly<Record<Verdict["state"], Status>> = {
+  good: "success",
+  bad: "warning",
+  "not-checked": "unknown",
+};
+
+export interface VerdictTextProps {
+  readonly subject: ClusterVerdict["subject"];
+  readonly verdict: Verdict;
+}
+
+export function VerdictText({ subject, verdict: { state, summary } }: VerdictTextProps) {
+  const status = subject === "network" && state === "bad" ? "danger" : verdictStatuses[state];
+  return (
+    <span className="tl-verdict" data-subject={subject}>
+      <StateLabel status={status}>{verdictLabels[state]}</StateLabel> {capitalized(summary)}
+    </span>
+  );
+}
+
+const pages: Readonly<Record<ClusterVerdict["subject"], string>> = {
+  "failover-capacity": "/high-availability",
+  "failover-protection": "/high-availability",
+  network: "/fabric",
+  updates: "/updates",
+};
+
+export interface VerdictListProps {
+  readonly verdicts: readonly ClusterVerdict[];
+  /** Each subject links to its page. */
+  readonly hasLinks?: boolean;
+}
+
+export function VerdictList({ verdicts, hasLinks = false }: VerdictListProps) {
+  return (
+    <dl className="tl-verdicts">
+      {verdicts.map(({ subject, ...verdict }) => (
+        <div key={subject}>
+          <dt>
+            {hasLinks ? (
+              <ScreenLink to={pages[subject]}>{verdictSubjects[subject]}</ScreenLink>
+            ) : (
+              verdictSubjects[subject]
+            )}
+          </dt>
+          <dd>
+            <VerdictText subject={subject} verdict={verdict} />
+          </dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
