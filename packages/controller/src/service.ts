@@ -141,7 +141,7 @@ export class Service implements ControlPlane {
       world,
       intervalMs: options.observeIntervalMs,
       limits: options.observeLimits ?? {},
-      onEvents: (events) => void eventWriter.add(events.map((event) => withOrder(event, isOff))),
+      onEvents: (events) => void eventWriter.add(events.map((event) => withOrder(event, isOff, this.updates.newest))),
       onHostEvent: (host, event) => hostEvents.emit({ host, event }),
       intents,
       links: () => network.links,

@@ -26,6 +26,7 @@ export * from "./managed/checks.ts";
 export * from "./managed/machine.ts";
 export * from "./managed/predict.ts";
 export * from "./network/network-impact.ts";
+export * from "./network/plan-links.ts";
 export * from "./predict/accuracy.ts";
 export * from "./predict/choose-transfer.ts";
 export * from "./predict/copy-curve.ts";

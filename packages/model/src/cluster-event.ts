@@ -70,6 +70,8 @@ type Occurrence =
       readonly host: HostName;
       readonly change: "appeared" | "gone" | "power";
       readonly power: PowerState;
+      /** The VM runs again after a pause. */
+      readonly isResumed?: true;
     }
   | { readonly kind: "host"; readonly host: HostName; readonly change: "added" | "removed" }
   | {
@@ -78,6 +80,8 @@ type Occurrence =
       readonly reach: HostReach;
       /** The controller has turned the host off. */
       readonly isOrdered?: true;
+      /** The order was a reboot for an update. */
+      readonly isRebooting?: true;
     }
   | { readonly kind: "maintenance"; readonly host: HostName; readonly maintenance: Maintenance }
   | { readonly kind: "evacuation"; readonly evacuation: Evacuation }

@@ -39,6 +39,7 @@ it("finds a VM whose name looks like a part of a MAC address", () => {
 it("finds hosts before their VMs, networks by VLAN, and switch ports by both ends of a link", () => {
   expect(found("h2")[0]).toBe("host h2");
   expect(found("vlan 40")).toEqual(["network tools"]);
+  expect([found("vlan 120"), found("vlan 4095")]).toEqual([["network VLAN 120"], []]);
   expect(found("gi1/0/7")).toEqual(["port sw1/Gi1/0/7", "port h2/up0"]);
 });
 

@@ -46,6 +46,7 @@ export function findAnything(sources: SearchSources, text: string, limit: number
   // VMs get no candidate, because creating one for each of 20,000 VMs takes longer than the search.
   for (const vm of snapshot.vms) consider(vm, textOfVm(vm, addressesOf(vm)));
   if (fabric !== null) for (const candidate of networkOf(fabric)) consider(candidate, candidate.text);
+  for (const candidate of unnamedVlan(words, fabric)) consider(candidate, candidate.text);
   const hosts = new Map(snapshot.hosts.map(({ name }) => [String(name), name]));
   return best.map(({ subject }) =>
     "found" in subject ? subject.found(hosts) : foundVm(subject, addressesOf(subject)),
@@ -124,15 +125,19 @@ function textOfVm(vm: VmObservation, addresses: readonly string[]): string {
 const noAddresses: readonly string[] = [];
 
 const hostsOf = ({ hosts }: Snapshot): readonly Candidate[] =>
-  hosts.map(({ name, uri, figures }) => ({
+  hosts.map(({ name, uri, figures, manager }) => ({
     name,
     text: textOf(name, figures?.hostname ?? "", uri),
-    found: () => ({ kind: "host", name, what: "host", host: name }),
+    found: () => ({ kind: "host", name, what: "host", host: name, ...(manager !== undefined && { isManaged: true }) }),
   }));
 
-function foundVm({ id, name, host, power, isLastSeen }: VmObservation, addresses: readonly string[]): SearchHit {
+function foundVm(
+  { id, name, host, power, isLastSeen, allows }: VmObservation,
+  addresses: readonly string[],
+): SearchHit {
   const state = isLastSeen ? `last known state: ${power}` : power;
-  return { kind: "vm", name, what: [`VM on ${host}`, state, ...addresses].join(", "), vm: id, host };
+  const what = [`VM on ${host}`, state, ...addresses].join(", ");
+  return { kind: "vm", name, what, vm: id, host, ...(allows !== undefined && { isManaged: true }) };
 }
 
 const networks = new WeakMap<Fabric, readonly Candidate[]>();
@@ -151,6 +156,21 @@ const segmentsOf = ({ segments }: Fabric): readonly Candidate[] =>
     text: textOf(name, `vlan${vlan}`, String(vlan), ...subnets),
     found: () => ({ kind: "network", name, what: ["network", `VLAN ${vlan}`, ...subnets].join(", "), vlan }),
   }));
+
+/** Finds a VLAN that has no segment, because its ports can be shown all the same. */
+function unnamedVlan([word, other]: readonly Word[], fabric: Fabric | null): readonly Candidate[] {
+  const vlan = Number(/^vlan(\d{1,4})$/.exec(word?.[0] ?? "")?.[1]);
+  if (other !== undefined || !(vlan >= 1 && vlan <= 4_094)) return [];
+  if (fabric?.segments.some((segment) => segment.vlan === vlan) === true) return [];
+  const name = `VLAN ${vlan}`;
+  return [
+    {
+      name,
+      text: textOf(name, `vlan${vlan}`),
+      found: () => ({ kind: "network", name, what: "VLAN without a known segment", vlan }),
+    },
+  ];
+}
 
 function* portsOf({ devices, links }: Fabric): Iterable<Candidate> {
   const others = new Map(

@@ -85,13 +85,13 @@ it("lists an evacuation as one entry, and the changes of its VMs with their migr
   ];
   await service.store.events.appendAll(events);
   expect((await tasksOf(service)).map(brief)).toEqual([
-    ["Host not responding", "h2", null, null, "No route to host"],
+    ["Host unreachable", "h2", null, null, "No route to host"],
     ["Enter maintenance mode", "h1", "ann", "completed", "2 VMs migrated"],
     ["Migrate", "vm-0", null, "completed", ""],
   ]);
-  expect((await tasksOf(service, "problems=only")).map(({ title }) => title)).toEqual(["Host not responding"]);
+  expect((await tasksOf(service, "problems=only")).map(({ title }) => title)).toEqual(["Host unreachable"]);
   expect((await tasksOf(service, "kind=task&by=Ann")).map(({ title }) => title)).toEqual(["Enter maintenance mode"]);
-  expect((await tasksOf(service, "about=h2&kind=event")).map(({ title }) => title)).toEqual(["Host not responding"]);
+  expect((await tasksOf(service, "about=h2&kind=event")).map(({ title }) => title)).toEqual(["Host unreachable"]);
   expect((await tasksOf(service, "words=maintenance%20H1")).map(({ title }) => title)).toEqual([
     "Enter maintenance mode",
   ]);
@@ -219,4 +219,27 @@ it("does not list a request that a client repeats while the first one runs", asy
   const answers = await Promise.all([remove(), remove()]);
   expect(answers.map(({ statusCode }) => statusCode)).toContain(409);
   expect((await tasksOf(service)).filter(({ state }) => state === "failed")).toEqual([]);
+});
+
+it("a planned reboot, a resumed VM and a pause of the automation are not listed as problems", async () => {
+  await using service = await startService();
+  const { events } = service.store;
+  const reach = { kind: "unreachable", since: "2026-01-01T00:00:00.000Z", why: "no route to host" } as const;
+  await events.append({ kind: "host-reach", host: h1, reach, isOrdered: true, isRebooting: true });
+  const { id, name } = service.cluster.vm("vm-00003");
+  await events.append({
+    kind: "vm",
+    vm: id,
+    vmName: name,
+    host: h1,
+    change: "power",
+    power: "running",
+    isResumed: true,
+  });
+  await service.plane.automation.pause("backup", "ann");
+  expect((await tasksOf(service, "")).map(({ title, isProblem }) => [title, isProblem])).toEqual([
+    ["Pause automation", false],
+    ["VM resumed", false],
+    ["Host rebooting", false],
+  ]);
 });

@@ -66,6 +66,8 @@ export const limits = {
   hostsZoomedOut: 60,
   /** Maximum number of rows in tables of links and trunks, because browsers render longer tables slowly. */
   linksPerTable: 200,
+  /** Directions of links that the plan of several migrations lists. */
+  linksPerPlan: 24,
   /** Entries per request when a log is exported. This is the maximum of the API. */
   exportPageSize: 1_000,
   suggestions: 50,

@@ -4,7 +4,8 @@
  * A VM is gone only if its host answered without it. The first answer of a host causes no VM events, because its VMs
  * existed before.
  */
-import type { ClusterEvent, HostName, VmObservation } from "@trunkline/model";
+import type { ClusterEvent, HostName, UpdateRun, VmObservation } from "@trunkline/model";
+import { isRebootingForUpdate } from "@trunkline/scheduler";
 import type { HostReading } from "./snapshot-builder.ts";
 
 export function changesOf(before: HostReading, after: HostReading): readonly ClusterEvent[] {
@@ -21,6 +22,8 @@ export function changesOf(before: HostReading, after: HostReading): readonly Clu
     const known = left.get(vm.id);
     left.delete(vm.id);
     if (known === undefined) events.push(vmEvent(name, vm, "appeared"));
+    else if (known.power === "paused" && vm.power === "running")
+      events.push({ ...vmEvent(name, vm, "power"), isResumed: true });
     else if (known.power !== vm.power) events.push(vmEvent(name, vm, "power"));
   }
   for (const vm of left.values()) events.push(vmEvent(name, vm, "gone"));
@@ -28,11 +31,21 @@ export function changesOf(before: HostReading, after: HostReading): readonly Clu
 }
 
 /** Marks the silence of a host that the controller has turned off, because the host has not failed. */
-export function withOrder(event: ClusterEvent, isOffByOrder: (host: HostName) => boolean): ClusterEvent {
+export function withOrder(
+  event: ClusterEvent,
+  isOffByOrder: (host: HostName) => boolean,
+  run?: UpdateRun,
+): ClusterEvent {
   if (event.kind !== "host-reach" || event.reach.kind !== "unreachable") return event;
-  return isOffByOrder(event.host) ? { ...event, isOrdered: true } : event;
+  if (!isOffByOrder(event.host)) return event;
+  const isRebooting = run?.hosts.some((one) => one.host === event.host && isRebootingForUpdate(one)) === true;
+  return { ...event, isOrdered: true, ...(isRebooting && { isRebooting }) };
 }
 
-function vmEvent(host: HostName, vm: VmObservation, change: "appeared" | "gone" | "power"): ClusterEvent {
+function vmEvent(
+  host: HostName,
+  vm: VmObservation,
+  change: "appeared" | "gone" | "power",
+): Extract<ClusterEvent, { kind: "vm" }> {
   return { kind: "vm", vm: vm.id, vmName: vm.name, host, change, power: vm.power };
 }

@@ -145,7 +145,7 @@ export class MaintenanceController {
       {
         questions: (input) => evacuationQuestions(asked(input)),
         plan: (input) => planEvacuation(asked(input)),
-        movesOf: ({ waves }) => waves.flat(),
+        movesOf: ({ waves }) => waves.flatMap((moves, wave) => moves.map((move) => ({ ...move, wave }))),
       },
       signal,
     );

@@ -1,7 +1,8 @@
 /** Plans the moves of a batch or an evacuation with the checks of the hosts that they involve. Changes nothing. */
-import { batchImpact, isLeftToManager } from "@trunkline/migration";
+import { batchImpact, isLeftToManager, planLinks } from "@trunkline/migration";
+import type { ScheduledMove } from "@trunkline/migration";
 import { unknownsOf } from "@trunkline/model";
-import type { CheckResult, MoveOptions, MoveOrigin, PlannedMove, Snapshot, Unknown } from "@trunkline/model";
+import type { BatchPlan, MoveOptions, MoveOrigin, Snapshot } from "@trunkline/model";
 import type { Arrival, PlacementQuestion, VerdictOf } from "@trunkline/scheduler";
 import { clusterOfHost } from "@trunkline/ports";
 import { askFabric } from "../network/fabric-view.ts";
@@ -18,7 +19,7 @@ export interface Planner<Plan> {
   /** Checks that the plan lacks. Called again after each round of answers. */
   readonly questions: (input: PlanInput) => readonly PlacementQuestion[];
   readonly plan: (input: PlanInput) => Plan;
-  readonly movesOf: (plan: Plan) => readonly PlannedMove[];
+  readonly movesOf: (plan: Plan) => readonly ScheduledMove[];
 }
 
 export async function planMoves<Plan>(
@@ -26,7 +27,7 @@ export async function planMoves<Plan>(
   { options, origin }: { readonly options: MoveOptions; readonly origin: MoveOrigin },
   { questions, plan: planOf, movesOf }: Planner<Plan>,
   signal: AbortSignal,
-): Promise<Plan & { readonly network: readonly CheckResult[]; readonly unknowns: readonly Unknown[] }> {
+): Promise<Plan & Pick<BatchPlan, "network" | "unknowns" | "links">> {
   const { world, snapshot, arrivals } = context;
   const verdicts = moveVerdicts(context, options, origin);
   const input = { snapshot, arrivals, verdictOf: verdicts.of };
@@ -37,5 +38,8 @@ export async function planMoves<Plan>(
   const judged = moves.map(({ vm, name, target }) => ({ vm: name, checks: verdicts.of(vm, target)?.checks ?? [] }));
   const isManaged = moves.every(({ target }) => clusterOfHost(world, target) !== undefined);
   const network = batchImpact(fabric, moves).filter((check) => !isManaged || !isLeftToManager(check));
-  return { ...plan, network, unknowns: unknownsOf(judged) };
+  // Nobody reads the plans of the automation.
+  const isRead = origin === "operator" || origin === "evacuation";
+  const links = isRead ? planLinks(fabric, snapshot.vms, moves) : undefined;
+  return { ...plan, network, links, unknowns: unknownsOf(judged) };
 }

@@ -112,7 +112,22 @@ export const plannedMoveSchema = z.object({
 });
 export interface PlannedMove extends RecordOf<typeof plannedMoveSchema> {}
 
+const plannedLink = z.object({
+  link: z.string(),
+  from: z.string().describe("The device that sends."),
+  to: z.string(),
+  capacityBps: z.number().nullable(),
+  beforeBps: z.number().nullable().describe("null: the link is not measured, and no flows are described."),
+  peakBps: z.number().describe("Highest load during the migrations. A lower bound if `beforeBps` is null."),
+  afterBps: z.number().nullable().describe("null: it is unknown where the traffic of the VMs goes."),
+});
+export interface PlannedLink extends RecordOf<typeof plannedLink> {}
+
 export const planFields = {
+  links: z
+    .array(plannedLink)
+    .optional()
+    .describe("Directions of links whose load changes, the busiest first. Absent: not calculated."),
   blocked: z.array(blockedVm),
   stays: z.array(z.object({ ...vm, why: z.string(), options: optionsField })),
   network: z.array(checkSchema).describe("Effects of all migrations together on the network."),

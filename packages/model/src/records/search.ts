@@ -9,5 +9,6 @@ export const searchHitSchema = record("SearchHit", {
   vm: vmIdText.optional(),
   host: hostNameText.optional(),
   vlan: z.number().optional(),
+  isManaged: z.literal(true).optional().describe("The VM or host belongs to Proxmox VE or vSphere. Absent: no."),
 });
 export interface SearchHit extends RecordOf<typeof searchHitSchema> {}

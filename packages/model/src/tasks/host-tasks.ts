@@ -69,7 +69,7 @@ export function openStandbyTask(standby: HostStandby | undefined): TaskRecord | 
 }
 
 const standbyTexts = {
-  emptying: "Moving the VMs away",
+  emptying: "Migrating the VMs away",
   "turning-off": "Turning the host off",
   waking: "Waiting for libvirt",
   checking: "Checking the network",

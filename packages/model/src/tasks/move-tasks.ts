@@ -28,7 +28,7 @@ export function taskOfMove(move: Journaled<MoveRequest, MoveReport>): TaskRecord
       object: vmObject(vm, vmName),
       state,
       isProblem: state === "failed" || report?.reached === false || report?.outcome === "unsettled",
-      result: withReason(`From ${source} to ${target}`, report === null ? undefined : problemOf(report)),
+      result: withReason(`From ${source} to ${target}`, (report === null ? undefined : problemOf(report)) ?? asked.why),
       requestedAt: move.createdAt,
     },
     move.changedAt,

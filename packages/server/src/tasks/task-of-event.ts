@@ -87,8 +87,9 @@ function partOf(event: Exclude<ClusterEvent, EventOf<"move-reported">>): Part | 
       return { title: event.change === "added" ? "Add host" : "Remove host", object: hostObject(event.host), ...done };
     case "host-reach": {
       const object = hostObject(event.host);
+      if (event.isOrdered) return { title: event.isRebooting ? "Host rebooting" : "Host off for standby", object };
       if (event.reach.kind === "unreachable")
-        return { title: "Host not responding", object, result: asSentence(event.reach.why) };
+        return { title: "Host unreachable", object, result: asSentence(event.reach.why) };
       return { title: "Host connected", object };
     }
     case "maintenance":
@@ -126,7 +127,7 @@ function partOf(event: Exclude<ClusterEvent, EventOf<"move-reported">>): Part | 
     case "automation": {
       const { automation } = event;
       if (!automation.paused) return { title: "Resume automation", ...done };
-      return { title: "Pause automation", by: automation.by, result: automation.reason, ...done };
+      return { title: "Pause automation", by: automation.by, result: automation.reason, isProblem: false, ...done };
     }
     case "action":
       return actionPart(event);
@@ -168,11 +169,11 @@ function diskMovePart({ move, vm, vmName, disk, to, phase, why }: EventOf<"disk-
   };
 }
 
-function vmPart({ vm, vmName, host, change, power }: EventOf<"vm">): Part {
+function vmPart({ vm, vmName, host, change, power, isResumed }: EventOf<"vm">): Part {
   const object = vmObject(vm, vmName);
   if (change === "appeared") return { title: "VM appeared", object, result: `On ${host}` };
   if (change === "gone") return { title: "VM disappeared", object, result: `From ${host}` };
-  return { title: powerTitles[power], object, result: `On ${host}` };
+  return { title: isResumed ? "VM resumed" : powerTitles[power], object, result: `On ${host}` };
 }
 
 const powerTitles: Readonly<Record<EventOf<"vm">["power"], string>> = {

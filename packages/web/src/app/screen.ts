@@ -13,6 +13,8 @@ export interface ScreenEntry {
   readonly nav?: { readonly order: number };
   /** Address of the page above this one, if the own address does not begin with it. Breadcrumbs show it. */
   readonly within?: string;
+  /** Navigation and search omit the screen if all hosts belong to managers, which do this work themselves. */
+  readonly needsLibvirt?: true;
   readonly shortcut?: string;
   readonly alsoCalled?: readonly string[];
   readonly commands?: readonly {

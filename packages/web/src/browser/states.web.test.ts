@@ -125,9 +125,9 @@ test("partial: an unreachable host is shown and breaks no screen", async () => {
   });
   const expectedTexts: Readonly<Record<string, string>> = {
     overview: "ada does not answer",
-    hosts: "Not responding",
-    host: "Not responding",
-    vms: "1 of 4 hosts not responding: ada",
+    hosts: "Unreachable",
+    host: "Unreachable",
+    vms: "1 of 4 hosts unreachable: ada",
   };
   const broken: string[] = [];
   for (const { name, address } of screens) {

@@ -87,3 +87,10 @@ test("without text the commands keep their order, and minor ones come last", () 
   const entries = paletteEntriesOf("  ", [{ label: "Log out", isMinor: true }, ...offers], []);
   expect(entries.map(({ title }) => title)).toEqual([...offers.map(({ label }) => label), "Log out"]);
 });
+
+test("VMs and hosts of a manager have no actions that the manager owns", () => {
+  const db: SearchHit = { ...vm("db"), isManaged: true };
+  const pve: SearchHit = { ...ada, isManaged: true };
+  expect(titles("reboot db", [db])).toEqual(["db", "Migrate db"]);
+  expect(titles("standby ada", [pve])).toEqual(["ada", "ada maintenance"]);
+});

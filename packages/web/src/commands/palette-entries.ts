@@ -28,6 +28,8 @@ interface Action {
   readonly address: (hit: SearchHit) => string;
   /** Offered only if the text contains one of the words. */
   readonly isOnRequest?: boolean;
+  /** Also offered for VMs and hosts of a manager. All other actions belong to the manager. */
+  readonly isForManaged?: boolean;
 }
 
 /** The page of the VM asks for confirmation. */
@@ -45,6 +47,7 @@ const actions: readonly Action[] = [
     words: ["migrate", "move", "vmotion", "relocate"],
     title: (name) => `Migrate ${name}`,
     address: ({ vm }) => `/migrate?vm=${vm ?? ""}`,
+    isForManaged: true,
   },
   {
     kind: "vm",
@@ -78,6 +81,7 @@ const actions: readonly Action[] = [
     words: ["maintenance", "evacuate", "drain", "empty"],
     title: (name) => `${name} maintenance`,
     address: ({ name }) => `/hosts/${encodeURIComponent(name)}/maintenance`,
+    isForManaged: true,
   },
 ];
 
@@ -153,7 +157,7 @@ const unnamed = 100;
 
 const actionsOf = (hit: SearchHit, among: readonly Action[]): readonly PaletteEntry[] =>
   among
-    .filter(({ kind }) => kind === hit.kind)
+    .filter(({ kind, isForManaged = false }) => kind === hit.kind && (isForManaged || hit.isManaged !== true))
     .map(({ title, address }) => ({ title: title(hit.name), what: "", to: address(hit) }));
 
 function pageOf({ kind, name, vm }: SearchHit): string {

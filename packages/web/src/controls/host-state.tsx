@@ -15,7 +15,7 @@ export function HostState({ host }: { readonly host: HostObservation }) {
   if (reach.kind === "unreachable") {
     return (
       <span title={reach.why}>
-        <StateLabel status="danger">Not responding</StateLabel> <Age at={reach.since} />
+        <StateLabel status="danger">Unreachable</StateLabel> <Age at={reach.since} />
       </span>
     );
   }

@@ -3,20 +3,28 @@ import { memo } from "react";
 import { Link, useLocation, useNavigate } from "react-router";
 import type { Screen } from "../app/screen.ts";
 import { navScreens } from "../app/screens.ts";
+import { useOnlyManaged } from "../cluster/use-only-managed.ts";
 import { useCommand } from "../commands/commands.tsx";
 import type { Command } from "../commands/sheet.tsx";
 
 export function NavList() {
   const { pathname } = useLocation();
-  return <Items pathname={pathname} />;
+  const isManaged = useOnlyManaged();
+  return <Items pathname={pathname} isManaged={isManaged} />;
+}
+
+interface ItemsProps {
+  readonly pathname: string;
+  readonly isManaged: boolean;
 }
 
 /** Rendered again only if the path changes, not for other changes of the address. */
-const Items = memo(function Items({ pathname }: { readonly pathname: string }) {
+const Items = memo(function Items({ pathname, isManaged }: ItemsProps) {
+  const shown = navScreens.filter(({ needsLibvirt }) => !(isManaged && needsLibvirt));
   return (
     <Nav aria-label="Screens">
       <NavItems>
-        {navScreens.map((screen) => (
+        {shown.map((screen) => (
           <ScreenItem key={screen.path} screen={screen} isActive={isWithin(pathname, screen.path)} />
         ))}
       </NavItems>

@@ -1,4 +1,4 @@
-/** After maintenance: offers to move the VMs back to their host, and shows the progress. */
+/** After maintenance: offers to migrate the VMs back to their host, and shows the progress. */
 import { Alert } from "@patternfly/react-core";
 import type { AnswerOf } from "@trunkline/api";
 import type { AwayVm, Batch, HostName } from "@trunkline/model";
@@ -18,10 +18,10 @@ export function VmReturn({ status }: { readonly status: AnswerOf<"maintenance.sh
         component="p"
         isInline
         variant="info"
-        title={`Moving ${plural(vmsIn(returning), "VM")} back to ${host}`}
+        title={`Migrating ${plural(vmsIn(returning), "VM")} back to ${host}`}
         actionLinks={<CancelReturn host={host} batch={returning} />}
       >
-        {progress !== null && <PlanProgress name={`VMs moved back to ${host}`} progress={progress} />}
+        {progress !== null && <PlanProgress name={`VMs migrated back to ${host}`} progress={progress} />}
       </Alert>
     );
   return (
@@ -56,7 +56,7 @@ const vmsIn = ({ steps }: Batch): number => new Set(steps.map(({ vm }) => vm)).s
 function StartReturn({ host, count }: { readonly host: HostName; readonly count: number }) {
   const change = useAct("maintenance.change");
   const notify = useNotices();
-  const title = `Could not move VMs back to ${host}`;
+  const title = `Could not migrate VMs back to ${host}`;
   const act = (): void =>
     change.mutate(
       { params: { name: host }, body: { action: "exit", return: true } },
@@ -70,7 +70,7 @@ function StartReturn({ host, count }: { readonly host: HostName; readonly count:
     );
   return (
     <ActButton needs="operator" isPending={change.isPending} onAct={act}>
-      Move {plural(count, "VM")} back
+      Migrate {plural(count, "VM")} back
     </ActButton>
   );
 }
@@ -95,7 +95,7 @@ function Failures({ batch: { steps }, away }: { readonly batch: Batch; readonly 
   const failed = steps.filter(({ state, vm }) => state === "failed" && away.some((one) => one.vm === vm));
   if (failed.length === 0) return null;
   return (
-    <Alert component="p" isInline variant="warning" title={`${plural(failed.length, "VM")} could not be moved back`}>
+    <Alert component="p" isInline variant="warning" title={`${plural(failed.length, "VM")} could not be migrated back`}>
       <ul>
         {failed.map(({ step, vm, name, why }) => (
           <li key={step}>

@@ -4,8 +4,11 @@ import type { Carries, FabricEnd, FabricIndex } from "@trunkline/fabric";
 /** "half": one end lacks the segment. "spare": the same, but no host or VM uses the segment. */
 export type Carriage = "on" | "off" | "half" | "spare" | "unknown";
 
-export function carriageOf(index: FabricIndex, segment: string): ReadonlyMap<string, Carriage> {
-  const isSpare = !isForHosts(index, segment);
+export function carriageOf(
+  index: FabricIndex,
+  segment: string,
+  isSpare = !isForHosts(index, segment),
+): ReadonlyMap<string, Carriage> {
   return new Map(
     index.fabric.links.map((link) => {
       const carriage = both(at(index, segment, link.a), at(index, segment, link.b));

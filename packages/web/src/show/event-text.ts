@@ -58,9 +58,14 @@ export function eventText(event: ClusterEvent): EventText {
         page: hostPage(event.host),
       };
     case "host-reach":
-      if (event.isOrdered) return { text: `Host ${event.host} is off`, tone: "plain", page: hostPage(event.host) };
+      if (event.isOrdered)
+        return {
+          text: `Host ${event.host} is ${event.isRebooting ? "rebooting" : "off"}`,
+          tone: "plain",
+          page: hostPage(event.host),
+        };
       return event.reach.kind === "unreachable"
-        ? { text: `Host ${event.host} not responding: ${event.reach.why}`, tone: "bad", page: hostPage(event.host) }
+        ? { text: `Host ${event.host} unreachable: ${event.reach.why}`, tone: "bad", page: hostPage(event.host) }
         : { text: `Host ${event.host} connected`, tone: "good", page: hostPage(event.host) };
     case "maintenance":
       return {
@@ -144,7 +149,7 @@ export function eventText(event: ClusterEvent): EventText {
     }
     case "automation":
       return event.automation.paused
-        ? { text: `${event.automation.by} paused automation (${event.automation.reason})`, tone: "bad" }
+        ? { text: `${event.automation.by} paused automation (${event.automation.reason})`, tone: "plain" }
         : { text: "Automation resumed", tone: "good" };
     case "action": {
       const { action, verb, subject, vm, host, changes = [], why } = event;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { firstClause, shortCheck } from "./short-text.ts";
+import { firstClause, shortCheck, withLinkNames } from "./short-text.ts";
 
 it("a check without enough memory names the missing amount", () => {
   const message =
@@ -13,4 +13,9 @@ it("other long texts lose their details, but never the whole statement", () => {
   expect(firstClause("sw1: port p2 does not carry VLAN 10, which web-01, web-02 and web-03 need")).toMatch(/need$/);
   expect(firstClause("it has no power control (IPMI)")).toBe("it has no power control (IPMI)");
   expect(shortCheck({ rule: "new-check", message: reason })).toBe("most free capacity of 3 hosts");
+});
+
+it("names links by their devices, and leaves paths alone", () => {
+  expect(withLinkNames("crosses rack-a/Gi1/0/1--rack-b/isl, twice")).toBe("crosses rack-a ↔ rack-b, twice");
+  expect(withLinkNames("cannot open /dev/mapper/vg--a/disk")).toBe("cannot open /dev/mapper/vg--a/disk");
 });

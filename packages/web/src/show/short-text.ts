@@ -32,3 +32,8 @@ export function firstClause(text: string): string {
 
 /** Minimum length of a shortened text. A shorter beginning is only the name of an object. */
 const shortStart = 15;
+
+/** Replaces IDs of links, such as `rack-a/isl--rack-b/isl`, with "rack-a ↔ rack-b". */
+export const withLinkNames = (text: string): string => text.replaceAll(linkIds, "$<a> ↔ $<b>");
+
+const linkIds = /(?<=^|[ (])(?<a>[\w.-]+)\/[\w./:-]*?\w--(?<b>[\w.-]+)\/[\w./:-]*\w/g;

@@ -18,9 +18,7 @@ export function PlacementLine({ vm }: { readonly vm: VmObservation }) {
       {isCurrent ? (
         <Sentence place={latest} />
       ) : (
-        <span className="tl-subtle">
-          {vm.power === "shutoff" ? "Not running" : `On ${vm.host}, not placed there by Trunkline`}
-        </span>
+        <span className="tl-subtle">{vm.power === "shutoff" ? "Not running" : `Running on ${vm.host}`}</span>
       )}
       {history.length > 0 && (
         <details>

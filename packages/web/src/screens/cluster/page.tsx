@@ -5,6 +5,7 @@ import { failoverVerdicts } from "@trunkline/model";
 import { dpm, drs, ha } from "../../cluster/features.ts";
 import type { Feature } from "../../cluster/features.ts";
 import { LevelSwitch, useLevel } from "../../cluster/level.tsx";
+import { useOnlyManaged } from "../../cluster/use-only-managed.ts";
 import { ActButton } from "../../controls/act-button.tsx";
 import { Stack } from "../../controls/columns.tsx";
 import { Facts } from "../../controls/facts.tsx";
@@ -22,6 +23,7 @@ import "./cluster-page.css";
 
 export function Page() {
   const navigate = useNavigate();
+  const isManaged = useOnlyManaged();
   return (
     <>
       <ScreenHead title="Cluster" beside="DRS, HA, DPM, rules and resource pools">
@@ -32,12 +34,16 @@ export function Page() {
           <FeaturePanel feature={drs} link={<ScreenLink to="/recommendations">Recommendations</ScreenLink>}>
             <BalanceFacts />
           </FeaturePanel>
-          <FeaturePanel feature={ha} link={<ScreenLink to="/high-availability">Restart plans</ScreenLink>}>
-            <FailoverFacts />
-          </FeaturePanel>
-          <FeaturePanel feature={dpm} link={<ScreenLink to="/power">Power of hosts</ScreenLink>}>
-            <PowerFacts />
-          </FeaturePanel>
+          {!isManaged && (
+            <>
+              <FeaturePanel feature={ha} link={<ScreenLink to="/high-availability">Restart plans</ScreenLink>}>
+                <FailoverFacts />
+              </FeaturePanel>
+              <FeaturePanel feature={dpm} link={<ScreenLink to="/power">Power of hosts</ScreenLink>}>
+                <PowerFacts />
+              </FeaturePanel>
+            </>
+          )}
         </div>
         <Panel
           title="Placement rules"

@@ -1,11 +1,12 @@
 import { Button } from "@patternfly/react-core";
 import { isCriticalFinding, renderChanges } from "@trunkline/fabric";
-import type { Finding, FindingFigure } from "@trunkline/fabric";
+import type { ConfigChange, Finding, FindingFigure } from "@trunkline/fabric";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { VerdictText } from "../../controls/verdict.tsx";
 import { useAddress } from "../../data/use-address.ts";
 import { findingsOf } from "../../network/findings-of.ts";
 import { sentence } from "../../show/error-text.ts";
+import { withLinkNames } from "../../show/short-text.ts";
 import { duration, megabits, percent, unknown } from "../../show/units.ts";
 import { StateView } from "../../states/state-view.tsx";
 import { findingKey, isNamed } from "./compare-findings.ts";
@@ -56,6 +57,7 @@ export function Findings({ index, verdict }: PartProps) {
             key={`${finding.rule} ${finding.subjects.join(" ")} ${finding.message}`}
             finding={finding}
             lines={renderChanges(index.fabric, finding.fix ?? [])}
+            undo={renderChanges(index.fabric, undoOfFilters(finding.fix ?? []))}
             apply={() => choose(findingKey(finding))}
           />
         ))}
@@ -68,13 +70,18 @@ export function Findings({ index, verdict }: PartProps) {
 /** Value in the address that opens the fixes of all critical findings. Other values name a finding. */
 const allCritical = "critical";
 
+const undoOfFilters = (fix: readonly ConfigChange[]): readonly ConfigChange[] =>
+  fix.flatMap((change) => (change.kind === "filter-gateway" && change.isAdded ? [{ ...change, isAdded: false }] : []));
+
 interface FindingItemProps {
   readonly finding: Finding;
   readonly lines: readonly string[];
+  /** Commands that remove the gateway filters of the fix. Empty: the fix adds none. */
+  readonly undo: readonly string[];
   readonly apply: () => void;
 }
 
-function FindingItem({ finding, lines, apply }: FindingItemProps) {
+function FindingItem({ finding, lines, undo, apply }: FindingItemProps) {
   const { rule, severity, certainty, message, figures = [], evidence, fix = [], advice } = finding;
   const { status, text } = severities[severity];
   return (
@@ -82,10 +89,20 @@ function FindingItem({ finding, lines, apply }: FindingItemProps) {
       <StateLabel status={status}>{text}</StateLabel>
       <div>
         <p>
-          {sentence(message)}
+          {sentence(withLinkNames(message))}
           {certainty === "unknown" && <span className="tl-subtle"> (uncertain)</span>}
         </p>
-        {advice !== undefined && <p className="tl-subtle">Fix: {advice}.</p>}
+        {undo.length > 0 && (
+          <p className="tl-subtle">
+            Fix: filter the gateway protocol between the sites, so that each site has its own active gateway. Risk: this
+            affects all VMs of the VLAN, and a firewall may drop connections whose two directions take different paths.
+          </p>
+        )}
+        {advice !== undefined && (
+          <p className="tl-subtle">
+            {undo.length > 0 ? "Limit" : "Fix"}: {withLinkNames(advice)}.
+          </p>
+        )}
         <details>
           <summary>Details{lines.length > 0 ? " and fix commands" : ""}</summary>
           <ul>
@@ -98,6 +115,12 @@ function FindingItem({ finding, lines, apply }: FindingItemProps) {
             <li>Name of the check: {rule}</li>
           </ul>
           {lines.length > 0 && <CodeLine text={lines.join("\n")} label={`Copy the commands for ${rule}`} isOpen />}
+          {undo.length > 0 && (
+            <>
+              <p>To undo the fix:</p>
+              <CodeLine text={undo.join("\n")} label={`Copy the commands that undo the fix for ${rule}`} isOpen />
+            </>
+          )}
         </details>
       </div>
       {fix.length > 0 && (

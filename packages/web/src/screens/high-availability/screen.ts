@@ -6,6 +6,7 @@ export const screen: ScreenEntry = {
   alsoCalled: ["HA", "failover", "host failure", "restart of VMs", "admission control", "fencing"],
   help: "set-up-failover",
   within: "/cluster",
+  needsLibvirt: true,
   nav: { order: 62 },
   shortcut: "g a",
 };

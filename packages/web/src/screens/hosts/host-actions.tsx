@@ -17,7 +17,7 @@ const actions = {
   maintenance: {
     title: "Enter maintenance mode",
     description:
-      "All VMs are migrated to other hosts. The hosts accept no VMs until they exit maintenance mode. Afterwards, their pages offer to move the VMs back.",
+      "All VMs are migrated to other hosts. The hosts accept no VMs until they exit maintenance mode. Afterwards, their pages offer to migrate the VMs back.",
     command: "trunkline host maintenance enter",
   },
   standby: {

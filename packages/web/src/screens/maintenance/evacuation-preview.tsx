@@ -13,8 +13,8 @@ import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
 import type { Column } from "../../table/data-table.tsx";
+import { PlanNetwork } from "../../moves/plan-network.tsx";
 import { PlanUnknowns } from "../../moves/plan-unknowns.tsx";
-import { NetworkWarnings } from "./network-warnings.tsx";
 import { StayReason } from "./stay-reason.tsx";
 
 export function EvacuationPreview({ host }: { readonly host: HostName }) {
@@ -63,7 +63,8 @@ function CapacityWarning({ host, verdict }: { readonly host: HostName; readonly 
   );
 }
 
-function Plan({ plan: { blocked, waves, stays, predictedMs, network, unknowns } }: { readonly plan: EvacuationPlan }) {
+function Plan({ plan }: { readonly plan: EvacuationPlan }) {
+  const { blocked, waves, stays, predictedMs, network, links, unknowns } = plan;
   const rows = waves.flatMap((moves, index) => moves.map((move) => ({ ...move, wave: index + 1 })));
   if (rows.length === 0 && blocked.length === 0) {
     return <StateView kind="all-good" title="No running VMs" what="The host can enter maintenance mode immediately." />;
@@ -91,11 +92,7 @@ function Plan({ plan: { blocked, waves, stays, predictedMs, network, unknowns } 
         <DataTable caption="Planned migrations" columns={columns} rows={rows} keyOf={({ vm }) => vm} />
       </Panel>
       <PlanUnknowns unknowns={unknowns} />
-      {network.length > 0 && (
-        <Panel title="Network impact" isWide>
-          <NetworkWarnings checks={network} />
-        </Panel>
-      )}
+      {rows.length > 0 && <PlanNetwork links={links} checks={network} />}
       {stays.length > 0 && (
         <Panel title="Stays on this host">
           <ul>

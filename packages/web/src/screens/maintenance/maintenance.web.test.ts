@@ -90,13 +90,13 @@ test("after maintenance, the VMs return on request", async () => {
   const staying = await vmsOnHost();
   await using open = await stage.openAsAdmin("/hosts/ada");
   const { page, faults } = open;
-  const offer = page.getByRole("button", { name: /^Move \d+ VMs? back$/ });
+  const offer = page.getByRole("button", { name: /^Migrate \d+ VMs? back$/ });
   await offer.waitFor(timeout);
   await expectAccessible(page);
   await offer.click();
-  await page.getByRole("progressbar", { name: "VMs moved back to ada" }).waitFor();
+  await page.getByRole("progressbar", { name: "VMs migrated back to ada" }).waitFor();
   await page
-    .getByText(/Moving \d+ VMs? back to ada/)
+    .getByText(/Migrating \d+ VMs? back to ada/)
     .first()
     .waitFor({ state: "detached", ...timeout });
   await expect.poll(async () => (await vmsOnHost()).length, timeout).toBeGreaterThan(staying.length);

@@ -1,4 +1,3 @@
-import "./maintenance.css";
 import { useParams } from "react-router";
 import type { AnswerOf } from "@trunkline/api";
 import { hostName } from "@trunkline/model";

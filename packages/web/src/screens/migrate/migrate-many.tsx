@@ -17,7 +17,7 @@ import { useAct } from "../../data/use-act.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { usePreview } from "../../data/use-preview.ts";
 import { limits } from "../../limits.ts";
-import { FoldedChecks } from "../../moves/folded-checks.tsx";
+import { PlanNetwork } from "../../moves/plan-network.tsx";
 import { PlanUnknowns } from "../../moves/plan-unknowns.tsx";
 import type { Options } from "../../moves/options.ts";
 import { useMay } from "../../session/session.ts";
@@ -68,7 +68,7 @@ function Checked({ vms }: ManyProps) {
       begin={() => create.mutate({ body }, { onSuccess: showMigrations })}
     >
       <AnswerView answer={plan} name="plan">
-        {({ steps, blocked, stays, network, unknowns, predictedMs }) => (
+        {({ steps, blocked, stays, network, links, unknowns, predictedMs }) => (
           <>
             <Panel title="Plan" beside={`about ${duration(predictedMs)}`}>
               <DataTable
@@ -90,11 +90,7 @@ function Checked({ vms }: ManyProps) {
               </Panel>
             )}
             <PlanUnknowns unknowns={unknowns} />
-            {network.length > 0 && (
-              <Panel title="Network">
-                <FoldedChecks checks={network} />
-              </Panel>
-            )}
+            {steps.length > 0 && <PlanNetwork links={links} checks={network} />}
           </>
         )}
       </AnswerView>
@@ -140,7 +136,8 @@ function Estimated({ vms }: ManyProps) {
           <Panel title="Plan" beside={predictedMs === undefined ? "Estimate" : `about ${duration(predictedMs)}`}>
             <p className="tl-subtle">
               Each VM is checked right before it migrates
-              {target === null && ", and then gets the host with the most free capacity"}.
+              {target === null && ", and then gets the host with the most free capacity"}. The load of the links is
+              predicted for up to {limits.checkedVms} VMs.
             </p>
             <DataTable
               caption="Migrations by host"

@@ -97,6 +97,10 @@ test("several VMs share a plan; an unknown VM is reported; without a VM there is
   await using open = await stage.openAsAdmin("/migrate?vm=web-02&vm=mail");
   const { page } = open;
   await page.getByRole("cell", { name: "mail", exact: true }).waitFor({ timeout: timeoutMs });
+  const busiest = page.getByRole("table", { name: "Link load" }).getByRole("row").nth(1);
+  const loadOf = async (when: string): Promise<number> =>
+    Number(await busiest.getByRole("meter", { name: when }).getAttribute("aria-valuenow"));
+  expect(await loadOf("during")).toBeGreaterThan(Math.max(await loadOf("before"), await loadOf("after")));
   await expectAccessible(page);
   await page.goto("/migrate?vm=nobody");
   await page.getByText("VM not found").waitFor({ timeout: timeoutMs });

@@ -6,6 +6,7 @@ export const screen: ScreenEntry = {
   alsoCalled: ["DPM", "standby", "wake"],
   help: "save-power",
   within: "/cluster",
+  needsLibvirt: true,
   nav: { order: 70 },
   shortcut: "g p",
 };

@@ -5,6 +5,7 @@ export const screen: ScreenEntry = {
   title: "Storage",
   alsoCalled: ["datastores", "storage pools", "disks", "free space", "storage vMotion", "storage DRS"],
   help: "manage-storage",
+  needsLibvirt: true,
   nav: { order: 45 },
   shortcut: "g d",
   commands: [

@@ -62,6 +62,11 @@ export function DevicePanel({ name, close }: { readonly name: string; readonly c
           </p>
         </>
       )}
+      {device !== undefined && device.ports.length > 0 && (
+        <p className="tl-about__ways">
+          <ScreenLink to={`/switches/${encodeURIComponent(name)}`}>Ports and VLANs</ScreenLink>
+        </p>
+      )}
       <h3>Links</h3>
       {own.length === 0 && <p className="tl-subtle">No links described</p>}
       <ul>

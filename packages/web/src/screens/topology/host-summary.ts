@@ -11,7 +11,7 @@ export interface HostSummary {
 }
 
 const maintenanceTexts = { no: "Connected", entering: "Evacuating", in: "Maintenance mode" } as const;
-const reachTexts = { unreachable: "Not responding", "not-asked-yet": "Connecting" } as const;
+const reachTexts = { unreachable: "Unreachable", "not-asked-yet": "Connecting" } as const;
 
 export function hostSummary(host: HostObservation, vms?: readonly unknown[]): HostSummary {
   const { reach, maintenance, figures } = host;

@@ -1,6 +1,9 @@
 import { Button, FormSelect, FormSelectOption, TextInput, ToggleGroup, ToggleGroupItem } from "@patternfly/react-core";
+import type { FabricIndex } from "@trunkline/fabric";
+import { useAddress } from "../../data/use-address.ts";
+import { useTyped } from "../../data/use-typed.ts";
 import { limits } from "../../limits.ts";
-import { endpointNamed, whyNoEnd } from "./layers.ts";
+import { endpointNamed, segmentNamed, whyNoEnd } from "./layers.ts";
 import { layers } from "./map-view.ts";
 import type { MapView } from "./map-view.ts";
 import type { TopologyData } from "./topology-data.ts";
@@ -12,7 +15,7 @@ interface LayerBarProps {
 
 export function LayerBar({ data: { index, past }, view }: LayerBarProps) {
   const { layer, get, set } = view;
-  const { segments, endpoints, devices } = index.fabric;
+  const { endpoints, devices } = index.fabric;
   const named = devices.flatMap(({ name }) => (endpointNamed(index, name) === undefined ? [] : [name]));
   const ends = [...new Set([...endpoints.map(({ name }) => name), ...named])];
   return (
@@ -32,18 +35,7 @@ export function LayerBar({ data: { index, past }, view }: LayerBarProps) {
           Replay
         </Button>
       )}
-      {(layer === "vlan" || layer === "gateway") && (
-        <FormSelect
-          className="tl-layers__segment"
-          aria-label="Segment"
-          value={get("segment") || (segments[0]?.name ?? "")}
-          onChange={(_, segment) => set({ segment })}
-        >
-          {segments.map(({ name, vlan }) => (
-            <FormSelectOption key={name} value={name} label={`${name} (VLAN ${vlan})`} />
-          ))}
-        </FormSelect>
-      )}
+      {(layer === "vlan" || layer === "gateway") && <SegmentChoice index={index} view={view} />}
       {layer === "path" && (
         <>
           {(["from", "to"] as const).map((field) => (
@@ -71,6 +63,37 @@ export function LayerBar({ data: { index, past }, view }: LayerBarProps) {
         </>
       )}
     </div>
+  );
+}
+
+function SegmentChoice({ index, view: { get, set } }: { readonly index: FabricIndex; readonly view: MapView }) {
+  const { segments } = index.fabric;
+  const named = segmentNamed(index, get("segment") || (segments[0]?.name ?? ""));
+  const typed = useTyped(useAddress(), "segment");
+  return (
+    <>
+      <FormSelect
+        className="tl-layers__segment"
+        aria-label="Segment"
+        value={typeof named === "string" ? named : ""}
+        onChange={(_, segment) => set({ segment })}
+      >
+        {typeof named !== "string" && <FormSelectOption value="" label="No known segment" />}
+        {segments.map(({ name, vlan }) => (
+          <FormSelectOption key={name} value={name} label={`${name} (VLAN ${vlan})`} />
+        ))}
+      </FormSelect>
+      <label className="tl-layers__choice">
+        or VLAN
+        <TextInput
+          aria-label="VLAN number"
+          inputMode="numeric"
+          placeholder="1 to 4094"
+          value={/^(?:VLAN )?(\d*)$/.exec(typed.text)?.[1] ?? ""}
+          onChange={(_, text) => typed.type(text.replaceAll(/\D/g, ""))}
+        />
+      </label>
+    </>
   );
 }
 

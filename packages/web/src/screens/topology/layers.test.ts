@@ -34,7 +34,7 @@ test("a VLAN missing on one end of a link is marked with the port, and each host
   const { links, devices, lines } = vlanMarks(index, "db");
   expect(Object.fromEntries(links)).toEqual({ "h1/up--r1/h1": "on", "h2/up--r2/h2": "half", "r1/r2--r2/r1": "on" });
   expect(Object.fromEntries(devices)).toEqual({ h1: "1 in db" });
-  expect(lines).toEqual(["2 of 3 links carry db", "h2 → r2: missing on r2/h2"]);
+  expect(lines).toEqual(["2 of 3 links carry db", "h2 ↔ r2: missing on r2/h2"]);
 });
 
 test("hosts of both sites use the only active router", () => {

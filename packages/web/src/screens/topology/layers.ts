@@ -1,5 +1,5 @@
 /** Marks for the layers of the map: links that carry a VLAN, gateways that hosts use, and the path of a flow. */
-import { flowImpact, flowPath, gatewayChoice, hopLines } from "@trunkline/fabric";
+import { flowImpact, flowPath, gatewayChoice, hopLines, indexFabric } from "@trunkline/fabric";
 import type { FabricIndex, Flow, FlowPath, PlannedMove, Placement } from "@trunkline/fabric";
 import { carriageOf, lackingPorts } from "../../network/vlan-carriage.ts";
 import type { Carriage } from "../../network/vlan-carriage.ts";
@@ -26,8 +26,24 @@ export interface LayerMarks {
   readonly lines: readonly string[];
 }
 
-export function vlanMarks(index: FabricIndex, segment: string): LayerMarks {
-  const links = carriageOf(index, segment);
+/** @param wanted name of a segment, or a VLAN number such as "120" or "VLAN 120". */
+export function segmentNamed({ fabric: { segments } }: FabricIndex, wanted: string): string | number | undefined {
+  if (segments.some(({ name }) => name === wanted)) return wanted;
+  const vlan = Number(/^\s*(?:vlan\s*)?(\d{1,4})\s*$/i.exec(wanted)?.[1]);
+  if (!(vlan >= 1 && vlan <= 4_094)) return undefined;
+  return segments.find((segment) => segment.vlan === vlan)?.name ?? vlan;
+}
+
+/** Marks the links of a VLAN that has no segment. */
+export function unnamedVlanMarks({ fabric }: FabricIndex, vlan: number): LayerMarks {
+  const name = `VLAN ${vlan}`;
+  const index = indexFabric({ ...fabric, segments: [...fabric.segments, { name, vlan, subnets: [] }] });
+  const marks = vlanMarks(index, name, false);
+  return { ...marks, lines: [...marks.lines, `No known segment or VM uses ${name}`] };
+}
+
+export function vlanMarks(index: FabricIndex, segment: string, isSpare?: boolean): LayerMarks {
+  const links = carriageOf(index, segment, isSpare);
   const names = linkNames(index.fabric.links);
   const members = index.endpointsIn(segment);
   const devices = new Map<string, string>();

@@ -77,11 +77,11 @@ export function Tag({
   readonly at: { readonly x: number; readonly y: number };
   readonly text: string;
 }) {
-  const width = 10 + text.length * 6.6;
+  const width = 10 + text.length * 8;
   return (
     <g className="tl-tag" transform={`translate(${x} ${y})`}>
-      <rect x={-width / 2} y={-9} width={width} height={18} rx={4} />
-      <text textAnchor="middle" y={4}>
+      <rect x={-width / 2} y={-10} width={width} height={20} rx={4} />
+      <text textAnchor="middle" y={5}>
         {text}
       </text>
     </g>

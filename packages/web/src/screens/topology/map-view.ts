@@ -1,7 +1,7 @@
 /** View of the map, stored in the address: layer with its parameters, open device, map or lists. */
 import { createContext, useContext, useMemo } from "react";
 import { useSearchParams } from "react-router";
-import { gatewayMarks, pathMarks, vlanMarks } from "./layers.ts";
+import { gatewayMarks, pathMarks, segmentNamed, unnamedVlanMarks, vlanMarks } from "./layers.ts";
 import type { LayerMarks } from "./layers.ts";
 import type { TopologyData } from "./topology-data.ts";
 
@@ -48,14 +48,20 @@ export function useMapView(): MapView {
   }, [params, setParams]);
 }
 
+const noSegment = "Select a segment, or enter a VLAN number from 1 to 4094.";
+
 /** Returns undefined for the load layer. */
 export function useMarks({ index, placement }: TopologyData, { layer, get }: MapView): LayerMarks | undefined {
   const segment = get("segment") || (index.fabric.segments[0]?.name ?? "");
   const [from, to, vm, target] = (["from", "to", "vm", "target"] as const).map(get) as [string, string, string, string];
   return useMemo(() => {
-    if (layer === "vlan") return vlanMarks(index, segment);
-    if (layer === "gateway") return gatewayMarks(index, segment);
     if (layer === "load") return undefined;
+    if (layer !== "path") {
+      const named = segmentNamed(index, segment);
+      if (named === undefined) return { links: new Map(), devices: new Map(), lines: [noSegment] };
+      if (typeof named === "number") return unnamedVlanMarks(index, named);
+      return layer === "vlan" ? vlanMarks(index, named) : gatewayMarks(index, named);
+    }
     const isMove = index.endpoint(vm) !== undefined && index.device(target) !== undefined;
     return pathMarks(index, { from, to, placement, ...(isMove ? { move: { endpoint: vm, target } } : {}) });
   }, [index, placement, layer, segment, from, to, vm, target]);

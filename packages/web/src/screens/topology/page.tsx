@@ -246,12 +246,12 @@ function TopologyLists() {
     { title: "Link", sort: "name", cell: ({ id }) => <span title={id}>{names.get(id)}</span> },
     { title: "Capacity", sort: "capacity", isNumber: true, cell: ({ capacityBps }) => megabits(capacityBps) },
     {
-      title: "Outbound",
+      title: "Left to right",
       sort: "outbound",
       cell: ({ a, b, aToB }) => <LoadBar name={`From ${a} to ${b}`} ratio={aToB.ratio} />,
     },
     {
-      title: "Inbound",
+      title: "Right to left",
       sort: "inbound",
       cell: ({ a, b, bToA }) => <LoadBar name={`From ${b} to ${a}`} ratio={bToA.ratio} />,
     },

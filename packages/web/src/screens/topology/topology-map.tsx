@@ -50,7 +50,7 @@ const RackFrame = memo(function RackFrame({ data: { rack, isFar, open } }: NodeP
         <strong>{rack.name === "" ? "No switch" : rack.name}</strong>
         <span>{plural(rack.hosts.length, "host")}</span>
         <span>CPU {percent(mean)}</span>
-        {silent > 0 && <span>{silent} not responding</span>}
+        {silent > 0 && <span>{silent} unreachable</span>}
       </button>
     </>
   );

@@ -67,7 +67,9 @@ test("layers show the port without a VLAN, and the path of a flow before and aft
   await using open = await stage.openAsAdmin("/topology?layer=vlan&segment=tools");
   const { page } = open;
   await page.locator('.tl-marked[data-mark="half"]').getByText("Missing on one end").waitFor();
-  await page.getByText("barbara → rack-b: missing on rack-b/to-2").waitFor();
+  await page.getByText("barbara ↔ rack-b: missing on rack-b/to-2").waitFor();
+  await page.getByLabel("VLAN number").fill("120");
+  await page.getByText(/missing on rack-b\/to-2\s+No known segment or VM uses VLAN 120/).waitFor();
   await page.goto("/topology?layer=path&from=mail&to=monitor&vm=mail&target=edsger");
   const lines = page.getByRole("status", { name: "Layer details" });
   await lines.filter({ hasText: "after the migration" }).waitFor();
@@ -77,7 +79,7 @@ test("layers show the port without a VLAN, and the path of a flow before and aft
 test("the lists show the same data as the map and open the same devices", async () => {
   await using open = await stage.openAsAdmin("/topology?view=list");
   const { page, faults } = open;
-  const row = page.getByRole("row", { name: /^grace → rack-a/ });
+  const row = page.getByRole("row", { name: /^grace ↔ rack-a/ });
   await row.getByRole("meter", { name: "From grace to rack-a" }).waitFor();
   await page.getByRole("button", { name: "grace", exact: true }).click();
   await page.getByRole("complementary", { name: "Details of grace" }).getByText("rack-a").waitFor();
@@ -104,7 +106,7 @@ test("a path starts and ends at what is clicked on the map, and links are grey u
 test("links have readable names, the fullest first", async () => {
   await using open = await stage.openAsAdmin("/topology?view=list");
   const table = open.page.getByRole("table", { name: "Links" });
-  await table.getByRole("row", { name: /^rack-a → router-north/ }).waitFor();
+  await table.getByRole("row", { name: /^rack-a ↔ router-north/ }).waitFor();
   const shown = await table
     .locator("tbody tr")
     .evaluateAll((rows) =>

@@ -6,5 +6,6 @@ export const screen: ScreenEntry = {
   alsoCalled: ["patches", "upgrade", "reboot", "Lifecycle Manager", "Update Manager", "remediate"],
   help: "update-hosts",
   within: "/cluster",
+  needsLibvirt: true,
   nav: { order: 74 },
 };

@@ -9,7 +9,7 @@ test("after a start, one line says who started the VM and why on this host; earl
   await using open = await stage.openAsAdmin("/vms/vpn");
   const { page, faults } = open;
   const button = (name: string) => page.getByRole("button", { name, exact: true });
-  await page.getByText("On barbara, not placed there by Trunkline").waitFor();
+  await page.getByText("Running on barbara").waitFor();
   await button("Power off").click();
   await page.getByRole("dialog").getByRole("button", { name: "Power off" }).click();
   await button("Start").click();

@@ -247,7 +247,7 @@ function SilentHosts({ hosts }: { readonly hosts: readonly HostObservation[] }) 
       isInline
       variant="warning"
       data-state="degraded"
-      title={`${silent.length} of ${plural(hosts.length, "host")} not responding: ${silent.join(", ")}`}
+      title={`${silent.length} of ${plural(hosts.length, "host")} unreachable: ${silent.join(", ")}`}
     >
       Their VMs are shown with the last known data.
     </Alert>

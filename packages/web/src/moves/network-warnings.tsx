@@ -1,7 +1,9 @@
 /** Groups warnings that differ only in the VM, because an evacuation repeats the same few for every VM. */
 import type { CheckResult } from "@trunkline/model";
-import { CheckList } from "../../controls/check-list.tsx";
-import { StateLabel } from "../../controls/state-label.tsx";
+import { CheckList } from "../controls/check-list.tsx";
+import { StateLabel } from "../controls/state-label.tsx";
+import { sentence } from "../show/error-text.ts";
+import { withLinkNames } from "../show/short-text.ts";
 import { groupWarnings } from "./group-warnings.ts";
 
 const labels = {
@@ -18,7 +20,8 @@ export function NetworkWarnings({ checks }: { readonly checks: readonly CheckRes
         <li key={`${rule} ${severity}`}>
           <details>
             <summary>
-              <StateLabel status={labels[severity][0]}>{labels[severity][1]}</StateLabel> {text}
+              <StateLabel status={labels[severity][0]}>{labels[severity][1]}</StateLabel>{" "}
+              {sentence(withLinkNames(text))}
             </summary>
             <CheckList checks={members} />
           </details>

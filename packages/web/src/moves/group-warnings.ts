@@ -1,5 +1,5 @@
 import type { CheckResult, Severity } from "@trunkline/model";
-import { plural } from "../../show/units.ts";
+import { plural } from "../show/units.ts";
 
 export interface WarningGroup {
   readonly rule: string;

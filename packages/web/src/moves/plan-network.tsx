@@ -1,0 +1,85 @@
+/** Effects of several migrations on the network. */
+import type { CheckResult, PlannedLink } from "@trunkline/model";
+import { LoadBar } from "../controls/load-bar.tsx";
+import { Panel } from "../controls/panel.tsx";
+import { limits } from "../limits.ts";
+import { megabits, plural } from "../show/units.ts";
+import { DataTable } from "../table/data-table.tsx";
+import type { Column } from "../table/data-table.tsx";
+import { NetworkWarnings } from "./network-warnings.tsx";
+import "./plan-network.css";
+
+export interface PlanNetworkProps {
+  readonly links: readonly PlannedLink[] | undefined;
+  readonly checks: readonly CheckResult[];
+}
+
+export function PlanNetwork({ links = [], checks }: PlanNetworkProps) {
+  const shown = links.slice(0, limits.linksPerPlan);
+  return (
+    <>
+      <Panel title="Link load" beside={links.length > 0 && "predicted, busiest first"} isWide>
+        {links.length === 0 ? (
+          <p className="tl-plan-note">Unknown, because no link between these hosts is known. Add their switches.</p>
+        ) : (
+          <DataTable
+            caption="Link load"
+            columns={columnsFor(shown)}
+            rows={shown}
+            keyOf={({ link, from }) => `${link} ${from}`}
+          />
+        )}
+        {links.length > shown.length && (
+          <p className="tl-plan-note">And {plural(links.length - shown.length, "link")} with less load.</p>
+        )}
+      </Panel>
+      {checks.length > 0 && (
+        <Panel title="Network impact" isWide>
+          <NetworkWarnings checks={checks} />
+        </Panel>
+      )}
+    </>
+  );
+}
+
+const nameOf = ({ from, to }: PlannedLink): string => `${from} → ${to}`;
+
+function columnsFor(links: readonly PlannedLink[]): readonly Column<PlannedLink>[] {
+  const hasParallel = (link: PlannedLink): boolean =>
+    links.some((other) => other !== link && nameOf(other) === nameOf(link));
+  return [
+    {
+      title: "Link",
+      cell: (link) => (
+        <>
+          {nameOf(link)}
+          {hasParallel(link) && <div className="tl-subtle">{link.link.replace("--", " ↔ ")}</div>}
+        </>
+      ),
+    },
+    { title: "Capacity", isNumber: true, cell: ({ capacityBps }) => megabits(capacityBps) },
+    { title: "Before", cell: (link) => <Load link={link} when="before" bps={link.beforeBps} /> },
+    { title: "During (peak)", cell: (link) => <Load link={link} when="during" bps={link.peakBps} /> },
+    { title: "After", cell: (link) => <Load link={link} when="after" bps={link.afterBps} /> },
+  ];
+}
+
+interface LoadProps {
+  readonly link: PlannedLink;
+  readonly when: "before" | "during" | "after";
+  readonly bps: number | null;
+}
+
+function Load({ link, when, bps }: LoadProps) {
+  const { capacityBps, beforeBps } = link;
+  if (bps === null) return <span className="tl-subtle">Unknown</span>;
+  // Without the other traffic, a bar would suggest room that may not exist.
+  if (beforeBps === null) return `At least ${megabits(bps)}`;
+  if (capacityBps === null) return megabits(bps);
+  return (
+    <span className="tl-link-load">
+      <LoadBar name={`Load of ${nameOf(link)} ${when} the migrations`} ratio={bps / capacityBps} />
+      <span className="tl-subtle tl-number">{megabits(bps)}</span>
+    </span>
+  );
+}
