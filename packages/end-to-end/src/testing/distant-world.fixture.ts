@@ -93,6 +93,8 @@ export async function distantWorld(): Promise<World> {
     declared: new Set(inventory.hosts.map(({ name }) => name)),
     clock: systemClock,
     random: systemRandom,
+    managers: undefined,
+    managedClusters: () => [],
     reach: async () => undefined,
     hypervisor: (host) =>
       distant<Hypervisor>(line, ["hypervisor", host], { host, uri: uriOf(host), isStartingUp: () => false }),
