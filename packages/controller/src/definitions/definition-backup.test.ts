@@ -228,7 +228,7 @@ describe("the stored disks of a VM", () => {
   /** @param running the disk as the running VM has it. */
   async function reading(running: object, blockJobs: readonly string[] = []) {
     store = await openStore({ path: ":memory:", clock: frozenClock });
-    const scene = { running: { ...disk, ...running }, blockJobs, answers: true };
+    const scene = { running: { ...disk, ...running }, blockJobs, answers: true, hasStorage: true };
     const hypervisor = {
       storedDefinition: async () => {
         if (!scene.answers) throw new Error("no route to host");
@@ -237,7 +237,9 @@ describe("the stored disks of a VM", () => {
       describeVm: async () => ({ disks: [scene.running], needs: { blockJobs: scene.blockJobs } }),
       activeImages: async () => new Map([[web, [path]]]),
     };
-    const world = { clock: frozenClock, hypervisor: () => hypervisor, ...shellPorts(() => shellOf(host)) };
+    const stalled = { run: async (): Promise<never> => await Promise.reject(new Error("the time limit was reached")) };
+    const ports = shellPorts(() => (scene.hasStorage ? shellOf(host) : stalled));
+    const world = { clock: frozenClock, hypervisor: () => hypervisor, ...ports };
     const definitions = new DefinitionBackup(world as unknown as World, store.definitions);
     return { definitions, scene, disks: async () => (await store.definitions.find(web))?.disks };
   }
@@ -256,6 +258,18 @@ describe("the stored disks of a VM", () => {
       },
     ]);
     expect((await disks())?.[0]?.doubt).toBeUndefined();
+  });
+
+  test("are identified in the next round after a timeout, and keep their identity after a later one", async () => {
+    const { definitions, scene, disks } = await reading({});
+    const kindAfter = async (hasStorage: boolean): Promise<unknown> => {
+      scene.hasStorage = hasStorage;
+      await definitions.round(snapshot, never);
+      return (await disks())?.[0]?.images[0]?.image?.place.kind;
+    };
+    expect([await kindAfter(false), await kindAfter(true)]).toEqual(["unseen", "file"]);
+    await definitions.heard(h1, { kind: "changed", vm: web });
+    expect(await kindAfter(false)).toBe("file");
   });
 
   test("are marked as unreliable while a disk is copied, or if the stored definition contains another image", async () => {

@@ -16,6 +16,7 @@ import { askHosts, silentLast } from "../facts/ask-hosts.ts";
 import { SharedFolders } from "../facts/disk-folders.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { identifyDisks } from "../facts/disk-identity.ts";
+import { hasUnidentifiedImage, withKnownImages } from "./known-images.ts";
 import { SecondDefinitions } from "./second-definitions.ts";
 import { controllerLimits } from "../limits.ts";
 import { vmLimits } from "./limits.ts";
@@ -262,11 +263,18 @@ export class DefinitionBackup {
       if (kept !== undefined) read.push(autostarted.includes(vm.id) ? { ...kept, isAutostarted: true } : kept);
     }
     if (read.length === 0) return;
-    await this.#store.put(read);
+    const unidentified = new Set(this.#world.files(host) === undefined ? [] : read.filter(hasUnidentifiedImage));
+    const completed = async (kept: BackedUpVm): Promise<BackedUpVm> =>
+      unidentified.has(kept) ? withKnownImages(kept, await this.#store.find(kept.vm)) : kept;
+    await this.#store.put(await Promise.all(read.map(completed)));
     for (const kept of read) {
       const { vm, name, readAt } = kept;
       this.#folders.note(kept);
-      this.#read.add(vm);
+      // A VM with an unidentified image cannot fail over, so the next round tries again, after the other VMs.
+      if (unidentified.has(kept)) {
+        this.#read.delete(vm);
+        this.#silent.add(vm);
+      } else this.#read.add(vm);
       this.#entries?.set(vm, { vm, name, host, readAt });
       // A change during the read may be newer than the result.
       if ([...(this.#changed.get(vm)?.values() ?? [])].some((event) => event > events)) continue;
