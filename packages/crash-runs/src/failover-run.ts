@@ -387,7 +387,9 @@ function forgetting(store: OpenStore, host: string): Store {
   return storeWith(store, { intents: withOwn(store.intents, "putHostRecord", putHostRecord) });
 }
 
-const anywhere = { backing: { kind: "network", protocol: "rbd", name: "any", hosts: [], hasSecret: false } } as const;
+const anywhere = {
+  backing: { kind: "network", protocol: "rbd", name: "any", hosts: [{ name: "192.0.2.1" }], hasSecret: false },
+} as const;
 
 /** One signal per wait, because waits of killed processes never end. */
 const never = (): AbortSignal => new AbortController().signal;

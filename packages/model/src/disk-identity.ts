@@ -21,6 +21,11 @@ export type ImagePlace =
       readonly mount?: ImageMount;
     }
   | { readonly kind: "device"; readonly number: string; readonly ids?: DeviceIds }
+  /**
+   * An image that QEMU opens over the network. Images with different IDs differ. `server` is set if equal IDs prove the
+   * same image only on the same server.
+   */
+  | { readonly kind: "network"; readonly id: string; readonly server?: string }
   | { readonly kind: "absent"; readonly by: string }
   /** The host did not answer, or its user lacks the permission. */
   | { readonly kind: "unseen"; readonly why: string };

@@ -31,6 +31,7 @@ export function backingOf(source: DiskSource): DiskBacking {
           port: host.port,
         })),
         hasSecret: source.hasAuth,
+        ...(source.cephClient === undefined ? {} : { cephClient: source.cephClient }),
       };
     case "other":
       return { kind: "file", path: `(${source.type})` };

@@ -5,10 +5,9 @@
 import { grouped } from "@trunkline/model";
 import type { HostName, SecondDefinition, Snapshot, VmDisk, VmId, VmObservation } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { compareImages } from "../facts/disk-compare.ts";
-import { nameOf, pathOf } from "../facts/disk-identity.ts";
+import { compareBackings } from "../facts/disk-compare.ts";
+import { nameOf } from "../facts/disk-identity.ts";
 import { isWrittenTo } from "../facts/disk-place.ts";
-import { isOwnAddress } from "../facts/disk-proofs.ts";
 import { vmLimits } from "./limits.ts";
 import { sharedLimits } from "@trunkline/ports";
 
@@ -138,18 +137,11 @@ async function isOneDisk(
   [host, other]: readonly [HostName, VmDisk],
   signal: AbortSignal,
 ): Promise<boolean> {
-  if (own.backing.kind === "network" || other.backing.kind === "network")
-    return (
-      own.backing.kind === "network" &&
-      JSON.stringify(own.backing) === JSON.stringify(other.backing) &&
-      !own.backing.hosts.some(({ name }) => isOwnAddress(name))
-    );
-  const [source, target] = [world.files(place), world.files(host)];
-  if (source === undefined || target === undefined) return false;
-  const [path, otherPath] = await Promise.all([
-    pathOf(source, own.backing, signal),
-    pathOf(target, other.backing, signal),
-  ]);
-  if (typeof path !== "string" || typeof otherPath !== "string") return false;
-  return (await compareImages([source, path], [target, otherPath], true, signal)).kind === "same";
+  const found = await compareBackings(
+    [world.files(place), own.backing],
+    [world.files(host), other.backing],
+    true,
+    signal,
+  );
+  return found.kind === "same";
 }

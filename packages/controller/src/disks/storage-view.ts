@@ -128,7 +128,9 @@ const imagesIn = (pools: readonly HostPool[], disks: StorageReadings["disks"]): 
 };
 
 const placeText = (host: HostName, backing: DiskBacking): string =>
-  backing.kind === "network" ? JSON.stringify(backing) : `${host} ${nameOf(backing)}`;
+  backing.kind === "network"
+    ? JSON.stringify([backing.protocol, backing.name, backing.hosts])
+    : `${host} ${nameOf(backing)}`;
 
 const stillToFill = (disk: SizedDisk): number =>
   isWrittenTo(disk) && disk.capacityBytes !== null && disk.allocatedBytes !== null

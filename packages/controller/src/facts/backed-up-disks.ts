@@ -12,8 +12,8 @@ import type {
 import type { Definitions, HostFiles, World } from "@trunkline/ports";
 import { nameOf, pathOf } from "./disk-identity.ts";
 import { folderOf, identifyFiles } from "./identify-files.ts";
-import { compare } from "./disk-place.ts";
-import { isOwnAddress, openedBy } from "./disk-proofs.ts";
+import { compare, openedDifferently } from "./disk-place.ts";
+import { openedBy } from "./disk-proofs.ts";
 
 export interface BackupDiskQuestion {
   readonly world: Pick<World, "files">;
@@ -93,16 +93,12 @@ async function foundOn(
   const { backing, path } = image;
   const [source, target] = hosts;
   if (backing.kind === "empty" || source === target) return { kind: "same", by: "" };
-  if (backing.kind === "network")
-    return backing.hosts.some(({ name }) => isOwnAddress(name))
-      ? { kind: "unknown", why: "the disk's address is local, so each host would connect to its own server" }
-      : { kind: "same", by: "" };
   const place = await pathOf(files, backing, signal);
-  if (typeof place !== "string")
-    return {
-      kind: "unknown",
-      why: place?.place.kind === "unseen" ? place.place.why : `${target} did not report a path for the disk`,
-    };
+  if (place === undefined) return { kind: "same", by: "" };
+  if (typeof place !== "string") {
+    const why = `the disk has not been identified on ${source} yet`;
+    return compare(image.image ?? { place: { kind: "unseen", why } }, place) ?? openedDifferently;
+  }
   const [file, folder] = await identifyFiles(files, [place, folderOf(place)], signal);
   if (file === undefined || folder === undefined) return { kind: "unknown", why: `${target} was not queried` };
   const proof = path === place ? proofs.find((one) => isOf(one, folderOf(place), hosts)) : undefined;

@@ -1,11 +1,42 @@
 import type { ImageIdentity } from "@trunkline/migration";
-import type { ImageObservation, ImagePlace } from "@trunkline/model";
+import { messageOf } from "@trunkline/model";
+import type { DiskBacking, ImageObservation, ImagePlace } from "@trunkline/model";
+import { noShell } from "@trunkline/ports";
 import type { HostFiles } from "@trunkline/ports";
 import { folderOf } from "./identify-files.ts";
 import { isOneFolder } from "./disk-marker.ts";
-import { compare } from "./disk-place.ts";
+import { pathOf } from "./disk-identity.ts";
+import { compare, openedDifferently } from "./disk-place.ts";
 
 type PlaceOf = readonly [files: HostFiles, path: string];
+
+type BackingOn = readonly [files: HostFiles | undefined, backing: DiskBacking];
+
+/** Compares the images that two hosts open for the disks of their definitions. Never rejects. */
+export async function compareBackings(
+  [source, own]: BackingOn,
+  [target, other]: BackingOn,
+  isWritten: boolean,
+  signal: AbortSignal,
+): Promise<ImageIdentity> {
+  try {
+    const [from, to] = await Promise.all([pathOf(source, own, signal), pathOf(target, other, signal)]);
+    if (from === undefined || to === undefined)
+      return JSON.stringify(own) === JSON.stringify(other)
+        ? { kind: "same", by: "" }
+        : { kind: "unknown", why: "the definitions name different addresses" };
+    if (typeof from === "string" && typeof to === "string")
+      return source === undefined || target === undefined
+        ? { kind: "unknown", why: noShell }
+        : await compareImages([source, from], [target, to], isWritten, signal);
+    if (typeof from !== "string" && typeof to !== "string") return compare(from, to) ?? openedDifferently;
+    for (const one of [to, from])
+      if (typeof one !== "string" && one.place.kind === "unseen") return { kind: "unknown", why: one.place.why };
+    return openedDifferently;
+  } catch (error) {
+    return { kind: "unknown", why: messageOf(error) };
+  }
+}
 
 /** @param isWritten false: a copy with the same content is sufficient. */
 export async function compareImages(

@@ -11,6 +11,7 @@ import { noShell } from "@trunkline/ports";
 import type { HostFiles } from "@trunkline/ports";
 import { folderOf, identifyFiles } from "./identify-files.ts";
 import { isWrittenTo } from "./disk-place.ts";
+import { placeOfNetworkDisk, placeOfNetworkVolume } from "./network-disks.ts";
 
 /**
  * @param stored the definition that the next start uses.
@@ -74,7 +75,10 @@ async function identifyImage(
   };
 }
 
-/** @returns undefined for images without a path, or the reason if the volume's pool did not answer. */
+/**
+ * @returns the path in the host's file system, or the observation of an image without such a path. Undefined if the
+ * definition alone identifies the image.
+ */
 export async function pathOf(
   files: HostFiles | undefined,
   backing: DiskBacking,
@@ -86,9 +90,13 @@ export async function pathOf(
       return backing.path;
     case "volume": {
       const path = (await files?.volumePath(backing.pool, backing.volume, signal)) ?? unknown(noShell);
-      return path.known ? path.value : { place: { kind: "unseen", why: path.why } };
+      if (!path.known) return { place: { kind: "unseen", why: path.why } };
+      return path.value.startsWith("/") ? path.value : { place: placeOfNetworkVolume(path.value) };
     }
-    case "network":
+    case "network": {
+      const place = await placeOfNetworkDisk(files, backing, signal);
+      return place && { place };
+    }
     case "empty":
       return undefined;
   }

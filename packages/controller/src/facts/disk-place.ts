@@ -12,6 +12,8 @@ export function compare(source: ImageObservation, target: ImageObservation): Ima
   if (here.kind === "unseen") return { kind: "unknown", why: here.why };
   if (there.kind === "unseen") return { kind: "unknown", why: there.why };
   if (there.kind === "absent") return { kind: "unknown", why: `the source does not find the disk either: ${there.by}` };
+  if (there.kind === "network" && here.kind === "network") return compareOnNetwork(there, here);
+  if (there.kind === "network" || here.kind === "network") return openedDifferently;
   if (there.kind !== here.kind)
     return { kind: "different", by: "the path is a file on one host and a block device on the other" };
   const isOneKernel = source.bootId !== undefined && source.bootId === target.bootId;
@@ -21,6 +23,21 @@ export function compare(source: ImageObservation, target: ImageObservation): Ima
 
 type FilePlace = Extract<ImagePlace, { kind: "file" }>;
 type DevicePlace = Extract<ImagePlace, { kind: "device" }>;
+type NetworkPlace = Extract<ImagePlace, { kind: "network" }>;
+
+export const openedDifferently: ImageIdentity = {
+  kind: "unknown",
+  why: "one host opens the disk over the network, the other by a path",
+};
+
+function compareOnNetwork(source: NetworkPlace, target: NetworkPlace): ImageIdentity {
+  if (source.id !== target.id)
+    return { kind: "different", by: `${target.id} on the target, ${source.id} on the source` };
+  // One storage system may have several addresses.
+  if (source.server !== target.server)
+    return { kind: "unknown", why: `the target connects to ${target.server}, the source to ${source.server}` };
+  return { kind: "same", by: target.server === undefined ? target.id : `${target.id} at ${target.server}` };
+}
 
 function compareFiles(there: FilePlace, here: FilePlace, isOneKernel: boolean): ImageIdentity | undefined {
   const isOneInode = there.inode === here.inode;

@@ -1,9 +1,8 @@
 import { known, unknown } from "@trunkline/migration";
-import type { DiskProof, Known, LayerProof, ImageIdentity } from "@trunkline/migration";
-import { messageOf } from "@trunkline/model";
-import type { DiskBacking, VmDisk } from "@trunkline/model";
+import type { DiskProof, Known, LayerProof } from "@trunkline/migration";
+import type { VmDisk } from "@trunkline/model";
 import type { HostFiles } from "@trunkline/ports";
-import { compareImages } from "./disk-compare.ts";
+import { compareBackings } from "./disk-compare.ts";
 import { nameOf } from "./disk-identity.ts";
 import { noShell } from "@trunkline/ports";
 
@@ -19,19 +18,10 @@ export async function tryDisk(
     openedBy(target, disk, signal),
     ...layers.map(async (backing, at): Promise<LayerProof> => ({
       image: nameOf(backing),
-      found: await foundOf(source, target, backing, isWritten && at === 0, signal),
+      found: await compareBackings([source, backing], [target, backing], isWritten && at === 0, signal),
     })),
   ]);
-  const isOnNetwork = disk.backing.kind === "network";
-  const [own, ...below] = proofs;
-  // Equal network addresses mean the same volume. Only the test on the target shows whether it can be reached.
-  const found: ImageIdentity | undefined =
-    isOnNetwork && !opened.opens.known ? { kind: "unknown", why: opened.why } : own?.found;
-  return {
-    target: disk.target,
-    ...opened,
-    layers: own === undefined || found === undefined ? [] : [{ ...own, found }, ...below],
-  };
+  return { target: disk.target, ...opened, layers: proofs };
 }
 
 /** Opens the disk on the target, while the source may write to it. */
@@ -48,38 +38,6 @@ export async function openedBy(
   return error.known
     ? { opens: known(error.value === null), why: error.value ?? "" }
     : { opens: error, why: error.why };
-}
-
-export const isOwnAddress = (name: string): boolean => /^(?:127\.|::1$|localhost|\/|$)/.test(name);
-
-async function foundOf(
-  source: HostFiles | undefined,
-  target: HostFiles | undefined,
-  backing: DiskBacking,
-  isWritten: boolean,
-  signal: AbortSignal,
-): Promise<ImageIdentity> {
-  if (backing.kind === "empty") return { kind: "same", by: "" };
-  if (backing.kind === "network") {
-    return backing.hosts.some(({ name }) => isOwnAddress(name))
-      ? { kind: "unknown", why: "the disk's address is local, so each host would connect to its own server" }
-      : { kind: "same", by: "" };
-  }
-  if (source === undefined || target === undefined) return { kind: "unknown", why: noShell };
-  try {
-    const paths =
-      backing.kind === "volume"
-        ? await Promise.all(
-            [source, target].map(async (files) => await files.volumePath(backing.pool, backing.volume, signal)),
-          )
-        : [known(backing.path), known(backing.path)];
-    const [there, here] = paths;
-    if (there?.known !== true) return { kind: "unknown", why: there?.why ?? "" };
-    if (here?.known !== true) return { kind: "unknown", why: here?.why ?? "" };
-    return await compareImages([source, there.value], [target, here.value], isWritten, signal);
-  } catch (error) {
-    return { kind: "unknown", why: messageOf(error) };
-  }
 }
 
 function locationOf({ backing }: VmDisk): string | undefined {

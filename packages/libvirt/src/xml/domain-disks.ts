@@ -40,9 +40,18 @@ export type DiskSource =
       readonly name: string;
       readonly hosts: readonly DiskHost[];
       readonly hasAuth: boolean;
+      /** Only for RBD disks without hosts, whose monitors come from Ceph's configuration file. */
+      readonly cephClient?: CephClient;
     }
   | { readonly kind: "volume"; readonly pool: string; readonly volume: string }
   | { readonly kind: "other"; readonly type: string };
+
+interface CephClient {
+  readonly user?: string;
+  readonly secretUuid?: string;
+  readonly secretUsage?: string;
+  readonly configFile?: string;
+}
 
 export interface DiskHost {
   readonly name?: string;
@@ -99,6 +108,7 @@ function readSource(disk: XmlElement, type: string): DiskSource {
         name: attribute(source, "name") ?? "",
         hosts: findAll(source, "host").map(readHost),
         hasAuth: (find(disk, "auth") ?? find(source, "auth")) !== undefined,
+        ...present("cephClient", readCephClient(disk, source)),
       };
     case "volume": {
       const pool = attribute(source, "pool");
@@ -108,6 +118,17 @@ function readSource(disk: XmlElement, type: string): DiskSource {
     default:
       return { kind: "other", type };
   }
+}
+
+function readCephClient(disk: XmlElement, source: XmlElement): CephClient | undefined {
+  if (attribute(source, "protocol") !== "rbd" || find(source, "host") !== undefined) return undefined;
+  const auth = find(disk, "auth") ?? find(source, "auth");
+  return {
+    ...present("user", attribute(auth, "username")),
+    ...present("secretUuid", attribute(find(auth, "secret"), "uuid")),
+    ...present("secretUsage", attribute(find(auth, "secret"), "usage")),
+    ...present("configFile", attribute(find(source, "config"), "file")),
+  };
 }
 
 /** The chain ends with an empty <backingStore/>, or where libvirt's information ends. */

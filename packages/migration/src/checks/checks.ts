@@ -99,7 +99,7 @@ const rulesOfTransfers: ReadonlySet<string> = new Set([
  * that starts again gets the CPU of its definition, which may have fewer features than the current one. It also
  * gets new security labels.
  */
-function atStart({ vm, target }: MoveFacts, check: CheckResult): CheckResult {
+function atStart({ vm, target, disks }: MoveFacts, check: CheckResult): CheckResult {
   if (check.rule === "cpu-compatible" && check.severity === "block") return { ...check, severity: "unknown" };
   const hasGeneratedLabels = vm.needs?.securityLabels?.every(({ isGenerated }) => isGenerated) === true;
   if (check.rule === "security-driver" && check.severity === "block" && hasGeneratedLabels)
@@ -115,6 +115,9 @@ function atStart({ vm, target }: MoveFacts, check: CheckResult): CheckResult {
       fix: `put a copy of it on ${target} under the same name`,
     };
   if (check.severity !== "unknown") return check;
+  // If only the access to the right disk is untested, the start fails without harm.
+  const layers = disks.find((proof) => proof.target === disk?.target)?.layers ?? [];
+  if (layers.length > 0 && layers.every(({ found }) => found.kind !== "unknown")) return check;
   const isWritten = disk?.device === "disk" && !disk.isReadOnly;
   return isWritten ? { ...check, severity: "block" } : check;
 }

@@ -16,7 +16,7 @@ export function disksReachable(facts: MoveFacts): readonly CheckResult[] {
     // A full copy includes the backing files.
     const isWhole = isCopied && facts.storage?.copy === "full";
     const layers = isWhole ? [] : (proof?.layers ?? []).slice(1);
-    const below = layers.flatMap((layer) => verdictOnLayer(facts, disk, layer) ?? []);
+    const below = layers.flatMap((layer, at) => verdictOnLayer(facts, disk, layer, disk.backingChain?.[at]) ?? []);
     const own = isCopied ? [] : [verdictOn(facts, disk, disk.backing, proof)];
     const isMedium = disk.device === "cdrom" || disk.device === "floppy";
     return [...own, ...below].map((verdict) => ({
@@ -59,7 +59,7 @@ function verdictOn(
       message:
         found.kind === "absent"
           ? `${target} does not have ${what}: ${found.by}`
-          : `${target} has another ${backing.kind === "block" ? "device" : "file"} under the name ${what} than ${source}: ${found.by}`,
+          : `${target} has another ${nouns[backing.kind]} under the name ${what} than ${source}: ${found.by}`,
       fix: isWritten
         ? diskFix(facts, backing.kind, what, found.kind === "absent" && disk.isShareable !== true)
         : mediumFix(facts, what),
@@ -69,6 +69,13 @@ function verdictOn(
       severity: "block",
       message: `${target} cannot open ${what}: ${proof.why}`,
       fix: diskFix(facts, backing.kind, what),
+    };
+  // Equal addresses mean the same disk. Only the test on the target shows whether the target can reach it.
+  if (found.kind === "same" && backing.kind === "network" && backing.hosts.length > 0 && proof?.opens.known === false)
+    return {
+      severity: "unknown",
+      message: `it is unknown whether ${target} can open ${what}: ${proof.why}`,
+      fix: accessFix(facts, what),
     };
   if (found.kind !== "unknown") {
     const seen = proof?.opens.known === true ? `${target} opened ${what}` : `${target} has ${what}`;
@@ -80,14 +87,35 @@ function verdictOn(
       message: `it is unknown whether ${what} is the same device on ${source} and ${target}: ${found.why}. If it is not, ${vm.name} would continue on another disk`,
       fix: `on both hosts: ${commandLine(["lsblk", "-o", "NAME,WWN,SERIAL,SIZE,TYPE", what])}`,
     };
+  if (isResolvedByHost(backing) && isWritten && proof !== undefined)
+    return {
+      severity: "block",
+      message: `it is unknown whether ${what} is the same disk on ${source} and ${target}: ${found.why}. If it is not, ${vm.name} would continue on another disk`,
+      fix: identityFix(backing),
+    };
   const isFile = backing.kind === "file" || backing.kind === "block";
   return {
     severity: "unknown",
     message: `it is unknown whether ${target} has the ${what} of ${source}: ${found.why}`,
-    fix: isFile
-      ? howToCompare(what)
-      : `make sure that ${target} reaches the servers of ${what} and has the same access rights as ${source}`,
+    fix: isFile ? howToCompare(what) : accessFix(facts, what),
   };
+}
+
+const nouns = { file: "file", block: "device", network: "disk", volume: "volume" } as const;
+
+/** The configuration of a host, such as its storage pools or Ceph monitors, may decide which image the name means. */
+const isResolvedByHost = ({ kind }: DiskBacking): boolean => kind === "network" || kind === "volume";
+
+const accessFix = ({ source, target }: MoveFacts, what: string): string =>
+  `make sure that ${target} reaches the servers of ${what} and has the same access rights as ${source}`;
+
+function identityFix(backing: DiskBacking): string {
+  const accept = "If both hosts provably use the same disk, migrate with --accept disk-reachable";
+  if (backing.kind === "volume")
+    return `on both hosts: ${commandLine(["virsh", "vol-path", "--pool", backing.pool, backing.volume])}. ${accept}`;
+  const tools =
+    backing.kind === "network" && backing.protocol === "rbd" ? ", or install ceph-common on both hosts" : "";
+  return `name the disk's servers in its <source> with addresses that all hosts reach${tools}. ${accept}`;
 }
 
 /** A backing file is only read, so a copy of it is sufficient. */
@@ -95,9 +123,16 @@ function verdictOnLayer(
   { target, source }: MoveFacts,
   disk: VmDisk,
   { image, found }: LayerProof,
+  backing: DiskBacking | undefined,
 ): Verdict | undefined {
   const what = `${disk.target} uses the backing file ${image}`;
   if (found.kind === "same" || found.kind === "copy") return undefined;
+  if (found.kind === "unknown" && backing !== undefined && isResolvedByHost(backing))
+    return {
+      severity: "block",
+      message: `${what}; it is unknown whether this is the same image on ${source} and ${target}: ${found.why}`,
+      fix: identityFix(backing),
+    };
   if (found.kind === "unknown")
     return {
       severity: "unknown",
@@ -119,6 +154,7 @@ function backingText(backing: DiskBacking): string {
     case "block":
       return backing.path;
     case "network":
+      if (backing.hosts.length === 0) return `${backing.protocol}:${backing.name}`;
       return `${backing.protocol}://${backing.hosts.map((host) => (host.port === undefined ? host.name : `${host.name}:${host.port}`)).join(",")}/${backing.name}`;
     case "volume":
       return `${backing.pool}/${backing.volume}`;
@@ -128,8 +164,9 @@ function backingText(backing: DiskBacking): string {
 }
 
 function diskFix({ target }: MoveFacts, kind: string, what: string, mayCopy = false): string {
+  if (kind === "volume") return `let the storage pool of ${what} on ${target} use the same storage as on the VM's host`;
   if (kind === "network")
-    return `check the storage network and the SAN's access list for ${target}: ${commandLine(["qemu-img", "info", "-U", what])}`;
+    return `check the storage network, the client configuration and the SAN's access list for ${target}: ${commandLine(["qemu-img", "info", "-U", what])}`;
   if (kind === "block") return `put ${what} on storage that ${target} shares; devices of the host are not copied`;
   const shared = `put ${what} on storage that ${target} shares`;
   return mayCopy ? `${shared}, or copy the disk with the migration: --copy-storage full` : shared;

@@ -12,6 +12,15 @@ const diskBacking = z.discriminatedUnion("kind", [
     name: z.string(),
     hosts: z.array(z.object({ name: z.string(), port: z.number().optional() })),
     hasSecret: z.boolean(),
+    cephClient: z
+      .object({
+        user: z.string().optional(),
+        secretUuid: z.string().optional(),
+        secretUsage: z.string().optional(),
+        configFile: z.string().optional(),
+      })
+      .optional()
+      .describe("Only for RBD disks without `hosts`, whose monitors come from the configuration of each host."),
   }),
   z.object({ kind: z.literal("volume"), pool: z.string(), volume: z.string() }),
   z.object({ kind: z.literal("empty") }),

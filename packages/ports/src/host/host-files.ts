@@ -1,6 +1,6 @@
 /** Identifies and tests the disk images of one host. Only the methods for markers create or remove a file. */
 import type { Known } from "@trunkline/migration";
-import type { ImageObservation } from "@trunkline/model";
+import type { DiskBacking, ImageObservation } from "@trunkline/model";
 
 export interface MarkerReading {
   /** Undefined if the host has no permission to look for the marker. */
@@ -17,6 +17,14 @@ export interface HostFiles {
   isSymlink(path: string, signal: AbortSignal): Promise<boolean | undefined>;
   /** Returns the path of a volume in a storage pool of libvirt. */
   volumePath(pool: string, volume: string, signal: AbortSignal): Promise<Known<string>>;
+  /**
+   * Asks the Ceph cluster that the host's configuration names for the identity of an RBD image. Needs Ceph's tools.
+   * @returns null if that cluster has no such image.
+   */
+  identifyCephImage(
+    image: Pick<Extract<DiskBacking, { kind: "network" }>, "name" | "cephClient">,
+    signal: AbortSignal,
+  ): Promise<Known<{ readonly fsid: string; readonly imageId: string } | null>>;
   /**
    * Returns undefined if the file cannot be read.
    * @param patience `brief` gives up after 30 s, which is enough for a medium or a template. `long` waits ten minutes.

@@ -6,6 +6,7 @@ import type { HostFiles } from "@trunkline/ports";
 import { errorOutputOf, knownOr, lastLine, neverRan, runsCommands, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
 import { runAllowed } from "../../shell/privileges.ts";
+import { cephImages } from "./ceph-image.ts";
 import { identifyFiles } from "./identify-files.ts";
 import { shellMarkers } from "./markers.ts";
 
@@ -46,6 +47,7 @@ export function shellFiles(shell: HostShell): HostFiles {
       await ask(["virsh", "-c", "qemu:///system", "vol-path", "--pool", pool, volume], signal, ({ status, stdout }) =>
         status === 0 ? stdout.trim() : undefined,
       ),
+    identifyCephImage: cephImages(shell),
     checksum: async (path, timeout, signal) => {
       const brief = ["timeout", String(limits.briefChecksumS), "sha256sum", path];
       const { status, stdout } = await (timeout === "brief"

@@ -32,6 +32,7 @@ export const simulatedFiles = (line: HostLine): HostFiles => ({
     return false;
   },
   volumePath: async (_pool, _volume, signal) => await line.lacks("disks of the type volume", signal),
+  identifyCephImage: async (_image, signal) => await line.lacks("Ceph images", signal),
   checksum: async (path, _patience, signal) => {
     const image = imageAt(await line.reach(signal), path);
     return image && `${image.holds}@${image.writtenMs}`;

@@ -1,0 +1,41 @@
+/** Identifies disks that QEMU opens over the network. A name is no proof if each host resolves it by itself. */
+import { unknown } from "@trunkline/migration";
+import type { DiskBacking, ImagePlace } from "@trunkline/model";
+import { noShell } from "@trunkline/ports";
+import type { HostFiles } from "@trunkline/ports";
+
+type NetworkBacking = Extract<DiskBacking, { kind: "network" }>;
+
+const isOwnAddress = (name: string): boolean => /^(?:127\.|\[?::1\]?(?::\d+)?$|localhost|\/|$)/.test(name);
+
+const ownServer: ImagePlace = {
+  kind: "unseen",
+  why: "the disk's address is local, so each host would connect to its own server",
+};
+
+/** @returns undefined if the definition names servers that are the same for every host. */
+export async function placeOfNetworkDisk(
+  files: HostFiles | undefined,
+  backing: NetworkBacking,
+  signal: AbortSignal,
+): Promise<ImagePlace | undefined> {
+  if (backing.hosts.length > 0) return backing.hosts.some(({ name }) => isOwnAddress(name)) ? ownServer : undefined;
+  const noServer = "the disk names no server, so the configuration of each host decides which image it is";
+  if (backing.protocol !== "rbd") return { kind: "unseen", why: noServer };
+  const image = (await files?.identifyCephImage(backing, signal)) ?? unknown(noShell);
+  if (!image.known) return { kind: "unseen", why: `${noServer}, and Ceph could not be asked: ${image.why}` };
+  if (image.value === null) return { kind: "absent", by: "its Ceph cluster has no such image" };
+  const { fsid, imageId } = image.value;
+  return { kind: "network", id: `image ${backing.name} with ID ${imageId} in the Ceph cluster ${fsid}` };
+}
+
+/**
+ * Interprets the path of a volume that is not in the host's file system. libvirt writes `ip-PORTAL-iscsi-IQN-lun-N` for
+ * iscsi-direct pools and a URI for Gluster pools. For RBD pools it writes only `POOL/NAME`.
+ */
+export function placeOfNetworkVolume(path: string): ImagePlace {
+  const [, server, id] = /^ip-(.+?)-iscsi-(.+-lun-\d+)$/.exec(path) ?? /^gluster:\/\/([^/]*)\/(.+)$/.exec(path) ?? [];
+  if (server === undefined || id === undefined)
+    return { kind: "unseen", why: `the volume's path ${path} names no server` };
+  return isOwnAddress(server) ? ownServer : { kind: "network", id, server };
+}
