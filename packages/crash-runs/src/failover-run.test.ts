@@ -185,7 +185,7 @@ it(
       ({ seed, law, message }) => `${law}: ${message}\n  trunkline simulate fail-anywhere --seed ${seed}`,
     );
     expect(failures).toEqual([]);
-    for (const phase of ["fencing", "fenced", "emptied", "returning", "unproven", "vm running"])
+    for (const phase of ["fencing", "fenced", "emptied", "returning", "unproven", "vm running", "hanging start"])
       expect(metrics.outcomes[phase]).toBeGreaterThan(0);
   },
   timeoutMs,
@@ -203,7 +203,7 @@ const rareSeeds = [
 it.each(rareSeeds)(
   "host failures with the rare seed %i violate no invariant",
   async (seed) => {
-    expect((await failoverRun(seed, { sleeps: [], leases: "none" })).violations).toEqual([]);
+    expect((await failoverRun(seed, { sleeps: [], leases: "none", hasHangingStart: false })).violations).toEqual([]);
   },
   timeoutMs,
 );
@@ -219,7 +219,7 @@ it(
 it(
   "a VM with autostart does not run twice if its new host fails right after the migration",
   async () => {
-    expect((await failoverRun(6816)).violations).toEqual([]);
+    expect((await failoverRun(6816, { hasHangingStart: false })).violations).toEqual([]);
   },
   timeoutMs,
 );
@@ -227,7 +227,7 @@ it(
 it(
   "a host that failed while it was emptied to sleep is not turned off while its VMs start there again",
   async () => {
-    expect((await failoverRun(583)).violations).toEqual([]);
+    expect((await failoverRun(583, { hasHangingStart: false })).violations).toEqual([]);
   },
   timeoutMs,
 );

@@ -1,6 +1,6 @@
 /**
  * Tests failover in virtual time with a seed. Hosts fail with their VMs, some during a move. Some hosts are only
- * unreachable, and some management controllers report a wrong state. Controllers are killed at random moments. At the
+ * unreachable, some management controllers report a wrong state, and some starts hang and fail. Controllers are killed at random moments. At the
  * end everything responds again, and the records are compared with the cluster.
  * Invariants in addition to the simulator's own checks, above all `runs-twice`:
  * - `unproven`: a host was considered off, but was on, and was not reset since it last renewed its lease.
@@ -45,6 +45,8 @@ export interface FailoverOverrides {
   readonly leases?: LeaseSpec | "none";
   /** Disables lost and delayed answers and events, for time measurements. */
   readonly isPunctual?: boolean;
+  /** Default: in some runs with random faults, a restart hangs and fails. */
+  readonly hasHangingStart?: boolean;
 }
 
 export async function failoverRun(seed: number, given: FailoverOverrides = {}): Promise<CrashRun> {
@@ -64,6 +66,7 @@ class Run {
    */
   readonly #slow: SeededRandom | undefined;
   readonly #restarted = new Set<string>();
+  readonly #starting = new Set<string>();
   readonly #newFailureOf = changesIn("failure");
   #endsMs = 0;
 
@@ -84,6 +87,22 @@ class Run {
     for (const { name } of this.#cluster.hosts) this.#watch(name);
     for (const name of this.#scenario.misreportingHosts) this.#cluster.supply(name).reportsOff = true;
     this.#endsMs = Math.max(...this.#scenario.faults.map(({ atMs, forMs }) => atMs + forMs));
+    this.#hangOneStart(new SeededRandom(seed + 2 * apart));
+  }
+
+  /** Only one restart hangs, because a VM whose starts hang on two hosts rightly waits for a person. */
+  #hangOneStart(random: SeededRandom): void {
+    const { hasHangingStart, faults, isPunctual } = this.#given;
+    const isDrawn = random.next() < hangingRuns && faults === undefined && isPunctual !== true;
+    let isDue = hasHangingStart ?? isDrawn;
+    for (const host of this.#cluster.hosts)
+      host.startHangsMs = ({ name }) => {
+        if (!isDue || !this.#starting.has(name) || this.#clock.nowMs() >= this.#endsMs) return undefined;
+        isDue = false;
+        this.#run.log(`the start of ${name} hangs on ${host.name}`);
+        this.#run.outcomes["hanging start"] = 1;
+        return random.next() * longestHangMs;
+      };
   }
 
   async toEnd(): Promise<CrashRun> {
@@ -316,6 +335,8 @@ class Run {
 
   #logRestart({ name, phase, from, target, why }: VmRestart): void {
     if (phase === "starting") this.#restarted.add(name);
+    if (phase === "starting") this.#starting.add(name);
+    else this.#starting.delete(name);
     if (why === nothingKnown)
       this.#run.violate("forgotten", `${name} waits for its restart, but the data about it is gone`);
     this.#run.log(`${name} from ${from} is ${phase} ${target ?? ""}${why === null ? "" : `: ${why}`}`);
@@ -396,6 +417,9 @@ const never = (): AbortSignal => new AbortController().signal;
 const lostRatio = 0.002;
 const apart = 2_000_003;
 const slowRuns = 0.5;
+const hangingRuns = 0.3;
+/** As long as QEMU waits for silent Ceph monitors. */
+const longestHangMs = 300_000;
 const slowAnswers = 0.03;
 const slowEvents = 0.2;
 const lostEvents = 0.3;

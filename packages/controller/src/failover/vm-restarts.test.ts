@@ -274,3 +274,53 @@ it("VMs of another management system are not restarted, and no power is cut for 
     },
   );
 });
+
+it.each([
+  ["fails by itself", 90_000],
+  ["has to be ended", 3_600_000],
+])("a VM whose start hangs and %s does not count as running, and starts on the next host", async (_, hangsMs) => {
+  const phases = await phasesOf(async ({ cluster, clock, service: { failover } }) => {
+    let broken: string | undefined;
+    for (const host of cluster.hosts)
+      host.startHangsMs = () => ((broken ??= host.name) === host.name ? hangsMs : undefined);
+    cluster.turnOff("h1");
+    await clock.sleep(120_000, never);
+    expect(failover.status().vms).toMatchObject([{ phase: "starting", target: broken }]);
+    await clock.sleep(180_000, never);
+    expect(cluster.runningOn("web1")).toEqual([broken === "h2" ? "h3" : "h2"]);
+  });
+  expect(phases).toEqual(["lost", "starting", "lost", "starting", "running"]);
+});
+
+it("a restart is given up if its start hangs on two hosts", async () => {
+  await phasesOf(async ({ cluster, clock, service: { failover } }) => {
+    for (const host of cluster.hosts) host.startHangsMs = () => 3_600_000;
+    cluster.turnOff("h1");
+    await clock.sleep(600_000, never);
+    expect(failover.status().vms).toMatchObject([
+      { phase: "given-up", why: expect.stringContaining("did not finish") },
+    ]);
+    for (const { copies } of cluster.hosts) expect(copies.size).toBe(0);
+  });
+});
+
+it.each([
+  ["stopped", false],
+  ["deleted", true],
+])("a failed host leaves its quarantine if its restarted VM was %s meanwhile", async (_, isDeleted) => {
+  await phasesOf(async ({ cluster, clock, world, service: { failover } }) => {
+    const { id } = cluster.vm("web1");
+    cluster.turnOff("h1");
+    await clock.sleep(120_000, never);
+    const place = world.hypervisor(hostName(cluster.runningOn("web1")[0] ?? ""));
+    await place.powerOff(id, never);
+    if (isDeleted) await place.undefine(id, never);
+    await clock.sleep(30_000, never);
+    cluster.turnOn("h1");
+    await clock.sleep(300_000, never);
+    expect(failover.status()).toMatchObject({ hosts: [], vms: [] });
+    expect(cluster.runningOn("web1")).toEqual([]);
+    // The last definition of a VM is never removed.
+    expect(cluster.host("h1").definitions.has(id)).toBe(isDeleted);
+  });
+});

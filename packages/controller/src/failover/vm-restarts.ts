@@ -4,7 +4,7 @@
  * Invariants:
  * - The record contains the target before the target receives a command.
  * - Right before a start, the failed host and its power control are queried again.
- * - An old copy is removed only while the VM runs on another host with the same disks.
+ * - An old copy is removed only while another host has the VM with the same disks, and ended only while it runs there.
  * - A VM starts only on hosts that provably have its own disks.
  */
 import { beginRestart, isWaiting, nextRestartStep, placeRestarts, retriedRestart } from "@trunkline/scheduler";
@@ -26,6 +26,10 @@ export const nothingKnown = "the controller has no data about the VM";
 export class VmRestarts {
   readonly #options: VmRestartsOptions;
   readonly #starts = new Map<VmId, RestartStatus["outcome"]>();
+  /** First and last time at which the target reported the VM as starting up. */
+  readonly #startingUp = new Map<VmId, { readonly firstMs: number; readonly lastMs: number }>();
+  /** VMs whose start is being ended. Their state on the target proves nothing until then. */
+  readonly #ending = new Set<VmId>();
   readonly #held = new Map<VmId, { readonly atMs: number; readonly why: string | null }>();
 
   readonly #disks: DiskPlaces;
@@ -96,7 +100,7 @@ export class VmRestarts {
   async cancel(wanted: string): Promise<void> {
     const { intents, seen } = this.#options;
     const { vm, name, phase, target } = this.#find(wanted);
-    if (phase === "running") throw new TrunklineError("vm.running", `${name} runs on ${target}`);
+    if (phase === "running") throw new TrunklineError("vm.running", `${name} was already restarted on ${target}`);
     if (phase === "starting" && target !== null && this.#isKnown(target))
       throw new TrunklineError("vm.busy", `${name} is starting on ${target}`);
     for (const failure of intents.failures.all())
@@ -171,16 +175,28 @@ export class VmRestarts {
   async #clearOne(host: HostName, restart: VmRestart, signal: AbortSignal): Promise<void> {
     const { world, log } = this.#options;
     const { vm, name } = restart;
-    const place = this.#runningOn(vm, host);
+    const runsOn = this.#runningOn(vm, host);
     const hypervisor = world.hypervisor(host);
     const old = await this.#stateOn(host, vm, signal);
-    if (place === null) {
-      if (isRunning(old) && (await this.#isBack(host, restart, signal))) await this.#forgetCopy(host, restart);
+    if (runsOn === null && isRunning(old)) {
+      if (await this.#isBack(host, restart, signal)) await this.#forgetCopy(host, restart);
       return;
     }
+    const place = runsOn ?? (old.kind === "absent" || isStopped(old) ? this.#stoppedOn(restart, host) : null);
+    if (place === null) return;
     if (old.kind === "unreachable" || (old.kind === "present" && old.job === "migration-in") || this.#isMoving(vm))
       return;
-    if (!isRunning(await this.#stateOn(place, vm, signal))) return;
+    const own = await this.#stateOn(place, vm, signal);
+    if (runsOn === null && own.kind === "absent") {
+      // The VM was probably deleted. This definition may be its last one, so a person decides about it.
+      if (old.kind === "present") {
+        await hypervisor.setAutostart(vm, false, signal);
+        log.warn(`${host} keeps the old definition of ${name}, because ${place} no longer has the VM`, { host, vm });
+      }
+      await this.#forgetCopy(host, restart);
+      return;
+    }
+    if (runsOn === null ? !isStopped(own) : !isRunning(own)) return;
     const others = old.kind === "present" ? await disksOnlyOn(world, { vm, place, host }, signal) : [];
     if (others.length > 0) {
       await this.#keepCopy(host, { place, vm, name, others, isStopped: isStopped(old) }, signal);
@@ -198,11 +214,21 @@ export class VmRestarts {
         // libvirt refuses to remove definitions with snapshots or saved memory. Disables autostart instead.
         await hypervisor.setAutostart(vm, false, signal);
         log.warn(
-          `could not remove the old definition of ${name} on ${host}; the VM runs on ${place}: ${messageOf(error)}`,
+          `could not remove the old definition of ${name} on ${host}; the VM is on ${place}: ${messageOf(error)}`,
           { host, vm },
         );
       }
     await this.#forgetCopy(host, restart);
+  }
+
+  /** Returns the last host of a restarted VM that is active nowhere. Null if that host has failed, too. */
+  #stoppedOn({ vm, target, oldCopies }: VmRestart, besides: HostName): HostName | null {
+    const { seen, snapshot, intents } = this.#options;
+    if (snapshot().vms.some(({ id, power }) => id === vm && power !== "shutoff")) return null;
+    const place = [seen.get(vm)?.host ?? null, target].find(
+      (host) => host !== null && host !== besides && !oldCopies.includes(host),
+    );
+    return place === undefined || place === null || intents.failures.get(place) !== undefined ? null : place;
   }
 
   /** Keeps a copy whose disks may differ from the VM's, because only its definition may reference them. */
@@ -240,12 +266,39 @@ export class VmRestarts {
     signal: AbortSignal,
   ): Promise<void> {
     const { intents } = this.#options;
+    if (this.#ending.has(restart.vm)) return;
     const status = await this.#statusOf(restart, place, signal);
     const step = nextRestartStep(restart, { ...status, startsAfter: needs.map(({ name }) => name) });
     if (intents.restarts.get(restart.vm) !== restart) return;
     if (step.restart.phase !== "starting") this.#starts.delete(restart.vm);
+    if (step.restart.phase !== "starting" || step.starts) this.#startingUp.delete(restart.vm);
     if (JSON.stringify(step.restart) !== JSON.stringify(restart)) await this.#put(step.restart);
     if (step.starts) this.#start(step.restart, signal);
+    if (step.endsStart === true) void this.#endStart(step.restart, signal);
+  }
+
+  /** Never rejects. The next answer of the target shows whether the start has ended. */
+  async #endStart({ vm, name, target }: VmRestart, signal: AbortSignal): Promise<void> {
+    const { world, log } = this.#options;
+    if (target === null) return;
+    this.#ending.add(vm);
+    log.warn(`ending the start of ${name} on ${target}, because it takes too long`, { host: target, vm });
+    try {
+      await world
+        .hypervisor(target)
+        .destroy(vm, AbortSignal.any([signal, world.clock.deadline(sharedLimits.questionMs)]));
+    } catch (error) {
+      log.warn(`could not end the start of ${name} on ${target}: ${messageOf(error)}`, { host: target, vm });
+    } finally {
+      this.#ending.delete(vm);
+    }
+  }
+
+  #startingForMs(vm: VmId, isStarting: boolean): number {
+    const nowMs = this.#options.world.clock.nowMs();
+    if (isStarting) this.#startingUp.set(vm, { firstMs: this.#startingUp.get(vm)?.firstMs ?? nowMs, lastMs: nowMs });
+    const { firstMs = 0, lastMs = 0 } = this.#startingUp.get(vm) ?? {};
+    return lastMs - firstMs;
   }
 
   async #statusOf(
@@ -265,10 +318,13 @@ export class VmRestarts {
     ]);
     const isHome = home !== undefined && home.kind !== "unreachable";
     const seenOn = isRunning(elsewhere) ? last : this.#runningOn(vm, undefined);
+    const isStarting = there?.kind === "present" && there.job !== "migration-in" && isStartingUp(there);
     return {
       at: world.clock.timestamp(),
       home: isOff(from) ? "off" : isHome && !isRunning(home) ? "answers" : this.#isKnown(from) ? "unknown" : "removed",
       runsOn: isRunning(there) ? target : isRunning(home) ? from : seenOn,
+      startsOn: this.#startsOn(vm, phase === "starting" ? target : null),
+      startingForMs: this.#startingForMs(vm, isStarting),
       mayRunOn: elsewhere?.kind === "unreachable" ? last : null,
       leftOn: this.#leftOn(vm),
       isMoving: this.#isMoving(vm),
@@ -280,7 +336,9 @@ export class VmRestarts {
             : "silent"
           : isRunning(there)
             ? "runs"
-            : "stopped",
+            : isStarting
+              ? "starting"
+              : "stopped",
       outcome,
       ...(isHome && (this.#options.seen.get(vm)?.host ?? from) === from
         ? { place: from, placeWhy: `${from} is back and has the VM` }
@@ -374,7 +432,7 @@ export class VmRestarts {
     return { host: null, why: isKnown ? "searching for a host that can start the VM" : nothingKnown };
   }
 
-  /** Returns the host that runs the VM. Ignores copies that were paused by a migration. */
+  /** Returns the host that runs the VM. Ignores copies that are starting up, or were paused by a migration. */
   #runningOn(vm: VmId, besides: HostName | undefined): HostName | null {
     const { snapshot } = this.#options;
     const copy = snapshot().vms.find(
@@ -382,9 +440,17 @@ export class VmRestarts {
         id === vm &&
         host !== besides &&
         !isLastSeen &&
-        (power === "running" || (power === "paused" && !isLeftByMove({ power, reason }))),
+        (power === "running" ||
+          (power === "paused" && !isLeftByMove({ power, reason }) && !isStartingUp({ power, reason }))),
     );
     return copy?.host ?? null;
+  }
+
+  #startsOn(vm: VmId, besides: HostName | null): HostName | null {
+    const { vms } = this.#options.snapshot();
+    return (
+      vms.find((one) => one.id === vm && one.host !== besides && !one.isLastSeen && isStartingUp(one))?.host ?? null
+    );
   }
 
   /** Returns hosts with paused copies from broken migrations. During a migration, such a copy is normal. */
@@ -440,5 +506,7 @@ interface OtherCopy {
   readonly isStopped: boolean;
 }
 
+const isStartingUp = ({ power, reason }: Pick<VmObservation, "power" | "reason">): boolean =>
+  power === "paused" && reason === "starting-up";
 const isStopped = (state: DomainState): boolean => state.kind === "present" && state.power === "shutoff";
 const isRunning = (state: DomainState | undefined): boolean => state?.kind === "present" && state.power === "running";

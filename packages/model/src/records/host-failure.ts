@@ -57,6 +57,7 @@ const restartTry = z.object({
   isLocked: z
     .boolean()
     .describe("The storage still had a lock of the failed host. Such locks expire, so the attempt does not count."),
+  isSlow: z.boolean().optional().describe("The start hung before it failed, so this host is not tried again."),
 });
 export interface RestartTry extends RecordOf<typeof restartTry> {}
 

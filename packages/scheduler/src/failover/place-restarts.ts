@@ -73,4 +73,4 @@ export function placeRestarts({
   return places;
 }
 
-const failedOften = `starting it there failed ${limits.startsPerHost} times`;
+const failedOften = `starting it there failed ${limits.startsPerHost} times, or hung`;

@@ -12,6 +12,8 @@ const begun = beginRestart({ vm: vmNumber(1), name: "vm1", memoryMiB: 512, from:
 const defaultStatus: Omit<RestartStatus, "at"> = {
   home: "off",
   runsOn: null,
+  startsOn: null,
+  startingForMs: 0,
   leftOn: [],
   isMoving: false,
   mayRunOn: null,
@@ -50,6 +52,27 @@ describe("a VM whose host failed", () => {
     const fallen = nextRestartStep(restart, { ...defaultStatus, at: at(2), onTarget: "off" }).restart;
     expect(fallen).toMatchObject({ phase: "lost", from: h2 });
     expect(fallen).not.toHaveProperty("despiteAutostart");
+  });
+
+  it("is not started while it is starting up on any host", () => {
+    expect(play({ 1: { startsOn: h3 }, 2: { startsOn: null }, 3: { outcome: "unknown", startsOn: h3 } })).toEqual([
+      "lost -",
+      "starting h2 !",
+      "starting h2",
+    ]);
+  });
+
+  it("ends a start only after its timeout, which grows with the memory", () => {
+    const starting = { ...begun, phase: "starting", target: h2 } as const;
+    const status = { ...defaultStatus, at: at(1), onTarget: "starting", startingForMs: 130_000 } as const;
+    expect(nextRestartStep(starting, status)).toMatchObject({ endsStart: true, restart: { phase: "starting" } });
+    expect(nextRestartStep({ ...starting, memoryMiB: 65_536 }, status).endsStart).toBeUndefined();
+  });
+
+  it("does not repeat a slow start that failed without an answer", () => {
+    const status = { ...defaultStatus, at: at(1), outcome: "unknown", startingForMs: 90_000 } as const;
+    const { restart, starts } = nextRestartStep({ ...begun, phase: "starting", target: h2 }, status);
+    expect([restart.phase, starts, spentHosts(restart)]).toEqual(["lost", false, [h2]]);
   });
 
   it("waits for the VMs that it depends on", () => {

@@ -9,6 +9,7 @@
  * INVARIANTS
  * - A VM starts only while the failed host is proven off or reports that it does not run the VM, and while no other
  *   host runs it.
+ * - A VM that is starting up does not run yet, but prevents other starts.
  * - Another target is tried only after the previous target has reported that it does not run the VM, or is proven off.
  */
 import type { HostName, RestartPhase, RestartTry, VmRestart } from "@trunkline/model";
@@ -23,6 +24,8 @@ export interface RestartStatus {
   readonly home: "off" | "answers" | "removed" | "unknown";
   /** A host that reports the VM as running or paused. */
   readonly runsOn: HostName | null;
+  /** A host that reports the VM as starting up. */
+  readonly startsOn: HostName | null;
   /** A silent host that may run the VM. */
   readonly mayRunOn: HostName | null;
   /** Hosts with a paused copy from a failed migration. Such a copy is older than the VM's disk. */
@@ -31,7 +34,9 @@ export interface RestartStatus {
   /** Problem that a person must solve before the start; null: none. */
   readonly obstacle: string | null;
   /** State of the VM on the target. `off`: the target itself is proven off. */
-  readonly onTarget: "runs" | "stopped" | "silent" | "off";
+  readonly onTarget: "runs" | "starting" | "stopped" | "silent" | "off";
+  /** Time between the first and the last report of the target that the VM is starting up, for the latest request. */
+  readonly startingForMs: number;
   /**
    * Result of the start request. `unknown`: the answer was lost, another process sent the request, or it was not sent.
    */
@@ -44,6 +49,8 @@ export interface RestartStatus {
 export interface RestartStep {
   readonly restart: VmRestart;
   readonly starts: boolean;
+  /** The caller must end the start on the target, and take the next step only afterwards. */
+  readonly endsStart?: true;
 }
 
 export const beginRestart = (vm: Pick<VmRestart, "vm" | "name" | "memoryMiB" | "from">, at: string): VmRestart => ({
@@ -87,16 +94,18 @@ export function retriedRestart(restart: VmRestart, at: string, despiteAutostart:
 export const isWaiting = ({ phase }: VmRestart): boolean => phase === "lost" || phase === "starting";
 
 export const spentHosts = ({ tries }: VmRestart): readonly HostName[] => {
-  const failures = tries.filter(({ isLocked }) => !isLocked).map(({ host }) => host);
-  return [...new Set(failures)].filter(
-    (host) => failures.filter((failedHost) => failedHost === host).length >= limits.startsPerHost,
-  );
+  const failures = tries.filter(({ isLocked }) => !isLocked);
+  return [...new Set(failures.map(({ host }) => host))].filter((host) => {
+    const own = failures.filter((failure) => failure.host === host);
+    return own.length >= limits.startsPerHost || own.some(({ isSlow }) => isSlow === true);
+  });
 };
 
 function whileLost(restart: VmRestart, status: RestartStatus): RestartStep {
   const { at, runsOn, home, place } = status;
   if (runsOn !== null) return rest(running(restart, runsOn, status));
   if (restart.phase === "given-up") return rest(restart);
+  if (status.startsOn !== null) return rest(lost(restart, at, `it is starting up on ${status.startsOn}`));
   if (status.mayRunOn !== null)
     return rest(lost(restart, at, `it may run on ${status.mayRunOn}, which does not answer`));
   if (status.isMoving) return rest(lost(restart, at, "the result of its last migration is not known yet"));
@@ -111,22 +120,31 @@ function whileLost(restart: VmRestart, status: RestartStatus): RestartStep {
 }
 
 function whileStarting(restart: VmRestart, status: RestartStatus): RestartStep {
-  const { at, runsOn, onTarget, outcome } = status;
+  const { at, runsOn, onTarget, outcome, startingForMs } = status;
   const { target } = restart;
   if (target !== null && runsOn === target) return rest(running(restart, target, status));
   if (target === null || onTarget === "off") return rest(targetFailed(restart, at));
+  const timeoutMs = limits.startTimeoutMs + Math.ceil(restart.memoryMiB / 1_024) * limits.startMsPerGiB;
+  const isLate = startingForMs >= timeoutMs;
+  const isSlow = startingForMs >= limits.slowStartMs;
+  if (onTarget === "starting") {
+    const waiting = isSlow ? { ...restart, why: `it is still starting up on ${target}` } : restart;
+    return isLate && !status.isMoving ? { ...rest(waiting), endsStart: true } : rest(waiting);
+  }
   if (outcome === "under-way") return rest(restart);
   if (onTarget === "silent")
     return rest({ ...restart, why: `${target} received the request to start it, but does not answer` });
   if (runsOn !== null)
     return rest(running({ ...restart, oldCopies: withHost(restart.oldCopies, target) }, runsOn, status));
   // libvirt may still be starting the VM. Repeating the request there is safe: libvirt refuses it if the VM runs.
-  if (outcome === "unknown") return { restart, starts: cannotRun(status.home) };
-  const tries = [...restart.tries, { host: target, at, ...outcome }];
+  if (outcome === "unknown" && !isSlow) return { restart, starts: cannotRun(status.home) && status.startsOn === null };
+  const hung = `the start did not finish within ${Math.round(startingForMs / 1_000)} s; check that the host reaches the VM's storage`;
+  const failure = outcome === "unknown" || isLate ? { why: hung, isLocked: false } : outcome;
+  const tries = [...restart.tries, { host: target, at, ...failure, ...(isSlow ? { isSlow } : {}) }];
   const tried = { ...restart, tries, oldCopies: withHost(restart.oldCopies, target), target: null };
   const notBefore = new Date(Date.parse(at) + pauseMs(tried)).toISOString();
   if (isLockedTooLong(tried, at)) return rest(givenUp(tried, at));
-  return rest({ ...lost(tried, at, outcome.why), notBefore });
+  return rest({ ...lost(tried, at, failure.why), notBefore });
 }
 
 /** The target failed as well, so it becomes the failed host that may have run the VM. */

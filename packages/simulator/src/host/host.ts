@@ -77,6 +77,8 @@ export class Host {
   readonly lease: HostLease | undefined;
   /** Called when another host asks this one through the storage to reset itself. Returns the effect of the reset. */
   onResetRequest: (() => () => void) | undefined;
+  /** Returns the time for which a start of the VM hangs before it fails. Undefined: the start is normal. */
+  startHangsMs: ((vm: Vm) => number | undefined) | undefined;
   /** The management network is cut, so libvirt and the shell cannot be reached. */
   isCutOff = false;
   cpuBusyNs = 0;
@@ -196,6 +198,13 @@ export class Host {
     return copy;
   }
 
+  /** Starts a QEMU process that waits for its storage. libvirt reports it as paused and starting up, until it fails. */
+  hangInStart(vm: Vm, forMs: number): Copy {
+    const copy = this.#make(vm, this.#open(vm, this.storedDisksOf(vm)), "booted");
+    this.shared.timers.after(forMs, () => this.end(copy, "its start failed"));
+    return copy;
+  }
+
   /** @param copied disks whose data arrives with the VM. */
   receive(vm: Vm, transfer: HostedTransfer, copied: readonly string[] = []): Copy {
     const copy = this.#make(vm, this.#open(vm, vm.disks, copied), "incoming");
@@ -246,7 +255,7 @@ export class Host {
     if (!this.definitions.has(copy.vm.id)) this.descriptions.delete(copy.vm.id);
     this.#countTraffic();
     for (const port of copy.ports) this.shared.network.unplug(this.name, port);
-    this.shared.ledger.ended(copy.vm.id, copy.memory, how, excuse);
+    this.shared.ledger.ended(copy.vm.id, copy.memory, how, copy.reason === "starting-up" ? "it never ran" : excuse);
     this.shared.disks.pauses(copy.disks.values());
     this.shared.disks.closes(copy.disks.values());
     for (const { copy: running } of copy.disks.values()) running?.stop();

@@ -14,9 +14,17 @@ export const startVm: Operate = (host, vm, answer) => {
   else if (definition === undefined) answer.refuse(noDomain(vm), noDomainCode);
   else {
     const refusal = host.refusal(definition.vm, definition.disks);
-    if (refusal === undefined) host.boot(definition.vm);
-    if (refusal === undefined) answer.done(undefined);
-    else answer.refuse(refusal);
+    const hangsMs = refusal === undefined ? host.startHangsMs?.(definition.vm) : undefined;
+    if (refusal !== undefined) answer.refuse(refusal);
+    else if (hangsMs === undefined) {
+      host.boot(definition.vm);
+      answer.done(undefined);
+    } else
+      host.onEnd(host.hangInStart(definition.vm, hangsMs), () =>
+        answer.refuse(
+          "internal error: process exited while connecting to monitor: error connecting: Connection timed out",
+        ),
+      );
   }
 };
 
