@@ -46,8 +46,6 @@ export interface DiskCopyOrder {
   readonly to: DiskImageRef;
   readonly capacityBytes: number;
   readonly rateBps?: number;
-  /** Data that may be read but not yet written. Default: that of the hypervisor. */
-  readonly bufferBytes?: number;
   /** During the copy, a write of the guest completes only after both images have it. */
   readonly synchronousWrites?: boolean;
 }

@@ -33,15 +33,12 @@ import { askMonitor } from "./monitor.ts";
 import type { Ask } from "./monitor.ts";
 
 export async function startDiskCopy(connection: Connection, order: DiskCopyOrder, signal: AbortSignal): Promise<void> {
-  const { vm, target, rateBps, bufferBytes, synchronousWrites = false } = order;
+  const { vm, target, rateBps, synchronousWrites = false } = order;
   const flags =
     blockCopyFlags.reuseExternal |
     blockCopyFlags.transientJob |
     (synchronousWrites ? blockCopyFlags.synchronousWrites : 0);
-  const params = [
-    ...(rateBps === undefined ? [] : [typedParam.ullong(blockCopyParam.bandwidth, bytesPerS(rateBps))]),
-    ...(bufferBytes === undefined ? [] : [typedParam.ullong(blockCopyParam.bufferSize, bufferBytes)]),
-  ];
+  const params = rateBps === undefined ? [] : [typedParam.ullong(blockCopyParam.bandwidth, bytesPerS(rateBps))];
   const args = { dom: domByUuid(vm), path: target, targetXml: targetXml(order), params, flags };
   await connection.call("domainBlockCopy", args, { signal });
 }

@@ -1,5 +1,5 @@
-import { nextCopyRate, scheduledRate, spreadBufferBytes, spreadRate } from "@trunkline/migration";
-import type { DiskMovePrediction, DiskMoveRequest } from "@trunkline/model";
+import { nextCopyRate } from "@trunkline/migration";
+import type { DiskMoveRequest } from "@trunkline/model";
 import type { DiskCopyOrder, DiskCopyProgress, DiskFlushes, World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
 
@@ -8,14 +8,10 @@ interface Reading extends DiskFlushes {
   readonly atMs: number;
 }
 
-const firstShare = 0.75;
-
-/** Sets the rate of a disk copy, so that the guest's own writes stay fast. */
+/** Slows a copy down while it delays the flushes of its guest. */
 export class DiskCopyPace {
   readonly #world: World;
   readonly #request: Pick<DiskMoveRequest, "host" | "vm" | "disk" | "plan">;
-  readonly #predictedMs: number | undefined;
-  #spreadMs: number | undefined;
   #askedBps: number | undefined;
   #limitBps: number | undefined;
   #last: Reading | undefined;
@@ -26,25 +22,21 @@ export class DiskCopyPace {
   #fullSpeedBps: number | undefined;
   fullSpeedMs: number | undefined;
 
-  /** @param predicted absent if another process began the copy, and may have slowed it down. */
-  constructor(world: World, request: DiskMoveRequest, predicted: DiskMovePrediction | undefined) {
+  /** @param isAdopted another process began the copy, and may have slowed it down. */
+  constructor(world: World, request: DiskMoveRequest, isAdopted: boolean) {
     this.#world = world;
     this.#request = request;
     this.#askedBps = request.maxRateBps;
-    this.#spreadMs = request.maxRateBps === undefined ? predicted?.spreadMs : undefined;
-    this.#limitBps =
-      this.#spreadMs === undefined ? request.maxRateBps : spreadRate(request.plan.allocatedBytes, this.#spreadMs);
-    this.#isLimitKnown = predicted !== undefined;
-    this.#predictedMs = predicted?.copyMs;
+    this.#limitBps = request.maxRateBps;
+    this.#isLimitKnown = !isAdopted;
   }
 
-  get order(): Pick<DiskCopyOrder, "rateBps" | "bufferBytes"> {
-    return { rateBps: this.#limitBps, bufferBytes: this.#spreadMs === undefined ? undefined : spreadBufferBytes };
+  get order(): Pick<DiskCopyOrder, "rateBps"> {
+    return { rateBps: this.#limitBps };
   }
 
   /** @throws host.unreachable, host.failed. */
   async ask(rateBps: number, isCopying: boolean, signal: AbortSignal): Promise<void> {
-    this.#spreadMs = undefined;
     this.#askedBps = rateBps;
     this.#limitBps = rateBps;
     this.#isLimitKnown = true;
@@ -53,7 +45,6 @@ export class DiskCopyPace {
 
   /** Call this after each query for the progress. The first call takes the mean since the start of the VM as usual. */
   async observe(progress: DiskCopyProgress | undefined, signal: AbortSignal): Promise<void> {
-    if (this.#spreadMs !== undefined) return await this.#spread(this.#spreadMs, progress, signal);
     const { host, vm, disk } = this.#request;
     const flushes = await tryRead((async () => await this.#world.hypervisor(host).diskFlushes?.(vm, disk, signal))());
     if (!flushes.known || flushes.value === undefined) return;
@@ -63,7 +54,7 @@ export class DiskCopyPace {
     this.#last = now;
     if (before === undefined) this.#usualFlushMs = count === 0 ? undefined : totalMs / count;
     if (progress === undefined || progress.isReady) return;
-    const scheduledBps = this.#scheduledBps(progress, now.atMs);
+    this.#measureFullSpeed(progress, now.atMs);
     if (before === undefined || now.atMs <= before.atMs) return;
     const flushed = count - before.count;
     const copiedBps = (8_000 * Math.max(0, now.copiedBytes - before.copiedBytes)) / (now.atMs - before.atMs);
@@ -75,44 +66,28 @@ export class DiskCopyPace {
       copiedBps,
       limitBps: this.#limitBps,
       askedBps: this.#askedBps,
-      scheduledBps,
       fullSpeedBps: this.#fullSpeedBps,
     });
     if (nextBps === undefined || nextBps === this.#limitBps) return;
     if ((await tryRead(this.#set(nextBps, signal))).known) this.#limitBps = nextBps;
   }
 
-  /** Raises the rate if the copy is late, for example because QEMU counts the empty parts of the disk. */
-  async #spread(spreadMs: number, progress: DiskCopyProgress | undefined, signal: AbortSignal): Promise<void> {
-    const nowMs = this.#world.clock.nowMs();
-    const leftMs = spreadMs - (nowMs - (this.#begunMs ??= nowMs));
-    // At first, the remaining bytes include empty parts, which QEMU may skip.
-    if (progress === undefined || progress.isReady || leftMs > spreadMs * firstShare) return;
-    const nextBps = spreadRate(progress.totalBytes - progress.copiedBytes, leftMs);
-    if (nextBps > (this.#limitBps ?? 0) && (await tryRead(this.#set(nextBps, signal))).known) this.#limitBps = nextBps;
-  }
-
   /**
    * QEMU passes empty parts of the disk quickly. So the first second is measured from where at most the allocated data
    * remain.
    */
-  #scheduledBps({ copiedBytes, totalBytes }: DiskCopyProgress, atMs: number): number | undefined {
+  #measureFullSpeed({ copiedBytes, totalBytes }: DiskCopyProgress, atMs: number): void {
     const remainingBytes = totalBytes - copiedBytes;
     const begunMs = (this.#begunMs ??= atMs);
     if (this.#first === undefined) {
       if (remainingBytes <= this.#request.plan.allocatedBytes) this.#first = { remainingBytes, atMs };
-      return undefined;
+      return;
     }
     const doneBytes = this.#first.remainingBytes - remainingBytes;
-    if (doneBytes <= 0) return undefined;
-    if (this.fullSpeedMs === undefined) {
-      const bytesPerMs = doneBytes / (atMs - this.#first.atMs);
-      this.#fullSpeedBps = 8_000 * bytesPerMs;
-      this.fullSpeedMs = Math.round(this.#first.atMs - begunMs + this.#first.remainingBytes / bytesPerMs);
-    }
-    if (this.#predictedMs === undefined) return undefined;
-    const { fullSpeedMs } = this;
-    return scheduledRate({ predictedMs: this.#predictedMs, fullSpeedMs, elapsedMs: atMs - begunMs, remainingBytes });
+    if (doneBytes <= 0 || this.fullSpeedMs !== undefined) return;
+    const bytesPerMs = doneBytes / (atMs - this.#first.atMs);
+    this.#fullSpeedBps = 8_000 * bytesPerMs;
+    this.fullSpeedMs = Math.round(this.#first.atMs - begunMs + this.#first.remainingBytes / bytesPerMs);
   }
 
   async #set(rateBps: number, signal: AbortSignal): Promise<void> {

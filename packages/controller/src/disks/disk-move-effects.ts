@@ -48,7 +48,7 @@ export class DiskEffects {
     this.#wakeUp.abort();
   }
 
-  async run(effect: DiskMoveEffect, pace: Pick<DiskCopyOrder, "rateBps" | "bufferBytes">): Promise<DiskMoveEvent> {
+  async run(effect: DiskMoveEffect, pace: Pick<DiskCopyOrder, "rateBps">): Promise<DiskMoveEvent> {
     const { request, world } = this.#options;
     const { vm, disk, plan } = request;
     const signal = this.#deadline();

@@ -32,7 +32,7 @@ export class DiskMoveRun {
     const { move, onProgress } = options;
     this.#options = options;
     this.move = move;
-    this.#pace = new DiskCopyPace(options.world, move.request, options.judged?.predicted);
+    this.#pace = new DiskCopyPace(options.world, move.request, options.judged === undefined);
     const copies = (progress: DiskCopyProgress): void => {
       this.#progress = progress;
       onProgress(progress);

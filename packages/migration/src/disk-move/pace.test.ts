@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { copyReserveMs, isOutrun, nextCopyRate, scheduledRate } from "./pace.ts";
+import { isOutrun, nextCopyRate } from "./pace.ts";
 
 const sample = { flushMs: 5, usualFlushMs: 6, copiedBps: 1.5e9, limitBps: undefined, askedBps: undefined } as const;
 
@@ -29,14 +29,6 @@ it("the rate never exceeds the requested one, and never reaches zero", () => {
   );
 });
 
-it("a copy that is ahead of its prediction slows down by at most 2 s", () => {
-  const schedule = { predictedMs: 6_000, fullSpeedMs: 5_000, elapsedMs: 1_000, remainingBytes: 1e9 };
-  expect(scheduledRate(schedule)).toBe(1.6e9);
-  expect(nextCopyRate({ ...sample, scheduledBps: scheduledRate(schedule) })).toBe(1.6e9);
-  expect(scheduledRate({ ...schedule, predictedMs: 60_000 })).toBe(Math.round(8e12 / 6_000));
-  expect(nextCopyRate({ ...sample, scheduledBps: scheduledRate({ ...schedule, elapsedMs: 6_000 }) })).toBeUndefined();
-});
-
 it("a copy begins again only if the guest rewrites most of it, and a new copy would end sooner", () => {
   const period = { copiedBytes: 100, rewrittenBytes: 80, remainingBytes: 500, allocatedBytes: 1_000 };
   expect(isOutrun(period)).toBe(true);
@@ -44,8 +36,4 @@ it("a copy begins again only if the guest rewrites most of it, and a new copy wo
   expect(isOutrun({ ...period, remainingBytes: 100 })).toBe(false);
   expect(isOutrun({ ...period, remainingBytes: 1, rewrittenBytes: 100 })).toBe(true);
   expect(isOutrun({ ...period, copiedBytes: 0 })).toBe(false);
-});
-
-it("only a copy that is long enough to be slowed down is predicted with a reserve", () => {
-  expect([1_000, 4_000, 60_000].map(copyReserveMs)).toEqual([0, 1_200, 2_000]);
 });

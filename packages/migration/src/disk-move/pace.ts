@@ -10,18 +10,6 @@ const limits = {
   leastBps: 80e6,
   /** If flushes stay slow at this part of the full speed, other work delays them. */
   leastRatio: 0.6,
-  reserveMs: 2_000,
-  reserveRatio: 0.3,
-  /** The speed of a copy is known after two queries of its progress, so a shorter copy never slows down. */
-  pacedMs: 3_000,
-  /**
-   * Such a copy is spread over this time instead, and has only one request in progress, because the guest's flushes
-   * wait behind these requests. QEMU's default is 16 requests of 1 MiB.
-   */
-  spreadMs: 2_200,
-  spreadBufferBytes: 2 ** 20,
-  /** QEMU passes empty parts in steps of its buffer, which would take too long for larger disks. */
-  spreadCapacityBytes: 32 * 2 ** 30,
   /** A copy hardly advances if the guest writes more than this part of the copied data again. */
   outrunRatio: 0.7,
   outrunMs: 10_000,
@@ -39,41 +27,8 @@ export interface DiskCopySample {
   readonly limitBps: number | undefined;
   /** Limit that an operator requested. */
   readonly askedBps: number | undefined;
-  readonly scheduledBps?: number | undefined;
   readonly fullSpeedBps?: number | undefined;
 }
-
-export interface DiskCopySchedule {
-  readonly predictedMs: number;
-  /** Duration of this copy at full speed, according to its first second. */
-  readonly fullSpeedMs: number;
-  readonly elapsedMs: number;
-  readonly remainingBytes: number;
-}
-
-/** A copy that is ahead of its prediction slows down, for the guests, but takes at most 2 s longer than necessary. */
-export function scheduledRate({ predictedMs, fullSpeedMs, elapsedMs, remainingBytes }: DiskCopySchedule): number {
-  const leftMs = Math.min(predictedMs, fullSpeedMs + limits.reserveMs) - elapsedMs;
-  return leftMs <= 0 ? Infinity : Math.max(limits.leastBps, Math.round((8_000 * remainingBytes) / leftMs));
-}
-
-/** Copies are predicted to take this much longer than at full speed, so that most of them end in time. */
-export const copyReserveMs = (fullSpeedMs: number): number =>
-  fullSpeedMs < limits.pacedMs ? 0 : Math.min(limits.reserveMs, limits.reserveRatio * fullSpeedMs);
-
-/** Time over which a copy is spread that would end before it can slow down. Undefined for other copies. */
-export const spreadMsOf = (fullSpeedMs: number, capacityBytes: number): number | undefined =>
-  fullSpeedMs < limits.pacedMs && capacityBytes <= limits.spreadCapacityBytes ? limits.spreadMs : undefined;
-
-export const spreadBufferBytes = limits.spreadBufferBytes;
-
-/** Rate at which a spread copy ends in time. A late one gets a tenth of a second for the rest. */
-export const spreadRate = (remainingBytes: number, leftMs: number): number =>
-  Math.max(limits.leastBps, Math.round((8_000 * remainingBytes) / Math.max(100, leftMs)));
-
-/** The first second of a copy may be faster than the rest, which then shows in its duration. */
-export const neededCopyMs = (copyMs: number, fullSpeedMs = copyMs): number =>
-  Math.max(1, fullSpeedMs, copyMs - limits.reserveMs);
 
 /** Progress of a copy during a period. QEMU adds the data that the guest writes again to the total. */
 export interface DiskCopyPeriod {
@@ -96,7 +51,7 @@ export function isOutrun({ copiedBytes, rewrittenBytes, remainingBytes, allocate
 /** Returns the next limit of the copy. Undefined: none. */
 export function nextCopyRate(sample: DiskCopySample): number | undefined {
   const { flushMs, usualFlushMs = 0, copiedBps, limitBps } = sample;
-  const mostBps = Math.min(sample.askedBps ?? Infinity, sample.scheduledBps ?? Infinity);
+  const mostBps = sample.askedBps ?? Infinity;
   const leastBps = Math.max(limits.leastBps, limits.leastRatio * (sample.fullSpeedBps ?? 0));
   const mostMs = Math.max(limits.flushMs, limits.slowerRatio * usualFlushMs);
   if (flushMs !== undefined && flushMs > mostMs) {

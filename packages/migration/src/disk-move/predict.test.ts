@@ -21,24 +21,13 @@ test.each([
   });
 });
 
-const finished = (copyMs: number, history: readonly FinishedDiskMove[] = []): FinishedDiskMove => ({
-  ...plan,
-  plan,
-  predicted: predictDiskMove({ plan, history }),
-  measured: { moveMs: copyMs + 300, copyMs },
+const finished = (copyMs: number): FinishedDiskMove => ({ ...plan, plan, measured: { moveMs: copyMs + 300, copyMs } });
+
+test.each([1_000, 5_000, 60_000])("a copy is predicted to take as long as the last one, %i ms", (copyMs) => {
+  expect(predictDiskMove({ plan, history: [finished(copyMs)] })).toMatchObject({ copyMs, totalMs: copyMs + 300 });
 });
 
-test("a copy is spread if earlier moves show that it is short, unless it has a rate", () => {
-  const history = [finished(1_000)];
-  expect(predictDiskMove({ plan, history })).toMatchObject({ spreadMs: 2_200, totalMs: 2_500 });
-  expect(predictDiskMove({ plan, history, maxRateBps: 80e9 }).spreadMs).toBeUndefined();
-  expect(predictDiskMove({ plan, history: [finished(5_000)] }).spreadMs).toBeUndefined();
-  expect(predictDiskMove({ plan, history: [] }).spreadMs).toBeUndefined();
-});
-
-test("spread copies do not make the storage seem slow for a large disk", () => {
-  const first = [finished(1_000)];
-  const history = [finished(2_200, first), finished(2_200, first), ...first];
-  const large = { ...plan, capacityBytes: 200e9, allocatedBytes: 100e9 };
-  expect(predictDiskMove({ plan: large, history })).toMatchObject({ copyMs: 102_000 });
+test("spread copies of earlier releases do not make the storage seem slow", () => {
+  const spread = { ...finished(2_200), predicted: { ...predictDiskMove({ plan, history: [] }), spreadMs: 2_200 } };
+  expect(predictDiskMove({ plan, history: [spread, spread, finished(1_000)] })).toMatchObject({ copyMs: 1_000 });
 });

@@ -1,7 +1,6 @@
 /** Predicts the duration of a disk move from earlier ones between the same storage pools. */
 import { isOlder } from "@trunkline/model";
 import type { DiskMovePlan, DiskMovePrediction, DiskMoveReport, Version } from "@trunkline/model";
-import { copyReserveMs, neededCopyMs, spreadMsOf } from "./pace.ts";
 
 const usual = {
   /** Copy rate without earlier disk moves: 200 MiB/s, as for one hard disk. */
@@ -43,17 +42,11 @@ export function predictDiskMove({ plan, maxRateBps, qemu, history }: DiskMoveFor
   const same = unlimited.filter((move) => move.from.pool === from.pool && move.to.pool === to.pool);
   const earlier = (same.length > 0 ? same : unlimited).flatMap(speedOf);
   const known = earlier.slice(0, usual.moves);
-  const recentSpeed = medianOf(known.map(({ bytesPerS }) => bytesPerS));
-  const maySpread = recentSpeed !== undefined && maxRateBps === undefined && bytes >= usual.leastBytes;
-  const spreadMs = maySpread ? spreadMsOf((1_000 * bytes) / recentSpeed, capacityBytes) : undefined;
-  const speed = (spreadMs === undefined ? fullSpeedOf(earlier) : undefined) ?? recentSpeed ?? usual.bytesPerS;
+  const speed = medianOf(known.map(({ bytesPerS }) => bytesPerS)) ?? usual.bytesPerS;
   const restMs = medianOf(known.map((move) => move.restMs)) ?? usual.restMs;
   const countedBytes = qemu === undefined || isOlder(qemu, firstSkipping) ? capacityBytes : bytes;
   const limitedMs = maxRateBps === undefined ? 0 : (8_000 * countedBytes) / maxRateBps;
-  const copyMsAt = (bytesPerS: number): number => {
-    const fullSpeedMs = (1_000 * bytes) / bytesPerS;
-    return Math.max(fullSpeedMs + copyReserveMs(fullSpeedMs), limitedMs, spreadMs ?? 0);
-  };
+  const copyMsAt = (bytesPerS: number): number => Math.max((1_000 * bytes) / bytesPerS, limitedMs);
   const durationAt = (bytesPerS: number): number => Math.round(restMs + copyMsAt(bytesPerS));
   // Without a measurement between these pools, the storage may be several times faster or slower.
   const errorFactor = same.length > 1 ? 1.2 : same.length === 1 ? 1.5 : 4;
@@ -63,7 +56,6 @@ export function predictDiskMove({ plan, maxRateBps, qemu, history }: DiskMoveFor
     totalMs: durationAt(speed),
     range: { low: durationAt(speed * errorFactor), high: durationAt(speed / errorFactor) },
     ...(known.length === 0 ? {} : { copyMs: Math.round(copyMsAt(speed)) }),
-    ...(spreadMs === undefined ? {} : { spreadMs }),
     pauseMs: medianOf(history.flatMap(({ measured }) => measured?.pauseMs ?? [])) ?? usual.pauseMs,
     bytes,
     limitedBy: isLimited ? "the requested rate" : slowerPool(plan, unlimited),
@@ -74,19 +66,14 @@ export function predictDiskMove({ plan, maxRateBps, qemu, history }: DiskMoveFor
 interface Speed {
   readonly bytesPerS: number;
   readonly restMs: number;
-  readonly isSpread: boolean;
 }
 
-/** Spread copies show only that the storage is at least as fast. */
-const fullSpeedOf = (speeds: readonly Speed[]): number | undefined =>
-  medianOf(speeds.flatMap(({ bytesPerS, isSpread }) => (isSpread ? [] : [bytesPerS])).slice(0, usual.moves));
-
 function speedOf({ plan, measured, predicted }: FinishedDiskMove): readonly Speed[] {
-  const { copyMs = 0, moveMs = 0, fullSpeedMs } = measured ?? {};
+  const { copyMs = 0, moveMs = 0 } = measured ?? {};
   if (copyMs <= 0 || plan.allocatedBytes < usual.leastBytes || plan.synchronousWrites === true) return [];
-  const isSpread = predicted?.spreadMs !== undefined;
-  const neededMs = neededCopyMs(copyMs, fullSpeedMs);
-  return [{ bytesPerS: (1_000 * plan.allocatedBytes) / neededMs, restMs: Math.max(0, moveMs - copyMs), isSpread }];
+  // The duration of a spread copy does not show the speed of the storage.
+  if (predicted?.spreadMs !== undefined) return [];
+  return [{ bytesPerS: (1_000 * plan.allocatedBytes) / copyMs, restMs: Math.max(0, moveMs - copyMs) }];
 }
 
 /** The pool whose fastest copy was slower. Without measurements, writing usually takes longer than reading. */

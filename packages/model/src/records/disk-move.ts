@@ -71,7 +71,7 @@ export const diskMovePredictionSchema = record("DiskMovePrediction", {
   spreadMs: z
     .number()
     .optional()
-    .describe("A short copy is slowed down to this duration, so that it hardly delays the guest. Absent: it is not."),
+    .describe("Only in records of earlier releases, which slowed a short copy down to this duration."),
   copyMs: z.number().optional().describe("Part of the duration that the copy takes. Absent: no earlier disk moves."),
   range: range.describe("Range of the duration in milliseconds."),
   pauseMs: z.number().describe("Time for which the guest is paused."),
