@@ -107,7 +107,7 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
    */
   imagesInUse(signal: AbortSignal, fileName?: string): Promise<readonly VmImages[]>;
   /**
-   * Returns the paths of images that running VMs write to, with one request for all VMs. libvirt sends no event for an
+   * Returns the paths of images that running VMs write to, without asking QEMU or the storage. libvirt sends no event for an
    * external snapshot, after which a VM writes to another image. Busy VMs can be missing.
    */
   activeImages(signal: AbortSignal): Promise<ReadonlyMap<VmId, readonly string[]>>;

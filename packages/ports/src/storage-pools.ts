@@ -1,15 +1,17 @@
 import type { DiskBacking, SizedDisk, VmId } from "@trunkline/model";
 
+/**
+ * `none` omits the volumes. `of` lists only those of the pools with these names or folders. `refreshed` refreshes the
+ * pools first: only for requests of people, because libvirt stops a pool whose storage fails then.
+ */
+export type WantedVolumes = "none" | "refreshed" | { readonly of: readonly string[] };
+
 export interface StoragePools {
-  /**
-   * Figures and volumes are as old as the pool's last refresh.
-   * @param volumes `none` omits them. `refreshed` refreshes all pools first: only for requests of people, because
-   * libvirt stops a pool whose storage fails then.
-   */
-  storagePools(signal: AbortSignal, volumes?: "none" | "refreshed"): Promise<readonly StoragePoolReading[]>;
+  /** Figures and volumes are as old as the pool's last refresh. Omits the volumes of RBD and iscsi-direct pools. */
+  storagePools(signal: AbortSignal, volumes?: WantedVolumes): Promise<readonly StoragePoolReading[]>;
   /** Returns the VMs that are paused because a disk has no room or failed. */
   diskErrors(signal: AbortSignal): Promise<readonly VmDiskError[]>;
-  /** Returns the disks of all VMs, running or not. Sizes are null if the VM or its storage did not report them. */
+  /** Returns the disks of all VMs, running or not. Sizes are null if they were not reported, and for VMs with network disks. */
   vmDisks(signal: AbortSignal): Promise<readonly VmDisks[]>;
   /**
    * Returns the images of VMs and of their stored definitions, snapshots and checkpoints.
@@ -26,6 +28,8 @@ export interface StoragePoolReading {
   readonly isActive: boolean;
   readonly capacityBytes: number;
   readonly availableBytes: number;
+  /** libvirt reported impossible figures. Both are then 0. */
+  readonly isSpaceUnknown?: true;
   readonly volumes: readonly StorageVolume[];
 }
 

@@ -25,15 +25,10 @@ beforeAll(async () => {
         xml: flags === 0 ? disk("/old", mirror).replace("ID", " id='3'") : disk("/old").replace("ID", ""),
       }),
     domainGetBlockJobInfo: () => encodeAnswer("domainGetBlockJobInfo", job),
-    connectGetAllDomainStats: () => {
-      const params = [
-        typedParam.uint("block.count", 2),
-        typedParam.string("block.1.name", "vda"),
-        typedParam.ullong("block.1.fl.reqs", 4n),
-        typedParam.ullong("block.1.fl.times", 24_000_000n),
-      ];
-      const dom = { uuid: uuidOf(1), name: "v", id: 1 };
-      return encodeAnswer("connectGetAllDomainStats", { records: [{ dom, params }] });
+    domainBlockStatsFlags: ({ path }) => {
+      const flushes = [typedParam.llong("flush_operations", 4n), typedParam.llong("flush_total_times", 24_000_000n)];
+      const params = path === "vda" ? flushes : [];
+      return encodeAnswer("domainBlockStatsFlags", { params, count: params.length });
     },
     domainBlockJobAbort: () => encodeAnswer("domainBlockJobAbort", undefined),
   };
@@ -60,6 +55,7 @@ it("reports the images of a disk and its running copy", async () => {
 it("counts the guest's flushes of a disk", async () => {
   expect(await diskFlushes(connection, vm, "vda", never)).toEqual({ count: 4, totalMs: 24 });
   expect(await diskFlushes(connection, vm, "vdb", never)).toBeUndefined();
+  expect(host.calls).not.toContain("connectGetAllDomainStats");
 });
 
 it("cancels copies, but no backups", async () => {

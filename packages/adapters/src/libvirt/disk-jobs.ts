@@ -7,6 +7,7 @@ import {
   blockJobRateFlags,
   blockJobType,
   buildXml,
+  callCounted,
   domByUuid,
   element,
   find,
@@ -16,9 +17,6 @@ import {
   parseDomain,
   parseXml,
   set,
-  statsFlags,
-  statsGroups,
-  stringParam,
   typedParam,
   withAttribute,
   xmlFlags,
@@ -161,15 +159,11 @@ export async function diskFlushes(
   target: string,
   signal: AbortSignal,
 ): Promise<DiskFlushes | undefined> {
-  const args = { doms: [domByUuid(vm)], stats: statsGroups.block, flags: statsFlags.noWait };
-  const { records } = await connection.call("connectGetAllDomainStats", args, { signal });
-  const params = records[0]?.params ?? [];
-  for (let at = 0; at < (numberParam(params, "block.count") ?? 0); at += 1) {
-    if (stringParam(params, `block.${at}.name`) !== target) continue;
-    const [count, totalNs] = ["reqs", "times"].map((name) => numberParam(params, `block.${at}.fl.${name}`));
-    if (count !== undefined && totalNs !== undefined) return { count, totalMs: totalNs / 1e6 };
-  }
-  return undefined;
+  // The statistics of all domains would also read the sizes of images, which freezes the guest while its storage stalls.
+  const args = { dom: domByUuid(vm), path: target, flags: 0 };
+  const { params } = await callCounted(connection, "domainBlockStatsFlags", args, { signal });
+  const [count, totalNs] = [numberParam(params, "flush_operations"), numberParam(params, "flush_total_times")];
+  return count === undefined || totalNs === undefined ? undefined : { count, totalMs: totalNs / 1e6 };
 }
 
 export async function limitDiskCopy(

@@ -7,11 +7,7 @@ const net = [
   typedParam.ullong("net.0.rx.bytes", 5_000),
   typedParam.ullong("net.0.tx.bytes", 10),
 ];
-const block = [
-  typedParam.uint("block.count", 1),
-  typedParam.ullong("block.0.rd.bytes", 200),
-  typedParam.ullong("block.0.wr.bytes", 3_000),
-];
+const block = [typedParam.ullong("rd_bytes", 200), typedParam.ullong("wr_bytes", 3_000)];
 
 it("guest I/O contains disk reads, disk writes and sent packets, but not received packets", () => {
   expect(ioBytesOf([...net, ...block])).toBe(3_210);

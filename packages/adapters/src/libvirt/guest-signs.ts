@@ -1,4 +1,4 @@
-import { domByUuid, parseDomain, remoteErrorCode, statsFlags, statsGroups } from "@trunkline/libvirt";
+import { callCounted, domByUuid, parseDomain, remoteErrorCode, statsFlags, statsGroups } from "@trunkline/libvirt";
 import type { Connection } from "@trunkline/libvirt";
 import { TrunklineError } from "@trunkline/model";
 import type { GuestSigns, HostName, VmId } from "@trunkline/model";
@@ -45,9 +45,18 @@ async function agentOf(connection: Connection, vm: VmId, signal: AbortSignal): P
   return parseDomain(xml).hasOpenAgent ? "silent" : "absent";
 }
 
+/** The statistics group `block` would freeze the guest while its storage stalls. */
 async function askIo(connection: Connection, vm: VmId, signal: AbortSignal): Promise<number | undefined> {
-  const stats = statsGroups.block | statsGroups.interface;
-  const args = { doms: [domByUuid(vm)], stats, flags: statsFlags.noWait };
+  const dom = domByUuid(vm);
+  const args = { doms: [dom], stats: statsGroups.interface, flags: statsFlags.noWait };
   const { records } = await connection.call("connectGetAllDomainStats", args, { signal });
-  return ioBytesOf(records[0]?.params ?? []);
+  try {
+    // An empty path stands for the sum of all disks.
+    const disks = await callCounted(connection, "domainBlockStatsFlags", { dom, path: "", flags: 0 }, { signal });
+    return ioBytesOf([...(records[0]?.params ?? []), ...disks.params]);
+  } catch (error) {
+    // libvirt refuses the call during some long jobs.
+    if (remoteCodeOf(error) === undefined) throw error;
+    return undefined;
+  }
 }

@@ -56,6 +56,7 @@ import type {
   VmConsoleLine,
   VmDiskError,
   VmDisks,
+  WantedVolumes,
   VmImages,
 } from "@trunkline/ports";
 import type { SshConnections } from "../ssh/ssh-connections.ts";
@@ -92,7 +93,8 @@ import type { Ask } from "./monitor.ts";
 import { networksOf } from "./networks.ts";
 import { libvirtOf } from "./open-libvirt.ts";
 import { jobOf, powerOf, reasonOf } from "./domain-state.ts";
-import { activeImages, createVolume, diskSizes, removeVolume, roomFor } from "./storage.ts";
+import { activeImages } from "./active-images.ts";
+import { createVolume, diskSizes, removeVolume, roomFor } from "./storage.ts";
 import { forgetSnapshots, restoreSnapshot, snapshotsOf } from "./snapshots.ts";
 import { diskErrorsOf, imageUsersOf, storagePoolsOf, vmDisksOf } from "./storage-pools.ts";
 import { startVm } from "./start-timeout.ts";
@@ -371,7 +373,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     );
   }
 
-  async storagePools(signal: AbortSignal, volumes?: "none" | "refreshed"): Promise<readonly StoragePoolReading[]> {
+  async storagePools(signal: AbortSignal, volumes?: WantedVolumes): Promise<readonly StoragePoolReading[]> {
     const ask = async (connection: Connection): Promise<readonly StoragePoolReading[]> =>
       await storagePoolsOf(connection, volumes, signal);
     return await this.#on("list its storage pools", signal, ask);

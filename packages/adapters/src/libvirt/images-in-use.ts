@@ -38,7 +38,7 @@ export async function imagesInUse(
 /** VMs that are read in parallel. Each VM needs two calls, and libvirt serves five calls per connection at a time. */
 const vmsAtOnce = 2;
 
-async function xmlOf(
+export async function xmlOf(
   connection: Connection,
   uuid: string,
   flags: number,

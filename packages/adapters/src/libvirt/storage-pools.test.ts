@@ -1,14 +1,19 @@
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import { vmId } from "@trunkline/model";
 import {
   connect,
   domainState,
   encodeAnswer,
   listDomainsFlags,
   pausedReason,
+  remoteErrorCode,
+  statsGroups,
   storagePoolState,
   typedParam,
 } from "@trunkline/libvirt";
 import type { Connection } from "@trunkline/libvirt";
+import { activeImages } from "./active-images.ts";
+import { guestSignsOf } from "./guest-signs.ts";
 import { SmallLibvirt, smallVm, uuidOf } from "./small-libvirt.fixture.ts";
 import { diskErrorsOf, imageUsersOf, storagePoolsOf, vmDisksOf } from "./storage-pools.ts";
 
@@ -104,4 +109,60 @@ it("finds snapshots that name an image which the VM does not use any more", asyn
   const found = await imageUsersOf(connection, ["old.qcow2"], never);
   expect(found.map(({ name }) => name)).toEqual(["the snapshot before of vm1"]);
   expect(found[0]?.images).toEqual([{ kind: "file", path: "/vms/old.qcow2" }]);
+});
+
+function answering(changes: typeof host.changes): void {
+  const before = host.changes;
+  host.changes = { ...before, ...changes };
+  onTestFinished(() => {
+    host.changes = before;
+  });
+}
+
+it.each([
+  ["network", "<source protocol='rbd' name='vms/a'/>"],
+  ["file", "<source file='vms/a'/>"],
+])("asks for no block statistics of a VM whose %s disk is outside the file system", async (type, source) => {
+  const groups: number[] = [];
+  const remote = `<disk type='${type}' device='disk'>${source}<target dev='vdb'/></disk>`;
+  answering({
+    domainGetXmlDesc: () => encodeAnswer("domainGetXmlDesc", { xml: domain.replace(disk, disk + remote) }),
+    connectGetAllDomainStats: ({ stats }) => {
+      groups.push(stats);
+      const params = [typedParam.int("state.state", domainState.running), typedParam.uint("net.count", 0)];
+      return encodeAnswer("connectGetAllDomainStats", { records: [{ dom, params }] });
+    },
+    domainBlockStatsFlags: () =>
+      encodeAnswer("domainBlockStatsFlags", { params: [typedParam.llong("rd_bytes", 7n)], count: 1 }),
+    qemuDomainAgentCommand: () => ({ refuse: remoteErrorCode.noSupport }),
+  });
+  expect((await vmDisksOf(connection, never))[0]?.disks).toMatchObject([{ capacityBytes: null }, { target: "vdb" }]);
+  expect([...(await activeImages(connection, never)).values()]).toEqual([["/vms/new.qcow2", "vms/a"]]);
+  expect((await guestSignsOf(connection, vmId(dom.uuid), never)).ioBytes).toBe(7);
+  expect(groups.filter((stats) => (stats & statsGroups.block) !== 0)).toEqual([]);
+});
+
+it("a Ceph pool with a wrong key and impossible figures affects only itself", async () => {
+  const sizes = "<capacity>9</capacity><available>18446744067265682432</available>";
+  const xml = `<pool type='rbd'><name>ceph</name>${sizes}</pool>`;
+  const dir = "<pool type='dir'><name>images</name><target><path>/vms</path></target></pool>";
+  const refusal = { refuse: remoteErrorCode.operationInvalid };
+  answering({
+    connectListAllStoragePools: () =>
+      encodeAnswer("connectListAllStoragePools", { pools: [pool, { ...pool, name: "ceph" }], ret: 2 }),
+    storagePoolGetXmlDesc: (args) =>
+      encodeAnswer("storagePoolGetXmlDesc", { xml: args.pool.name === "ceph" ? xml : dir }),
+    storagePoolRefresh: (args) => (args.pool.name === "ceph" ? refusal : encodeAnswer("storagePoolRefresh", undefined)),
+  });
+  expect(await storagePoolsOf(connection, "refreshed", never)).toMatchObject([
+    { name: "images", volumes: [{ name: "top.qcow2" }] },
+    { name: "ceph", isSpaceUnknown: true, volumes: [] },
+  ]);
+});
+
+it("reads the volumes only of the wanted pools", async () => {
+  const counts = ["images", "/vms", "other"].map(
+    async (wanted) => (await storagePoolsOf(connection, { of: [wanted] }, never))[0]?.volumes.length,
+  );
+  expect(await Promise.all(counts)).toEqual([1, 1, 0]);
 });

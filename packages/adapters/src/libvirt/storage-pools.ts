@@ -13,36 +13,64 @@ import {
   storagePoolState,
   stringParam,
 } from "@trunkline/libvirt";
-import type { Connection, ProcedureResult, TypedParam } from "@trunkline/libvirt";
+import type { Connection, PoolDescription, ProcedureResult, TypedParam } from "@trunkline/libvirt";
 import { vmId } from "@trunkline/model";
-import type { SizedDisk } from "@trunkline/model";
-import type { ImageUser, StoragePoolReading, StorageVolume, VmDiskError, VmDisks } from "@trunkline/ports";
+import type { DiskBacking, SizedDisk } from "@trunkline/model";
+import type {
+  ImageUser,
+  StoragePoolReading,
+  StorageVolume,
+  VmDiskError,
+  VmDisks,
+  WantedVolumes,
+} from "@trunkline/ports";
 import { diskOf } from "./describe-disks.ts";
+import { eachOf } from "./each-of.ts";
 import { remoteCodeOf } from "./errors.ts";
 import { imagesInUse, mayName, resolveSource } from "./images-in-use.ts";
 
 type Pool = ProcedureResult<"connectListAllStoragePools">["pools"][number];
 type Domain = ProcedureResult<"connectListAllDomains">["domains"][number];
 
-/** libvirt serves five calls per connection at the same time. One stays free for other requests. */
-const callsAtOnce = 4;
+/** Images in these pools are raw, and libvirt connects to the storage for each of them. */
+const remoteRawTypes: ReadonlySet<string> = new Set(["rbd", "iscsi-direct"]);
 
 export async function storagePoolsOf(
   connection: Connection,
-  volumes: "none" | "refreshed" | undefined,
+  volumes: WantedVolumes | undefined,
   signal: AbortSignal,
 ): Promise<readonly StoragePoolReading[]> {
   const { pools } = await connection.call("connectListAllStoragePools", { needResults: 1, flags: 0 }, { signal });
   return await eachOf(pools, async (pool) => {
-    const { state } = await connection.call("storagePoolGetInfo", { pool }, { signal });
-    const isActive = state === storagePoolState.running;
-    if (isActive && volumes === "refreshed")
-      await connection.call("storagePoolRefresh", { pool, flags: 0 }, { signal });
-    const { xml } = await connection.call("storagePoolGetXmlDesc", { pool, flags: 0 }, { signal });
-    const { path, ...described } = parseStoragePool(xml);
-    const own = isActive && volumes !== "none" ? await volumesOf(connection, pool, signal) : [];
-    return [{ ...described, path, isActive, volumes: own }];
+    try {
+      return [await readPool(connection, pool, volumes, signal)];
+    } catch (error) {
+      if (remoteCodeOf(error) === remoteErrorCode.noStoragePool) return [];
+      throw error;
+    }
   });
+}
+
+async function readPool(
+  connection: Connection,
+  pool: Pool,
+  volumes: WantedVolumes | undefined,
+  signal: AbortSignal,
+): Promise<StoragePoolReading> {
+  const describe = async (): Promise<PoolDescription> =>
+    parseStoragePool((await connection.call("storagePoolGetXmlDesc", { pool, flags: 0 }, { signal })).xml);
+  const { state } = await connection.call("storagePoolGetInfo", { pool }, { signal });
+  const isActive = state === storagePoolState.running;
+  let described = await describe();
+  const { name, type, path } = described;
+  const isWanted =
+    typeof volumes === "object" ? volumes.of.some((one) => one === name || one === path) : volumes !== "none";
+  const listsVolumes = isActive && isWanted && !remoteRawTypes.has(type);
+  if (listsVolumes && volumes === "refreshed") {
+    await connection.call("storagePoolRefresh", { pool, flags: 0 }, { signal });
+    described = await describe();
+  }
+  return { ...described, path, isActive, volumes: listsVolumes ? await volumesOf(connection, pool, signal) : [] };
 }
 
 async function volumesOf(connection: Connection, pool: Pool, signal: AbortSignal): Promise<readonly StorageVolume[]> {
@@ -84,36 +112,48 @@ const disksAtMost = 256;
 const noSpace = 2;
 
 export async function vmDisksOf(connection: Connection, signal: AbortSignal): Promise<readonly VmDisks[]> {
-  const stats = { doms: [], stats: statsGroups.state | statsGroups.block, flags: statsFlags.noWait };
-  const [domains, { records }, snapshots, checkpoints] = await Promise.all([
+  const [domains, snapshots, checkpoints] = await Promise.all([
     domainsWith(connection, 0, signal),
-    connection.call("connectGetAllDomainStats", stats, { signal }),
     countsOf(connection, "snapshots", signal),
     countsOf(connection, "checkpoints", signal),
   ]);
-  const sizes = new Map(records.map(({ dom, params }) => [dom.uuid, sizesIn(params)]));
-  return await eachOf(domains, async (dom) => {
+  const vms = await eachOf(domains, async (dom) => {
     const xml = await ifPresent(async () => {
       return (await connection.call("domainGetXmlDesc", { dom, flags: 0 }, { signal })).xml;
     });
     if (xml === undefined) return [];
-    const own = sizes.get(dom.uuid);
-    const disks = parseDomain(xml).disks.map(async (disk): Promise<SizedDisk> => ({
+    const disks = parseDomain(xml).disks.map(async (disk) => ({
       ...diskOf(disk),
       backing: await resolveSource(connection, disk.source, signal),
-      ...(own?.get(disk.target) ?? { capacityBytes: null, allocatedBytes: null }),
     }));
-    return [
-      {
-        vm: vmId(dom.uuid),
-        name: dom.name,
-        disks: await Promise.all(disks),
-        snapshotCount: snapshots === undefined ? null : (snapshots.get(dom.uuid) ?? 0),
-        checkpointCount: checkpoints === undefined ? null : (checkpoints.get(dom.uuid) ?? 0),
-      },
-    ];
+    return [{ dom, disks: await Promise.all(disks) }];
   });
+  // QEMU asks the storage for the sizes of all disks of a VM, and freezes the guest while a network disk stalls.
+  const doms = vms
+    .filter(
+      ({ disks }) => !disks.flatMap(({ backing, backingChain = [] }) => [backing, ...backingChain]).some(mayBeRemote),
+    )
+    .map(({ dom }) => dom);
+  const stats = { doms, stats: statsGroups.state | statsGroups.block, flags: statsFlags.noWait };
+  // An empty list would stand for all VMs.
+  const records =
+    doms.length === 0 ? [] : (await connection.call("connectGetAllDomainStats", stats, { signal })).records;
+  const sizes = new Map(records.map(({ dom, params }) => [dom.uuid, sizesIn(params)]));
+  return vms.map(({ dom, disks }) => ({
+    vm: vmId(dom.uuid),
+    name: dom.name,
+    disks: disks.map((disk): SizedDisk => ({
+      ...disk,
+      ...(sizes.get(dom.uuid)?.get(disk.target) ?? { capacityBytes: null, allocatedBytes: null }),
+    })),
+    snapshotCount: snapshots === undefined ? null : (snapshots.get(dom.uuid) ?? 0),
+    checkpointCount: checkpoints === undefined ? null : (checkpoints.get(dom.uuid) ?? 0),
+  }));
 }
+
+/** A volume of a network pool has a path outside the file system, or none while its pool is not active. */
+const mayBeRemote = (backing: DiskBacking): boolean =>
+  backing.kind !== "empty" && !("path" in backing && backing.path.startsWith("/"));
 
 type Size = Pick<SizedDisk, "capacityBytes" | "allocatedBytes">;
 
@@ -211,17 +251,4 @@ async function ifPresent<T>(ask: () => Promise<T>): Promise<T | undefined> {
     if (remoteCodeOf(error) === remoteErrorCode.noDomain) return undefined;
     throw error;
   }
-}
-
-async function eachOf<Item, Found>(
-  items: readonly Item[],
-  work: (item: Item) => Promise<readonly Found[]>,
-): Promise<readonly Found[]> {
-  const found: (readonly Found[])[] = [];
-  const waiting = items.entries();
-  const next = async (): Promise<void> => {
-    for (const [at, item] of waiting) found[at] = await work(item);
-  };
-  await Promise.all(Array.from({ length: Math.min(callsAtOnce, items.length) }, next));
-  return found.flat();
 }

@@ -11,7 +11,6 @@ import {
   stringParam,
 } from "@trunkline/libvirt";
 import type { Connection, ProcedureResult, TypedParam } from "@trunkline/libvirt";
-import { vmId } from "@trunkline/model";
 import type { VmId } from "@trunkline/model";
 import type { DiskSize, NewVolume, StorageRoom } from "@trunkline/ports";
 import { remoteCodeOf } from "./errors.ts";
@@ -36,21 +35,6 @@ export async function diskSizes(
       return { target, capacityBytes, allocatedBytes, belowBytes: below.get(target) ?? 0 };
     });
   });
-}
-
-export async function activeImages(
-  connection: Connection,
-  signal: AbortSignal,
-): Promise<ReadonlyMap<VmId, readonly string[]>> {
-  const spec = { doms: [], stats: statsGroups.block, flags: statsFlags.noWait };
-  const { records } = await connection.call("connectGetAllDomainStats", spec, { signal });
-  return new Map(
-    records.flatMap(({ dom, params }) => {
-      const count = numberParam(params, "block.count") ?? 0;
-      const paths = Array.from({ length: count }, (_, at) => stringParam(params, `block.${at}.path`) ?? "");
-      return paths.length === 0 ? [] : [[vmId(dom.uuid), paths] as const];
-    }),
-  );
 }
 
 /**

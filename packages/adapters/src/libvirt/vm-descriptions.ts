@@ -124,7 +124,13 @@ export class VmDescriptions {
 const hugePages = /<memoryBacking>\s*<hugepages\b/;
 
 /** Also true for the source at the end of a migration, and for a VM paused by a failed migration. */
-function mayBeArriving({ state, reason }: VmRecord["figures"]): boolean {
+export function mayBeArriving({
+  state,
+  reason,
+}: {
+  readonly state?: number | undefined;
+  readonly reason?: number | undefined;
+}): boolean {
   if (state === domainState.paused) return reason === pausedReason.migration || reason === pausedReason.startingUp;
   return (
     state === domainState.running && (reason === runningReason.postCopy || reason === runningReason.postCopyFailed)

@@ -35,14 +35,14 @@ export async function planDiskMove(
   signal: AbortSignal,
 ): Promise<DiskMoveTarget> {
   const host = diskHostOf(world, vm.host);
-  const [places, sizes, pools = []] = await Promise.all([
+  const [places, pools = []] = await Promise.all([
     host.diskPlaces(vm.id, disk, signal),
-    host.diskSizes(vm.id, [disk], signal).catch(() => undefined),
-    host.storagePools?.(signal),
+    host.storagePools?.(signal, { of: [to, withoutSlash(to), dirname(to)] }),
   ]);
   if (places === undefined) throw await unknownDisk(host, vm, disk, signal);
   const { live, stored } = places;
   if (live === undefined) throw new TrunklineError("vm.not-running", `${vm.name} is not running`);
+  const sizes = await host.diskSizes(vm.id, [disk], signal).catch(() => undefined);
   const size = sizes?.find(({ target }) => target === disk);
   if (size === undefined)
     throw new TrunklineError("host.failed", `${vm.host} did not report the size of ${disk} of ${vm.name}`);
@@ -103,7 +103,7 @@ async function placeFor(
   { from, pools }: DiskPlanContext,
   signal: AbortSignal,
 ): Promise<DiskPlace> {
-  const pool = pools.find(({ name, path }) => name === to || path === to.replace(/(.)\/$/, "$1"));
+  const pool = pools.find(({ name, path }) => name === to || path === withoutSlash(to));
   if (pool?.path !== undefined && pool.isActive) {
     const isVolumeGroup = pool.type === "logical";
     const taken = new Set(pool.volumes.map(({ name }) => name));
@@ -140,6 +140,8 @@ function nameFor(path: string, vm: string, disk: string, ending: string, taken: 
     if (!taken.has(name)) return name;
   }
 }
+
+const withoutSlash = (folder: string): string => folder.replace(/(.)\/$/, "$1");
 
 const imageEndings: ReadonlySet<string> = new Set([".qcow2", ".raw", ".img"]);
 

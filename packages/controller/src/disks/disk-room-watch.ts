@@ -29,7 +29,7 @@ export class DiskRoomWatch {
     this.#polledMs = nowMs;
     const hypervisor = this.#world.hypervisor(host);
     if (this.#reservedBytes === undefined) {
-      const pools = await tryRead((async () => await hypervisor.storagePools?.(signal))());
+      const pools = await tryRead((async () => await hypervisor.storagePools?.(signal, "none"))());
       const pool = pools.known ? pools.value?.find(({ name }) => name === plan.to.pool) : undefined;
       if (pool === undefined) return undefined;
       this.#reservedBytes = reservedBytes(pool.capacityBytes) * limits.reserveRatio;

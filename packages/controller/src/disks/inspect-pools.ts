@@ -18,17 +18,24 @@ export interface HostPool extends Pick<StoragePoolReading, "name" | "type" | "pa
 export async function poolsOn(world: World, host: HostName, signal: AbortSignal): Promise<readonly HostPool[]> {
   const readings = (await world.hypervisor(host).storagePools?.(signal, "none")) ?? [];
   return await Promise.all(
-    readings.map(async ({ name, type, path, isActive, capacityBytes, availableBytes }): Promise<HostPool> => {
-      const own = { host, name, type, path, isActive };
-      const id = `${host}/${name}`;
-      if (!isActive) return { ...own, capacityBytes: undefined, freeBytes: undefined, space: id, folder: id };
-      const reported = { capacityBytes, freeBytes: availableBytes, space: id, folder: id };
-      if (path === undefined) return { ...own, ...reported };
-      if (type === "logical") return { ...own, ...reported, ...(await groupOf(world, host, path, signal)) };
-      return fileSystemTypes.has(type)
-        ? { ...own, ...reported, ...(await folderFigures(world, host, path, signal)) }
-        : { ...own, ...reported };
-    }),
+    readings.map(
+      async ({ name, type, path, isActive, capacityBytes, availableBytes, isSpaceUnknown }): Promise<HostPool> => {
+        const own = { host, name, type, path, isActive };
+        const id = `${host}/${name}`;
+        if (!isActive) return { ...own, capacityBytes: undefined, freeBytes: undefined, space: id, folder: id };
+        const reported = {
+          capacityBytes: isSpaceUnknown === true ? undefined : capacityBytes,
+          freeBytes: isSpaceUnknown === true ? undefined : availableBytes,
+          space: id,
+          folder: id,
+        };
+        if (path === undefined) return { ...own, ...reported };
+        if (type === "logical") return { ...own, ...reported, ...(await groupOf(world, host, path, signal)) };
+        return fileSystemTypes.has(type)
+          ? { ...own, ...reported, ...(await folderFigures(world, host, path, signal)) }
+          : { ...own, ...reported };
+      },
+    ),
   );
 }
 

@@ -10,6 +10,8 @@ export interface PoolDescription {
   readonly path?: string;
   readonly capacityBytes: number;
   readonly availableBytes: number;
+  /** The free space has wrapped around, as after a thin volume larger than it was created. Both figures are then 0. */
+  readonly isSpaceUnknown?: true;
 }
 
 export interface VolumeDescription {
@@ -23,12 +25,14 @@ export interface VolumeDescription {
 
 export function parseStoragePool(xml: string): PoolDescription {
   const pool = parseXml(xml);
+  const [capacityBytes, availableBytes] = [bytesOf(pool, "capacity"), bytesOf(pool, "available")];
   return {
     name: required(textOf(find(pool, "name")), "name of a <pool>"),
     type: required(attribute(pool, "type"), "type of a <pool>"),
     ...present("path", textOf(find(pool, "target", "path"))),
-    capacityBytes: bytesOf(pool, "capacity"),
-    availableBytes: bytesOf(pool, "available"),
+    ...(Number.isSafeInteger(capacityBytes) && Number.isSafeInteger(availableBytes)
+      ? { capacityBytes, availableBytes }
+      : { capacityBytes: 0, availableBytes: 0, isSpaceUnknown: true }),
   };
 }
 
@@ -52,6 +56,8 @@ export function imagePathsIn(document: string | XmlElement): readonly string[] {
   return [...paths.filter((path) => path !== undefined), ...elementsOf(element).flatMap(imagePathsIn)];
 }
 
-/** libvirt writes these sizes in bytes, without exception. */
-const bytesOf = (parent: XmlElement, name: string): number =>
-  integerOf(textOf(find(parent, name)), `The size in <${name}>`) ?? 0;
+/** libvirt writes these sizes in bytes, without exception. They have 64 bits, so the largest ones are rounded. */
+function bytesOf(parent: XmlElement, name: string): number {
+  const text = textOf(find(parent, name));
+  return /^\d{16,20}$/.test(text ?? "") ? Number(text) : (integerOf(text, `The size in <${name}>`) ?? 0);
+}

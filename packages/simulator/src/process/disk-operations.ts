@@ -9,6 +9,7 @@ import type {
   StorageRoom,
   VmDiskError,
   VmDisks,
+  WantedVolumes,
 } from "@trunkline/ports";
 import { DiskCopy, switchTo } from "../host/disk-copy.ts";
 import type { LiveDisk } from "../host/disk-copy.ts";
@@ -184,9 +185,11 @@ export const diskErrors = (): readonly VmDiskError[] => [];
 
 export function storagePools(
   { shared: { storage }, spec }: Host,
-  volumes: "none" | "refreshed" | undefined,
+  volumes: WantedVolumes | undefined,
 ): readonly StoragePoolReading[] {
-  const imagesIn = (name: string) => (volumes === "none" ? [] : storage.imagesIn(spec, name));
+  const isWanted = (name: string): boolean =>
+    typeof volumes === "object" ? volumes.of.some((one) => one === name || one === folderOf(name)) : volumes !== "none";
+  const imagesIn = (name: string) => (isWanted(name) ? storage.imagesIn(spec, name) : []);
   return poolsOf(spec).map((name) => ({
     name,
     type: spec.localPools?.includes(name) === true ? "dir" : "netfs",

@@ -36,6 +36,7 @@ import type {
   VmConsoleLine,
   VmDiskError,
   VmDisks,
+  WantedVolumes,
   VmImages,
   VmSnapshots,
   VmSurvey,
@@ -286,7 +287,7 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
     return await this.#ask({ name: "facts", doing: "report its free storage", signal }, (host) => roomFor(host, path));
   }
 
-  async storagePools(signal: AbortSignal, volumes?: "none" | "refreshed"): Promise<readonly StoragePoolReading[]> {
+  async storagePools(signal: AbortSignal, volumes?: WantedVolumes): Promise<readonly StoragePoolReading[]> {
     return await this.#ask({ name: "facts", doing: "list its storage pools", signal }, (host) =>
       storagePools(host, volumes),
     );
