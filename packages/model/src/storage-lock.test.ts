@@ -15,7 +15,8 @@ it.each<readonly [DiskBacking, string]>([
   [{ kind: "block", path: "/dev/mapper/web1" }, "none"],
   [{ kind: "volume", pool: "fast", volume: "web1" }, "unknown"],
   [network("iscsi"), "none"],
-  [network("rbd"), "unknown"],
+  [network("rbd"), "none"],
+  [network("gluster"), "unknown"],
   [{ kind: "empty" }, "not-needed"],
 ])("finds the lock of %o", (backing, lock) => {
   expect(storageLockOf({ backing, isReadOnly: false }).lock).toBe(lock);

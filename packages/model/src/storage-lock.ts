@@ -1,6 +1,6 @@
 /**
  * Whether the storage prevents two copies of a VM from writing to the same disk. Tested with two hosts, QEMU 7.2 and
- * libvirt 9.0: QEMU locks image files, also on NFS, but neither block devices nor iSCSI disks.
+ * libvirt 9.0: QEMU locks image files, also on NFS, but neither block devices nor iSCSI or RBD disks.
  */
 import type { VmDisk } from "./records/vm-details.ts";
 
@@ -27,6 +27,8 @@ export function storageLockOf({ backing, isReadOnly }: Pick<VmDisk, "backing" | 
         why: `the lock depends on the storage pool ${backing.pool}: files are locked, block devices are not`,
       };
     case "network":
+      if (backing.protocol === "rbd")
+        return { lock: "none", why: "Ceph's exclusive-lock passes between writers, so it does not stop a second one" };
       return backing.protocol === "iscsi"
         ? { lock: "none", why: "iSCSI disks that QEMU opens itself are not locked" }
         : { lock: "unknown", why: `it is unknown whether ${backing.protocol} locks the disk` };

@@ -111,7 +111,7 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
    * external snapshot, after which a VM writes to another image. Busy VMs can be missing.
    */
   activeImages(signal: AbortSignal): Promise<ReadonlyMap<VmId, readonly string[]>>;
-  /** Creates an empty, sparse image. Fails if the file exists. */
+  /** Creates an empty image, sparse except in a volume group. Fails if the file exists. */
   createVolume(volume: NewVolume, signal: AbortSignal): Promise<void>;
   /** Deletes a volume. Does nothing if it does not exist. The caller must ensure that the volume is not in use. */
   removeVolume(path: string, signal: AbortSignal): Promise<void>;
@@ -225,6 +225,8 @@ export interface VmImages {
 
 export interface NewVolume {
   readonly path: string;
+  /** Image whose owner and mode the new one gets, if possible. With `dynamic_ownership = 0`, libvirt does not set them. */
+  readonly ownedLike?: string | undefined;
   readonly format: string;
   readonly capacityBytes: number;
 }

@@ -14,7 +14,7 @@ export interface StoragePools {
   /** Returns the disks of all VMs, running or not. Sizes are null if they were not reported, and for VMs with network disks. */
   vmDisks(signal: AbortSignal): Promise<readonly VmDisks[]>;
   /**
-   * Returns the images of VMs and of their stored definitions, snapshots and checkpoints.
+   * Returns the images of VMs and of their stored definitions and snapshots.
    * @param fileNames omits descriptions that contain none of these names.
    */
   imageUsers(signal: AbortSignal, fileNames?: readonly string[]): Promise<readonly ImageUser[]>;

@@ -15,6 +15,7 @@ import type { Connection } from "@trunkline/libvirt";
 import { activeImages } from "./active-images.ts";
 import { guestSignsOf } from "./guest-signs.ts";
 import { SmallLibvirt, smallVm, uuidOf } from "./small-libvirt.fixture.ts";
+import { createVolume } from "./storage.ts";
 import { diskErrorsOf, imageUsersOf, storagePoolsOf, vmDisksOf } from "./storage-pools.ts";
 
 const never = new AbortController().signal;
@@ -165,4 +166,51 @@ it("reads the volumes only of the wanted pools", async () => {
     async (wanted) => (await storagePoolsOf(connection, { of: [wanted] }, never))[0]?.volumes.length,
   );
   expect(await Promise.all(counts)).toEqual([1, 1, 0]);
+});
+
+/** @returns the XML of each request to create the volume. The first `refusals` requests fail. */
+async function created(poolType: string, ownedLike?: string, refusals = 0): Promise<readonly string[]> {
+  const requests: string[] = [];
+  const permissions = "<permissions><mode>0640</mode><owner>107</owner><group>36</group><label>x</label></permissions>";
+  answering({
+    storagePoolLookupByTargetPath: () => encodeAnswer("storagePoolLookupByTargetPath", { pool }),
+    storagePoolGetXmlDesc: () =>
+      encodeAnswer("storagePoolGetXmlDesc", { xml: `<pool type='${poolType}'><name>images</name></pool>` }),
+    storageVolLookupByPath: () => encodeAnswer("storageVolLookupByPath", { volume }),
+    storageVolGetXmlDesc: () =>
+      encodeAnswer("storageVolGetXmlDesc", { xml: `<volume><target>${permissions}</target></volume>` }),
+    storageVolCreateXml: ({ xml }) =>
+      requests.push(xml.replaceAll(/>\s+</g, "><")) > refusals
+        ? encodeAnswer("storageVolCreateXml", { volume })
+        : { refuse: remoteErrorCode.operationInvalid },
+  });
+  await createVolume(connection, { path: "/vms/new", format: "raw", capacityBytes: 4_096, ownedLike }, never);
+  return requests;
+}
+
+it("a new logical volume has its full size", async () => {
+  expect(await created("logical")).toEqual([expect.stringContaining('<allocation unit="bytes">4096</allocation>')]);
+});
+
+it("a new image gets the owner and mode of the old one, unless the file system refuses them", async () => {
+  expect(await created("dir", "/vms/top.qcow2", 1)).toEqual([
+    expect.stringContaining("<permissions><mode>0640</mode><owner>107</owner><group>36</group></permissions>"),
+    expect.not.stringContaining("permissions"),
+  ]);
+});
+
+it("a checkpoint does not use the image that its old definition names", async () => {
+  answering({
+    connectListAllDomains: ({ flags }) => {
+      const domains = flags === listDomainsFlags.hasSnapshot ? [] : [dom];
+      return encodeAnswer("connectListAllDomains", { domains, ret: domains.length });
+    },
+    domainListAllCheckpoints: () =>
+      encodeAnswer("domainListAllCheckpoints", { checkpoints: [{ name: "backup", dom }], ret: 1 }),
+    domainCheckpointGetXmlDesc: () =>
+      encodeAnswer("domainCheckpointGetXmlDesc", {
+        xml: `<domaincheckpoint>${domain.replace("new", "old")}</domaincheckpoint>`,
+      }),
+  });
+  expect(await imageUsersOf(connection, ["old.qcow2"], never)).toEqual([]);
 });

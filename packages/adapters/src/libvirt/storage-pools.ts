@@ -200,40 +200,28 @@ async function countsOf(
   }
 }
 
+/** Ignores checkpoints. Their old definitions name images, but their bitmaps have moved on with the disks. */
 export async function imageUsersOf(
   connection: Connection,
   fileNames: readonly string[] | undefined,
   signal: AbortSignal,
 ): Promise<readonly ImageUser[]> {
-  const [vms, withSnapshots, withCheckpoints] = await Promise.all([
+  const [vms, withSnapshots] = await Promise.all([
     imagesInUse(connection, fileNames, signal),
     domainsWith(connection, listDomainsFlags.hasSnapshot, signal),
-    domainsWith(connection, listDomainsFlags.hasCheckpoint, signal),
   ]);
   const all = { needResults: 1, flags: 0 };
-  const listed = await Promise.all([
-    eachOf(withSnapshots, async (dom) => {
-      const answer = await ifPresent(
-        async () => await connection.call("domainListAllSnapshots", { dom, ...all }, { signal }),
-      );
-      return (answer?.snapshots ?? []).map((snapshot) => ({
-        name: `the snapshot ${snapshot.name} of ${dom.name}`,
-        vm: vmId(dom.uuid),
-        read: async () => await connection.call("domainSnapshotGetXmlDesc", { snapshot, flags: 0 }, { signal }),
-      }));
-    }),
-    eachOf(withCheckpoints, async (dom) => {
-      const answer = await ifPresent(
-        async () => await connection.call("domainListAllCheckpoints", { dom, ...all }, { signal }),
-      );
-      return (answer?.checkpoints ?? []).map((checkpoint) => ({
-        name: `the checkpoint ${checkpoint.name} of ${dom.name}`,
-        vm: vmId(dom.uuid),
-        read: async () => await connection.call("domainCheckpointGetXmlDesc", { checkpoint, flags: 0 }, { signal }),
-      }));
-    }),
-  ]);
-  const described = await eachOf(listed.flat(), async ({ name, vm, read }) => {
+  const listed = await eachOf(withSnapshots, async (dom) => {
+    const answer = await ifPresent(
+      async () => await connection.call("domainListAllSnapshots", { dom, ...all }, { signal }),
+    );
+    return (answer?.snapshots ?? []).map((snapshot) => ({
+      name: `the snapshot ${snapshot.name} of ${dom.name}`,
+      vm: vmId(dom.uuid),
+      read: async () => await connection.call("domainSnapshotGetXmlDesc", { snapshot, flags: 0 }, { signal }),
+    }));
+  });
+  const described = await eachOf(listed, async ({ name, vm, read }) => {
     const { xml } = await read();
     const images = mayName(xml, fileNames) ? imagePathsIn(xml).map((path) => ({ kind: "file", path }) as const) : [];
     return images.length === 0 ? [] : [{ name, vm, images }];

@@ -21,7 +21,7 @@ it("adds up the sizes of all backing images of a disk, without the disk itself",
 });
 
 it("creates images that use no space until the guest writes", () => {
-  const xml = volumeXml({ path: "/vms/a & b.qcow2", format: "qcow2", capacityBytes: 2 ** 31 });
+  const xml = volumeXml({ path: "/vms/a & b.qcow2", format: "qcow2", capacityBytes: 2 ** 31 }, "dir");
   for (const part of [
     "<name>a &amp; b.qcow2</name>",
     '<capacity unit="bytes">2147483648</capacity>',
@@ -30,5 +30,5 @@ it("creates images that use no space until the guest writes", () => {
     "<compat>1.1</compat>",
   ])
     expect(xml).toContain(part);
-  expect(volumeXml({ path: "/vms/a.raw", format: "raw", capacityBytes: 512 })).not.toContain("compat");
+  expect(volumeXml({ path: "/vms/a.raw", format: "raw", capacityBytes: 512 }, "dir")).not.toContain("compat");
 });

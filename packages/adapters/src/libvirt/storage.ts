@@ -3,14 +3,17 @@ import {
   buildXml,
   domByUuid,
   element,
+  find,
   numberParam,
+  parseStoragePool,
+  parseXml,
   remoteErrorCode,
   statsFlags,
   statsGroups,
   storagePoolState,
   stringParam,
 } from "@trunkline/libvirt";
-import type { Connection, ProcedureResult, TypedParam } from "@trunkline/libvirt";
+import type { Connection, ProcedureResult, TypedParam, XmlElement } from "@trunkline/libvirt";
 import type { VmId } from "@trunkline/model";
 import type { DiskSize, NewVolume, StorageRoom } from "@trunkline/ports";
 import { remoteCodeOf } from "./errors.ts";
@@ -80,18 +83,70 @@ export async function roomFor(
  */
 export async function createVolume(connection: Connection, volume: NewVolume, signal: AbortSignal): Promise<void> {
   const { pool } = await connection.call("storagePoolLookupByTargetPath", { path: dirname(volume.path) }, { signal });
-  await connection.call("storageVolCreateXml", { pool, xml: volumeXml(volume), flags: 0 }, { signal });
+  const { type } = parseStoragePool(
+    (await connection.call("storagePoolGetXmlDesc", { pool, flags: 0 }, { signal })).xml,
+  );
+  const create = async (permissions?: XmlElement): Promise<void> => {
+    const xml = volumeXml(volume, type, permissions);
+    await connection.call("storageVolCreateXml", { pool, xml, flags: 0 }, { signal });
+  };
+  const { ownedLike } = volume;
+  const permissions = ownedLike === undefined ? undefined : await permissionsOf(connection, ownedLike, signal);
+  try {
+    await create(permissions);
+  } catch (error) {
+    // Some file systems refuse another owner. libvirt has then removed the new file.
+    if (permissions === undefined || remoteCodeOf(error) === undefined) throw error;
+    await create();
+  }
 }
 
-export function volumeXml({ path, format, capacityBytes }: NewVolume): string {
+/** Returns the owner, group and mode of an image. Undefined if no storage pool contains it. */
+async function permissionsOf(
+  connection: Connection,
+  path: string,
+  signal: AbortSignal,
+): Promise<XmlElement | undefined> {
+  try {
+    const listed = await volumeAt(connection, path, signal);
+    if (listed === undefined) await roomFor(connection, path, signal);
+    const volume = listed ?? (await volumeAt(connection, path, signal));
+    if (volume === undefined) return undefined;
+    const { xml } = await connection.call("storageVolGetXmlDesc", { volume, flags: 0 }, { signal });
+    const old = find(parseXml(xml), "target", "permissions");
+    return (
+      old &&
+      element(
+        "permissions",
+        {},
+        ["mode", "owner", "group"].flatMap((name) => find(old, name) ?? []),
+      )
+    );
+  } catch (error) {
+    if (remoteCodeOf(error) === undefined) throw error;
+    return undefined;
+  }
+}
+
+export function volumeXml(
+  { path, format, capacityBytes }: NewVolume,
+  poolType: string,
+  permissions?: XmlElement,
+): string {
+  // A sparse logical volume is a snapshot of one extent that never grows (formatstorage, "allocation").
+  const allocatedBytes = poolType === "logical" ? capacityBytes : 0;
   // Only version 3 of qcow2 can mark clusters as zeros (qcow2_subcluster_zeroize in QEMU's block/qcow2-cluster.c).
   const compat = format === "qcow2" ? [element("compat", {}, ["1.1"])] : [];
   return buildXml(
     element("volume", {}, [
       element("name", {}, [basename(path)]),
       element("capacity", { unit: "bytes" }, [String(capacityBytes)]),
-      element("allocation", { unit: "bytes" }, ["0"]),
-      element("target", {}, [element("format", { type: format }), ...compat]),
+      element("allocation", { unit: "bytes" }, [String(allocatedBytes)]),
+      element("target", {}, [
+        element("format", { type: format }),
+        ...compat,
+        ...(permissions === undefined ? [] : [permissions]),
+      ]),
     ]),
   );
 }

@@ -55,7 +55,8 @@ export class DiskEffects {
     switch (effect.kind) {
       case "make-volume":
         return await this.#try("made", async () => {
-          await this.#host.createVolume({ ...plan.to, capacityBytes: plan.capacityBytes }, signal);
+          const ownedLike = plan.from.kind === "file" && plan.to.kind === "file" ? plan.from.path : undefined;
+          await this.#host.createVolume({ ...plan.to, capacityBytes: plan.capacityBytes, ownedLike }, signal);
         });
       case "start-copy":
         return await this.#try("copy-started", async () => {

@@ -5,6 +5,7 @@ import type { DiskMovePlan, DiskRoomForecast, VmId, VmObservation } from "@trunk
 import { noShell } from "@trunkline/ports";
 import type { Hypervisor, StoragePoolReading, World } from "@trunkline/ports";
 import { otherUsersOf } from "../facts/disk-users.ts";
+import { usableRoomFor } from "../facts/usable-room.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { isExistingDevice } from "./disk-move-plan.ts";
 import type { DiskMoveTarget } from "./disk-move-plan.ts";
@@ -70,7 +71,7 @@ async function roomIn(
     return { neededBytes: capacityBytes, fullBytes: capacityBytes, availableBytes: size.value, promisedBytes: 0 };
   }
   // Refreshes the pool, because other programs use it as well.
-  const current = to.kind === "file" ? await world.hypervisor(host).roomFor(to.path, signal) : undefined;
+  const current = to.kind === "file" ? await usableRoomFor(world, host, to.path, signal) : undefined;
   const freeBytes = current?.availableBytes ?? pool.availableBytes;
   const others = pool.volumes.filter(({ path }) => path !== from.path);
   return {

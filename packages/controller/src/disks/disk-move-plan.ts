@@ -1,9 +1,10 @@
 import { basename, dirname, extname, join } from "node:path";
 import { TrunklineError } from "@trunkline/model";
 import type { DiskFormat, DiskMovePlan, DiskPlace, VmObservation } from "@trunkline/model";
-import type { DiskImageRef, DiskJobs, Hypervisor, StoragePoolReading, World } from "@trunkline/ports";
+import type { DiskImageRef, DiskJobs, DiskSize, Hypervisor, StoragePoolReading, World } from "@trunkline/ports";
 import { identifyFiles } from "../facts/identify-files.ts";
 import { tryRead } from "../concurrency/try-read.ts";
+import { takesNewImages } from "./inspect-pools.ts";
 
 export interface DiskMoveBody {
   readonly vm: VmObservation;
@@ -49,7 +50,7 @@ export async function planDiskMove(
   const from = { ...live, pool: poolOf(pools, live.path)?.name ?? null };
   const wanted = format ?? (live.format === "raw" ? "raw" : "qcow2");
   const target = await placeFor(world, { vm, disk, to, format: wanted }, { from, pools }, signal);
-  const heldBytes = await heldBytesOf(host, live, size.allocatedBytes, signal);
+  const heldBytes = await heldBytesOf(host, live, size, signal);
   const ownBytes = Math.max(heldBytes, await mappedBytes(world, vm, live, size.capacityBytes, signal));
   const allocatedBytes = Math.min(size.capacityBytes, ownBytes + size.belowBytes);
   return {
@@ -59,14 +60,18 @@ export async function planDiskMove(
   };
 }
 
-/** libvirt reports the end of the last write as the allocation of a running VM's raw image, which may have holes. */
+/**
+ * libvirt reports the end of the last write as the allocation of a running VM's raw image. A file may have holes before
+ * that point, and a device or LUN has data after it.
+ */
 async function heldBytesOf(
   host: DiskHost,
   { kind, path, format }: DiskImageRef,
-  reportedBytes: number,
+  { allocatedBytes: reportedBytes, capacityBytes }: DiskSize,
   signal: AbortSignal,
 ): Promise<number> {
-  if (kind !== "file" || format !== "raw") return reportedBytes;
+  if (format !== "raw") return reportedBytes;
+  if (kind === "block" || !path.startsWith("/")) return capacityBytes;
   const room = await tryRead(host.roomFor(path, signal));
   return Math.min(reportedBytes, (room.known ? room.value?.file?.allocatedBytes : undefined) ?? reportedBytes);
 }
@@ -104,6 +109,12 @@ async function placeFor(
   signal: AbortSignal,
 ): Promise<DiskPlace> {
   const pool = pools.find(({ name, path }) => name === to || path === withoutSlash(to));
+  if (pool !== undefined && !takesNewImages(pool.type))
+    throw new TrunklineError(
+      "disk.no-place",
+      `disk moves into storage pools of the type ${pool.type}, such as ${pool.name} on ${vm.host}, are not supported`,
+      { hint: "Choose a pool with a folder, an LVM pool, or the path of an unused block device." },
+    );
   if (pool?.path !== undefined && pool.isActive) {
     const isVolumeGroup = pool.type === "logical";
     const taken = new Set(pool.volumes.map(({ name }) => name));
@@ -123,7 +134,7 @@ async function placeFor(
     if (seen?.place.kind === "device")
       return { pool: poolOf(pools, to)?.name ?? null, kind: "block", path: to, format };
   }
-  const names = pools.filter(({ isActive, path }) => isActive && path !== undefined).map(({ name }) => name);
+  const names = pools.filter(({ isActive, type }) => isActive && takesNewImages(type)).map(({ name }) => name);
   throw new TrunklineError(
     "disk.no-place",
     `${to} is neither a storage pool of ${vm.host} nor a block device there. Its pools: ${names.join(", ") || "none"}`,

@@ -2,6 +2,7 @@ import { reservedBytes } from "@trunkline/migration";
 import type { DiskMoveRequest, MoveFailure } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
+import { usableRoomFor } from "../facts/usable-room.ts";
 
 const limits = {
   pollMs: 5_000,
@@ -34,7 +35,7 @@ export class DiskRoomWatch {
       if (pool === undefined) return undefined;
       this.#reservedBytes = reservedBytes(pool.capacityBytes) * limits.reserveRatio;
     }
-    const room = await tryRead(hypervisor.roomFor(plan.to.path, signal));
+    const room = await tryRead(usableRoomFor(this.#world, host, plan.to.path, signal));
     if (!room.known || room.value === undefined || room.value.availableBytes >= this.#reservedBytes) return undefined;
     const free = (room.value.availableBytes / 2 ** 30).toFixed(1);
     const message = `the storage pool ${room.value.pool} has only ${free} GiB left, which its other disks need. The VM still uses its old disk`;

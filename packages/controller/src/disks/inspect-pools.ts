@@ -25,7 +25,7 @@ export async function poolsOn(world: World, host: HostName, signal: AbortSignal)
         if (!isActive) return { ...own, capacityBytes: undefined, freeBytes: undefined, space: id, folder: id };
         const reported = {
           capacityBytes: isSpaceUnknown === true ? undefined : capacityBytes,
-          freeBytes: isSpaceUnknown === true ? undefined : availableBytes,
+          freeBytes: isSpaceUnknown === true || lunTypes.has(type) ? undefined : availableBytes,
           space: id,
           folder: id,
         };
@@ -60,6 +60,12 @@ export async function sameFoldersOn(
 }
 
 const fileSystemTypes = new Set(["dir", "fs", "netfs", "vstorage"]);
+
+/** These pools list the LUNs of a storage system, and always report that nothing is free. */
+const lunTypes = new Set(["iscsi", "iscsi-direct", "scsi", "mpath"]);
+
+/** True for the types of pools in which a disk move can create its new image. */
+export const takesNewImages = (type: string): boolean => fileSystemTypes.has(type) || type === "logical";
 
 /** Reads the file system itself, because libvirt updates the figures of a pool only when the pool is refreshed. */
 async function folderFigures(

@@ -15,6 +15,7 @@ const pool = (name: string, freeBytes: number) =>
     name,
     hosts: [host],
     path: `/${name}`,
+    type: "dir",
     isActive: true,
     capacityBytes: 1_000,
     freeBytes,

@@ -8,6 +8,7 @@ import type { DiskRecords, World } from "@trunkline/ports";
 import { placeKey, planStorageBalance, planStorageDrain } from "@trunkline/scheduler";
 import type { PlannedDisk, SpaceThresholds, StorageDraft, StorageState } from "@trunkline/scheduler";
 import type { DiskMovePlane } from "../plane/disk-move-plane.ts";
+import { takesNewImages } from "./inspect-pools.ts";
 import type { StorageView } from "./storage-view.ts";
 import type { StorageSpec } from "../plane/storage-plane.ts";
 
@@ -154,7 +155,13 @@ function stateOf({ pools, disks }: StorageView, { snapshot, resting, leftovers }
   );
   return {
     spaces: [...spaces.values()],
-    pools: active.map(({ id, name, hosts, space }) => ({ id, name, hosts, space })),
+    pools: active.map(({ id, name, hosts, space, type }) => ({
+      id,
+      name,
+      hosts,
+      space,
+      takesDisks: takesNewImages(type),
+    })),
     disks: disks.flatMap((disk): readonly PlannedDisk[] => {
       const { vm, vmName, host, target, pool, heldBytes } = disk;
       if (pool === null) return [];

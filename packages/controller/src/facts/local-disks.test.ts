@@ -23,7 +23,10 @@ const world = {
   inventory: { hosts: [] },
   clock: { deadline: () => never },
   files: () => undefined,
-  storage: () => ({ fileSystemId: async () => known("65024") }),
+  storage: () => ({
+    fileSystemId: async () => known("65024"),
+    fileSystemSpace: async () => known({ freeBytes: Infinity }),
+  }),
   hypervisor: () => ({
     describeVm: async () => await Promise.resolve(describe("app1")),
     diskSizes: async (_vm: string, disks: readonly string[]) =>

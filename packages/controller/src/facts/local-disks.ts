@@ -3,6 +3,7 @@ import { known, unknown } from "@trunkline/migration";
 import type { ArrivingDisk, DiskRoom, LocalDisk, StorageFacts } from "@trunkline/migration";
 import type { HostName, MoveRequest, StorageCopy, VmDescription } from "@trunkline/model";
 import type { DiskSize, StorageRoom, World } from "@trunkline/ports";
+import { usableRoomFor } from "./usable-room.ts";
 import { otherUsersOf } from "./disk-users.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 
@@ -63,7 +64,7 @@ async function roomOn(
   signal: AbortSignal,
 ): Promise<(DiskRoom & Pick<StorageRoom, "file">) | undefined> {
   const [room, device] = await Promise.all([
-    world.hypervisor(host).roomFor(path, signal),
+    usableRoomFor(world, host, path, signal),
     world.storage(host)?.fileSystemId(dirname(path), signal),
   ]);
   return room === undefined

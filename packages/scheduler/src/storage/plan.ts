@@ -20,6 +20,8 @@ export interface StorageSpace {
 }
 
 export interface PlannedPool {
+  /** False if disks can only leave the pool. Default: true. */
+  readonly takesDisks?: boolean;
   readonly id: string;
   readonly name: string;
   readonly hosts: readonly HostName[];
@@ -169,7 +171,9 @@ class Rooms {
 
   #others({ host, pool }: PlannedDisk): readonly PlannedPool[] {
     const own = this.#pools.get(pool)?.space;
-    return this.#state.pools.filter(({ hosts, space }) => space !== own && hosts.includes(host));
+    return this.#state.pools.filter(
+      ({ hosts, space, takesDisks = true }) => takesDisks && space !== own && hosts.includes(host),
+    );
   }
 }
 

@@ -1,0 +1,54 @@
+/** Storage pools and disks that are not plain files in a folder. */
+import { known } from "@trunkline/migration";
+import { hostName } from "@trunkline/model";
+import type { VmObservation } from "@trunkline/model";
+import type { DiskImageRef, World } from "@trunkline/ports";
+import { expect, it } from "vitest";
+import { usableRoomFor } from "../facts/usable-room.ts";
+import { planDiskMove } from "./disk-move-plan.ts";
+import { poolsOn } from "./inspect-pools.ts";
+
+const never = new AbortController().signal;
+const host = hostName("h1");
+const file: DiskImageRef = { kind: "file", path: "/vms/web1.qcow2", format: "qcow2" };
+
+function worldWith(pool: object, live = file): World {
+  const common = { name: "new", path: "/dev/new", isActive: true, capacityBytes: 900, availableBytes: 0, volumes: [] };
+  const hypervisor = {
+    startDiskCopy: async () => undefined,
+    diskPlaces: async () => ({ live }),
+    diskSizes: async () => [{ target: "vda", capacityBytes: 64, allocatedBytes: 0, belowBytes: 0 }],
+    storagePools: async () => [{ ...common, ...pool }],
+    roomFor: async () => ({ pool: "new", availableBytes: 200, hasFile: false }),
+  };
+  const storage = { fileSystemSpace: async () => known({ capacityBytes: 900, freeBytes: 65 }) };
+  return { hypervisor: () => hypervisor, files: () => undefined, storage: () => storage } as unknown as World;
+}
+
+const planIn = async (world: World) =>
+  (await planDiskMove(world, { vm: { name: "web1", host } as VmObservation, disk: "vda", to: "new" }, never)).plan;
+
+it.each(["zfs", "disk", "iscsi", "scsi", "mpath", "rbd"])("a disk move into a %s pool is refused", async (type) => {
+  await expect(planIn(worldWith({ type }))).rejects.toMatchObject({
+    code: "disk.no-place",
+    message: expect.stringContaining("not supported"),
+  });
+});
+
+it.each<DiskImageRef>([
+  { kind: "file", path: "ip-192.0.2.1:3260-iscsi-iqn.2026-01.org.example:san-lun-1", format: "raw" },
+  { kind: "block", path: "/dev/vg/web1", format: "raw" },
+])("a copy of the raw device $path needs its full size", async (live) => {
+  expect((await planIn(worldWith({ type: "dir" }, live))).allocatedBytes).toBe(64);
+});
+
+it.each([{ type: "iscsi-direct" }, { type: "iscsi" }, { type: "mpath" }, { type: "rbd", isSpaceUnknown: true }])(
+  "the pool %o does not count as full",
+  async (pool) => {
+    expect(await poolsOn(worldWith(pool), host, never)).toMatchObject([{ freeBytes: undefined }]);
+  },
+);
+
+it("blocks that are reserved for root are no room for an image", async () => {
+  expect(await usableRoomFor(worldWith({}), host, "/vms/a", never)).toMatchObject({ availableBytes: 65 });
+});
