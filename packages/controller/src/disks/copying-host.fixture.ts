@@ -1,6 +1,6 @@
 /** Adds disk copies to simulated hosts, for one VM with the disk vda. Each call may fail as a test wants. */
 import { basename, dirname } from "node:path";
-import { known } from "@trunkline/migration";
+import { known, unknown } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 import type {
@@ -46,6 +46,7 @@ export class DiskScript {
   mappedShare = 0.25;
   /** libvirt reports that the VM is off, but its QEMU process runs. */
   isLost = false;
+  listsProcesses = true;
   onCall: (name: string) => void = () => undefined;
   readonly #clock: Clock;
   #copy: { readonly order: DiskCopyOrder; readonly begunMs: number } | undefined;
@@ -87,7 +88,9 @@ export class DiskScript {
   }
 
   #processesOf(inner: HostProcesses | undefined): HostProcesses | undefined {
-    return inner && { ...inner, qemuPid: async () => known(this.isLost ? 4711 : undefined) };
+    const qemuPid: HostProcesses["qemuPid"] = async () =>
+      this.listsProcesses ? known(this.isLost ? 4711 : undefined) : unknown("ps failed");
+    return inner && { ...inner, qemuPid };
   }
 
   #hostOf(inner: Hypervisor): Hypervisor {

@@ -201,7 +201,9 @@ export class DiskEffects {
     const { world, request } = this.#options;
     const { host, vm, vmName } = request;
     const pid = await world.processes(host)?.qemuPid(vm, this.#deadline());
-    if (pid?.known !== true || pid.value === undefined) return undefined;
+    if (pid?.known === false)
+      return `libvirt on ${host} reports that ${vmName} is off, but it is unknown whether its QEMU process still runs: ${pid.why}`;
+    if (pid?.value === undefined) return undefined;
     return `libvirt on ${host} reports that ${vmName} is off, but its QEMU process ${pid.value} still runs. Start the VM after this process has ended`;
   }
 

@@ -252,8 +252,12 @@ describe("a disk move", () => {
     });
   });
 
-  it("waits while libvirt has lost the VM, but QEMU still runs", async () => {
+  it.each([
+    [true, "its QEMU process 4711 still runs"],
+    [false, "it is unknown whether its QEMU process still runs: ps failed"],
+  ])("waits while libvirt has lost the VM, but QEMU may still run (ps works: %s)", async (listsProcesses, why) => {
     await inVirtualTime(async (controllers) => {
+      controllers.disk.listsProcesses = listsProcesses;
       const { service } = await controllers.begin();
       controllers.disk.onCall = (name) => {
         if (name === "switch") controllers.disk.isLost = true;
@@ -262,7 +266,7 @@ describe("a disk move", () => {
       await controllers.clock.sleep(20_000, never);
       expect((await service.diskMoves.find(request.id)).state).toMatchObject({
         phase: "unsettled",
-        why: expect.stringContaining("its QEMU process 4711 still runs") as string,
+        why: expect.stringContaining(why) as string,
       });
       await service.stop(AbortSignal.abort());
     });

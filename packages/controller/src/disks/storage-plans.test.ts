@@ -89,3 +89,8 @@ it("a pool is drained by disk moves, and disks that cannot move are named with t
     code: "storage.unknown",
   });
 });
+
+it("no plan moves a disk into a pool that cannot create its image", async () => {
+  const pools = [pool("images", 50), { ...pool("fast", 900), type: "zfs" }];
+  expect((await plans().of.plan({ kind: "balance" }, { ...view, pools }, never)).moves).toEqual([]);
+});

@@ -62,6 +62,19 @@ describe("other VMs that use a disk", () => {
     expect(found).toEqual({ vms: [{ name: "sql2", host: "h1" }], unasked: [], mayBeShared: false });
   });
 
+  it.each([
+    ["the disk", "", `stat: cannot statx '${path}': Stale file handle`, ["h1"]],
+    ["another image", `52:7 ${path}\n`, "stat: cannot statx '/links/q': Input/output error", ["h1"]],
+    ["a missing image", `52:7 ${path}\n`, "stat: cannot statx '/links/q': No such file or directory", []],
+    ["a missing disk", "52:8 /links/q\n", `stat: cannot statx '${path}': No such file or directory`, []],
+  ])("remain unknown after a failed stat, unless the file is missing: %s", async (_, stdout, stderr, unasked) => {
+    const refuses: DiskHost["refuses"] = (command) =>
+      command.includes("%d:%i %n") ? { status: 1, stdout, stderr } : undefined;
+    const images = [uses(other, "sql2", file("/links/q"))];
+    const found = await usersOf({ h1: { images, shell: { ...on("a", "ext4", "/dev/vda1"), refuses } } });
+    expect(found.unasked.map(({ host }) => host)).toEqual(unasked);
+  });
+
   it("are found on other hosts that share the file, but not on hosts with a local file of the same name", async () => {
     const images = [uses(other, "sql2", file(path))];
     const own = new Map([["quorum.raw", { inode: 9, content: "" }]]);

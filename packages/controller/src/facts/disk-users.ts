@@ -62,11 +62,14 @@ async function usersOnHost(world: World, { id, host, path, ask }: Question, sign
   const uses = asked.value
     .filter(({ vm }) => id === undefined || vm !== id)
     .map((one) => ({ ...one, paths: pathsOf(one) }));
-  const others = [...new Set(uses.flatMap(({ paths }) => paths))].filter((other) => other !== path);
-  const aliases = others.length === 0 ? undefined : await world.files(host)?.aliases(path, others, signal);
+  const others = [...new Set(uses.flatMap(({ paths }) => paths))].filter((one) => one !== path && one.startsWith("/"));
+  const mayHaveAliases = others.length > 0 && path.startsWith("/");
+  const aliases = mayHaveAliases ? await world.files(host)?.aliases(path, others, signal) : undefined;
   const same = new Set([path, ...(aliases?.known === true ? aliases.value : [])]);
   const users = uses.filter(({ paths }) => paths.some((one) => same.has(one)));
-  return { vms: users.map(({ name }) => ({ name, host })), unasked: [] };
+  const unasked =
+    aliases?.known === false ? [{ host, why: `could not compare the paths of images: ${aliases.why}` }] : [];
+  return { vms: users.map(({ name }) => ({ name, host })), unasked };
 }
 
 async function usersElsewhere(

@@ -31,7 +31,12 @@ async function copyImage(
   if (world.copyImage === undefined) throw new TrunklineError("host.failed", `${source} cannot send ${path}`);
   await world.copyImage(source, target, path, signal);
   // libvirt does not flush the copy.
-  await world.files(target)?.flush(path, signal);
+  const flushed = await world.files(target)?.flush(path, signal);
+  if (flushed?.known === false)
+    throw new TrunklineError(
+      "host.failed",
+      `${target} could not write the copy of ${path} to its storage: ${flushed.why}`,
+    );
 }
 
 /** @throws host.failed if the VM is not off. */

@@ -11,7 +11,7 @@ export interface MarkerReading {
 export interface HostFiles {
   /** Returns one observation for each path, and follows symbolic links. Never rejects: the place is then `unseen`. */
   identify(paths: readonly string[], signal: AbortSignal): Promise<readonly ImageObservation[]>;
-  /** Returns the candidates that lead to the same inode as `path`. */
+  /** Returns the candidates that lead to the same inode as `path`. A missing file has no aliases. */
   aliases(path: string, candidates: readonly string[], signal: AbortSignal): Promise<Known<readonly string[]>>;
   /** Returns undefined if the test fails. */
   isSymlink(path: string, signal: AbortSignal): Promise<boolean | undefined>;
@@ -41,7 +41,7 @@ export interface HostFiles {
   /** Returns the share of the disk that a qcow2 image maps, with or without data: 0 to 1. */
   mappedShare(path: string, signal: AbortSignal): Promise<Known<number>>;
   /** Writes the cached data of a file to its storage. */
-  flush(path: string, signal: AbortSignal): Promise<void>;
+  flush(path: string, signal: AbortSignal): Promise<Known<true>>;
   /** Writes libvirt's folder of VM definitions to disk. Gives up soon, because a paused guest waits for it. */
   flushDefinitions(signal: AbortSignal): Promise<Known<true>>;
   /**

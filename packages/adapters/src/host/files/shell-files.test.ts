@@ -25,3 +25,12 @@ it("the mapped share of a qcow2 image comes from its clusters", async () => {
   expect(await shellFiles(answering({ stdout })).mappedShare("/vms/web1.qcow2", never)).toEqual(known(0.25));
   expect(await shellFiles(answering({ status: 1 })).mappedShare("/vms/a", never)).toMatchObject({ known: false });
 });
+
+it("a failed sync is reported, and a user without access to the file flushes all file systems", async () => {
+  const failing = answering({ status: 1, stderr: "sync: error syncing '/vms/a': Input/output error" });
+  expect(await shellFiles(failing).flush("/vms/a", never)).toMatchObject({ known: false });
+  const denied = answering({ status: 1, stderr: "sync: error opening '/vms/a': Permission denied" });
+  const run: HostShell["run"] = async (command, options) =>
+    await (command.includes("/vms/a") ? denied : answering({})).run(command, options);
+  expect(await shellFiles({ run }).flush("/vms/a", never)).toEqual(known(true));
+});

@@ -3,9 +3,18 @@ import type { Known } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { HostFiles } from "@trunkline/ports";
-import { errorOutputOf, knownOr, lastLine, neverRan, runsCommands, unknownOnError } from "../../shell/commands.ts";
+import {
+  errorOutputOf,
+  isAbsent,
+  knownOr,
+  lastLine,
+  linesIn,
+  neverRan,
+  runsCommands,
+  unknownOnError,
+} from "../../shell/commands.ts";
 import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
-import { runAllowed } from "../../shell/privileges.ts";
+import { isDenied, runAllowed } from "../../shell/privileges.ts";
 import { cephImages } from "./ceph-image.ts";
 import { identifyFiles } from "./identify-files.ts";
 import { shellMarkers } from "./markers.ts";
@@ -34,10 +43,16 @@ export function shellFiles(shell: HostShell): HostFiles {
     ...shellMarkers(shell),
     identify: async (paths, signal) => await identifyFiles(shell, paths, signal),
     aliases: async (path, candidates, signal) =>
-      await ask(["stat", "-L", "-c", "%d:%i %n", path, ...candidates], signal, ({ stdout }) => {
-        const inodes = inodesIn(stdout);
+      await unknownOnError<readonly string[]>(async () => {
+        const answer = await runAllowed(shell, ["stat", "-L", "-c", "%d:%i %n", path, ...candidates], signal);
+        const errors = linesIn(answer.stderr).filter((line) => line.startsWith("stat: "));
+        // A missing file is no alias. Any other error leaves the question open.
+        const error = errors.find((line) => !isAbsent(line));
+        if (answer.status !== 0 && (error !== undefined || errors.length === 0 || neverRan.includes(answer.status)))
+          return unknown(error ?? errorOutputOf(answer));
+        const inodes = inodesIn(answer.stdout);
         const own = inodes.get(path);
-        return own === undefined ? undefined : candidates.filter((other) => inodes.get(other) === own);
+        return known(own === undefined ? [] : candidates.filter((other) => inodes.get(other) === own));
       }),
     isSymlink: async (path, signal) => {
       const { status } = await shell.run(["test", "-L", path], { timeoutMs: sharedLimits.shellMs, signal });
@@ -64,9 +79,15 @@ export function shellFiles(shell: HostShell): HostFiles {
       }),
     mappedShare: async (path, signal) =>
       await ask(["qemu-img", "check", "-U", "--output=json", path], signal, ({ stdout }) => mappedShareIn(stdout)),
-    flush: async (path, signal) => {
-      await runAllowed(shell, ["sync", path], signal, limits.flushImageMs);
-    },
+    flush: async (path, signal) =>
+      await unknownOnError<true>(async () => {
+        const own = await runAllowed(shell, ["sync", path], signal, limits.flushImageMs);
+        // A user who may not open the file may still flush all file systems.
+        const answer = isDenied(own.stderr)
+          ? await shell.run(["sync"], { timeoutMs: limits.flushImageMs, signal })
+          : own;
+        return answer.status === 0 ? known(true) : unknown(errorOutputOf(answer));
+      }),
     flushDefinitions: async (signal) =>
       await ask<true>(
         ["sync", "/etc/libvirt/qemu"],

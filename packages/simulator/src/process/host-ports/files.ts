@@ -24,8 +24,7 @@ export const simulatedFiles = (line: HostLine): HostFiles => ({
   aliases: async (path, candidates, signal) =>
     await line.ask(signal, (host) => {
       const image = imageAt(host, path);
-      if (image === undefined) return unknown(missing(path));
-      return known(candidates.filter((other) => imageAt(host, other) === image));
+      return known(image === undefined ? [] : candidates.filter((other) => imageAt(host, other) === image));
     }),
   isSymlink: async (_path, signal) => {
     await line.reach(signal);
@@ -45,9 +44,7 @@ export const simulatedFiles = (line: HostLine): HostFiles => ({
       return image === undefined ? unknown(missing(path)) : known(host.shared.disks.isOpen(image));
     }),
   mappedShare: async (_path, signal) => await line.lacks("preallocated images", signal),
-  flush: async (_path, signal) => {
-    await line.reach(signal);
-  },
+  flush: async (_path, signal) => await line.ask<true>(signal, () => known(true)),
   flushDefinitions: async (signal) =>
     await line.ask<true>(signal, (host) => {
       host.syncDefinitions();
