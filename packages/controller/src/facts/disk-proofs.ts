@@ -12,7 +12,7 @@ export async function tryDisk(
   disk: VmDisk,
   signal: AbortSignal,
 ): Promise<DiskProof> {
-  const isWritten = disk.device === "disk" && !disk.isReadOnly;
+  const isWritten = disk.device !== "cdrom" && !disk.isReadOnly;
   const layers = [disk.backing, ...(disk.backingChain ?? [])];
   const [opened, ...proofs] = await Promise.all([
     openedBy(target, disk, signal),

@@ -118,7 +118,7 @@ function atStart({ vm, target, disks }: MoveFacts, check: CheckResult): CheckRes
   // If only the access to the right disk is untested, the start fails without harm.
   const layers = disks.find((proof) => proof.target === disk?.target)?.layers ?? [];
   if (layers.length > 0 && layers.every(({ found }) => found.kind !== "unknown")) return check;
-  const isWritten = disk?.device === "disk" && !disk.isReadOnly;
+  const isWritten = (disk?.device === "disk" || disk?.device === "lun") && !disk.isReadOnly;
   return isWritten ? { ...check, severity: "block" } : check;
 }
 

@@ -43,7 +43,7 @@ function verdictOn(
       severity: "warn",
       message: `${target} does not have ${what}. The VM does not need it (startupPolicy='${policy}'): libvirt leaves the drive ${disk.target} empty there`,
     };
-  const isWritten = disk.device === "disk" && !disk.isReadOnly;
+  const isWritten = disk.device !== "cdrom" && !disk.isReadOnly;
   // The physical disks below a DRBD device differ on its hosts.
   if (backing.kind === "block" && isWritten && backing.path.startsWith("/dev/drbd") && found.kind !== "absent")
     return {
