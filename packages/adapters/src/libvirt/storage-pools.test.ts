@@ -112,11 +112,14 @@ it("finds snapshots that name an image which the VM does not use any more", asyn
   expect(found[0]?.images).toEqual([{ kind: "file", path: "/vms/old.qcow2" }]);
 });
 
-function answering(changes: typeof host.changes): void {
-  const before = host.changes;
+/** Replaces the connection for one test, because the host chooses its answers when a client connects. */
+async function answering(changes: typeof host.changes): Promise<void> {
+  const [usual, before] = [connection, host.changes];
   host.changes = { ...before, ...changes };
-  onTestFinished(() => {
-    host.changes = before;
+  connection = await connect(host.host.uri);
+  onTestFinished(async () => {
+    await connection.close();
+    [connection, host.changes] = [usual, before];
   });
 }
 
@@ -126,7 +129,7 @@ it.each([
 ])("asks for no block statistics of a VM whose %s disk is outside the file system", async (type, source) => {
   const groups: number[] = [];
   const remote = `<disk type='${type}' device='disk'>${source}<target dev='vdb'/></disk>`;
-  answering({
+  await answering({
     domainGetXmlDesc: () => encodeAnswer("domainGetXmlDesc", { xml: domain.replace(disk, disk + remote) }),
     connectGetAllDomainStats: ({ stats }) => {
       groups.push(stats);
@@ -148,7 +151,7 @@ it("a Ceph pool with a wrong key and impossible figures affects only itself", as
   const xml = `<pool type='rbd'><name>ceph</name>${sizes}</pool>`;
   const dir = "<pool type='dir'><name>images</name><target><path>/vms</path></target></pool>";
   const refusal = { refuse: remoteErrorCode.operationInvalid };
-  answering({
+  await answering({
     connectListAllStoragePools: () =>
       encodeAnswer("connectListAllStoragePools", { pools: [pool, { ...pool, name: "ceph" }], ret: 2 }),
     storagePoolGetXmlDesc: (args) =>
@@ -172,7 +175,7 @@ it("reads the volumes only of the wanted pools", async () => {
 async function created(poolType: string, ownedLike?: string, refusals = 0): Promise<readonly string[]> {
   const requests: string[] = [];
   const permissions = "<permissions><mode>0640</mode><owner>107</owner><group>36</group><label>x</label></permissions>";
-  answering({
+  await answering({
     storagePoolLookupByTargetPath: () => encodeAnswer("storagePoolLookupByTargetPath", { pool }),
     storagePoolGetXmlDesc: () =>
       encodeAnswer("storagePoolGetXmlDesc", { xml: `<pool type='${poolType}'><name>images</name></pool>` }),
@@ -200,7 +203,7 @@ it("a new image gets the owner and mode of the old one, unless the file system r
 });
 
 it("a checkpoint does not use the image that its old definition names", async () => {
-  answering({
+  await answering({
     connectListAllDomains: ({ flags }) => {
       const domains = flags === listDomainsFlags.hasSnapshot ? [] : [dom];
       return encodeAnswer("connectListAllDomains", { domains, ret: domains.length });

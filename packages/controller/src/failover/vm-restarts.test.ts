@@ -284,9 +284,9 @@ it.each([
     for (const host of cluster.hosts)
       host.startHangsMs = () => ((broken ??= host.name) === host.name ? hangsMs : undefined);
     cluster.turnOff("h1");
-    await clock.sleep(120_000, never);
+    await clock.sleep(85_000, never);
     expect(failover.status().vms).toMatchObject([{ phase: "starting", target: broken }]);
-    await clock.sleep(180_000, never);
+    await clock.sleep(215_000, never);
     expect(cluster.runningOn("web1")).toEqual([broken === "h2" ? "h3" : "h2"]);
   });
   expect(phases).toEqual(["lost", "starting", "lost", "starting", "running"]);
