@@ -43,7 +43,7 @@ export async function planDiskMove(
   if (places === undefined) throw await unknownDisk(host, vm, disk, signal);
   const { live, stored } = places;
   if (live === undefined) throw new TrunklineError("vm.not-running", `${vm.name} is not running`);
-  const sizes = await host.diskSizes(vm.id, [disk], signal).catch(() => undefined);
+  const sizes = await host.diskSizes(vm.id, [disk], signal);
   const size = sizes?.find(({ target }) => target === disk);
   if (size === undefined)
     throw new TrunklineError("host.failed", `${vm.host} did not report the size of ${disk} of ${vm.name}`);

@@ -1,6 +1,6 @@
 /** Storage pools and disks that are not plain files in a folder. */
 import { known } from "@trunkline/migration";
-import { hostName } from "@trunkline/model";
+import { TrunklineError, hostName } from "@trunkline/model";
 import type { VmObservation } from "@trunkline/model";
 import type { DiskImageRef, World } from "@trunkline/ports";
 import { expect, it } from "vitest";
@@ -51,4 +51,11 @@ it.each([{ type: "iscsi-direct" }, { type: "iscsi" }, { type: "mpath" }, { type:
 
 it("blocks that are reserved for root are no room for an image", async () => {
   expect(await usableRoomFor(worldWith({}), host, "/vms/a", never)).toMatchObject({ availableBytes: 65 });
+});
+
+it("a host that stops answering while a disk move is planned is reported as unreachable", async () => {
+  const world = worldWith({ type: "dir" });
+  const diskSizes = async () => await Promise.reject(new TrunklineError("host.unreachable", "no answer"));
+  Object.assign(world.hypervisor(host), { diskSizes });
+  await expect(planIn(world)).rejects.toMatchObject({ code: "host.unreachable" });
 });
