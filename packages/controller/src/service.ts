@@ -211,6 +211,7 @@ export class Service implements ControlPlane {
       ...withManaged,
       requestDiskMove: async (...words) => await this.diskMoves.request(...words),
       diskMoveOf: (vm) => diskQueue.ofVm(vm),
+      removeLeftover: async (...words) => await this.storage.removeLeftover(...words),
       isReleasedByUpdate: (host) => this.updates.hasReleased(host),
       power: async (...words) => await this.vms.power(...words),
     });

@@ -250,11 +250,11 @@ describe.skipIf(!isRoot)("the command", () => {
     expect(await migrate("vm1", target, "--dry-run")).toMatchObject({ exitCode: 0, json: { outcome: "ready" } });
   });
 
-  test("reports the compatibility of a CPU as unknown if its definition names no model", async () => {
+  test("accepts a CPU whose definition names no model, because both hosts have the same CPU", async () => {
     await startForCase({ name: "tiny", cpu: '<cpu mode="maximum"/>' });
     const { target } = await placesOf(lab, "tiny");
     const report = reportOf(await migrate("tiny", target, "--dry-run"));
-    expect(report.checks.find((check) => check.rule === "cpu-compatible")?.severity).toBe("unknown");
+    expect(report.checks.find((check) => check.rule === "cpu-compatible")?.severity).toBe("pass");
   });
 
   test("compares the CPU features that the guest really has, not those in its definition", async () => {

@@ -1,5 +1,6 @@
 export { acceptBlocks, canBeAccepted } from "./checks/accepted.ts";
 export { checkMove, checkStart, checkStopAndStart, checkStoppedMove } from "./checks/checks.ts";
+export { openEndedCpuModes } from "./checks/compute.ts";
 export { diskCopiesOf } from "./checks/disk-copy.ts";
 export { otherManager, otherManagerText, vmManagers } from "./checks/ownership.ts";
 export { needsSynchronousWrites } from "./checks/distance.ts";
@@ -11,6 +12,7 @@ export { attachmentsOf, nicUplinks } from "./checks/nic-uplinks.ts";
 export type * from "./checks/nic-uplinks.ts";
 export * from "./checks/storage-facts.ts";
 export { lostSnapshots } from "./checks/snapshots.ts";
+export { restartLosses } from "./checks/next-start.ts";
 export { olderQemu } from "./checks/version-checks.ts";
 export { firstWith } from "./checks/version-rules.ts";
 export * from "./disk-move/checks.ts";

@@ -1,6 +1,7 @@
 import type { ImageObservation } from "./disk-identity.ts";
 import type { HostName, VmId } from "./ids.ts";
 import type { DiskBacking, KeptDefinition } from "./records/vm-details.ts";
+import type { VmSnapshot } from "./vm-snapshot.ts";
 import type { VmDescription } from "./vm.ts";
 
 export interface BackedUpVm extends KeptDefinition {
@@ -8,6 +9,10 @@ export interface BackedUpVm extends KeptDefinition {
   readonly description?: VmDescription;
   /** Identity of the VM's disks. Absent in records of earlier releases, so the disks are not verified. */
   readonly disks?: readonly BackedUpDisk[];
+  /** Descriptions of the VM's snapshots, parents first. Absent: none. */
+  readonly snapshots?: readonly VmSnapshot[];
+  /** Parts of the VM that a start from this definition lacks, each as a sentence. Absent: none. */
+  readonly lostInRestart?: readonly string[];
 }
 
 export interface BackedUpDisk {

@@ -1,5 +1,6 @@
 import type { HostName, MoveId, VmId } from "./ids.ts";
 import type { VmCheckpoint } from "./records/move.ts";
+import type { DiskBacking } from "./records/vm-details.ts";
 
 export interface VmSnapshot {
   readonly name: string;
@@ -9,6 +10,8 @@ export interface VmSnapshot {
   readonly isExternal: boolean;
   /** Targets of the disks that the snapshot covers. */
   readonly disks: readonly string[];
+  /** Targets of the disks that the snapshot leaves out. A revert attaches the images that they had then. Absent: none. */
+  readonly otherDisks?: readonly string[];
   /** Files of an external snapshot: images and saved memory. */
   readonly files: readonly string[];
   /** libvirt's record of the snapshot, with masked passwords. */
@@ -27,4 +30,12 @@ export interface CarriedDescriptions {
   /** Names of snapshots whose data is only on the source. */
   readonly onSourceOnly: readonly string[];
   readonly checkpoints: readonly VmCheckpoint[];
+}
+
+/** What a disk image records itself. libvirt reports backing images only for running VMs, and only its own snapshots. */
+export interface ImageContents {
+  /** Nearest first. */
+  readonly backingChain: readonly DiskBacking[];
+  /** Names of the snapshots inside the image, without those of its backing images. */
+  readonly snapshots: readonly string[];
 }

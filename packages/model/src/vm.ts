@@ -29,6 +29,17 @@ export type DomainState =
     }
   | { readonly kind: "unreachable"; readonly why: string };
 
+/** Whether a QEMU process has the VM's memory and disks. Only the guest of a `running` VM executes. */
+const occupiesHost: Readonly<Record<PowerState, boolean>> = {
+  running: true,
+  paused: true,
+  crashed: true,
+  shutoff: false,
+  other: false,
+};
+
+export const holdsMemory = ({ power }: { readonly power: PowerState }): boolean => occupiesHost[power];
+
 /** Memory of the VM that is not in huge pages. */
 export const ordinaryMemoryMiB = ({ hasHugePages, memoryMiB }: Pick<VmSummary, "hasHugePages" | "memoryMiB">): number =>
   hasHugePages === true ? 0 : memoryMiB;

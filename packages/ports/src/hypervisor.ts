@@ -139,7 +139,7 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
    * there is no post-copy migration.
    */
   pausePostCopy(vm: VmId, signal: AbortSignal): Promise<void>;
-  /** Resumes a VM that a migration left paused. */
+  /** Resumes a paused VM, or wakes a sleeping guest. */
   resume(vm: VmId, signal: AbortSignal): Promise<void>;
   /** Stops this host's copy of the VM without asking the guest. */
   destroy(vm: VmId, signal: AbortSignal): Promise<void>;
@@ -196,6 +196,8 @@ export interface StoredDefinition {
 export interface EmulatorOffer {
   readonly machines: readonly string[];
   readonly accelerators: readonly string[];
+  /** Equal for hosts whose CPUs have the same model, microcode and features. Absent: unknown. */
+  readonly hostCpu?: string;
 }
 
 export interface DiskSize {

@@ -17,7 +17,7 @@ export { firstPlaceOf } from "./evacuation/first-place.ts";
 export type { BulkPace } from "./batch/bulk-duration.ts";
 export { otherRunningCopy, startPlaceOf } from "./evacuation/start-place.ts";
 export type { StartAnswer, StartQuestion } from "./evacuation/start-place.ts";
-export { holdsMemory, withoutRoom } from "./evacuation/arrival.ts";
+export { withoutRoom } from "./evacuation/arrival.ts";
 export type { Arrival, MoveEnd } from "./evacuation/arrival.ts";
 export type { Candidate, Candidates } from "./evacuation/candidates.ts";
 export { KnownVerdicts } from "./evacuation/known-verdicts.ts";

@@ -1,5 +1,5 @@
 import { remoteErrorCode } from "@trunkline/libvirt";
-import type { Connection } from "@trunkline/libvirt";
+import type { Connection, HostCapabilities } from "@trunkline/libvirt";
 import type { CpuComparison } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { VmDescription } from "@trunkline/model";
@@ -27,6 +27,13 @@ export async function compareCpu(
     if (remoteCodeOf(error) !== remoteErrorCode.cpuIncompatible) throw error;
     return { verdict: "incompatible", why: messageOf(error) };
   }
+}
+
+/** Leaves out the number of cores, the caches and the clock, which a guest does not inherit from its host. */
+export function hostCpuOf({ arch, cpuModel, cpuVendor, cpuXml, features }: HostCapabilities): string | undefined {
+  if (cpuModel === undefined) return undefined;
+  const revision = cpuXml.match(/<(?:signature|microcode) [^>]*>/g) ?? [];
+  return [arch, cpuVendor, cpuModel, ...revision, ...features.toSorted()].join(" ");
 }
 
 /** VIR_CONNECT_COMPARE_CPU_FAIL_INCOMPATIBLE: return an error with the missing features. */

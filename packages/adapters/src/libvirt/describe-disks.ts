@@ -10,6 +10,7 @@ export function diskOf(disk: DomainDisk): VmDisk {
     format: disk.format ?? "raw",
     isReadOnly: disk.readonly,
     ...(disk.shareable ? { isShareable: true } : {}),
+    ...(disk.isEncrypted === true ? { isEncrypted: true } : {}),
   };
 }
 

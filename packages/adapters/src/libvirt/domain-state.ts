@@ -1,26 +1,31 @@
 import { domainState, jobOperation, jobType, pausedReason, runningReason } from "@trunkline/libvirt";
 import type { JobKind, PowerReason, PowerState } from "@trunkline/model";
 
-export function powerOf(state: number): PowerState {
-  switch (state) {
-    case domainState.running:
-    case domainState.blocked:
-      return "running";
-    case domainState.paused:
-      return "paused";
-    case domainState.shutoff:
-      return "shutoff";
-    case domainState.crashed:
-      return "crashed";
-    default:
-      return "other";
-  }
-}
+/** Every state of libvirt (virDomainState). `holdsMemory` in the model says which of the results occupy a host. */
+const powers: Readonly<Record<keyof typeof domainState, PowerState>> = {
+  noState: "other",
+  running: "running",
+  blocked: "running",
+  paused: "paused",
+  // The guest is shutting down, and QEMU has not ended yet.
+  shutdown: "running",
+  shutoff: "shutoff",
+  // QEMU keeps the memory of the crashed guest (on_crash=preserve). Otherwise the state is shutoff.
+  crashed: "crashed",
+  // The guest has suspended itself to memory (ACPI S3).
+  pmsuspended: "paused",
+};
+
+const powersByNumber: ReadonlyMap<number | undefined, PowerState> = new Map(
+  Object.entries(powers).map(([name, power]) => [new Map(Object.entries(domainState)).get(name), power]),
+);
+
+export const powerOf = (state: number): PowerState => powersByNumber.get(state) ?? "other";
 
 export function reasonOf(state: number, reason: number): PowerReason {
   if (state === domainState.running) return runningReasons.get(reason) ?? "other";
   if (state === domainState.paused) return pausedReasons.get(reason) ?? "other";
-  return "other";
+  return state === domainState.pmsuspended ? "sleeping" : "other";
 }
 
 export function jobOf(type: number, operation: number | undefined): JobKind {

@@ -61,8 +61,9 @@ import type {
 } from "@trunkline/ports";
 import type { SshConnections } from "../ssh/ssh-connections.ts";
 import { systemClock } from "../system/system-clock.ts";
+import { withoutAutomaticPorts } from "./automatic-ports.ts";
 import { checkpointsOf, countCheckpoints, restoreCheckpoint } from "./checkpoints.ts";
-import { compareCpu } from "./compare-cpu.ts";
+import { compareCpu, hostCpuOf } from "./compare-cpu.ts";
 import { ConnectionHolder } from "./connection-holder.ts";
 import { openConsole } from "./consoles.ts";
 import type { ConsoleHost } from "./consoles.ts";
@@ -97,6 +98,7 @@ import { activeImages } from "./active-images.ts";
 import { createVolume, diskSizes, removeVolume, roomFor } from "./storage.ts";
 import { forgetSnapshots, restoreSnapshot, snapshotsOf } from "./snapshots.ts";
 import { diskErrorsOf, imageUsersOf, storagePoolsOf, vmDisksOf } from "./storage-pools.ts";
+import { resumeVm } from "./resume-vm.ts";
 import { startVm } from "./start-timeout.ts";
 import { storedDefinitionOf } from "./stored-definition.ts";
 import { Surveyor } from "./survey.ts";
@@ -186,7 +188,8 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     const document = parseXml(xml.xml);
     const domain = parseDomain(document);
     const args = { dom, needResults: 0, flags: 0 };
-    const [snapshots, checkpointCount, stats, ramBlockBytes] = await Promise.all([
+    const [references, snapshots, checkpointCount, stats, ramBlockBytes] = await Promise.all([
+      this.#on(doing, signal, async (line) => await withoutAutomaticPorts(line, dom, readReferences(document), signal)),
       this.#ask(doing, "domainListAllSnapshots", args, signal),
       this.#on(doing, signal, async (line) => await countCheckpoints(line, vm, signal)),
       this.#ask(doing, "connectGetAllDomainStats", { doms: [dom], stats: statsGroups.balloon, flags: 0 }, signal),
@@ -196,7 +199,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     const assignedBytes = domain.memoryMiB * 1024 * 1024;
     // The resident size leaves out huge pages.
     const residentBytes = rssKiB === undefined ? undefined : domain.hasHugePages ? assignedBytes : rssKiB * 1024;
-    return describe(domain, readReferences(document), {
+    return describe(domain, references, {
       snapshotCount: snapshots.ret,
       ...(checkpointCount > 0 ? { hasCheckpoints: true } : {}),
       job,
@@ -229,8 +232,10 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
 
   async offers(arch: string, signal: AbortSignal): Promise<EmulatorOffer> {
     const { xml } = await this.#ask("list its emulators", "connectGetCapabilities", undefined, signal);
-    const guests = parseCapabilities(xml).guests.filter((guest) => guest.arch === arch);
+    const capabilities = parseCapabilities(xml);
+    const guests = capabilities.guests.filter((guest) => guest.arch === arch);
     return {
+      ...(guests.length === 0 ? {} : { hostCpu: hostCpuOf(capabilities) }),
       machines: guests.flatMap((guest) =>
         guest.machines.flatMap(({ name, canonical }) => (canonical === undefined ? [name] : [name, canonical])),
       ),
@@ -528,7 +533,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   }
 
   async resume(vm: VmId, signal: AbortSignal): Promise<void> {
-    await this.#ask("resume the VM", "domainResume", { dom: domByUuid(vm) }, signal);
+    await this.#on("resume the VM", signal, async (connection) => await resumeVm(connection, vm, signal));
   }
 
   async destroy(vm: VmId, signal: AbortSignal): Promise<void> {

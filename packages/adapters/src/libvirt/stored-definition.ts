@@ -1,6 +1,6 @@
 /** Reads the definition for the VM's next start, which `virsh … --config` changes. */
 import { domByUuid, domainSettings, parseDomain, parseXml, readReferences, xmlFlags } from "@trunkline/libvirt";
-import type { Connection } from "@trunkline/libvirt";
+import type { Connection, DomainDescription } from "@trunkline/libvirt";
 import type { VmId } from "@trunkline/model";
 import type { StoredDefinition } from "@trunkline/ports";
 import { describe } from "./description.ts";
@@ -23,7 +23,6 @@ export async function storedDefinitionOf(
   ]);
   const document = parseXml(plain);
   const domain = parseDomain(document);
-  const { nvram, tpm } = domain;
   return {
     isAutostarted: autostart === 1,
     description: describe(domain, readReferences(document), {
@@ -35,9 +34,26 @@ export async function storedDefinitionOf(
     ...(result === 1 ? { hasSavedMemory: true } : {}),
     settings: domainSettings(plain),
     xml: secret?.replaceAll(consolePassword, "$1'*****'"),
-    uefiVariables: nvram,
-    ...(tpm?.backend === "emulator" ? { hasTpmState: true } : {}),
+    uefiVariables: domain.nvram ?? (await unnamedVariables(domain, async () => await ask(0))),
+    ...(domain.tpm?.backend === "emulator" ? { hasTpmState: true } : {}),
   };
 }
+
+/**
+ * With `<os firmware='efi'>`, libvirt 9.0 chooses the file of the UEFI variables at each start, and names it only in the
+ * running definition.
+ */
+async function unnamedVariables(
+  { name, firmware, loader }: DomainDescription,
+  currentXml: () => Promise<string>,
+): Promise<string | undefined> {
+  if (firmware !== "efi" || loader?.isStateless === true || loader?.type === "rom") return undefined;
+  const current = parseDomain(await currentXml());
+  if (current.loader?.type === "rom") return undefined;
+  return current.nvram ?? `${variablesFolder}/${name}_VARS.fd`;
+}
+
+/** libvirt's default for system VMs (qemu_conf.c, nvramDir). */
+const variablesFolder = "/var/lib/libvirt/qemu/nvram";
 
 const consolePassword = /(<graphics [^>]*passwd=)'[^']*'/g;

@@ -9,14 +9,13 @@
  * close and libvirt cancels the migration on both hosts.
  */
 import { isIPv6 } from "node:net";
-import { domByUuid, migrateFlags, migrateParam, remoteErrorCode, typedParam } from "@trunkline/libvirt";
+import { domByUuid, migrateFlags, migrateParam, remoteErrorCode, typedParam, domainState } from "@trunkline/libvirt";
 import type { Connection, Dom, LibvirtError, TypedParam } from "@trunkline/libvirt";
 import { defaultThrottleTrigger } from "@trunkline/migration";
 import { TrunklineError, assert, messageOf } from "@trunkline/model";
 import type { InventoryHost } from "@trunkline/model";
 import type { Transfer, TransferOptions } from "@trunkline/ports";
 import type { SshConnections } from "../ssh/ssh-connections.ts";
-import { powerOf } from "./domain-state.ts";
 import { hostError, remoteCodeOf } from "./errors.ts";
 import { mibPerS } from "./figures.ts";
 import { activateDisks } from "./activate-disks.ts";
@@ -99,7 +98,7 @@ class LibvirtTransfer implements Transfer {
   async #isSourcePaused(signal: AbortSignal): Promise<boolean> {
     const args = { dom: this.#dom, flags: 0 };
     const { state } = await this.#source.connection.call("domainGetState", args, withTimeout(signal));
-    return powerOf(state) === "paused";
+    return state === domainState.paused;
   }
 
   /** The disks of a guest that arrived paused must be active before it migrates again. */

@@ -19,6 +19,7 @@ interface DeclaredShell {
 export class DeclaredShells {
   readonly #shells = new Map<HostName, DeclaredShell>();
   readonly #switches = new Map<string, HostShell>();
+  #isClosed = false;
 
   of(host: HostName, command: readonly string[]): HostShell {
     return this.#find(host, command).shell;
@@ -43,6 +44,7 @@ export class DeclaredShells {
   }
 
   async closeAll(): Promise<void> {
+    this.#isClosed = true;
     await Promise.all([...this.#shells.keys()].map(async (host) => await this.close(host)));
   }
 
@@ -50,6 +52,7 @@ export class DeclaredShells {
   #find(host: HostName, command: readonly string[]): DeclaredShell {
     const known = this.#shells.get(host) ?? declared(host, command);
     this.#shells.set(host, known);
+    if (this.#isClosed) void known.close();
     return known;
   }
 }

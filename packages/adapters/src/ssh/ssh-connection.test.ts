@@ -1,7 +1,9 @@
 import { existsSync } from "node:fs";
 import { afterEach, describe, expect, it } from "vitest";
 import fc from "fast-check";
+import { hostName } from "@trunkline/model";
 import { SshConnection } from "./ssh-connection.ts";
+import { SshConnections } from "./ssh-connections.ts";
 import { sshDestinationOf } from "./ssh-destination.ts";
 import { sshShell } from "./ssh-shell.ts";
 import { standInSsh } from "./stand-in-ssh.fixture.ts";
@@ -30,6 +32,17 @@ const run = async (connection: SshConnection, command: readonly string[]) =>
 const logins = (ssh: StandInSsh): number => ssh.calls().filter((call) => call.includes("-M ")).length;
 
 describe("the ssh connection to a host", () => {
+  it("does not open after all connections were closed", async () => {
+    const ssh = standInSsh("true");
+    const earlier = connectionWith(ssh);
+    await earlier.close();
+    await expect(earlier.open(never)).rejects.toThrow(/closed/);
+    const connections = new SshConnections(ssh.program);
+    await connections.closeAll();
+    const later = connections.of({ name: hostName("kvm1"), uri: "qemu+ssh://root@kvm1/system" });
+    await expect(later?.open(never)).rejects.toThrow(/closed/);
+  });
+
   it("is opened once for all callers, even if one of them aborts", async () => {
     const ssh = standInSsh("sleep 0.3");
     const connection = connectionWith(ssh);

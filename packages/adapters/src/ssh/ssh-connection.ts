@@ -4,6 +4,7 @@
  * - Callers share one connection attempt. An aborted caller does not cancel it for the others.
  * - The user's ssh configuration applies, except its own connection sharing.
  * - If sharing is not allowed, each use opens a separate ssh connection.
+ * - After `close`, no use opens a connection, because its ssh process would keep the program running.
  * - After a failure, the next caller reconnects. Forwarded sockets keep their local paths.
  */
 import { execFile } from "node:child_process";
@@ -114,6 +115,8 @@ export class SshConnection {
   }
 
   async #open(): Promise<void> {
+    if (this.#abortController.signal.aborted)
+      throw sshFailure(this.#name, this.#destination, messageOf(this.#abortController.signal.reason));
     this.#logins += 1;
     const socket = join(this.#ownFolder(), `c${this.#logins}`);
     const sharing = ["-M", "-S", ofPath(socket), "-o", "ControlPersist=no", ...alone];
@@ -137,6 +140,7 @@ export class SshConnection {
   async #logIn(start: () => RemoteShell, isReady: (shell: RemoteShell) => Promise<void>): Promise<RemoteShell> {
     let shell: RemoteShell | undefined;
     const attempt = async (): Promise<RemoteShell> => {
+      this.#abortController.signal.throwIfAborted();
       const started = (shell = start());
       let isLate = false;
       const timer = setTimeout(() => {

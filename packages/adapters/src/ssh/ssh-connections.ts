@@ -5,6 +5,7 @@ import { sshDestinationOf } from "./ssh-destination.ts";
 export class SshConnections {
   readonly #connections = new Map<string, SshConnection | undefined>();
   readonly #program: string | undefined;
+  #isClosed = false;
 
   constructor(program?: string) {
     this.#program = program;
@@ -15,6 +16,7 @@ export class SshConnections {
     const destination = sshDestinationOf(uri);
     const connection = destination === undefined ? undefined : new SshConnection(name, destination, this.#program);
     this.#connections.set(uri, connection);
+    if (this.#isClosed) void connection?.close();
     return connection;
   }
 
@@ -24,7 +26,9 @@ export class SshConnections {
     await connection?.close();
   }
 
+  /** Work that is still running may ask for a connection afterwards, and gets a closed one. */
   async closeAll(): Promise<void> {
+    this.#isClosed = true;
     await Promise.all([...this.#connections.keys()].map(async (uri) => await this.close(uri)));
   }
 }

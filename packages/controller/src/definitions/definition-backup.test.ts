@@ -17,7 +17,7 @@ const web = vmId("00000000-0000-4000-8000-000000000001");
 const readMs = Date.parse(frozenClock.timestamp());
 const hour = 3_600_000;
 
-const diskless = { name: "web", disks: [] } as unknown as VmDescription;
+const diskless = { name: "web", disks: [], nics: [], snapshotCount: 0 } as unknown as VmDescription;
 
 let store: OpenStore;
 afterEach(async () => {
@@ -232,9 +232,9 @@ describe("the stored disks of a VM", () => {
     const hypervisor = {
       storedDefinition: async () => {
         if (!scene.answers) throw new Error("no route to host");
-        return { isAutostarted: false, description: { disks: [disk] }, settings: {}, xml: "<domain/>" };
+        return { isAutostarted: false, description: { ...diskless, disks: [disk] }, settings: {}, xml: "<domain/>" };
       },
-      describeVm: async () => ({ disks: [scene.running], needs: { blockJobs: scene.blockJobs } }),
+      describeVm: async () => ({ ...diskless, disks: [scene.running], needs: { blockJobs: scene.blockJobs } }),
       activeImages: async () => new Map([[web, [path]]]),
     };
     const stalled = { run: async (): Promise<never> => await Promise.reject(new Error("the time limit was reached")) };

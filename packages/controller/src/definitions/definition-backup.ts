@@ -1,7 +1,7 @@
 /**
  * Stores the definitions of VMs and the identity of their disks, so that other hosts can start the VMs after a failure.
  */
-import { grouped, messageOf } from "@trunkline/model";
+import { TrunklineError, grouped, messageOf } from "@trunkline/model";
 import type {
   HostName,
   KeptDefinitionEntry,
@@ -17,6 +17,7 @@ import { SharedFolders } from "../facts/disk-folders.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { identifyDisks } from "../facts/disk-identity.ts";
 import { hasUnidentifiedImage, withKnownImages } from "./known-images.ts";
+import { lostInRestart, readVmParts } from "../facts/vm-parts.ts";
 import { SecondDefinitions } from "./second-definitions.ts";
 import { controllerLimits } from "../limits.ts";
 import { vmLimits } from "./limits.ts";
@@ -108,8 +109,13 @@ export class DefinitionBackup {
         this.#outdated.delete(`${event.vm} ${host}`);
         this.#isChanged(event.vm, host);
         return;
-      case "suspended":
       case "resumed":
+        // libvirt sends no event for an internal snapshot, but pauses the VM for it.
+        if (event.byMigration) return;
+        this.#read.delete(event.vm);
+        this.#wake();
+        return;
+      case "suspended":
       case "stopped":
       case "round":
       case "transfer-completed":
@@ -284,22 +290,41 @@ export class DefinitionBackup {
   }
 
   async #readVm(vm: VmObservation, signal: AbortSignal): Promise<BackedUpVm | undefined> {
-    const hypervisor = this.#world.hypervisor(vm.host);
-    const stored = await hypervisor.storedDefinition(vm.id, signal);
+    const parts = await readVmParts(this.#world, { vm }, signal);
+    if (parts === undefined) return undefined;
+    if (!parts.stored.known) throw new TrunklineError("host.failed", parts.stored.why);
+    const stored = parts.stored.value;
     if (stored?.xml === undefined) return undefined;
-    const running = vm.power === "shutoff" ? undefined : await hypervisor.describeVm(vm.id, signal);
     const { description } = stored;
-    const disks = await identifyDisks(this.#world.files(vm.host), description, running, signal);
-    return { ...(await this.#backupOf(vm, { ...stored, xml: stored.xml }, signal)), description, disks };
+    const running = parts.isOff ? undefined : parts.current;
+    const identified = await identifyDisks(this.#world.files(vm.host), description, running, signal);
+    const disks = identified.map((disk) => {
+      const image = parts.images.get(disk.target);
+      return image?.known === false && disk.doubt === undefined
+        ? { ...disk, doubt: `the backing files of the disk ${disk.target} are unknown: ${image.why}` }
+        : disk;
+    });
+    const snapshots = parts.snapshots.known ? parts.snapshots.value : [];
+    const lost = [
+      ...lostInRestart(parts),
+      ...(parts.snapshots.known ? [] : [`the VM's snapshots are not listed after a restart: ${parts.snapshots.why}`]),
+    ];
+    return {
+      ...(await this.#backupOf(vm, { ...stored, xml: stored.xml }, signal)),
+      description,
+      disks,
+      ...(snapshots.length === 0 ? {} : { snapshots }),
+      ...(lost.length === 0 ? {} : { lostInRestart: lost }),
+    };
   }
 
   async #backupOf(
-    { id, name, host }: VmObservation,
+    { id, name, host, power }: VmObservation,
     stored: StoredDefinition & { readonly xml: string },
     signal: AbortSignal,
   ): Promise<BackedUpVm> {
     const { xml, isAutostarted, uefiVariables: path } = stored;
-    const variables = path === undefined ? null : await this.#variables(host, path, signal);
+    const variables = path === undefined ? null : await this.#variables(host, path, power === "shutoff", signal);
     return {
       vm: id,
       name,
@@ -316,12 +341,19 @@ export class DefinitionBackup {
     };
   }
 
-  async #variables(host: HostName, path: string, signal: AbortSignal): Promise<UefiVariables | string> {
+  async #variables(
+    host: HostName,
+    path: string,
+    isOff: boolean,
+    signal: AbortSignal,
+  ): Promise<UefiVariables | string | null> {
     const firmware = this.#world.firmware(host);
     if (firmware === undefined)
       return `the VM's UEFI variables are only on ${host}: the inventory contains no shell for this host`;
     try {
       const read = await firmware.readUefiVariables(path, signal);
+      // libvirt creates the file at the first start.
+      if (read.kind === "absent" && isOff) return null;
       return read.kind === "read"
         ? { path, base64: read.base64 }
         : `the VM's UEFI variables are only on ${host}: ${read.why}`;

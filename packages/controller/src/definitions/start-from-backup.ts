@@ -1,9 +1,10 @@
 /** Starts a VM from its stored definition on a host that lacks the newest one but provably has the VM's own disks. */
 import { TrunklineError } from "@trunkline/model";
-import type { HostName, KeptDefinition, BackedUpVm } from "@trunkline/model";
-import type { FirmwareFiles, Journal, Store, StoredDefinition, World } from "@trunkline/ports";
+import type { HostName, KeptDefinition, BackedUpVm, VmId, VmSnapshot } from "@trunkline/model";
+import type { FirmwareFiles, Hypervisor, Journal, Store, StoredDefinition, World } from "@trunkline/ports";
 import { whyDisksUnverified, whyNotItsDisks } from "./judge-backed-up-disks.ts";
 import { proveBackedUpDisks } from "../facts/backed-up-disks.ts";
+import { readVmParts } from "../facts/vm-parts.ts";
 import { withNewPasswords } from "./new-passwords.ts";
 
 export interface StartFromBackupOptions {
@@ -72,7 +73,47 @@ export async function defineFromBackup(
   await putVariables(world.firmware(target), target, kept, signal);
   await hypervisor.define(withNewPasswords(kept.xml, world.random), signal);
   if (before?.isAutostarted === true) await hypervisor.setAutostart(kept.vm, false, signal);
+  // The VM can run without the descriptions, and the failed host keeps its own ones.
+  await restoreSnapshots(world, kept, target, signal).catch(() => undefined);
   return before !== undefined;
+}
+
+/** Leaves out internal snapshots that were deleted from the images after the definition was read. */
+async function restoreSnapshots(
+  world: StartFromBackupOptions["world"],
+  { vm, snapshots = [] }: BackedUpVm,
+  target: HostName,
+  signal: AbortSignal,
+): Promise<void> {
+  if (snapshots.length === 0) return;
+  const parts = await readVmParts(world, { vm: { id: vm, host: target, power: "shutoff" } }, signal);
+  if (parts?.snapshots.known !== true) return;
+  const listed = parts.snapshots.value.map(({ name }) => name);
+  const isDeleted = ({ name, isExternal, disks }: VmSnapshot): boolean =>
+    !isExternal &&
+    disks.some((disk) => {
+      const image = parts.images.get(disk);
+      // The snapshot may be in a backing image.
+      return image?.known === true && image.value.backingChain.length === 0 && !image.value.snapshots.includes(name);
+    });
+  for (const snapshot of snapshots)
+    if (!listed.includes(snapshot.name) && !isDeleted(snapshot))
+      await world.hypervisor(target).restoreSnapshot?.(vm, snapshot, signal);
+}
+
+/**
+ * Removes a definition together with its descriptions of snapshots, but no data. Fails if it has other snapshots.
+ * @param snapshots the snapshots whose descriptions exist elsewhere, parents first.
+ */
+export async function undefineCopy(
+  hypervisor: Hypervisor,
+  vm: VmId,
+  snapshots: readonly VmSnapshot[] = [],
+  signal: AbortSignal,
+): Promise<void> {
+  const names = snapshots.map(({ name }) => name);
+  if (names.length > 0) await hypervisor.forgetSnapshots?.(vm, names, signal);
+  await hypervisor.undefine(vm, signal);
 }
 
 /**

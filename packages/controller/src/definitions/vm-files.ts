@@ -32,8 +32,22 @@ export async function readVmFiles(world: FileWorld, host: HostName, vm: VmId, si
   };
 }
 
+/** Moves the definition of a VM that is off, with its files. @throws host.failed, host.unreachable. */
+export async function moveDefinitionWithFiles(
+  world: FileWorld & Pick<World, "moveDefinition">,
+  [source, target]: readonly [source: HostName, target: HostName],
+  vm: { readonly id: VmId; readonly name: string },
+  signal: AbortSignal,
+): Promise<void> {
+  const files = await readVmFiles(world, source, vm.id, signal);
+  await writeVmFiles(world, target, vm.id, files, signal);
+  await world.moveDefinition(source, target, vm, signal);
+  // libvirt has removed the TPM state of the source, which may be in a folder that both hosts share.
+  await writeVmFiles(world, target, vm.id, files, signal);
+}
+
 /** Keeps existing files with another content under a different name. @throws host.failed, host.unreachable. */
-export async function writeVmFiles(
+async function writeVmFiles(
   world: FileWorld,
   host: HostName,
   vm: VmId,

@@ -158,13 +158,17 @@ export class DiskEffects {
     await this.#host.removeVolume(path, signal);
   }
 
-  async #leave({ kind, path }: DiskImageRef, usedPath: string, id: string = this.#options.request.id): Promise<void> {
+  async #leave(
+    { kind, path, format }: DiskImageRef,
+    usedPath: string,
+    id: string = this.#options.request.id,
+  ): Promise<void> {
     const { world, store, request } = this.#options;
     const { host, vm, vmName, plan } = request;
     const room = kind === "file" ? await tryRead(this.#host.roomFor(path, this.#deadline())) : undefined;
     const bytes = (room?.known === true ? room.value?.file?.allocatedBytes : undefined) ?? plan.allocatedBytes;
     const replacedBy = { host, path: usedPath };
-    await noteLeftover(world, store.disks, { id, host, path, vm, vmName, replacedBy, bytes });
+    await noteLeftover(world, store.disks, { id, host, path, vm, vmName, replacedBy, format, bytes });
   }
 
   async #observe(): Promise<DiskObservation> {

@@ -1,11 +1,13 @@
 import { known, reservedBytes, unknown } from "@trunkline/migration";
 import type { DiskMoveFacts, Known } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
-import type { DiskMovePlan, DiskRoomForecast, VmId, VmObservation } from "@trunkline/model";
+import type { DiskMovePlan, DiskRoomForecast, VmObservation, VmSnapshot } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
-import type { Hypervisor, StoragePoolReading, World } from "@trunkline/ports";
+import type { StoragePoolReading, World } from "@trunkline/ports";
 import { otherUsersOf } from "../facts/disk-users.ts";
 import { usableRoomFor } from "../facts/usable-room.ts";
+import { readVmParts } from "../facts/vm-parts.ts";
+import type { VmParts } from "../facts/vm-parts.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { isExistingDevice } from "./disk-move-plan.ts";
 import type { DiskMoveTarget } from "./disk-move-plan.ts";
@@ -18,20 +20,18 @@ export async function gatherDiskFacts(
   signal: AbortSignal,
 ): Promise<DiskMoveFacts> {
   const hypervisor = world.hypervisor(vm.host);
-  const [described, users, content, snapshots, checkpoints, room] = await Promise.all([
-    hypervisor.describeVm(vm.id, signal),
+  const [parts, users, content, checkpoints, room] = await Promise.all([
+    readVmParts(world, { vm, readsImage: ({ target }) => target === disk }, signal),
     otherUsersOf(world, { id: vm.id, host: vm.host, path: plan.from.path }, signal),
     contentOf(world, vm, plan, pools, signal),
-    tryRead(snapshotsOf(hypervisor, vm.id, disk, signal)),
     tryRead((async () => (await hypervisor.checkpoints?.(vm.id, signal))?.length ?? 0)()),
     tryRead(roomIn(world, vm, plan, pools, signal)),
   ]);
-  const own = described?.disks.find(({ target }) => target === disk);
-  if (described === undefined || own === undefined)
+  const own = parts?.current.disks.find(({ target }) => target === disk);
+  if (parts === undefined || own === undefined)
     throw new TrunklineError("vm.unknown", `${vm.name} left ${vm.host} while its data was being read`);
-  const unnamed = described.snapshotCount === 0 ? [] : [`${described.snapshotCount} of the VM`];
   return {
-    vm: described,
+    vm: parts.current,
     host: vm.host,
     disk: own,
     plan,
@@ -39,21 +39,24 @@ export async function gatherDiskFacts(
     users,
     content,
     room,
-    snapshots: snapshots.known ? known(snapshots.value ?? unnamed) : snapshots,
+    ...snapshotsOf(parts, disk),
     checkpoints,
-    isEncrypted: described.needs?.secrets.some(({ type }) => type === "passphrase") === true,
+    isEncrypted: own.isEncrypted === true,
   };
 }
 
-/** Returns undefined if the host does not report snapshots one by one. */
-async function snapshotsOf(
-  hypervisor: Hypervisor,
-  vm: VmId,
+function snapshotsOf(
+  { snapshots, images }: VmParts,
   disk: string,
-  signal: AbortSignal,
-): Promise<readonly string[] | undefined> {
-  const found = await hypervisor.snapshots?.(vm, signal);
-  return found?.flatMap(({ name, disks }) => (disks.includes(disk) ? [name] : []));
+): Pick<DiskMoveFacts, "snapshots" | "revertingSnapshots" | "image"> {
+  if (!snapshots.known) return { snapshots };
+  const named = (disksOf: (snapshot: VmSnapshot) => readonly string[] | undefined): readonly string[] =>
+    snapshots.value.flatMap((snapshot) => (disksOf(snapshot)?.includes(disk) === true ? [snapshot.name] : []));
+  return {
+    snapshots: known(named(({ disks }) => disks)),
+    revertingSnapshots: named(({ otherDisks }) => otherDisks),
+    image: images.get(disk),
+  };
 }
 
 async function roomIn(

@@ -36,12 +36,14 @@ interface Stage {
   readonly hasPool?: boolean;
   readonly hasNewContent?: boolean;
   readonly image?: ImageObservation;
+  /** Snapshots inside the old image. */
+  readonly snapshots?: readonly string[];
 }
 
 async function staged(stage: Stage) {
   const { power = "running", uses = current, defined = uses, users = [], layers = [], hasPool = true } = stage;
   const files: Store = new Map([
-    ["old.qcow2", { inode: 7, content: "disk" }],
+    ["old.qcow2", { inode: 7, content: "disk", snapshots: stage.snapshots }],
     ["new.qcow2", { inode: 8, content: "disk" }],
   ]);
   const shell = (host: string) => {
@@ -116,6 +118,7 @@ describe("a file that a disk move left behind", () => {
     ["the next start would use the old file", { defined: old }, /stored definition of web/],
     ["another VM uses it on another host", { users: [user("db2", old)] }, /db2 on h2 uses the file/],
     ["a snapshot needs it", { users: [user("the snapshot s1 of db2", old)] }, /the snapshot s1 of db2/],
+    ["it contains a snapshot", { snapshots: ["before-upgrade"] }, /only copy of these snapshots: before-upgrade/],
     ["a host is silent", { users: "silent" }, /h2 may use the file: no route to host/],
     ["its content changed", { hasNewContent: true }, /changed or replaced/],
     ["its VM is being moved", { isMoving: true }, /web is being moved/],

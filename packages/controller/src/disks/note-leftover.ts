@@ -25,12 +25,13 @@ export async function noteLeftover(
 }
 
 export const filesLeftBy = ({ id, vm, vmName, source, target, plan }: MoveRequest): readonly LeftFile[] =>
-  (plan?.disks ?? []).map(({ target: disk, path, allocatedBytes }) => ({
+  (plan?.disks ?? []).map(({ target: disk, path, format, allocatedBytes }) => ({
     id: `${id}-${disk}`,
     host: source,
     path,
     vm,
     vmName,
     replacedBy: { host: target, path },
+    format,
     bytes: allocatedBytes,
   }));

@@ -3,6 +3,7 @@
  * unanswered question is a reason. Backup programs are unknown to all hosts.
  */
 import { basename, dirname } from "node:path";
+import { unknown } from "@trunkline/migration";
 import { commandLine } from "@trunkline/model";
 import type { DiskLeftover, HostName, ImagePlace, Snapshot, VmDescription } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
@@ -31,16 +32,37 @@ export async function reasonsToKeep(
   const { host, path } = leftover;
   const changed = await whyOtherFile(world.files(host), leftover, signal);
   if (changed !== undefined) return [changed];
-  const [vm, users] = await Promise.all([
+  const [vm, users, snapshots] = await Promise.all([
     tryRead(whyNotReplaced(question, leftover, signal)),
     otherUsersOf(world, { host, path }, signal, ask),
+    tryRead(whyOnlySnapshots(world, leftover, signal)),
   ]);
   return [
+    ...(snapshots.known ? (snapshots.value === undefined ? [] : [snapshots.value]) : [snapshots.why]),
     ...(vm.known ? (vm.value === undefined ? [] : [vm.value]) : [vm.why]),
     ...users.vms.map((user) => `${user.name} on ${user.host} uses the file`),
     ...users.unasked.map((silent) => `${silent.host} may use the file: ${silent.why}`),
   ];
 }
+
+/** The copy of a running VM's disk lacks the snapshots inside the image. */
+async function whyOnlySnapshots(
+  world: World,
+  { host, path, format = formatByName(path), replacedBy }: DiskLeftover,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  if (format === "raw") return undefined;
+  const old = (await world.files(host)?.readImage(path, format, signal, "top")) ?? unknown(noShell);
+  if (!old.known) return `the file may contain snapshots: ${old.why}`;
+  if (old.value.snapshots.length === 0) return undefined;
+  const current = await world.files(replacedBy.host)?.readImage(replacedBy.path, format, signal, "top");
+  const copied = current?.known === true ? current.value.snapshots : [];
+  const only = old.value.snapshots.filter((name) => !copied.includes(name));
+  return only.length === 0 ? undefined : `the file has the only copy of these snapshots: ${only.join(", ")}`;
+}
+
+/** For records without a format. */
+const formatByName = (path: string): string => (path.endsWith(".qcow2") ? "qcow2" : "raw");
 
 /** Compares the file with the one that the VM left. Another program may have changed or replaced it since. */
 async function whyOtherFile(

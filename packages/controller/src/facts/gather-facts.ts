@@ -1,4 +1,4 @@
-import { known, unknown } from "@trunkline/migration";
+import { known, openEndedCpuModes, unknown } from "@trunkline/migration";
 import type {
   CpuComparison,
   DiskProof,
@@ -33,6 +33,9 @@ import { readFabric } from "../network/read-fabric.ts";
 import { readLinuxHosts } from "../network/read-hosts.ts";
 import { inspectSnapshots } from "./inspect-snapshots.ts";
 import { tryRead } from "../concurrency/try-read.ts";
+import { inspectNextStart } from "./next-start.ts";
+import { lostInRestart, readVmParts } from "./vm-parts.ts";
+import type { VmParts } from "./vm-parts.ts";
 import type { VlanProofCache } from "./vlan-proof-cache.ts";
 
 const limits = {
@@ -51,7 +54,11 @@ export interface MoveQuestion {
   readonly vlanProofs: VlanProofCache;
   readonly planView?: PlanView;
   /** Stored data of the VM, set if its host does not answer. */
-  readonly kept?: { readonly description: VmDescription; readonly disks: Promise<readonly DiskProof[]> };
+  readonly kept?: {
+    readonly description: VmDescription;
+    readonly disks: Promise<readonly DiskProof[]>;
+    readonly lostInRestart?: readonly string[] | undefined;
+  };
 }
 
 export async function gatherFacts(world: World, spec: MoveQuestion, signal: AbortSignal): Promise<MoveFacts> {
@@ -82,7 +89,8 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
   );
   // Prevents an unhandled rejection if `described` fails first.
   nicFacts.catch(() => undefined);
-  const vm = await described;
+  const parts = kept === undefined ? await partsOf(world, spec, await described, signal) : undefined;
+  const vm = parts?.current ?? (await described);
 
   const targetFiles = world.files(spec.target);
   const [
@@ -101,13 +109,14 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
     equipment,
     settings,
     snapshots,
+    nextStart,
   ] = await Promise.all([
     source === undefined ? ({ kind: "unreachable", why: silence } as const) : observeOn(source, vm.id, signal),
     observeOn(target, vm.id, signal),
     source === undefined ? unknown(silence) : tryRead(source.facts(signal)),
     tryRead(target.facts(signal)),
     tryRead(target.offers(vm.arch, signal)),
-    compareCpu(target, vm, signal),
+    compareCpu([source, target], vm, signal),
     switches,
     spec.planView?.document ?? tryRead(world.fabricDocument()),
     kept?.disks ?? Promise.all(vm.disks.map(async (disk) => await tryDisk(sourceFiles, targetFiles, disk, signal))),
@@ -116,9 +125,10 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
     nicFacts,
     tryRead(target.equipment(vm, signal)),
     hostSettings(world, answering, vm, spec.stream, signal),
-    source === undefined || vm.snapshotCount === 0
+    parts === undefined || vm.snapshotCount === 0
       ? undefined
-      : inspectSnapshots(source, [sourceFiles, targetFiles], vm, signal),
+      : inspectSnapshots(parts, [sourceFiles, targetFiles], signal),
+    parts && inspectNextStart(world, parts, [sourceName, spec.target], signal),
   ]);
 
   const storage =
@@ -156,6 +166,9 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
     disks,
     storage,
     snapshots,
+    images: parts?.images,
+    nextStart,
+    lostInRestart: parts === undefined ? kept?.lostInRestart : lostInRestart(parts),
     ...hostNeeds,
     equipment,
     stream: spec.stream,
@@ -191,6 +204,22 @@ async function descriptionOf(
   return vm;
 }
 
+/** A plan reads the parts of a VM once for all targets. */
+async function partsOf(
+  world: World,
+  { vm, copyStorage, planView }: MoveQuestion,
+  described: VmDescription,
+  signal: AbortSignal,
+): Promise<VmParts | undefined> {
+  const copies = copyStorage !== undefined;
+  const key = `${vm.id} ${vm.power} ${copies}`;
+  const parts =
+    planView?.parts?.get(key) ??
+    readVmParts(world, { vm, described, readsImage: copies ? () => true : undefined }, signal);
+  planView?.parts?.set(key, parts);
+  return await parts;
+}
+
 /** Retries while the host answers other queries, because a busy VM delays only its own queries. */
 async function observeOn(host: Hypervisor, vm: VmId, signal: AbortSignal): Promise<DomainState> {
   let domainState = await host.domainState(vm, signal);
@@ -204,19 +233,23 @@ async function observeOn(host: Hypervisor, vm: VmId, signal: AbortSignal): Promi
 const hostOf = (world: World, name: HostName): World["inventory"]["hosts"][number] | undefined =>
   world.inventory.hosts.find((host) => host.name === name);
 
-/**
- * These modes give the guest all CPU features of its first host, but the live XML does not list them. libvirt 9.0 answers "superset" for them on any host,
- * which proves nothing.
- */
-const openEndedCpuModes: readonly string[] = ["host-passthrough", "maximum"];
-
-async function compareCpu(target: Hypervisor, vm: VmDescription, signal: AbortSignal): Promise<Known<CpuComparison>> {
+async function compareCpu(
+  [source, target]: readonly [source: Hypervisor | undefined, target: Hypervisor],
+  vm: VmDescription,
+  signal: AbortSignal,
+): Promise<Known<CpuComparison>> {
   const mode = vm.cpuModel ?? "";
-  if (openEndedCpuModes.includes(mode))
-    return unknown(
-      `the CPU mode ${mode} gives the guest all features of its first host, but no list of these features exists`,
-    );
-  return await tryRead(target.compareCpu(vm, signal));
+  if (!openEndedCpuModes.includes(mode)) return await tryRead(target.compareCpu(vm, signal));
+  const [own, other] = await Promise.all(
+    [source, target].map(async (host) => {
+      const offer = host && (await tryRead(host.offers(vm.arch, signal)));
+      return offer?.known === true ? offer.value.hostCpu : undefined;
+    }),
+  );
+  if (own !== undefined && own === other) return known({ verdict: "compatible", why: "both hosts have the same CPU" });
+  const why =
+    own === undefined || other === undefined ? "a host did not report its CPU" : "the hosts have different CPUs";
+  return unknown(`the CPU mode ${mode} gives the guest all features of its first host, and ${why}`);
 }
 
 const noMigrationNetwork = (why: string): MigrationNetworkFacts => ({

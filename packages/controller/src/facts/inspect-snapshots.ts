@@ -1,24 +1,21 @@
 import { known, unknown } from "@trunkline/migration";
 import type { Known, SnapshotFacts } from "@trunkline/migration";
-import type { VmDescription } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
-import type { HostFiles, Hypervisor } from "@trunkline/ports";
+import type { HostFiles } from "@trunkline/ports";
 import { compareImages } from "./disk-compare.ts";
 import { nameOf } from "./disk-identity.ts";
 import { tryRead } from "../concurrency/try-read.ts";
+import type { VmParts } from "./vm-parts.ts";
 
 type Ends = readonly [source: HostFiles | undefined, target: HostFiles | undefined];
 
 export async function inspectSnapshots(
-  source: Hypervisor,
+  { current: vm, snapshots }: VmParts,
   ends: Ends,
-  vm: VmDescription,
   signal: AbortSignal,
 ): Promise<Known<SnapshotFacts>> {
-  if (source.snapshots === undefined) return unknown(`libvirt on ${source.host} cannot report them`);
-  const read = await tryRead(source.snapshots(vm.id, signal));
-  if (!read.known) return read;
-  const found = read.value.map((snapshot) => ({ ...snapshot, passwords: undefined }));
+  if (!snapshots.known) return snapshots;
+  const found = snapshots.value;
   const compared = new Set(
     vm.disks.flatMap(({ backing, backingChain = [] }) => [backing, ...backingChain].map(nameOf)),
   );

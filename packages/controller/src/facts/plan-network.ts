@@ -16,12 +16,15 @@ import type { FabricReading } from "../network/read-fabric.ts";
 import { readLinuxHosts } from "../network/read-hosts.ts";
 import type { HostReadings } from "../network/read-hosts.ts";
 import { tryRead } from "../concurrency/try-read.ts";
+import type { VmParts } from "./vm-parts.ts";
 
 export interface PlanView {
   readonly reading: FabricReading;
   readonly document: Known<Fabric | undefined>;
   readonly fabric: Fabric;
   readonly described: ReadonlyMap<VmId, VmDescription>;
+  /** The parts of VMs that the checks of this plan have read. */
+  readonly parts?: Map<string, Promise<VmParts | undefined>>;
   readonly evpn: () => Promise<EvpnReading>;
 }
 
@@ -35,6 +38,7 @@ export class PlanNetwork {
   readonly #placements: Placements;
   readonly #down: ReadonlySet<string>;
   readonly #asked = new Map<VmId, DescribedVm | undefined>();
+  readonly #parts = new Map<string, Promise<VmParts | undefined>>();
   #reading: Promise<FabricReading> | undefined;
   #document: Promise<PlanView["document"]> | undefined;
   #hosts: Promise<HostReadings> | undefined;
@@ -74,7 +78,14 @@ export class PlanNetwork {
     let evpnReading: Promise<EvpnReading> | undefined;
     const evpn = async (): Promise<EvpnReading> =>
       await (evpnReading ??= readEvpnTables(this.#world.evpnSwitches?.() ?? [], macs, signal));
-    this.#view = { reading, document, fabric, described: new Map(described.map(({ vm }) => [vm.id, vm])), evpn };
+    this.#view = {
+      reading,
+      document,
+      fabric,
+      described: new Map(described.map(({ vm }) => [vm.id, vm])),
+      parts: this.#parts,
+      evpn,
+    };
     return this.#view;
   }
 

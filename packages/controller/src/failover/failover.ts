@@ -193,6 +193,16 @@ export class Failover implements FailoverPlane {
     return this.#isLoaded && isProvenOff(this.#options.intents.failures.get(host));
   }
 
+  /** Asks the host's power control or lease again. */
+  async isOffNow(host: HostName, signal: AbortSignal): Promise<boolean> {
+    return this.isOff(host) && (await this.#hosts.isOffNow(host, signal));
+  }
+
+  /** @param vm the stopped copy on the failed host. */
+  async startedByHand(vm: VmObservation, target: HostName): Promise<void> {
+    await this.#vms.startedByHand(vm, target);
+  }
+
   heard(host: HostName): void {
     if (this.#isLoaded) this.#hosts.heard(host);
   }

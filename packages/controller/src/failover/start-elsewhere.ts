@@ -11,7 +11,7 @@ import type {
 } from "@trunkline/model";
 import type { RestartStatus } from "@trunkline/scheduler";
 import { findDefinitionBackup, whyDisksMoving } from "../definitions/find-definition-backup.ts";
-import { defineFromBackup, whyNotElsewhere, whyNotOnTarget } from "../definitions/start-from-backup.ts";
+import { defineFromBackup, undefineCopy, whyNotElsewhere, whyNotOnTarget } from "../definitions/start-from-backup.ts";
 import { sharedLimits } from "@trunkline/ports";
 import type { FailoverOptions } from "./failover-options.ts";
 import type { LastSeenTracker } from "./last-seen-tracker.ts";
@@ -89,7 +89,7 @@ export async function startElsewhere(
       const kept = await findDefinitionBackup(store, vm);
       if (kept === undefined) return refused("the controller has no copy of the VM's definition");
       const hadOne = await defineFromBackup(options, kept, target, signal);
-      if (!hadOne) undo = async () => await hypervisor.undefine(vm, signal);
+      if (!hadOne) undo = async () => await undefineCopy(hypervisor, vm, kept.snapshots, signal);
     }
     await hypervisor.start(vm, signal);
     return refused("the VM stopped immediately after its start");

@@ -324,3 +324,38 @@ it.each([
     expect(cluster.host("h1").definitions.has(id)).toBe(isDeleted);
   });
 });
+
+it("a restarted VM has its snapshots, and the returning host drops its old definition", async () => {
+  await phasesOf(
+    async ({ cluster, clock }) => {
+      cluster.turnOff("h1");
+      await clock.sleep(120_000, never);
+      expect(cluster.runningOn("web1")).toHaveLength(1);
+      expect(cluster.lostDescriptions("web1")).toEqual([]);
+      cluster.turnOn("h1");
+      await clock.sleep(300_000, never);
+      expect(cluster.host("h1").definitions.size).toBe(0);
+    },
+    { vms: [{ ...web1, snapshots: 2 }] },
+  );
+});
+
+it("a VM that was stopped when its host failed can be started once this host is proven off", async () => {
+  await phasesOf(
+    async ({ cluster, clock, service }) => {
+      const start = async () =>
+        await service.vms.power(cluster.vm("spare").id, { action: "start", host: hostName("h3") }, "ann", never);
+      cluster.killDaemon("h1");
+      await clock.sleep(30_000, never);
+      await expect(start()).rejects.toMatchObject({ code: "vm.in-doubt" });
+      cluster.turnOff("h1");
+      await clock.sleep(180_000, never);
+      await start();
+      cluster.turnOn("h1");
+      await clock.sleep(300_000, never);
+      expect(cluster.runningOn("spare")).toEqual(["h3"]);
+      expect(cluster.host("h1").definitions.size).toBe(0);
+    },
+    { vms: [web1, { ...web1, name: "spare", isStopped: true }] },
+  );
+});

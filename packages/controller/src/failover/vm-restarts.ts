@@ -15,6 +15,7 @@ import { observationOf } from "./last-seen.ts";
 import { needsOf, ranksOf, restartOrder } from "./restart-order.ts";
 import { isNamed } from "../state/vm-names.ts";
 import { disksOnlyOn } from "../definitions/second-definitions.ts";
+import { undefineCopy } from "../definitions/start-from-backup.ts";
 import { DiskPlaces } from "./disk-places.ts";
 import { isLeftByMove, startElsewhere, whyHeld, duplicateRisk } from "./start-elsewhere.ts";
 import { failoverLimits } from "./limits.ts";
@@ -51,6 +52,13 @@ export class VmRestarts {
       const oldCopies = [...new Set([...begun.oldCopies, ...(before?.oldCopies ?? [])])];
       await this.#put({ ...begun, oldCopies });
     }
+  }
+
+  /** Records a start by an operator, so that the old definition is removed when the failed host returns. */
+  async startedByHand({ id: vm, name, memoryMiB, host: from }: VmObservation, target: HostName): Promise<void> {
+    const begun = beginRestart({ vm, name, memoryMiB, from }, this.#options.world.clock.timestamp());
+    const oldCopies = [...new Set([from, ...(this.#options.intents.restarts.get(vm)?.oldCopies ?? [])])];
+    await this.#put({ ...begun, phase: "running", target, oldCopies });
   }
 
   /** True if the VM is queued for restart or was restarted after this host failed. */
@@ -209,9 +217,11 @@ export class VmRestarts {
     }
     if (old.kind === "present")
       try {
-        await hypervisor.undefine(vm, signal);
+        const listed = await hypervisor.snapshots?.(vm, signal);
+        const restored = listed?.length === 0 ? [] : await world.hypervisor(place).snapshots?.(vm, signal);
+        await undefineCopy(hypervisor, vm, restored, signal);
       } catch (error) {
-        // libvirt refuses to remove definitions with snapshots or saved memory. Disables autostart instead.
+        // A definition with saved memory, checkpoints or snapshots that the new host lacks stays. Disables autostart instead.
         await hypervisor.setAutostart(vm, false, signal);
         log.warn(
           `could not remove the old definition of ${name} on ${host}; the VM is on ${place}: ${messageOf(error)}`,

@@ -6,7 +6,7 @@
  * - Figures and VMs of a silent host keep their values and times.
  * - A rate requires two increasing counter values of the same VM on the same host.
  */
-import { defined, ordinaryMemoryMiB } from "@trunkline/model";
+import { defined, ordinaryMemoryMiB, holdsMemory } from "@trunkline/model";
 import type {
   Automation,
   HostFigures,
@@ -21,7 +21,6 @@ import type {
   VmId,
   VmObservation,
 } from "@trunkline/model";
-import { holdsMemory } from "@trunkline/scheduler";
 import type { HostSurvey, VmSurvey } from "@trunkline/ports";
 
 const limits = {

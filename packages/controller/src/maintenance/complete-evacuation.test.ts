@@ -20,11 +20,13 @@ interface Stage {
   readonly target?: Partial<HostSpec>;
   readonly vms: readonly VmSpec[];
   readonly options?: MaintenanceOptions;
+  /** Number of maintenances, each with a return. */
+  readonly rounds?: number;
 }
 
 /** @param whileAway runs after the evacuation, before the VMs return. */
 async function evacuate(
-  { hosts = {}, target = {}, vms, options = { movesStopped: true } }: Stage,
+  { hosts = {}, target = {}, vms, options = { movesStopped: true }, rounds = 1 }: Stage,
   whileAway: (cluster: SimulatedCluster, evacuation: Evacuation, service: Service) => Promise<void>,
 ): Promise<SimulatedCluster> {
   const clock = new VirtualClock();
@@ -45,14 +47,16 @@ async function evacuate(
   await clock.run(
     (async () => {
       await service.start();
-      await service.hosts.enterMaintenance(h1, "ann", options);
-      await until(async () => (await service.hosts.evacuation(h1))?.state !== "running");
-      const evacuation = await service.hosts.evacuation(h1);
-      if (evacuation !== undefined) await whileAway(cluster, evacuation, service);
-      await clock.sleep(10_000, never);
-      await service.hosts.exitMaintenance(h1, "ann");
-      await service.hosts.returnVms(h1, "ann", never);
-      await until(async () => (await service.hosts.maintenanceVms(h1)).returning?.state !== "running");
+      for (let round = 0; round < rounds; round += 1) {
+        await service.hosts.enterMaintenance(h1, "ann", options);
+        await until(async () => (await service.hosts.evacuation(h1))?.state !== "running");
+        const evacuation = await service.hosts.evacuation(h1);
+        if (evacuation !== undefined) await whileAway(cluster, evacuation, service);
+        await clock.sleep(10_000, never);
+        await service.hosts.exitMaintenance(h1, "ann");
+        await service.hosts.returnVms(h1, "ann", never);
+        await until(async () => (await service.hosts.maintenanceVms(h1)).returning?.state !== "running");
+      }
       await service.stop(AbortSignal.abort());
     })(),
   );
@@ -112,5 +116,21 @@ test("a VM that cannot move while it runs is shut down on request, and started o
       { name: "new", state: "moved", target: "h2", startedAgain: true },
     ]);
     expect([cluster.runningOn("gpu"), cluster.runningOn("new")]).toEqual([["h1"], ["h2"]]);
+  });
+});
+
+test("a second evacuation deletes the copy that the first one left on the target", async () => {
+  const vm = { ...usual, name: "vm1", pool: "ssd" };
+  const stage = { hosts: { pools: [], localPools: ["ssd"] }, vms: [vm], rounds: 2 };
+  const cluster = await evacuate(stage, async (now, { state }) => {
+    expect([state, now.runningOn("vm1")]).toEqual(["done", ["h2"]]);
+  });
+  expect(cluster.runningOn("vm1")).toEqual(["h1"]);
+});
+
+test("the reason why a VM stays does not name a disk that the evacuation would copy", async () => {
+  const vm = { ...usual, name: "gpu", pool: "ssd", hostDevices: ["PCI device 0000:03:00.0"] };
+  await evacuate({ hosts: { pools: [], localPools: ["ssd"] }, vms: [vm] }, async (_, { vms }) => {
+    expect(vms).toMatchObject([{ state: "stuck", why: expect.stringContaining("PCI device") as string }]);
   });
 });

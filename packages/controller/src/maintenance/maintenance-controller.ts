@@ -56,6 +56,8 @@ import type { EvacuationMethods, VerdictOptions } from "../moves/planned-verdict
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { EvacuationWork } from "./evacuation-work.ts";
 import type { EvacuationWorkOptions } from "./evacuation-work.ts";
+import { removeOldDisks } from "./old-disks.ts";
+import type { OldDisksOptions } from "./old-disks.ts";
 import { TaskRunner } from "../tasks/runner.ts";
 import type { Decision } from "../tasks/runner.ts";
 import { notCancellable } from "../tasks/tasks.ts";
@@ -68,7 +70,7 @@ const limits = {
   workMs: 5_000,
 } as const;
 
-export interface MaintenanceControllerOptions extends EvacuationWorkOptions {
+export interface MaintenanceControllerOptions extends EvacuationWorkOptions, OldDisksOptions {
   readonly world: World;
   readonly store: Store;
   readonly intents: CurrentIntents;
@@ -287,6 +289,8 @@ export class MaintenanceController {
     const vms = next.vms.map((entry) => ({ ...entry, move: idOf.get(entry.vm) ?? entry.move }));
     const evacuation = { ...next, vms };
     const act = async (): Promise<AfterStep> => {
+      for (const { vm, target, copyStorage } of moves)
+        if (copyStorage !== undefined) await removeOldDisks(this.#options, target, [vm], before.requestedBy, signal);
       for (const move of moves) if (this.#wanted(before.host) !== undefined) await queue.request(move);
       await this.cancelMoves(before.host);
       return (await this.#otherWork(evacuation, request, start)) ? { waitMs: limits.workMs } : "rest";

@@ -143,3 +143,25 @@ test("a paused VM stays paused, and a VM that is off moves with its definition, 
   expect(cluster.violations()).toEqual([]);
   await store.close();
 });
+
+test.each([100, 5_000])("a return %i ms after the start of an evacuation waits for its migration", async (afterMs) => {
+  const clock = new VirtualClock();
+  const vms = [{ name: "vm1", host: "h1", memoryMiB: 4_096, persistent: true }];
+  const cluster = new SimulatedCluster({ hosts: plainHosts(names), ...oneSwitch(names, 1e9), vms, seed: 1, clock });
+  const { world } = cluster.connect("controller");
+  const store = await openStore({ path: ":memory:", clock });
+  const service = new Service({ world, store, observeIntervalMs: 10_000, maxMoves: 4, log: silentLog, as: "service" });
+  await clock.run(
+    (async () => {
+      await service.start();
+      await service.hosts.enterMaintenance(h1, "ann");
+      await clock.sleep(afterMs, never);
+      await service.hosts.exitMaintenance(h1, "ann");
+      await service.hosts.returnVms(h1, "ann", never);
+      await clock.sleep(300_000, never);
+      await service.stop(AbortSignal.abort());
+    })(),
+  );
+  expect(cluster.runningOn("vm1")).toEqual(["h1"]);
+  await store.close();
+});

@@ -1,33 +1,34 @@
 /** Moves VMs back to a host after its maintenance. The batch has the checks and the queue of every other migration. */
 import { returnableVms } from "@trunkline/scheduler";
-import { messageOf } from "@trunkline/model";
+import { TrunklineError, commandLine } from "@trunkline/model";
 import type { AwayVm, Batch, HostName, MaintenanceVms, MovedDisk, PlanProgress } from "@trunkline/model";
-import type { ServiceLog, Store, World } from "@trunkline/ports";
+import type { World } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
-import type { StoragePlane } from "../plane/storage-plane.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
 import type { BatchCause, BatchController } from "../moves/batch-controller.ts";
 import { defaultMoveOptions } from "../moves/planned-verdict.ts";
 import type { RunningBatches } from "../state/running-batches.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
+import { removeOldDisks } from "./old-disks.ts";
+import type { OldDisksOptions } from "./old-disks.ts";
 import { planProgress, vmsOfBatch, vmsOfEvacuation } from "./plan-progress.ts";
 import type { PlannedVm } from "./plan-progress.ts";
 
 const limits = {
   /** Disk moves of a VM that are searched for a later one of the same disk. */
   laterMoves: 50,
+  /** Maximum time that a return waits for VMs which are still leaving the host. The API must answer within 240 s. */
+  leavingMs: 180_000,
+  leavingPollMs: 500,
 } as const;
 
-export interface VmReturnsOptions {
+export interface VmReturnsOptions extends OldDisksOptions {
   readonly world: World;
-  readonly store: Store;
   readonly intents: CurrentIntents;
   readonly cluster: ClusterView;
   readonly batches: RunningBatches;
   readonly batchRequests: BatchController;
   readonly unfinished: UnfinishedMoves;
-  readonly log: ServiceLog;
-  readonly removeLeftover: StoragePlane["removeLeftover"];
 }
 
 export class VmReturns {
@@ -67,16 +68,23 @@ export class VmReturns {
     });
   }
 
-  /** Returns a running batch again. null: no VM can return. @throws host.in-maintenance, batch.refused. */
+  /** Returns a running batch again. null: no VM can return. @throws host.in-maintenance, batch.refused, vm.busy. */
   async begin(host: HostName, actor: string, signal: AbortSignal, cause: BatchCause = {}): Promise<Batch | null> {
     const { intents, cluster, batchRequests, world } = this.#options;
     intents.refuseArrival(host);
+    await this.#waitForLeavingVms(host, signal);
     const current = await this.#batchOf(host);
     if (current?.state === "running") return current;
     await cluster.observe(signal);
     const vms = returnableVms(intents.away.get(host), cluster.snapshot(), world.clock.timestamp());
     if (vms.length === 0) return null;
-    await this.#removeOldDisks(host, vms, actor, signal);
+    await removeOldDisks(
+      this.#options,
+      host,
+      vms.map(({ vm }) => vm),
+      actor,
+      signal,
+    );
     const moves = vms.map(({ vm }) => ({ vm, target: host, after: [] }));
     const batch = await batchRequests.request(
       { moves, onFailure: "continue", options: { ...defaultMoveOptions, allowOffline: true }, copiesDisks: true },
@@ -90,14 +98,20 @@ export class VmReturns {
     return batch;
   }
 
-  /** A disk that was copied with its VM can return only if the outdated file on this host is gone. */
-  async #removeOldDisks(host: HostName, vms: readonly AwayVm[], actor: string, signal: AbortSignal): Promise<void> {
-    const { store, removeLeftover, log } = this.#options;
-    for (const { id, vm, path, replacedBy, ...file } of await store.disks.leftovers()) {
-      if (file.host !== host || replacedBy.host === host || !vms.some((one) => one.vm === vm)) continue;
-      await removeLeftover(id, actor, signal).catch((error: unknown) => {
-        log.info(`${path} stays on ${host}: ${messageOf(error)}`, { vm, host });
-      });
+  /** The migrations of an evacuation that were running when maintenance ended still finish. */
+  async #waitForLeavingVms(host: HostName, signal: AbortSignal): Promise<void> {
+    const { intents, unfinished, world } = this.#options;
+    const away = new Set(intents.away.get(host)?.vms.map(({ vm }) => vm));
+    const endMs = world.clock.nowMs() + limits.leavingMs;
+    for (;;) {
+      const move = unfinished.all().find(({ vm, source }) => source === host && away.has(vm));
+      if (move === undefined) return;
+      if (world.clock.nowMs() >= endMs) {
+        const again = commandLine(["trunkline", "host", "maintenance", "exit", host, "--return"]);
+        const why = `${move.vmName} is still being migrated to ${move.target}. When this has ended, run: ${again}`;
+        throw new TrunklineError("vm.busy", why);
+      }
+      await world.clock.sleep(limits.leavingPollMs, signal);
     }
   }
 

@@ -3,7 +3,7 @@
  *
  * A silent manager changes no host's state. Its hosts get `manager.silentSince`, and its VMs count as last seen.
  */
-import { grouped, managerProductNames } from "@trunkline/model";
+import { grouped, managerProductNames, holdsMemory } from "@trunkline/model";
 import type {
   HostFigures,
   HostHold,
@@ -17,7 +17,6 @@ import type {
   VmObservation,
 } from "@trunkline/model";
 import type { ManagedCluster } from "@trunkline/ports";
-import { holdsMemory } from "@trunkline/scheduler";
 import type { HostReading } from "../hosts/snapshot-builder.ts";
 
 type Cluster = Pick<ManagedCluster, "added" | "reading" | "silence">;

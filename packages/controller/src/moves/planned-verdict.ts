@@ -4,11 +4,10 @@ import {
   reservationRule,
   HostReservations,
   RuleIndex,
-  holdsMemory,
   whyHeld,
 } from "@trunkline/scheduler";
 import type { MoveVerdict, PlacementQuestion, VerdictOf } from "@trunkline/scheduler";
-import { TrunklineError, isBlocked } from "@trunkline/model";
+import { TrunklineError, isBlocked, holdsMemory } from "@trunkline/model";
 import type {
   HostName,
   MoveOptions,
@@ -20,8 +19,10 @@ import type {
   CheckResult,
 } from "@trunkline/model";
 import type { Store, World } from "@trunkline/ports";
-import { checkStart, networkImpact } from "@trunkline/migration";
+import { checkStart, networkImpact, restartLosses } from "@trunkline/migration";
 import type { MoveFacts } from "@trunkline/migration";
+import { askedOnce, reasonsToKeep } from "../disks/reasons-to-keep.ts";
+import { nameOf } from "../facts/disk-identity.ts";
 import { findSharedPlaces } from "../disks/shared-places.ts";
 import { judgeMove } from "./judge-move.ts";
 import { judgeStopped } from "./judge-stopped.ts";
@@ -65,6 +66,7 @@ async function judgeStart(
   const held = host === undefined ? undefined : whyHeld(host);
   return checkStart(facts, [
     ...networkImpact(facts, nothingPredicted).checks,
+    ...restartLosses(facts),
     ...new RuleIndex(snapshot, others).checks(vm, target, false),
     ...(reserved === undefined ? [] : [reserved]),
     ...(held === undefined ? [] : [held]),
@@ -91,9 +93,9 @@ async function factsOf(
   const { definitions } = store;
   const kept = await findDefinitionBackup(store, vm.id);
   if (kept?.description === undefined) return undefined;
-  const { description } = kept;
+  const { description, lostInRestart } = kept;
   const disks = proveBackedUpDisks({ world, definitions }, kept, target, signal);
-  return await gatherFacts(world, { ...question, kept: { description, disks } }, signal);
+  return await gatherFacts(world, { ...question, kept: { description, disks, lostInRestart } }, signal);
 }
 
 const isUp = ({ hosts }: Snapshot, host: HostName): boolean =>
@@ -223,9 +225,19 @@ export function moveVerdicts(
     const ask = async (how: MoveOptions): Promise<MoveVerdict> =>
       await judgePlanned({ ...context, planView }, origin, { ...how, vm: vm.id, target }, signal);
     const plain = await ask(options);
-    const isCopied = context.copiesDisks === true && isBlockedByDisks(plain.checks);
-    const shared = isCopied && holdsMemory(vm) ? await withSharedPlaces(context, vm, target, plain, signal) : undefined;
-    const verdict = shared ?? (isCopied ? await ask({ ...options, copyStorage: "full" }) : plain);
+    const blocks = plain.checks.filter((check) => isBlocked([check]));
+    // Also with other blocks, so that the verdict names only obstacles which a copy does not remove.
+    const isCopied = context.copiesDisks === true && blocks.some(isAboutDisk);
+    const mayShare = isCopied && blocks.every(isAboutDisk) && holdsMemory(vm);
+    const shared = mayShare ? await withSharedPlaces(context, vm, target, plain, signal) : undefined;
+    const copied = async (): Promise<MoveVerdict> =>
+      await withoutOldDisks(
+        { ...context, planView },
+        { vm, target },
+        await ask({ ...options, copyStorage: "full" }),
+        signal,
+      );
+    const verdict = shared ?? (isCopied ? await copied() : plain);
     if (origin === "operator") return verdict;
     const checks = withoutPlanned(verdict.checks);
     const { evacuation } = context;
@@ -269,10 +281,33 @@ async function withSharedPlaces(
   };
 }
 
-function isBlockedByDisks(checks: readonly CheckResult[]): boolean {
-  const blocks = checks.filter((check) => isBlocked([check]));
-  return blocks.length > 0 && blocks.every(({ rule }) => rule === "disk-reachable" || rule === "other-disk");
+/** An evacuation deletes the file that the same disk left on the target earlier, if nothing needs this file. */
+async function withoutOldDisks(
+  { world, store, snapshot, evacuation, planView }: VerdictOptions & { readonly planView: PlanView },
+  { vm, target }: PlacementQuestion,
+  verdict: MoveVerdict,
+  signal: AbortSignal,
+): Promise<MoveVerdict> {
+  if (evacuation === undefined || !isBlocked(verdict.checks)) return verdict;
+  const own = (await store.disks.leftovers()).filter((file) => file.vm === vm.id && file.host === target);
+  const question = { world, snapshot, ask: askedOnce(world, own) };
+  let { checks, copiedDiskBytes } = verdict;
+  for (const file of own) {
+    const disk = planView.described.get(vm.id)?.disks.find(({ backing }) => nameOf(backing) === file.path);
+    const block = checks.find(
+      ({ rule, severity, subject }) =>
+        rule === "disk-copy" && severity === "block" && subject === `${vm.name}/${disk?.target ?? ""}`,
+    );
+    if (block === undefined || (await reasonsToKeep(question, file, signal)).length > 0) continue;
+    const message = `the unused copy of ${file.path} that an earlier move left on ${target} is deleted first`;
+    const deletion = { rule: block.rule, severity: "warn", subject: block.subject, message } as const;
+    checks = [...checks.filter((check) => check !== block), deletion];
+    copiedDiskBytes = (copiedDiskBytes ?? 0) + file.bytes;
+  }
+  return { ...verdict, checks, copiedDiskBytes };
 }
+
+const isAboutDisk = ({ rule }: CheckResult): boolean => rule === "disk-reachable" || rule === "other-disk";
 
 const plannedRules: ReadonlySet<string> = new Set([placementRule, reservationRule]);
 const withoutPlanned = (checks: readonly CheckResult[]): readonly CheckResult[] =>

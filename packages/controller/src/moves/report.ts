@@ -202,13 +202,10 @@ const alarmOf = (alarm: string, request: MoveRequest): CheckResult => ({
 });
 
 function handoverEvidence(handedOver: ReportInput["handedOver"], request: MoveRequest): readonly CheckResult[] {
-  if (handedOver === undefined) return [];
+  // A string says why the hosts cannot forward frames. The move's remarks contain it.
+  if (handedOver === undefined || typeof handedOver === "string") return [];
   const rule = "frames-handed-over";
   const subject = `${request.source} to ${request.target}`;
-  if (typeof handedOver === "string")
-    return [
-      { rule, severity: "unknown", subject, message: `packets for the paused guest were not forwarded: ${handedOver}` },
-    ];
   const { engaged, frames, problem } = handedOver;
   if (problem !== undefined)
     return [

@@ -5,7 +5,7 @@
 import { TrunklineError } from "@trunkline/model";
 import type { HostName, MoveRequest, VmId } from "@trunkline/model";
 import type { Hypervisor, World } from "@trunkline/ports";
-import { readVmFiles, writeVmFiles } from "../definitions/vm-files.ts";
+import { moveDefinitionWithFiles } from "../definitions/vm-files.ts";
 
 export async function moveStoppedVm(
   world: World,
@@ -14,11 +14,7 @@ export async function moveStoppedVm(
 ): Promise<void> {
   const paths = (plan?.disks ?? []).map(({ path }) => path);
   for (const path of paths) await copyImage(world, source, target, path, signal);
-  const files = await readVmFiles(world, source, vm, signal);
-  await writeVmFiles(world, target, vm, files, signal);
-  await world.moveDefinition(source, target, { id: vm, name }, signal);
-  // libvirt has removed the TPM state of the source, which may be in a folder that both hosts share.
-  await writeVmFiles(world, target, vm, files, signal);
+  await moveDefinitionWithFiles(world, [source, target], { id: vm, name }, signal);
 }
 
 async function copyImage(

@@ -1,5 +1,5 @@
 /** Reads and switches the power of an empty host that does not return from its reboot. */
-import { holdsMemory } from "@trunkline/scheduler";
+import { holdsMemory } from "@trunkline/model";
 import type { HostPower, Snapshot, UpdatedHost } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { judgePower } from "../hosts/judge-power.ts";

@@ -25,12 +25,11 @@ import {
   waitingHost,
   whyNoNextHost,
   whyRefused,
-  holdsMemory,
   withHost,
   withoutReturn,
 } from "@trunkline/scheduler";
 import type { UpdateAction, UpdateStatus } from "@trunkline/scheduler";
-import { TrunklineError, defined, messageOf, taskId, taskOfUpdate } from "@trunkline/model";
+import { TrunklineError, defined, messageOf, taskId, taskOfUpdate, holdsMemory } from "@trunkline/model";
 import type {
   ClusterEvent,
   HostName,

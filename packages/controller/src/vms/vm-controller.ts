@@ -8,7 +8,7 @@
  */
 import { otherRunningCopy, startPlaceOf } from "@trunkline/scheduler";
 import type { Arrival, StartAnswer } from "@trunkline/scheduler";
-import { TrunklineError, messageOf } from "@trunkline/model";
+import { TrunklineError, commandLine, messageOf } from "@trunkline/model";
 import type {
   ConsoleKind,
   DiskMoveRequest,
@@ -49,6 +49,9 @@ import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { DefinitionBackup } from "../definitions/definition-backup.ts";
 import { findDefinitionBackup } from "../definitions/find-definition-backup.ts";
 import { defineFromBackup, storeReplaced, whyNotElsewhere, whyNotOnTarget } from "../definitions/start-from-backup.ts";
+import { moveDefinitionWithFiles, readVmFiles } from "../definitions/vm-files.ts";
+import { readVmParts } from "../facts/vm-parts.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 import { withNewPasswords } from "../definitions/new-passwords.ts";
 import type { PlacementTracker } from "./placement-tracker.ts";
 import type { SecondDefinitions } from "../definitions/second-definitions.ts";
@@ -64,7 +67,10 @@ export interface VmControllerOptions {
   readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
   readonly unfinished: UnfinishedMoves;
   readonly isAsleep: (host: HostName) => boolean;
-  readonly failover: Pick<Failover, "autostarts" | "lostWith" | "warningsOfStart">;
+  readonly failover: Pick<
+    Failover,
+    "autostarts" | "lostWith" | "warningsOfStart" | "isOff" | "isOffNow" | "whyHeld" | "startedByHand"
+  >;
   readonly second: SecondDefinitions;
   readonly startVerdicts: () => Verdicts;
   readonly placements: PlacementTracker;
@@ -129,7 +135,7 @@ export class VmController implements VmPlane {
   async definition(vm: VmId): Promise<KeptDefinition> {
     const kept = await this.#options.store.definitions.find(vm);
     if (kept !== undefined) {
-      const { description: _, disks: __, ...definition } = kept;
+      const { description: _, disks: __, snapshots: ___, lostInRestart: ____, ...definition } = kept;
       const replaced = (await this.#options.store.definitions.replaced(vm)).map(({ host, at, xml }) => ({
         host,
         at,
@@ -187,7 +193,9 @@ export class VmController implements VmPlane {
     this.#refuseManaged(vm, "its power");
     if (host !== undefined) world.hypervisor(host);
     const seen = await this.#withoutOldCopies(vm, snapshot());
-    const definition = seen.vms.find((copy) => copy.id === vm && !copy.isLastSeen && copy.power === "shutoff");
+    const stranded = this.#strandedCopy(vm, seen);
+    const definition =
+      stranded ?? seen.vms.find((copy) => copy.id === vm && !copy.isLastSeen && copy.power === "shutoff");
     const tie = definition === undefined ? undefined : await this.#tieOf(definition, signal);
     const asleep = new Set(seen.hosts.map(({ name }) => name).filter(isAsleep));
     const judged = startVerdicts();
@@ -199,6 +207,7 @@ export class VmController implements VmPlane {
         snapshot: seen,
         arrivals,
         asleep,
+        failedHome: stranded?.host,
         verdictOf: (name) => known.get(name),
         host,
         tie,
@@ -269,39 +278,56 @@ export class VmController implements VmPlane {
     return { ...seen, vms: seen.vms.filter((copy) => !isOld(copy)) };
   }
 
+  /** Returns the only copy of a VM that was stopped when its host failed, if this host is proven off. */
+  #strandedCopy(vm: VmId, { vms }: Snapshot): VmObservation | undefined {
+    const { failover } = this.#options;
+    const [copy, other] = vms.filter(({ id }) => id === vm);
+    if (copy === undefined || other !== undefined || !copy.isLastSeen || copy.power !== "shutoff") return undefined;
+    return failover.isOff(copy.host) && failover.lostWith(vm) === undefined ? copy : undefined;
+  }
+
   async #start(vm: VmId, host: HostName | undefined, signal: AbortSignal): Promise<VmPowerResult> {
-    const { world, snapshot, refreshHosts } = this.#options;
+    const { world, snapshot, refreshHosts, failover } = this.#options;
     // Read the VM's hosts again, because another tool may have started the VM.
     await refreshHosts(snapshot().vms.flatMap((copy) => (copy.id === vm ? [copy.host] : [])));
     const plan = await this.planStart(vm, host, signal);
-    const kept = await this.#backupElsewhere(plan, signal);
+    const stranded = snapshot().vms.find(
+      ({ id, host: home, isLastSeen }) => id === vm && home === plan.definitionFrom && isLastSeen,
+    );
+    if (stranded !== undefined && !(await failover.isOffNow(stranded.host, signal)))
+      throw refusalOf({ kind: "doubt", name: plan.name, hosts: [stranded.host] }, vm);
+    const kept = await this.#backupElsewhere(plan, stranded !== undefined, signal);
     if (kept !== undefined) await defineFromBackup(this.#options, kept, plan.host, signal);
     else if (plan.definitionFrom !== null) {
       const source = world.hypervisor(plan.definitionFrom);
       const stored = await source.storedDefinition(vm, signal);
       await storeReplaced(this.#options, { vm, name: plan.name }, plan.host, signal);
-      await world.moveDefinition(plan.definitionFrom, plan.host, { id: vm, name: plan.name }, signal);
+      await moveDefinitionWithFiles(world, [plan.definitionFrom, plan.host], { id: vm, name: plan.name }, signal);
       if (stored?.isAutostarted === true) await world.hypervisor(plan.host).setAutostart(vm, true, signal);
     }
     await world.hypervisor(plan.host).start(vm, signal);
+    if (stranded !== undefined) await failover.startedByHand(stranded, plan.host);
     const warned = plan.warnings === undefined ? {} : { warnings: plan.warnings };
     const done = { vm, name: plan.name, host: plan.host, action: "start", why: plan.why, ...warned } as const;
-    return await this.#after(done, plan.definitionFrom ?? plan.host);
+    return await this.#after(done, stranded === undefined ? (plan.definitionFrom ?? plan.host) : plan.host);
   }
 
   /**
-   * Returns the stored definition if it is newer than the one that the start would use.
+   * Returns the stored definition if it is newer than the one that the start would use, or if that one is on a failed host.
    * @throws vm.no-place if the host may lack the VM's disks.
    */
   async #backupElsewhere(
     { vm, name, host, definitionFrom }: StartPlan,
+    isStranded: boolean,
     signal: AbortSignal,
   ): Promise<BackedUpVm | undefined> {
     const { store } = this.#options;
     const kept = await findDefinitionBackup(store, vm);
-    if (kept === undefined || kept.host === (definitionFrom ?? host)) return undefined;
+    if (kept === undefined || (!isStranded && kept.host === (definitionFrom ?? host))) return undefined;
     const why =
-      (await whyNotElsewhere(store, kept, kept.host)) ?? (await whyNotOnTarget(this.#options, kept, host, signal));
+      kept.lacks[0] ??
+      (await whyNotElsewhere(store, kept, kept.host)) ??
+      (await whyNotOnTarget(this.#options, kept, host, signal));
     if (why === null) return kept;
     throw new TrunklineError(
       "vm.no-place",
@@ -393,13 +419,17 @@ export class VmController implements VmPlane {
     throw new TrunklineError("vm.not-running", `${first.name} is not running`);
   }
 
-  async #tieOf({ host, id }: VmObservation, signal: AbortSignal): Promise<string | undefined> {
-    const hypervisor = this.#options.world.hypervisor(host);
-    const [description, stored] = await Promise.all([
-      hypervisor.describeVm(id, signal),
-      hypervisor.storedDefinition(id, signal),
-    ]);
-    return description === undefined ? `${host} did not report the VM's properties` : tieOf(description, stored, host);
+  async #tieOf(vm: VmObservation, signal: AbortSignal): Promise<string | undefined> {
+    const { world, failover } = this.#options;
+    if (vm.isLastSeen) return (await failover.whyHeld(vm.id, vm.host)) ?? undefined;
+    const parts = await readVmParts(world, { vm, readsImage: () => false }, signal);
+    if (parts === undefined) return `${vm.host} did not report the VM's properties`;
+    if (!parts.stored.known) return parts.stored.why;
+    const stored = parts.stored.value;
+    const tie = tieOf(parts.current, stored, vm.host);
+    if (tie !== undefined || (stored?.uefiVariables === undefined && stored?.hasTpmState !== true)) return tie;
+    const files = await tryRead(readVmFiles(world, vm.host, vm.id, signal));
+    return files.known ? undefined : files.why;
   }
 }
 
@@ -427,7 +457,11 @@ const pausedByMigration: ReadonlySet<PowerReason> = new Set([
 function refusalOf(answer: Exclude<StartAnswer, { readonly kind: "start" }>, vm: VmId): TrunklineError {
   switch (answer.kind) {
     case "runs":
-      return new TrunklineError("vm.running", `${answer.name} already runs on ${answer.host}`);
+      return answer.sleeps === true
+        ? new TrunklineError("vm.running", `${answer.name} sleeps on ${answer.host}, which has its memory`, {
+            hint: `Wake the guest with: ${commandLine(["trunkline", "vm", "resume", answer.name])}`,
+          })
+        : new TrunklineError("vm.running", `${answer.name} already runs on ${answer.host}`);
     case "doubt": {
       const hosts = answer.hosts.join(", ");
       return new TrunklineError(
@@ -471,7 +505,7 @@ async function gatherVmDetails(hypervisor: Hypervisor, vm: VmId, signal: AbortSi
     guestSystem: system ?? null,
     arch: description.arch,
     machine: description.machine,
-    firmware: description.firmwarePath === undefined ? "BIOS" : "UEFI",
+    firmware: description.firmwarePath === undefined && stored?.uefiVariables === undefined ? "BIOS" : "UEFI",
     cpuModel: description.cpuModel ?? null,
     disks: description.disks.map(sized),
     nics: description.nics,
@@ -487,17 +521,16 @@ function consolesOf({ needs }: VmDescription): readonly ConsoleKind[] {
   return [...(hasScreen ? (["vnc"] as const) : []), ...(needs?.hasSerialPort === true ? (["serial"] as const) : [])];
 }
 
-/** Finds a part of a VM that exists only on its host and would be missing on another one. */
+/** Finds a part of a VM that a start on another host would leave behind. UEFI variables and TPM state are copied. */
 function tieOf(
-  { hostDevices, needs, firmwarePath, snapshotCount, hasCheckpoints }: VmDescription,
+  { hostDevices, needs, snapshotCount, hasCheckpoints }: VmDescription,
   stored: StoredDefinition | undefined,
   host: HostName,
 ): string | undefined {
   if (hostDevices.length > 0) return `the VM uses ${hostDevices.join(", ")} of ${host}`;
   const [folder] = needs?.sharedFolders ?? [];
   if (folder !== undefined) return `the guest mounts ${folder.path ?? folder.tag} of ${host}`;
-  if (needs?.tpmBackend !== undefined) return `the VM's TPM state is on ${host}`;
-  if (firmwarePath !== undefined) return `the VM's firmware settings are on ${host}`;
+  if (needs?.tpmBackend !== undefined && stored?.hasTpmState !== true) return `the VM's TPM is on ${host}`;
   if (stored?.hasSavedMemory === true) return `the VM's saved memory is on ${host}`;
   if (hasCheckpoints === true) return `the checkpoints of the VM's backups are on ${host}`;
   return snapshotCount > 0 ? `the VM's snapshot data is on ${host}` : undefined;

@@ -15,6 +15,8 @@ export interface DomainDisk {
   readonly cache?: string;
   readonly readonly: boolean;
   readonly shareable: boolean;
+  /** The image or one of its backing images is encrypted. Absent: no. */
+  readonly isEncrypted?: true;
   /** Behaviour if the source is missing: "mandatory", "requisite" or "optional". */
   readonly startupPolicy?: string;
   /** Image that a running block job writes to. */
@@ -76,10 +78,17 @@ export function readDisks(devices: XmlElement | undefined): readonly DomainDisk[
       ...present("cache", attribute(driver, "cache")),
       readonly: find(disk, "readonly") !== undefined,
       shareable: find(disk, "shareable") !== undefined,
+      ...(hasEncryption(disk) ? { isEncrypted: true } : {}),
       ...present("startupPolicy", attribute(find(disk, "source"), "startupPolicy")),
       ...present("mirror", readMirror(find(disk, "mirror"))),
     };
   });
+}
+
+function hasEncryption(layer: XmlElement | undefined): boolean {
+  if (layer === undefined) return false;
+  const encryption = find(layer, "encryption") ?? find(layer, "source", "encryption");
+  return encryption !== undefined || hasEncryption(find(layer, "backingStore"));
 }
 
 function readMirror(mirror: XmlElement | undefined): DiskMirror | undefined {

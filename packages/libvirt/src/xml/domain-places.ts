@@ -50,8 +50,11 @@ const ifBound =
   (elements) =>
     modeOf(elements) === "bind" || modeOf(elements) === "server" ? bound : connected;
 
-/** libvirt creates sockets in these folders on each start, and removes them from the XML for the target. */
-const generatedSocket = /^(?:\/var\/lib|\/run|\/var\/run|\/home\/.*|\/root\/.*)\/libvirt\/qemu\//;
+/** The folders for sockets that libvirt creates on each host. Other programs, such as oVirt, add their own ones. */
+const generatedSocket = new RegExp(
+  "^(?:/var/lib|/run|/var/run|/home/.*|/root/.*)/libvirt/qemu/(?:(?:run|lib)/)?" +
+    "(?:(?:channel/target/)?domain-[^/]+/|channel/(?:target|\\d+-[^/]*)/|(?:passt|slirp|dbus|swtpm)/)?[^/]+$",
+);
 const unlessGenerated =
   (kind: Kind): Decide =>
   (_elements, value) =>
@@ -133,7 +136,8 @@ const places: readonly (readonly [RegExp, Kind | Decide])[] = [
   // Open vSwitch's ID of the NIC, which libvirt sets on each host.
   [/^interface.*\/virtualport(?::[\w.-]+)?\/parameters@interfaceid$/, "local"],
   // libvirt creates the network port and chooses the bridge on each host.
-  [/^interface:network\/source@(?:portid|bridge)$/, "local"],
+  // While the VM runs, a NIC in a libvirt network has the type of its connection, such as "bridge".
+  [/^interface:network\/source@bridge$|^interface:(?:network|bridge|direct|hostdev)\/source@portid$/, "local"],
   [/^interface.*\/portForward\/range@to$/, "local"],
   // Login names and cookies for storage servers. The related secret is on the host.
   [/\/auth@|\/cookies?[/@]|\/cookie$/, "local"],

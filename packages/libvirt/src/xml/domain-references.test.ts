@@ -23,6 +23,22 @@ describe("values that refer to something outside the VM", () => {
     expect(inDevices(generated)).toEqual(["nic lan"]);
   });
 
+  it("do not include the port of a NIC in a bridged libvirt network", () => {
+    const source = `<source network="lan" portid="6f1d9d1e-1111-4222-8333-abcdefabcdef" bridge="br0"/>`;
+    expect(inDevices(`<interface type="bridge">${source}</interface>`)).toEqual(["nic lan", "nic br0"]);
+  });
+
+  it.each([
+    ["/var/lib/libvirt/qemu/channel/target/domain-1-v/agent", false],
+    ["/var/lib/libvirt/qemu/domain-1-v/agent", false],
+    ["/var/lib/libvirt/qemu/v.agent", false],
+    ["/var/lib/libvirt/qemu/channels/v.agent", true],
+    ["/var/lib/libvirt/qemu/channel/own/v.agent", true],
+  ])("include the socket %s: %s", (path, isListed) => {
+    const found = inDevices(`<channel type="unix"><source mode="bind" path="${path}"/></channel>`);
+    expect(found).toEqual(isListed ? [`created-file ${path}`] : []);
+  });
+
   it("do not include values that only the guest sees", () => {
     const guest = `<os><cmdline>root=/dev/vda1 ip=10.0.0.9</cmdline><boot dev="hd"/></os>
       <sysinfo type="smbios"><system><entry name="uuid">6f1d9d1e-1111-4222-8333-abcdefabcdef</entry></system></sysinfo>

@@ -63,6 +63,8 @@ export interface DomainLoader {
   readonly type?: string;
   readonly isReadonly: boolean;
   readonly isSecure: boolean;
+  /** The firmware keeps no variables. Absent: no. */
+  readonly isStateless?: true;
 }
 
 export interface DomainCpu {
@@ -165,6 +167,7 @@ function readLoader(loader: XmlElement | undefined): DomainLoader | undefined {
     ...present("type", attribute(loader, "type")),
     isReadonly: isYes(attribute(loader, "readonly")),
     isSecure: isYes(attribute(loader, "secure")),
+    ...(isYes(attribute(loader, "stateless")) ? { isStateless: true } : {}),
   };
 }
 

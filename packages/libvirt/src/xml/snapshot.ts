@@ -9,6 +9,8 @@ export interface SnapshotDescription {
   readonly isExternal: boolean;
   /** Targets of the disks that the snapshot covers. */
   readonly disks: readonly string[];
+  /** Targets of writable disks that the snapshot leaves out, but names in its definition. Absent: none. */
+  readonly otherDisks?: readonly string[];
   /** Files that an external snapshot needs: images before and after the snapshot, and saved memory. */
   readonly files: readonly string[];
 }
@@ -28,11 +30,17 @@ export function parseSnapshot(xml: string): SnapshotDescription {
     const source = find(disk, "source");
     return attribute(source, "file") ?? attribute(source, "dev");
   });
+  const otherDisks = findAll(snapshot, "domain", "devices", "disk")
+    .filter(
+      (disk) => !before.includes(disk) && attribute(disk, "device") !== "cdrom" && find(disk, "readonly") === undefined,
+    )
+    .flatMap((disk) => attribute(find(disk, "target"), "dev") ?? []);
   return {
     name: required(textOf(find(snapshot, "name")), "name of a <domainsnapshot>"),
     ...present("parent", textOf(find(snapshot, "parent", "name"))),
     isExternal,
     disks,
+    ...(otherDisks.length === 0 ? {} : { otherDisks }),
     files: isExternal ? [...new Set([...images, memory])].filter((path) => path !== undefined) : [],
   };
 }

@@ -3,7 +3,7 @@
  * `vm start` use the same checks.
  */
 import type { CheckResult, Severity } from "@trunkline/model";
-import { cpuCompatible, machineOffered, memoryFits } from "./compute.ts";
+import { cpuCompatible, machineOffered, memoryFits, openEndedCpuModes } from "./compute.ts";
 import { controllerVm } from "./controller-vm.ts";
 import { disksCopied, disksNotShared } from "./disk-copy.ts";
 import { distance } from "./distance.ts";
@@ -11,8 +11,10 @@ import type { MoveFacts } from "./facts.ts";
 import { equipmentOnTarget } from "./host-equipment.ts";
 import { hostBoundParts } from "./host-needs.ts";
 import { hostPathsOnTarget } from "./host-paths.ts";
+import { backingFilesTravel } from "./image-contents.ts";
 import { listenersOpen } from "./listening.ts";
 import { migrationNetwork } from "./migration-network.ts";
+import { nextStartPossible } from "./next-start.ts";
 import { nicsAttachable } from "./nic-attachment.ts";
 import { notChecked } from "./not-checked.ts";
 import { notElsewhereManaged } from "./ownership.ts";
@@ -25,14 +27,25 @@ import { comparedWithPackets, vlansReachTarget } from "./vlan-verdict.ts";
 
 export function checkMove(facts: MoveFacts, others: readonly CheckResult[] = []): readonly CheckResult[] {
   const results = [vmLocation(facts), ...checkPlace(facts), ...checkTransfer(facts)];
-  return withOthers(facts, [...results, ...notChecked(facts, results)], others);
+  return withOthers(
+    facts,
+    [...results, ...nextStartPossible(facts, "warn", results), ...notChecked(facts, results)],
+    others,
+  );
 }
 
 export function checkStart(facts: MoveFacts, others: readonly CheckResult[] = []): readonly CheckResult[] {
-  const results = [...checkPlace(facts), cpuCompatible(facts)];
+  const results = [
+    ...checkPlace(facts),
+    cpuCompatible(facts),
+    ...disksCopied(facts),
+    ...disksNotShared(facts),
+    ...backingFilesTravel(facts),
+  ];
+  const stored = nextStartPossible(facts, "block", results);
   const ofStarts = (found: readonly CheckResult[]): CheckResult[] =>
     found.filter(({ rule }) => !rulesOfTransfers.has(rule)).map((check) => atStart(facts, check));
-  return withOthers(facts, ofStarts([...results, ...notChecked(facts, results)]), ofStarts(others));
+  return withOthers(facts, ofStarts([...results, ...stored, ...notChecked(facts, results)]), ofStarts(others));
 }
 
 /** Checks whether a VM that is off can be kept on another host, and started there when the host has room. */
@@ -40,8 +53,7 @@ export function checkStoppedMove(facts: MoveFacts, others: readonly CheckResult[
   const later = checkStart(facts, others).map((check) =>
     rulesOfLaterStart.has(check.rule) && check.severity === "block" ? { ...check, severity: "warn" as const } : check,
   );
-  const copied = [...disksCopied(facts), ...disksNotShared(facts)];
-  return worstFirst([definitionLocation(facts), noOtherJob(facts), ...snapshotsTravel(facts), ...copied, ...later]);
+  return worstFirst([definitionLocation(facts), noOtherJob(facts), ...snapshotsTravel(facts), ...later]);
 }
 
 export const checkStopAndStart = (facts: MoveFacts, others: readonly CheckResult[] = []): readonly CheckResult[] =>
@@ -100,6 +112,8 @@ const rulesOfTransfers: ReadonlySet<string> = new Set([
  * gets new security labels.
  */
 function atStart({ vm, target, disks }: MoveFacts, check: CheckResult): CheckResult {
+  if (check.rule === "cpu-compatible" && openEndedCpuModes.includes(vm.cpuModel ?? ""))
+    return { ...check, severity: "pass", message: `the guest gets the CPU of ${target} when it starts` };
   if (check.rule === "cpu-compatible" && check.severity === "block") return { ...check, severity: "unknown" };
   const hasGeneratedLabels = vm.needs?.securityLabels?.every(({ isGenerated }) => isGenerated) === true;
   if (check.rule === "security-driver" && check.severity === "block" && hasGeneratedLabels)

@@ -1,6 +1,12 @@
-import { ordinaryMemoryMiB } from "@trunkline/model";
+import { holdsMemory, ordinaryMemoryMiB } from "@trunkline/model";
 import type { CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
+
+/**
+ * These modes give the guest all CPU features of its first host, but the live XML does not list them. libvirt 9.0 answers
+ * "superset" for them on any host, which proves nothing.
+ */
+export const openEndedCpuModes: readonly string[] = ["host-passthrough", "maximum"];
 
 export function cpuCompatible(facts: MoveFacts): CheckResult {
   const rule = "cpu-compatible";
@@ -76,7 +82,7 @@ export function memoryFits(facts: MoveFacts): CheckResult {
   if (!targetHost.known || !targetMemoryMiB.known)
     return { rule, severity: "unknown", subject: target, message: `${target} did not report its memory` };
   const placed = targetHost.value.vms
-    .filter((other) => other.id !== vm.id && (other.power === "running" || other.power === "paused"))
+    .filter((other) => other.id !== vm.id && holdsMemory(other))
     .reduce((sum, other) => sum + ordinaryMemoryMiB(other), 0);
   const coming = inFlight.reduce((sum, move) => sum + move.memoryMiB, 0);
   const budget = targetMemoryMiB.value;

@@ -125,7 +125,7 @@ function placeFor(
   if (storage?.copy === "full" && isThere)
     return block(
       `${target} already has another file ${path}, which the copy would overwrite`,
-      `find out who needs this file, then move it away, or choose another target; on ${target}: ${commandLine(["qemu-img", "info", "-U", path])}`,
+      `if an earlier move left this file, trunkline disk leftovers lists it, and deletes it with --remove. Otherwise find out who needs it, or choose another target; on ${target}: ${commandLine(["qemu-img", "info", "-U", path])}`,
     );
   if (storage?.copy === "incremental" && !isThere)
     return block(

@@ -8,6 +8,7 @@ import type {
   HostEquipment,
   HostFacts,
   HostPath,
+  ImageContents,
   MoveDriver,
   VmDescription,
   VmSnapshot,
@@ -37,6 +38,12 @@ export interface MoveFacts {
   readonly storage?: StorageFacts;
   /** Absent if the VM has no snapshots. */
   readonly snapshots?: Known<SnapshotFacts>;
+  /** What the images of disks record themselves, by target. Read if the VM is off, or if the move copies disks. */
+  readonly images?: ReadonlyMap<string, Known<ImageContents>> | undefined;
+  /** Absent if the stored definition needs nothing that the running VM does not. */
+  readonly nextStart?: Known<NextStartFacts> | undefined;
+  /** Parts that a restart from the stored definition loses, each as a sentence. */
+  readonly lostInRestart?: readonly string[] | undefined;
   readonly equipment: Known<HostEquipment>;
   readonly targetListening: Known<{
     readonly addresses: readonly string[];
@@ -61,6 +68,10 @@ export interface MoveFacts {
   readonly settings?: HostSettings;
   readonly vlanProofs: readonly VlanProof[];
 }
+
+/** `vm` contains only the things that the running VM does not use. */
+export type NextStartFacts = Pick<MoveFacts, "vm" | "disks" | "equipment" | "hostFiles"> &
+  Partial<Pick<MoveFacts, "targetListening" | "sharedFolders">>;
 
 export interface SnapshotFacts {
   /** Parents first. */

@@ -31,6 +31,14 @@ export function vmLocation(facts: MoveFacts): CheckResult {
       message: `${target} already has a ${targetState.power} copy of ${vm.name} (${targetState.reason})`,
       fix: `first find out which copy is the right one: ${commandLine(["virsh", "domstate", "--reason", vm.name])} on both hosts`,
     };
+  if (sourceState.reason === "sleeping")
+    return {
+      rule,
+      severity: "block",
+      subject,
+      message: `the guest of ${vm.name} sleeps (suspend to memory), so its memory is on ${source} but cannot be migrated`,
+      fix: `wake the guest, then try again: ${commandLine(["trunkline", "vm", "resume", vm.name])}`,
+    };
   const isIdle = sourceState.power === "paused" && !pausesOfJobs.has(sourceState.reason);
   if (sourceState.power !== "running" && !isIdle)
     return {

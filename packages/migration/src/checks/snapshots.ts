@@ -3,6 +3,7 @@ import { commandLine, countText } from "@trunkline/model";
 import type { CheckResult, VmSnapshot } from "@trunkline/model";
 import { copiedDisks } from "./disk-copy.ts";
 import type { MoveFacts } from "./facts.ts";
+import { unlistedSnapshotsTravel } from "./image-contents.ts";
 
 const limits = {
   /**
@@ -20,6 +21,12 @@ export interface LostSnapshot {
 }
 
 export function snapshotsTravel(facts: MoveFacts): readonly CheckResult[] {
+  const unlisted = unlistedSnapshotsTravel(facts);
+  const listed = listedSnapshotsTravel(facts);
+  return unlisted.length === 0 ? listed : [...listed.filter(({ severity }) => severity !== "pass"), ...unlisted];
+}
+
+function listedSnapshotsTravel(facts: MoveFacts): readonly CheckResult[] {
   const { vm, source, target, snapshots } = facts;
   const known = { rule: "snapshots", subject: vm.name } as const;
   if (vm.snapshotCount === 0) return [{ ...known, severity: "pass", message: "the VM has no snapshots" }];

@@ -61,7 +61,12 @@ function verdictOn(
           ? `${target} does not have ${what}: ${found.by}`
           : `${target} has another ${nouns[backing.kind]} under the name ${what} than ${source}: ${found.by}`,
       fix: isWritten
-        ? diskFix(facts, backing.kind, what, found.kind === "absent" && disk.isShareable !== true)
+        ? diskFix(
+            facts,
+            backing.kind,
+            what,
+            found.kind === "absent" && disk.device === "disk" && disk.isShareable !== true,
+          )
         : mediumFix(facts, what),
     };
   if (proof?.opens.known === true && !proof.opens.value)

@@ -1,5 +1,12 @@
-import { commandLine, sizeText } from "@trunkline/model";
-import type { CheckResult, DiskMovePlan, DiskRoomForecast, VmDescription, VmDisk } from "@trunkline/model";
+import { commandLine, countText, sizeText } from "@trunkline/model";
+import type {
+  CheckResult,
+  DiskMovePlan,
+  DiskRoomForecast,
+  ImageContents,
+  VmDescription,
+  VmDisk,
+} from "@trunkline/model";
 import { worstFirst } from "../checks/checks.ts";
 import type { Known } from "../checks/known.ts";
 import type { DiskUsers } from "../checks/storage-facts.ts";
@@ -15,7 +22,12 @@ export interface DiskMoveFacts {
   /** What the new place contains. null: nothing. */
   readonly content: Known<string | null>;
   readonly room: Known<DiskRoomForecast>;
+  /** The snapshots of libvirt that cover the disk. */
   readonly snapshots: Known<readonly string[]>;
+  /** The snapshots that leave the disk out, but name its image in their definition. */
+  readonly revertingSnapshots?: readonly string[];
+  /** Absent if the format has no snapshots. */
+  readonly image?: Known<ImageContents> | undefined;
   readonly checkpoints: Known<number>;
   readonly isEncrypted: boolean;
 }
@@ -29,6 +41,7 @@ export const checkDiskMove = (facts: DiskMoveFacts): readonly CheckResult[] => {
     snapshotsLost(facts),
     ...checkpointsLost(facts),
     ...notEncrypted(facts),
+    ...backingFilesMerged(facts),
     ...sameDefinition(facts),
   ];
   return worstFirst(found.map((verdict) => ({ subject: `${facts.vm.name}/${facts.disk.target}`, ...verdict })));
@@ -133,7 +146,8 @@ function roomOnTarget({ host, plan: { to }, room }: DiskMoveFacts): Verdict {
   return { rule, severity: "pass", message: needs };
 }
 
-function snapshotsLost({ vm, disk, host, snapshots }: DiskMoveFacts): Verdict {
+function snapshotsLost(facts: DiskMoveFacts): Verdict {
+  const { vm, disk, host, snapshots } = facts;
   const rule = "disk-snapshots";
   const list = `on ${host}: ${commandLine(["virsh", "snapshot-list", vm.name])}`;
   if (!snapshots.known)
@@ -143,13 +157,45 @@ function snapshotsLost({ vm, disk, host, snapshots }: DiskMoveFacts): Verdict {
       message: `${host} does not report the VM's snapshots: ${snapshots.why}`,
       fix: list,
     };
-  if (snapshots.value.length === 0) return { rule, severity: "pass", message: `${disk.target} has no snapshots` };
+  if (snapshots.value.length === 0) return { rule, ...otherSnapshotsLost(facts, list) };
   return {
     rule,
     severity: "block",
     message: `${disk.target} has snapshots, which cannot be copied: ${snapshots.value.join(", ")}`,
     fix: `delete the snapshots that you do not need; ${list}`,
   };
+}
+
+function otherSnapshotsLost(
+  { disk, host, plan: { from }, image, revertingSnapshots = [] }: DiskMoveFacts,
+  list: string,
+): Omit<Verdict, "rule"> {
+  const listInImage = `on ${host}: ${commandLine(["qemu-img", "snapshot", "-U", "-l", from.path])}`;
+  if (image?.known === true && image.value.snapshots.length > 0)
+    return {
+      severity: "block",
+      message: `${from.path} contains snapshots that libvirt does not list, and they cannot be copied: ${image.value.snapshots.join(", ")}`,
+      fix: `delete the snapshots that you do not need while the VM is off; ${listInImage}`,
+    };
+  if (revertingSnapshots.length > 0)
+    return {
+      severity: "block",
+      message: `a revert to these snapshots would attach the old image of ${disk.target}, which is outdated after the move: ${revertingSnapshots.join(", ")}`,
+      fix: `delete the snapshots that you do not need; ${list}`,
+    };
+  if (image?.known === false)
+    return {
+      severity: "unknown",
+      message: `it is unknown whether ${from.path} contains snapshots, which the copy would lack: ${image.why}`,
+      fix: listInImage,
+    };
+  return { severity: "pass", message: `${disk.target} has no snapshots` };
+}
+
+function backingFilesMerged({ disk: { target, backingChain = [] } }: DiskMoveFacts): readonly Verdict[] {
+  if (backingChain.length === 0) return [];
+  const message = `the new image of ${target} also gets the data of its ${countText(backingChain.length, "backing file")}, and no longer depends on a template`;
+  return [{ rule: "disk-place", severity: "pass", message }];
 }
 
 /** Dirty bitmaps survive a copy from qcow2 to qcow2. */

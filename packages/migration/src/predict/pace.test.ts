@@ -17,6 +17,11 @@ describe("the pace between two hosts", () => {
     expect(paceOf([])).toBe(assumedPace);
   });
 
+  it("does not learn a rate from a move that sent almost nothing", () => {
+    const idle = move({ copy: { firstRoundBytes: 2 ** 20, firstRoundMs: 4_000, dirtied: [] } });
+    expect(paceOf([idle]).rateBps).toBe(assumedPace.rateBps);
+  });
+
   it("is made of medians", () => {
     const slow = move({ phases: { preparing: 9_000, copying: 1, switching: 120 } });
     const pace = paceOf([move(), slow, move({ downtimeMs: 90 })]);

@@ -114,7 +114,7 @@ function leftOf({ copy, maxRateBps, maxDowntimeMs }: FinishedMove): number | und
 
 /** Uses only the first round, because it sends each page once and does not pause the guest. */
 function rateOf({ copy, maxRateBps }: FinishedMove): readonly { readonly bps: number; readonly boundBps: number }[] {
-  if (copy === undefined || copy.firstRoundMs < shortestMs) return [];
+  if (copy === undefined || copy.firstRoundMs < shortestMs || copy.firstRoundBytes < fewestBytes) return [];
   const bps = (copy.firstRoundBytes * bitsPerByte * msPerS) / copy.firstRoundMs;
   return [{ bps, boundBps: maxRateBps ?? Number.POSITIVE_INFINITY }];
 }
@@ -135,5 +135,7 @@ const stoppedRatesBps = Array.from({ length: 28 }, (_, step) => 100e6 * 1.25 ** 
 const stopsNeeded = 4;
 const reachedShare = 0.9;
 const shortestMs = 500;
+/** A round with less data spends its time on scanning empty pages, so it does not show the rate of the path. */
+const fewestBytes = 8 * 2 ** 20;
 const bitsPerByte = 8;
 const msPerS = 1000;

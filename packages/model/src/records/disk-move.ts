@@ -156,5 +156,7 @@ export interface DiskLeftover {
   readonly leftAt: string;
   /** Identity of the file when the move ended. Absent: the host did not report it, so the file is never removed. */
   readonly image?: ImageObservation;
+  /** Format of the image. Absent in records of earlier releases. */
+  readonly format?: string;
   readonly bytes: number;
 }

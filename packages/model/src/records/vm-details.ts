@@ -38,6 +38,7 @@ const disk = z.object({
     .boolean()
     .optional()
     .describe("Several VMs may write to the disk at the same time (libvirt's `<shareable/>`). Absent: no."),
+  isEncrypted: z.boolean().optional().describe("The image or one of its backing images is encrypted. Absent: no."),
 });
 export interface VmDisk extends RecordOf<typeof disk> {}
 

@@ -6,7 +6,10 @@ import { managedActionsSchema } from "./manager.ts";
 export const powerStateSchema = z.enum(["running", "paused", "shutoff", "crashed", "other"]);
 export type PowerState = z.output<typeof powerStateSchema>;
 
-/** Why a VM is in its power state. Lists only the reasons that show how a broken move ended. */
+/**
+ * Why a VM is in its power state. Lists the reasons that show how a broken move ended, and `sleeping` for a paused VM
+ * whose guest has suspended itself to memory.
+ */
 const powerReason = z.enum([
   "booted",
   "migrated",
@@ -18,6 +21,7 @@ const powerReason = z.enum([
   "user",
   "io-error",
   "starting-up",
+  "sleeping",
   "other",
 ]);
 export type PowerReason = z.output<typeof powerReason>;

@@ -1,6 +1,6 @@
 /** Identifies and tests the disk images of one host. Only the methods for markers create or remove a file. */
 import type { Known } from "@trunkline/migration";
-import type { DiskBacking, ImageObservation } from "@trunkline/model";
+import type { DiskBacking, ImageContents, ImageObservation } from "@trunkline/model";
 
 export interface MarkerReading {
   /** Undefined if the host has no permission to look for the marker. */
@@ -36,6 +36,12 @@ export interface HostFiles {
    * @returns why the image cannot be opened; null if it can.
    */
   tryOpen(location: string, format: string, signal: AbortSignal): Promise<Known<string | null>>;
+  /**
+   * Reads the backing chain and the snapshots from an image, also while a VM uses it.
+   * @param format from the VM's definition. It is never guessed, because a guest can write any header to a raw disk.
+   * @param layers `top` leaves out the backing chain, and so works if a backing file is missing.
+   */
+  readImage(path: string, format: string, signal: AbortSignal, layers?: "top"): Promise<Known<ImageContents>>;
   /** True if QEMU on any host has the file open, also as a backing image. */
   isLocked(path: string, signal: AbortSignal): Promise<Known<boolean>>;
   /** Returns the share of the disk that a qcow2 image maps, with or without data: 0 to 1. */

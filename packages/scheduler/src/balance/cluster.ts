@@ -3,7 +3,7 @@
  * that cannot move counts as fixed load of its host. Pure.
  */
 import { otherManager, otherManagerText } from "@trunkline/migration";
-import { grouped, networkOf, ordinaryMemoryMiB } from "@trunkline/model";
+import { grouped, networkOf, ordinaryMemoryMiB, holdsMemory } from "@trunkline/model";
 import type {
   BalanceAutomation,
   HostName,
@@ -14,7 +14,6 @@ import type {
   VmObservation,
 } from "@trunkline/model";
 import type { MemoryLeft } from "../batch/host-memory.ts";
-import { holdsMemory } from "../evacuation/arrival.ts";
 import { FreeMemory } from "../evacuation/candidates.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
 import { HostReservations } from "../pools/host-reservations.ts";

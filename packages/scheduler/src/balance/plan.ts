@@ -4,6 +4,7 @@
  * caller answers them and searches again, until there are none and the plan is complete.
  */
 import { otherManager, otherManagerText } from "@trunkline/migration";
+import { holdsMemory } from "@trunkline/model";
 import type {
   BalancePlan,
   BalanceThreshold,
@@ -15,7 +16,6 @@ import type {
   Rule,
   RuleOutcome,
 } from "@trunkline/model";
-import { holdsMemory } from "../evacuation/arrival.ts";
 import type { KnownVerdicts } from "../evacuation/known-verdicts.ts";
 import type { PlacementQuestion } from "../evacuation/placement.ts";
 import { limits } from "../limits.ts";

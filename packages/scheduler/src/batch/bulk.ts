@@ -3,9 +3,9 @@
  * the VMs spread over the hosts, from memory, CPU and rules. Pure: asks no host, so that a plan for 20,000 VMs takes
  * less than a second. The checks of a migration run right before each VM migrates.
  */
-import { grouped } from "@trunkline/model";
+import { grouped, holdsMemory } from "@trunkline/model";
 import type { BulkAction, BulkPlan, HostName, Snapshot, VmId, VmObservation } from "@trunkline/model";
-import { holdsMemory, withoutRoom } from "../evacuation/arrival.ts";
+import { withoutRoom } from "../evacuation/arrival.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
 import { FreeMemory } from "../evacuation/candidates.ts";
 import { limits } from "../limits.ts";

@@ -8,7 +8,7 @@
  *   in its `after` and `roomAfter`.
  * - The order in which VMs are listed has no effect.
  */
-import { isBlocked, networkOf, ordinaryMemoryMiB } from "@trunkline/model";
+import { isBlocked, networkOf, ordinaryMemoryMiB, holdsMemory } from "@trunkline/model";
 import type {
   BatchPlan,
   BlockedVm,
@@ -19,7 +19,7 @@ import type {
   VmId,
   VmObservation,
 } from "@trunkline/model";
-import { holdsMemory, withoutRoom } from "../evacuation/arrival.ts";
+import { withoutRoom } from "../evacuation/arrival.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
 import { FreeMemory } from "../evacuation/candidates.ts";
 import { placeVms } from "../evacuation/placement.ts";

@@ -1,4 +1,4 @@
-import type { MoveRequest, Outcome, PowerState, VmObservation } from "@trunkline/model";
+import type { MoveRequest, Outcome, VmObservation } from "@trunkline/model";
 
 /** A move to the target that is queued or running, or whose result is unknown. */
 export type Arrival = Pick<MoveRequest, "vm" | "target" | "memoryMiB">;
@@ -13,9 +13,6 @@ export interface MoveEnd {
   /** User who cancelled this migration of an evacuation. The VM is not tried again. */
   readonly skippedBy?: string;
 }
-
-export const holdsMemory = ({ power }: { readonly power: PowerState }): boolean =>
-  power === "running" || power === "paused";
 
 /** A VM that is off needs no memory on its next host until it starts there. */
 export const withoutRoom = (vm: VmObservation): VmObservation =>

@@ -4,13 +4,12 @@
  *
  * INVARIANT: the memory of each VM that runs on a host, is on its way there or is planned to go there counts once.
  */
-import { cpuDemandRatio, ordinaryMemoryMiB } from "@trunkline/model";
+import { cpuDemandRatio, ordinaryMemoryMiB, holdsMemory } from "@trunkline/model";
 import type { CheckResult, HostName, HostObservation, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { HostMemory } from "../batch/host-memory.ts";
 import { whyUnavailable } from "../host/availability.ts";
 import { HostReservations } from "../pools/host-reservations.ts";
 import { RuleIndex } from "../rules/rule-index.ts";
-import { holdsMemory } from "./arrival.ts";
 import type { Arrival } from "./arrival.ts";
 
 /**

@@ -3,10 +3,9 @@
  */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { hostName, moveId } from "@trunkline/model";
+import { hostName, moveId, holdsMemory } from "@trunkline/model";
 import type { Evacuation, HostObservation, Snapshot, VmObservation } from "@trunkline/model";
 import { limits } from "../limits.ts";
-import { holdsMemory } from "./arrival.ts";
 import { planEvacuation } from "./plan.ts";
 import { at, host, predicted, snapshot, vm } from "./snapshot.fixture.ts";
 import { beginEvacuation, nextEvacuationSteps } from "./steps.ts";

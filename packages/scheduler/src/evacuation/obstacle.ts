@@ -1,6 +1,5 @@
-import { commandLine, isBlocked } from "@trunkline/model";
+import { commandLine, isBlocked, holdsMemory } from "@trunkline/model";
 import type { BlockedVm, CheckResult, HostName, StayOption, VmId, VmObservation } from "@trunkline/model";
-import { holdsMemory } from "./arrival.ts";
 
 type CandidateChecks = BlockedVm["candidates"];
 

@@ -1,8 +1,8 @@
 /** Previews an evacuation, which is a batch of all running VMs of the host without requested targets. Pure. */
+import { holdsMemory } from "@trunkline/model";
 import type { BlockedVm, EvacuationPlan, HostName, PlannedMove, Snapshot, VmObservation } from "@trunkline/model";
 import { batchQuestions, planBatch } from "../batch/plan.ts";
 import type { BatchInput } from "../batch/plan.ts";
-import { holdsMemory } from "./arrival.ts";
 import { stayOptions } from "./obstacle.ts";
 import type { PlacementQuestion } from "./placement.ts";
 

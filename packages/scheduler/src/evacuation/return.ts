@@ -1,8 +1,8 @@
 /** VMs that left a host because of maintenance, and which of them can return. Pure. */
+import { holdsMemory } from "@trunkline/model";
 import type { AwayVm, AwayVms, HostRecord, Snapshot } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { RuleIndex } from "../rules/rule-index.ts";
-import { holdsMemory } from "./arrival.ts";
 
 /**
  * Remembers which VMs the evacuation has moved, or is still moving. Call this before maintenance ends, which deletes the
@@ -15,9 +15,11 @@ export function withAwayVms(record: HostRecord, at: string): HostRecord {
     !holds.some(({ by, kind }) => ["operator", "update", "network"].includes(by) && kind === "maintenance")
   )
     return record;
-  const left = evacuation.vms.flatMap(({ vm, name, state, target, isOff, diskMoves }): readonly AwayVm[] =>
-    (state === "moved" || state === "moving") && target !== null ? [{ vm, name, host: target, isOff, diskMoves }] : [],
-  );
+  const left = evacuation.vms.flatMap(({ vm, name, state, target, move, isOff, diskMoves }): readonly AwayVm[] => {
+    // An entry still waits between the request of its migration and the next step.
+    const isLeaving = state === "moved" || state === "moving" || (state === "waiting" && move !== null);
+    return isLeaving && target !== null ? [{ vm, name, host: target, isOff, diskMoves }] : [];
+  });
   // VMs of an earlier maintenance that have not returned yet.
   const known = new Set(left.map(({ vm }) => vm));
   const earlier = isCurrent(record.away, at) ? record.away.vms.filter(({ vm }) => !known.has(vm)) : [];

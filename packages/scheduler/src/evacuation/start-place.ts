@@ -5,8 +5,8 @@
  *
  * INVARIANT: no host is chosen while the VM runs anywhere, or may run on a silent host.
  */
+import { holdsMemory } from "@trunkline/model";
 import type { HostName, Snapshot, StartPlan, VmId, VmObservation } from "@trunkline/model";
-import { holdsMemory } from "./arrival.ts";
 import type { Arrival } from "./arrival.ts";
 import { firstPlaceOf } from "./first-place.ts";
 
@@ -17,6 +17,8 @@ export interface StartQuestion {
   readonly host?: HostName;
   /** Hosts that are silent because they sleep. No VM ran on them when they were put to sleep. */
   readonly asleep: ReadonlySet<HostName>;
+  /** A failed host that is proven off, and on which the VM was stopped. The VM starts from its stored definition. */
+  readonly failedHome?: HostName | undefined;
   /** Why the definition cannot leave its host; absent: it can. */
   readonly tie?: string;
   /** Why the host cannot take the definition; null: it can. Undefined: not checked yet. */
@@ -26,7 +28,7 @@ export interface StartQuestion {
 export type StartAnswer =
   | { readonly kind: "start"; readonly plan: StartPlan }
   | { readonly kind: "ask"; readonly host: HostName }
-  | { readonly kind: "runs"; readonly host: HostName; readonly name: string }
+  | { readonly kind: "runs"; readonly host: HostName; readonly name: string; readonly sleeps?: true }
   | { readonly kind: "doubt"; readonly name: string; readonly hosts: readonly HostName[] }
   | { readonly kind: "unknown" }
   | { readonly kind: "nowhere"; readonly name: string; readonly others: StartPlan["others"] };
@@ -42,7 +44,7 @@ export function startPlaceOf(question: StartQuestion): StartAnswer {
   const running = runningCopy(question, first.name, copies);
   if (running !== undefined) return running;
   const defined = copies.filter(({ isLastSeen }) => !isLastSeen);
-  const [definition] = defined;
+  const definition = defined[0] ?? copies.find(({ host }) => host === question.failedHome);
   if (definition === undefined) return { kind: "doubt", name: first.name, hosts: copies.map(({ host }) => host) };
 
   const place = firstPlaceOf(definition, snapshot, arrivals);
@@ -99,23 +101,26 @@ export function otherRunningCopy(
 }
 
 function runningCopy(
-  question: Pick<StartQuestion, "snapshot" | "asleep">,
+  question: Pick<StartQuestion, "snapshot" | "asleep" | "failedHome">,
   name: string,
   copies: readonly VmObservation[],
 ): RunningCopy | undefined {
   const running = copies.find((copy) => holdsMemory(copy) && !copy.isLastSeen);
-  if (running !== undefined) return { kind: "runs", host: running.host, name };
+  if (running !== undefined)
+    return { kind: "runs", host: running.host, name, ...(running.reason === "sleeping" ? { sleeps: true } : {}) };
   const hosts = hostsInDoubt(question, copies);
   return hosts.length > 0 ? { kind: "doubt", name, hosts } : undefined;
 }
 
 /** Silent hosts with a copy of the VM, running or not, and silent hosts whose VMs were never observed. */
 function hostsInDoubt(
-  { snapshot, asleep }: Pick<StartQuestion, "snapshot" | "asleep">,
+  { snapshot, asleep, failedHome }: Pick<StartQuestion, "snapshot" | "asleep" | "failedHome">,
   copies: readonly VmObservation[],
 ): readonly HostName[] {
   const lastSeen = new Set(copies.map(({ host }) => host));
   return snapshot.hosts.flatMap(({ name, reach, figures }) =>
-    reach.kind === "up" || asleep.has(name) || (figures !== null && !lastSeen.has(name)) ? [] : [name],
+    reach.kind === "up" || asleep.has(name) || name === failedHome || (figures !== null && !lastSeen.has(name))
+      ? []
+      : [name],
   );
 }

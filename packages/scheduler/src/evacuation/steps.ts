@@ -16,7 +16,7 @@
  *   as `done` or `stuck`.
  * - While the host is silent, the evacuation does not end, and nothing is requested.
  */
-import { isBlocked } from "@trunkline/model";
+import { isBlocked, holdsMemory } from "@trunkline/model";
 import type {
   CheckResult,
   EvacuatedVm,
@@ -29,7 +29,7 @@ import type {
   VmObservation,
 } from "@trunkline/model";
 import { limits } from "../limits.ts";
-import { holdsMemory, withoutRoom } from "./arrival.ts";
+import { withoutRoom } from "./arrival.ts";
 import { FreeMemory } from "./candidates.ts";
 import type { Arrival, MoveEnd } from "./arrival.ts";
 import { stayOptions } from "./obstacle.ts";

@@ -6,7 +6,6 @@
  */
 import { otherManager, otherManagerText } from "@trunkline/migration";
 import type { FailoverPlan, HostName, LostVm, PlannedRestart, Snapshot, VmId, VmObservation } from "@trunkline/model";
-import { holdsMemory } from "../evacuation/arrival.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
 import type { Placement, PlacementQuestion, VerdictOf } from "../evacuation/placement.ts";
 import { placeByPriority } from "./place-by-priority.ts";
@@ -65,11 +64,11 @@ function placed(input: FailoverInput): Placement {
   return placeByPriority(restartable, { snapshot: remaining, arrivals: others, verdictOf, ranks });
 }
 
-/** A VM that is still arriving would go on running on its source. */
+/** A VM that is still arriving would go on running on its source. A crashed VM is not restarted. */
 function vmsOfFailedHost({ host, snapshot, arrivals }: FailoverInput): readonly VmObservation[] {
   const arriving = new Set(arrivals.flatMap(({ vm, target }) => (target === host ? [vm] : [])));
   return snapshot.vms.filter(
-    (vm) => vm.host === host && holdsMemory(vm) && (vm.power === "running" || !arriving.has(vm.id)),
+    (vm) => vm.host === host && (vm.power === "running" || (vm.power === "paused" && !arriving.has(vm.id))),
   );
 }
 

@@ -8,13 +8,13 @@ import {
   countText,
   goodVerdict,
   grouped,
+  holdsMemory,
   listText,
   memoryText,
   notChecked,
   ordinaryMemoryMiB,
 } from "@trunkline/model";
 import type { FailoverReserve, HostName, Snapshot, Verdict, VmId, VmObservation } from "@trunkline/model";
-import { holdsMemory } from "../evacuation/arrival.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
 import { FreeMemory } from "../evacuation/candidates.ts";
 import { noPrediction } from "../evacuation/placement.ts";

@@ -2,9 +2,8 @@
  * CPU reservations on each host. A VM with a reservation may only run where all reservations fit at once. Memory needs
  * no such check, because VMs do not share it.
  */
-import { countText } from "@trunkline/model";
+import { countText, holdsMemory } from "@trunkline/model";
 import type { CheckResult, HostName, Snapshot, VmId, VmObservation } from "@trunkline/model";
-import { holdsMemory } from "../evacuation/arrival.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
 
 export const reservationRule = "cpu-reservation";

@@ -1,5 +1,5 @@
+import { holdsMemory } from "@trunkline/model";
 import type { HostObservation, PoolStatus, PoolUse, ResourcePool, Snapshot, VmObservation } from "@trunkline/model";
-import { holdsMemory } from "../evacuation/arrival.ts";
 import { sumOf } from "../sum-of.ts";
 import { entitlementsOf } from "./entitlement.ts";
 import type { Asking, Entitlements } from "./entitlement.ts";

@@ -3,8 +3,8 @@
  * exceeds the cost and no must rule forbids it. One rule for each VM, so that a VM which cannot leave does not keep the
  * others. Pure.
  */
+import { holdsMemory } from "@trunkline/model";
 import type { HostObservation, Quarantine, Rule, Snapshot } from "@trunkline/model";
-import { holdsMemory } from "../evacuation/arrival.ts";
 
 export interface QuarantineRule extends Rule {
   readonly quarantine: Quarantine;

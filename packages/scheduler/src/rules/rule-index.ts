@@ -2,6 +2,7 @@
  * The rules of a cluster and the current or planned place of each VM: which rules apply, which are broken, and what a
  * move would change. Planners record their moves here, so that the plan as a whole follows the rules. Pure.
  */
+import { holdsMemory } from "@trunkline/model";
 import type {
   BalanceAutomation,
   CheckResult,
@@ -12,7 +13,6 @@ import type {
   VmId,
   VmObservation,
 } from "@trunkline/model";
-import { holdsMemory } from "../evacuation/arrival.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
 import { effectsOf } from "./conflicts.ts";
 import type { Effect } from "./conflicts.ts";

@@ -1,5 +1,5 @@
+import { holdsMemory } from "@trunkline/model";
 import type { HostName, HostObservation, Snapshot } from "@trunkline/model";
-import { holdsMemory } from "../evacuation/arrival.ts";
 
 /**
  * Hosts with the oldest QEMU come first, so that VMs of later hosts find a newer QEMU. Among these, the host with the

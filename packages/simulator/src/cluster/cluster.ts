@@ -145,6 +145,9 @@ export class SimulatedCluster {
       const described = describedData(vm.snapshots ?? 0, vm.checkpoints ?? 0);
       this.#described.set(built.id, described);
       host.descriptions.set(built.id, described);
+      const image = this.#shared.storage.find(host.spec, built.disks.get(firstDisk)?.path ?? "");
+      if (image !== undefined && described.snapshots.length > 0)
+        image.snapshots = described.snapshots.map(({ name }) => name);
     }
     this.inventory = inventoryOf(spec, [...this.#hosts.values()]);
   }

@@ -10,6 +10,8 @@ export interface DiskImage {
   readonly format: string;
   readonly capacityBytes: number;
   heldBytes: number;
+  /** Names of the internal snapshots. Absent: none. */
+  snapshots?: readonly string[];
   /** Time of the last guest write that the image contains. Undefined: the image is empty or incomplete. */
   writtenMs: number | undefined;
 }

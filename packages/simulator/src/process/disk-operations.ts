@@ -145,7 +145,7 @@ export function receiveImage(source: Host, target: Host, path: string, answer: A
   timers.after((from.heldBytes * 8_000) / pace.diskBps, () => {
     if (isOpen() || from.writtenMs !== writtenMs) answer.refuse(`${path} changed while it was copied`);
     else {
-      Object.assign(to, { holds: from.holds, writtenMs, heldBytes: from.heldBytes });
+      Object.assign(to, { holds: from.holds, writtenMs, heldBytes: from.heldBytes, snapshots: from.snapshots });
       answer.done(undefined);
     }
   });

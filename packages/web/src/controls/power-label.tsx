@@ -8,11 +8,12 @@ const statuses: Partial<Record<PowerState, "success" | "warning" | "danger">> = 
   crashed: "danger",
 };
 
-/** libvirt reports a VM as paused while it arrives on a host. */
+/** Pauses that no operator has asked for. libvirt reports a VM as paused while it arrives on a host. */
 const passingPauses: Partial<Record<PowerReason, string>> = {
   migration: "Migrating",
   postcopy: "Migrating",
   "starting-up": "Starting",
+  sleeping: "Sleeping",
 };
 
 export function PowerLabel({ vm: { power, reason, isLastSeen } }: { readonly vm: VmObservation }) {

@@ -12,7 +12,10 @@ export interface DiskHost {
 }
 
 /** A folder of files, shared by the hosts that mount it. */
-export type Store = Map<string, { readonly inode: number; readonly content: string }>;
+export type Store = Map<
+  string,
+  { readonly inode: number; readonly content: string; readonly snapshots?: readonly string[] }
+>;
 
 export const mounted = (
   type: string,
@@ -43,7 +46,8 @@ function answer(host: DiskHost, command: readonly string[]): ShellResult {
   const last = command.at(-1) ?? "";
   const at = last.lastIndexOf("/");
   const mount = host.mounts[last] ?? host.mounts[last.slice(0, at)];
-  const file = host.mounts[last] === undefined ? mount?.store.get(last.slice(at + 1)) : { inode: 2, content: "" };
+  const file: ReturnType<Store["get"]> =
+    host.mounts[last] === undefined ? mount?.store.get(last.slice(at + 1)) : { inode: 2, content: "" };
   const none = failed(`${command[0] ?? ""}: '${last}': No such file or directory`);
   switch (command[0]) {
     case "cat":
@@ -75,7 +79,7 @@ function answer(host: DiskHost, command: readonly string[]): ShellResult {
     case "qemu-img":
       return file === undefined
         ? failed(`qemu-img: Could not open '${last}': No such file or directory`)
-        : succeeded("");
+        : succeeded(JSON.stringify([{ filename: last, snapshots: file.snapshots?.map((name) => ({ name })) }]));
     case "sleep":
       return succeeded("");
     default:

@@ -34,3 +34,14 @@ it("a failed sync is reported, and a user without access to the file flushes all
     await (command.includes("/vms/a") ? denied : answering({})).run(command, options);
   expect(await shellFiles({ run }).flush("/vms/a", never)).toEqual(known(true));
 });
+
+it("the backing chain and the snapshots come from the image", async () => {
+  const read = async (images: unknown) =>
+    await shellFiles(answering({ stdout: JSON.stringify(images) })).readImage("/vms/web.qcow2", "qcow2", never);
+  const own = { filename: "/vms/web.qcow2", snapshots: [{ name: "before" }] };
+  expect(await read([own, { filename: "/vms/base.qcow2", snapshots: [{ name: "old" }] }])).toEqual(
+    known({ backingChain: [{ kind: "file", path: "/vms/base.qcow2" }], snapshots: ["before"] }),
+  );
+  expect(await read([own, { filename: "nbd://nas/base" }])).toMatchObject({ known: false });
+  expect(await read([])).toMatchObject({ known: false });
+});

@@ -17,6 +17,7 @@ import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
 import { isDenied, runAllowed } from "../../shell/privileges.ts";
 import { cephImages } from "./ceph-image.ts";
 import { identifyFiles } from "./identify-files.ts";
+import { imageContentsIn } from "./image-contents.ts";
 import { shellMarkers } from "./markers.ts";
 
 const limits = {
@@ -71,6 +72,12 @@ export function shellFiles(shell: HostShell): HostFiles {
       return status === 0 ? /^\\?([\da-f]{64})/.exec(stdout)?.[1] : undefined;
     },
     tryOpen: async (location, format, signal) => await tryOpen(shell, location, format, signal),
+    readImage: async (path, format, signal, layers) => {
+      const chain = layers === "top" ? [] : ["--backing-chain"];
+      const command = ["qemu-img", "info", "-U", ...chain, "--output=json", "-f", format, path];
+      const json = await ask(command, signal, ({ status, stdout }) => (status === 0 ? stdout : undefined));
+      return json.known ? imageContentsIn(json.value) : json;
+    },
     // Opens the file for writing, and writes nothing. QEMU then takes its locks, which fails while any host has them.
     isLocked: async (path, signal) =>
       await ask(["qemu-io", "-f", "raw", "-c", "quit", path], signal, ({ status, stderr }) => {

@@ -1,6 +1,6 @@
 import { known, unknown } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
-import type { ImageMount, ImagePlace } from "@trunkline/model";
+import type { ImageContents, ImageMount, ImagePlace } from "@trunkline/model";
 import { unidentified } from "@trunkline/ports";
 import type { FirmwareFiles, HostFiles, HostStorage } from "@trunkline/ports";
 import type { Host } from "../../host/host.ts";
@@ -38,6 +38,13 @@ export const simulatedFiles = (line: HostLine): HostFiles => ({
   },
   tryOpen: async (location, _format, signal) =>
     await line.ask(signal, (host) => known(imageAt(host, location) === undefined ? missing(location) : null)),
+  readImage: async (path, _format, signal) =>
+    await line.ask<ImageContents>(signal, (host) => {
+      const image = imageAt(host, path);
+      return image === undefined
+        ? unknown(missing(path))
+        : known({ backingChain: [], snapshots: image.snapshots ?? [] });
+    }),
   isLocked: async (path, signal) =>
     await line.ask(signal, (host) => {
       const image = imageAt(host, path);
