@@ -292,6 +292,7 @@ export class Service implements ControlPlane {
     this.storage = new StorageController({
       ...shared,
       isMoving: (vm) => diskQueue.ofVm(vm) !== undefined || unfinished.all().some((move) => move.vm === vm),
+      cephDisksOf: (vm) => this.vms.cephDisksOf(vm),
       diskMoves: this.diskMoves,
       parentTasks,
       settings: options.storage ?? manualStorage,

@@ -25,7 +25,12 @@ export type ImagePlace =
    * An image that QEMU opens over the network. Images with different IDs differ. `server` is set if equal IDs prove the
    * same image only on the same server.
    */
-  | { readonly kind: "network"; readonly id: string; readonly server?: string }
+  | {
+      readonly kind: "network";
+      readonly id: string;
+      readonly server?: string;
+      readonly modifiedAt?: string | undefined;
+    }
   | { readonly kind: "absent"; readonly by: string }
   /** The host did not answer, or its user lacks the permission. */
   | { readonly kind: "unseen"; readonly why: string };

@@ -1,4 +1,4 @@
-import type { PowerState, VmId } from "@trunkline/model";
+import type { NetworkBacking, PowerState, VmId } from "@trunkline/model";
 
 export interface DiskJobs {
   /**
@@ -35,9 +35,12 @@ export interface DiskFlushes {
 }
 
 export interface DiskImageRef {
-  readonly kind: "file" | "block";
+  readonly kind: "file" | "block" | "network";
+  /** For the kind `network`: `rbd:POOL/IMAGE`. */
   readonly path: string;
   readonly format: string;
+  /** Only for the kind `network`. */
+  readonly ceph?: NetworkBacking | undefined;
 }
 
 export interface DiskCopyOrder {

@@ -5,6 +5,7 @@ export * from "./evpn-switch.ts";
 export * from "./frame-handover.ts";
 export * from "./host/firmware-files.ts";
 export * from "./host/host-diagnostics.ts";
+export type * from "./host/ceph-images.ts";
 export * from "./host/host-files.ts";
 export * from "./host/host-link.ts";
 export * from "./host/host-packets.ts";

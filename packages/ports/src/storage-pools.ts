@@ -1,4 +1,4 @@
-import type { DiskBacking, SizedDisk, VmId } from "@trunkline/model";
+import type { DiskBacking, NetworkBacking, SizedDisk, VmId } from "@trunkline/model";
 
 /**
  * `none` omits the volumes. `of` lists only those of the pools with these names or folders. `refreshed` refreshes the
@@ -25,6 +25,8 @@ export interface StoragePoolReading {
   readonly type: string;
   /** Folder of the volumes. Undefined for pools without a folder. */
   readonly path: string | undefined;
+  /** Only for RBD pools. Its name is that of the Ceph pool. */
+  readonly ceph?: NetworkBacking;
   readonly isActive: boolean;
   readonly capacityBytes: number;
   readonly availableBytes: number;

@@ -1,5 +1,5 @@
 import type { DomainDisk, DiskSource } from "@trunkline/libvirt";
-import type { DiskBacking, VmDisk } from "@trunkline/model";
+import type { DiskBacking, NetworkBacking, VmDisk } from "@trunkline/model";
 
 export function diskOf(disk: DomainDisk): VmDisk {
   return {
@@ -23,18 +23,17 @@ export function backingOf(source: DiskSource): DiskBacking {
     case "volume":
       return source;
     case "network":
-      return {
-        kind: "network",
-        protocol: source.protocol,
-        name: source.name,
-        hosts: source.hosts.map((host) => ({
-          name: host.name ?? host.socket ?? "",
-          port: host.port,
-        })),
-        hasSecret: source.hasAuth,
-        ...(source.cephClient === undefined ? {} : { cephClient: source.cephClient }),
-      };
+      return networkBackingOf(source);
     case "other":
       return { kind: "file", path: `(${source.type})` };
   }
 }
+
+export const networkBackingOf = (source: Extract<DiskSource, { kind: "network" }>): NetworkBacking => ({
+  kind: "network",
+  protocol: source.protocol,
+  name: source.name,
+  hosts: source.hosts.map((host) => ({ name: host.name ?? host.socket ?? "", port: host.port })),
+  hasSecret: source.hasAuth,
+  ...(source.cephClient === undefined ? {} : { cephClient: source.cephClient }),
+});

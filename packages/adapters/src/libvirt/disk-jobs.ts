@@ -23,7 +23,7 @@ import {
 } from "@trunkline/libvirt";
 import type { Connection, DiskSource, DomainDisk, ProcedureResult, XmlElement } from "@trunkline/libvirt";
 import { TrunklineError } from "@trunkline/model";
-import type { VmId } from "@trunkline/model";
+import type { NetworkBacking, VmId } from "@trunkline/model";
 import type { DiskCopyOrder, DiskFlushes, DiskImageRef, DiskPlaces } from "@trunkline/ports";
 import { powerOf } from "./domain-state.ts";
 import { resolveSource } from "./images-in-use.ts";
@@ -52,9 +52,22 @@ export function targetXml({ to, capacityBytes }: Pick<DiskCopyOrder, "to" | "cap
   return buildXml(
     element("disk", { type: to.kind, device: "disk" }, [
       element("driver", { name: "qemu", type: to.format }),
-      element("source", { [to.kind === "file" ? "file" : "dev"]: to.path }, slices),
+      to.ceph === undefined
+        ? element("source", { [to.kind === "file" ? "file" : "dev"]: to.path }, slices)
+        : cephSource(to.ceph),
     ]),
   );
+}
+
+function cephSource({ name, hosts, cephClient: { user, secretUuid, secretUsage } = {} }: NetworkBacking): XmlElement {
+  const secret = element("secret", {
+    type: "ceph",
+    ...(secretUuid === undefined ? { usage: secretUsage ?? "" } : { uuid: secretUuid }),
+  });
+  return element("source", { protocol: "rbd", name }, [
+    ...hosts.map(({ name: host, port }) => element("host", { name: host, ...(port === undefined ? {} : { port }) })),
+    ...(user === undefined ? [] : [element("auth", { username: user }, [secret])]),
+  ]);
 }
 
 /**
@@ -125,10 +138,12 @@ async function imageRef(
 ): Promise<DiskImageRef> {
   const backing = await resolveSource(connection, source, signal);
   if (backing.kind === "file" || backing.kind === "block") return { kind: backing.kind, path: backing.path, format };
-  throw new TrunklineError(
-    "host.failed",
-    `the disk is on a ${backing.kind} source, not in a file or on a block device`,
-  );
+  if (backing.kind === "network" && backing.protocol === "rbd")
+    return { kind: "network", path: `rbd:${backing.name}`, format, ceph: backing };
+  const what = backing.kind === "network" ? `the protocol ${backing.protocol}` : `a source of the kind ${backing.kind}`;
+  throw new TrunklineError("host.failed", `disks with ${what} cannot be moved`, {
+    hint: "Only files, block devices and RBD images can be moved. The storage pool of a volume must be active.",
+  });
 }
 
 async function copyOf(
@@ -147,9 +162,15 @@ export async function usesImage(connection: Connection, vm: VmId, path: string, 
   type Devices = readonly { readonly inserted?: { readonly file: string } }[];
   const answer = await askMonitor<Devices>(ask, domByUuid(vm), "query-block");
   if (answer.return === undefined) throw new TrunklineError("host.failed", answer.error?.desc ?? "QEMU did not answer");
-  // With a filter or a slice, the name is "json:" and the description of the image.
+  // With a filter, a slice or an RBD image, the name is "json:" and the description of the image.
+  const [, pool, image] = /^rbd:([^/]+)\/(?:.*\/)?(.+)$/.exec(path) ?? [];
+  const parts =
+    pool === undefined
+      ? [JSON.stringify(path)]
+      : [`"pool": ${JSON.stringify(pool)}`, `"image": ${JSON.stringify(image)}`];
   return answer.return.some(
-    ({ inserted }) => inserted?.file === path || inserted?.file.includes(JSON.stringify(path)) === true,
+    ({ inserted }) =>
+      inserted !== undefined && (inserted.file === path || parts.every((part) => inserted.file.includes(part))),
   );
 }
 
@@ -217,7 +238,9 @@ export function withDiskOf(stored: XmlElement, live: XmlElement, target: string)
   const withImage = (disk: XmlElement): XmlElement => {
     const driver = find(disk, "driver") ?? element("driver", { name: "qemu" });
     const formatted = withAttribute(driver, "type", attribute(find(from, "driver"), "type"));
-    const bare = mapElements(disk, (child) => (child.name === "backingStore" ? undefined : child));
+    const own = mapElements(disk, (child) => (["backingStore", "auth"].includes(child.name) ? undefined : child));
+    const auth = find(from, "auth");
+    const bare = auth === undefined ? own : set(own, auth);
     return withAttribute(
       set(set(bare, formatted), withAttribute(source, "index", undefined)),
       "type",

@@ -24,7 +24,7 @@ import type {
   VmDisks,
   WantedVolumes,
 } from "@trunkline/ports";
-import { diskOf } from "./describe-disks.ts";
+import { diskOf, networkBackingOf } from "./describe-disks.ts";
 import { eachOf } from "./each-of.ts";
 import { remoteCodeOf } from "./errors.ts";
 import { imagesInUse, mayName, resolveSource } from "./images-in-use.ts";
@@ -70,7 +70,14 @@ async function readPool(
     await connection.call("storagePoolRefresh", { pool, flags: 0 }, { signal });
     described = await describe();
   }
-  return { ...described, path, isActive, volumes: listsVolumes ? await volumesOf(connection, pool, signal) : [] };
+  const { ceph, ...figures } = described;
+  return {
+    ...figures,
+    ...(ceph === undefined ? {} : { ceph: networkBackingOf(ceph) }),
+    path,
+    isActive,
+    volumes: listsVolumes ? await volumesOf(connection, pool, signal) : [],
+  };
 }
 
 async function volumesOf(connection: Connection, pool: Pool, signal: AbortSignal): Promise<readonly StorageVolume[]> {

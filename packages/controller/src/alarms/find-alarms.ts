@@ -285,6 +285,13 @@ function busyHosts({ loads, thresholds }: AlarmSources): readonly Untitled[] {
 
 function stoppedByDisk({ vm, vmName, host, target, reason }: StoppedByDisk): Untitled {
   const about = { since: null, vm, host };
+  if (reason === "silent")
+    return {
+      ...critical("storage-silent", `${vm} ${target}`),
+      title: `the storage of the disk ${target} of ${vmName} does not answer`,
+      why: `${host} gets no answer from Ceph, so the guest waits for its disk. Check ceph health detail, and the storage network of ${host}`,
+      ...about,
+    };
   const resume = `then continue the VM on ${host}: ${commandLine(["virsh", "resume", vmName])}`;
   return reason === "no-space"
     ? {

@@ -5,6 +5,7 @@ import { TrunklineError, grouped, messageOf } from "@trunkline/model";
 import type {
   HostName,
   KeptDefinitionEntry,
+  NetworkBacking,
   BackedUpVm,
   Snapshot,
   UefiVariables,
@@ -17,6 +18,7 @@ import { SharedFolders } from "../facts/disk-folders.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { identifyDisks } from "../facts/disk-identity.ts";
 import { hasUnidentifiedImage, withKnownImages } from "./known-images.ts";
+import { isCephImage } from "../facts/network-disks.ts";
 import { lostInRestart, readVmParts } from "../facts/vm-parts.ts";
 import { SecondDefinitions } from "./second-definitions.ts";
 import { controllerLimits } from "../limits.ts";
@@ -54,6 +56,8 @@ export class DefinitionBackup {
   /** Stopped definitions, as `VM HOST`, that are older than the stored one because the VM ran on another host. */
   readonly #outdated = new Set<string>();
   readonly #images = new Map<VmId, string>();
+  /** The RBD disks of VMs at their last read. */
+  readonly #cephDisks = new Map<VmId, readonly { readonly target: string; readonly image: NetworkBacking }[]>();
   /** Last read of each host. Reads run one after the other, so that an old result never replaces a new one. */
   readonly #reading = new Map<HostName, Promise<void>>();
   #entries: Map<VmId, KeptDefinitionEntry> | undefined;
@@ -126,6 +130,10 @@ export class DefinitionBackup {
     }
   }
 
+  cephDisksOf(vm: VmId): readonly { readonly target: string; readonly image: NetworkBacking }[] {
+    return this.#cephDisks.get(vm) ?? [];
+  }
+
   /** Reads the host's definitions soon. Otherwise, the host could fail again before the next round. */
   hostCameBack(): void {
     this.#wake();
@@ -174,6 +182,7 @@ export class DefinitionBackup {
       await this.#readInTurn(host, asked, signal);
     await askHosts(due, { hostsAtOnce: limits.definitionHostsAtOnce, clock: this.#world.clock }, read, signal);
     const present = new Set(vms.map(({ id }) => id));
+    for (const vm of this.#cephDisks.keys()) if (!present.has(vm)) this.#cephDisks.delete(vm);
     const gone = [...entries.values()].filter(
       ({ vm, host, readAt }) =>
         up.has(host) && !present.has(vm) && !isWithin(readAt, now, limits.definitionRetentionMs),
@@ -292,6 +301,11 @@ export class DefinitionBackup {
   async #readVm(vm: VmObservation, signal: AbortSignal): Promise<BackedUpVm | undefined> {
     const parts = await readVmParts(this.#world, { vm }, signal);
     if (parts === undefined) return undefined;
+    const onCeph = parts.current.disks.flatMap(({ target, backing }) =>
+      isCephImage(backing) ? [{ target, image: backing }] : [],
+    );
+    if (onCeph.length > 0) this.#cephDisks.set(vm.id, onCeph);
+    else this.#cephDisks.delete(vm.id);
     if (!parts.stored.known) throw new TrunklineError("host.failed", parts.stored.why);
     const stored = parts.stored.value;
     if (stored?.xml === undefined) return undefined;

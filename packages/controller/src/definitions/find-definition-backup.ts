@@ -1,6 +1,7 @@
 import type { DiskMoveState } from "@trunkline/migration";
 import type { BackedUpDisk, BackedUpVm, VmId } from "@trunkline/model";
 import type { JournalDiskMove, Store } from "@trunkline/ports";
+import { nameOf } from "../facts/disk-identity.ts";
 
 /**
  * Returns the stored definition of a VM. The journal of a disk move that has not ended shows whether the definition
@@ -20,7 +21,8 @@ export async function findDefinitionBackup(
 function judged(disk: BackedUpDisk, { request: { id, disk: target, plan }, state }: JournalDiskMove): BackedUpDisk {
   const newest = newestOf(state);
   if (disk.target !== target || newest === undefined) return disk;
-  const path = disk.images[0]?.path;
+  const [image] = disk.images;
+  const path = image && (image.path ?? nameOf(image.backing));
   if (path === plan.from.path && (newest === "old" || newest === "equal")) return { ...disk, doubt: undefined };
   if (path === plan.to.path && newest === "new") return disk;
   const doubt = `a disk move has not ended, so either image of the disk ${target} may be the newest one (trunkline move show ${id})`;

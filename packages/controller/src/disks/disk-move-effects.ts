@@ -2,9 +2,19 @@ import { basename } from "node:path";
 import type { DiskMoveEffect, DiskMoveEvent, DiskObservation, ImageName } from "@trunkline/migration";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { DiskMoveRequest, HostName, MoveFailure, Snapshot, VmId } from "@trunkline/model";
-import { sharedLimits } from "@trunkline/ports";
-import type { DiskCopyOrder, DiskCopyProgress, DiskImageRef, DiskPlaces, Store, World } from "@trunkline/ports";
+import { noShell, sharedLimits } from "@trunkline/ports";
+import type {
+  DiskCopyOrder,
+  DiskCopyProgress,
+  DiskImageRef,
+  DiskPlaces,
+  HostFiles,
+  Store,
+  World,
+} from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
+import { nameOf as nameOfBacking } from "../facts/disk-identity.ts";
+import { placeOfCephImage } from "../facts/network-disks.ts";
 import { diskHostOf } from "./disk-move-plan.ts";
 import type { DiskHost } from "./disk-move-plan.ts";
 import { noteLeftover } from "./note-leftover.ts";
@@ -55,6 +65,8 @@ export class DiskEffects {
     switch (effect.kind) {
       case "make-volume":
         return await this.#try("made", async () => {
+          if (plan.to.ceph !== undefined)
+            return await this.#files().createCephImage(plan.to.ceph, plan.capacityBytes, signal);
           const ownedLike = plan.from.kind === "file" && plan.to.kind === "file" ? plan.from.path : undefined;
           await this.#host.createVolume({ ...plan.to, capacityBytes: plan.capacityBytes, ownedLike }, signal);
         });
@@ -143,23 +155,38 @@ export class DiskEffects {
     const usedPath = (places.known ? (places.value?.live ?? places.value?.stored)?.path : undefined) ?? from.path;
     if (usedPath !== from.path) await this.#leave(from, usedPath, `${request.id}-old`);
     if (usedPath === to.path) return;
-    const room = to.kind === "file" ? await tryRead(this.#host.roomFor(to.path, signal)) : undefined;
-    if (room?.known === true && room.value?.hasFile === false) return;
-    if (removes && (await tryRead(this.#remove(to.path, signal))).known) return;
+    if (await this.#isAbsent(to, signal)) return;
+    if (removes && (await tryRead(this.#remove(to, signal))).known) return;
     await this.#leave(to, usedPath);
   }
 
+  async #isAbsent({ kind, path, ceph }: DiskImageRef, signal: AbortSignal): Promise<boolean> {
+    const { world, request } = this.#options;
+    if (ceph !== undefined) return (await placeOfCephImage(world.files(request.host), ceph, signal)).kind === "absent";
+    const room = kind === "file" ? await tryRead(this.#host.roomFor(path, signal)) : undefined;
+    return room?.known === true && room.value?.hasFile === false;
+  }
+
+  /** @throws host.failed if the host has no shell. */
+  #files(): HostFiles {
+    const { world, request } = this.#options;
+    const files = world.files(request.host);
+    if (files === undefined) throw new TrunklineError("host.failed", noShell);
+    return files;
+  }
+
   /** @throws host.failed if a VM uses the image. */
-  async #remove(path: string, signal: AbortSignal): Promise<void> {
+  async #remove({ path, ceph }: DiskImageRef, signal: AbortSignal): Promise<void> {
     const users = (await this.#host.imagesInUse(signal, basename(path))).filter(({ images }) =>
-      images.some((image) => "path" in image && image.path === path),
+      images.some((image) => nameOfBacking(image) === path),
     );
     if (users.length > 0) throw new TrunklineError("host.failed", `a VM uses ${path}`);
-    await this.#host.removeVolume(path, signal);
+    if (ceph === undefined) await this.#host.removeVolume(path, signal);
+    else await this.#files().removeCephImage(ceph, this.#options.signal);
   }
 
   async #leave(
-    { kind, path, format }: DiskImageRef,
+    { kind, path, format, ceph }: DiskImageRef,
     usedPath: string,
     id: string = this.#options.request.id,
   ): Promise<void> {
@@ -168,7 +195,7 @@ export class DiskEffects {
     const room = kind === "file" ? await tryRead(this.#host.roomFor(path, this.#deadline())) : undefined;
     const bytes = (room?.known === true ? room.value?.file?.allocatedBytes : undefined) ?? plan.allocatedBytes;
     const replacedBy = { host, path: usedPath };
-    await noteLeftover(world, store.disks, { id, host, path, vm, vmName, replacedBy, format, bytes });
+    await noteLeftover(world, store.disks, { id, host, path, vm, vmName, replacedBy, format, ceph, bytes });
   }
 
   async #observe(): Promise<DiskObservation> {

@@ -20,12 +20,13 @@ export async function gatherDiskFacts(
   signal: AbortSignal,
 ): Promise<DiskMoveFacts> {
   const hypervisor = world.hypervisor(vm.host);
-  const [parts, users, content, checkpoints, room] = await Promise.all([
+  const [parts, users, content, checkpoints, room, cephUse] = await Promise.all([
     readVmParts(world, { vm, readsImage: ({ target }) => target === disk }, signal),
     otherUsersOf(world, { id: vm.id, host: vm.host, path: plan.from.path }, signal),
     contentOf(world, vm, plan, pools, signal),
     tryRead((async () => (await hypervisor.checkpoints?.(vm.id, signal))?.length ?? 0)()),
     tryRead(roomIn(world, vm, plan, pools, signal)),
+    plan.from.ceph && (world.files(vm.host)?.cephImageUse(plan.from.ceph, signal) ?? unknown(noShell)),
   ]);
   const own = parts?.current.disks.find(({ target }) => target === disk);
   if (parts === undefined || own === undefined)
@@ -40,6 +41,9 @@ export async function gatherDiskFacts(
     content,
     room,
     ...snapshotsOf(parts, disk),
+    ...(cephUse && {
+      image: cephUse.known ? known({ backingChain: [], snapshots: cephUse.value.snapshots }) : cephUse,
+    }),
     checkpoints,
     isEncrypted: own.isEncrypted === true,
   };
@@ -67,6 +71,13 @@ async function roomIn(
   signal: AbortSignal,
 ): Promise<DiskRoomForecast> {
   const pool = pools.find(({ name }) => name === to.pool);
+  if (pool?.ceph !== undefined) {
+    const space = (await world.files(host)?.cephPoolSpace(pool.ceph, signal)) ?? unknown(noShell);
+    if (!space.known) throw new TrunklineError("host.failed", space.why);
+    const { usedBytes, freeBytes } = space.value;
+    const availableBytes = Math.max(0, Math.round(freeBytes - reservedBytes(usedBytes + freeBytes)));
+    return { neededBytes: allocatedBytes, fullBytes: capacityBytes, availableBytes, promisedBytes: 0 };
+  }
   const isGiven = isExistingDevice(to, pools);
   if (pool === undefined || isGiven) {
     const size = (await world.storage(host)?.deviceBytes(to.path, signal)) ?? unknown(noShell);

@@ -1,8 +1,11 @@
 import { basename, dirname, extname, join } from "node:path";
+import { unknown } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
-import type { DiskFormat, DiskMovePlan, DiskPlace, VmObservation } from "@trunkline/model";
+import type { DiskFormat, DiskMovePlan, DiskPlace, NetworkBacking, VmObservation } from "@trunkline/model";
+import { noShell } from "@trunkline/ports";
 import type { DiskImageRef, DiskJobs, DiskSize, Hypervisor, StoragePoolReading, World } from "@trunkline/ports";
 import { identifyFiles } from "../facts/identify-files.ts";
+import { isInCephPool } from "../facts/network-disks.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { takesNewImages } from "./inspect-pools.ts";
 
@@ -43,13 +46,15 @@ export async function planDiskMove(
   if (places === undefined) throw await unknownDisk(host, vm, disk, signal);
   const { live, stored } = places;
   if (live === undefined) throw new TrunklineError("vm.not-running", `${vm.name} is not running`);
+  if (live.ceph !== undefined) await requireAnswer(world, vm, live.ceph, signal);
   const sizes = await host.diskSizes(vm.id, [disk], signal);
   const size = sizes?.find(({ target }) => target === disk);
   if (size === undefined)
     throw new TrunklineError("host.failed", `${vm.host} did not report the size of ${disk} of ${vm.name}`);
-  const from = { ...live, pool: poolOf(pools, live.path)?.name ?? null };
-  const wanted = format ?? (live.format === "raw" ? "raw" : "qcow2");
-  const target = await placeFor(world, { vm, disk, to, format: wanted }, { from, pools }, signal);
+  const { ceph } = live;
+  const pool = ceph === undefined ? poolOf(pools, live.path) : pools.find((one) => isInCephPool(ceph, one.ceph));
+  const from = { ...live, pool: pool?.name ?? null };
+  const target = await placeFor(world, { vm, disk, to, format }, { from, pools }, signal);
   const heldBytes = await heldBytesOf(host, live, size, signal);
   const ownBytes = Math.max(heldBytes, await mappedBytes(world, vm, live, size.capacityBytes, signal));
   const allocatedBytes = Math.min(size.capacityBytes, ownBytes + size.belowBytes);
@@ -58,6 +63,20 @@ export async function planDiskMove(
     storedPath: stored?.path,
     pools,
   };
+}
+
+/** QEMU would freeze the guest if it were asked for the size of an RBD image while Ceph stalls. */
+async function requireAnswer(
+  world: World,
+  vm: VmObservation,
+  image: NetworkBacking,
+  signal: AbortSignal,
+): Promise<void> {
+  const access = await world.files(vm.host)?.openCephImage(image, signal);
+  if (access?.known === true && access.value.kind === "silent")
+    throw new TrunklineError("host.failed", `${vm.host} cannot read ${image.name}: ${access.value.why}`, {
+      hint: "Check the Ceph cluster with: ceph health detail",
+    });
 }
 
 /**
@@ -104,16 +123,18 @@ interface DiskPlanContext {
 
 async function placeFor(
   world: World,
-  { vm, disk, to, format }: DiskMoveBody & { readonly format: DiskFormat },
+  body: DiskMoveBody,
   { from, pools }: DiskPlanContext,
   signal: AbortSignal,
 ): Promise<DiskPlace> {
+  const { vm, disk, to, format = from.format === "raw" ? "raw" : "qcow2" } = body;
   const pool = pools.find(({ name, path }) => name === to || path === withoutSlash(to));
-  if (pool !== undefined && !takesNewImages(pool.type))
+  if (pool?.ceph !== undefined && pool.isActive) return await placeInCeph(world, body, from, pool.ceph, signal);
+  if (pool !== undefined && !isTarget(pool))
     throw new TrunklineError(
       "disk.no-place",
       `disk moves into storage pools of the type ${pool.type}, such as ${pool.name} on ${vm.host}, are not supported`,
-      { hint: "Choose a pool with a folder, an LVM pool, or the path of an unused block device." },
+      { hint: "Choose a pool with a folder, an LVM or RBD pool, or the path of an unused block device." },
     );
   if (pool?.path !== undefined && pool.isActive) {
     const isVolumeGroup = pool.type === "logical";
@@ -134,11 +155,41 @@ async function placeFor(
     if (seen?.place.kind === "device")
       return { pool: poolOf(pools, to)?.name ?? null, kind: "block", path: to, format };
   }
-  const names = pools.filter(({ isActive, type }) => isActive && takesNewImages(type)).map(({ name }) => name);
+  const names = pools.filter((one) => one.isActive && isTarget(one)).map(({ name }) => name);
   throw new TrunklineError(
     "disk.no-place",
     `${to} is neither a storage pool of ${vm.host} nor a block device there. Its pools: ${names.join(", ") || "none"}`,
   );
+}
+
+const isTarget = ({ type, ceph }: StoragePoolReading): boolean => ceph !== undefined || takesNewImages(type);
+
+/** Asks Ceph itself, because libvirt's list of the pool is as old as its last refresh, which opens every image. */
+async function placeInCeph(
+  world: World,
+  { vm, disk, to, format }: DiskMoveBody,
+  from: DiskImageRef,
+  pool: NetworkBacking,
+  signal: AbortSignal,
+): Promise<DiskPlace> {
+  if (format === "qcow2")
+    throw new TrunklineError("disk.no-place", `the storage pool ${to} is an RBD pool, whose images are raw`, {
+      hint: "Leave out the format.",
+    });
+  const names = (await world.files(vm.host)?.cephImageNames(pool, signal)) ?? unknown(noShell);
+  if (!names.known)
+    throw new TrunklineError(
+      "disk.no-place",
+      `${vm.host} cannot list the images of the storage pool ${to}: ${names.why}`,
+      {
+        hint: "A disk move into an RBD pool needs a shell on the host, the package ceph-common, and a key that Ceph accepts.",
+      },
+    );
+  // Two clusters may have pools with the same name, and only the names tell the old image from the new one.
+  const taken = new Set([...names.value, ...(from.ceph === undefined ? [] : [basename(from.path)])]);
+  // rbd reads "@" as the beginning of a snapshot's name, and libvirt rejects ":".
+  const name = `${pool.name}/${nameFor(from.path.replaceAll(/[@:]/g, "-"), vm.name.replaceAll(/[@:]/g, "-"), disk, "", taken)}`;
+  return { pool: to, kind: "network", path: `rbd:${name}`, format: "raw", ceph: { ...pool, name } };
 }
 
 /** Keeps the name of the old image if possible. AppArmor lets QEMU open images with the usual endings. */

@@ -1,11 +1,14 @@
+import { dirname } from "node:path";
 import { reservedBytes } from "@trunkline/migration";
-import type { DiskMoveRequest, MoveFailure } from "@trunkline/model";
+import type { DiskMoveRequest, MoveFailure, NetworkBacking } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
 import { usableRoomFor } from "../facts/usable-room.ts";
 
 const limits = {
   pollMs: 5_000,
+  /** Ceph updates its figures only every few seconds, and its tools start slowly. */
+  cephPollMs: 15_000,
   /** Part of the reserve that other VMs may use up before the copy is cancelled. */
   reserveRatio: 0.5,
 } as const;
@@ -26,8 +29,11 @@ export class DiskRoomWatch {
   async observe(signal: AbortSignal): Promise<MoveFailure | undefined> {
     const { host, plan } = this.#request;
     const nowMs = this.#world.clock.nowMs();
-    if (plan.to.kind !== "file" || nowMs - this.#polledMs < limits.pollMs) return undefined;
+    const { kind, ceph } = plan.to;
+    const pollMs = ceph === undefined ? limits.pollMs : limits.cephPollMs;
+    if (kind === "block" || nowMs - this.#polledMs < pollMs) return undefined;
     this.#polledMs = nowMs;
+    if (ceph !== undefined) return await this.#observeCeph(ceph, signal);
     const hypervisor = this.#world.hypervisor(host);
     if (this.#reservedBytes === undefined) {
       const pools = await tryRead((async () => await hypervisor.storagePools?.(signal, "none"))());
@@ -37,8 +43,20 @@ export class DiskRoomWatch {
     }
     const room = await tryRead(usableRoomFor(this.#world, host, plan.to.path, signal));
     if (!room.known || room.value === undefined || room.value.availableBytes >= this.#reservedBytes) return undefined;
-    const free = (room.value.availableBytes / 2 ** 30).toFixed(1);
-    const message = `the storage pool ${room.value.pool} has only ${free} GiB left, which its other disks need. The VM still uses its old disk`;
-    return { code: "move.failed", message };
+    return nearlyFull(room.value.pool, room.value.availableBytes);
+  }
+
+  async #observeCeph(image: NetworkBacking, signal: AbortSignal): Promise<MoveFailure | undefined> {
+    const { host, plan } = this.#request;
+    const space = await this.#world.files(host)?.cephPoolSpace({ ...image, name: dirname(image.name) }, signal);
+    if (space?.known !== true) return undefined;
+    const { usedBytes, freeBytes } = space.value;
+    const isFull = freeBytes < reservedBytes(usedBytes + freeBytes) * limits.reserveRatio;
+    return isFull ? nearlyFull(plan.to.pool ?? plan.to.path, freeBytes) : undefined;
   }
 }
+
+const nearlyFull = (pool: string, freeBytes: number): MoveFailure => ({
+  code: "move.failed",
+  message: `the storage pool ${pool} has only ${(freeBytes / 2 ** 30).toFixed(1)} GiB left, which its other disks need. The VM still uses its old disk`,
+});

@@ -1,10 +1,10 @@
 /** Reads the storage pools of a host, and which of them share a file system or folder with other pools. */
 import { basename } from "node:path";
-import type { FolderProof, HostName, ImageObservation } from "@trunkline/model";
+import type { FolderProof, HostName, ImageObservation, NetworkBacking } from "@trunkline/model";
 import type { StoragePoolReading, World } from "@trunkline/ports";
 import { identifyFiles } from "../facts/identify-files.ts";
 
-export interface HostPool extends Pick<StoragePoolReading, "name" | "type" | "path" | "isActive"> {
+export interface HostPool extends Pick<StoragePoolReading, "name" | "type" | "path" | "isActive" | "ceph"> {
   readonly host: HostName;
   /** Undefined: the host did not report it. */
   readonly capacityBytes: number | undefined;
@@ -19,7 +19,16 @@ export async function poolsOn(world: World, host: HostName, signal: AbortSignal)
   const readings = (await world.hypervisor(host).storagePools?.(signal, "none")) ?? [];
   return await Promise.all(
     readings.map(
-      async ({ name, type, path, isActive, capacityBytes, availableBytes, isSpaceUnknown }): Promise<HostPool> => {
+      async ({
+        name,
+        type,
+        path,
+        ceph,
+        isActive,
+        capacityBytes,
+        availableBytes,
+        isSpaceUnknown,
+      }): Promise<HostPool> => {
         const own = { host, name, type, path, isActive };
         const id = `${host}/${name}`;
         if (!isActive) return { ...own, capacityBytes: undefined, freeBytes: undefined, space: id, folder: id };
@@ -29,6 +38,7 @@ export async function poolsOn(world: World, host: HostName, signal: AbortSignal)
           space: id,
           folder: id,
         };
+        if (ceph !== undefined) return { ...own, ceph, ...(await cephFigures(world, host, ceph, signal)) };
         if (path === undefined) return { ...own, ...reported };
         if (type === "logical") return { ...own, ...reported, ...(await groupOf(world, host, path, signal)) };
         return fileSystemTypes.has(type)
@@ -64,7 +74,7 @@ const fileSystemTypes = new Set(["dir", "fs", "netfs", "vstorage"]);
 /** These pools list the LUNs of a storage system, and always report that nothing is free. */
 const lunTypes = new Set(["iscsi", "iscsi-direct", "scsi", "mpath"]);
 
-/** True for the types of pools in which a disk move can create its new image. */
+/** True for the types of pools in which libvirt can create the new image of a disk move. */
 export const takesNewImages = (type: string): boolean => fileSystemTypes.has(type) || type === "logical";
 
 /** Reads the file system itself, because libvirt updates the figures of a pool only when the pool is refreshed. */
@@ -79,6 +89,26 @@ async function folderFigures(
     identifyFiles(world.files(host), [path], signal),
   ]);
   return { ...(space?.known === true ? space.value : {}), ...(folder === undefined ? {} : placeOf(folder)) };
+}
+
+/** libvirt's figures count the raw space of all replicas and ignore the quota, so only Ceph's own ones are used. */
+async function cephFigures(
+  world: World,
+  host: HostName,
+  pool: NetworkBacking,
+  signal: AbortSignal,
+): Promise<Pick<HostPool, "capacityBytes" | "freeBytes" | "space" | "folder">> {
+  const read = await world.files(host)?.cephPoolSpace(pool, signal);
+  if (read?.known !== true) {
+    const space = `Ceph ${pool.hosts
+      .map(({ name }) => name)
+      .toSorted()
+      .join(",")} ${pool.name}`;
+    return { capacityBytes: undefined, freeBytes: undefined, space, folder: space };
+  }
+  const { fsid, usedBytes, freeBytes } = read.value;
+  const space = `Ceph ${fsid} ${pool.name}`;
+  return { capacityBytes: usedBytes + freeBytes, freeBytes, space, folder: space };
 }
 
 async function groupOf(world: World, host: HostName, path: string, signal: AbortSignal): Promise<Partial<HostPool>> {

@@ -7,6 +7,7 @@ import { TrunklineError } from "@trunkline/model";
 import type { DiskLeftover, LeftoverStatus, Snapshot, VmId } from "@trunkline/model";
 import type { DiskRecords, ServiceLog, World } from "@trunkline/ports";
 import { identifyFiles } from "../facts/identify-files.ts";
+import { placeOfCephImage } from "../facts/network-disks.ts";
 import { askedOnce, askedWithLayers, reasonsToKeep, whyOpen } from "./reasons-to-keep.ts";
 
 export interface LeftoversOptions {
@@ -40,7 +41,7 @@ export class Leftovers {
     const { world, store, snapshot, log } = this.#options;
     const leftover = (await store.disks.leftovers()).find((one) => one.id === id);
     if (leftover === undefined) throw new TrunklineError("leftover.unknown", `no move left a file with the ID ${id}`);
-    const { host, path, vm, vmName } = leftover;
+    const { host, path, vm, vmName, ceph } = leftover;
     if (this.#removed.has(id))
       throw new TrunklineError("leftover.needed", `${path} on ${host} is already being deleted`);
     this.#removed.add(id);
@@ -52,20 +53,21 @@ export class Leftovers {
       }
       const question = { world, snapshot: snapshot(), ask: askedWithLayers(world), readsFiles: true };
       const uncertainties = this.#whyMoving(leftover) ?? (await reasonsToKeep(question, leftover, signal));
-      const open = uncertainties.length > 0 ? undefined : await whyOpen(world.files(host), path, signal);
+      const files = world.files(host);
+      const open = uncertainties.length > 0 || ceph !== undefined ? undefined : await whyOpen(files, path, signal);
       const reasons = open === undefined ? uncertainties : [open];
       if (reasons.length > 0)
         throw new TrunklineError("leftover.needed", `${path} on ${host} was not deleted: ${reasons.join("; ")}`, {
           details: { reasons },
         });
       const hypervisor = world.hypervisor(host);
-      if ((await hypervisor.roomFor(path, signal)) === undefined)
+      if (ceph === undefined && (await hypervisor.roomFor(path, signal)) === undefined)
         throw new TrunklineError(
           "leftover.needed",
           `${path} was not deleted: no active storage pool of ${host} contains it`,
         );
       log.info(`${actor} deletes ${path} on ${host}, a former disk of ${vmName}`, { vm, host });
-      await hypervisor.removeVolume(path, signal);
+      await (ceph === undefined ? hypervisor.removeVolume(path, signal) : files?.removeCephImage(ceph, signal));
       await store.disks.removeLeftover(id);
     } finally {
       this.#removed.delete(id);
@@ -76,8 +78,9 @@ export class Leftovers {
    * True if the file no longer exists: an operator has deleted it, or the answer to an earlier deletion was lost. A
    * missing file in a stopped pool proves nothing.
    */
-  async #isGone({ host, path }: DiskLeftover, signal: AbortSignal): Promise<boolean> {
+  async #isGone({ host, path, ceph }: DiskLeftover, signal: AbortSignal): Promise<boolean> {
     const { world } = this.#options;
+    if (ceph !== undefined) return (await placeOfCephImage(world.files(host), ceph, signal)).kind === "absent";
     const [seen] = await identifyFiles(world.files(host), [path], signal);
     return seen?.place.kind === "absent" && (await world.hypervisor(host).roomFor(path, signal)) !== undefined;
   }

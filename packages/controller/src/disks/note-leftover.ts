@@ -2,6 +2,7 @@ import type { MoveRequest } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { DiskRecords, World } from "@trunkline/ports";
 import { identifyFiles } from "../facts/identify-files.ts";
+import { placeOfCephImage } from "../facts/network-disks.ts";
 import type { LeftFile } from "../state/move-observer.ts";
 
 /**
@@ -13,8 +14,12 @@ export async function noteLeftover(
   records: Pick<DiskRecords, "leftovers" | "putLeftover" | "removeLeftover">,
   file: LeftFile,
 ): Promise<void> {
-  const { host, path, vm, replacedBy } = file;
-  const [image] = await identifyFiles(world.files(host), [path], world.clock.deadline(sharedLimits.questionMs));
+  const { host, path, vm, replacedBy, ceph } = file;
+  const signal = world.clock.deadline(sharedLimits.questionMs);
+  const [image] =
+    ceph === undefined
+      ? await identifyFiles(world.files(host), [path], signal)
+      : [{ place: await placeOfCephImage(world.files(host), ceph, signal) }];
   for (const earlier of await records.leftovers()) {
     if (earlier.vm !== vm || earlier.id === file.id) continue;
     if (earlier.host === replacedBy.host && earlier.path === replacedBy.path) await records.removeLeftover(earlier.id);

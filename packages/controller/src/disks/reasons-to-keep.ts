@@ -5,11 +5,13 @@
 import { basename, dirname } from "node:path";
 import { unknown } from "@trunkline/migration";
 import { commandLine } from "@trunkline/model";
-import type { DiskLeftover, HostName, ImagePlace, Snapshot, VmDescription } from "@trunkline/model";
+import type { DiskLeftover, HostName, ImagePlace, Snapshot, VmDescription, VmDisk } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { HostFiles, World } from "@trunkline/ports";
 import { compareImages } from "../facts/disk-compare.ts";
-import { pathOf } from "../facts/disk-identity.ts";
+import { isCephImage } from "../facts/network-disks.ts";
+import { whyKeepCephImage } from "./ceph-leftovers.ts";
+import { nameOf, pathOf } from "../facts/disk-identity.ts";
 import { identifyFiles } from "../facts/identify-files.ts";
 import { otherUsersOf } from "../facts/disk-users.ts";
 import type { AskForImages, ImageUse } from "../facts/disk-users.ts";
@@ -29,8 +31,10 @@ export async function reasonsToKeep(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const { world, ask } = question;
-  const { host, path } = leftover;
-  const changed = await whyOtherFile(world.files(host), leftover, signal);
+  const { host, path, ceph } = leftover;
+  const changed = await (ceph === undefined
+    ? whyOtherFile(world.files(host), leftover, signal)
+    : whyKeepCephImage(world.files(host), leftover, ceph, signal));
   if (changed !== undefined) return [changed];
   const [vm, users, snapshots] = await Promise.all([
     tryRead(whyNotReplaced(question, leftover, signal)),
@@ -106,14 +110,15 @@ async function whyNotReplaced(
     hypervisor.describeVm(vm, signal),
     hypervisor.storedDefinition(vm, signal),
   ]);
+  const pathOrName = async ({ backing }: VmDisk) =>
+    isCephImage(backing) ? nameOf(backing) : await pathOf(files, backing, signal);
   const names = async (description: VmDescription | undefined): Promise<boolean> =>
-    (
-      await Promise.all((description?.disks ?? []).map(async ({ backing }) => await pathOf(files, backing, signal)))
-    ).includes(replacedBy.path);
+    (await Promise.all((description?.disks ?? []).map(pathOrName))).includes(replacedBy.path);
   if (!(await names(running))) return `${vmName} does not use its new disk ${replacedBy.path}`;
   if (place.persistent && !(await names(stored?.description)))
     return `the stored definition of ${vmName} does not contain its new disk ${replacedBy.path}`;
-  if (place.host === replacedBy.host) return undefined;
+  // A new RBD image names its monitors, so it is the same one on every host.
+  if (place.host === replacedBy.host || replacedBy.path.startsWith("rbd:")) return undefined;
   const former = world.files(replacedBy.host);
   if (files === undefined || former === undefined) return noShell;
   const found = await compareImages([former, replacedBy.path], [files, replacedBy.path], true, signal);

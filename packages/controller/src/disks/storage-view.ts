@@ -14,6 +14,7 @@ import type { VmDisks } from "@trunkline/ports";
 import { fullAt, growthPerDay } from "@trunkline/scheduler";
 import { isWrittenTo } from "../facts/disk-place.ts";
 import { nameOf } from "../facts/disk-identity.ts";
+import { isCephImage, isInCephPool } from "../facts/network-disks.ts";
 import { withProofs } from "./inspect-pools.ts";
 import type { HostPool } from "./inspect-pools.ts";
 
@@ -111,6 +112,10 @@ const imagesIn = (pools: readonly HostPool[], disks: StorageReadings["disks"]): 
   const byPath = new Map(
     pools.flatMap((pool) => (pool.path === undefined ? [] : [[`${pool.host} ${pool.path}`, pool]])),
   );
+  const cephPools = grouped(
+    pools.filter(({ ceph }) => ceph !== undefined),
+    ({ host }) => host,
+  );
   return [...disks].flatMap(([host, vms]) =>
     vms.flatMap(({ vm, name, disks: own, snapshotCount, checkpointCount }) =>
       own
@@ -118,8 +123,13 @@ const imagesIn = (pools: readonly HostPool[], disks: StorageReadings["disks"]): 
         .map((disk): FoundImage => {
           const { backing } = disk;
           const path = backing.kind === "file" || backing.kind === "block" ? backing.path : undefined;
-          const pool = path === undefined ? undefined : byPath.get(`${host} ${dirname(path)}`);
-          const image = pool === undefined ? placeText(host, backing) : `${pool.folder}/${basename(path ?? "")}`;
+          const pool = isCephImage(backing)
+            ? cephPools.get(host)?.find(({ ceph }) => isInCephPool(backing, ceph))
+            : path === undefined
+              ? undefined
+              : byPath.get(`${host} ${dirname(path)}`);
+          const file = path === undefined ? nameOf(backing) : basename(path);
+          const image = pool === undefined ? placeText(host, backing) : `${pool.folder}/${file}`;
           const counts = { snapshots: snapshotCount, checkpoints: checkpointCount };
           return { vm, vmName: name, host, disk, image, pool, counts };
         }),
@@ -127,10 +137,12 @@ const imagesIn = (pools: readonly HostPool[], disks: StorageReadings["disks"]): 
   );
 };
 
-const placeText = (host: HostName, backing: DiskBacking): string =>
-  backing.kind === "network"
-    ? JSON.stringify([backing.protocol, backing.name, backing.hosts])
-    : `${host} ${nameOf(backing)}`;
+function placeText(host: HostName, backing: DiskBacking): string {
+  if (backing.kind !== "network") return `${host} ${nameOf(backing)}`;
+  // A Ceph monitor listens on two ports, and definitions may name either one or none.
+  const servers = backing.protocol === "rbd" ? backing.hosts.map(({ name }) => name).toSorted() : backing.hosts;
+  return JSON.stringify([backing.protocol, backing.name, servers]);
+}
 
 const stillToFill = (disk: SizedDisk): number =>
   isWrittenTo(disk) && disk.capacityBytes !== null && disk.allocatedBytes !== null

@@ -1,8 +1,10 @@
-/** Watches the free space of all storage pools, and VMs that a full or failed disk has paused. */
+/** Watches the free space of all storage pools, and VMs that a full, failed or silent disk has stopped. */
 import { messageOf } from "@trunkline/model";
 import type { Snapshot, SpaceHistory, StoragePool } from "@trunkline/model";
 import { repeat, sharedLimits } from "@trunkline/ports";
 import type { Definitions, LoadHistory, ServiceLog, World } from "@trunkline/ports";
+import { CephWatch } from "./ceph-watch.ts";
+import type { CephDisksOf } from "./ceph-watch.ts";
 import { readStorage } from "./read-storage.ts";
 import type { StoppedByDisk } from "../plane/storage-plane.ts";
 import { viewStorage } from "./storage-view.ts";
@@ -22,17 +24,20 @@ export interface StorageWatchOptions {
     readonly definitions: Pick<Definitions, "folderProofs">;
   };
   readonly snapshot: () => Snapshot;
+  readonly cephDisksOf: CephDisksOf;
   readonly log: Pick<ServiceLog, "warn">;
 }
 
 export class StorageWatch {
   readonly #options: StorageWatchOptions;
+  readonly #ceph: CephWatch;
   #pools: readonly StoragePool[] = [];
   #stopped: readonly StoppedByDisk[] = [];
   #readAtMs: number | undefined;
 
   constructor(options: StorageWatchOptions) {
     this.#options = options;
+    this.#ceph = new CephWatch(options.world, options.cephDisksOf);
   }
 
   get observed(): { readonly pools: readonly StoragePool[]; readonly stopped: readonly StoppedByDisk[] } {
@@ -48,7 +53,8 @@ export class StorageWatch {
 
   async round(signal: AbortSignal): Promise<void> {
     const { world, snapshot } = this.#options;
-    this.#stopped = await this.#findStopped(snapshot(), signal);
+    const found = await Promise.all([this.#findStopped(snapshot(), signal), this.#ceph.round(snapshot(), signal)]);
+    this.#stopped = found.flat();
     const nowMs = world.clock.nowMs();
     if (this.#readAtMs !== undefined && nowMs - this.#readAtMs < limits.storagePoolsMs) return;
     const { pools, disks } = await readStorage(world, snapshot(), "pools", signal);

@@ -22,7 +22,7 @@ export async function compareBackings(
   try {
     const [from, to] = await Promise.all([pathOf(source, own, signal), pathOf(target, other, signal)]);
     if (from === undefined || to === undefined)
-      return JSON.stringify(own) === JSON.stringify(other)
+      return addressOf(own) === addressOf(other)
         ? { kind: "same", by: "" }
         : { kind: "unknown", why: "the definitions name different addresses" };
     if (typeof from === "string" && typeof to === "string")
@@ -37,6 +37,9 @@ export async function compareBackings(
     return { kind: "unknown", why: messageOf(error) };
   }
 }
+
+const addressOf = (backing: DiskBacking): string =>
+  JSON.stringify(backing.kind === "network" ? [backing.protocol, backing.name, backing.hosts] : backing);
 
 /** @param isWritten false: a copy with the same content is sufficient. */
 export async function compareImages(

@@ -4,6 +4,7 @@ import type { VmDisk } from "@trunkline/model";
 import type { HostFiles } from "@trunkline/ports";
 import { compareBackings } from "./disk-compare.ts";
 import { nameOf } from "./disk-identity.ts";
+import { isCephImage } from "./network-disks.ts";
 import { noShell } from "@trunkline/ports";
 
 export async function tryDisk(
@@ -30,14 +31,24 @@ export async function openedBy(
   disk: VmDisk,
   signal: AbortSignal,
 ): Promise<Pick<DiskProof, "opens" | "why">> {
-  const location = locationOf(disk);
-  const error: Known<string | null> =
-    location === undefined
-      ? unknown("this kind of disk cannot be tested")
-      : ((await files?.tryOpen(location, disk.format, signal)) ?? unknown(noShell));
+  const error = await whyNotOpened(files, disk, signal);
   return error.known
     ? { opens: known(error.value === null), why: error.value ?? "" }
     : { opens: error, why: error.why };
+}
+
+async function whyNotOpened(
+  files: HostFiles | undefined,
+  disk: VmDisk,
+  signal: AbortSignal,
+): Promise<Known<string | null>> {
+  if (isCephImage(disk.backing)) {
+    const access = (await files?.openCephImage(disk.backing, signal)) ?? unknown(noShell);
+    return access.known ? known(access.value.kind === "opens" ? null : access.value.why) : access;
+  }
+  const location = locationOf(disk);
+  if (location === undefined) return unknown("this kind of disk cannot be tested");
+  return (await files?.tryOpen(location, disk.format, signal)) ?? unknown(noShell);
 }
 
 function locationOf({ backing }: VmDisk): string | undefined {

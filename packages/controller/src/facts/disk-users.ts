@@ -5,6 +5,8 @@ import type { HostName, VmId } from "@trunkline/model";
 import type { VmImages, World } from "@trunkline/ports";
 import { compareImages } from "./disk-compare.ts";
 import { identifyFiles } from "./identify-files.ts";
+import { nameOf } from "./disk-identity.ts";
+import { isCephImage } from "./network-disks.ts";
 import { isLocalType } from "./disk-place.ts";
 import { noShell, sharedLimits } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
@@ -90,6 +92,9 @@ async function usersElsewhere(
   const [source, target] = [world.files(host), world.files(other)];
   const users = await Promise.all(
     candidates.map(async ({ name, image }): Promise<DiskUsers> => {
+      // An RBD image or a LUN with the same name counts as the same one, whichever server it names.
+      if (!path.startsWith("/") || !image.startsWith("/"))
+        return { vms: image === path ? [{ name, host: other }] : [], unasked: [] };
       if (other === overwrittenOn && image === path) return { vms: [{ name, host: other }], unasked: [] };
       if (source === undefined || target === undefined) return { vms: [], unasked: [{ host: other, why: noShell }] };
       const found = await compareImages([source, path], [target, image], true, signal);
@@ -112,4 +117,6 @@ async function isOnSharedStorage(
 }
 
 const pathsOf = ({ images }: ImageUse): readonly string[] =>
-  images.flatMap((image) => (image.kind === "file" || image.kind === "block" ? [image.path] : []));
+  images.flatMap((image) =>
+    image.kind === "file" || image.kind === "block" || isCephImage(image) ? [nameOf(image)] : [],
+  );

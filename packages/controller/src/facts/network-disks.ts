@@ -1,10 +1,17 @@
 /** Identifies disks that QEMU opens over the network. A name is no proof if each host resolves it by itself. */
 import { unknown } from "@trunkline/migration";
-import type { DiskBacking, ImagePlace } from "@trunkline/model";
+import type { DiskBacking, ImagePlace, NetworkBacking } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { HostFiles } from "@trunkline/ports";
 
-type NetworkBacking = Extract<DiskBacking, { kind: "network" }>;
+export const isCephImage = (backing: DiskBacking): backing is NetworkBacking & { readonly protocol: "rbd" } =>
+  backing.kind === "network" && backing.protocol === "rbd";
+
+/** True if the image names the Ceph pool and one of its monitors. */
+export const isInCephPool = (image: NetworkBacking, pool: NetworkBacking | undefined): boolean =>
+  pool !== undefined &&
+  image.name.startsWith(`${pool.name}/`) &&
+  image.hosts.some(({ name }) => pool.hosts.some((monitor) => monitor.name === name));
 
 const isOwnAddress = (name: string): boolean => /^(?:127\.|\[?::1\]?(?::\d+)?$|localhost|\/|$)/.test(name);
 
@@ -22,11 +29,20 @@ export async function placeOfNetworkDisk(
   if (backing.hosts.length > 0) return backing.hosts.some(({ name }) => isOwnAddress(name)) ? ownServer : undefined;
   const noServer = "the disk names no server, so the configuration of each host decides which image it is";
   if (backing.protocol !== "rbd") return { kind: "unseen", why: noServer };
+  const place = await placeOfCephImage(files, backing, signal);
+  return place.kind === "unseen" ? { ...place, why: `${noServer}, and Ceph could not be asked: ${place.why}` } : place;
+}
+
+export async function placeOfCephImage(
+  files: HostFiles | undefined,
+  backing: NetworkBacking,
+  signal: AbortSignal,
+): Promise<ImagePlace> {
   const image = (await files?.identifyCephImage(backing, signal)) ?? unknown(noShell);
-  if (!image.known) return { kind: "unseen", why: `${noServer}, and Ceph could not be asked: ${image.why}` };
+  if (!image.known) return { kind: "unseen", why: image.why };
   if (image.value === null) return { kind: "absent", by: "its Ceph cluster has no such image" };
-  const { fsid, imageId } = image.value;
-  return { kind: "network", id: `image ${backing.name} with ID ${imageId} in the Ceph cluster ${fsid}` };
+  const { fsid, imageId, modifiedAt } = image.value;
+  return { kind: "network", id: `image ${backing.name} with ID ${imageId} in the Ceph cluster ${fsid}`, modifiedAt };
 }
 
 /**

@@ -17,7 +17,8 @@ export interface StoppedByDisk {
   readonly vmName: string;
   readonly host: HostName;
   readonly target: string;
-  readonly reason: "no-space" | "failed";
+  /** `silent`: the VM is not paused, but its guest waits for the disk. */
+  readonly reason: "no-space" | "failed" | "silent";
 }
 
 export interface StoragePlane {

@@ -50,6 +50,7 @@ import { DefinitionBackup } from "../definitions/definition-backup.ts";
 import { findDefinitionBackup } from "../definitions/find-definition-backup.ts";
 import { defineFromBackup, storeReplaced, whyNotElsewhere, whyNotOnTarget } from "../definitions/start-from-backup.ts";
 import { moveDefinitionWithFiles, readVmFiles } from "../definitions/vm-files.ts";
+import { isCephImage } from "../facts/network-disks.ts";
 import { readVmParts } from "../facts/vm-parts.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { withNewPasswords } from "../definitions/new-passwords.ts";
@@ -130,6 +131,10 @@ export class VmController implements VmPlane {
 
   async definitions(): Promise<readonly KeptDefinitionEntry[]> {
     return await this.#options.store.definitions.list();
+  }
+
+  cephDisksOf(vm: VmId): ReturnType<DefinitionBackup["cephDisksOf"]> {
+    return this.#definitions.cephDisksOf(vm);
   }
 
   async definition(vm: VmId): Promise<KeptDefinition> {
@@ -487,8 +492,12 @@ async function gatherVmDetails(hypervisor: Hypervisor, vm: VmId, signal: AbortSi
   const description = await hypervisor.describeVm(vm, signal);
   if (description === undefined) return undefined;
   const targets = description.disks.filter(({ backing }) => backing.kind !== "empty").map(({ target }) => target);
+  // QEMU reads from an RBD image to report its size, and freezes the guest if Ceph stalls.
+  const isOnCeph = description.disks.some(({ backing, backingChain = [] }) =>
+    [backing, ...backingChain].some(isCephImage),
+  );
   const [sizes, addresses, stored, system] = await Promise.all([
-    hypervisor.diskSizes(vm, targets, signal).catch(() => undefined),
+    isOnCeph ? undefined : hypervisor.diskSizes(vm, targets, signal).catch(() => undefined),
     hypervisor.guestAddresses(vm, signal).catch(() => []),
     hypervisor.storedDefinition(vm, signal).catch(() => undefined),
     hypervisor.guestSystem?.(vm, signal).catch(() => undefined),

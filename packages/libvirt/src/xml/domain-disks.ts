@@ -1,4 +1,4 @@
-import { attribute, find, findAll } from "./tree.ts";
+import { attribute, find, findAll, textOf } from "./tree.ts";
 import type { XmlElement } from "./tree.ts";
 import { integerOf, present, required } from "./values.ts";
 
@@ -42,7 +42,7 @@ export type DiskSource =
       readonly name: string;
       readonly hosts: readonly DiskHost[];
       readonly hasAuth: boolean;
-      /** Only for RBD disks without hosts, whose monitors come from Ceph's configuration file. */
+      /** Only for RBD disks. */
       readonly cephClient?: CephClient;
     }
   | { readonly kind: "volume"; readonly pool: string; readonly volume: string }
@@ -130,8 +130,24 @@ function readSource(disk: XmlElement, type: string): DiskSource {
 }
 
 function readCephClient(disk: XmlElement, source: XmlElement): CephClient | undefined {
-  if (attribute(source, "protocol") !== "rbd" || find(source, "host") !== undefined) return undefined;
-  const auth = find(disk, "auth") ?? find(source, "auth");
+  if (attribute(source, "protocol") !== "rbd") return undefined;
+  return cephClientOf(find(disk, "auth") ?? find(source, "auth"), source);
+}
+
+/** Reads the <source> of an RBD storage pool. The name is that of the Ceph pool. */
+export function readCephPool(source: XmlElement | undefined): Extract<DiskSource, { kind: "network" }> {
+  const auth = find(source, "auth");
+  return {
+    kind: "network",
+    protocol: "rbd",
+    name: textOf(find(source, "name")) ?? "",
+    hosts: findAll(source, "host").map(readHost),
+    hasAuth: auth !== undefined,
+    cephClient: cephClientOf(auth, source),
+  };
+}
+
+function cephClientOf(auth: XmlElement | undefined, source: XmlElement | undefined): CephClient {
   return {
     ...present("user", attribute(auth, "username")),
     ...present("secretUuid", attribute(find(auth, "secret"), "uuid")),

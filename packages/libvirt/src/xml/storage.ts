@@ -1,4 +1,6 @@
 import { parseXml } from "./document.ts";
+import { readCephPool } from "./domain-disks.ts";
+import type { DiskSource } from "./domain-disks.ts";
 import { attribute, elementsOf, find, textOf } from "./tree.ts";
 import type { XmlElement } from "./tree.ts";
 import { integerOf, present, required } from "./values.ts";
@@ -8,6 +10,8 @@ export interface PoolDescription {
   /** For example "dir", "netfs", "logical" or "rbd". */
   readonly type: string;
   readonly path?: string;
+  /** Only for the type "rbd": the Ceph pool with its monitors and user. */
+  readonly ceph?: Extract<DiskSource, { kind: "network" }>;
   readonly capacityBytes: number;
   readonly availableBytes: number;
   /** The free space has wrapped around, as after a thin volume larger than it was created. Both figures are then 0. */
@@ -30,6 +34,7 @@ export function parseStoragePool(xml: string): PoolDescription {
     name: required(textOf(find(pool, "name")), "name of a <pool>"),
     type: required(attribute(pool, "type"), "type of a <pool>"),
     ...present("path", textOf(find(pool, "target", "path"))),
+    ...(attribute(pool, "type") === "rbd" ? { ceph: readCephPool(find(pool, "source")) } : {}),
     ...(Number.isSafeInteger(capacityBytes) && Number.isSafeInteger(availableBytes)
       ? { capacityBytes, availableBytes }
       : { capacityBytes: 0, availableBytes: 0, isSpaceUnknown: true }),

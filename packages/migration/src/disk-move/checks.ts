@@ -170,12 +170,14 @@ function otherSnapshotsLost(
   { disk, host, plan: { from }, image, revertingSnapshots = [] }: DiskMoveFacts,
   list: string,
 ): Omit<Verdict, "rule"> {
-  const listInImage = `on ${host}: ${commandLine(["qemu-img", "snapshot", "-U", "-l", from.path])}`;
+  const command =
+    from.ceph === undefined ? ["qemu-img", "snapshot", "-U", "-l", from.path] : ["rbd", "snap", "ls", from.ceph.name];
+  const listInImage = `on ${host}: ${commandLine(command)}`;
   if (image?.known === true && image.value.snapshots.length > 0)
     return {
       severity: "block",
       message: `${from.path} contains snapshots that libvirt does not list, and they cannot be copied: ${image.value.snapshots.join(", ")}`,
-      fix: `delete the snapshots that you do not need while the VM is off; ${listInImage}`,
+      fix: `delete the snapshots that you do not need${from.ceph === undefined ? " while the VM is off" : ""}; ${listInImage}`,
     };
   if (revertingSnapshots.length > 0)
     return {

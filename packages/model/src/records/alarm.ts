@@ -32,6 +32,8 @@ const kind = z.enum([
   "storage-filling",
   /** A VM is paused because the storage of a disk reported an error. */
   "disk-failed",
+  /** The storage of a running VM does not answer, so its guest waits for the disk. */
+  "storage-silent",
   "move-failed",
   "network-fault",
   "rule-broken",

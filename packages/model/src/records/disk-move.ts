@@ -7,6 +7,8 @@ import { askedSchema } from "./move.ts";
 import { failureSchema } from "./move-report.ts";
 import { hostNameText, moveIdText, record, timestamp, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
+import { networkBackingSchema } from "./vm-details.ts";
+import type { NetworkBacking } from "./vm-details.ts";
 
 const format = z.enum(["qcow2", "raw"]);
 export type DiskFormat = z.output<typeof format>;
@@ -31,9 +33,10 @@ export interface DiskMoveOptions extends RecordOf<typeof diskMoveOptionsSchema> 
 
 const place = z.object({
   pool: z.string().nullable().describe("Storage pool of the host. null: no pool contains the path."),
-  kind: z.enum(["file", "block"]),
-  path: z.string(),
+  kind: z.enum(["file", "block", "network"]),
+  path: z.string().describe("For the kind `network`: `rbd:POOL/IMAGE`."),
   format: z.string(),
+  ceph: networkBackingSchema.optional().describe("Only for the kind `network`: the RBD image and its monitors."),
 });
 export interface DiskPlace extends RecordOf<typeof place> {}
 
@@ -158,5 +161,7 @@ export interface DiskLeftover {
   readonly image?: ImageObservation;
   /** Format of the image. Absent in records of earlier releases. */
   readonly format?: string;
+  /** Only for an RBD image. */
+  readonly ceph?: NetworkBacking | undefined;
   readonly bytes: number;
 }

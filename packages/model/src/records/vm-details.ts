@@ -3,25 +3,28 @@ import { hostNameText, record, timestamp, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 import { powerStateSchema } from "./vm.ts";
 
+export const networkBackingSchema = z.object({
+  kind: z.literal("network"),
+  protocol: z.string(),
+  name: z.string(),
+  hosts: z.array(z.object({ name: z.string(), port: z.number().optional() })),
+  hasSecret: z.boolean(),
+  cephClient: z
+    .object({
+      user: z.string().optional(),
+      secretUuid: z.string().optional(),
+      secretUsage: z.string().optional(),
+      configFile: z.string().optional(),
+    })
+    .optional()
+    .describe("Only for RBD disks: their Ceph user, and libvirt's secret that has its key."),
+});
+export type NetworkBacking = RecordOf<typeof networkBackingSchema>;
+
 const diskBacking = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("file"), path: z.string() }),
   z.object({ kind: z.literal("block"), path: z.string() }),
-  z.object({
-    kind: z.literal("network"),
-    protocol: z.string(),
-    name: z.string(),
-    hosts: z.array(z.object({ name: z.string(), port: z.number().optional() })),
-    hasSecret: z.boolean(),
-    cephClient: z
-      .object({
-        user: z.string().optional(),
-        secretUuid: z.string().optional(),
-        secretUsage: z.string().optional(),
-        configFile: z.string().optional(),
-      })
-      .optional()
-      .describe("Only for RBD disks without `hosts`, whose monitors come from the configuration of each host."),
-  }),
+  networkBackingSchema,
   z.object({ kind: z.literal("volume"), pool: z.string(), volume: z.string() }),
   z.object({ kind: z.literal("empty") }),
 ]);

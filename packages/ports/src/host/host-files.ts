@@ -1,6 +1,7 @@
-/** Identifies and tests the disk images of one host. Only the methods for markers create or remove a file. */
+/** Identifies and tests the disk images of one host. Only the methods for markers and RBD images create or remove one. */
 import type { Known } from "@trunkline/migration";
-import type { DiskBacking, ImageContents, ImageObservation } from "@trunkline/model";
+import type { ImageContents, ImageObservation } from "@trunkline/model";
+import type { CephImages } from "./ceph-images.ts";
 
 export interface MarkerReading {
   /** Undefined if the host has no permission to look for the marker. */
@@ -8,7 +9,7 @@ export interface MarkerReading {
   readonly inode?: string;
 }
 
-export interface HostFiles {
+export interface HostFiles extends CephImages {
   /** Returns one observation for each path, and follows symbolic links. Never rejects: the place is then `unseen`. */
   identify(paths: readonly string[], signal: AbortSignal): Promise<readonly ImageObservation[]>;
   /** Returns the candidates that lead to the same inode as `path`. A missing file has no aliases. */
@@ -17,14 +18,6 @@ export interface HostFiles {
   isSymlink(path: string, signal: AbortSignal): Promise<boolean | undefined>;
   /** Returns the path of a volume in a storage pool of libvirt. */
   volumePath(pool: string, volume: string, signal: AbortSignal): Promise<Known<string>>;
-  /**
-   * Asks the Ceph cluster that the host's configuration names for the identity of an RBD image. Needs Ceph's tools.
-   * @returns null if that cluster has no such image.
-   */
-  identifyCephImage(
-    image: Pick<Extract<DiskBacking, { kind: "network" }>, "name" | "cephClient">,
-    signal: AbortSignal,
-  ): Promise<Known<{ readonly fsid: string; readonly imageId: string } | null>>;
   /**
    * Returns undefined if the file cannot be read.
    * @param patience `brief` gives up after 30 s, which is enough for a medium or a template. `long` waits ten minutes.

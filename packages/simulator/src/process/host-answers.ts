@@ -92,7 +92,7 @@ export function descriptionOf(vm: Vm, disks: DiskRefs, copy?: Copy): VmDescripti
     disks: [...disks].map(([target, { kind, path, format }]) => ({
       target,
       device: "disk",
-      backing: { kind, path },
+      backing: { kind: kind === "block" ? kind : "file", path },
       format,
       isReadOnly: false,
       ...(vm.sharedDisks.has(target) ? { isShareable: true } : {}),

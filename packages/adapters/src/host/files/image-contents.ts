@@ -23,7 +23,7 @@ export function imageContentsIn(json: string): Known<ImageContents> {
   });
 }
 
-function jsonIn(text: string): unknown {
+export function jsonIn(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

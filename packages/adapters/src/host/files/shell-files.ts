@@ -15,7 +15,7 @@ import {
 } from "../../shell/commands.ts";
 import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
 import { isDenied, runAllowed } from "../../shell/privileges.ts";
-import { cephImages } from "./ceph-image.ts";
+import { cephImages } from "./ceph-images.ts";
 import { identifyFiles } from "./identify-files.ts";
 import { imageContentsIn } from "./image-contents.ts";
 import { shellMarkers } from "./markers.ts";
@@ -42,6 +42,7 @@ export function shellFiles(shell: HostShell): HostFiles {
     });
   return {
     ...shellMarkers(shell),
+    ...cephImages(shell),
     identify: async (paths, signal) => await identifyFiles(shell, paths, signal),
     aliases: async (path, candidates, signal) =>
       await unknownOnError<readonly string[]>(async () => {
@@ -63,7 +64,6 @@ export function shellFiles(shell: HostShell): HostFiles {
       await ask(["virsh", "-c", "qemu:///system", "vol-path", "--pool", pool, volume], signal, ({ status, stdout }) =>
         status === 0 ? stdout.trim() : undefined,
       ),
-    identifyCephImage: cephImages(shell),
     checksum: async (path, timeout, signal) => {
       const brief = ["timeout", String(limits.briefChecksumS), "sha256sum", path];
       const { status, stdout } = await (timeout === "brief"

@@ -1,5 +1,5 @@
 import { known, unknown } from "@trunkline/migration";
-import { messageOf } from "@trunkline/model";
+import { TrunklineError, messageOf } from "@trunkline/model";
 import type { ImageContents, ImageMount, ImagePlace } from "@trunkline/model";
 import { unidentified } from "@trunkline/ports";
 import type { FirmwareFiles, HostFiles, HostStorage } from "@trunkline/ports";
@@ -31,7 +31,13 @@ export const simulatedFiles = (line: HostLine): HostFiles => ({
     return false;
   },
   volumePath: async (_pool, _volume, signal) => await line.lacks("disks of the type volume", signal),
+  openCephImage: async (_image, signal) => await line.lacks("Ceph images", signal),
   identifyCephImage: async (_image, signal) => await line.lacks("Ceph images", signal),
+  cephImageUse: async (_image, signal) => await line.lacks("Ceph images", signal),
+  cephPoolSpace: async (_image, signal) => await line.lacks("Ceph images", signal),
+  cephImageNames: async (_image, signal) => await line.lacks("Ceph images", signal),
+  createCephImage: async (_image, _bytes, signal) => await refuseCeph(line, signal),
+  removeCephImage: async (_image, signal) => await refuseCeph(line, signal),
   checksum: async (path, _patience, signal) => {
     const image = imageAt(await line.reach(signal), path);
     return image && `${image.holds}@${image.writtenMs}`;
@@ -100,6 +106,11 @@ export function simulatedFirmware(line: HostLine): FirmwareFiles {
     readTpmState: async (_vm, signal) => ({ kind: "absent", why: await refuse(signal) }),
     writeTpmState: async (_vm, _base64, signal) => await refuse(signal),
   };
+}
+
+async function refuseCeph(line: HostLine, signal: AbortSignal): Promise<never> {
+  await line.reach(signal);
+  throw new TrunklineError("host.failed", notSimulated("Ceph images"));
 }
 
 const imageAt = ({ shared, spec }: Host, path: string): DiskImage | undefined => shared.storage.find(spec, path);
