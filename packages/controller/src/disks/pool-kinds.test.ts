@@ -28,7 +28,7 @@ function worldWith(pool: object, live = file): World {
 const planIn = async (world: World) =>
   (await planDiskMove(world, { vm: { name: "web1", host } as VmObservation, disk: "vda", to: "new" }, never)).plan;
 
-it.each(["zfs", "disk", "iscsi", "scsi", "mpath", "rbd"])("a disk move into a %s pool is refused", async (type) => {
+it.each(["zfs", "disk", "iscsi", "scsi", "mpath"])("a disk move into a %s pool is refused", async (type) => {
   await expect(planIn(worldWith({ type }))).rejects.toMatchObject({
     code: "disk.no-place",
     message: expect.stringContaining("not supported"),

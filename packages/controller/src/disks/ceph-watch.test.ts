@@ -1,0 +1,35 @@
+import { known } from "@trunkline/migration";
+import type { NetworkBacking, Snapshot } from "@trunkline/model";
+import type { CephAccess, World } from "@trunkline/ports";
+import { expect, it } from "vitest";
+import { CephWatch } from "./ceph-watch.ts";
+
+const never = new AbortController().signal;
+const vms = ["vms/a", "vms/b", "fast/c"].map((id) => ({ id, name: id, host: "h1", power: "running" }));
+const imageOf = (name: string): NetworkBacking => ({
+  kind: "network",
+  protocol: "rbd",
+  name,
+  hosts: [],
+  hasSecret: false,
+});
+
+it("names all disks of a pool that is silent twice, opens one image of each pool, and notices the recovery", async () => {
+  let [nowMs, isStalled] = [0, true];
+  const opened: string[] = [];
+  const openCephImage = async ({ name }: NetworkBacking) => {
+    opened.push(name);
+    return known<CephAccess>(isStalled && name.startsWith("vms/") ? { kind: "silent", why: "" } : { kind: "opens" });
+  };
+  const world = { files: () => ({ openCephImage }), clock: { nowMs: () => nowMs } } as unknown as World;
+  const watch = new CephWatch(world, (vm) => [{ target: "vda", image: imageOf(vm) }]);
+  const round = async (): Promise<readonly string[]> => {
+    nowMs += 15_000;
+    return (await watch.round({ vms } as unknown as Snapshot, never)).map(({ vmName }) => vmName);
+  };
+  expect(await round()).toEqual([]);
+  expect(await round()).toEqual(["vms/a", "vms/b"]);
+  expect(opened).toEqual(["vms/a", "fast/c", "vms/a"]);
+  isStalled = false;
+  expect(await round()).toEqual([]);
+});
