@@ -14,6 +14,9 @@ const limits = {
   partBytes: 2 * 2 ** 20,
 } as const;
 
+/** VIR_STORAGE_VOL_DOWNLOAD_SPARSE_STREAM: the source sends only the length of holes. */
+const sparseStream = 1;
+
 type Volume = ProcedureResult<"storageVolLookupByPath">["volume"];
 
 /** @throws host.failed if the image changed meanwhile, or needs other files; host.unreachable. */
@@ -88,7 +91,7 @@ async function read(
   signal: AbortSignal,
 ): Promise<Buffer> {
   try {
-    const args = { volume, offset: BigInt(offset), bytes: BigInt(bytes), flags: 0 };
+    const args = { volume, offset: BigInt(offset), bytes: BigInt(bytes), flags: sparseStream };
     const stream = await connection.openStream("storageVolDownload", args, { signal });
     const received: Buffer[] = [];
     stream.on("data", (piece: Buffer) => received.push(piece));

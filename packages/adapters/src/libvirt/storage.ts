@@ -86,9 +86,20 @@ export async function createVolume(connection: Connection, volume: NewVolume, si
   const { type } = parseStoragePool(
     (await connection.call("storagePoolGetXmlDesc", { pool, flags: 0 }, { signal })).xml,
   );
+  // libvirt rounds a new image up to whole KiB, but resizes in sectors. QEMU copies only between equal sizes.
+  const oddBytes = type === "logical" || volume.capacityBytes < kiB ? 0 : volume.capacityBytes % kiB;
   const create = async (permissions?: XmlElement): Promise<void> => {
-    const xml = volumeXml(volume, type, permissions);
-    await connection.call("storageVolCreateXml", { pool, xml, flags: 0 }, { signal });
+    const xml = volumeXml({ ...volume, capacityBytes: volume.capacityBytes - oddBytes }, type, permissions);
+    const created = await connection.call("storageVolCreateXml", { pool, xml, flags: 0 }, { signal });
+    if (oddBytes === 0) return;
+    try {
+      const size = { ...created, capacityBytes: BigInt(volume.capacityBytes), flags: 0 };
+      await connection.call("storageVolResize", size, { signal });
+    } catch (error) {
+      if (remoteCodeOf(error) !== undefined)
+        await connection.call("storageVolDelete", { ...created, flags: 0 }, { signal });
+      throw error;
+    }
   };
   const { ownedLike } = volume;
   const permissions = ownedLike === undefined ? undefined : await permissionsOf(connection, ownedLike, signal);
@@ -100,6 +111,8 @@ export async function createVolume(connection: Connection, volume: NewVolume, si
     await create();
   }
 }
+
+const kiB = 1_024;
 
 /** Returns the owner, group and mode of an image. Undefined if no storage pool contains it. */
 async function permissionsOf(

@@ -96,6 +96,7 @@ async function foundOn(
   const place = await pathOf(files, backing, signal);
   if (place === undefined) return { kind: "same", by: "" };
   if (typeof place !== "string") {
+    if (place.place.kind === "absent") return place.place;
     const why = `the disk has not been identified on ${source} yet`;
     return compare(image.image ?? { place: { kind: "unseen", why } }, place) ?? openedDifferently;
   }

@@ -30,6 +30,7 @@ export async function compareBackings(
         ? { kind: "unknown", why: noShell }
         : await compareImages([source, from], [target, to], isWritten, signal);
     if (typeof from !== "string" && typeof to !== "string") return compare(from, to) ?? openedDifferently;
+    if (typeof to !== "string" && to.place.kind === "absent") return to.place;
     for (const one of [to, from])
       if (typeof one !== "string" && one.place.kind === "unseen") return { kind: "unknown", why: one.place.why };
     return openedDifferently;

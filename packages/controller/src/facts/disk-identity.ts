@@ -91,6 +91,8 @@ export async function pathOf(
     case "volume": {
       const path = (await files?.volumePath(backing.pool, backing.volume, signal)) ?? unknown(noShell);
       if (!path.known) return { place: { kind: "unseen", why: path.why } };
+      if (path.value === null)
+        return { place: { kind: "absent", by: `its storage pool ${backing.pool} has no such volume` } };
       return path.value.startsWith("/") ? path.value : { place: placeOfNetworkVolume(path.value) };
     }
     case "network": {

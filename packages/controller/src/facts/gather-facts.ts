@@ -136,7 +136,14 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
       ? undefined
       : await inspectDisks(
           world,
-          { copy: spec.copyStorage, vm, source: sourceName, target: spec.target, alongside: spec.alongside },
+          {
+            copy: spec.copyStorage,
+            vm,
+            source: sourceName,
+            target: spec.target,
+            alongside: spec.alongside,
+            isLive: spec.vm.power !== "shutoff",
+          },
           signal,
         );
   const targetInventory = hostOf(world, spec.target);

@@ -2,7 +2,8 @@ import { dirname } from "node:path";
 import { known, unknown } from "@trunkline/migration";
 import type { ArrivingDisk, DiskRoom, LocalDisk, StorageFacts } from "@trunkline/migration";
 import type { HostName, MoveRequest, StorageCopy, VmDescription } from "@trunkline/model";
-import type { DiskSize, StorageRoom, World } from "@trunkline/ports";
+import type { DiskSize, HostFiles, StorageRoom, World } from "@trunkline/ports";
+import { pathOf } from "./disk-identity.ts";
 import { usableRoomFor } from "./usable-room.ts";
 import { otherUsersOf } from "./disk-users.ts";
 import { tryRead } from "../concurrency/try-read.ts";
@@ -15,14 +16,16 @@ export interface DiskQuestion {
   readonly source: HostName;
   readonly target: HostName;
   readonly alongside: readonly MoveRequest[];
+  /** QEMU copies the disks, because the VM runs. Default: no. */
+  readonly isLive?: boolean;
 }
 
 export async function inspectDisks(
   world: World,
-  { copy, vm, source, target, alongside }: DiskQuestion,
+  { copy, vm, source, target, alongside, isLive = false }: DiskQuestion,
   signal: AbortSignal,
 ): Promise<StorageFacts> {
-  const files = filesOf(vm);
+  const files = await filesOf(world.files(source), vm, signal);
   const names = files.map((file) => file.target);
   const others = alongside.filter((move) => move.target === target && move.vm !== vm.id);
   const [sizes, ...arriving] = await Promise.all([
@@ -32,18 +35,24 @@ export async function inspectDisks(
   const overwritten = copy === "incremental" ? { overwrittenOn: target } : {};
   const disks = files.map(async (file): Promise<LocalDisk> => {
     const size = sizes.known ? sizes.value?.find((one) => one.target === file.target) : undefined;
-    const [room, users] = await Promise.all([
+    const isMapped = isLive && vm.disks.some((disk) => disk.target === file.target && disk.format === "qcow2");
+    const [room, users, share] = await Promise.all([
       tryRead(roomOn(world, target, file.path, signal)),
       otherUsersOf(world, { id: vm.id, host: source, path: file.path, ...overwritten }, signal),
+      isMapped ? world.files(source)?.mappedShare(file.path, signal) : undefined,
     ]);
+    // QEMU copies all clusters that a qcow2 image maps, even if the file has holes there.
+    const mappedBytes = share?.known === true ? Math.ceil(share.value * (size?.capacityBytes ?? 0)) : 0;
+    const holeBytes = Math.max(0, mappedBytes - (size?.allocatedBytes ?? 0));
     return {
       ...file,
+      ...(holeBytes === 0 ? {} : { holeBytes }),
       size:
         size === undefined
           ? sizes.known
             ? unknown("the host did not report the size of the disk")
             : sizes
-          : known(sent(copy, size)),
+          : known(sent(copy, { ...size, allocatedBytes: size.allocatedBytes + holeBytes })),
       room: room.known ? known(room.value ?? null) : room,
       users,
     };
@@ -51,10 +60,20 @@ export async function inspectDisks(
   return { copy, disks: await Promise.all(disks), arriving: arriving.flat() };
 }
 
-const filesOf = ({ disks }: VmDescription): readonly { readonly target: string; readonly path: string }[] =>
-  disks.flatMap(({ target, device, isReadOnly, backing }) =>
-    device === "disk" && !isReadOnly && backing.kind === "file" ? [{ target, path: backing.path }] : [],
-  );
+/** Returns the written disks that are files, also as volumes of a storage pool. */
+async function filesOf(
+  files: HostFiles | undefined,
+  { disks }: VmDescription,
+  signal: AbortSignal,
+): Promise<readonly { readonly target: string; readonly path: string }[]> {
+  const found = disks.map(async ({ target, device, isReadOnly, backing }) => {
+    if (device !== "disk" || isReadOnly) return [];
+    if (backing.kind === "file") return [{ target, path: backing.path }];
+    const path = backing.kind === "volume" ? await pathOf(files, backing, signal) : undefined;
+    return typeof path === "string" && !path.startsWith("/dev/") ? [{ target, path }] : [];
+  });
+  return (await Promise.all(found)).flat();
+}
 
 /** Includes the file system, because several pools may share it. */
 async function roomOn(
@@ -96,7 +115,7 @@ async function plannedDisks(
   if (plan !== undefined) return plan.disks ?? [];
   const hypervisor = world.hypervisor(source);
   const described = await hypervisor.describeVm(vm, signal);
-  const files = described === undefined ? [] : filesOf(described);
+  const files = described === undefined ? [] : await filesOf(world.files(source), described, signal);
   const sizes = await hypervisor.diskSizes(
     vm,
     files.map(({ target }) => target),

@@ -11,6 +11,8 @@ import type { JudgedMove, MoveContext } from "./judged-move.ts";
 const limits = {
   /** The controller reads each image from one host and writes it to the other: 100 MB/s. */
   copiedBytesPerMs: 100_000,
+  /** Holes are not sent, but the controller asks for each part of the file. */
+  holeBytesPerMs: 400_000,
 } as const;
 
 /**
@@ -100,9 +102,11 @@ async function filesMovable(
 
 function predictionOf(disks: readonly DiskCopy[]): Prediction {
   const bytes = disks.reduce((sum, { allocatedBytes }) => sum + allocatedBytes, 0);
+  // A file with holes is at most about as long as its disk.
+  const holeBytes = disks.reduce((sum, disk) => sum + Math.max(0, disk.capacityBytes - disk.allocatedBytes), 0);
   const moved = bytes === 0 ? "its definition and small files" : "its definition, disks and small files";
   return {
-    totalMs: 1_000 + Math.round(bytes / limits.copiedBytesPerMs),
+    totalMs: 1_000 + Math.round(bytes / limits.copiedBytesPerMs + holeBytes / limits.holeBytesPerMs),
     downtimeMs: 0,
     bytes,
     rounds: 0,

@@ -10,7 +10,7 @@ export const program = {
 
 export const programVersion = 1;
 
-export const packetType = { call: 0, reply: 1, message: 2, stream: 3 } as const;
+export const packetType = { call: 0, reply: 1, message: 2, stream: 3, streamHole: 6 } as const;
 
 export const packetStatus = { ok: 0, error: 1, continue: 2 } as const;
 

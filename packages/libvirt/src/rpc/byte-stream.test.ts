@@ -83,3 +83,19 @@ test("streams end with the connection", async () => {
   });
   await expect(stream.toArray()).rejects.toMatchObject({ code: "libvirt.closed" });
 });
+
+test("reads a hole as zeros", async () => {
+  const { stream } = await open((call, send) => {
+    const hole = Buffer.alloc(12);
+    hole.writeBigInt64BE(3n);
+    call.reply();
+    send(packetStatus.continue, "a");
+    call.socket.write(packetOf({ ...call.header, type: packetType.streamHole, status: packetStatus.continue }, hole));
+    send(packetStatus.continue, "b");
+    send(packetStatus.continue);
+  });
+  const chunks: Buffer[] = [];
+  stream.on("data", (chunk: Buffer) => chunks.push(chunk));
+  await once(stream, "end");
+  expect(Buffer.concat(chunks).toString()).toBe("a\0\0\0b");
+});

@@ -3,12 +3,12 @@
  *
  * Stream packets have the program, procedure and serial of their call. An empty packet ends one direction. libvirt has
  * no flow control per stream, so received data is buffered with a limit. If the application reads too slowly, the
- * stream ends with `libvirt.overload`.
+ * stream ends with `libvirt.overload`. The holes of a sparse stream are read as zeros, under the same limit.
  */
 import { Duplex } from "node:stream";
 import { LibvirtError } from "../errors.ts";
 import { MAX_STREAM_CHUNK_BYTES, MAX_UNREAD_STREAM_BYTES } from "../limits.ts";
-import { packetStatus } from "../protocol/programs.ts";
+import { packetStatus, packetType } from "../protocol/programs.ts";
 import type { XdrReader } from "../xdr/reader.ts";
 import type { PacketHeader } from "./packet.ts";
 import { readRemoteError } from "./remote-error.ts";
@@ -28,15 +28,14 @@ export class ByteStream extends Duplex {
     this.#sendPacket = sendPacket;
   }
 
-  takePacket({ status }: PacketHeader, payload: XdrReader): void {
+  takePacket({ type, status }: PacketHeader, payload: XdrReader): void {
     if (this.destroyed) return;
+    if (type === packetType.streamHole) return this.#takeHole(payload.hyperNumber());
     switch (status) {
       case packetStatus.continue: {
         const bytes = payload.rest();
         if (bytes.length === 0) this.#endOfData();
-        else if (this.readableLength + bytes.length > MAX_UNREAD_STREAM_BYTES)
-          this.destroy(new LibvirtError("libvirt.overload", `Data from ${this.#name} was not read fast enough.`));
-        else if (!this.#hasPeerEnded) this.push(bytes);
+        else if (this.#accepts(bytes.length)) this.push(bytes);
         return;
       }
       case packetStatus.ok:
@@ -71,6 +70,17 @@ export class ByteStream extends Duplex {
     // The packet that aborts a stream has no payload (virNetClientStreamSendPacket).
     if (!this.writableFinished && !this.#hasPeerEnded) this.#sendPacket(packetStatus.error, nothing, () => undefined);
     done(error);
+  }
+
+  #takeHole(lengthBytes: number): void {
+    if (lengthBytes < 0) throw new LibvirtError("libvirt.protocol", `The peer sent a negative hole to ${this.#name}.`);
+    if (lengthBytes > 0 && this.#accepts(lengthBytes)) this.push(Buffer.alloc(lengthBytes));
+  }
+
+  #accepts(lengthBytes: number): boolean {
+    if (this.readableLength + lengthBytes <= MAX_UNREAD_STREAM_BYTES) return !this.#hasPeerEnded;
+    this.destroy(new LibvirtError("libvirt.overload", `Data from ${this.#name} was not read fast enough.`));
+    return false;
   }
 
   #endOfData(): void {

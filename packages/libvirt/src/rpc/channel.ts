@@ -251,7 +251,7 @@ export class RpcChannel {
     }
     if (header.program !== program.remote && header.program !== program.qemu) throw unexpected(header);
     if (header.type === packetType.message) return this.#onMessage(header, payload);
-    if (header.type === packetType.stream) {
+    if (header.type === packetType.stream || header.type === packetType.streamHole) {
       if (!this.#streams.has(header.serial)) throw unexpected(header);
       this.#streams.get(header.serial)?.takePacket(header, payload);
       return;

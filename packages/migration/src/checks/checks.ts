@@ -5,7 +5,7 @@
 import type { CheckResult, Severity } from "@trunkline/model";
 import { cpuCompatible, machineOffered, memoryFits, openEndedCpuModes } from "./compute.ts";
 import { controllerVm } from "./controller-vm.ts";
-import { disksCopied, disksNotShared } from "./disk-copy.ts";
+import { disksCopied, disksNotShared, encryptedDisksCopied } from "./disk-copy.ts";
 import { distance } from "./distance.ts";
 import type { MoveFacts } from "./facts.ts";
 import { equipmentOnTarget } from "./host-equipment.ts";
@@ -90,6 +90,7 @@ const checkTransfer = (facts: MoveFacts): readonly CheckResult[] => [
   cpuCompatible(facts),
   ...knownProblems(facts),
   ...disksCopied(facts),
+  ...encryptedDisksCopied(facts),
   ...disksNotShared(facts),
   ...migrationNetwork(facts),
   ...distance(facts),

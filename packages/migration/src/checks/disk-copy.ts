@@ -111,7 +111,43 @@ function verdictOn(facts: MoveFacts, disk: LocalDisk): Verdict {
       `${target} has no running storage pool for ${folder}, so libvirt cannot create ${path} there`,
       `on ${target}: ${commandLine(["virsh", "pool-define-as", "NAME", "dir", "--target", folder])} && virsh pool-start NAME`,
     );
-  return placeFor(facts, disk, found, room.value) ?? roomIn(facts, path, size.value, room.value);
+  const { backing } = vm.disks.find((one) => one.target === disk.target) ?? {};
+  if (backing?.kind === "volume" && backing.pool !== room.value.pool)
+    return block(
+      `${disk.target} is a volume of the storage pool ${backing.pool}, but on ${target} its folder ${folder} belongs to the pool ${room.value.pool}`,
+      `give the pool the same name and folder on both hosts; on ${target}: virsh pool-list`,
+    );
+  return (
+    placeFor(facts, disk, found, room.value) ?? withHoles(facts, disk, roomIn(facts, path, size.value, room.value))
+  );
+}
+
+/** Smaller holes are the normal slack of a qcow2 image. */
+const notableHoleBytes = 256 * 2 ** 20;
+
+function withHoles({ vm, source }: MoveFacts, { holeBytes = 0 }: LocalDisk, verdict: Verdict): Verdict {
+  if (holeBytes < notableHoleBytes) return verdict;
+  return {
+    severity: verdict.severity === "block" ? "block" : "warn",
+    message: `${verdict.message}. The copy takes ${gib(holeBytes)} more than the file on ${source}, because QEMU also copies the empty clusters of an image with preallocated metadata`,
+    fix: verdict.fix ?? `to keep the image thin, move ${vm.name} while it is off`,
+  };
+}
+
+/** A full copy of a running VM's disk needs a new image, which libvirt creates without encryption. */
+export function encryptedDisksCopied(facts: MoveFacts): readonly CheckResult[] {
+  const { vm, storage } = facts;
+  if (storage?.copy !== "full") return [];
+  return copiedDisks(facts)
+    .filter(({ target }) => vm.disks.some((disk) => disk.target === target && disk.isEncrypted === true))
+    .map(({ target, path }) => ({
+      rule: "disk-encrypted",
+      subject: `${vm.name}/${target}`,
+      ...block(
+        `${path} is encrypted, and cannot be copied while ${vm.name} runs`,
+        `shut ${vm.name} down, and migrate it with --allow-offline --copy-storage full, which copies the encrypted file`,
+      ),
+    }));
 }
 
 /** Blocks a full copy into a file that exists, and an incremental copy without one. */

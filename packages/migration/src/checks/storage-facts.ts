@@ -61,6 +61,8 @@ export interface LocalDisk {
   readonly path: string;
   readonly users: DiskUsers;
   readonly size: Known<{ readonly capacityBytes: number; readonly allocatedBytes: number }>;
+  /** Part of `size.allocatedBytes` that takes no room on the source, but is written on the target. Absent: none. */
+  readonly holeBytes?: number;
   /** Free space on the target. null: no storage pool of the target contains the folder. */
   readonly room: Known<DiskRoom | null>;
 }

@@ -169,7 +169,8 @@ function backingText(backing: DiskBacking): string {
 }
 
 function diskFix({ target }: MoveFacts, kind: string, what: string, mayCopy = false): string {
-  if (kind === "volume") return `let the storage pool of ${what} on ${target} use the same storage as on the VM's host`;
+  if (kind === "volume")
+    return `let the storage pool of ${what} on ${target} use the same storage as on the VM's host${mayCopy ? ", or copy a volume that is a file with the migration: --copy-storage full" : ""}`;
   if (what.startsWith("rbd:"))
     return `on ${target}: check the route to Ceph's monitors and OSDs, the key in libvirt's secret (virsh secret-list), and /etc/ceph/ceph.conf if the disk names no monitors`;
   if (kind === "network")

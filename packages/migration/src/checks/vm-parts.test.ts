@@ -94,3 +94,15 @@ it.each<[string, Partial<DiskMoveFacts>, RegExp]>([
   };
   expect(problems(checkDiskMove(diskMove))).toEqual(only(expected));
 });
+
+it("an encrypted disk is copied only while its VM is off", () => {
+  const encrypted = { ...copied, vm: vm({ disks: copied.vm.disks.map((one) => ({ ...one, isEncrypted: true })) }) };
+  expect(problems(checkMove(encrypted))).toEqual(only(/^block disk-encrypted: /));
+  expect(problems(checkStoppedMove({ ...encrypted, ...off }))).toEqual([]);
+});
+
+it("a volume is copied only into a pool of the same name", () => {
+  const backing = { kind: "volume", pool: "other", volume: "web1.qcow2" } as const;
+  const volume = { ...copied, vm: vm({ disks: copied.vm.disks.map((one) => ({ ...one, backing })) }) };
+  expect(problems(checkMove(volume))).toEqual(only(/^block disk-copy: .* volume of the storage pool other/));
+});

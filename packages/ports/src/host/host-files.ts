@@ -16,8 +16,12 @@ export interface HostFiles extends CephImages {
   aliases(path: string, candidates: readonly string[], signal: AbortSignal): Promise<Known<readonly string[]>>;
   /** Returns undefined if the test fails. */
   isSymlink(path: string, signal: AbortSignal): Promise<boolean | undefined>;
-  /** Returns the path of a volume in a storage pool of libvirt. */
-  volumePath(pool: string, volume: string, signal: AbortSignal): Promise<Known<string>>;
+  /**
+   * Returns the path of a volume in a storage pool of libvirt. Refreshes a pool that does not list the volume, because
+   * another host may have created it, and libvirt starts a VM only with listed volumes.
+   * @returns null if the pool has no such volume.
+   */
+  volumePath(pool: string, volume: string, signal: AbortSignal): Promise<Known<string | null>>;
   /**
    * Returns undefined if the file cannot be read.
    * @param patience `brief` gives up after 30 s, which is enough for a medium or a template. `long` waits ten minutes.

@@ -60,10 +60,19 @@ export function shellFiles(shell: HostShell): HostFiles {
       const { status } = await shell.run(["test", "-L", path], { timeoutMs: sharedLimits.shellMs, signal });
       return status === 0 || status === 1 ? status === 0 : undefined;
     },
-    volumePath: async (pool, volume, signal) =>
-      await ask(["virsh", "-c", "qemu:///system", "vol-path", "--pool", pool, volume], signal, ({ status, stdout }) =>
-        status === 0 ? stdout.trim() : undefined,
-      ),
+    volumePath: async (pool, volume, signal) => {
+      const virsh = ["virsh", "-c", "qemu:///system"];
+      const lookUp = async (): Promise<Known<string | null>> =>
+        await ask([...virsh, "vol-path", "--pool", pool, "--vol", volume], signal, ({ status, stdout, stderr }) =>
+          status === 0 ? stdout.trim() : stderr.includes("Storage volume not found") ? null : undefined,
+        );
+      const listed = await lookUp();
+      if (!listed.known || listed.value !== null) return listed;
+      const refreshed = await ask([...virsh, "pool-refresh", "--pool", pool], signal, ({ status }) =>
+        status === 0 ? true : undefined,
+      );
+      return refreshed.known ? await lookUp() : refreshed;
+    },
     checksum: async (path, timeout, signal) => {
       const brief = ["timeout", String(limits.briefChecksumS), "sha256sum", path];
       const { status, stdout } = await (timeout === "brief"
