@@ -130,9 +130,10 @@ function atStart({ vm, target, disks }: MoveFacts, check: CheckResult): CheckRes
       fix: `put a copy of it on ${target} under the same name`,
     };
   if (check.severity !== "unknown") return check;
-  // If only the access to the right disk is untested, the start fails without harm.
-  const layers = disks.find((proof) => proof.target === disk?.target)?.layers ?? [];
-  if (layers.length > 0 && layers.every(({ found }) => found.kind !== "unknown")) return check;
+  // If only the access to the right network disk is untested, the start fails without harm.
+  const { layers = [], opens } = disks.find((proof) => proof.target === disk?.target) ?? {};
+  const isIdentified = layers.length > 0 && layers.every(({ found }) => found.kind !== "unknown");
+  if (disk?.backing.kind === "network" && isIdentified && opens?.known === false) return check;
   const isWritten = (disk?.device === "disk" || disk?.device === "lun") && !disk.isReadOnly;
   return isWritten ? { ...check, severity: "block" } : check;
 }
