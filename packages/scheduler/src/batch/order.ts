@@ -17,6 +17,8 @@ export interface Leg extends MemoryUse {
   readonly hop: 0 | 1;
   readonly isLast: boolean;
   readonly after: readonly VmId[];
+  /** Absent: not predicted. */
+  readonly predictedMs?: number | undefined;
 }
 
 export interface Ordering {
@@ -37,6 +39,17 @@ export function orderOf(legs: readonly Leg[], memory: HostMemory, evaluations: n
   return { order: search.best, stuck, evaluations: evaluations - search.evaluationsLeft };
 }
 
+export type Length = Pick<Leg, "predictedMs" | "memoryMiB">;
+
+/**
+ * A long migration that starts last would run alone and delay the end. Predictions count in whole seconds, so that their
+ * scatter does not change the order.
+ */
+export function longestFirst(left: Length, right: Length): number {
+  const seconds = ({ predictedMs = 0 }: Length): number => Math.round(predictedMs / 1000);
+  return seconds(right) - seconds(left) || right.memoryMiB - left.memoryMiB;
+}
+
 class Search {
   readonly legs: readonly Leg[];
   best: readonly Leg[] = [];
@@ -54,10 +67,10 @@ class Search {
     this.#memory = memory;
     this.evaluationsLeft = evaluations;
     const tight = tightHosts(legs, memory);
-    // Try first the moves that free memory on a tight host, then the largest VMs.
+    // Try first the moves that free memory on a tight host, then the longest ones.
     const frees = ({ source }: Leg): number => Number(!tight.has(source));
     this.legs = legs.toSorted(
-      (left, right) => frees(left) - frees(right) || right.memoryMiB - left.memoryMiB || byName(left, right),
+      (left, right) => frees(left) - frees(right) || longestFirst(left, right) || byName(left, right),
     );
     this.#safe = this.legs.filter(({ target }) => !tight.has(target));
     this.#hard = this.legs.filter(({ target }) => tight.has(target));

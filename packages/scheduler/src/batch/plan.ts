@@ -228,7 +228,11 @@ function ordered(
     });
   };
   for (;;) {
-    const ordering = orderWithDetours(withoutOrphans(going, blocked).map(legOf), memory, hostsFor);
+    const legs = withoutOrphans(going, blocked).map((one) => ({
+      ...legOf(one),
+      predictedMs: verdictOf(one.vm.id, one.target)?.predicted.totalMs,
+    }));
+    const ordering = orderWithDetours(legs, memory, hostsFor);
     const paths = ordering.order.filter(({ hop, isLast }) => hop === 0 && !isLast);
     for (const { vm: id, target } of paths) {
       const vm = byVm.get(id)?.vm;

@@ -66,6 +66,20 @@ describe("a running evacuation", () => {
     expect(request.map(({ name }) => name)).toEqual(waves.flat().map(({ name }) => name));
   });
 
+  it("starts with the longest migration, as its plan does, although that VM is smaller", () => {
+    const cluster = snapshot(hosts, ["vm1 h1 1024", "vm2 h1 4096"]);
+    const verdictOf: VerdictOf = (id) => ({
+      checks: [],
+      predicted: { ...predicted, totalMs: id === vmNumber(1) ? 30_000 : 8_000 },
+    });
+    const { waves } = planEvacuation({ host: hostName("h1"), snapshot: cluster, arrivals: [], verdictOf });
+    const { request } = nextEvacuationSteps(begun, cluster, [], verdictOf);
+    expect([request, waves.flat()].map((moves) => moves.map(({ name }) => name).join(" "))).toEqual([
+      "vm1 vm2",
+      "vm1 vm2",
+    ]);
+  });
+
   it("requests all moves at once, hardest and largest first, to hosts with room for all of them", () => {
     const cluster = snapshot(
       [...hosts.slice(0, 1), host("h2", 3072), host("h3", 2048)],

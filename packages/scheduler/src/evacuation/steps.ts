@@ -28,6 +28,8 @@ import type {
   VmId,
   VmObservation,
 } from "@trunkline/model";
+import { longestFirst } from "../batch/order.ts";
+import type { Length } from "../batch/order.ts";
 import { limits } from "../limits.ts";
 import { withoutRoom } from "./arrival.ts";
 import { FreeMemory } from "./candidates.ts";
@@ -137,12 +139,12 @@ export function nextEvacuationSteps(
     if (obstacle === undefined) return entry;
     return { ...entry, ...obstacle, target: null, state: mayChange ? "waiting" : givenUp(entry) };
   });
-  // Largest first, as in the plan. A large VM that starts last would migrate alone and delay the end.
-  const sizeOf = (move: PlannedMove): number => {
+  const lengthOf = (move: PlannedMove): Length => {
     const vm = observer.vmOnHost(move.vm);
-    return vm === undefined ? 0 : withoutRoom(vm).memoryMiB;
+    const predictedMs = verdictOf(move.vm, move.target)?.predicted.totalMs;
+    return { predictedMs, memoryMiB: vm === undefined ? 0 : withoutRoom(vm).memoryMiB };
   };
-  const inOrder = [...chosen.values()].toSorted((one, other) => sizeOf(other) - sizeOf(one));
+  const inOrder = [...chosen.values()].toSorted((one, other) => longestFirst(lengthOf(one), lengthOf(other)));
   const request = inOrder.map(({ vm, name, target, copiedDiskBytes, diskMoves, shutsDown }) => ({
     vm,
     name,
