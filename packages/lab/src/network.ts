@@ -13,6 +13,7 @@ import { readLinkCounters, readMacTable, idOf } from "./world/counters.ts";
 import type { LinkCounters, MacEntry } from "./world/counters.ts";
 import { setFilters } from "./world/filters.ts";
 import { setHostRoute } from "./world/host-routes.ts";
+import { shape, unshape } from "./world/links.ts";
 import { readVlanCounters } from "./world/vlan-counters.ts";
 import type { VlanCounter } from "./world/vlan-counters.ts";
 import { readTunnelled } from "./evpn/tunnel-counters.ts";
@@ -69,6 +70,8 @@ export type LabNetwork = {
   readonly setFilters: (device: string, port: string, filters: FilterPlan | undefined) => Promise<void>;
   /** Sets the VLANs of a port by segment name. Undefined restores those of the topology. */
   readonly setPortVlans: (device: string, port: string, segments: readonly string[] | undefined) => Promise<void>;
+  /** Limits both ends of the link at this port of a Linux host. Undefined removes the limit. */
+  readonly limitLink: (device: string, port: string, bps: number | undefined) => Promise<void>;
   /** Directs host routes for the VM to the host's site. Undefined removes them. */
   readonly setHostRoute: (vm: string, host: string | undefined) => Promise<void>;
   readonly linkCounters: () => Promise<readonly LinkCounters[]>;
@@ -93,6 +96,10 @@ export function labNetwork(context: LabContext, vmOf: (name: string) => VmPlan):
     startGateways: async (device) => startGateways(context, gatewayNode(plan, device)),
     setFilters: async (device, port, filters) => setFilters(context, cableOf(plan, device, port), filters),
     setPortVlans: async (device, port, segments) => setPortVlans(context, device, port, segments),
+    limitLink: async (device, port, bps) => {
+      const { a, b } = cableOf(plan, device, port);
+      for (const end of [a, b]) await (bps === undefined ? unshape(end, signal) : shape(end, bps, signal));
+    },
     setHostRoute: async (vm, host) =>
       setHostRoute(context, vmOf(vm), host === undefined ? undefined : hostOf(plan, host).node.site),
     linkCounters: async () => readLinkCounters(context),

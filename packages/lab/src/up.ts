@@ -40,11 +40,11 @@ import { ensureFilters } from "./world/filters.ts";
 import { setHostRoute } from "./world/host-routes.ts";
 import { ensureKeeper, ensureLibvirtd, shareCapabilities, warmCapabilities } from "./world/hypervisor.ts";
 import { ensureLatencies } from "./world/latency.ts";
-import { ensureCable } from "./world/links.ts";
+import { ensureCable, shape } from "./world/links.ts";
 import { ensureLinuxBridge } from "./world/linux-bridges.ts";
 import { ensurePool } from "./world/local-disks.ts";
 import { ensurePki } from "./world/pki.ts";
-import { ensureNamespace, namespaceExists, inNamespace } from "./world/namespaces.ts";
+import { ensureNamespace, namespaceExists } from "./world/namespaces.ts";
 import { ensurePorts, ensureSwitch, probeDatapath, vsctl } from "./world/open-vswitch.ts";
 import { ensureDefaultRoute, ensureRoutes, makeForwarding } from "./world/routing.ts";
 import { ensureReleases } from "./world/releases.ts";
@@ -293,14 +293,4 @@ async function disableSwitchQueueing({ plan, signal }: LabContext, { node, devic
   if (chosen.trim() !== "[]") return;
   const commands = ["--id=@alone", "create", "qos", "type=linux-noop", "--", "set", "port", device, "qos=@alone"];
   await run(vsctl(bridge, commands), { signal });
-}
-
-/**
- * The bucket holds 20 ms, so that coarse kernel timers do not reduce the rate. The queue holds 100 ms, after which
- * frames are dropped as on a switch (tc-tbf(8)).
- */
-async function shape({ node, device }: CableEnd, bps: number, signal: AbortSignal | undefined): Promise<void> {
-  const burst = Math.max(32_768, Math.round(bps / 8 / 50));
-  const bucket = ["tbf", "rate", `${Math.round(bps)}bit`, "burst", String(burst), "latency", "100ms"];
-  await run(inNamespace(node.namespace, ["tc", "qdisc", "replace", "dev", device, "root", ...bucket]), { signal });
 }

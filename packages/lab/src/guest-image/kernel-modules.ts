@@ -11,7 +11,7 @@ export type GuestKernel = {
 
 /** virtio_pci must be loaded first, because it detects the devices. */
 const DRIVERS = ["virtio_pci", "virtio_blk", "virtio_net"];
-const AGENT_DRIVER = "virtio_console";
+const OPTIONAL_DRIVERS = ["virtio_console", "virtio_balloon"];
 
 /** Prefers kernels for virtual machines, then newer versions. Skips kernels without the virtio drivers. */
 export function findKernel(boot = "/boot", library = "/lib/modules"): GuestKernel {
@@ -21,7 +21,7 @@ export function findKernel(boot = "/boot", library = "/lib/modules"): GuestKerne
     .sort((a, b) => Number(isCloud(b)) - Number(isCloud(a)) || b.localeCompare(a, "en", { numeric: true }));
   for (const version of versions) {
     const folder = join(library, version);
-    const modules = loadOrder(folder, [...DRIVERS, AGENT_DRIVER]) ?? loadOrder(folder, DRIVERS);
+    const modules = loadOrder(folder, [...DRIVERS, ...OPTIONAL_DRIVERS]) ?? loadOrder(folder, DRIVERS);
     if (modules !== undefined) return { version, image: join(boot, `vmlinuz-${version}`), modules };
   }
   const checked = versions.length === 0 ? "no kernel is installed" : `checked: ${versions.join(", ")}`;

@@ -11,4 +11,5 @@ export const guestOptions = (vm: VmPlan): readonly string[] => [
   `lab.buffer=${vm.patrol.bufferMiB}`,
   `lab.rate=${vm.patrol.rateMiBps}`,
   `lab.records=${vm.recordsPerSecond}`,
+  ...(vm.shell === true ? ["lab.shell"] : []),
 ];

@@ -155,6 +155,7 @@ function compileVms(
       target: targets[index],
       autostart: vm.autostart,
       agent: vm.agent,
+      ...(vm.shell && { shell: true }),
       definition: join(folder, "vms", `${vm.name}.xml`),
       console: join(folder, "vms", `${vm.name}.console`),
       patrol: vm.patrol,

@@ -201,6 +201,8 @@ export type VmPlan = {
   readonly autostart: boolean;
   /** The VM runs a guest agent and boots again after a reset. */
   readonly agent: boolean;
+  /** The guest runs a shell for each connection to its TCP port 7001. */
+  readonly shell?: boolean;
   readonly definition: string;
   readonly console: string;
   readonly patrol: { readonly bufferMiB: number; readonly rateMiBps: number };

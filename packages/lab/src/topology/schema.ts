@@ -134,6 +134,7 @@ export const vmSchema = z.strictObject({
   disk: z.enum(["san", "local", "shared"]).default("san"),
   autostart: z.boolean().default(false),
   agent: z.boolean().default(false),
+  shell: z.boolean().default(false),
   patrol: z
     .strictObject({
       bufferMiB: z.int().min(0).default(32),

@@ -1,5 +1,5 @@
 import { run, runUnchecked } from "../process/run.ts";
-import type { CablePlan } from "../topology/lab-plan.ts";
+import type { CableEnd, CablePlan } from "../topology/lab-plan.ts";
 import { inNamespace } from "./namespaces.ts";
 
 export async function ensureCable(cable: CablePlan, signal: AbortSignal | undefined): Promise<void> {
@@ -42,4 +42,18 @@ export async function turnOffloadOff(
 
 export async function setLink(namespace: string, device: string, state: "up" | "down"): Promise<void> {
   await run(["ip", "-n", namespace, "link", "set", "dev", device, state]);
+}
+
+/**
+ * The bucket holds 20 ms, so that coarse kernel timers do not reduce the rate. The queue holds 100 ms, after which
+ * frames are dropped as on a switch (tc-tbf(8)).
+ */
+export async function shape({ node, device }: CableEnd, bps: number, signal: AbortSignal | undefined): Promise<void> {
+  const burst = Math.max(32_768, Math.round(bps / 8 / 50));
+  const bucket = ["tbf", "rate", `${Math.round(bps)}bit`, "burst", String(burst), "latency", "100ms"];
+  await run(inNamespace(node.namespace, ["tc", "qdisc", "replace", "dev", device, "root", ...bucket]), { signal });
+}
+
+export async function unshape({ node, device }: CableEnd, signal: AbortSignal | undefined): Promise<void> {
+  await run(inNamespace(node.namespace, ["tc", "qdisc", "replace", "dev", device, "root", "noqueue"]), { signal });
 }
