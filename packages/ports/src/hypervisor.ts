@@ -124,6 +124,11 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
    * @returns undefined if the hypervisor does not support the measurement.
    */
   measureDirtyRate(vm: VmId, overMs: number, signal: AbortSignal): Promise<DirtySample | undefined>;
+  /**
+   * Returns the resident memory that the guest does not use, and that free page reporting would give back to the host.
+   * Undefined if the VM cannot use this feature, already does, or does not answer. Do not call this for a VM with a job.
+   */
+  unreportedFreeBytes?(vm: VmId, signal: AbortSignal): Promise<number | undefined>;
   lastTransfer(vm: VmId, signal: AbortSignal): Promise<TransferFigures | undefined>;
 
   watch(listener: (event: HypervisorEvent) => void, signal: AbortSignal): Promise<() => void>;
@@ -237,7 +242,10 @@ export interface TransferProgress {
   readonly elapsedMs: number;
   readonly memoryTotalBytes: number;
   readonly memoryRemainingBytes: number;
+  /** Bytes on the links, after compression. */
   readonly memorySentBytes: number;
+  /** Size of the sent pages before compression. Absent: not reported. */
+  readonly pageBytes?: number | undefined;
   readonly rateBps: number | undefined;
   readonly round: number;
   readonly dirtyRateBps: number | undefined;
@@ -262,7 +270,7 @@ export interface TransferBounds {
 export interface TransferOptions
   extends
     Pick<TransferBounds, "maxRateBps">,
-    Pick<TransferPlan, "autoConverge" | "compress" | "connections" | "targetAddress"> {
+    Pick<TransferPlan, "autoConverge" | "compress" | "connections" | "transport" | "targetAddress"> {
   readonly vm: VmId;
   readonly vmName: string;
   /** True if the VM has a stored definition, which then moves from the source to the target. */
@@ -320,6 +328,8 @@ export interface Transfer {
    * although encryption was requested.
    */
   encryption(): { readonly isEncrypted: boolean; readonly why?: string };
+  /** Why the memory travels without the requested `transport`. Missing or undefined: it is used. */
+  transportProblem?(): string | undefined;
   unwind(signal: AbortSignal): Promise<void>;
   /** Resumes or removes the source's paused VM. Uses the transfer's own connection if it still holds the job. */
   resumeSource(signal: AbortSignal): Promise<void>;

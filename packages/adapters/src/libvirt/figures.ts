@@ -12,6 +12,7 @@ export function progressOf(params: readonly TypedParam[]): TransferProgress {
     memoryTotalBytes: numberParam(params, "memory_total") ?? 0,
     memoryRemainingBytes: numberParam(params, "memory_remaining") ?? 0,
     memorySentBytes: numberParam(params, "memory_processed") ?? 0,
+    pageBytes: numberParam(params, "memory_normal_bytes"),
     // memory_bps is in bytes per second.
     rateBps: rate === undefined ? undefined : rate * bitsPerByte,
     round: numberParam(params, "memory_iteration") ?? 0,

@@ -70,6 +70,7 @@ import type { ConsoleHost } from "./consoles.ts";
 import { defineVm, undefineVm } from "./definitions.ts";
 import { describe } from "./description.ts";
 import { measureDirtyRate } from "./dirty-rate.ts";
+import { unreportedFreeBytes } from "./free-memory.ts";
 import {
   cancelDiskCopy,
   diskFlushes,
@@ -488,6 +489,10 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
         { dom, downtimeMs: BigInt(maxDowntimeMs), flags: 0 },
         signal,
       );
+  }
+
+  async unreportedFreeBytes(vm: VmId, signal: AbortSignal): Promise<number | undefined> {
+    return await unreportedFreeBytes(this.#asking("report the guest's free memory", signal), domByUuid(vm), signal);
   }
 
   async measureDirtyRate(vm: VmId, overMs: number, signal: AbortSignal): Promise<DirtySample | undefined> {

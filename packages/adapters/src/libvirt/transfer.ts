@@ -53,6 +53,8 @@ class LibvirtTransfer implements Transfer {
   readonly #options: TransferOptions;
   readonly #dom: Dom;
   #isEncrypted: boolean;
+  #transport: TransferOptions["transport"];
+  #transportProblem: string | undefined;
   #isPostCopy: boolean;
   #isPaused = false;
   #whyUnencrypted: string | undefined;
@@ -68,12 +70,17 @@ class LibvirtTransfer implements Transfer {
     this.#options = options;
     this.#dom = domByUuid(options.vm);
     this.#isEncrypted = options.tls !== undefined;
+    this.#transport = options.transport;
     this.#isPostCopy = options.recoversPostCopy === true;
   }
 
   encryption(): { readonly isEncrypted: boolean; readonly why?: string } {
     const why = this.#whyUnencrypted;
     return { isEncrypted: this.#isEncrypted, why };
+  }
+
+  transportProblem(): string | undefined {
+    return this.#transportProblem;
   }
 
   async begin(signal: AbortSignal): Promise<void> {
@@ -122,18 +129,19 @@ class LibvirtTransfer implements Transfer {
     try {
       await this.#prepare(signal);
     } catch (error) {
-      await this.#beginUnencrypted(error, signal);
-      await this.#prepare(signal);
+      await this.#beginAgain(error, signal);
+      await this.prepare(signal);
     }
   }
 
   /**
-   * Begins again without TLS if a host has no certificates and TLS is `opportunistic`.
+   * Begins again without the transport if a host does not support it, or without TLS if a host has no certificates and
+   * TLS is `opportunistic`. Each is given up only once.
    * @throws `error` in all other cases. A timeout, for example, does not prove that certificates are missing.
    */
-  async #beginUnencrypted(error: unknown, signal: AbortSignal): Promise<void> {
-    this.#giveUpEncryption(error, signal);
-    await this.#on(this.#source, "begin the move without encryption", async ({ connection }) => {
+  async #beginAgain(error: unknown, signal: AbortSignal): Promise<void> {
+    this.#giveUpFeature(error, signal);
+    await this.#on(this.#source, "begin the move again", async ({ connection }) => {
       if (this.#reached === "prepared") await this.#cancelTransfer(signal);
       else await this.#sendConfirm(1, signal);
       this.#reached = "nothing";
@@ -143,7 +151,12 @@ class LibvirtTransfer implements Transfer {
     });
   }
 
-  #giveUpEncryption(error: unknown, signal: AbortSignal): void {
+  #giveUpFeature(error: unknown, signal: AbortSignal): void {
+    if (this.#transport !== undefined && lacksTransport(error) && !signal.aborted) {
+      this.#transport = undefined;
+      this.#transportProblem = messageOf(error);
+      return;
+    }
     if (!this.#isEncrypted || this.#options.tls?.isRequired !== false || signal.aborted) throw error;
     if (!lacksCertificates(error)) throw withTlsAdvice(error);
     this.#isEncrypted = false;
@@ -179,9 +192,9 @@ class LibvirtTransfer implements Transfer {
       await this.#perform(signal);
     } catch (error) {
       // The source reads its certificates here, before it sends any memory.
-      await this.#beginUnencrypted(error, signal);
-      await this.#prepare(signal);
-      await this.#perform(signal);
+      await this.#beginAgain(error, signal);
+      await this.prepare(signal);
+      await this.perform(signal);
     }
   }
 
@@ -267,7 +280,7 @@ class LibvirtTransfer implements Transfer {
         this.#reached = "over";
       });
     const moved = move().catch(async (error: unknown) => {
-      this.#giveUpEncryption(error, signal);
+      this.#giveUpFeature(error, signal);
       await move();
     });
     await moved.catch(async (error: unknown) => {
@@ -331,10 +344,11 @@ class LibvirtTransfer implements Transfer {
     const postCopy = mayPostCopy === true || recoversPostCopy === true ? migrateFlags.postCopy : 0;
     const resume = recoversPostCopy === true ? migrateFlags.postCopyResume : 0;
     const parallel = this.#options.connections === undefined ? 0 : migrateFlags.parallel;
-    const compressed = this.#options.compress === true ? migrateFlags.compressed : 0;
+    const compressed = this.#options.compress === true || this.#transport === "zstd" ? migrateFlags.compressed : 0;
+    const zeroCopy = this.#transport === "zero-copy" ? migrateFlags.zeroCopy : 0;
     // Without this flag, the target would run a guest that was paused.
     const paused = this.#isPaused ? migrateFlags.paused : 0;
-    const path = parallel | compressed | tls | postCopy | resume | paused;
+    const path = parallel | compressed | zeroCopy | tls | postCopy | resume | paused;
     return migrateFlags.live | (isPersistent ? definition : 0) | path | this.#diskFlag;
   }
 
@@ -402,6 +416,8 @@ class LibvirtTransfer implements Transfer {
       params.push(typedParam.string(migrateParam.migrateDisks, target));
     const { connections } = this.#options;
     if (connections !== undefined) params.push(typedParam.int(migrateParam.parallelConnections, connections));
+    // QEMU's default level is 1, the fastest.
+    if (this.#transport === "zstd") params.push(typedParam.string(migrateParam.compression, "zstd"));
     if (autoConverge !== undefined)
       params.push(
         typedParam.int(migrateParam.autoConvergeInitial, autoConverge.initial),
@@ -427,6 +443,13 @@ const lacksCertificates = (error: unknown): boolean =>
   /Unable to access credentials .*No such file or directory|host migration TLS directory not configured/.test(
     messageOf(error),
   );
+
+/**
+ * Messages of a QEMU without zstd (qapi/qapi-visit-core.c), and of libvirt for a QEMU without zero-copy
+ * (qemu_migration_params.c) or a host that forbids locking memory (virprocess.c). All come before any memory is sent.
+ */
+const lacksTransport = (error: unknown): boolean =>
+  /does not accept value 'zstd'|'zero-copy-send' is not supported|cannot limit locked memory/.test(messageOf(error));
 
 function withTlsAdvice(error: unknown): unknown {
   if (!(error instanceof TrunklineError) || !/\bTLS\b|tls-creds|certificate|credentials/i.test(error.message))

@@ -10,6 +10,7 @@ export interface MoveOptionTexts {
   readonly maxDowntime?: string;
   readonly connections?: string;
   readonly compress?: boolean;
+  readonly transport?: string;
   readonly mode?: string;
   readonly deadline?: string;
   readonly tls?: string;
@@ -31,6 +32,7 @@ export function addMoveOptions(command: Command): Command {
     .option("--max-downtime <ms>", "maximum time for which the guest is paused")
     .option("--connections <n>", "number of TCP connections (default: depends on the round-trip time)")
     .option("--compress", "compress memory pages that are sent again; uses more CPU")
+    .option("--transport <auto|plain|parallel|zstd|zero-copy>", "how memory travels (trunkline help prediction)")
     .option("--mode <auto|precopy|auto-converge|postcopy>", "how memory is copied", "auto")
     .option("--tls <off|opportunistic|required>", "encryption of the memory transfer")
     .option("--deadline <seconds>", "cancel the move if the copy takes longer")
@@ -65,6 +67,7 @@ export function moveOptionsOf(options: MoveOptionTexts): MoveOptions {
     maxDowntimeMs,
     connections,
     compress: options.compress,
+    ...(options.transport === undefined ? {} : { transport: transportOf(options.transport) }),
     deadlineMs,
     tls,
     ...(options.copyStorage === undefined ? {} : { copyStorage: storageCopyOf(options.copyStorage) }),
@@ -81,6 +84,14 @@ function modeOf(text: string): MoveMode {
   if (mode !== undefined) return mode;
   throw new TrunklineError("usage.invalid", `there is no mode ${text}; choose one of ${modes.join(", ")}`);
 }
+
+function transportOf(text: string): MoveOptions["transport"] {
+  const transport = transports.find((known) => known === text);
+  if (transport !== undefined) return transport;
+  throw new TrunklineError("usage.invalid", `--transport ${text} is not valid; choose one of ${transports.join(", ")}`);
+}
+
+const transports = ["auto", "plain", "parallel", "zstd", "zero-copy"] as const;
 
 function securityOf(text: string): StreamSecurity {
   if (text === "off" || text === "opportunistic" || text === "required") return text;

@@ -132,6 +132,10 @@ export class EffectRunner {
     return plan?.tls === undefined || plan.tls === "off" ? undefined : this.#transfer?.encryption();
   }
 
+  get transportProblem(): string | undefined {
+    return this.#transfer?.transportProblem?.();
+  }
+
   async close(): Promise<void> {
     await this.#transfer?.close();
   }
@@ -157,6 +161,7 @@ export class EffectRunner {
       autoConverge: plan?.autoConverge,
       connections: plan?.connections,
       compress: plan?.compress,
+      transport: plan?.transport,
       targetAddress: plan?.targetAddress ?? target?.migration?.address,
       targetPeerUri: target?.peerUri,
       ...rateBoundOf(request),

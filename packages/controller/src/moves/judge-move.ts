@@ -2,7 +2,7 @@
 import { setMaxListeners } from "node:events";
 import { acceptBlocks, checkMove, firstSampleMs, memoryTraffic, networkImpact, olderQemu } from "@trunkline/migration";
 import { HostReservations, RuleIndex, whyHeld } from "@trunkline/scheduler";
-import type { MoveFacts, StreamFacts } from "@trunkline/migration";
+import type { IdleProcessors, MoveFacts, StreamFacts } from "@trunkline/migration";
 import type {
   CheckResult,
   DirtySample,
@@ -22,6 +22,7 @@ import { judgeStopped } from "./judge-stopped.ts";
 import type { JudgedMove, LinkUser, MoveContext } from "./judged-move.ts";
 import { planTransfer, postCopyPolicyOf } from "./plan-transfer.ts";
 import { controllerLimits } from "../limits.ts";
+import { idleProcessorsOf } from "./idle-processors.ts";
 import { followersOf } from "./followers.ts";
 
 /**
@@ -88,6 +89,8 @@ export async function judgeMove(
     // Guests with idle CPUs write little memory. Guests without a CPU reading may be idle.
     mayGoAhead: context.begins === true && isWatched && (cpuRatio ?? 0) <= lowCpuRatio && facts.driver === "client",
     isQuiet: cpuRatio !== null && cpuRatio <= lowCpuRatio,
+    idleProcessors: async (): Promise<readonly IdleProcessors[]> =>
+      await idleProcessorsOf(world, context, request, signal),
   };
   const [{ plan, predicted, predictWith, check, refined: expected }, counted] = await Promise.all([
     planTransfer(world, journal, request, guest, signal),
@@ -107,9 +110,10 @@ export async function judgeMove(
   const targetHost = context.snapshot.hosts.find(({ name }) => name === target);
   const held = targetHost === undefined ? undefined : whyHeld(targetHost);
   const tls = securityOf(world.inventory, request);
+  const stream = { ...question.stream, isSingleConnection: plan.connections === undefined };
   const allChecks = (convergence: CheckResult): readonly CheckResult[] =>
     accepted(
-      checkMove(facts, [
+      checkMove({ ...facts, stream }, [
         convergence,
         ...checks,
         ...kept,

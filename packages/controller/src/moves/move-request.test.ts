@@ -24,6 +24,7 @@ it("a request records every option of the move, and the priority with the reques
     maxRateBps: 1e9,
     maxDowntimeMs: 200,
     compress: true,
+    transport: "plain",
     tls: "required",
     deadlineMs: 60_000,
     allowPostCopy: false,

@@ -47,7 +47,7 @@ export function moveRequest(world: RequestWorld, snapshot: Snapshot, spec: Place
 }
 
 function refuseImpossible(world: RequestWorld, spec: PlacedMove): void {
-  const { target, driver, mode, allowPostCopy, copyStorage, connections, compress } = spec;
+  const { target, driver, mode, allowPostCopy, copyStorage, connections, compress, transport = "auto" } = spec;
   if (copyStorage !== undefined && (mode === "postcopy" || allowPostCopy === true))
     throw new TrunklineError("usage.invalid", "a migration with post-copy cannot copy disks", {
       hint: "Use another mode to copy the disks. If the guest changes its memory too fast, auto-converge slows it down.",
@@ -60,6 +60,18 @@ function refuseImpossible(world: RequestWorld, spec: PlacedMove): void {
     throw new TrunklineError("usage.invalid", "QEMU supports compression only with a single connection", {
       hint: "Omit `connections` or `compress` (--connections, --compress).",
     });
+  if (
+    transport !== "auto" &&
+    transport !== "plain" &&
+    (compress === true || mode === "postcopy" || allowPostCopy === true)
+  )
+    throw new TrunklineError(
+      "usage.invalid",
+      `the transport ${transport} works neither with post-copy nor with XBZRLE`,
+      {
+        hint: "Omit `transport` (--transport), or omit `compress` and post-copy (--compress, --allow-postcopy, --mode).",
+      },
+    );
   if (driver === "peer-to-peer" && (mode === "postcopy" || allowPostCopy === true))
     throw new TrunklineError("usage.invalid", "a peer-to-peer migration does not support post-copy", {
       hint: "Use the driver `client` (omit --p2p), or use another mode.",

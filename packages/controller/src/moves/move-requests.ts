@@ -7,6 +7,7 @@ import type { JournalMove, MovePage, Transition } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { MovePlane, MoveSpec, MoveView } from "../plane/control-plane.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
+import { freeMemoryOf } from "../facts/free-memory.ts";
 import { cheaperTimeOf } from "./cheaper-time.ts";
 import { requestWithTarget } from "./choose-target.ts";
 import { chooseVm } from "../state/choose-vm.ts";
@@ -65,8 +66,15 @@ export class MoveRequests implements MovePlane {
     const report = reportOf({ ...judged, outcome: "refused", runsOn: vm.host });
     const nowMs = Date.parse(world.clock.timestamp());
     const cheaper = "facts" in judged ? await cheaperTimeOf(store.loads, vm, judged, nowMs) : undefined;
+    const freeMemory =
+      "facts" in judged ? await freeMemoryOf(world.hypervisor(vm.host), judged.facts.vm, signal) : undefined;
     const unknowns = unknownsOf([report]);
-    return { ...report, ...defined({ cheaper }), unknowns, outcome: isBlocked(report.checks) ? "refused" : "ready" };
+    return {
+      ...report,
+      ...defined({ cheaper, freeMemory }),
+      unknowns,
+      outcome: isBlocked(report.checks) ? "refused" : "ready",
+    };
   }
 
   async cancel(id: MoveId, actor: string): Promise<MoveView> {

@@ -1,6 +1,7 @@
 import { defined } from "@trunkline/model";
 import {
   chooseTransfer,
+  chooseTransport,
   closerSamples,
   diskCopiesOf,
   isOnEdge,
@@ -11,7 +12,7 @@ import {
   usualDowntimeMs,
   worstOf,
 } from "@trunkline/migration";
-import type { FinishedMove, MoveFacts, PredictionInput, TransferChoice } from "@trunkline/migration";
+import type { FinishedMove, IdleProcessors, MoveFacts, PredictionInput, TransferChoice } from "@trunkline/migration";
 import type { DirtySample, DiskCopy, HostName, Inventory, MoveRequest, PostCopyPolicy } from "@trunkline/model";
 import type { Journal, JournalMove, World } from "@trunkline/ports";
 import { rateStepBps } from "@trunkline/scheduler";
@@ -45,6 +46,7 @@ export async function planTransfer(
     firstSample,
     mayGoAhead,
     isQuiet,
+    idleProcessors,
   }: {
     readonly facts: MoveFacts;
     readonly rateBps: number | undefined;
@@ -55,6 +57,7 @@ export async function planTransfer(
     readonly mayGoAhead: boolean;
     /** True if the guest is known to use little CPU time. */
     readonly isQuiet: boolean;
+    readonly idleProcessors: () => Promise<readonly IdleProcessors[]>;
   },
   signal: AbortSignal,
 ): Promise<PlannedTransfer> {
@@ -64,17 +67,13 @@ export async function planTransfer(
   const migrationInterface = world.inventory.hosts.find((host) => host.name === request.target)?.migration;
   const other = migrationInterface?.also?.find(({ address }) => address === facts.migrationNetwork.targetAddress);
   const declared = (other ?? migrationInterface)?.rateBps ?? facts.migrationNetwork.rateBps;
-  const input: PredictionInput = {
+  const onPath = recentOf(ofAny.filter((move) => isSamePath(move, request)).flatMap((move) => finished(move)));
+  const known: PredictionInput = {
     memoryInUseBytes: facts.vm.memoryInUseBytes,
     ...(facts.vm.needs?.hugePageKiB === undefined ? {} : { hasHugePages: true }),
     memoryMiB: facts.vm.memoryMiB,
     history: ofVm.flatMap((move) => finished(move, request.source)).slice(0, limits.historyMoves),
-    pace: paceOf(
-      ofAny
-        .filter((move) => isSamePath(move, request))
-        .flatMap((move) => finished(move))
-        .slice(0, limits.paceMoves),
-    ),
+    pace: paceOf(onPath),
     rateBps: rateBps ?? declared,
     // Compare with a tolerance of one step, because the requested rate is rounded to steps as well.
     isShare:
@@ -84,8 +83,16 @@ export async function planTransfer(
     maxDowntimeMs: request.maxDowntimeMs ?? usualDowntimeMs(facts.migrationNetwork.roundTripMs),
     ...copiedDisksOf(disks, rateBps),
   };
+  const question = { options: request, facts, input: known, onPath, fromSource: sentBy(ofAny, request), idle: [] };
+  // A copy that gains nothing from more threads needs neither the source's whole history nor the load of the hosts.
+  let transport = chooseTransport(question);
+  if (transport.kind !== "plain") {
+    const ofSource = await journal.pageMoves({ host: request.source, isOver: true, limit: limits.historyRows });
+    transport = chooseTransport({ ...question, fromSource: sentBy(ofSource, request), idle: await idleProcessors() });
+  }
+  const input = { ...known, compression: transport.compression };
   const { mode = "precopy" } = request;
-  const spec = { ...request, mode, postCopyPolicy: postCopyPolicyOf(world.inventory, request) };
+  const spec = { ...request, mode, transport, postCopyPolicy: postCopyPolicyOf(world.inventory, request) };
   const copied = { disks, ...(needsSynchronousWrites(facts) ? { synchronousWrites: true } : {}) };
   const rest = defined({ ...(disks.length === 0 ? {} : copied), rateBps });
   const choose = (dirtied: readonly DirtySample[]): TransferChoice => {
@@ -184,6 +191,15 @@ function windowBoundOf({
   return { windowBps: (windowBytes * 8 * 1000) / roundTripMs };
 }
 
+/** Keeps the newest uncompressed move, because only such a move shows the rate of a link that nothing describes. */
+function recentOf(moves: readonly FinishedMove[]): readonly FinishedMove[] {
+  const uncompressed = moves.find(({ copy }) => copy !== undefined && copy.compressedBytes === undefined);
+  return moves.filter((move, at) => at < limits.paceMoves || move === uncompressed);
+}
+
+const sentBy = (moves: readonly JournalMove[], { source }: MoveRequest): readonly FinishedMove[] =>
+  moves.flatMap((move) => (move.request.source === source ? finished(move) : [])).slice(0, limits.paceMoves);
+
 function isSamePath({ request }: JournalMove, wanted: MoveRequest): boolean {
   const pair = new Set<string>([wanted.source, wanted.target]);
   return pair.has(request.source) && pair.has(request.target);
@@ -206,6 +222,7 @@ export function finished({ request, report }: JournalMove, runsOn?: HostName): r
       ...(request.plan?.downtimeRises === false ? { maxDowntimeMs: request.plan.maxDowntimeMs } : {}),
       isLatest: request.target === runsOn,
       copy,
+      connections: request.plan?.connections,
     },
   ];
 }

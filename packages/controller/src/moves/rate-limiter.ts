@@ -272,7 +272,7 @@ function stillOwedBps({ owedBps }: BoundLink, allowedBps: number, movesBps: numb
 
 const stepsOfAFastLink = 100;
 
-const mayExceed = ({ connections = 1 }: LinkUser): boolean => connections > 1;
+const mayExceed = ({ connections }: LinkUser): boolean => connections !== undefined;
 
 /**
  * Estimates by how much a copy exceeds its rate. Each measurement counts for a quarter, because it may include an additional burst (QEMU sends ten per

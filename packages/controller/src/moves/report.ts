@@ -84,6 +84,7 @@ export function reportOf(input: ReportInput): MoveReport {
       ...placeEvidence(run.state, request),
       ...reach.evidence,
       ...encryptionEvidence(run, request),
+      ...transportEvidence(run, request),
       ...handoverEvidence(input.handedOver, request),
       ...(run.state.phase === "completed" ? run.definition : []),
       ...(input.after ?? []),
@@ -124,6 +125,12 @@ function encryptionEvidence({ encryption, state }: MoveRun, request: MoveRequest
   const message = `the memory was not encrypted: ${encryption.why ?? "reason unknown"}`;
   const fix = `install certificates for memory streams on ${request.target} (trunkline help security, Encrypt migrations)`;
   return [{ ...known, severity: "warn", message, fix }];
+}
+
+function transportEvidence({ transportProblem }: MoveRun, { vmName, plan }: MoveRequest): readonly CheckResult[] {
+  if (transportProblem === undefined) return [];
+  const message = `the memory was sent without ${plan?.transport ?? "its transport"}: ${transportProblem}`;
+  return [{ rule: "transport", severity: "warn", subject: vmName, message }];
 }
 
 const autoCancelFailure: Readonly<Record<AutoCancelReason, (request: MoveRequest) => MoveFailure>> = {

@@ -59,6 +59,8 @@ export interface MoveRun {
   readonly copy: CopyTrace | undefined;
   readonly curve: readonly CopyPoint[];
   readonly encryption: EffectRunner["encryption"];
+  /** Set if the memory travelled without the transport of the plan. */
+  readonly transportProblem?: string | undefined;
   readonly autoCancelReason: AutoCancelReason | undefined;
   /** Time from the first event to the end of Confirm, without the verification. */
   readonly moveMs: number;
@@ -96,7 +98,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
   const timeline = new Timeline(() => world.clock.nowMs());
   const seen: Seen = {
     figures: undefined,
-    tracer: new CopyTracer(),
+    tracer: new CopyTracer(request.plan?.transport === "zstd"),
     curve: new CopyCurve(),
     observe: () => undefined,
     nearEnd: () => verifying?.watchClosely(),
@@ -165,7 +167,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
     timeline.leave();
     const { phases } = timeline;
     const copy = seen.tracer.trace();
-    const { verified, definition, encryption, volumes } = effects;
+    const { verified, definition, encryption, transportProblem, volumes } = effects;
     const { figures } = seen;
     return {
       state,
@@ -176,6 +178,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
       copy,
       curve: seen.curve.points(),
       encryption,
+      transportProblem,
       autoCancelReason: autoCancel.for,
       moveMs: timeline.moveMs,
       phases,

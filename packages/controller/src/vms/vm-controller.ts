@@ -30,6 +30,7 @@ import type {
   VmDisk,
 } from "@trunkline/model";
 import { sharedLimits, managedError } from "@trunkline/ports";
+import { freeMemoryOf } from "../facts/free-memory.ts";
 import type {
   HypervisorEvent,
   Store,
@@ -496,11 +497,12 @@ async function gatherVmDetails(hypervisor: Hypervisor, vm: VmId, signal: AbortSi
   const isOnCeph = description.disks.some(({ backing, backingChain = [] }) =>
     [backing, ...backingChain].some(isCephImage),
   );
-  const [sizes, addresses, stored, system] = await Promise.all([
+  const [sizes, addresses, stored, system, freeMemory] = await Promise.all([
     isOnCeph ? undefined : hypervisor.diskSizes(vm, targets, signal).catch(() => undefined),
     hypervisor.guestAddresses(vm, signal).catch(() => []),
     hypervisor.storedDefinition(vm, signal).catch(() => undefined),
     hypervisor.guestSystem?.(vm, signal).catch(() => undefined),
+    freeMemoryOf(hypervisor, description, signal),
   ]);
   signal.throwIfAborted();
   const sized = (disk: VmDisk): SizedDisk => {
@@ -521,6 +523,7 @@ async function gatherVmDetails(hypervisor: Hypervisor, vm: VmId, signal: AbortSi
     addresses: [...new Set(addresses)],
     isAutostarted: stored?.isAutostarted ?? null,
     consoles: consolesOf(description),
+    ...(freeMemory !== undefined && { freeMemory }),
     snapshotCount: description.snapshotCount,
   };
 }

@@ -1,9 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { chooseTransfer } from "./choose-transfer.ts";
 import type { TransferChoice, TransferSpec } from "./choose-transfer.ts";
-import type { MoveMode } from "@trunkline/model";
+import type { MoveMode, MoveOptions } from "@trunkline/model";
+import { facts as factsOf } from "../checks/facts.fixture.ts";
+import { chooseTransport } from "./choose-transport.ts";
 
 const MiB = 1024 * 1024;
+const single = { kind: "plain", connections: 1, reason: "as requested" } as const;
 
 /**
  * A guest of 256 MiB that dirties this much per second, spread over all of its memory, on a link of 100 Mbit/s (12
@@ -12,10 +15,10 @@ const MiB = 1024 * 1024;
 const chosen = (
   mode: MoveMode,
   dirtyMiBps: number,
-  spec: Omit<TransferSpec, "mode"> = {},
+  spec: Omit<TransferSpec, "mode" | "transport"> & Pick<MoveOptions, "connections"> = {},
   path: { readonly windowBps?: number; readonly rateBps?: number; readonly roundTripMs?: number } = {},
-): TransferChoice =>
-  chooseTransfer({ mode, ...spec }, "vm1", {
+): TransferChoice => {
+  const input = {
     memoryInUseBytes: 200 * MiB,
     memoryMiB: 256,
     dirtied: [
@@ -26,7 +29,13 @@ const chosen = (
     rateBps: 100e6,
     maxDowntimeMs: 300,
     ...path,
-  });
+  };
+  const mayPostCopy = mode === "postcopy" || spec.allowPostCopy === true || spec.postCopyPolicy === "allowed";
+  const facts = factsOf({ stream: { mayPostCopy, isEncrypted: false, isSingleConnection: true } });
+  const options = { ...spec, transport: "plain" } as const;
+  const transport = chooseTransport({ options, facts, input, onPath: [], fromSource: [], idle: [] });
+  return chooseTransfer({ mode, ...spec, transport }, "vm1", input);
+};
 
 describe("mode auto", () => {
   it("uses plain pre-copy for a quiet guest, with a low first downtime limit", () => {
@@ -82,7 +91,7 @@ describe("mode auto", () => {
   });
 
   it("does not block because of assumptions", () => {
-    const unknown = chooseTransfer({ mode: "auto" }, "vm1", {
+    const unknown = chooseTransfer({ transport: single, mode: "auto" }, "vm1", {
       memoryInUseBytes: undefined,
       memoryMiB: 1_000_000,
       history: [],
@@ -164,11 +173,13 @@ describe("a deadline", () => {
   };
 
   it("changes nothing if the copy ends in time", () => {
-    expect(chooseTransfer({ mode: "auto", deadlineMs: 60_000 }, "vm1", input).check.severity).toBe("pass");
+    expect(chooseTransfer({ transport: single, mode: "auto", deadlineMs: 60_000 }, "vm1", input).check.severity).toBe(
+      "pass",
+    );
   });
 
   it("causes a warning if the copy takes too long: the move will be cancelled", () => {
-    const { plan, check } = chooseTransfer({ mode: "auto", deadlineMs: 5_000 }, "vm1", input);
+    const { plan, check } = chooseTransfer({ transport: single, mode: "auto", deadlineMs: 5_000 }, "vm1", input);
     expect([plan.mode, check.severity]).toEqual(["precopy", "warn"]);
     expect(check.message).toContain("the deadline is 5 s");
   });
@@ -182,10 +193,14 @@ describe("a deadline", () => {
         { overMs: 20_000, bytes: 200 * MiB },
       ],
     };
-    const plain = chooseTransfer({ mode: "precopy" }, "vm1", busy).predicted.totalMs;
-    const throttled = chooseTransfer({ mode: "auto-converge" }, "vm1", busy).predicted.totalMs;
+    const plain = chooseTransfer({ transport: single, mode: "precopy" }, "vm1", busy).predicted.totalMs;
+    const throttled = chooseTransfer({ transport: single, mode: "auto-converge" }, "vm1", busy).predicted.totalMs;
     expect(throttled).toBeLessThan(plain);
-    const verdict = chooseTransfer({ mode: "auto", deadlineMs: (plain + throttled) / 2 }, "vm1", busy);
+    const verdict = chooseTransfer(
+      { transport: single, mode: "auto", deadlineMs: (plain + throttled) / 2 },
+      "vm1",
+      busy,
+    );
     expect(verdict.plan.mode).toBe("auto-converge");
   });
 });

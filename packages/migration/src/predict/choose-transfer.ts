@@ -4,7 +4,8 @@
  */
 import type { CheckResult, MoveMode, MoveOptions, PostCopyPolicy, Prediction, TransferPlan } from "@trunkline/model";
 import { firstDowntimeMs } from "./downtime-ladder.ts";
-import { connectionsNeeded, predict } from "./predict.ts";
+import type { ChosenTransport } from "./choose-transport.ts";
+import { predict } from "./predict.ts";
 import type { PredictionInput } from "./predict.ts";
 
 export interface TransferChoice {
@@ -13,10 +14,8 @@ export interface TransferChoice {
   readonly check: CheckResult;
 }
 
-export interface TransferSpec extends Pick<
-  MoveOptions,
-  "mode" | "deadlineMs" | "allowPostCopy" | "connections" | "compress"
-> {
+export interface TransferSpec extends Pick<MoveOptions, "mode" | "deadlineMs" | "allowPostCopy" | "compress"> {
+  readonly transport: ChosenTransport;
   readonly postCopyPolicy?: PostCopyPolicy;
 }
 
@@ -26,7 +25,7 @@ export function chooseTransfer(
     deadlineMs = Infinity,
     allowPostCopy: isRequested = false,
     postCopyPolicy = "asked",
-    connections: requestedConnections,
+    transport: { compression, isImpossible, ...transport },
     compress,
   }: TransferSpec,
   subject: string,
@@ -36,10 +35,8 @@ export function chooseTransfer(
   const { maxDowntimeMs } = asked;
   const downtimeRises = mode === "auto";
   const firstLimitMs = firstDowntimeMs(asked.roundTripMs);
-  // Post-copy supports only one connection, and the number cannot change during the copy.
-  const isSingle = mode === "postcopy" || allowPostCopy || compress === true;
-  const connections = isSingle ? 1 : (requestedConnections ?? connectionsNeeded(asked));
-  const input = { ...asked, downtimeRises, connections };
+  const { kind, connections } = transport;
+  const input = { ...asked, downtimeRises, connections, compression };
   const plain = predict(input);
   const throttled = predict({ ...input, autoConverge: defaultThrottle });
   const isBounded = deadlineMs !== Infinity;
@@ -47,7 +44,8 @@ export function chooseTransfer(
     maxDowntimeMs,
     downtimeRises,
     ...(downtimeRises && firstLimitMs > firstDowntimeMs() ? { firstDowntimeMs: firstLimitMs } : {}),
-    ...(connections > 1 ? { connections } : {}),
+    ...(kind === "plain" ? {} : { connections }),
+    ...(kind === "zstd" || kind === "zero-copy" ? { transport: kind } : {}),
     ...(compress === true ? { compress } : {}),
     ...(allowPostCopy && isBounded ? { postCopy: "at-deadline" as const } : {}),
   };
@@ -69,8 +67,12 @@ export function chooseTransfer(
     fix?: string,
   ): TransferChoice => {
     const check = { rule: "convergence", severity, subject, message, fix };
-    return { ...choice, check };
+    return { plan: choice.plan, predicted: { ...choice.predicted, transport }, check };
   };
+  if (isImpossible === true) {
+    const refused = judged(choices.precopy, "block", transport.reason, "omit --transport");
+    return { ...refused, check: { ...refused.check, rule: "transport" } };
+  }
   if (mode === "postcopy" && postCopyPolicy === "never")
     return judged(
       choices.postcopy,
@@ -107,7 +109,7 @@ export function chooseTransfer(
   if (throttled.verdict !== "does-not-converge") {
     const why = plain.verdict === "uncertain" ? mayNotEnd : doesNotEnd;
     // On a slow link, the source has enough CPU time to send only the changes of repeated pages.
-    const isSlow = (asked.rateBps ?? Infinity) <= slowBps && connections === 1 && compress !== false;
+    const isSlow = (asked.rateBps ?? Infinity) <= slowBps && kind === "plain" && compress !== false;
     const compressed = isSlow ? ", and for repeated pages only the changes are sent" : "";
     const message = `${why}: the guest is slowed down as much as necessary (auto-converge)${compressed}`;
     const { plan, predicted } = choices["auto-converge"];

@@ -11,28 +11,34 @@ import { limits } from "../limits.ts";
 export interface CopySample {
   readonly elapsedMs: number;
   readonly memorySentBytes: number;
+  readonly pageBytes?: number | undefined;
   /** Number of the current round, starting at 1. 0 before the first round. */
   readonly round: number;
   readonly dirtyRateBps: number | undefined;
 }
 
 export class CopyTracer {
+  readonly #isCompressed: boolean;
   #samples = 0;
   #started: { readonly bytes: number; readonly ms: number } | undefined;
   #round = 0;
   #sumsSinceMs = 0;
-  #first: { readonly bytes: number; readonly ms: number } | undefined;
+  #first: { readonly bytes: number; readonly sentBytes: number; readonly ms: number } | undefined;
   readonly #dirtied: DirtySample[] = [];
 
-  observe({ elapsedMs, memorySentBytes, round, dirtyRateBps }: CopySample): void {
+  constructor(isCompressed = false) {
+    this.#isCompressed = isCompressed;
+  }
+
+  observe({ elapsedMs, memorySentBytes, pageBytes, round, dirtyRateBps }: CopySample): void {
+    const bytes = this.#isCompressed ? (pageBytes ?? memorySentBytes) : memorySentBytes;
     this.#samples += 1;
     if (round < 1 || this.#samples > limits.tracedSamples) return;
-    if (this.#started === undefined)
-      [this.#started, this.#sumsSinceMs] = [{ bytes: memorySentBytes, ms: elapsedMs }, elapsedMs];
+    if (this.#started === undefined) [this.#started, this.#sumsSinceMs] = [{ bytes, ms: elapsedMs }, elapsedMs];
     const isNewRound = round > this.#round && this.#round > 0;
     this.#round = Math.max(this.#round, round);
     if (!isNewRound) return;
-    this.#first ??= { bytes: memorySentBytes, ms: roundMs(this.#started, memorySentBytes, elapsedMs) };
+    this.#first ??= { bytes, sentBytes: memorySentBytes, ms: roundMs(this.#started, bytes, elapsedMs) };
     const overMs = elapsedMs - this.#sumsSinceMs;
     if (overMs < sumsMs || dirtyRateBps === undefined) return;
     this.#dirtied.push({ overMs, bytes: Math.round((dirtyRateBps / bitsPerByte / msPerS) * overMs) });
@@ -47,6 +53,7 @@ export class CopyTracer {
     if (this.#first === undefined || this.#first.bytes <= 0) return undefined;
     return {
       firstRoundBytes: this.#first.bytes,
+      ...(this.#isCompressed && { compressedBytes: this.#first.sentBytes }),
       firstRoundMs: this.#first.ms,
       dirtied: this.#dirtied.slice(0, maxSamples),
     };

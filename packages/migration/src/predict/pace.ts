@@ -18,6 +18,8 @@ export interface FinishedMove {
   /** True if the VM is still on the target of this move, as far as Trunkline knows. */
   readonly isLatest?: boolean;
   readonly copy?: CopyTrace;
+  /** Default 1. */
+  readonly connections?: number | undefined;
 }
 
 export interface Pace {
@@ -56,7 +58,9 @@ export function paceOf(moves: readonly FinishedMove[]): Pace {
   if (moves.length === 0) return assumedPace;
   const rates = moves.flatMap(rateOf);
   // A rate below its limit shows how fast the path is. A rate at its limit shows how exactly the limit is kept.
-  const unbound = rates.flatMap(({ bps, boundBps }) => (bps < boundBps * reachedShare ? [bps] : []));
+  // A compressed copy may have waited for processors, so it shows only that the path is at least this fast.
+  const uncompressed = moves.filter(({ copy }) => copy?.compressedBytes === undefined).flatMap(rateOf);
+  const unbound = uncompressed.flatMap(({ bps, boundBps }) => (bps < boundBps * reachedShare ? [bps] : []));
   const bound = rates.flatMap(({ bps, boundBps }) => (bps >= boundBps * reachedShare ? [bps / boundBps] : []));
   const rateBps = median(unbound) ?? assumedPace.rateBps;
   const stop = stopsOf(moves, Math.max(rateBps, ...rates.map(({ bps }) => bps)));
@@ -115,7 +119,7 @@ function leftOf({ copy, maxRateBps, maxDowntimeMs }: FinishedMove): number | und
 /** Uses only the first round, because it sends each page once and does not pause the guest. */
 function rateOf({ copy, maxRateBps }: FinishedMove): readonly { readonly bps: number; readonly boundBps: number }[] {
   if (copy === undefined || copy.firstRoundMs < shortestMs || copy.firstRoundBytes < fewestBytes) return [];
-  const bps = (copy.firstRoundBytes * bitsPerByte * msPerS) / copy.firstRoundMs;
+  const bps = ((copy.compressedBytes ?? copy.firstRoundBytes) * bitsPerByte * msPerS) / copy.firstRoundMs;
   return [{ bps, boundBps: maxRateBps ?? Number.POSITIVE_INFINITY }];
 }
 

@@ -38,6 +38,8 @@ export interface PredictionInput {
   readonly roundTripMs?: number;
   /** Default 1. */
   readonly connections?: number;
+  /** `bps`: memory that the threads of the source can compress. Absent: the memory is not compressed. */
+  readonly compression?: { readonly ratio: number; readonly isLearned: boolean; readonly bps: number } | undefined;
   readonly disks?: CopiedDisks;
   readonly maxDowntimeMs: number;
   readonly downtimeRises?: boolean;
@@ -62,8 +64,10 @@ export function predict(input: PredictionInput): Prediction {
   const rate = rateOf(pace, input);
   const fixed = pace.moves > 0 ? uncertainty.learnedCosts : uncertainty.assumedCosts;
   const outcome = (off: -1 | 0 | 1): Outcome => {
-    const run = (input.postCopy === true ? runPostCopy : runPreCopy)({
-      memoryBytes: Math.min(memory.bytes * (1 + off * memory.doubt), input.memoryMiB * bytesPerMiB),
+    const memoryBytes = Math.min(memory.bytes * (1 + off * memory.doubt), input.memoryMiB * bytesPerMiB);
+    const first = firstRoundOf(memoryBytes, input.compression, rate.bps, off);
+    const copy = (input.postCopy === true ? runPostCopy : runPreCopy)({
+      memoryBytes: first.timedBytes,
       dirty: scaledCurve(dirty.curve, 1 + off * dirty.doubt),
       bytesPerMs: bytesPerMs(rate.bps * (1 - off * rate.doubt)),
       stoppedBytesPerMs: bytesPerMs(Math.max(pace.stoppedBps, rate.bps) * (1 - off * uncertainty.stoppedRate)),
@@ -73,6 +77,7 @@ export function predict(input: PredictionInput): Prediction {
       autoConverge: input.autoConverge,
       cpuShare: cpuShareOf(input),
     });
+    const run = { ...copy, bytes: copy.bytes - (first.timedBytes - first.sentBytes) };
     const farMs = pace.moves > 0 ? 0 : (input.roundTripMs ?? 0);
     return outcomeOf(withDisks(run, input.disks, rate.bps * (1 - off * rate.doubt), off), pace, 1 + off * fixed, farMs);
   };
@@ -87,7 +92,7 @@ export function predict(input: PredictionInput): Prediction {
     bytes: Math.round(likely.run.bytes),
     rounds: likely.run.rounds,
     converges: likely.run.converges,
-    basis: [memory.basis, dirty.basis, rate.basis, costsBasis(pace)].join("; "),
+    basis: [memory.basis, ...compressionBasis(input), dirty.basis, rate.basis, costsBasis(pace)].join("; "),
     ranges: {
       totalMs: range(({ totalMs }) => totalMs),
       downtimeMs: range(({ downtimeMs }) => downtimeMs),
@@ -97,6 +102,29 @@ export function predict(input: PredictionInput): Prediction {
     limitedBy: rate.limitedBy,
   };
 }
+
+/**
+ * Applies compression to the first round only: QEMU compares the uncompressed rest with the rate of the link when it
+ * decides to pause the guest. `timedBytes` would take as long on the link as the round, which may wait for processors.
+ */
+function firstRoundOf(
+  memoryBytes: number,
+  compression: PredictionInput["compression"],
+  rateBps: number,
+  off: -1 | 0 | 1,
+): { readonly sentBytes: number; readonly timedBytes: number } {
+  if (compression === undefined) return { sentBytes: memoryBytes, timedBytes: memoryBytes };
+  const factor = (compression.isLearned ? uncertainty.learnedRatio : uncertainty.assumedRatio) ** off;
+  const sentBytes = memoryBytes / Math.max(1, compression.ratio / factor);
+  return { sentBytes, timedBytes: Math.max(sentBytes, (memoryBytes * rateBps * factor) / compression.bps) };
+}
+
+const compressionBasis = ({ compression }: PredictionInput): readonly string[] =>
+  compression === undefined
+    ? []
+    : [
+        `compressed to ${Math.round(100 / compression.ratio)} % (${compression.isLearned ? "as in its last migration" : "assumed"})`,
+      ];
 
 interface Outcome {
   readonly run: PreCopyRun;
@@ -200,9 +228,19 @@ interface KnownRate extends Known {
  * QEMU can keep its rate limit.
  */
 export function connectionsNeeded(input: PredictionInput): number {
-  const { windowBps = Infinity, rateBps = Infinity, pace = assumedPace } = input;
+  const { windowBps = Infinity, pace = assumedPace } = input;
   const needed = Math.ceil(rateWithin(pace, input).bps / windowBps);
-  return Math.max(1, Math.min(limits.connections, needed, Math.floor(rateBps / leastPacketsBps) - 1));
+  return Math.max(1, Math.min(needed, connectionsWithinRate(input)));
+}
+
+/** Most connections with which QEMU can keep its rate limit. */
+export const connectionsWithinRate = ({ rateBps = Infinity }: PredictionInput): number =>
+  Math.max(1, Math.min(limits.connections, Math.floor(rateBps / leastPacketsBps) - 1));
+
+/** Returns the rate of the path if it is configured or measured. */
+export function knownRateBps(input: PredictionInput): number | undefined {
+  const { bps, limitedBy } = rateWithin(input.pace ?? assumedPace, input);
+  return limitedBy === undefined ? undefined : bps;
 }
 
 function rateOf(pace: Pace, input: PredictionInput): KnownRate {
@@ -260,6 +298,9 @@ const uncertainty = {
   learnedRate: 0.15,
   assumedRate: 0.6,
   window: 0.3,
+  /** These two are factors in both directions. */
+  learnedRatio: 1.1,
+  assumedRatio: 2,
   stoppedRate: 0.5,
   learnedCosts: 0.3,
   assumedCosts: 0.6,

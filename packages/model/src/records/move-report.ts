@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { checkSchema, unknownsField } from "./check.ts";
-import { cheaperTimeSchema, predictionSchema } from "./prediction.ts";
+import { cheaperTimeSchema, freeMemorySchema, predictionSchema } from "./prediction.ts";
 import { errorDetailsSchema, hostNameText, moveIdText, record } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 
@@ -69,7 +69,8 @@ const dirtySample = z.object({
 export interface DirtySample extends RecordOf<typeof dirtySample> {}
 
 const copyTrace = z.object({
-  firstRoundBytes: z.number().describe("Bytes sent in the first round: all pages that are not empty."),
+  firstRoundBytes: z.number().describe("Memory of the first round: all pages that are not empty."),
+  compressedBytes: figure.describe("Size of this memory on the links. Absent: not compressed."),
   firstRoundMs: z.number(),
   memoryInUseBytes: figure.describe("Memory of the QEMU process on the target right after the migration."),
   dirtied: z.array(dirtySample),
@@ -150,6 +151,7 @@ export const movePreviewSchema = record(
       .enum([...outcome.options, "ready"])
       .describe("`ready`: no check blocks the migration. `completed`: the VM runs on the target. Otherwise `refused`."),
     unknowns: unknownsField,
+    freeMemory: freeMemorySchema.optional(),
     cheaper: cheaperTimeSchema
       .optional()
       .describe("Time within a day at which the VM is usually quiet, if the migration would be much shorter then."),

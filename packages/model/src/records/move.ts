@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { idleGuestSchema, targetChoiceSchema } from "./move-report.ts";
+import { transportSchema } from "./prediction.ts";
 import { hostNameText, moveIdText, parentField, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 
@@ -38,6 +39,12 @@ export const moveOptionsSchema = z.object({
     .optional()
     .describe(
       "Sends only the changes of pages that are sent again (QEMU's XBZRLE). This uses CPU time on the source. Default: only if a copy over a slow link would not end.",
+    ),
+  transport: z
+    .enum(["auto", ...transportSchema.options])
+    .optional()
+    .describe(
+      "`zstd`: compresses the memory. `parallel`: several connections. `zero-copy`: several connections that read the guest's memory directly, which pins it. `plain`: none of these. Default: `auto`, which depends on the link and on idle processors.",
     ),
   tls: streamSecurity
     .optional()
@@ -119,6 +126,10 @@ const transferPlan = z.object({
     .boolean()
     .optional()
     .describe("Sends only the changes of pages that are sent again. Not possible with several connections."),
+  transport: transportSchema
+    .extract(["zstd", "zero-copy"])
+    .optional()
+    .describe("What the `connections` do with the memory. Absent: they copy it unchanged."),
   targetAddress: z
     .string()
     .optional()

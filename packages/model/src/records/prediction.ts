@@ -11,10 +11,16 @@ export type ConvergenceVerdict = z.output<typeof verdict>;
 const rateLimit = z.enum(["bound", "share", "window", "way"]);
 export type RateLimit = z.output<typeof rateLimit>;
 
+export const transportSchema = z.enum(["plain", "parallel", "zstd", "zero-copy"]);
+export type Transport = z.output<typeof transportSchema>;
+
+const transportChoice = z.object({ kind: transportSchema, connections: z.number(), reason: z.string() });
+export interface TransportChoice extends RecordOf<typeof transportChoice> {}
+
 export const predictionSchema = record("Prediction", {
   totalMs: z.number(),
   downtimeMs: z.number(),
-  bytes: z.number(),
+  bytes: z.number().describe("Bytes on the links, after compression."),
   rounds: z.number(),
   converges: z
     .boolean()
@@ -27,11 +33,21 @@ export const predictionSchema = record("Prediction", {
     .describe(
       "`bound`: limit of the request or the inventory. `share`: capacity that other traffic leaves free. `window`: window of one TCP connection and round-trip time. `way`: rate of earlier migrations between these hosts.",
     ),
+  transport: transportChoice.optional().describe("How the memory travels, and why. Absent: no memory is sent."),
 });
 export interface Prediction extends RecordOf<typeof predictionSchema> {}
 
 export const cheaperTimeSchema = z.object({ at: timestamp, totalMs: z.number(), downtimeMs: z.number() });
 export interface CheaperTime extends RecordOf<typeof cheaperTimeSchema> {}
+
+export const freeMemorySchema = z
+  .object({
+    bytes: z.number(),
+    share: z.number().describe("Share of the VM's resident memory."),
+    fix: z.string().describe("Command for the VM's host that enables free page reporting."),
+  })
+  .describe("Memory that is free in the guest, but that migrations copy. Absent: little, or unknown.");
+export interface FreeMemory extends RecordOf<typeof freeMemorySchema> {}
 
 const errorSpread = z.object({ median: z.number(), p90: z.number() });
 export interface ErrorSpread extends RecordOf<typeof errorSpread> {}

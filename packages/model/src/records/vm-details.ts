@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { freeMemorySchema } from "./prediction.ts";
 import { hostNameText, record, timestamp, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 import { powerStateSchema } from "./vm.ts";
@@ -97,6 +98,7 @@ export const vmDetailsSchema = record("VmDetails", {
     .describe("The VM starts with its host. null: the VM has no stored definition, or the host did not report it."),
   consoles: z.array(consoleKindSchema),
   snapshotCount: z.number(),
+  freeMemory: freeMemorySchema.optional(),
 });
 export interface VmDetails extends RecordOf<typeof vmDetailsSchema> {}
 

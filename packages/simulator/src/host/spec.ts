@@ -71,6 +71,8 @@ export interface VmSpec {
   readonly memoryMiB: number;
   /** Memory that the guest uses, which the first round sends. Default: all. */
   readonly memoryInUseMiB?: number;
+  /** Factor by which zstd shrinks this memory. Default: 2.5. Only hosts with libvirt 9.4 or later compress. */
+  readonly compressionRatio?: number;
   /** Memory that the guest writes repeatedly, and how fast. */
   readonly workingSetMiB?: number;
   readonly dirtyRateBps?: number;

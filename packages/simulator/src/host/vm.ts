@@ -14,6 +14,7 @@ export interface Vm {
   readonly name: string;
   readonly memoryMiB: number;
   readonly memoryInUseBytes: number;
+  readonly compressionRatio: number;
   readonly workingSetBytes: number;
   dirtyRateBps: number;
   readonly vcpus: number;
@@ -40,6 +41,7 @@ export function vmOf(spec: VmSpec, random: SeededRandom): Vm {
     name: spec.name,
     memoryMiB,
     memoryInUseBytes,
+    compressionRatio: spec.compressionRatio ?? 2.5,
     workingSetBytes: Math.min(memoryInUseBytes, bytesOf(spec.workingSetMiB ?? memoryMiB / 8)),
     dirtyRateBps: spec.dirtyRateBps ?? 0,
     vcpus,

@@ -50,7 +50,7 @@ export function factsOf(host: Host, label: HostName): HostFacts {
     hostname: host.name,
     hostUuid: host.uuid,
     hypervisorVersion: host.qemu,
-    libvirtVersion: spec.libvirtVersion ?? { major: 10, minor: 0, patch: 0 },
+    libvirtVersion: spec.libvirtVersion ?? { major: 9, minor: 0, patch: 0 },
     memoryMiB: spec.memoryMiB,
     memoryFreeMiB: Math.max(0, spec.memoryMiB - host.memoryHeldMiB),
     arch,

@@ -20,6 +20,8 @@ export interface PreCopyOptions {
   readonly maxDowntimeMs: number;
   readonly autoConverge?: AutoConverge;
   readonly memoryInUseBytes: number;
+  /** Applies to the first round. Pages that the guest changes are incompressible. Default: 1. */
+  readonly compressionRatio?: number;
   readonly dirtiedBytes: (ms: number) => number;
 }
 
@@ -56,7 +58,7 @@ export class PreCopy {
     this.#listener = listener;
     this.#startedMs = timers.nowMs();
     this.#roundSinceMs = this.#startedMs;
-    this.#sendRound(options.memoryInUseBytes);
+    this.#sendRound(options.memoryInUseBytes / (options.compressionRatio ?? 1));
   }
 
   get sentBytes(): number {
@@ -87,13 +89,16 @@ export class PreCopy {
   }
 
   progress(memoryTotalBytes: number): TransferProgress {
-    const { round } = this;
+    const { round, sentBytes } = this;
+    const { memoryInUseBytes, compressionRatio = 1 } = this.#options;
+    const savedBytes = Math.min(sentBytes, memoryInUseBytes / compressionRatio) * (compressionRatio - 1);
     const rateBps = this.#lastRateBps ?? this.#stream?.rateBps;
     return {
       elapsedMs: Math.round(this.elapsedMs),
       memoryTotalBytes,
       memoryRemainingBytes: Math.round(this.#stream === undefined ? 0 : this.#wire.leftOf(this.#stream)),
-      memorySentBytes: Math.round(this.sentBytes),
+      memorySentBytes: Math.round(sentBytes),
+      pageBytes: Math.round(sentBytes + savedBytes),
       rateBps,
       round,
       dirtyRateBps: round < 2 ? undefined : this.#dirtied(msPerS) * bitsPerByte,

@@ -3,7 +3,7 @@
  * guest for the last pass. `Migration` handles the end of the transfer.
  */
 import type { AutoConverge, TransferFigures } from "@trunkline/model";
-import type { TransferBounds, TransferProgress } from "@trunkline/ports";
+import type { TransferBounds, TransferOptions, TransferProgress } from "@trunkline/ports";
 import type { Copy } from "../host/host.ts";
 import { pace } from "../limits.ts";
 import type { Link } from "../network/layer-two.ts";
@@ -65,7 +65,7 @@ class DataChannel {
 
 const blockedSendMs = 5;
 
-export interface SenderOptions extends TransferBounds {
+export interface SenderOptions extends TransferBounds, Pick<TransferOptions, "transport"> {
   readonly autoConverge?: AutoConverge;
 }
 
@@ -88,7 +88,7 @@ export class Sender {
     copy: Copy,
     incoming: Copy,
     path: { readonly wires: readonly number[]; readonly links: readonly Link[] },
-    { maxRateBps, maxDowntimeMs, autoConverge }: SenderOptions,
+    { maxRateBps, maxDowntimeMs, autoConverge, transport }: SenderOptions,
     events: SenderEvents,
   ) {
     const { host: source, vm } = copy;
@@ -99,6 +99,7 @@ export class Sender {
       maxRateBps: Math.min(maxRateBps ?? unlimitedBps, unlimitedBps),
       maxDowntimeMs: maxDowntimeMs ?? pace.maxDowntimeMs,
       memoryInUseBytes: vm.memoryInUseBytes,
+      compressionRatio: transport === "zstd" ? vm.compressionRatio : 1,
       dirtiedBytes: (ms: number) => dirtiedBytes(copy, ms),
       autoConverge,
     };

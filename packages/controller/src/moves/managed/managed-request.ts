@@ -24,6 +24,7 @@ export function managedFields(
     "the downtime limit": spec.maxDowntimeMs !== undefined,
     "the number of connections": spec.connections !== undefined,
     compression: spec.compress !== undefined,
+    "the transport": (spec.transport ?? "auto") !== "auto",
     encryption: spec.tls !== undefined,
     "copies of disks": spec.copyStorage !== undefined,
   }).flatMap(([option, isSet]) => (isSet ? [option] : []));

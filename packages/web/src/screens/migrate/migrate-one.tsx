@@ -5,6 +5,7 @@ import { useEffect, useRef } from "react";
 import type { FormEvent, KeyboardEvent } from "react";
 import { useNavigate, useSearchParams } from "react-router";
 import { linkId } from "@trunkline/fabric";
+import { freeMemoryText } from "@trunkline/model";
 import type { MovePreview, CheaperTime, CheckResult, HostObservation, VmObservation } from "@trunkline/model";
 import { canBeAccepted } from "@trunkline/migration";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
@@ -71,7 +72,7 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
   const report = chosen === null ? automatic : toChosen;
   const target = chosen ?? automatic.data?.target;
   const predicted = report.data?.predicted ?? null;
-  const cheaper = report.data?.cheaper;
+  const { cheaper, freeMemory } = report.data ?? {};
   const { name, host: source } = observed;
   const isOff = observed.power === "shutoff";
   const network = useNetwork();
@@ -175,6 +176,11 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
               <Panel title="Prediction">
                 <Forecast predicted={predicted} isOff={isOff} />
                 {cheaper !== undefined && <p>{cheaperText(cheaper)}</p>}
+                {freeMemory !== undefined && (
+                  <p>
+                    {freeMemoryText(freeMemory, source)} <CodeLine text={freeMemory.fix} />
+                  </p>
+                )}
               </Panel>
             )}
           </Stack>

@@ -1,5 +1,7 @@
 import { Switch } from "@patternfly/react-core";
+import { freeMemoryText } from "@trunkline/model";
 import type { DiskBacking, SizedDisk, VmDetails, VmNic } from "@trunkline/model";
+import { CodeLine } from "../../controls/code-line.tsx";
 import { Columns } from "../../controls/columns.tsx";
 import { Facts } from "../../controls/facts.tsx";
 import { Panel } from "../../controls/panel.tsx";
@@ -20,6 +22,11 @@ export function Guest({ details }: { readonly details: Answer<VmDetails> }) {
         {(found) => (
           <>
             <Facts rows={factsOf(found)} />
+            {found.freeMemory !== undefined && (
+              <p>
+                {freeMemoryText(found.freeMemory, found.host)} <CodeLine text={found.freeMemory.fix} />
+              </p>
+            )}
             <p className="tl-subtle">
               Create snapshots and VMs with virsh or virt-manager. They show up here automatically.
             </p>

@@ -1,0 +1,81 @@
+/** The controller chooses the transport for simulated hosts that can compress, and learns from its migrations. */
+import { expect, it } from "vitest";
+import { hostName } from "@trunkline/model";
+import type { MoveReport } from "@trunkline/model";
+import { silentLog } from "@trunkline/ports";
+import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
+import type { VmSpec } from "@trunkline/simulator";
+import { openStore } from "@trunkline/store";
+import { Service } from "../index.ts";
+
+const never = new AbortController().signal;
+const hosts = ["h1", "h2"];
+const options = { vm: "db", driver: "client", mode: "auto", handover: false, priority: 0 } as const;
+
+/** Migrates the VM `db` to h2 and back, over a link of 1 Gbit/s. */
+async function thereAndBack(
+  db: Partial<VmSpec>,
+  others: readonly VmSpec[] = [],
+  as: "service" | "command" = "service",
+): Promise<readonly MoveReport[]> {
+  const clock = new VirtualClock();
+  const store = await openStore({ path: ":memory:", clock });
+  const cluster = new SimulatedCluster({
+    hosts: hosts.map((name, at) => ({
+      name,
+      memoryMiB: 16_384,
+      cpuThreads: 8,
+      libvirtVersion: { major: 11, minor: 3, patch: 0 },
+      migration: { address: `10.20.0.${at + 1}`, vlan: 20, rateBps: 1e9 },
+    })),
+    ...oneSwitch(hosts, 1e9),
+    vms: [{ name: "db", host: "h1", memoryMiB: 4096, dirtyRateBps: 8e6, ...db }, ...others],
+    seed: 1,
+    clock,
+  });
+  const { world } = cluster.connect("controller");
+  const service = new Service({ world, store, as, observeIntervalMs: 2_000, maxMoves: 4, log: silentLog });
+  const reports: MoveReport[] = [];
+  const play = async (): Promise<void> => {
+    await service.start();
+    for (const target of ["h2", "h1"]) {
+      await clock.sleep(5_000, never);
+      const { request } = await service.moves.request({ ...options, target: hostName(target) }, "ann");
+      await clock.sleep(60_000, never);
+      const { report } = await service.moves.find(request.id);
+      if (report !== null) reports.push(report);
+    }
+    await service.stop(AbortSignal.abort());
+  };
+  await clock.run(play());
+  await store.close();
+  return reports;
+}
+
+const kindsOf = (reports: readonly MoveReport[]): unknown => reports.map(({ predicted }) => predicted?.transport?.kind);
+
+it.each(["service", "command"] as const)(
+  "a %s compresses, and predicts the second migration from the first",
+  async (as) => {
+    const reports = await thereAndBack({ compressionRatio: 4 }, [], as);
+    expect(kindsOf(reports)).toEqual(["zstd", "zstd"]);
+    const [first, second] = reports.map(
+      ({ predicted, measured }) => (predicted?.bytes ?? 0) / (measured?.bytesSent ?? 0),
+    );
+    expect(first).toBeGreaterThan(1.8);
+    expect(second).toBeCloseTo(1, 1);
+  },
+);
+
+it("stops compressing a VM whose memory is incompressible", async () => {
+  expect(kindsOf(await thereAndBack({ compressionRatio: 1.01 }))).toEqual(["zstd", "plain"]);
+});
+
+it("takes no processors from a host whose guests need them all", async () => {
+  const busy = { name: "build", host: "h2", memoryMiB: 1024, vcpus: 12, cpuDemand: 12 };
+  const [report] = await thereAndBack({}, [busy]);
+  expect(report?.predicted?.transport).toMatchObject({
+    kind: "plain",
+    reason: expect.stringContaining("build already waits"),
+  });
+});

@@ -1,0 +1,133 @@
+import { describe, expect, it } from "vitest";
+import type { HostFacts } from "@trunkline/model";
+import { facts, host } from "../checks/facts.fixture.ts";
+import type { MoveFacts } from "../checks/facts.ts";
+import { chooseTransport } from "./choose-transport.ts";
+import type { ChosenTransport, TransportQuestion } from "./choose-transport.ts";
+import { paceOf } from "./pace.ts";
+import type { FinishedMove } from "./pace.ts";
+import { predict } from "./predict.ts";
+import type { PredictionInput } from "./predict.ts";
+
+const MiB = 1024 * 1024;
+const hostWith = (libvirt: number, qemu: number): { readonly known: true; readonly value: HostFacts } => ({
+  known: true,
+  value: host({
+    libvirtVersion: { major: libvirt, minor: 3, patch: 0 },
+    hypervisorVersion: { major: qemu, minor: 0, patch: 0 },
+  }),
+});
+const stream = { isEncrypted: false, mayPostCopy: false, isSingleConnection: true };
+const guest = { memoryInUseBytes: 4096 * MiB, memoryMiB: 8192, history: [], rateBps: 1e9, maxDowntimeMs: 300 };
+const idle = (count: number | undefined, starvedVm?: string): TransportQuestion["idle"] => [
+  { host: "h1", count: 16 },
+  { host: "h2", count, starvedVm },
+];
+
+interface Changes extends Partial<Omit<TransportQuestion, "facts" | "input">> {
+  readonly facts?: Partial<MoveFacts>;
+  readonly input?: Partial<PredictionInput>;
+}
+
+const chosen = (changes: Changes = {}): ChosenTransport =>
+  chooseTransport({
+    options: {},
+    onPath: [],
+    fromSource: [],
+    idle: idle(16),
+    ...changes,
+    facts: facts({ sourceHost: hostWith(11, 10), targetHost: hostWith(11, 10), stream, ...changes.facts }),
+    input: { ...guest, ...changes.input },
+  });
+
+/** A finished migration whose first round sent this much memory in this time. */
+const moved = (memoryMiB: number, seconds: number, ratio?: number, connections = 1): FinishedMove => ({
+  bytesSent: (memoryMiB * MiB) / (ratio ?? 1),
+  totalMs: seconds * 1000,
+  downtimeMs: 50,
+  rounds: 2,
+  phases: {},
+  connections,
+  copy: {
+    firstRoundBytes: memoryMiB * MiB,
+    firstRoundMs: seconds * 1000,
+    dirtied: [],
+    ...(ratio !== undefined && { compressedBytes: (memoryMiB * MiB) / ratio }),
+  },
+});
+
+describe("compression", () => {
+  it("is chosen on a slow link, with no more threads than idle processors", () => {
+    expect(chosen()).toMatchObject({ kind: "zstd", connections: 4 });
+    expect(chosen({ idle: idle(1.7) })).toMatchObject({ kind: "zstd", connections: 2 });
+    expect(chosen({ input: { rateBps: 250e6 }, idle: idle(0.6) })).toMatchObject({ kind: "zstd", connections: 1 });
+  });
+
+  it.each<readonly [Changes, string]>([
+    [{ idle: idle(0.6) }, "h2 has too few idle processors"],
+    [{ idle: idle(16, "db") }, "db already waits for the processors of h2"],
+    [{ idle: idle(undefined) }, "the processor load of h2 is unknown"],
+    [{ input: { rateBps: undefined } }, "the rate of the link is not known yet"],
+    [{ input: { rateBps: 10e9 } }, "compression is not faster than this link"],
+    [{ input: { memoryInUseBytes: 64 * MiB } }, "too short"],
+    [{ input: { history: [moved(4096, 34, 1.02)] } }, "hardly compressed"],
+    [{ fromSource: [moved(4096, 200, 3, 4)] }, "compression is not faster than this link"],
+    [{ facts: { targetHost: hostWith(9, 10) } }, "zstd needs libvirt 9.4"],
+    [{ facts: { sourceHost: hostWith(11, 7) } }, "zstd needs QEMU 8.2"],
+    [{ facts: { stream: { ...stream, mayPostCopy: true } } }, "post-copy needs a single connection"],
+    [{ options: { compress: true } }, "XBZRLE needs a single connection"],
+    [{ options: { transport: "plain" } }, "as requested"],
+  ])("is not chosen with %j", (changes, reason) => {
+    expect(chosen(changes)).toEqual({ kind: "plain", connections: 1, reason: expect.stringContaining(reason) });
+  });
+
+  it("learns only from copies that are large enough", () => {
+    const small = moved(20, 1, 1.01);
+    expect(chosen({ options: { transport: "zstd" }, input: { history: [small] } }).compression).toMatchObject({
+      ratio: 2,
+      isLearned: false,
+    });
+    const { compression } = chosen({
+      options: { transport: "zstd" },
+      input: { history: [small, moved(4096, 10, 3.5)] },
+    });
+    expect(compression).toMatchObject({ ratio: expect.closeTo(3.5), isLearned: true });
+  });
+
+  it("uses a link rate that an uncompressed copy has shown, but not one that a compressed copy has shown", () => {
+    const on = (move: FinishedMove): string => chosen({ input: { rateBps: undefined, pace: paceOf([move]) } }).kind;
+    expect([on(moved(1024, 34)), on(moved(1024, 34, 3))]).toEqual(["zstd", "plain"]);
+  });
+
+  it("is refused if it is requested for a host that cannot compress", () => {
+    const options = { transport: "zstd" } as const;
+    expect(chosen({ options, idle: idle(0) })).toMatchObject({ kind: "zstd", connections: 2 });
+    expect(chosen({ options, facts: { targetHost: hostWith(9, 7) } }).isImpossible).toBe(true);
+  });
+
+  it("shortens the prediction only as far as the processors allow, but always saves bytes", () => {
+    const plain = predict(guest);
+    const [fast, slow] = [100e9, 1e9].map((bps) =>
+      predict({ ...guest, compression: { ratio: 4, isLearned: true, bps } }),
+    );
+    expect((fast?.totalMs ?? 0) / plain.totalMs).toBeCloseTo(0.27, 1);
+    expect((slow?.totalMs ?? 0) / plain.totalMs).toBeCloseTo(1, 1);
+    expect((slow?.bytes ?? 0) / plain.bytes).toBeCloseTo(0.3, 1);
+  });
+});
+
+describe("parallel connections", () => {
+  const fastLink = { rateBps: 25e9 };
+
+  it("are chosen if one connection cannot fill the link", () => {
+    expect(chosen({ input: fastLink })).toMatchObject({ kind: "parallel", connections: 3 });
+    expect(chosen({ input: fastLink, onPath: [moved(4096, 8)] })).toMatchObject({ kind: "parallel", connections: 6 });
+    expect(chosen({ input: fastLink, idle: idle(1) }).kind).toBe("plain");
+  });
+
+  it("use zero-copy only for pinned memory without TLS", () => {
+    const input = { ...fastLink, hasHugePages: true };
+    expect(chosen({ input }).kind).toBe("zero-copy");
+    expect(chosen({ input, facts: { stream: { ...stream, isEncrypted: true } } }).kind).toBe("parallel");
+  });
+});

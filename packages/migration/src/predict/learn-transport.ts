@@ -1,0 +1,66 @@
+/** Learns from finished migrations how well a VM's memory compresses, and how fast hosts compress and send. */
+import { median } from "./pace.ts";
+import type { FinishedMove } from "./pace.ts";
+
+/** In smaller copies, the start of the threads and the guest's kernel decide the result. */
+const leastBytes = 64 * 1024 * 1024;
+const leastMs = 500;
+
+/**
+ * Programs, texts and databases compress by 2.5 to 3.5 with zstd at level 1, and one thread handles about 150 MB/s
+ * (bench transfer). Both assumptions are cautious.
+ */
+const assumed = { ratio: 2, threadBps: 1.2e9, connectionBps: 10e9 } as const;
+/** No processor is this slow, so a slower connection was limited by the network. */
+const leastConnectionBps = 2e9;
+const saturatedShare = 0.8;
+
+interface FirstRound {
+  readonly memoryBps: number;
+  readonly wireBps: number;
+  readonly connections: number;
+  readonly boundBps: number;
+  readonly isCompressed: boolean;
+}
+
+function firstRoundOf({ copy, connections = 1, maxRateBps = Infinity }: FinishedMove): readonly FirstRound[] {
+  if (copy === undefined || copy.firstRoundBytes < leastBytes || copy.firstRoundMs < leastMs) return [];
+  const { firstRoundBytes, firstRoundMs, compressedBytes } = copy;
+  const bpsOf = (bytes: number): number => (bytes * 8 * 1000) / firstRoundMs;
+  const rates = { memoryBps: bpsOf(firstRoundBytes), wireBps: bpsOf(compressedBytes ?? firstRoundBytes) };
+  return [{ ...rates, connections, boundBps: maxRateBps, isCompressed: compressedBytes !== undefined }];
+}
+
+/** @param history migrations of the VM, newest first. The newest counts, because the memory of a VM changes. */
+export function compressionRatioOf(history: readonly FinishedMove[]): {
+  readonly ratio: number;
+  readonly isLearned: boolean;
+} {
+  const last = history.flatMap(firstRoundOf).find(({ isCompressed }) => isCompressed);
+  return last === undefined
+    ? { ratio: assumed.ratio, isLearned: false }
+    : { ratio: Math.max(1, last.memoryBps / last.wireBps), isLearned: true };
+}
+
+/**
+ * Returns the memory that one thread of a host compresses, in bits per second. A copy that filled its link shows only
+ * that the host is at least this fast.
+ */
+export function compressionSpeedOf(moves: readonly FinishedMove[], linkBps: number): number {
+  const rounds = moves.flatMap(firstRoundOf).filter(({ isCompressed }) => isCompressed);
+  const speedOf = ({ memoryBps, connections }: FirstRound): number => memoryBps / connections;
+  const isLimitedByHost = ({ wireBps, boundBps }: FirstRound): boolean =>
+    wireBps < Math.min(boundBps, linkBps) * saturatedShare;
+  const measured = median(rounds.filter(isLimitedByHost).map(speedOf)) ?? assumed.threadBps;
+  return Math.max(measured, ...rounds.filter((round) => !isLimitedByHost(round)).map(speedOf));
+}
+
+/** Returns the rate at which a processor limits one connection. Undefined if the network limits it earlier. */
+export function oneConnectionBps(moves: readonly FinishedMove[]): number | undefined {
+  const rates = moves
+    .flatMap(firstRoundOf)
+    .filter(({ connections, isCompressed }) => connections === 1 && !isCompressed)
+    .flatMap(({ wireBps, boundBps }) => (wireBps < boundBps * saturatedShare ? [wireBps] : []));
+  const bps = median(rates) ?? assumed.connectionBps;
+  return bps < leastConnectionBps ? undefined : bps;
+}
