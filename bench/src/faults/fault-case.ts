@@ -35,6 +35,8 @@ export interface CaseResult {
 export interface CaseContext {
   readonly lab: Lab;
   readonly vm: string;
+  /** Does not apply to post-copy, which needs a single connection. */
+  readonly transport: "auto" | "zstd";
   service: ServiceProcess;
   readonly restartService: () => Promise<void>;
   readonly signal: AbortSignal;
@@ -64,7 +66,8 @@ async function attempt(context: CaseContext, fault: Fault, phase: Phase): Promis
   const { source, target } = await sourceAndTarget(context);
   await lab.loadGuest(vm, phase === "post-copy" ? loads.postCopy : loads.usual);
   const recordsBefore = (await lab.guestStatus(vm))?.recordsWritten ?? Number.NaN;
-  const id = await service.request(vm, target, specs[phase]);
+  const transport = phase === "post-copy" ? "auto" : context.transport;
+  const id = await service.request(vm, target, { ...specs[phase], transport });
   if (!(await service.reaches(id, phase))) return await missed(context, id);
   await pause(delayMs[phase], undefined, { signal });
   if (service.phaseOf(id) !== phase) return await missed(context, id);

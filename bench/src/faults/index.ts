@@ -1,8 +1,9 @@
 /**
- * `faults`
+ * `faults [--only CASE] [--transport zstd]`
  *
  * Kills each participant of a migration in each of its phases, on real hosts with a running service. Checks the number
- * of running copies of the VM, the service's record of the migration, and the data of the guest.
+ * of running copies of the VM, the service's record of the migration, and the data of the guest. zstd needs hosts with
+ * Debian 13: give `--lab` such a lab.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -55,11 +56,12 @@ async function runAll(
   lab: Lab,
   state: string,
   wanted: readonly FaultCase[],
-  { log, signal }: BenchOptions,
+  { args, log, signal }: BenchOptions,
 ): Promise<BenchResult> {
   const context: CaseContext = {
     lab,
     vm: "vm1",
+    transport: args["transport"] === "zstd" ? "zstd" : "auto",
     service: await ServiceProcess.start(lab.name, state, signal),
     restartService: async () => {
       context.service = await ServiceProcess.start(lab.name, state, signal);

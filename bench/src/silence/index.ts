@@ -108,7 +108,13 @@ function resultOf(
     bars: [
       atMost("median silence, ours to virsh's", median.ours / median.virsh, "", 0.6),
       atMost("90th percentile of the silence, ours to virsh's", p90.ours / p90.virsh, "", 0.7),
-      atMost("our median silence beyond QEMU's downtime", beyondDowntimeMs, "ms", 60),
+      // Under emulation, a new QEMU process must translate the guest's code again, whoever has started it.
+      atMost(
+        "our silence beyond QEMU's downtime, to that of an unmoved guest",
+        beyondDowntimeMs / unmoved.newMs,
+        "",
+        1.5,
+      ),
       ...(quick ? [] : [atLeast("our moves that lose no ping at the switch-over", lossless, "", 0.9)]),
       atMost("wrong pages and lost or damaged records in the guest, all moves", damage, "", 0),
     ],
