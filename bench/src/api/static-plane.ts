@@ -54,6 +54,7 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
     pools: { list: refuse, set: refuse, remove: refuse, assign: refuse, release: refuse },
     hosts: {
       profile: refuse,
+      system: refuse,
       updates: refuse,
       add: refuse,
       remove: refuse,
@@ -91,6 +92,9 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
       observed: () => ({ pools: [], stopped: [] }),
     },
     automation: { current: () => ({ paused: false }), pause: refuse, resume: refuse },
+    ssh: { test: refuse, trustHost: refuse, createKey: refuse },
+    switches: { add: refuse, test: refuse, remove: () => undefined },
+    powerControls: { list: () => [], certificate: refuse, add: refuse, test: refuse, remove: refuse },
     managers: {
       list: async () => [],
       alarms: async () => [],

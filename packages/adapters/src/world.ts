@@ -1,6 +1,8 @@
+import { isDeepStrictEqual } from "node:util";
 import { TrunklineError } from "@trunkline/model";
 import type { HostName, Inventory, InventoryHost } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
+import { deviceSetup } from "./device-setup.ts";
 import { LibvirtHypervisor } from "./libvirt/hypervisor.ts";
 import { libvirtOf } from "./libvirt/open-libvirt.ts";
 import { copyImage } from "./libvirt/copy-image.ts";
@@ -20,6 +22,7 @@ import type { QueuedHost } from "./openvswitch/migration-queues.ts";
 import { OpenVSwitch } from "./openvswitch/virtual-switch.ts";
 import { PowerAccounts } from "./power/accounts.ts";
 import { powerControls } from "./power/power-controls.ts";
+import type { HostAccess } from "./power/power-controls.ts";
 import { echoProbe } from "./probe/echo-probe.ts";
 import { vantagePointsOf } from "./probe/vantage-points.ts";
 import { physicalSwitches } from "./physical-switch/physical-switches.ts";
@@ -98,6 +101,7 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
   const shellOf = (name: HostName): HostShell | undefined => shellFor(find(name));
   const prefixOf = ({ name, shell, uri }: InventoryHost): readonly string[] | undefined =>
     shell === undefined ? ssh.of({ name, uri })?.prefix : shells.prefixOf(name, shell);
+  const accessOf = (name: HostName): HostAccess => ({ shell: shellOf(name), openLibvirt: libvirtOf(find(name), ssh) });
   const hostEnd = (name: HostName): QueuedHost => ({ host: find(name), links: inventory.links, shell: shellOf(name) });
   return {
     get inventory() {
@@ -110,6 +114,7 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
       stateFolder === undefined
         ? undefined
         : { connector: managerConnector(systemClock), registry: new ManagerFile(stateFolder) },
+    setup: stateFolder === undefined ? undefined : deviceSetup(stateFolder, accessOf),
     ...ownMachine(),
     localMachine: localMachine(commandShell("the controller", [])),
     reach: async (name, signal) => {
@@ -130,6 +135,11 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
       }
     },
     attach: async (host) => {
+      const known = inventory.hosts.find(({ name }) => name === host.name);
+      if (known !== undefined && differsOnlyInPower(known, host)) {
+        inventory = { ...inventory, hosts: inventory.hosts.map((each) => (each === known ? host : each)) };
+        return;
+      }
       await detach(host.name);
       inventory = { ...inventory, hosts: [...inventory.hosts, host] };
       hypervisors.set(host.name, new LibvirtHypervisor(host, ssh, layouts));
@@ -168,8 +178,7 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
     vantagePoints: () => vantagePointsOf(inventory.hosts, prefixOf),
     ...shellPorts(shellOf),
     software: (name) => shellSoftware(find(name), shellOf(name)),
-    power: (name) =>
-      powerControls(find(name), accounts, { shell: shellOf(name), openLibvirt: libvirtOf(find(name), ssh) }),
+    power: (name) => powerControls(find(name), accounts, accessOf(name)),
     fabricDocument: async () => await readFabricFile?.(),
     neighbours: async (name, ports, listenMs, signal) => {
       const connection = ssh.of(find(name));
@@ -192,6 +201,9 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
     },
   };
 }
+
+const differsOnlyInPower = (one: InventoryHost, other: InventoryHost): boolean =>
+  isDeepStrictEqual({ ...one, power: [] }, { ...other, power: [] });
 
 function unknownHost(name: HostName, inventory: Inventory): TrunklineError {
   const names = inventory.hosts.map((host) => host.name);

@@ -29,6 +29,8 @@ const scopeOfGroup: Readonly<Record<GroupOf<OperationId>, Scope | null>> = {
   storage: "vms",
   fabric: "network",
   switches: "network",
+  ssh: "hosts",
+  "power-controls": "hosts",
   managers: "hosts",
   automation: "policies",
   balance: "policies",

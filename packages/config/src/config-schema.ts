@@ -160,6 +160,17 @@ export const configSchema = z
       })
       .prefault({})
       .describe("Storage pools; trunkline help storage explains the rules."),
+    pools: z
+      .strictObject({
+        enforceCpu: z
+          .boolean()
+          .default(false)
+          .describe(
+            "Apply the CPU shares and limits of resource pools on the hosts. Otherwise they affect only placement.",
+          ),
+      })
+      .prefault({})
+      .describe("Resource pools; trunkline help pools explains the rules."),
     power: z
       .strictObject({
         automation: z

@@ -3,7 +3,7 @@ export type { ServiceConfig } from "./config-schema.ts";
 export { clientConfigOf as databaseClient } from "./database-address.ts";
 export { configInForce } from "./in-force.ts";
 export type { ConfigValue } from "./in-force.ts";
-export { hostDestination } from "./inventory/host-destination.ts";
+export { hostDestination, typedName } from "./inventory/host-destination.ts";
 export type { HostDestination } from "./inventory/host-destination.ts";
 export { parseHost, readInventory } from "./inventory/read-inventory.ts";
 export { isSameDaemon } from "./inventory/same-daemon.ts";

@@ -20,7 +20,7 @@ export interface LiveValue extends ConfigValue {
   readonly isChangeable: boolean;
 }
 
-const groups = ["balance", "power", "failover", "storage"] as const;
+const groups = ["balance", "power", "failover", "storage", "pools"] as const;
 type Group = (typeof groups)[number];
 
 /** Settings that can change while the controller runs. All other fields are read only when it starts. */
@@ -42,6 +42,7 @@ export const changeable: ReadonlySet<string> = new Set([
   "storage.automation",
   "storage.fullRatio",
   "storage.removeOld",
+  "pools.enforceCpu",
   "failover.automation",
   "failover.firstVms",
   "failover.startAfter",
@@ -97,6 +98,7 @@ export class LiveConfig {
   readonly power: ServiceConfig["power"] = this.#view("power");
   readonly failover: ServiceConfig["failover"] = this.#view("failover");
   readonly storage: ServiceConfig["storage"] = this.#view("storage");
+  readonly pools: ServiceConfig["pools"] = this.#view("pools");
 
   list(): readonly LiveValue[] {
     return configInForce(this.#now).map((field) => {

@@ -22,6 +22,7 @@ import type { MoveQueue } from "./moves/move-queue.ts";
 import type { RateLimiter } from "./moves/rate-limiter.ts";
 import type { NetworkLoop } from "./network/network-loop.ts";
 import type { PowerLoop } from "./power/power-loop.ts";
+import type { CpuEnforcer } from "./rules/cpu-enforcer.ts";
 import type { ServiceOptions } from "./service-options.ts";
 import type { ClusterEventWriter } from "./state/cluster-event-writer.ts";
 import type { CurrentIntents } from "./state/current-intents.ts";
@@ -59,6 +60,7 @@ export interface Parts {
   readonly updates: UpdateController;
   readonly vms: VmController;
   readonly storage: StorageController;
+  readonly enforcer: CpuEnforcer;
   readonly loads: LoadRecord;
   readonly alarms: AlarmWatch;
 }
@@ -67,7 +69,7 @@ export interface Parts {
 export function componentsOf(parts: Parts, options: ServiceOptions): readonly Component[] {
   const { eventWriter, intents, collector, cluster, network, questions, rates, tasks, parentTasks, placements } = parts;
   const { diskQueue, queue, failover, maintenance, batches, bulk, balance, cutOff, power, updates, vms } = parts;
-  const { managed, storage, loads, alarms } = parts;
+  const { managed, storage, loads, alarms, enforcer } = parts;
   const { world, store, log, as } = options;
   return [
     { name: "event log", stop: async () => await eventWriter.end() },
@@ -190,6 +192,7 @@ export function componentsOf(parts: Parts, options: ServiceOptions): readonly Co
       startsIn: "service",
       start: (stopped) => vms.watchAddresses(stopped),
     },
+    { name: "CPU shares and limits of pools", startsIn: "service", start: (stopped) => enforcer.watch(stopped) },
     { name: "storage watch and automation", startsIn: "service", start: (stopped) => storage.watch(stopped) },
     {
       name: "load history",

@@ -3,6 +3,7 @@ import type { Store, World } from "@trunkline/ports";
 import type { Collector, CollectorLimits } from "./hosts/collector.ts";
 import type { BalanceSettings } from "./balance/balance-loop.ts";
 import type { FailoverConfig } from "./failover/failover-options.ts";
+import type { PoolSettings } from "./rules/cpu-enforcer.ts";
 import type { StorageSettings } from "./disks/storage-plans.ts";
 import type { PowerConfig } from "./power/power-plan.ts";
 import type { UpdateConfig } from "./updates/update-config.ts";
@@ -31,6 +32,8 @@ export interface ServiceOptions {
   readonly failover?: FailoverConfig;
   /** If absent, disks move only on request. */
   readonly storage?: StorageSettings;
+  /** If absent, resource pools affect only placement. */
+  readonly pools?: PoolSettings;
   readonly updates?: Partial<UpdateConfig>;
   /** Receivers and load thresholds of alarms. If absent, alarms are only listed on request. */
   readonly alarms?: AlarmSending & LoadThresholds;

@@ -35,6 +35,8 @@ import { withOrder } from "./hosts/cluster-changes.ts";
 import { Collector } from "./hosts/collector.ts";
 import { CutOffHosts } from "./maintenance/cut-off-hosts.ts";
 import { HostController } from "./hosts/host-controller.ts";
+import { sshRequests, switchRequests } from "./host-requests/device-logins.ts";
+import { PowerControlRequests } from "./host-requests/power-control-requests.ts";
 import { HostPlans } from "./host-requests/host-plans.ts";
 import { HostRequests } from "./host-requests/host-requests.ts";
 import { MaintenanceController } from "./maintenance/maintenance-controller.ts";
@@ -54,6 +56,7 @@ import { UnfinishedMoves } from "./state/unfinished-moves.ts";
 import { FabricAccess } from "./network/fabric-view.ts";
 import { NetworkLoop } from "./network/network-loop.ts";
 import { StorageController } from "./disks/storage-controller.ts";
+import { CpuEnforcer } from "./rules/cpu-enforcer.ts";
 import { PoolController } from "./rules/pool-controller.ts";
 import { RuleController } from "./rules/rule-controller.ts";
 import type { ServiceOptions } from "./service-options.ts";
@@ -99,6 +102,9 @@ export class Service implements ControlPlane {
   readonly storage: StorageController;
   readonly automation: AutomationSwitch;
   readonly managers: ManagerRequests;
+  readonly ssh: ControlPlane["ssh"];
+  readonly switches: ControlPlane["switches"];
+  readonly powerControls: PowerControlRequests;
   readonly tasks: Tasks;
   readonly alarms: AlarmWatch;
   readonly verdicts: ClusterVerdicts;
@@ -260,12 +266,17 @@ export class Service implements ControlPlane {
       settings: { ...manualUpdates, ...options.updates },
     });
     this.updates = updates;
+    const powerControls = new PowerControlRequests({ ...shared, hosts, standby: power.controller });
+    this.powerControls = powerControls;
+    this.ssh = sshRequests(world);
+    this.switches = switchRequests(world);
     this.hosts = new HostRequests({
       ...shared,
       hosts,
       maintenance,
       quarantine,
       power,
+      powerControls,
       returns,
       updates,
       cutOff,
@@ -285,7 +296,13 @@ export class Service implements ControlPlane {
     this.batches = batchRequests;
     this.balance = balance;
     this.rules = new RuleController({ ...shared, ...withManaged, balance });
-    this.pools = new PoolController(shared);
+    const enforcer = new CpuEnforcer({
+      ...shared,
+      pools: () => intents.pools.all(),
+      isMigrating: (vm) => unfinished.admitted().some((move) => move.vm === vm),
+      settings: options.pools,
+    });
+    this.pools = new PoolController({ ...shared, enforcer });
     this.power = power;
     this.failover = failover;
     this.fabric = new FabricAccess({ world, cluster, log });
@@ -324,7 +341,19 @@ export class Service implements ControlPlane {
     this.tasks = tasks;
     this.alarms = alarms;
     this.verdicts = new ClusterVerdicts(this);
-    this.#parts = { ...withTasks, ...observing, tasks, rates, failover, balance, cutOff, vms, storage, alarms };
+    this.#parts = {
+      ...withTasks,
+      ...observing,
+      tasks,
+      rates,
+      failover,
+      balance,
+      cutOff,
+      vms,
+      storage,
+      alarms,
+      enforcer,
+    };
     this.#role = isReadOnly ? "reader" : options.as;
     this.#lifecycle = new Lifecycle(componentsOf(this.#parts, options), log);
     this.#quarantine = quarantine;
@@ -334,6 +363,7 @@ export class Service implements ControlPlane {
       queue.pump();
     });
     hostEvents.listen(({ host, event }) => vms.heard(host, event));
+    hostEvents.listen(({ event }) => enforcer.heard(event));
     eventWriter.written.listen((events) => this.#observed(events));
     managed.changed.listen(({ cluster: changed, isBack }) => {
       managedAlarms.note(changed);

@@ -68,7 +68,7 @@ export const errorTable = {
     hint: "List the hosts with: trunkline host list",
   },
   "host.declared": {
-    meaning: "The host is in the inventory file, so no command can remove it.",
+    meaning: "The host is in the inventory file, so no command can change or remove it.",
     hint: "Remove it from the file and restart the controller.",
   },
   "host.busy": {

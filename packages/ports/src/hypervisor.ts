@@ -12,6 +12,7 @@
 import type { CpuComparison } from "@trunkline/migration";
 import type {
   ConsoleKind,
+  CpuControl,
   DirtySample,
   DiskBacking,
   GuestSigns,
@@ -58,6 +59,8 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
 
   networks(signal: AbortSignal): Promise<readonly VirtualNetwork[]>;
   equipment(vm: VmDescription, signal: AbortSignal): Promise<HostEquipment>;
+  /** Returns vendor and model of the host's processor. Undefined if the hypervisor does not know the model. */
+  cpuModel?(signal: AbortSignal): Promise<string | undefined>;
   guestSupport?(signal: AbortSignal): Promise<GuestSupport>;
   /**
    * Returns the guest's IP addresses without prefix length, from the guest agent, DHCP leases or the host's ARP table.
@@ -93,6 +96,11 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
    */
   guestSystem?(vm: VmId, signal: AbortSignal): Promise<string | undefined>;
   guestSigns?(vm: VmId, signal: AbortSignal): Promise<GuestSigns>;
+  /**
+   * Sets CPU shares and limit of a running VM until it stops. A migration keeps them.
+   * @param control null restores what the VM had before the first call.
+   */
+  controlCpu?(vm: VmId, control: CpuControl | null, signal: AbortSignal): Promise<void>;
   /** Fails if the VM is not running. */
   diskWaits?(vm: VmId, signal: AbortSignal): Promise<DiskWaits>;
   /** Resets the VM without asking the guest. Fails if the VM is not running. Available together with `guestSigns`. */

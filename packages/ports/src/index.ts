@@ -37,6 +37,7 @@ export * from "./virtual-switch.ts";
 export * from "./vm-console.ts";
 export * from "./vm-snapshots.ts";
 export * from "./world.ts";
+export type { DeviceSetup, PowerCredentials, SshSetup } from "./device-setup.ts";
 export { Deadlines } from "./concurrency/deadlines.ts";
 export { repeat } from "./concurrency/repeat.ts";
 export { Slots } from "./concurrency/slots.ts";

@@ -2,6 +2,7 @@
 import type { Fabric, Observation } from "@trunkline/fabric";
 import type { HostName, Inventory, InventoryHost, MoveId, VmDescription, VmId } from "@trunkline/model";
 import type { Clock } from "./clock.ts";
+import type { DeviceSetup } from "./device-setup.ts";
 import type { EvpnSwitch } from "./evpn-switch.ts";
 import type { FrameHandover } from "./frame-handover.ts";
 import type { HostSoftware } from "./host-software.ts";
@@ -53,6 +54,8 @@ export interface World extends HostPorts, ManagedView {
   readonly random: Random;
   /** Missing if no manager can be added. */
   readonly managers?: Managers | undefined;
+  /** Missing if no login can be stored, as in a simulated cluster. */
+  readonly setup?: DeviceSetup | undefined;
   readonly ownMachine?: MachineNetwork;
   readonly localMachine?: LocalMachine;
   /**
@@ -62,6 +65,7 @@ export interface World extends HostPorts, ManagedView {
   reach?(host: HostName, signal: AbortSignal): Promise<void>;
   /** Reads the identity of a host, which need not be attached. @throws host.unreachable, host.failed. */
   identify(host: InventoryHost, signal: AbortSignal): Promise<HostIdentity>;
+  /** Adds or replaces a host. Its connections stay open if only its power controls change. */
   attach(host: InventoryHost): Promise<void>;
   detach(host: HostName): Promise<void>;
   /**

@@ -79,3 +79,4 @@ export { updateOrder } from "./updates/order.ts";
 export * from "./updates/run-steps.ts";
 export { hostsWithoutWayBack, qemuOf, verdictsAfterUpdates, withNewQemu } from "./updates/way-back.ts";
 export { quietTimeOf } from "./forecast/quiet-time.ts";
+export { cpuControlsOf } from "./pools/cpu-controls.ts";

@@ -1,15 +1,16 @@
 /**
- * Searches VMs, hosts, networks and switch ports by names, addresses and numbers.
+ * Searches VMs, hosts, storage pools, networks, switches and their ports by names, addresses and numbers.
  * An object must contain every word. Whole names rank first, then prefixes, then other parts. MAC addresses match in
  * any notation, VLANs match as `vlan 40` or by number.
  */
 import type { Fabric, PortVlans } from "@trunkline/fabric";
-import type { HostName, SearchHit, Snapshot, VmId, VmObservation } from "@trunkline/model";
+import type { HostName, SearchHit, Snapshot, StoragePool, VmId, VmObservation } from "@trunkline/model";
 
 export interface SearchSources {
   readonly snapshot: Snapshot;
   readonly addresses: ReadonlyMap<VmId, readonly string[]>;
   readonly fabric: Fabric | null;
+  readonly pools?: readonly StoragePool[];
 }
 
 interface Candidate {
@@ -27,7 +28,7 @@ interface Hit {
 }
 
 export function findAnything(sources: SearchSources, text: string, limit: number): readonly SearchHit[] {
-  const { snapshot, addresses, fabric } = sources;
+  const { snapshot, addresses, fabric, pools = [] } = sources;
   const words = wordsOf(text);
   if (words.length === 0) return [];
   const best: Hit[] = [];
@@ -45,6 +46,7 @@ export function findAnything(sources: SearchSources, text: string, limit: number
   for (const host of hostsOf(snapshot)) consider(host, host.text);
   // VMs get no candidate, because creating one for each of 20,000 VMs takes longer than the search.
   for (const vm of snapshot.vms) consider(vm, textOfVm(vm, addressesOf(vm)));
+  for (const pool of pools.map(poolCandidate)) consider(pool, pool.text);
   if (fabric !== null) for (const candidate of networkOf(fabric)) consider(candidate, candidate.text);
   for (const candidate of unnamedVlan(words, fabric)) consider(candidate, candidate.text);
   const hosts = new Map(snapshot.hosts.map(({ name }) => [String(name), name]));
@@ -145,10 +147,21 @@ const networks = new WeakMap<Fabric, readonly Candidate[]>();
 function networkOf(fabric: Fabric): readonly Candidate[] {
   const kept = networks.get(fabric);
   if (kept !== undefined) return kept;
-  const made = [...segmentsOf(fabric), ...portsOf(fabric)];
+  const made = [...segmentsOf(fabric), ...switchesOf(fabric), ...portsOf(fabric)];
   networks.set(fabric, made);
   return made;
 }
+
+const poolCandidate = ({ id, name, path }: StoragePool): Candidate => ({
+  name: id,
+  text: textOf(name, id, path ?? ""),
+  found: () => ({ kind: "storage-pool", name: id, what: "storage pool" }),
+});
+
+const switchesOf = ({ devices }: Fabric): readonly Candidate[] =>
+  devices
+    .filter(({ kind }) => kind === "switch")
+    .map(({ name }) => ({ name, text: textOf(name), found: () => ({ kind: "switch", name, what: "switch" }) }));
 
 const segmentsOf = ({ segments }: Fabric): readonly Candidate[] =>
   segments.map(({ name, vlan, subnets }) => ({

@@ -40,6 +40,7 @@ import { poolHandlers, ruleHandlers } from "./handlers/rules.ts";
 import { scenarioHandlers } from "./handlers/scenarios.ts";
 import { searchHandlers } from "./handlers/search.ts";
 import { serviceHandlers } from "./handlers/service.ts";
+import { setupHandlers } from "./handlers/setup.ts";
 import { storageHandlers } from "./handlers/storage.ts";
 import { taskHandlers } from "./handlers/tasks.ts";
 import { updateHandlers } from "./handlers/updates.ts";
@@ -129,6 +130,7 @@ export async function buildServer(options: ServerOptions): Promise<FastifyInstan
     ...alarmHandlers(context),
     ...fabricHandlers(context),
     ...switchHandlers(context),
+    ...setupHandlers(context),
     ...managerHandlers(context),
     ...moveHandlers(context),
     ...diskMoveHandlers(context),

@@ -70,6 +70,8 @@ export const limits = {
   linksPerPlan: 24,
   /** Entries per request when a log is exported. This is the maximum of the API. */
   exportPageSize: 1_000,
+  /** Maximum rows of a CSV file, because the browser renders all of them. */
+  exportRows: 20_000,
   suggestions: 50,
   paletteEntries: 12,
   notices: 5,

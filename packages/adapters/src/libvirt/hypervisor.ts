@@ -17,6 +17,7 @@ import type { CpuComparison } from "@trunkline/migration";
 import { TrunklineError, isOlder, messageOf, vmSummaryOf } from "@trunkline/model";
 import type {
   ConsoleKind,
+  CpuControl,
   DirtySample,
   GuestSigns,
   GuestSupport,
@@ -67,6 +68,7 @@ import { compareCpu, hostCpuOf } from "./compare-cpu.ts";
 import { ConnectionHolder } from "./connection-holder.ts";
 import { openConsole } from "./consoles.ts";
 import type { ConsoleHost } from "./consoles.ts";
+import { controlCpu } from "./cpu-control.ts";
 import { defineVm, undefineVm } from "./definitions.ts";
 import { describe } from "./description.ts";
 import { measureDirtyRate } from "./dirty-rate.ts";
@@ -224,6 +226,12 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     };
   }
 
+  async cpuModel(signal: AbortSignal): Promise<string | undefined> {
+    const { xml } = await this.#ask("describe its processor", "connectGetCapabilities", undefined, signal);
+    const { cpuVendor, cpuModel } = parseCapabilities(xml);
+    return cpuModel === undefined ? undefined : `${cpuVendor ?? ""} ${cpuModel}`.trim();
+  }
+
   async guestSupport(signal: AbortSignal): Promise<GuestSupport> {
     const usual = { emulator: null, arch: null, machine: null, virtType: null, flags: 0 };
     const { xml } = await this.#ask("list its guest features", "connectGetDomainCapabilities", usual, signal);
@@ -337,6 +345,10 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   async guestSystem(vm: VmId, signal: AbortSignal): Promise<string | undefined> {
     const doing = "read the operating system of the guest";
     return await this.#on(doing, signal, async (connection) => await guestSystemOf(connection, vm, signal));
+  }
+
+  async controlCpu(vm: VmId, control: CpuControl | null, signal: AbortSignal): Promise<void> {
+    await this.#on("set CPU shares and limit", signal, async (line) => await controlCpu(line, vm, control, signal));
   }
 
   async diskWaits(vm: VmId, signal: AbortSignal): Promise<DiskWaits> {

@@ -50,7 +50,7 @@ const currentUser = async (cookie: string) => await service.app.inject({ url: "/
 
 describe("a user of the OpenID provider", () => {
   it("logs in with the role of the user's group, and logs out", async () => {
-    expect((await service.app.inject("/api/v1/login")).json()).toEqual({ provider: "single sign-on" });
+    expect((await service.app.inject("/api/v1/login")).json()).toEqual({ provider: "single sign-on", hasUsers: false });
     const answer = await logIn();
     expect(answer.json()).toMatchObject({ actor: "ada", role: "operator", kind: "login", hasPassword: false });
     expect(answer.headers["set-cookie"]).toMatch(/; HttpOnly; SameSite=Strict/);
@@ -142,7 +142,7 @@ describe("refused and recorded in the audit log:", () => {
 it("reports that there is no OpenID provider, or that the provider does not answer", async () => {
   await using withoutProvider = await startService();
   const query = { returnTo };
-  expect((await withoutProvider.app.inject("/api/v1/login")).json()).toEqual({ provider: null });
+  expect((await withoutProvider.app.inject("/api/v1/login")).json()).toEqual({ provider: null, hasUsers: false });
   expect(problemIn(await withoutProvider.app.inject({ url: "/api/v1/login/provider", query })).code).toBe(
     "login.no-provider",
   );

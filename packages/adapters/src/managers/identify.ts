@@ -1,10 +1,8 @@
 /** Recognises Proxmox VE and vCenter by calls that need no login. */
-import { isIP } from "node:net";
-import { connect } from "node:tls";
-import { TrunklineError, messageOf } from "@trunkline/model";
+import { TrunklineError } from "@trunkline/model";
 import type { ManagerIdentity, ManagerProduct } from "@trunkline/model";
 import { z } from "zod";
-import { adapterLimits } from "../limits.ts";
+import { certificateOf } from "../system/certificate.ts";
 import { LostAnswer, connectHttps } from "./https.ts";
 import type { Transport } from "./https.ts";
 import { apiRoot, jsonOf } from "./proxmox/api.ts";
@@ -12,7 +10,8 @@ import { serviceContentOf } from "./vsphere/session.ts";
 
 export async function identifyManager(text: string, signal: AbortSignal): Promise<ManagerIdentity> {
   const address = addressOf(text);
-  const certificate = await certificateOf(address, signal);
+  const hint = `Check the address and the network.${address.port === "" ? ` Proxmox VE listens on https://${address.host}:8006.` : ""}`;
+  const certificate = await certificateOf(address, { code: "manager.unreachable", hint }, signal);
   const transport = connectHttps({ url: address.origin, fingerprint: certificate.fingerprint });
   try {
     const product = await productOf(transport, signal);
@@ -36,40 +35,6 @@ function addressOf(text: string): URL {
   throw new TrunklineError("usage.invalid", `the manager's address ${why}`, {
     hint: "Write it as https://pve1:8006 or https://vcenter.",
   });
-}
-
-async function certificateOf(
-  url: URL,
-  signal: AbortSignal,
-): Promise<Pick<ManagerIdentity, "fingerprint" | "isSigned">> {
-  signal.throwIfAborted();
-  const host = url.hostname.replace(/^\[(.*)\]$/, "$1");
-  // Nothing is sent through this connection.
-  const socket = connect({
-    host,
-    port: Number(url.port || 443),
-    rejectUnauthorized: false,
-    ...(isIP(host) === 0 && { servername: host }),
-  });
-  const giveUp = (): void => void socket.destroy(new Error("no answer"));
-  socket.setTimeout(adapterLimits.connectMs, giveUp);
-  signal.addEventListener("abort", giveUp, { once: true });
-  try {
-    await new Promise((resolve, reject) => socket.on("error", reject).once("secureConnect", resolve));
-    return { fingerprint: socket.getPeerCertificate().fingerprint256, isSigned: socket.authorized };
-  } catch (cause) {
-    signal.throwIfAborted();
-    const why = /wrong version number|packet length/.test(messageOf(cause))
-      ? "the port does not use TLS"
-      : messageOf(cause);
-    throw new TrunklineError("manager.unreachable", `${url.host} cannot be reached: ${why}`, {
-      hint: `Check the address and the network.${url.port === "" ? ` Proxmox VE listens on https://${url.host}:8006.` : ""}`,
-      cause,
-    });
-  } finally {
-    signal.removeEventListener("abort", giveUp);
-    socket.destroy();
-  }
 }
 
 const realms = z.object({ data: z.array(z.object({ type: z.string().optional() })) });

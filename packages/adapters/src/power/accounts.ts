@@ -7,13 +7,11 @@ import { join } from "node:path";
 import { z } from "zod";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { PowerLogin } from "@trunkline/model";
+import type { PowerCredentials } from "@trunkline/ports";
 import { writeOwn } from "@trunkline/config";
 import { Seals, jsonOf, sealedSchema } from "../system/sealed-secrets.ts";
 
-export interface Credentials {
-  readonly user: string;
-  readonly password: string;
-}
+export type Credentials = PowerCredentials;
 
 const fileSchema = z.strictObject({
   version: z.literal(1),

@@ -138,7 +138,7 @@ describe("a failed ssh login", () => {
     [changed, "its host key has changed", "ssh-keygen -l -F kvm1"],
     ["Host key verification failed.", "its host key is not known to ssh yet", "Log in once with: ssh root@kvm1"],
     ["root@kvm1: Permission denied (publickey,password).", "without asking for a password", "ssh-copy-id root@kvm1"],
-    ["ssh: Could not resolve hostname kvm1: Name or service not known", "its name cannot be resolved", "~/.ssh/config"],
+    ["ssh: Could not resolve hostname kvm1: Name or service not known", "its name cannot be resolved", "IP address"],
     ["ssh: connect to host kvm1 port 22: Connection refused", "no ssh server runs", "systemctl start ssh"],
     ["ssh: connect to host kvm1 port 22: Connection timed out", "the host does not answer", "ssh root@kvm1"],
     ["Bad owner or permissions on /root/.ssh/config", "Bad owner or permissions", "ssh root@kvm1"],

@@ -15,6 +15,8 @@ export const isDropped = (complaint: string): boolean => droppedLogin.test(compl
 
 interface Reading {
   readonly sign: RegExp;
+  /** Set for the problems of a first login. */
+  readonly problem?: "unknown-host-key" | "key-refused";
   readonly what: string;
   readonly hint: (login: string, host: string) => string;
 }
@@ -31,12 +33,14 @@ const readings: readonly Reading[] = [
   },
   {
     sign: /host key verification failed|no .* host key is known/i,
+    problem: "unknown-host-key",
     what: "its host key is not known to ssh yet",
     hint: (login) =>
       `Log in once with: ${login}. Compare the displayed key with the output of this command on the host: ssh-keygen -l -f ${hostKeyFiles}`,
   },
   {
     sign: /permission denied|too many authentication failures|no more authentication methods/i,
+    problem: "key-refused",
     what: "ssh cannot log in without asking for a password",
     hint: (login) =>
       `Set up a login with a key: ${login.replace(/^ssh /, "ssh-copy-id ")}. If the key has a passphrase, load it with: ssh-add`,
@@ -50,7 +54,7 @@ const readings: readonly Reading[] = [
   {
     sign: /could not resolve hostname/i,
     what: "its name cannot be resolved",
-    hint: (login) => `Check the name, or add its address to ~/.ssh/config. Then try: ${login}`,
+    hint: (login) => `Check the name, or use the IP address of the host. Test it on the controller with: ${login}`,
   },
   {
     sign: /connection refused/i,
@@ -69,6 +73,9 @@ const readings: readonly Reading[] = [
     hint: (login) => `Free disk space on the host. Show the usage with: ${login} df -h`,
   },
 ];
+
+export const loginProblemOf = (complaint: string): Reading["problem"] =>
+  readings.find(({ sign }) => sign.test(complaint))?.problem;
 
 export function sshFailure(
   name: string,

@@ -46,7 +46,7 @@ export const accountOperations = operationsOf({
     path: "/api/v1/login",
     role: "none",
     acts: "no",
-    summary: "Returns the OpenID provider for logins, if one is configured.",
+    summary: "Returns the OpenID provider for logins, if one is configured, and whether a user exists.",
     answers: { 200: loginWaysSchema },
     errors: [],
   },

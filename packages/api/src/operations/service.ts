@@ -65,7 +65,7 @@ export const serviceOperations = operationsOf({
     path: "/api/v1/settings",
     role: "viewer",
     acts: "no",
-    summary: "Lists the settings of load balancing, high availability, power saving and storage pools.",
+    summary: "Lists the settings of load balancing, high availability, power saving, storage pools and resource pools.",
     answers: { 200: configurationSchema },
     errors: [],
   },

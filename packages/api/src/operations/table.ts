@@ -15,6 +15,7 @@ import { ruleOperations } from "./rules.ts";
 import { scenarioOperations } from "./scenarios.ts";
 import { searchOperations } from "./search.ts";
 import { serviceOperations } from "./service.ts";
+import { setupOperations } from "./setup.ts";
 import { storageOperations } from "./storage.ts";
 import { switchOperations } from "./switches.ts";
 import { taskOperations } from "./tasks.ts";
@@ -32,6 +33,7 @@ export const operations = {
   ...alarmOperations,
   ...fabricOperations,
   ...switchOperations,
+  ...setupOperations,
   ...managerOperations,
   ...moveOperations,
   ...diskMoveOperations,

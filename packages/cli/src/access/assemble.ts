@@ -66,6 +66,7 @@ export async function assemble(options: AssembleOptions): Promise<Controller> {
     power: settings?.power ?? config.power,
     failover: settings?.failover ?? config.failover,
     storage: settings?.storage ?? config.storage,
+    pools: settings?.pools ?? config.pools,
     updates: config.updates,
     retention: config.retention,
     alarms: options.as === "service" && following === undefined ? alarmsOf(options, world) : undefined,

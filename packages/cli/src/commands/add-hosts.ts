@@ -1,7 +1,7 @@
 /** `trunkline host add`: adds each host independently, so that one failure does not affect the others. */
 import type { Command } from "commander";
 import type { AnswerOf, Client } from "@trunkline/api";
-import { hostDestination } from "@trunkline/config";
+import { hostDestination, typedName } from "@trunkline/config";
 import { TrunklineError, hostName } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -141,10 +141,8 @@ function otherMachine(destination: string, knownUri: string): string | undefined
 }
 
 function bodyOf(destination: string, { name, peerUri, memory, migrationAddress }: AddOptions) {
-  const { uri, name: typed } = hostDestination(destination);
-  // For an IP address or a URI, the controller uses the host's own name.
-  const isName = typed !== undefined && !destination.includes("://") && !/^[\d.]+$|:/.test(typed);
-  const called = name ?? (isName ? typed : undefined);
+  const { uri } = hostDestination(destination);
+  const called = name ?? typedName(destination);
   return {
     uri,
     ...(called === undefined ? {} : { name: hostName(called) }),

@@ -4,7 +4,20 @@ import { table } from "@trunkline/model";
 export function poolListText(statuses: readonly PoolStatus[]): string {
   if (statuses.length === 0) return "there are no pools; trunkline pool set --help shows how to add one";
   const members = statuses.flatMap(({ pool }) => pool.vms.map((vm) => `  ${pool.name}: ${vm.name}${claimsText(vm)}`));
-  return [table(nested(statuses), columns), ...members].join("\n");
+  return [table(nested(statuses), columns), ...members, ...enforcementLines(statuses)].join("\n");
+}
+
+function enforcementLines(statuses: readonly PoolStatus[]): readonly string[] {
+  if (statuses.every(({ cpuControls }) => cpuControls === undefined))
+    return [
+      "All values affect placement only. To apply CPU shares and limits on the hosts:",
+      "  trunkline setting set pools.enforceCpu true",
+    ];
+  const open = statuses.flatMap(({ cpuControls = [] }) => cpuControls.filter(({ state }) => state !== "applied"));
+  return [
+    "A running controller applies CPU shares and limits. Other values affect placement only.",
+    ...open.map(({ name, why }) => `  ${name}: ${why === null ? "not applied yet" : `not applied: ${why}`}`),
+  ];
 }
 
 interface Row extends PoolStatus {

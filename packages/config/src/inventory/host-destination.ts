@@ -30,6 +30,12 @@ export function hostDestination(text: string): HostDestination {
   return ofLibvirtUri(text, scheme.toLowerCase(), wanted);
 }
 
+/** Returns the name for a host that is added by this address. Undefined for an IP address or a URI: the host names itself. */
+export function typedName(text: string): HostName | undefined {
+  const { name } = hostDestination(text);
+  return name === undefined || text.includes("://") || isIP(name) !== 0 ? undefined : name;
+}
+
 function overSsh(text: string, destination: string, { isUri = false } = {}): HostDestination {
   // ssh splits at the last @, because user names can contain this character.
   const border = destination.lastIndexOf("@");

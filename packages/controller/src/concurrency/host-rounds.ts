@@ -30,6 +30,11 @@ export class HostRounds {
     }
   }
 
+  /** Runs the task for this host at the next `observe`. */
+  repeatFor(host: HostName): void {
+    this.#askedMs.delete(host);
+  }
+
   async #ask(host: HostObservation, signal: AbortSignal): Promise<void> {
     this.#asking += 1;
     try {

@@ -109,7 +109,10 @@ export class StorageController implements StoragePlane {
         store.loads.spaces(),
       ]);
       const nowMs = Date.parse(world.clock.timestamp());
-      return { ...viewStorage({ pools, disks, proofs, histories, nowMs }), silent };
+      const runsOn = new Map(
+        snapshot().vms.flatMap(({ id, host, power }) => (power === "running" ? [[id, host]] : [])),
+      );
+      return { ...viewStorage({ pools, disks, proofs, histories, nowMs, runsOn }), silent };
     };
     return await this.#reading.ask("storage", read, signal);
   }

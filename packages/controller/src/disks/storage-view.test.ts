@@ -71,3 +71,18 @@ it("pools on one file system share its space, also if only a test file has prove
     ["h1/isos", 1, ["h1/images"]],
   ]);
 });
+
+it("the disk of a migrating VM is listed and provisioned once, on the host that runs the VM", () => {
+  const migrating = disks(1, "/nas/1.qcow2");
+  const { pools, disks: uses } = viewStorage({
+    ...none,
+    pools: [pool(h1, "nas", "nas"), pool(h2, "nas", "nas")],
+    disks: new Map([
+      [h1, [migrating, disks(2, "/nas/2.qcow2")]],
+      [h2, [migrating]],
+    ]),
+    runsOn: new Map([[migrating.vm, h2]]),
+  });
+  expect(uses.map(({ vmName, host }) => `${vmName} ${host}`)).toEqual(["vm1 h2", "vm2 h1"]);
+  expect(pools).toMatchObject([{ diskCount: 2, provisionedBytes: 60 }]);
+});

@@ -9,6 +9,7 @@ import type {
   SizedDisk,
   SpaceHistory,
   StoragePool,
+  VmId,
 } from "@trunkline/model";
 import type { VmDisks } from "@trunkline/ports";
 import { fullAt, growthPerDay } from "@trunkline/scheduler";
@@ -24,6 +25,8 @@ export interface StorageReadings {
   readonly proofs: readonly FolderProof[];
   readonly histories: readonly SpaceHistory[];
   readonly nowMs: number;
+  /** Hosts of the running VMs. A disk that several hosts report is listed for this host. */
+  readonly runsOn?: ReadonlyMap<VmId, HostName>;
 }
 
 export interface StorageView {
@@ -35,7 +38,7 @@ export interface ViewedPool extends StoragePool {
   readonly space: string;
 }
 
-export function viewStorage({ pools: read, disks, proofs, histories, nowMs }: StorageReadings): StorageView {
+export function viewStorage({ pools: read, disks, proofs, histories, nowMs, runsOn }: StorageReadings): StorageView {
   const pools = withProofs(read, proofs);
   const folders = [...grouped(pools, ({ folder, name }) => JSON.stringify([folder, name])).values()];
   const idOf = new Map(
@@ -44,7 +47,11 @@ export function viewStorage({ pools: read, disks, proofs, histories, nowMs }: St
       return same.map((pool) => [pool, id] as const);
     }),
   );
-  const images = imagesIn(pools, disks);
+  // During a migration, both hosts report the VM with the same images.
+  const copies = grouped(imagesIn(pools, disks), ({ vm, disk, image }) => `${vm} ${disk.target} ${image}`);
+  const images = [...copies.values()].flatMap(
+    (same) => same.find(({ vm, host }) => runsOn?.get(vm) === host) ?? same.slice(0, 1),
+  );
   const byImage = grouped(images, ({ image }) => image);
   const uses = images.map(({ vm, vmName, host, disk, image, pool, counts }): DiskUse => ({
     vm,
@@ -69,6 +76,10 @@ export function viewStorage({ pools: read, disks, proofs, histories, nowMs }: St
     if (one !== undefined && space !== undefined)
       promised.set(space, (promised.get(space) ?? 0) + stillToFill(one.disk));
   }
+  const provisioned = grouped(
+    [...byImage.values()].flatMap((same) => same.slice(0, 1)),
+    ({ pool }) => pool && idOf.get(pool),
+  );
   const byPool = grouped(uses, ({ pool }) => pool);
   const listed = folders.flatMap((same): readonly ViewedPool[] => {
     const [first] = same.toSorted(byHost);
@@ -89,6 +100,7 @@ export function viewStorage({ pools: read, disks, proofs, histories, nowMs }: St
         capacityBytes,
         freeBytes,
         promisedBytes: promised.get(space) ?? 0,
+        provisionedBytes: (provisioned.get(id) ?? []).reduce((sum, { disk }) => sum + (disk.capacityBytes ?? 0), 0),
         growthBytesPerDay: growth,
         fullAt: freeBytes === null ? null : fullAt(freeBytes, growth, nowMs),
         sharesSpaceWith: neighbours.filter((other) => other !== id),

@@ -2,7 +2,15 @@
  * Reads the power state of hosts. Also checks while a host answers whether its power controls are reliable: a false
  * "off" would cause VMs to run twice. Stores the result, because the controller may start after the host has failed.
  */
-import type { HostName, HostObservation, HostPower, PowerMethod, PowerTrust, Snapshot } from "@trunkline/model";
+import type {
+  HostName,
+  HostObservation,
+  HostPower,
+  InventoryHost,
+  PowerMethod,
+  PowerTrust,
+  Snapshot,
+} from "@trunkline/model";
 import type { PowerReading, World } from "@trunkline/ports";
 import { HostRounds } from "../concurrency/host-rounds.ts";
 import { judgePower } from "../hosts/judge-power.ts";
@@ -35,6 +43,7 @@ export class HostPowerReader {
   readonly #world: PowerWorld;
   readonly #trusts: HostParts<PowerTrust>;
   readonly #uuids = new Map<HostName, string>();
+  readonly #controls = new Map<HostName, InventoryHost["power"]>();
   readonly #rounds: HostRounds;
 
   constructor(world: PowerWorld, trusts: HostParts<PowerTrust>) {
@@ -91,6 +100,11 @@ export class HostPowerReader {
   }
 
   learn(snapshot: Snapshot, signal: AbortSignal): void {
+    for (const { name, power } of this.#world.inventory.hosts) {
+      if (this.#controls.get(name) === power) continue;
+      this.#controls.set(name, power);
+      this.#rounds.repeatFor(name);
+    }
     this.#rounds.observe(snapshot, signal);
   }
 

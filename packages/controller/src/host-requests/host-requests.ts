@@ -7,6 +7,7 @@ import type {
   HostObservation,
   HostProfile,
   HostStandby,
+  HostSystem,
   HostUpdates,
   MaintenanceVms,
   PowerAutomation,
@@ -15,6 +16,8 @@ import type {
 import { refuseReadOnly, uriOfHost, clusterOfHost, refuseManaged } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
 import type { CutOffHost } from "@trunkline/scheduler";
+import { readHostSystem } from "../discovery/host-system.ts";
+import type { PowerControlRequests } from "./power-control-requests.ts";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { HostPlane, MaintenanceOptions, NewHost, PowerSpec } from "../plane/control-plane.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
@@ -35,6 +38,7 @@ export interface HostRequestsOptions {
   readonly maintenance: MaintenanceController;
   readonly quarantine: QuarantineController;
   readonly power: PowerLoop;
+  readonly powerControls: PowerControlRequests;
   readonly returns: VmReturns;
   readonly updates: UpdateController;
   readonly cutOff: CutOffHosts;
@@ -55,6 +59,10 @@ export class HostRequests implements HostPlane {
     return await this.#options.hosts.profile(host, signal);
   }
 
+  async system(host: HostName, signal: AbortSignal): Promise<HostSystem> {
+    return await readHostSystem(this.#options.world, host, signal);
+  }
+
   async updates(host: HostName, signal: AbortSignal): Promise<HostUpdates> {
     return await this.#options.updates.checks.check(host, signal);
   }
@@ -68,6 +76,7 @@ export class HostRequests implements HostPlane {
     power.controller.refuseExit(host);
     await updates.takeBack(host, actor, stopSignal);
     await hosts.remove(host, actor);
+    this.#options.powerControls.forget(host);
     await Promise.all([power.controller.forget(host), quarantine.exit(host, actor)]);
   }
 

@@ -26,6 +26,7 @@ import type {
   HostObservation,
   HostProfile,
   HostStandby,
+  HostSystem,
   HostUpdates,
   InventoryHost,
   LeaseSetup,
@@ -59,6 +60,7 @@ import type { UpdatePlane } from "./update-plane.ts";
 import type { VmPlane } from "./vm-plane.ts";
 import type { CutOffHost } from "@trunkline/scheduler";
 import type { ManagerPlane } from "./manager-plane.ts";
+import type { PowerControlPlane, SshPlane, SwitchPlane } from "./setup-plane.ts";
 import type { TaskPlane } from "./task-plane.ts";
 
 export interface FabricAnswer {
@@ -304,6 +306,8 @@ export type NewHost = Omit<InventoryHost, "name"> & { readonly name?: HostName }
 export interface HostPlane {
   /** @throws host.unknown. */
   profile(host: HostName, signal: AbortSignal): Promise<HostProfile>;
+  /** @throws host.unknown. */
+  system(host: HostName, signal: AbortSignal): Promise<HostSystem>;
   /** Refreshes the package lists of the host, and installs nothing. @throws host.unknown, host.unreachable, host.failed. */
   updates(host: HostName, signal: AbortSignal): Promise<HostUpdates>;
   /**
@@ -408,4 +412,7 @@ export interface ControlPlane {
   readonly storage: StoragePlane;
   readonly automation: AutomationPlane;
   readonly managers: ManagerPlane;
+  readonly ssh: SshPlane;
+  readonly switches: SwitchPlane;
+  readonly powerControls: PowerControlPlane;
 }

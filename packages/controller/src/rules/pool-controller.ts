@@ -10,6 +10,7 @@ import { chooseVm } from "../state/choose-vm.ts";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { PoolPlane, PoolSpec } from "../plane/control-plane.ts";
 import type { MoveEvents } from "../state/move-events.ts";
+import type { CpuEnforcer } from "./cpu-enforcer.ts";
 import { ruleLimits } from "./limits.ts";
 
 const limits = {
@@ -22,6 +23,7 @@ export interface PoolControllerOptions {
   readonly snapshot: () => Snapshot;
   readonly moveEvents: MoveEvents;
   readonly cluster: ClusterView;
+  readonly enforcer: CpuEnforcer;
 }
 
 export class PoolController implements PoolPlane {
@@ -41,7 +43,13 @@ export class PoolController implements PoolPlane {
   }
 
   #statuses(): readonly PoolStatus[] {
-    return poolStatusesOf({ ...this.#options.snapshot(), pools: this.#pools.all() });
+    const statuses = poolStatusesOf({ ...this.#options.snapshot(), pools: this.#pools.all() });
+    const controls = this.#options.enforcer.statuses();
+    if (controls === undefined) return statuses;
+    return statuses.map((status) => ({
+      ...status,
+      cpuControls: status.pool.vms.flatMap(({ id }) => controls.get(id) ?? []),
+    }));
   }
 
   async set(spec: PoolSpec, actor: string, signal: AbortSignal): Promise<PoolStatus> {

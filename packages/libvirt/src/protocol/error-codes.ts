@@ -31,6 +31,7 @@ export const remoteErrorCode = {
   argumentUnsupported: 74,
   operationAborted: 78,
   authCancelled: 79,
+  noDomainMetadata: 80,
   migrateUnsafe: 81,
   operationUnsupported: 84,
   agentUnresponsive: 86,

@@ -92,3 +92,10 @@ export const hostProfileSchema = record("HostProfile", {
   power: found(managementController),
 });
 export interface HostProfile extends RecordOf<typeof hostProfileSchema> {}
+
+export const hostSystemSchema = record("HostSystem", {
+  cpuModel: z.string().nullable().describe("Vendor and model, as libvirt names them. null: unknown."),
+  bootedAt: timestamp.nullable().describe("Start of the operating system. null: unknown."),
+  cockpitPort: z.number().nullable().describe("Port of Cockpit. null: no Cockpit with pages for VMs was found."),
+});
+export interface HostSystem extends RecordOf<typeof hostSystemSchema> {}

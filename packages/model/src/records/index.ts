@@ -27,6 +27,7 @@ export * from "./prediction.ts";
 export * from "./record.ts";
 export * from "./rule.ts";
 export * from "./search.ts";
+export * from "./setup.ts";
 export * from "./snapshot.ts";
 export * from "./standby.ts";
 export * from "./storage.ts";

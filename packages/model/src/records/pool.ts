@@ -15,8 +15,11 @@ export const claimFields = {
   shares: shares
     .default("normal")
     .describe("Weight relative to other members of the same parent. A named level scales with the member's size."),
-  reservation: amount.default(0).describe("Guaranteed amount. Others can use the part that is not needed."),
-  limit: amount.nullable().default(null).describe("Maximum amount. null: no limit."),
+  reservation: amount.default(0).describe("Amount that placement keeps available. Hosts do not enforce it."),
+  limit: amount
+    .nullable()
+    .default(null)
+    .describe("Maximum amount. Hosts enforce only a CPU limit, with the setting `pools.enforceCpu`. null: no limit."),
 };
 
 const claimSchema = record("ResourceClaim", claimFields);
@@ -53,5 +56,29 @@ const useSchema = record("PoolUse", {
 });
 export interface PoolUse extends RecordOf<typeof useSchema> {}
 
-export const poolStatusSchema = record("PoolStatus", { pool: poolSchema, cpu: useSchema, memory: useSchema });
+const cpuControl = z.object({
+  shares: z.number().describe("Part of the pool's shares. A VM without a pool has 1,000."),
+  limitThreads: z.number().nullable().describe("Own limit of the VM, or its part of a pool's limit. null: no limit."),
+});
+/** What a host enforces for one VM. */
+export interface CpuControl extends RecordOf<typeof cpuControl> {}
+
+const vmCpuControlSchema = record("VmCpuControl", {
+  id: vmIdText,
+  name: z.string(),
+  ...cpuControl.shape,
+  state: z.enum(["applied", "pending", "failed"]).describe("`pending`: the host has not confirmed these values."),
+  why: z.string().nullable().describe("Reason for `failed`."),
+});
+export interface VmCpuControl extends RecordOf<typeof vmCpuControlSchema> {}
+
+export const poolStatusSchema = record("PoolStatus", {
+  pool: poolSchema,
+  cpu: useSchema,
+  memory: useSchema,
+  cpuControls: z
+    .array(vmCpuControlSchema)
+    .optional()
+    .describe("CPU shares and limits of the running VMs on their hosts. Absent: `pools.enforceCpu` is off."),
+});
 export interface PoolStatus extends RecordOf<typeof poolStatusSchema> {}

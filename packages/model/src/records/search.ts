@@ -3,8 +3,8 @@ import { hostNameText, record, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 
 export const searchHitSchema = record("SearchHit", {
-  kind: z.enum(["vm", "host", "network", "port"]),
-  name: z.string().describe("Name of the object. For a port: `DEVICE/PORT`."),
+  kind: z.enum(["vm", "host", "network", "port", "switch", "storage-pool"]),
+  name: z.string().describe("Name of the object. For a port: `DEVICE/PORT`. For a storage pool: its ID."),
   what: z.string().describe("Kind and location of the object, and the matching value if it is not the name."),
   vm: vmIdText.optional(),
   host: hostNameText.optional(),

@@ -14,6 +14,7 @@ export const storagePoolSchema = record("StoragePool", {
   capacityBytes: bytes("Size of the file system or volume group."),
   freeBytes: bytes("Free space."),
   promisedBytes: bytes("Space that the disks of VMs may still take if they fill up."),
+  provisionedBytes: z.number().optional().describe("Total size of the disks in the pool, as their guests see them."),
   growthBytesPerDay: bytes("Median growth per day in the last week, known after three days."),
   fullAt: timestamp.nullable().describe("Time at which the pool is full at this growth. null: not foreseeable."),
   sharesSpaceWith: z.array(z.string()).describe("IDs of other pools on the same file system or volume group."),

@@ -129,6 +129,7 @@ export const hostPortsContract: readonly HostPortsClause[] = [
         qemuPid: await processes.qemuPid(vm, never),
         services: await processes.services(never),
         uptimeS: await system.uptimeS(never),
+        cockpitPort: await system.cockpitPort(never),
         firstMigrationPort: await system.firstMigrationPort(never),
         listening: resources.listening,
         path: resources.paths.get(image),

@@ -51,6 +51,8 @@ export interface OperatingSystem {
   firstMigrationPort(signal: AbortSignal): Promise<Known<number>>;
   /** Returns whether QEMU may use userfaultfd(2), which post-copy needs. */
   userfaultfd(signal: AbortSignal): Promise<NonNullable<HostSettings["userfaultfd"]>>;
+  /** Returns the TCP port of Cockpit; null if the host does not run Cockpit with its pages for VMs. */
+  cockpitPort(signal: AbortSignal): Promise<Known<number | null>>;
   /** Discovers a new host. Never rejects. */
   profile(signal: AbortSignal): Promise<SystemProfile>;
 }

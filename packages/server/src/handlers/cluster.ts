@@ -32,6 +32,10 @@ export function clusterHandlers({
       status: 200,
       body: await plane.hosts.profile(params.name, signal),
     }),
+    "hosts.system": async ({ params, signal }) => ({
+      status: 200,
+      body: await plane.hosts.system(params.name, signal),
+    }),
     "hosts.updates": async ({ params, signal }) => ({
       status: 200,
       body: await plane.hosts.updates(params.name, signal),

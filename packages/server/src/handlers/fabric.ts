@@ -35,12 +35,26 @@ export function fabricHandlers({ plane }: HandlerContext): HandlersOf<"fabric"> 
   };
 }
 
+const [snmpPort, sshPort] = [161, 22];
+
 export function switchHandlers({ plane }: HandlerContext): HandlersOf<"switches"> {
   return {
     "switches.list": async ({ signal }) => ({
       status: 200,
       body: { items: (await plane.fabric.switches(signal)).map(switchRow) },
     }),
+    "switches.add": async ({ body: { name, address, port, login }, signal }) => {
+      const access = { address, port: port ?? (login.version === "ssh" ? sshPort : snmpPort), login };
+      return { status: 201, body: await plane.switches.add(name, access, signal) };
+    },
+    "switches.test": async ({ params, signal }) => ({
+      status: 200,
+      body: await plane.switches.test(params.name, signal),
+    }),
+    "switches.remove": async ({ params }) => {
+      plane.switches.remove(params.name);
+      return { status: 204, body: null };
+    },
     "switches.show": async ({ params, signal }) => {
       const switches = await plane.fabric.switches(signal);
       const found = switches.find(({ name }) => name === params.name);

@@ -25,7 +25,10 @@ export function providerLoginHandlers(
     return login;
   };
   return {
-    "accounts.login-ways": async () => ({ status: 200, body: { provider: login?.provider.name ?? null } }),
+    "accounts.login-ways": async () => ({
+      status: 200,
+      body: { provider: login?.provider.name ?? null, hasUsers: (await accounts.users()).length > 0 },
+    }),
     "accounts.begin-login": async ({ query }) => ({
       status: 200,
       body: await access().provider.begin(query.returnTo),

@@ -47,7 +47,16 @@ export function searchHandlers({ plane, clock }: HandlerContext): HandlersOf<"se
           clock.sleep(limits.searchTimeoutMs, clock.deadline(sharedLimits.questionMs)),
         ]);
       const find = (): readonly SearchHit[] =>
-        findAnything({ snapshot: plane.cluster.snapshot(), addresses: plane.vms.addresses(), fabric }, text, limit);
+        findAnything(
+          {
+            snapshot: plane.cluster.snapshot(),
+            addresses: plane.vms.addresses(),
+            fabric,
+            pools: plane.storage.observed().pools,
+          },
+          text,
+          limit,
+        );
       const items = find();
       const address = text.trim().toLowerCase();
       if (items.length > 0 || isIP(address) === 0) return { status: 200, body: { items } };

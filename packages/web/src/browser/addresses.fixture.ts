@@ -23,7 +23,11 @@ export async function everyScreen(service: ServiceFixture): Promise<readonly Scr
   const places = readdirSync(folder).map(async (name): Promise<ScreenAddress> => {
     const { screen } = (await import(join(folder, name, "screen.ts"))) as { readonly screen: ScreenEntry };
     const id = name === "move" ? move : vm;
-    return { name, path: screen.path, address: screen.path.replace(":name", "ada").replace(":id", id) };
+    return {
+      name,
+      path: screen.path,
+      address: screen.path.replace(":name", name === "switch" ? "rack-a" : "ada").replace(":id", id),
+    };
   });
   return await Promise.all(places);
 }

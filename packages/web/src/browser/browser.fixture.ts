@@ -12,7 +12,7 @@ import type { ServiceFixture } from "./service.fixture.ts";
 
 const names = ["chromium", "chromium-browser", "google-chrome"];
 
-function findBrowser(): string | undefined {
+export function findBrowser(): string | undefined {
   const folders = (process.env["PATH"] ?? "").split(delimiter);
   return folders.flatMap((folder) => names.map((name) => join(folder, name))).find(isProgram);
 }

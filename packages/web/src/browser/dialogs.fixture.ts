@@ -24,6 +24,8 @@ export async function everyDialog({ client }: ServiceFixture): Promise<readonly 
     { name: "shortcuts", address: "/hosts", open: async (page) => await page.keyboard.press("?") },
     { name: "pause", address: "/hosts", open: press("Pause automation") },
     { name: "add-host", address: "/hosts?add=yes" },
+    { name: "add-switch", address: "/switches?add=yes" },
+    { name: "add-power-control", address: "/hosts/hedy?power=add" },
     { name: "maintenance", address: "/hosts", open: selected("Select ada", "Enter maintenance mode") },
     { name: "standby", address: "/power", open: pressInRow(/^hedy /, "Test wake-up") },
     { name: "level", address: "/cluster", open: press("Change level of DRS") },

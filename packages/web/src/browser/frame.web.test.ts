@@ -37,13 +37,15 @@ test("a wrong token is rejected with a message and does not appear in the addres
   await using open = await openPage(stage.browser, stage.service);
   const { page, faults } = open;
   await page.goto("/hosts");
-  await page.getByRole("button", { name: "Log in with a token" }).click();
   await page.getByLabel("Token").fill("trunkline_wrong");
   await page.keyboard.press("Enter");
   await page.getByText("Invalid or expired token").waitFor();
   await expectAccessibleInBothThemes(page);
   await page.getByLabel("Token").fill(stage.service.adminToken);
   await page.keyboard.press("Enter");
+  await page.getByRole("heading", { name: "Create the administrator" }).waitFor();
+  await expectAccessibleInBothThemes(page);
+  await page.getByRole("button", { name: "Skip for now" }).click();
   await page.getByRole("heading", { name: "Hosts" }).waitFor();
   expect(page.url()).toBe(`${stage.service.url}/hosts`);
   expect(faults).toEqual([]);
@@ -108,7 +110,7 @@ test("a service without hosts shows the first steps", async () => {
   await using open = await openPage(stage.browser, fresh);
   const { page, faults } = open;
   await logIn(page, fresh.adminToken);
-  await page.getByText("trunkline host add qemu+ssh://root@HOST/system").waitFor();
+  await page.getByText("Add the switches").waitFor();
   await page.getByText("LIVE").waitFor();
   await expectAccessible(page);
   await page.getByRole("link", { name: "Add host" }).click();

@@ -86,7 +86,7 @@ test("events: the export contains all events, one JSON document per line", async
   const { page } = open;
   await page.getByRole("listitem").first().waitFor();
   const coming = page.waitForEvent("download");
-  await page.getByRole("button", { name: "Export" }).click();
+  await page.getByRole("button", { name: "Export JSON" }).click();
   const file = await coming;
   expect(file.suggestedFilename()).toBe("trunkline-events.ndjson");
   const lines = readFileSync(await file.path(), "utf8")

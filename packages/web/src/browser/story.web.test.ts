@@ -40,16 +40,20 @@ test.each(["by keyboard alone", "by mouse"])(
 
     // Log in.
     await page.goto("/");
-    await press(button("Log in with a token"));
     await write(page.getByLabel("Token"), service.adminToken);
     await press(button("Log in"));
+    await heading("Create the administrator");
+    await write(page.getByLabel("Username"), "alice");
+    for (const label of ["Password", "Repeat the password"])
+      await write(page.getByLabel(label, { exact: true }), "a long enough password");
+    await press(button("Create administrator"));
     await heading("Overview");
 
     // Add a host, put it into standby and wake it.
     await openScreen("Hosts");
     await press(button("Add host"));
-    await write(page.getByLabel("libvirt URI"), "qemu+ssh://root@hedy/system");
-    await press(button("Add host"));
+    await write(page.getByLabel("Host name or address"), "root@hedy");
+    await press(page.getByRole("dialog").getByRole("button", { name: "Add host" }));
     await heading("hedy");
     await openScreen("Power");
     const hedy = page.getByRole("row", { name: /^hedy / });

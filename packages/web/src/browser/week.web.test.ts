@@ -58,9 +58,9 @@ test.each(["by keyboard alone", "by mouse"])(
       await heading(name);
     };
     await page.goto("/");
-    await press(button("Log in with a token"));
     await write(page.getByLabel("Token"), service.adminToken);
     await press(button("Log in"));
+    await press(button("Skip for now"));
 
     // Monday: find the busiest host.
     await heading("Overview");

@@ -1,14 +1,13 @@
 /** Login with username and password, or with a token. After the first start there is only a token. */
-import "./login-page.css";
-import { Alert, Button, Card, CardBody, CardTitle, Form, FormGroup, TextInput } from "@patternfly/react-core";
+import { Alert, Button, Form, FormGroup, TextInput } from "@patternfly/react-core";
 import { useQueryClient, useMutation } from "@tanstack/react-query";
 import { useState, useEffect } from "react";
 import type { FormEvent } from "react";
 import type { TrunklineError } from "@trunkline/model";
 import { useAct } from "../data/use-act.ts";
 import { keyOf, useAnswer } from "../data/use-answer.ts";
-import { CodeLine } from "../controls/code-line.tsx";
 import { errorText } from "../show/error-text.ts";
+import { LoginCard } from "./login-card.tsx";
 import type { Caller } from "./session.ts";
 import { ErrorAlert } from "../controls/error-alert.tsx";
 import { useService } from "../data/service.ts";
@@ -78,8 +77,17 @@ function takeWaiting(): WaitingLogin | undefined {
   return text === null ? undefined : (JSON.parse(text) as WaitingLogin);
 }
 
-export function LoginPage({ hasEnded }: { readonly hasEnded: boolean }) {
-  const [path, setPath] = useState<"password" | "token">("password");
+interface LoginPageProps {
+  readonly hasEnded: boolean;
+  /** Called before a login with a token while no user exists. */
+  readonly onFirstLogin: () => void;
+}
+
+export function LoginPage({ hasEnded, onFirstLogin }: LoginPageProps) {
+  const ways = useAnswer("accounts.login-ways", {}, { everyMs: limits.slowRefreshMs });
+  const isFirst = ways.data?.hasUsers === false;
+  const [chosen, setPath] = useState<"password" | "token">("password");
+  const path = isFirst ? "token" : chosen;
   const [name, setName] = useState("");
   const [secret, setSecret] = useState("");
   const queries = useQueryClient();
@@ -90,63 +98,63 @@ export function LoginPage({ hasEnded }: { readonly hasEnded: boolean }) {
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     const onSuccess = (caller: Caller): void => void queries.setQueryData(keyOf("accounts.me", {}), caller);
+    if (isFirst) onFirstLogin();
     if (isToken) byToken.mutate({ body: { token: secret.trim() } }, { onSuccess });
     else byPassword.mutate({ body: { name, password: secret } }, { onSuccess });
   };
+  if (ways.isPending) return null;
   return (
-    <main className="tl-login">
-      <Card>
-        <CardTitle component="h1">Trunkline</CardTitle>
-        <CardBody>
-          {hasEnded && <Alert component="p" variant="info" isInline title="Your session has expired. Log in again." />}
-          <ProviderLogin />
-          <Form onSubmit={submit}>
-            {!isToken && (
-              <FormGroup label="Username" fieldId="name">
-                <TextInput
-                  id="name"
-                  value={name}
-                  autoFocus
-                  autoComplete="username"
-                  onChange={(_, value) => setName(value)}
-                />
-              </FormGroup>
-            )}
-            <FormGroup label={isToken ? "Token" : "Password"} fieldId="secret">
-              <TextInput
-                key={path}
-                id="secret"
-                type="password"
-                autoFocus={isToken}
-                value={secret}
-                autoComplete={isToken ? "off" : "current-password"}
-                onChange={(_, value) => setSecret(value)}
-              />
-            </FormGroup>
-            {error !== null && (
-              <Alert
-                component="p"
-                variant="danger"
-                isInline
-                title={isToken && error.code === "auth.invalid" ? "Invalid or expired token" : errorText(error)}
-              >
-                {error.hint}
-              </Alert>
-            )}
-            <Button type="submit" isBlock isLoading={isPending} isDisabled={isPending || secret === ""}>
-              Log in
-            </Button>
-            <Button variant="link" onClick={() => setPath(isToken ? "password" : "token")}>
-              {isToken ? "Log in with a password" : "Log in with a token"}
-            </Button>
-          </Form>
-          <p className="tl-login__hint">
-            The first admin token is in the file first-admin-token of the server&apos;s state folder. To create a user,
-            run this on the server:
-          </p>
-          <CodeLine text="trunkline user add NAME --role admin" />
-        </CardBody>
-      </Card>
-    </main>
+    <LoginCard title={isFirst ? "Welcome to Trunkline" : "Trunkline"}>
+      {hasEnded && <Alert component="p" variant="info" isInline title="Your session has expired. Log in again." />}
+      <ProviderLogin />
+      {isFirst && (
+        <p>
+          No user exists yet. Paste the token from the file <code>first-admin-token</code> in the state folder of the
+          controller. For the installed service, that is <code>/var/lib/trunkline</code>.
+        </p>
+      )}
+      <Form onSubmit={submit}>
+        {!isToken && (
+          <FormGroup label="Username" fieldId="name">
+            <TextInput
+              id="name"
+              value={name}
+              autoFocus
+              autoComplete="username"
+              onChange={(_, value) => setName(value)}
+            />
+          </FormGroup>
+        )}
+        <FormGroup label={isToken ? "Token" : "Password"} fieldId="secret">
+          <TextInput
+            key={path}
+            id="secret"
+            type="password"
+            autoFocus={isToken}
+            value={secret}
+            autoComplete={isToken ? "off" : "current-password"}
+            onChange={(_, value) => setSecret(value)}
+          />
+        </FormGroup>
+        {error !== null && (
+          <Alert
+            component="p"
+            variant="danger"
+            isInline
+            title={isToken && error.code === "auth.invalid" ? "Invalid or expired token" : errorText(error)}
+          >
+            {error.hint}
+          </Alert>
+        )}
+        <Button type="submit" isBlock isLoading={isPending} isDisabled={isPending || secret === ""}>
+          Log in
+        </Button>
+        {!isFirst && (
+          <Button variant="link" onClick={() => setPath(isToken ? "password" : "token")}>
+            {isToken ? "Log in with a password" : "Log in with a token"}
+          </Button>
+        )}
+      </Form>
+    </LoginCard>
   );
 }

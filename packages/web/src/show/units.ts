@@ -26,6 +26,14 @@ export const megabits = (bps: number | null | undefined): string =>
     ? unknown
     : `${bps < 10e6 ? one.format(bps / 1e6) : whole.format(bps / 1e6)} Mbit/s`;
 
+/** Speed of a port: "100 Mbit/s", "25 Gbit/s". Ports that are down report 0. */
+export const speed = (bps: number | null | undefined): string =>
+  bps === null || bps === undefined || bps === 0
+    ? unknown
+    : bps < 1e9
+      ? megabits(bps)
+      : `${one.format(bps / 1e9)} Gbit/s`;
+
 /** 950 → "950 ms", 12_300 → "12.3 s", 754_000 → "12 min 34 s". */
 export function duration(ms: number | null | undefined): string {
   if (ms === null || ms === undefined) return unknown;

@@ -6,17 +6,13 @@ import { memo, useRef } from "react";
 import type { ReactNode } from "react";
 import { useNavigate } from "react-router";
 import { useCommand } from "../commands/commands.tsx";
+import type { Column } from "./column.ts";
+import { CsvExport } from "./csv-export.tsx";
 import { RowMenu } from "./row-menu.tsx";
 import type { RowAction } from "./row-menu.tsx";
 import "./data-table.css";
 
-export interface Column<T> {
-  readonly title: string;
-  readonly cell: (row: T) => ReactNode;
-  readonly isNumber?: boolean;
-  /** Sort key of the API. Columns without it cannot be sorted. */
-  readonly sort?: string;
-}
+export type { Column };
 
 export interface Sorting {
   readonly by: string;
@@ -43,11 +39,15 @@ export interface DataTableProps<T> {
   readonly selectionKeyOf?: (row: T) => string;
   readonly nameOf?: (row: T) => string;
   readonly actionsOf?: (row: T) => readonly RowAction[];
+  /** Offers the table as a CSV file with this name. */
+  readonly exportAs?: string;
+  /** Reads the rows for the export, if `rows` is only a part of the list. */
+  readonly allRows?: () => Promise<readonly T[]>;
 }
 
 export function DataTable<T>(props: DataTableProps<T>) {
   const { caption, columns, rows, keyOf, pageOf, sorting, selection, nameOf = keyOf, actionsOf } = props;
-  const { selectionKeyOf = keyOf, rowLimit } = props;
+  const { selectionKeyOf = keyOf, rowLimit, exportAs, allRows = async () => rows } = props;
   const body = useRef<HTMLTableSectionElement>(null);
   const step = (by: 1 | -1) => (): void => {
     const lines = [...(body.current?.rows ?? [])];
@@ -129,6 +129,7 @@ export function DataTable<T>(props: DataTableProps<T>) {
           ))}
         </tbody>
       </table>
+      {exportAs !== undefined && <CsvExport name={exportAs} {...{ caption, columns }} readRows={allRows} />}
     </div>
   );
 }

@@ -7,14 +7,14 @@ import { bulkActionTexts } from "../show/bulk-action-text.ts";
 import { moment } from "../show/time.ts";
 import { gibibytes, megabits, unknown } from "../show/units.ts";
 import { DataTable } from "../table/data-table.tsx";
-import type { Column, Selection, Sorting } from "../table/data-table.tsx";
+import type { Column, DataTableProps, Selection, Sorting } from "../table/data-table.tsx";
 import type { RowAction } from "../table/row-menu.tsx";
 import { PowerDialog } from "./power-dialog.tsx";
 import { isHarmless, powerActionsIn } from "./power-texts.ts";
 import { uptimeText } from "./uptime-text.ts";
 import { usePower } from "./use-power.ts";
 
-export interface VmTableProps {
+export interface VmTableProps extends Pick<DataTableProps<VmEntry>, "exportAs" | "allRows"> {
   readonly vms: readonly VmEntry[];
   readonly columns?: readonly Column<VmEntry>[];
   readonly rowLimit?: number | undefined;

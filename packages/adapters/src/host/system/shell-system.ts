@@ -5,6 +5,7 @@ import type { OperatingSystem, QemuConfig } from "@trunkline/ports";
 import { askShell, lastLine, runsCommands, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
 import { runAllowed } from "../../shell/privileges.ts";
+import { cockpitPortOf } from "./cockpit.ts";
 import { readResources } from "./resources.ts";
 import { readSystemProfile } from "./system-profile.ts";
 
@@ -20,6 +21,7 @@ export const shellSystem = (shell: HostShell): OperatingSystem => ({
       return known(Number(/= *(\d+)/.exec(stdout)?.[1] ?? defaultMigrationPort));
     }),
   userfaultfd: async (signal) => await userfaultfdOf(shell, signal),
+  cockpitPort: async (signal) => await cockpitPortOf(shell, signal),
   profile: async (signal) => await readSystemProfile(shell, signal),
 });
 

@@ -25,6 +25,7 @@ export const simulatedSystem = (line: HostLine): OperatingSystem => ({
   qemuConfig: async (signal) => await line.lacks("qemu.conf", signal),
   firstMigrationPort: async (signal) => await line.ask(signal, () => known(defaultMigrationPort)),
   userfaultfd: async (signal) => await line.lacks("kernel settings", signal),
+  cockpitPort: async (signal) => await line.ask(signal, () => known(null)),
   profile: async (signal) => {
     const host = await line.ask(signal, known);
     return unknownProfile(host.known ? notSimulated("operating system to discover") : host.why);

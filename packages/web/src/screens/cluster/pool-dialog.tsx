@@ -1,6 +1,7 @@
 import { FormGroup, FormSelect, FormSelectOption, TextInput } from "@patternfly/react-core";
 import { useState } from "react";
 import type { ResourceClaim, ResourceClaims, ResourcePool, TrunklineError } from "@trunkline/model";
+import { settingIn, useSettings } from "../../cluster/use-setting.ts";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Dialog } from "../../controls/dialog.tsx";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
@@ -26,6 +27,7 @@ export function PoolDialog({ pool, others, close }: PoolDialogProps) {
   const [memory, setMemory] = useState(draftOf(pool?.memory ?? usual, mibPerGib));
   const before = pool?.vms.map((vm) => vm.name) ?? [];
   const [vms, setVms] = useState<readonly string[]>(before);
+  const isEnforced = settingIn(useSettings().data?.items, "pools.enforceCpu")?.value === true;
   const set = useAct("pools.set");
   const assign = useAct("pools.assign");
   const release = useAct("pools.release");
@@ -68,7 +70,15 @@ export function PoolDialog({ pool, others, close }: PoolDialogProps) {
         </FormGroup>
         <span />
         <ClaimFields what="CPU" unit="threads" draft={cpu} change={setCpu} />
+        <p className="tl-subtle tl-pool-form__wide">
+          {isEnforced
+            ? "The hosts apply CPU shares and limit to the running VMs. The reservation affects placement only."
+            : "Affects placement only. To slow VMs down, turn on “Apply CPU shares and limits on the hosts” below the pools."}
+        </p>
         <ClaimFields what="Memory" unit="GiB" draft={memory} change={setMemory} />
+        <p className="tl-subtle tl-pool-form__wide">
+          Affects placement only. No VM gains or loses memory, whatever the limit.
+        </p>
         <FormGroup label="VMs" fieldId="pool-vms" className="tl-pool-form__wide">
           <VmPicker id="pool-vms" chosen={vms} change={setVms} />
         </FormGroup>
@@ -126,6 +136,7 @@ function ClaimFields({ what, unit, draft, change }: ClaimFieldsProps) {
           id={`${id}-reservation`}
           type="number"
           min={0}
+          step="any"
           placeholder="None"
           value={draft.reservation}
           onChange={(_, reservation) => change({ ...draft, reservation })}
@@ -136,6 +147,7 @@ function ClaimFields({ what, unit, draft, change }: ClaimFieldsProps) {
           id={`${id}-limit`}
           type="number"
           min={0}
+          step="any"
           placeholder="None"
           value={draft.limit}
           onChange={(_, limit) => change({ ...draft, limit })}

@@ -1,4 +1,8 @@
+import { Checkbox } from "@patternfly/react-core";
 import type { PoolStatus, PoolUse, ResourceClaim } from "@trunkline/model";
+import { settingIn, useSettings, useWhyFixed } from "../../cluster/use-setting.ts";
+import { Brief } from "../../controls/brief.tsx";
+import { StateLabel } from "../../controls/state-label.tsx";
 import { ActButton } from "../../controls/act-button.tsx";
 import { ConfirmButton } from "../../controls/confirm-button.tsx";
 import { Panel } from "../../controls/panel.tsx";
@@ -7,6 +11,7 @@ import { useAddress } from "../../data/use-address.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
 import { refusalNotice, useNotices } from "../../notices/notices.tsx";
+import { cpuControlText, threads } from "../../show/cpu-control-text.ts";
 import { gibibytes, plural } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
@@ -35,11 +40,12 @@ export function Pools() {
               <StateView
                 kind="empty"
                 title="No resource pools"
-                what="All VMs share the cluster equally. A pool guarantees or limits the CPU and memory of its VMs."
+                what="All VMs share the cluster equally. A pool gives a group of VMs more or less weight, or limits its CPU."
               />
             ) : (
               <PoolTable pools={items} edit={open} />
             )}
+            <Enforcement />
             {opened !== undefined && (
               <PoolDialog
                 key={opened}
@@ -67,6 +73,7 @@ function PoolTable({ pools, edit }: PoolTableProps) {
   return (
     <DataTable
       caption="Resource pools"
+      exportAs="resource-pools"
       rows={poolTree(pools)}
       keyOf={({ status }) => status.pool.name}
       columns={[
@@ -86,16 +93,67 @@ function PoolTable({ pools, edit }: PoolTableProps) {
         },
         { title: "CPU", cell: ({ status: { pool, cpu } }) => <Share claim={pool.cpu} use={cpu} amount={threads} /> },
         {
-          title: "Memory",
+          title: "Memory (placement only)",
           cell: ({ status: { pool, memory } }) => <Share claim={pool.memory} use={memory} amount={gibibytes} />,
         },
+        { title: "CPU on the hosts", cell: ({ status }) => <OnHosts controls={status.cpuControls} /> },
         { title: "Actions", cell: ({ status: { pool } }) => <Actions name={pool.name} edit={edit} /> },
       ]}
     />
   );
 }
 
-const threads = (count: number): string => plural(Math.round(count * 10) / 10, "thread");
+/** Whether the hosts have accepted the CPU shares and limits of the pool's running VMs. */
+function OnHosts({ controls }: { readonly controls: PoolStatus["cpuControls"] }) {
+  if (controls === undefined) return "Placement only";
+  if (controls.length === 0) return "No VM runs";
+  const count = (wanted: string): number => controls.filter(({ state }) => state === wanted).length;
+  const part = (some: number): string => `${some} of ${plural(controls.length, "VM")}`;
+  return (
+    <div>
+      {count("failed") > 0 ? (
+        <StateLabel status="danger">Not applied to {part(count("failed"))}</StateLabel>
+      ) : count("pending") > 0 ? (
+        <StateLabel>Pending for {part(count("pending"))}</StateLabel>
+      ) : (
+        <StateLabel status="success">Applied</StateLabel>
+      )}
+      <Brief short="Details">
+        {controls.map((control) => (
+          <div key={control.id}>
+            {control.name}: {cpuControlText(control)}
+          </div>
+        ))}
+      </Brief>
+    </div>
+  );
+}
+
+const enforcePath = "pools.enforceCpu";
+
+function Enforcement() {
+  const setting = settingIn(useSettings().data?.items, enforcePath);
+  const why = useWhyFixed()(setting);
+  const change = useAct("service.set");
+  const notify = useNotices();
+  if (setting === undefined) return null;
+  return (
+    <Checkbox
+      id="pools-enforce"
+      className="tl-pool-enforce"
+      label={`Apply CPU shares and limits on the hosts${why === undefined ? "" : ` (${why.toLowerCase()})`}`}
+      description="Slows down VMs that exceed a limit. Reservations and all memory values affect only where Trunkline places VMs."
+      isChecked={change.isPending ? change.variables.body.value === true : setting.value === true}
+      isDisabled={why !== undefined}
+      onChange={(_, value) =>
+        change.mutate(
+          { body: { path: enforcePath, value } },
+          { onError: (error) => notify(refusalNotice("Could not change the setting", error)) },
+        )
+      }
+    />
+  );
+}
 
 interface ShareProps {
   readonly claim: ResourceClaim;
@@ -104,7 +162,7 @@ interface ShareProps {
 }
 
 function Share({ claim: { shares, reservation, limit }, use: { demand }, amount }: ShareProps) {
-  const level = typeof shares === "number" ? `${shares} shares` : `${shares} shares`;
+  const level = `${shares} shares`;
   return (
     <>
       {level.charAt(0).toUpperCase() + level.slice(1)},{" "}

@@ -5,6 +5,8 @@ import { changeText } from "@trunkline/model";
 import { NextPage } from "../../controls/next-page.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAddress } from "../../data/use-address.ts";
+import { allPages } from "../../data/all-pages.ts";
+import { useService } from "../../data/service.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { LogTime } from "../../show/log-time.tsx";
 import { AnswerView } from "../../states/answer-view.tsx";
@@ -18,7 +20,9 @@ type Entry = AnswerOf<"audit.list">["items"][number];
 export function AuditTable() {
   const address = useAddress();
   const words = (address.get("find") ?? "").toLowerCase();
-  const entries = useAnswer("audit.list", { query: { ...useSpan(), cursor: address.get("cursor") } });
+  const span = useSpan();
+  const { call } = useService();
+  const entries = useAnswer("audit.list", { query: { ...span, cursor: address.get("cursor") } });
   const matches = (entry: Entry): boolean => {
     const { actor, action, subject, vms = [], changes = [] } = entry;
     const texts = [actor, action, titleOf(entry), subject, ...vms.map(({ name }) => name), ...changes.map(changeText)];
@@ -31,7 +35,18 @@ export function AuditTable() {
         return (
           <>
             {rows.length > 0 ? (
-              <DataTable caption="Audit log" columns={columns} rows={rows} keyOf={({ sequence }) => String(sequence)} />
+              <DataTable
+                caption="Audit log"
+                exportAs="audit"
+                allRows={async () =>
+                  (await allPages(async (page) => await call("audit.list", { query: { ...span, ...page } }))).filter(
+                    matches,
+                  )
+                }
+                columns={columns}
+                rows={rows}
+                keyOf={({ sequence }) => String(sequence)}
+              />
             ) : items.length > 0 ? (
               <StateView kind="no-results" title="No results" what="No entry on this page matches." />
             ) : (

@@ -5,6 +5,7 @@ import type { TrunklineError } from "@trunkline/model";
 import { useService } from "../../data/service.ts";
 import { limits } from "../../limits.ts";
 import { refusalNotice, useNotices } from "../../notices/notices.tsx";
+import { offerFile } from "../../show/offer-file.ts";
 
 interface LogPage {
   readonly items: readonly unknown[];
@@ -19,12 +20,12 @@ export function ExportButton({ log }: { readonly log: "events" | "audit" }) {
     return log === "events" ? await call("events.list", input) : await call("audit.list", input);
   };
   const save = useMutation<void, TrunklineError>({
-    mutationFn: async () => offerFile(`trunkline-${log}.ndjson`, await linesOf(pageAfter)),
+    mutationFn: async () => offerFile(`trunkline-${log}.ndjson`, "application/x-ndjson", await linesOf(pageAfter)),
     onError: (error) => notify(refusalNotice("Could not export the log", error)),
   });
   return (
     <Button size="sm" variant="secondary" isLoading={save.isPending} onClick={() => save.mutate()}>
-      Export
+      Export JSON
     </Button>
   );
 }
@@ -37,12 +38,4 @@ async function linesOf(pageAfter: (cursor: string | undefined) => Promise<LogPag
     cursor = nextCursor;
   }
   return lines;
-}
-
-function offerFile(name: string, lines: readonly string[]): void {
-  const link = document.createElement("a");
-  link.href = URL.createObjectURL(new Blob([...lines], { type: "application/x-ndjson" }));
-  link.download = name;
-  link.click();
-  URL.revokeObjectURL(link.href);
 }

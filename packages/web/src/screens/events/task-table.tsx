@@ -7,6 +7,8 @@ import { ScreenLink } from "../../controls/screen-link.tsx";
 import { StateLabel } from "../../controls/state-label.tsx";
 import type { Status } from "../../controls/state-label.tsx";
 import { useAddress } from "../../data/use-address.ts";
+import { allPages } from "../../data/all-pages.ts";
+import { useService } from "../../data/service.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { LogTime } from "../../show/log-time.tsx";
 import { duration } from "../../show/units.ts";
@@ -37,6 +39,7 @@ export function TaskTable() {
     by: address.get("by"),
   };
   const tasks = useAnswer("tasks.list", { query });
+  const { call } = useService();
   const isFiltered = filters.some((name) => address.get(name) !== undefined);
   return (
     <AnswerView answer={tasks} name="tasks and events">
@@ -45,6 +48,10 @@ export function TaskTable() {
           {items.length > 0 ? (
             <DataTable
               caption="Tasks and events"
+              exportAs="tasks"
+              allRows={async () =>
+                underParents(await allPages(async (page) => await call("tasks.list", { query: { ...query, ...page } })))
+              }
               columns={columns}
               rows={underParents(items)}
               keyOf={({ task }) => task.id}

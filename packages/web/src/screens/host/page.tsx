@@ -1,6 +1,8 @@
+import { Alert } from "@patternfly/react-core";
+import type { ReactNode } from "react";
 import { useNavigate, useParams } from "react-router";
 import { hostName, versionText, managerProductNames } from "@trunkline/model";
-import type { HostObservation } from "@trunkline/model";
+import type { HostObservation, HostSystem } from "@trunkline/model";
 import { LoadCurves, spanOf } from "../../charts/load-curves.tsx";
 import { ActButton } from "../../controls/act-button.tsx";
 import { Facts } from "../../controls/facts.tsx";
@@ -20,7 +22,15 @@ import { StateView } from "../../states/state-view.tsx";
 import { VmReturn } from "../../hosts/vm-return.tsx";
 import { VmTable } from "../../vms/vm-table.tsx";
 import { MoveList } from "../../moves/move-list.tsx";
+import { CockpitLink } from "../../hosts/cockpit-link.tsx";
+import { useNow } from "../../show/now.ts";
+import { moment } from "../../show/time.ts";
+import { uptimeText } from "../../vms/uptime-text.ts";
 import { Compatibility } from "./compatibility.tsx";
+import { Network } from "./network.tsx";
+import { PowerControls } from "./power-controls.tsx";
+import { Storage } from "./storage.tsx";
+import "./host.css";
 
 const shownVms = 50;
 
@@ -30,14 +40,23 @@ export function Page() {
   const vms = useAnswer("vms.list", {
     query: { host: name, limit: shownVms, sort: "cpuUsedRatio", order: "descending" },
   });
-  const span = spanOf(useAddress());
+  const address = useAddress();
+  const span = spanOf(address);
   const loads = useAnswer("hosts.loads", { params: { name }, query: { span } }, { everyMs: limits.chartRefreshMs });
   const maintenance = useAnswer("maintenance.show", { params: { name } });
   const navigate = useNavigate();
   const manager = host.data?.manager;
+  const isOwn = host.data !== undefined && manager === undefined;
+  const system = useAnswer("hosts.system", { params: { name } }, { everyMs: limits.slowRefreshMs, enabled: isOwn });
+  const profile = useAnswer(
+    "hosts.profile",
+    { params: { name } },
+    { everyMs: limits.planRefreshMs, enabled: isOwn },
+  ).data;
   return (
     <>
       <ScreenHead title={name} beside={host.data !== undefined && <HostState host={host.data} />}>
+        {isOwn && <CockpitLink host={name} />}
         {manager === undefined && (
           <ScreenLink to={`/high-availability?host=${encodeURIComponent(name)}`}>Restart plan</ScreenLink>
         )}
@@ -53,19 +72,30 @@ export function Page() {
       <AnswerView answer={host} name={`host ${name}`}>
         {(observed) => (
           <Stack>
+            {address.get("added") !== undefined && (
+              <Alert
+                component="p"
+                isInline
+                variant="info"
+                title={`${name} was added. This page shows what Trunkline found on it.`}
+              >
+                <ScreenLink to="/hosts?add=yes">Add another host</ScreenLink>, or go on with the{" "}
+                <ScreenLink to="/">first steps</ScreenLink>.
+              </Alert>
+            )}
             <Panels>
               <Panel title="Capacity" beside={<Age at={observed.observedAt} />}>
                 <Facts rows={capacityOf(observed)} />
               </Panel>
               <Panel title="Details">
-                <Facts rows={factsOf(observed)} />
+                <Facts rows={factsOf(observed, system.data)} />
               </Panel>
-              <Panel
-                title="Migrations"
-                beside={<ScreenLink to={`/events?about=${encodeURIComponent(name)}`}>Tasks and events</ScreenLink>}
-              >
-                <MoveList of={{ host: name }} />
-              </Panel>
+              {isOwn && (
+                <PowerControls
+                  host={name}
+                  found={profile?.power.known === true ? profile.power.value.address : undefined}
+                />
+              )}
             </Panels>
             <Panel
               title="VMs"
@@ -96,6 +126,14 @@ export function Page() {
               </AnswerView>
             </Panel>
             <LoadCurves loads={loads} span={span} network="VM network" />
+            <Network host={name} profile={profile} />
+            {isOwn && <Storage host={name} />}
+            <Panel
+              title="Migrations"
+              beside={<ScreenLink to={`/events?about=${encodeURIComponent(name)}`}>Tasks and events</ScreenLink>}
+            >
+              <MoveList of={{ host: name }} />
+            </Panel>
             <Compatibility host={name} />
           </Stack>
         )}
@@ -122,8 +160,11 @@ function capacityOf(host: HostObservation): readonly (readonly [string, string])
   ];
 }
 
-function factsOf({ uri, reach, figures, manager }: HostObservation): readonly (readonly [string, string])[] {
-  const problem = reach.kind === "unreachable" ? [["Not responding", reach.why] as const] : [];
+function factsOf(
+  { uri, reach, figures, manager }: HostObservation,
+  system: HostSystem | undefined,
+): readonly (readonly [string, ReactNode])[] {
+  const problem = reach.kind === "unreachable" ? [["Unreachable", reach.why] as const] : [];
   if (manager !== undefined)
     return [...problem, ["Manager", `${manager.name} (${managerProductNames[manager.product]})`], ["Address", uri]];
   return [
@@ -132,6 +173,14 @@ function factsOf({ uri, reach, figures, manager }: HostObservation): readonly (r
     ["Hostname", figures?.hostname ?? unknown],
     ["libvirt", figures === null ? unknown : versionText(figures.libvirtVersion)],
     ["QEMU", figures === null ? unknown : versionText(figures.hypervisorVersion)],
+    ["CPU model", system?.cpuModel ?? unknown],
     ["Architecture", figures?.arch ?? unknown],
+    ["Uptime", <Uptime key="uptime" since={system?.bootedAt ?? null} />],
   ];
+}
+
+function Uptime({ since }: { readonly since: string | null }) {
+  const now = useNow();
+  if (since === null) return unknown;
+  return <span title={`Since ${moment(Date.parse(since))}`}>{uptimeText(now - Date.parse(since))}</span>;
 }

@@ -1,85 +1,88 @@
 /** Dialog that adds a host. The service connects to the host first, and saves nothing if that fails. */
-import { FormGroup, TextInput } from "@patternfly/react-core";
 import { useState } from "react";
 import { useNavigate } from "react-router";
 import type { InputOf } from "@trunkline/api";
 import { hostName } from "@trunkline/model";
+import type { HostLogin, HostObservation } from "@trunkline/model";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Dialog } from "../../controls/dialog.tsx";
+import { FieldRow, TextField } from "../../controls/text-field.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { useNotices } from "../../notices/notices.tsx";
-import { curlOf } from "../../show/curl.ts";
+import { SshSteps } from "../../setup/ssh-steps.tsx";
+import { useSshLogin } from "../../setup/use-ssh-login.ts";
 import { shellWord } from "../../show/shell-word.ts";
+import { gibibytes, plural } from "../../show/units.ts";
 
-const fields = [
-  { name: "uri", label: "libvirt URI", example: "qemu+ssh://root@HOST/system" },
-  { name: "name", label: "Name", example: "default: hostname" },
-  { name: "memory", label: "Memory for VMs, MiB", example: "default: all" },
-  { name: "address", label: "Migration address", example: "default: management address" },
-] as const;
-
-type Typed = Readonly<Record<(typeof fields)[number]["name"], string>>;
+type Typed = Readonly<Record<"address" | "name" | "memory" | "migration", string>>;
 
 export function AddHost({ onClose }: { readonly onClose: () => void }) {
-  const [typed, setTyped] = useState<Typed>({ uri: "", name: "", memory: "", address: "" });
+  const [typed, setTyped] = useState<Typed>({ address: "", name: "", memory: "", migration: "" });
+  const login = useSshLogin(typed.address);
   const add = useAct("hosts.add");
   const notify = useNotices();
   const navigate = useNavigate();
-  const body = bodyOf(typed);
-  const submit = (): void =>
-    add.mutate(
-      { body },
-      {
-        onSuccess: ({ name }) => {
-          notify({ variant: "success", title: `Host ${name} added` });
-          void navigate(`/hosts/${encodeURIComponent(name)}`);
-        },
-      },
-    );
+  const onSuccess = ({ name, figures }: HostObservation): void => {
+    const size = figures === null ? "" : `: ${plural(figures.cpuThreads, "thread")}, ${gibibytes(figures.memoryMiB)}`;
+    notify({ variant: "success", title: `Host ${name} added${size}` });
+    void navigate(`/hosts/${encodeURIComponent(name)}?added=yes`);
+  };
+  const submit = (): void => {
+    if (typed.address === "" || login.isBlocked) return;
+    add.reset();
+    login.connect((found) => add.mutate({ body: bodyOf(found, typed) }, { onSuccess }));
+  };
+  const field = (name: keyof Typed) => ({
+    value: typed[name],
+    change: (value: string) => setTyped({ ...typed, [name]: value.trim() }),
+  });
   return (
     <Dialog
       title="Add host"
-      description="A machine with libvirt that the controller reaches by SSH, TLS or TCP. Its configuration stays unchanged."
+      description="A machine with libvirt. The controller tests the connection first, and changes nothing on the host."
       label="Add host"
       isWide
       isForm
       needs="operator"
-      isPending={add.isPending}
+      isPending={add.isPending || login.isPending}
+      why={typed.address === "" ? "Enter the host" : login.isBlocked ? "Confirm the fingerprint" : undefined}
       onAct={submit}
       close={onClose}
     >
-      {fields.map(({ name, label, example }) => (
-        <FormGroup key={name} label={label} fieldId={`host-${name}`} isRequired={name === "uri"}>
-          <TextInput
-            id={`host-${name}`}
-            value={typed[name]}
-            placeholder={example}
-            autoComplete="off"
-            isRequired={name === "uri"}
-            {...(name === "memory" ? { type: "number", min: 1 } : {})}
-            onChange={(_, value) => setTyped({ ...typed, [name]: value.trim() })}
-          />
-        </FormGroup>
-      ))}
-      <ErrorAlert error={add.error} />
-      <CodeLine text={commandOf(typed)} curl={curlOf("hosts.add", { body })} />
+      <TextField
+        label="Host name or address"
+        placeholder="root@kvm1.example.org"
+        help="With the user for ssh: root, or a user with sudo. A libvirt URI such as qemu+tls://kvm1/system also works."
+        {...field("address")}
+      />
+      <FieldRow>
+        <TextField label="Name (optional)" placeholder="From the address" {...field("name")} />
+        <TextField label="Memory for VMs, MiB (optional)" type="number" placeholder="All" {...field("memory")} />
+        <TextField label="Migration address (optional)" placeholder="Chosen automatically" {...field("migration")} />
+      </FieldRow>
+      <SshSteps login={login} what="host" />
+      <ErrorAlert error={login.error ?? add.error} />
+      {login.open === undefined && <CodeLine text={commandOf(typed)} />}
     </Dialog>
   );
 }
 
-const bodyOf = ({ uri, name, memory, address }: Typed): InputOf<"hosts.add">["body"] => ({
-  uri,
-  ...(name === "" ? {} : { name: hostName(name) }),
-  ...(memory === "" ? {} : { memoryMiB: Number(memory) }),
-  ...(address === "" ? {} : { migration: { address } }),
-});
+function bodyOf(found: HostLogin, { name, memory, migration }: Typed): InputOf<"hosts.add">["body"] {
+  const called = name === "" ? found.name : hostName(name);
+  return {
+    uri: found.uri,
+    ...(called === null ? {} : { name: called }),
+    ...(memory === "" ? {} : { memoryMiB: Number(memory) }),
+    ...(migration === "" ? {} : { migration: { address: migration } }),
+  };
+}
 
-const commandOf = ({ uri, name, memory, address }: Typed): string =>
+const commandOf = ({ address, name, memory, migration }: Typed): string =>
   [
     "trunkline host add",
-    shellWord(uri === "" ? fields[0].example : uri),
+    shellWord(address === "" ? "root@HOST" : address),
     ...(name === "" ? [] : ["--name", shellWord(name)]),
     ...(memory === "" ? [] : ["--memory", shellWord(memory)]),
-    ...(address === "" ? [] : ["--migration-address", shellWord(address)]),
+    ...(migration === "" ? [] : ["--migration-address", shellWord(migration)]),
   ].join(" ");

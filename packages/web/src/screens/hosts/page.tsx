@@ -18,7 +18,7 @@ import { HostState } from "../../controls/host-state.tsx";
 import { AddHost } from "./add-host.tsx";
 import { HostActions } from "./host-actions.tsx";
 
-const addCommand = "trunkline host add qemu+ssh://root@HOST/system";
+const addCommand = "trunkline host add root@HOST";
 
 export function Page() {
   const hosts = useAnswer("hosts.list", {});
@@ -48,6 +48,7 @@ export function Page() {
           ) : (
             <DataTable
               caption="Hosts"
+              exportAs="hosts"
               columns={columns}
               rows={rows}
               keyOf={({ name }) => name}

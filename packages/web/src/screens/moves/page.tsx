@@ -6,6 +6,8 @@ import { Stack } from "../../controls/columns.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
+import { allPages } from "../../data/all-pages.ts";
+import { useService } from "../../data/service.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { byQueueOrder } from "../../frame/by-queue-order.ts";
 import { limits } from "../../limits.ts";
@@ -69,6 +71,13 @@ export function Page() {
   const past = useAnswer("moves.list", {
     query: { ...filter, isOver: true, limit: limits.historyPageSize, ...(cursor === null ? {} : { cursor }) },
   });
+  const { call } = useService();
+  const isShown = ({ state }: { readonly state: { readonly phase: string } }): boolean =>
+    !onlyBroken || state.phase !== "completed";
+  const allPast = async () =>
+    (await allPages(async (page) => await call("moves.list", { query: { ...filter, isOver: true, ...page } }))).filter(
+      isShown,
+    );
   const set = (name: string, value: string | null): void => {
     const next = new URLSearchParams(search);
     if (value === null) next.delete(name);
@@ -107,7 +116,7 @@ export function Page() {
         </Panel>
         <AnswerView answer={past} name="history">
           {({ items, nextCursor }) => {
-            const shown = onlyBroken ? items.filter(({ state }) => state.phase !== "completed") : items;
+            const shown = items.filter(isShown);
             return (
               <>
                 <AccuracyChart moves={items} filter={filter} />
@@ -134,6 +143,8 @@ export function Page() {
                   {shown.length > 0 && (
                     <DataTable
                       caption="Finished migrations"
+                      exportAs="migrations"
+                      allRows={allPast}
                       columns={pastColumns}
                       rows={shown}
                       keyOf={({ request }) => request.id}

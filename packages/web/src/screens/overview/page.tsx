@@ -6,7 +6,7 @@ import { Age } from "../../show/age.tsx";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { BalancePanel } from "./balance-panel.tsx";
 import { FailoverPanel } from "./failover-panel.tsx";
-import { FirstSteps } from "./first-steps.tsx";
+import { FirstSteps, RemainingSteps } from "./first-steps.tsx";
 import { HealthPanel } from "./health-panel.tsx";
 import { LatestPanel } from "./latest-panel.tsx";
 import { LoadPanel } from "./load-panel.tsx";
@@ -39,6 +39,7 @@ export function Page() {
           ) : (
             <Stack>
               <FailoverPanel />
+              <RemainingSteps hosts={items} />
               <Columns>
                 <Stack>
                   <ProblemsPanel hosts={items} />

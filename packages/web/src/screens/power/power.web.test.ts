@@ -25,7 +25,7 @@ test("a host that the cluster needs says why, and offers neither standby nor a w
 test("a host is added, enters standby and wakes up", async () => {
   await using open = await stage.openAsAdmin("/hosts?add=yes");
   const { page, faults } = open;
-  const uri = page.getByLabel("libvirt URI");
+  const uri = page.getByLabel("Host name or address");
   await uri.fill("qemu+ssh://root@nobody/system");
   await page.keyboard.press("Enter");
   await page.getByRole("dialog").getByText("no route to host").waitFor();

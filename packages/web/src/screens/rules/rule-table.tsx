@@ -29,6 +29,7 @@ export function RuleTable() {
         ) : (
           <DataTable
             caption="Rules"
+            exportAs="rules"
             columns={columns}
             rows={items.toSorted(worstFirst)}
             keyOf={({ rule }) => rule.name}

@@ -21,7 +21,7 @@ export function Users() {
           items.length === 0 ? (
             <p>No users</p>
           ) : (
-            <DataTable caption="Users" columns={columns} rows={items} keyOf={({ name }) => name} />
+            <DataTable caption="Users" exportAs="users" columns={columns} rows={items} keyOf={({ name }) => name} />
           )
         }
       </AnswerView>

@@ -10,7 +10,7 @@ import { plural } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { OldFiles, PlanList } from "./plan-list.tsx";
 
-export function Balance() {
+export function Balance({ nameOf }: { readonly nameOf: (pool: string) => string }) {
   const plan = useAnswer("storage.balance", {}, { everyMs: limits.planRefreshMs });
   const apply = useAct("storage.apply-balance");
   const notify = useNotices();
@@ -28,10 +28,10 @@ export function Balance() {
       <AnswerView answer={plan} name="recommendations">
         {(found) =>
           found.moves.length + found.problems.length === 0 ? (
-            <p>All storage pools have enough free space.</p>
+            <p>No storage pool is fuller than its threshold, so no disk needs to move.</p>
           ) : (
             <>
-              <PlanList plan={found} />
+              <PlanList nameOf={nameOf} plan={found} />
               {found.moves.length > 0 && (
                 <>
                   <OldFiles plan={found} />

@@ -1,4 +1,6 @@
 import { isDiskMoveOver } from "@trunkline/migration";
+import type { LeftoverStatus } from "@trunkline/model";
+import { ScreenLink } from "../../controls/screen-link.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { StateLabel } from "../../controls/state-label.tsx";
 import { useAnswer } from "../../data/use-answer.ts";
@@ -7,11 +9,12 @@ import { DiskTask } from "../../disks/disk-task.tsx";
 import type { DiskMove } from "../../disks/disk-task.tsx";
 import { limits } from "../../limits.ts";
 import { Age } from "../../show/age.tsx";
-import { duration } from "../../show/units.ts";
+import { dataSize, duration, unknown } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
 import { DataTable } from "../../table/data-table.tsx";
 import type { Column } from "../../table/data-table.tsx";
+import { Remove } from "./leftovers.tsx";
 
 export function DiskMoves() {
   const moves = useAnswer(
@@ -19,6 +22,8 @@ export function DiskMoves() {
     { query: { limit: limits.historyPageSize } },
     { everyMs: limits.migrationRefreshMs },
   );
+  const leftovers = useAnswer("storage.leftovers", {}, { everyMs: limits.slowRefreshMs }).data?.items ?? [];
+  const oldImage: Column<DiskMove> = { title: "Old image", cell: (move) => <OldImage {...{ move, leftovers }} /> };
   return (
     <AnswerView answer={moves} name="disk moves">
       {({ items }) => {
@@ -45,7 +50,8 @@ export function DiskMoves() {
             {ended.length > 0 && (
               <DataTable
                 caption="Ended disk moves"
-                columns={columns}
+                exportAs="disk-moves"
+                columns={[...columns, oldImage]}
                 rows={ended}
                 keyOf={({ request }) => request.id}
               />
@@ -54,6 +60,23 @@ export function DiskMoves() {
         );
       }}
     </AnswerView>
+  );
+}
+
+function OldImage({
+  move: { request, state },
+  leftovers,
+}: {
+  readonly move: DiskMove;
+  readonly leftovers: readonly LeftoverStatus[];
+}) {
+  const file = leftovers.find(({ vm, path }) => vm === request.vm && path === request.plan.from.path);
+  if (file === undefined || state.phase !== "completed") return unknown;
+  return (
+    <span>
+      Takes {dataSize(file.bytes)}{" "}
+      {file.why.length === 0 ? <Remove file={file} /> : <ScreenLink to="/storage?show=files">Still needed</ScreenLink>}
+    </span>
   );
 }
 

@@ -4,6 +4,7 @@ import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAddress } from "../../data/use-address.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { useTyped } from "../../data/use-typed.ts";
+import { poolNames } from "../../disks/pool-columns.tsx";
 import { limits } from "../../limits.ts";
 import { plural, dataSize, unknown } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
@@ -24,6 +25,15 @@ export function Disks() {
     typed.type("");
     address.set({ name: undefined, pool: undefined });
   };
+  const nameOf = poolNames(pools.data?.items ?? []);
+  const by = address.get("sort") ?? "allocated";
+  const isDescending = (address.get("order") ?? "descending") === "descending";
+  const compare = orders.get(by) ?? byAllocated;
+  const sort = (key: string, down: boolean): void => {
+    // Sizes start with the largest.
+    const isFirstDown = key !== by && key !== "vm";
+    address.set({ sort: key, order: down || isFirstDown ? "descending" : "ascending" });
+  };
   const moved = address.get("move");
   return (
     <>
@@ -38,17 +48,19 @@ export function Disks() {
         <FormSelect aria-label="Storage pool" value={pool} onChange={(_event, value) => address.set({ pool: value })}>
           <FormSelectOption value="" label="All storage pools" />
           {(pools.data?.items ?? []).map(({ id }) => (
-            <FormSelectOption key={id} value={id} label={id} />
+            <FormSelectOption key={id} value={id} label={nameOf(id)} />
           ))}
         </FormSelect>
       </search>
       <AnswerView answer={disks} name="disks">
         {({ items, silent }) => {
-          const found = items.filter(
-            (disk) =>
-              (pool === "" || disk.pool === pool) &&
-              [disk.vmName, disk.path ?? ""].some((part) => part.toLowerCase().includes(text)),
-          );
+          const found = items
+            .filter(
+              (disk) =>
+                (pool === "" || disk.pool === pool) &&
+                [disk.vmName, disk.path ?? ""].some((part) => part.toLowerCase().includes(text)),
+            )
+            .toSorted((one, other) => (isDescending ? compare(other, one) : compare(one, other)));
           const disk = items.find((one) => keyOf(one) === moved);
           return (
             <>
@@ -64,7 +76,10 @@ export function Disks() {
               ) : (
                 <DataTable
                   caption="Disks"
-                  columns={columns}
+                  exportAs="disks"
+                  allRows={async () => found}
+                  sorting={{ by, isDescending, change: sort }}
+                  columns={columnsOf(nameOf)}
                   rows={found.slice(0, limits.linksPerTable)}
                   keyOf={keyOf}
                   nameOf={({ vmName, target }) => `${target} of ${vmName}`}
@@ -96,13 +111,24 @@ export function Disks() {
 
 const keyOf = ({ vm, host, target }: DiskUse): string => `${vm} ${host} ${target}`;
 
-const columns: readonly Column<DiskUse>[] = [
-  { title: "VM", cell: ({ vm, vmName }) => <ScreenLink to={`/vms/${vm}`}>{vmName}</ScreenLink> },
+type Order = (one: DiskUse, other: DiskUse) => number;
+
+const byAllocated: Order = (one, other) => (one.heldBytes ?? -1) - (other.heldBytes ?? -1);
+
+const orders = new Map<string, Order>([
+  ["vm", (one, other) => one.vmName.localeCompare(other.vmName)],
+  ["size", (one, other) => (one.capacityBytes ?? -1) - (other.capacityBytes ?? -1)],
+  ["allocated", byAllocated],
+  ["snapshots", (one, other) => (one.snapshots ?? -1) - (other.snapshots ?? -1)],
+]);
+
+const columnsOf = (nameOf: (pool: string) => string): readonly Column<DiskUse>[] => [
+  { title: "VM", sort: "vm", cell: ({ vm, vmName }) => <ScreenLink to={`/vms/${vm}`}>{vmName}</ScreenLink> },
   { title: "Disk", cell: ({ target, device }) => (device === "disk" ? target : `${target} (${device})`) },
-  { title: "Pool", cell: ({ pool, host }) => pool ?? `${unknown} (${host})` },
-  { title: "Size", isNumber: true, cell: ({ capacityBytes }) => dataSize(capacityBytes) },
-  { title: "Allocated", isNumber: true, cell: ({ heldBytes }) => dataSize(heldBytes) },
-  { title: "Snapshots", isNumber: true, cell: ({ snapshots }) => snapshots ?? unknown },
+  { title: "Pool", cell: ({ pool, host }) => (pool === null ? `None (on ${host})` : nameOf(pool)) },
+  { title: "Size", sort: "size", isNumber: true, cell: ({ capacityBytes }) => dataSize(capacityBytes) },
+  { title: "Allocated", sort: "allocated", isNumber: true, cell: ({ heldBytes }) => dataSize(heldBytes) },
+  { title: "Snapshots", sort: "snapshots", isNumber: true, cell: ({ snapshots }) => snapshots ?? unknown },
   { title: "Checkpoints", isNumber: true, cell: ({ checkpoints }) => checkpoints ?? unknown },
   { title: "Also used by", cell: ({ usedBy }) => usedBy.map(({ vmName }) => vmName).join(", ") || "Nobody" },
   { title: "Image", cell: ({ path }) => <span className="tl-subtle tl-path">{path ?? unknown}</span> },

@@ -13,10 +13,11 @@ import { OldFiles, PlanList } from "./plan-list.tsx";
 
 interface DrainDialogProps {
   readonly pool: StoragePool;
+  readonly nameOf: (pool: string) => string;
   readonly close: () => void;
 }
 
-export function DrainDialog({ pool: { id, name, hosts }, close }: DrainDialogProps) {
+export function DrainDialog({ pool: { id, name, hosts }, nameOf, close }: DrainDialogProps) {
   const [host = ""] = hosts;
   const body = { host: host as StoragePool["hosts"][number], pool: name };
   const plan = useActionPreview("storage.drain", { body: { ...body, dryRun: true } });
@@ -31,10 +32,10 @@ export function DrainDialog({ pool: { id, name, hosts }, close }: DrainDialogPro
           notify({ variant: "success", title: `${plural(requested.length, "disk move")} queued` });
           close();
         },
-        onError: (error) => notify(refusalNotice(`Could not move the disks of ${id}`, error)),
+        onError: (error) => notify(refusalNotice(`Could not move the disks of ${nameOf(id)}`, error)),
       },
     );
-  const title = `Move all disks out of ${id}`;
+  const title = `Move all disks out of ${nameOf(id)}`;
   return (
     <Modal variant="medium" isOpen onClose={close} aria-label={title}>
       <ModalHeader
@@ -45,7 +46,7 @@ export function DrainDialog({ pool: { id, name, hosts }, close }: DrainDialogPro
         <AnswerView answer={plan} name="plan">
           {(found) => (
             <>
-              <PlanList plan={found} />
+              <PlanList nameOf={nameOf} plan={found} />
               <OldFiles plan={found} />
             </>
           )}

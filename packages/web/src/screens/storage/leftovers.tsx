@@ -24,7 +24,13 @@ export function Leftovers() {
             what="Disk moves and migrations with copied disks leave the old image. These images show up here."
           />
         ) : (
-          <DataTable caption="Files that moves left behind" columns={columns} rows={items} keyOf={({ id }) => id} />
+          <DataTable
+            caption="Files that moves left behind"
+            exportAs="unused-files"
+            columns={columns}
+            rows={items}
+            keyOf={({ id }) => id}
+          />
         )
       }
     </AnswerView>
@@ -66,7 +72,7 @@ const columns: readonly Column<LeftoverStatus>[] = [
   { title: "Actions", cell: (file) => <Remove file={file} /> },
 ];
 
-function Remove({ file: { id, host, path, why } }: { readonly file: LeftoverStatus }) {
+export function Remove({ file: { id, host, path, why } }: { readonly file: LeftoverStatus }) {
   const remove = useAct("storage.remove-leftover");
   const notify = useNotices();
   if (why.length > 0) return null;

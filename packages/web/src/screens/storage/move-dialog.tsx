@@ -9,12 +9,14 @@ import {
   ModalHeader,
 } from "@patternfly/react-core";
 import { useState } from "react";
+import { useNavigate } from "react-router";
 import type { DiskFormat, DiskMovePreview, DiskUse, StoragePool } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { Facts } from "../../controls/facts.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { usePreview } from "../../data/use-preview.ts";
+import { poolNames } from "../../disks/pool-columns.tsx";
 import { FoldedChecks } from "../../moves/folded-checks.tsx";
 import { within } from "../../moves/forecast.tsx";
 import { ratesMbps } from "../../moves/rates.ts";
@@ -50,13 +52,15 @@ export function MoveDialog({ disk, pools, close }: MoveDialogProps) {
   const preview = usePreview("disk-moves.create", body, { enabled: to !== "" });
   const move = useAct("disk-moves.create");
   const notify = useNotices();
+  const navigate = useNavigate();
+  const from = current === null ? (disk.path ?? "its image") : poolNames(pools)(current);
   const start = (): void =>
     move.mutate(
       { body },
       {
         onSuccess: () => {
           notify({ variant: "success", title: `${target} of ${vmName} moves to ${to}` });
-          close();
+          void navigate("/storage?show=moves");
         },
         onError: (error) => notify(refusalNotice(`Could not move ${target} of ${vmName}`, error)),
       },
@@ -73,7 +77,7 @@ export function MoveDialog({ disk, pools, close }: MoveDialogProps) {
   const title = `Move ${target} of ${vmName}`;
   return (
     <Modal variant="medium" isOpen onClose={close} aria-label={title}>
-      <ModalHeader title={title} description={`From ${current ?? disk.path ?? "its image"}. The VM keeps running.`} />
+      <ModalHeader title={title} description={`From ${from}. The VM keeps running.`} />
       <ModalBody>
         {others.length === 0 ? (
           <p>{host} has no other active storage pool. To use storage of another host, migrate the VM with its disks.</p>
@@ -114,6 +118,12 @@ export function MoveDialog({ disk, pools, close }: MoveDialogProps) {
           <AnswerView answer={preview} name="preview">
             {(found) => <Preview preview={found} />}
           </AnswerView>
+        )}
+        {to !== "" && (
+          <p className="tl-disk-note">
+            <strong>The old image stays</strong>, so the move frees no space in {from}. When the move has ended, the
+            list of disk moves offers to delete it.
+          </p>
         )}
         {to !== "" && <CodeLine text={command} curl={curlOf("disk-moves.create", { body })} />}
       </ModalBody>

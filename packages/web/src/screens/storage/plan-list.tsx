@@ -1,12 +1,17 @@
 import type { StoragePlan } from "@trunkline/model";
 import { dataSize } from "../../show/units.ts";
 
-export function PlanList({ plan: { moves, stays, problems } }: { readonly plan: StoragePlan }) {
+interface PlanListProps {
+  readonly plan: StoragePlan;
+  readonly nameOf: (pool: string) => string;
+}
+
+export function PlanList({ plan: { moves, stays, problems }, nameOf }: PlanListProps) {
   return (
     <ul className="tl-plan">
       {moves.map(({ vm, vmName, target, from, to, bytes }) => (
         <li key={`${vm} ${target}`}>
-          {vmName} {target}: {dataSize(bytes)} from {from} to {to}
+          {vmName} {target}: {dataSize(bytes)} from {nameOf(from)} to {nameOf(to)}
         </li>
       ))}
       {stays.map(({ vm, vmName, target, why }) => (

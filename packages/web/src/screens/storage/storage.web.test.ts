@@ -1,3 +1,4 @@
+import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { expectAccessible } from "../../browser/browser.fixture.ts";
 import { setStage } from "../../browser/stage.fixture.ts";
@@ -13,19 +14,17 @@ test("a disk is moved from the page, and its old image is deleted", async () => 
   await page.getByRole("menuitem", { name: "Move disk" }).click();
   const dialog = page.getByRole("dialog");
   await dialog.getByText("Pause of the VM").waitFor();
+  await dialog.getByText("The old image stays").waitFor();
   await expectAccessible(page);
   await dialog.getByRole("button", { name: "Move disk" }).click();
 
-  await page.getByRole("button", { name: "Disk moves" }).click();
   const ended = page.getByRole("row", { name: /vda of web-01/ });
   await ended.getByText("Completed").waitFor({ timeout: copyMs });
 
-  await page.getByRole("button", { name: "Unused files" }).click();
-  await page
-    .getByRole("row", { name: /web-01/ })
-    .getByRole("button", { name: "Delete" })
-    .click();
+  await ended.getByRole("button", { name: "Delete" }).click();
   await dialog.getByRole("button", { name: "Delete" }).click();
+  await ended.getByText(/^Takes/).waitFor({ state: "detached" });
+  await page.getByRole("button", { name: "Unused files" }).click();
   await page.getByText("No unused files").waitFor();
   expect(faults).toEqual([]);
 });
@@ -40,5 +39,26 @@ test("the plan that empties a storage pool is shown before anything moves", asyn
     .getByRole("button", { name: /^Move \d+ disks?$/ })
     .waitFor();
   await expectAccessible(page);
+  expect(faults).toEqual([]);
+});
+
+test("the search leads to the disks of a pool, which are listed and exported largest first", async () => {
+  await using open = await stage.openAsAdmin("/storage");
+  const { page, faults } = open;
+  await page.getByRole("row", { name: /^san .* GiB \(\d+ %\)/ }).waitFor();
+  await page.keyboard.press("Control+k");
+  await page.getByRole("combobox", { name: "Search or run a command" }).fill("san");
+  await page
+    .getByRole("option", { name: /storage pool/ })
+    .first()
+    .click();
+  const download = page.waitForEvent("download");
+  await page.getByRole("button", { name: "Export CSV" }).click();
+  const [head, ...lines] = (await readFile(await (await download).path(), "utf8")).trim().split("\r\n");
+  expect(head).toMatch(/^"VM","Disk","Pool","Size","Allocated",/);
+  const allocated = lines.map((line) => Number(/"san","[^"]+","([\d.,]+) GiB"/.exec(line)?.[1]?.replace(",", "")));
+  expect(allocated.length).toBeGreaterThan(10);
+  expect(allocated[0]).toBeGreaterThan(allocated.at(-1) ?? Infinity);
+  expect(allocated).toEqual(allocated.toSorted((one, other) => other - one));
   expect(faults).toEqual([]);
 });

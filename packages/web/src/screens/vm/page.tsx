@@ -24,7 +24,9 @@ import { VmActions } from "../../vms/vm-actions.tsx";
 import { Devices, Guest } from "./details.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { OnRequest } from "../../controls/on-request.tsx";
+import { CockpitLink } from "../../hosts/cockpit-link.tsx";
 import { TargetTable } from "../../moves/target-table.tsx";
+import { cpuControlText } from "../../show/cpu-control-text.ts";
 import { shellWord } from "../../show/shell-word.ts";
 
 interface TargetsProps {
@@ -71,6 +73,7 @@ export function Page() {
   return (
     <>
       <ScreenHead title={first?.name ?? "Virtual machine"} beside={first !== undefined && <PowerLabel vm={first} />}>
+        {first !== undefined && !isManaged && <CockpitLink host={first.host} vm={first.name} />}
         {first !== undefined && <VmActions vm={first} />}
       </ScreenHead>
       {first !== undefined && <PlacementLine vm={first} />}
@@ -101,7 +104,16 @@ export function Page() {
                     {({ items }) => {
                       const own = items.find(({ pool }) => pool.vms.some(isThis));
                       if (own === undefined) return <p className="tl-subtle">Not in a resource pool</p>;
-                      return <Facts rows={[["Pool", own.pool.name]]} />;
+                      const control = own.cpuControls?.find(isThis);
+                      const onHost = control === undefined ? "Placement only" : cpuControlText(control);
+                      return (
+                        <Facts
+                          rows={[
+                            ["Pool", own.pool.name],
+                            ["CPU", onHost],
+                          ]}
+                        />
+                      );
                     }}
                   </AnswerView>
                 </Panel>

@@ -6,6 +6,8 @@ import { useMemo, useState } from "react";
 import { Link, useSearchParams } from "react-router";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { useAddress } from "../../data/use-address.ts";
+import { allPages } from "../../data/all-pages.ts";
+import { useService } from "../../data/service.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
 import { useTyped } from "../../data/use-typed.ts";
@@ -68,6 +70,7 @@ export function Page() {
   const order = isDescending ? "descending" : "ascending";
   const query = { ...filters, sort, order, cursor, limit: limits.vmsPerPage } as const;
   const vms = useAnswer("vms.list", { query });
+  const { call } = useService();
   const rowLimit = useRowLimit(query, vms);
   // Memoized because there may be a thousand options, and creating them for each key press is slow.
   const hostNames = hosts.data?.items.map((each) => each.name).join("\n") ?? "";
@@ -136,6 +139,10 @@ export function Page() {
               <>
                 <VmTable
                   vms={items}
+                  exportAs="vms"
+                  allRows={async () =>
+                    await allPages(async (page) => await call("vms.list", { query: { ...query, ...page } }))
+                  }
                   rowLimit={rowLimit}
                   columns={columns.columns}
                   selection={{
