@@ -1,10 +1,11 @@
+import { transportText } from "@trunkline/model";
 import type { ConvergenceVerdict, Prediction, Range } from "@trunkline/model";
 import { duration, plural, dataSize } from "../show/units.ts";
 import { Facts } from "../controls/facts.tsx";
 import { StateLabel } from "../controls/state-label.tsx";
 
 export function Forecast({ predicted, isOff }: { readonly predicted: Prediction; readonly isOff: boolean }) {
-  const { ranges, totalMs, downtimeMs, bytes, rounds, basis } = predicted;
+  const { ranges, totalMs, downtimeMs, bytes, rounds, basis, transport } = predicted;
   if (isOff)
     return (
       <Facts
@@ -29,6 +30,7 @@ export function Forecast({ predicted, isOff }: { readonly predicted: Prediction;
         ["Duration", within(totalMs, ranges?.totalMs, duration)],
         ["Downtime", within(downtimeMs, ranges?.downtimeMs, duration)],
         ["Traffic", within(bytes, ranges?.bytes, dataSize)],
+        ...(transport === undefined ? [] : [["Transport", transportText(transport)] as const]),
         ["Based on", basis],
       ]}
     />
