@@ -10,7 +10,12 @@ export function whyDisksUnverified(vm: BackedUpVm, change: DiskChange | undefine
     return `the VM's definition was last read on ${vm.host}, and its disks may have changed since it moved to ${lastHost}`;
   if (change !== undefined) return `${change.why}, and the new definition could not be read`;
   const written = new Set(vm.description.disks.filter(isWrittenTo).map(({ target }) => target));
-  return vm.disks.find(({ target, doubt }) => doubt !== undefined && written.has(target))?.doubt ?? null;
+  for (const { target, doubt, images } of vm.disks.filter((disk) => written.has(disk.target))) {
+    if (doubt !== undefined) return doubt;
+    const place = images[0]?.image?.place;
+    if (place?.kind === "unseen") return `the VM's disk ${target} could not be identified on ${vm.host}: ${place.why}`;
+  }
+  return null;
 }
 
 export function whyNotItsDisks(vm: BackedUpVm, proofs: readonly DiskProof[], target: HostName): string | null {

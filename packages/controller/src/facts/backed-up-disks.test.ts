@@ -135,4 +135,7 @@ it("a stored record of disks does not allow a restart if it comes from an earlie
   );
   const copied = { ...kept, disks: [{ target: "vda", images: [], doubt: "its disk vda was being copied" }] };
   expect(whyDisksUnverified(copied, undefined, kvm2)).toBe("its disk vda was being copied");
+  const image = { place: { kind: "unseen", why: "the time limit was reached" } } as const;
+  const late = { ...kept, disks: [{ target: "vda", images: [{ backing: file, image }] }] };
+  expect(whyDisksUnverified(late, undefined, kvm2)).toContain("vda could not be identified on kvm2: the time limit");
 });
