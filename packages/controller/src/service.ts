@@ -260,7 +260,10 @@ export class Service implements ControlPlane {
       returns,
       isOffByOrder: isOff,
       standby: power.controller,
-      whyNeeded: async (host) => await power.against(host),
+      whyNeeded: async (host, moves) => {
+        const capacity = failover.capacityWithout(host, moves);
+        return capacity?.state === "bad" ? capacity.summary : await power.against(host);
+      },
       onUpdated: options.onHostUpdated,
       power: async (...words) => await vms.power(...words),
       settings: { ...manualUpdates, ...options.updates },

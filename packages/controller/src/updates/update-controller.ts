@@ -34,6 +34,7 @@ import type {
   ClusterEvent,
   HostName,
   PendingUpdates,
+  PlannedMove,
   Snapshot,
   UpdateOptions,
   UpdatePlan,
@@ -92,7 +93,7 @@ export interface UpdateControllerOptions {
   readonly isOffByOrder: (host: HostName) => boolean;
   readonly standby: Pick<StandbyController, "phaseOf" | "wake" | "putToSleep">;
   /** Returns why the cluster needs the host, or null if it does not. */
-  readonly whyNeeded: (host: HostName) => Promise<string | null>;
+  readonly whyNeeded: (host: HostName, moves: readonly PlannedMove[]) => Promise<string | null>;
   readonly power: VmPlane["power"];
   readonly onUpdated?: ((host: UpdatedHost) => void) | undefined;
 }

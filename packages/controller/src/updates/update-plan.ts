@@ -12,6 +12,7 @@ import { isOlder, messageOf, unknownsText, versionText } from "@trunkline/model"
 import type {
   HostName,
   PlannedHostUpdate,
+  PlannedMove,
   Snapshot,
   UpdateOptions,
   UpdatePlan,
@@ -30,7 +31,7 @@ interface PlanOptions {
   readonly maintenance: MaintenanceController;
   readonly snapshot: () => Snapshot;
   readonly standby: Pick<StandbyController, "phaseOf">;
-  readonly whyNeeded: (host: HostName) => Promise<string | null>;
+  readonly whyNeeded: (host: HostName, moves: readonly PlannedMove[]) => Promise<string | null>;
   readonly checks: UpdateChecks;
   readonly last: UpdateRun | undefined;
 }
@@ -133,7 +134,7 @@ async function planHost(
   const isShutDown = ({ vm }: { readonly vm: VmId }): boolean => options.shutDown?.includes(vm) === true;
   const leaving = plan.waves.flat().filter((move) => !isShutDown(move));
   const blocked = plan.blocked.filter((vm) => !isShutDown(vm));
-  const needed = await whyNeeded(host);
+  const needed = await whyNeeded(host, leaving);
   const { qemu, warning } = qemuChange(later, host, updates);
   const warnings = [
     unconfirmed.length === 0

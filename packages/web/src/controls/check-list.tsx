@@ -4,7 +4,6 @@ import { sentence } from "../show/error-text.ts";
 import { commandsIn } from "../show/fix-command.ts";
 import { withLinkNames } from "../show/short-text.ts";
 import { CodeLine } from "./code-line.tsx";
-import { ScreenLink } from "./screen-link.tsx";
 import "./check-list.css";
 
 const order: readonly Severity[] = ["block", "warn", "unknown", "pass"];
@@ -38,18 +37,29 @@ export function CheckList({ title, checks }: { readonly title?: string; readonly
 function Remedy({ fix, rule }: { readonly fix: string; readonly rule: string }) {
   const commands = commandsIn(fix);
   if (commands.length === 0) return <p className="tl-checks__advice">To fix this, {fix}</p>;
-  // These commands filter the gateway protocol between the sites, which concerns far more than this migration.
-  if (rule === "trombone-egress")
-    return (
-      <p className="tl-checks__advice">
-        The VM stays reachable. Each site could use its own gateway instead, which changes the paths of all VMs in the
-        VLAN. After the migration, <ScreenLink to="/fabric">Fabric</ScreenLink> shows the options and their risks.
-      </p>
-    );
-  return commands.map(({ where, command }) => (
+  const lines = commands.map(({ where, command }) => (
     <Fragment key={`${where} ${command}`}>
-      {where !== "" && <p className="tl-checks__advice">To fix this, run {where}:</p>}
+      {where !== "" && (
+        <p className="tl-checks__advice">
+          {rule === gatewayRule ? "Run" : "To fix this, run"} {where}:
+        </p>
+      )}
       <CodeLine text={command} label={`Copy the fix for ${rule}`} />
     </Fragment>
   ));
+  if (rule !== gatewayRule) return lines;
+  return (
+    <details className="tl-checks__advice">
+      <summary>The VM stays reachable. Avoiding the detour changes the network design.</summary>
+      <p>
+        Filters between the sites would drop the gateway protocol and its ARP packets, so that each site has its own
+        active gateway. This affects all VMs of the VLAN. Incoming traffic still arrives in the old site, so a firewall
+        may drop connections. To undo it, remove the filters on both ends of the link.
+      </p>
+      {lines}
+    </details>
+  );
 }
+
+/** The commands of this check concern far more than one migration. */
+const gatewayRule = "trombone-egress";

@@ -12,6 +12,8 @@ export function HostState({ host }: { readonly host: HostObservation }) {
       </span>
     );
   }
+  if (reach.kind === "unreachable" && holds.some(({ by }) => by === "power"))
+    return <StateLabel title={why}>Standby</StateLabel>;
   if (reach.kind === "unreachable") {
     return (
       <span title={reach.why}>

@@ -18,7 +18,7 @@ export function PlanNetwork({ links = [], checks }: PlanNetworkProps) {
   const shown = links.slice(0, limits.linksPerPlan);
   return (
     <>
-      <Panel title="Link load" beside={links.length > 0 && "predicted, busiest first"} isWide>
+      <Panel title="Link load" beside={links.length > 0 && "prediction; during: the peak"} isWide>
         {links.length === 0 ? (
           <p className="tl-plan-note">Unknown, because no link between these hosts is known. Add their switches.</p>
         ) : (
@@ -28,6 +28,11 @@ export function PlanNetwork({ links = [], checks }: PlanNetworkProps) {
             rows={shown}
             keyOf={({ link, from }) => `${link} ${from}`}
           />
+        )}
+        {shown.some(({ afterBps }) => afterBps === null) && (
+          <p className="tl-plan-note">
+            Unknown: the link is not measured, or the fabric document does not describe the flows of all these VMs.
+          </p>
         )}
         {links.length > shown.length && (
           <p className="tl-plan-note">And {plural(links.length - shown.length, "link")} with less load.</p>
@@ -59,7 +64,7 @@ function columnsFor(links: readonly PlannedLink[]): readonly Column<PlannedLink>
     },
     { title: "Capacity", isNumber: true, cell: ({ capacityBps }) => megabits(capacityBps) },
     { title: "Before", cell: (link) => <Load link={link} when="before" bps={link.beforeBps} /> },
-    { title: "During (peak)", cell: (link) => <Load link={link} when="during" bps={link.peakBps} /> },
+    { title: "During", cell: (link) => <Load link={link} when="during" bps={link.peakBps} /> },
     { title: "After", cell: (link) => <Load link={link} when="after" bps={link.afterBps} /> },
   ];
 }

@@ -2,7 +2,7 @@ import type { HostFigures, HostObservation } from "@trunkline/model";
 import { memoryLeftMiB } from "./host-figures.ts";
 
 export interface ClusterMemory {
-  /** Number of hosts that are connected and not in maintenance mode. The other fields refer to them. */
+  /** Number of hosts that accept VMs. The other fields refer to them. */
   readonly available: number;
   readonly allMiB: number;
   readonly usedMiB: number;
@@ -11,12 +11,11 @@ export interface ClusterMemory {
   readonly freeMiB: number;
 }
 
-type Host = Pick<HostObservation, "figures" | "maintenance" | "reach">;
+type Host = Pick<HostObservation, "figures" | "maintenance" | "quarantine" | "reach">;
 
-/** Hosts that are connected and not in maintenance mode. */
 const takingVms = (hosts: readonly Host[]) =>
-  hosts.flatMap(({ figures, maintenance, reach }) =>
-    figures === null || maintenance !== "no" || reach.kind !== "up" ? [] : [figures],
+  hosts.flatMap(({ figures, maintenance, quarantine, reach }) =>
+    figures === null || maintenance !== "no" || quarantine !== undefined || reach.kind !== "up" ? [] : [figures],
   );
 
 /** `used` is null while the CPU load of a host is unknown. */

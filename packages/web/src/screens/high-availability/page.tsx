@@ -122,7 +122,10 @@ function Plans({ hosts, automation, protection }: PlansProps) {
           )}
         </Panel>
         {chosen !== undefined && <HostPlan key={chosen.name} host={chosen.name} automation={automation} />}
-        <ProofPanel protection={protection.filter(({ host }) => shown.some(({ name }) => name === host))} />
+        <ProofPanel
+          automation={automation}
+          protection={protection.filter(({ host }) => shown.some(({ name }) => name === host))}
+        />
       </Stack>
       <RestartSettings />
     </Columns>

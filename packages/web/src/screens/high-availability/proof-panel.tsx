@@ -1,15 +1,27 @@
-import type { HostProtection } from "@trunkline/model";
+import type { FailoverAutomation, HostProtection } from "@trunkline/model";
 import { Panel } from "../../controls/panel.tsx";
 import { StateLabel } from "../../controls/state-label.tsx";
+import { useAnswer } from "../../data/use-answer.ts";
+import { limits } from "../../limits.ts";
 import { DataTable } from "../../table/data-table.tsx";
 
 const proofs = { power: "Power control", lease: "Lease", person: "Confirmation by a user" } as const;
 
+export interface ProofPanelProps {
+  readonly protection: readonly HostProtection[];
+  readonly automation: FailoverAutomation;
+}
+
 /** Shows for each host what proves that it is off, how long that takes, and what is missing. */
-export function ProofPanel({ protection }: { readonly protection: readonly HostProtection[] }) {
+export function ProofPanel({ protection, automation }: ProofPanelProps) {
+  const isPaused = useAnswer("automation.show", {}, { everyMs: limits.slowRefreshMs }).data?.paused === true;
+  const isActive = automation === "automatic" && !isPaused;
+  const inactive = isPaused
+    ? "not used to power off a host while automation is paused"
+    : "used when failover is automatic";
   if (protection.length === 0) return null;
   return (
-    <Panel title="Proof that a host is off" beside="VMs restart only after this proof">
+    <Panel title="Proof that a host is off" beside={isActive ? "VMs restart only after this proof" : inactive}>
       <DataTable
         caption="Protection of hosts"
         rows={protection}
@@ -19,7 +31,11 @@ export function ProofPanel({ protection }: { readonly protection: readonly HostP
           {
             title: "Proof",
             cell: ({ by, leaseProblem }) => (
-              <StateLabel status={leaseProblem !== undefined ? "warning" : by === "person" ? "info" : "success"}>
+              <StateLabel
+                status={
+                  leaseProblem !== undefined ? "warning" : by === "person" ? "info" : isActive ? "success" : undefined
+                }
+              >
                 {proofs[by]}
               </StateLabel>
             ),

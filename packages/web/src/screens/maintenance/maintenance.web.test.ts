@@ -36,7 +36,7 @@ test("the second click of a double click does not start the evacuation", async (
   const actions: string[] = [];
   page.on("request", (request) => void actions.push(request.postData() ?? ""));
   await page.getByRole("button", { name: "Maintenance mode" }).click();
-  await page.getByRole("button", { name: "Enter maintenance mode" }).waitFor();
+  await page.getByRole("button", { name: "Enter maintenance mode" }).hover();
   await page.mouse.down({ clickCount: 2 });
   await page.mouse.up({ clickCount: 2 });
   await page.getByRole("table", { name: "Planned migrations" }).waitFor(timeout);

@@ -77,11 +77,6 @@ export function Page() {
   return (
     <>
       <ScreenHead title={`${name} maintenance`}>
-        {state === "no" && manager?.allows.length !== 0 && (
-          <ActButton needs="operator" isPending={change.isPending} onAct={act("enter")}>
-            Enter maintenance mode
-          </ActButton>
-        )}
         {evacuation === "stuck" && (
           <ActButton needs="operator" isPending={change.isPending} onAct={act("enter")}>
             Retry blocked VMs
@@ -105,11 +100,16 @@ export function Page() {
           </>
         )}
       </AnswerView>
-      <div className="tl-prose">
+      <div className={state === "no" ? "tl-page-end" : "tl-prose"}>
         <CodeLine
           text={`trunkline host maintenance ${next} ${shellWord(name)}`}
           curl={curlOf("maintenance.change", { params: { name }, body: bodyOf(next) })}
         />
+        {state === "no" && manager?.allows.length !== 0 && (
+          <ActButton needs="operator" isPending={change.isPending} onAct={act("enter")}>
+            Enter maintenance mode
+          </ActButton>
+        )}
       </div>
     </>
   );

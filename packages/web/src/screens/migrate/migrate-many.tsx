@@ -200,7 +200,7 @@ function Form({ vms, going = 0, isFrozen, error, command, begin, children }: For
         </Stack>
       </div>
       <ErrorAlert error={error} />
-      <div className="tl-migrate__end">
+      <div className="tl-page-end">
         {command}
         <Button variant="link" onClick={close}>
           Cancel

@@ -196,7 +196,7 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
           title="If a host fails during post-copy, the VM is lost."
         />
       )}
-      <div className="tl-migrate__end">
+      <div className="tl-page-end">
         <CodeLine
           text={command}
           curl={curlOf("moves.create", { body: { vm, target: target ?? "HOST", ...options } })}

@@ -27,7 +27,7 @@ export function BalancePanel({ balance }: { readonly balance: Answer<AnswerOf<"b
             <div className="tl-score">
               <p>
                 Score {points(score.before)} of 100. {moves.length < limits.overviewMigrations ? "" : "The first "}
-                {plural(moves.length, "recommended migration")} would improve it to {points(score.after)}:
+                {plural(moves.length, "recommended migration")}, after which the score is {points(score.after)}:
               </p>
               <ul>
                 {moves.slice(0, shownMoves).map(({ vm, name, source, target, reason }) => (

@@ -49,7 +49,7 @@ export function ProblemsPanel({ hosts }: { readonly hosts: readonly HostObservat
                   <StateLabel status={severities[alarm.severity].status}>{severities[alarm.severity].text}</StateLabel>
                   <ScreenLink to={pageOf(alarm)}>{sentence(alarm.title)}</ScreenLink>
                   <span className="tl-subtle">
-                    {alarm.hasFix === true ? "Trunkline can fix this." : alarm.why}
+                    {alarm.hasFix === true ? "Trunkline can fix this." : sentence(alarm.why)}
                     {alarm.since !== null && (
                       <>
                         {" "}

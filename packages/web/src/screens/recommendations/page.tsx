@@ -136,7 +136,7 @@ function Moves({ plan, dismissed, toggle }: MovesProps) {
         keyOf={({ vm, target }) => `${vm} ${target}`}
       />
       <p className="tl-recommended__note">
-        Gain: points that the scores of all VMs rise in sum. Cost: points for the impact of the migration.
+        Gain and cost are score points. Gain: the improvement for all VMs together. Cost: the impact of the migration.
       </p>
       <div className="tl-recommended__end">
         <CodeLine
@@ -349,8 +349,8 @@ const moveColumns = ({ dismissed, toggle, accept, mayAccept }: MoveActions): rea
     ),
   },
   // A migration for a rule need not improve the balance.
-  { title: "Gain (points)", isNumber: true, cell: ({ gain, mends }) => (mends.length > 0 ? "" : gain.toFixed(1)) },
-  { title: "Cost (points)", isNumber: true, cell: ({ cost }) => cost.toFixed(1) },
+  { title: "Gain", isNumber: true, cell: ({ gain, mends }) => (mends.length > 0 ? "" : gain.toFixed(1)) },
+  { title: "Cost", isNumber: true, cell: ({ cost }) => cost.toFixed(1) },
   { title: "Duration", isNumber: true, cell: ({ predicted }) => duration(predicted.totalMs) },
   { title: "Downtime", isNumber: true, cell: ({ predicted }) => duration(predicted.downtimeMs) },
   {

@@ -1,5 +1,5 @@
 /** Marks for the layers of the map: links that carry a VLAN, gateways that hosts use, and the path of a flow. */
-import { flowImpact, flowPath, gatewayChoice, hopLines, indexFabric } from "@trunkline/fabric";
+import { flowImpact, flowPath, gatewayChoice, hopLines, indexFabric, vlanReport } from "@trunkline/fabric";
 import type { FabricIndex, Flow, FlowPath, PlannedMove, Placement } from "@trunkline/fabric";
 import { carriageOf, lackingPorts } from "../../network/vlan-carriage.ts";
 import type { Carriage } from "../../network/vlan-carriage.ts";
@@ -38,12 +38,16 @@ export function segmentNamed({ fabric: { segments } }: FabricIndex, wanted: stri
 export function unnamedVlanMarks({ fabric }: FabricIndex, vlan: number): LayerMarks {
   const name = `VLAN ${vlan}`;
   const index = indexFabric({ ...fabric, segments: [...fabric.segments, { name, vlan, subnets: [] }] });
-  const marks = vlanMarks(index, name, false);
-  return { ...marks, lines: [...marks.lines, `No known segment or VM uses ${name}`] };
+  const links = carriageOf(index, name, false);
+  const names = linkNames(fabric.links);
+  const carrying = [...links.values()].filter((mark) => mark === "on").length;
+  const stops = vlanReport(index, name).stops.map(({ link, why }) => `${names.get(link) ?? link}: ${why}`);
+  const summary = `${carrying} of ${links.size} links carry ${name}; no known segment uses it`;
+  return { links, devices: new Map(), lines: [summary, ...stops] };
 }
 
-export function vlanMarks(index: FabricIndex, segment: string, isSpare?: boolean): LayerMarks {
-  const links = carriageOf(index, segment, isSpare);
+export function vlanMarks(index: FabricIndex, segment: string): LayerMarks {
+  const links = carriageOf(index, segment);
   const names = linkNames(index.fabric.links);
   const members = index.endpointsIn(segment);
   const devices = new Map<string, string>();

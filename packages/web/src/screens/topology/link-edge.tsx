@@ -60,8 +60,11 @@ function HalfArrow({
 /** Marks that have a text label on the map. Other marks are visible only by the style of the line. */
 const tagged: ReadonlySet<LinkMark | "down"> = new Set(["half", "unknown", "before", "after", "both", "down"]);
 
+/** Labels of neighbouring links would overlap. The legend has the complete texts. */
+const shortTexts: Partial<Readonly<Record<LinkMark | "down", string>>> = { half: "Missing", after: "After" };
+
 function MarkedLine({ line: { from, to }, mark }: { readonly line: Line; readonly mark: LinkMark | "down" }) {
-  const text = mark === "down" ? "Down" : markTexts[mark];
+  const text = shortTexts[mark] ?? (mark === "down" ? "Down" : markTexts[mark]);
   return (
     <g className="tl-marked" data-mark={mark}>
       <line x1={from.x} y1={from.y} x2={to.x} y2={to.y} />

@@ -66,10 +66,12 @@ test("dragging a VM to another host opens the migration page", async () => {
 test("layers show the port without a VLAN, and the path of a flow before and after a migration", async () => {
   await using open = await stage.openAsAdmin("/topology?layer=vlan&segment=tools");
   const { page } = open;
-  await page.locator('.tl-marked[data-mark="half"]').getByText("Missing on one end").waitFor();
+  await page.locator('.tl-marked[data-mark="half"]').getByText("Missing").waitFor();
   await page.getByText("barbara ↔ rack-b: missing on rack-b/to-2").waitFor();
   await page.getByLabel("VLAN number").fill("120");
-  await page.getByText(/missing on rack-b\/to-2\s+No known segment or VM uses VLAN 120/).waitFor();
+  await page
+    .getByText(/no known segment uses it[^]*ada ↔ rack-a: the VLAN is not in the VLAN database of rack-a/)
+    .waitFor();
   await page.goto("/topology?layer=path&from=mail&to=monitor&vm=mail&target=edsger");
   const lines = page.getByRole("status", { name: "Layer details" });
   await lines.filter({ hasText: "after the migration" }).waitFor();

@@ -9,6 +9,7 @@ import { useAct } from "../../data/use-act.ts";
 import { refusalNotice, useNotices } from "../../notices/notices.tsx";
 import { Age } from "../../show/age.tsx";
 import { sentence } from "../../show/error-text.ts";
+import { useNow } from "../../show/now.ts";
 import { duration, percent, plural, unknown } from "../../show/units.ts";
 import { DataTable } from "../../table/data-table.tsx";
 import type { Column } from "../../table/data-table.tsx";
@@ -125,14 +126,11 @@ function Phase({ of: { host, phase } }: { readonly of: UpdatedHost }) {
 }
 
 function Took({ of: { phase, since, tookMs } }: { readonly of: UpdatedHost }) {
+  const now = useNow();
   if (phase === "waiting") return unknown;
-  if (phase !== "done" && phase !== "failed")
-    return (
-      <>
-        Step began <Age at={since} />
-      </>
-    );
-  return duration(Object.values({ ...tookMs, waiting: 0 }).reduce((sum, ms) => sum + ms, 0));
+  const currentMs = phase === "done" || phase === "failed" ? 0 : Math.max(0, now - Date.parse(since));
+  const totalMs = Object.values({ ...tookMs, waiting: 0 }).reduce((sum, ms) => sum + ms, currentMs);
+  return duration(Math.round(totalMs / 1_000) * 1_000);
 }
 
 const columns: readonly Column<UpdatedHost>[] = [

@@ -5,6 +5,7 @@ import { CodeLine } from "../../controls/code-line.tsx";
 import { Dialog } from "../../controls/dialog.tsx";
 import { ErrorAlert } from "../../controls/error-alert.tsx";
 import { StateLabel } from "../../controls/state-label.tsx";
+import type { Status } from "../../controls/state-label.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { usePreview } from "../../data/use-preview.ts";
@@ -75,7 +76,10 @@ export function StartDialog({ close }: { readonly close: () => void }) {
                 selection={{ chosen: new Set(hosts), change: setSelected }}
               />
             )}
-            <Notes hosts={due} leftOut={leftOut.map(({ why }) => why)} />
+            <Notes
+              hosts={due.filter((one) => chosen.includes(one) || one.problems.length > 0)}
+              leftOut={leftOut.map(({ why }) => why)}
+            />
           </>
         )}
       </AnswerView>
@@ -134,20 +138,27 @@ interface NotesProps {
 }
 
 function Notes({ hosts, leftOut }: NotesProps) {
-  const notes = [
-    ...hosts.flatMap(({ host, problems }) =>
-      problems.map((text) => ["danger", "Blocked", `${host}: ${text}`] as const),
-    ),
-    ...hosts.flatMap(({ host, warnings = [] }) =>
-      warnings.map((text) => ["warning", "Warning", `${host}: ${text}`] as const),
-    ),
-    ...leftOut.map((text) => ["unknown", "Left out", text] as const),
-  ];
-  return notes.map(([status, label, text]) => (
-    <p key={text} className="tl-updates__note tl-form-row">
-      <StateLabel status={status}>{label}</StateLabel> {text}
-    </p>
-  ));
+  const risks = hosts.flatMap(({ host, warnings = [] }) => warnings.map((text) => `${host}: ${text}`));
+  const blocks = hosts.flatMap(({ host, problems }) => problems.map((text) => `${host}: ${text}`));
+  const lines = (status: Status, label: string, texts: readonly string[]) =>
+    texts.map((text) => (
+      <p key={text} className="tl-updates__note">
+        <StateLabel status={status}>{label}</StateLabel> {text}
+      </p>
+    ));
+  return (
+    <div className="tl-updates__notes">
+      {lines("danger", "Blocked", blocks)}
+      {lines("unknown", "Left out", leftOut)}
+      {lines("warning", "Warning", risks.slice(0, 1))}
+      {risks.length > 1 && (
+        <details className="tl-packages tl-updates__note">
+          <summary>{plural(risks.length - 1, "more warning")}</summary>
+          {lines("warning", "Warning", risks.slice(1))}
+        </details>
+      )}
+    </div>
+  );
 }
 
 const columnsFor = (found: ReadonlyMap<string, HostUpdates | null>): readonly Column<PlannedHostUpdate>[] => [
