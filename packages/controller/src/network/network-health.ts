@@ -20,7 +20,7 @@ export async function healthOf(reading: Promise<NetworkReading>): Promise<Networ
     const document = documentProblem === undefined ? [] : [{ subject: "the fabric document", why: documentProblem }];
     return {
       verdict:
-        isPartial === true && verdict.state === "good"
+        isPartial === true && verdict.state !== "bad" && silent.size === 0
           ? notChecked("the hosts of a large cluster are checked only on request: trunkline fabric check")
           : verdict,
       findings: checkFabric(index),

@@ -44,6 +44,8 @@ function gapOf(
     (end) => index.device(end.device)?.kind === "switch" && index.port(end)?.vlans.kind === "unknown",
   );
   if (unknown.length > 0) return `the VLANs of ${listText(unknown.map(endName))} are unknown`;
+  const assumed = ends.filter((end) => index.port(end)?.knowledge === "assumed" && index.port(end)?.isRouted !== true);
+  if (assumed.length > 0) return `the VLANs of ${listText(assumed.map(endName))} are only assumed`;
   const uncertain = findings.filter(({ severity, certainty }) => severity !== "info" && certainty === "unknown").length;
   return uncertain === 0 ? null : `${countText(uncertain, "possible problem")} could not be confirmed or ruled out`;
 }

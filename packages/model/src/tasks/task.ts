@@ -25,7 +25,7 @@ export function newTask(fields: TaskFields, at: string): TaskRecord {
 }
 
 /** Reasons can also begin with a name, which must stay as it is. */
-const firstWord = /^(?:an?|no|only|the|there|this)\b/;
+const firstWord = /^(?:an?|look|no|only|the|there|this)\b/;
 
 export const asSentence = (reason: string): string =>
   reason.replace(firstWord, (word) => `${word.charAt(0).toUpperCase()}${word.slice(1)}`);

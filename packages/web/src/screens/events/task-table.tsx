@@ -128,6 +128,7 @@ function State({ of: { state, isProblem } }: { readonly of: Task }) {
 /** Links to the page that shows the progress and the report of the task. */
 function Title({ of: { id, title, move, object } }: { readonly of: Task }) {
   if (move !== undefined) return <ScreenLink to={`/moves/${move}`}>{title}</ScreenLink>;
+  if (id.startsWith("update:")) return <ScreenLink to="/updates">{title}</ScreenLink>;
   if (id.startsWith("evacuation:") && object !== null)
     return <ScreenLink to={`/hosts/${encodeURIComponent(object.id)}/maintenance`}>{title}</ScreenLink>;
   return title;

@@ -42,7 +42,7 @@ export function Page() {
                     what="Trunkline updates libvirt hosts. Proxmox VE and vSphere update their own hosts."
                   />
                 ) : (
-                  <PendingPanel pending={known} isUpdating={isUpdating} />
+                  <PendingPanel pending={known} isUpdating={run?.state === "running"} />
                 )
               }
             </AnswerView>
