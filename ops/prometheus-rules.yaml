@@ -16,15 +16,15 @@ groups:
       - alert: TrunklineExitStandbyError
         expr: trunkline_hosts_by_standby{phase="lost"} > 0
         annotations:
-          summary: "{{ $value }} hosts did not wake from standby. Other hosts are woken instead. For the reason: trunkline dpm explain"
+          summary: "{{ $value }} hosts did not wake from standby. Other hosts are woken instead. For the reason: trunkline standby explain"
       - alert: TrunklineMoveUnsettled
         expr: increase(trunkline_moves_total{outcome="unsettled"}[1h]) > 0
         annotations:
-          summary: "The result of a migration is unknown, because a host does not answer. Make the host reachable again. To find it: trunkline move list"
+          summary: "The result of a migration is unknown, because a host does not answer. Make the host reachable again. To find it: trunkline migration list"
       - alert: TrunklineMovesFail
         expr: sum without (outcome) (increase(trunkline_moves_total{outcome="failed"}[1h])) > 2
         annotations:
-          summary: "More than two migrations failed within an hour. For the reasons: trunkline move list"
+          summary: "More than two migrations failed within an hour. For the reasons: trunkline migration list"
       - alert: TrunklineJournalFails
         expr: increase(trunkline_journal_failures_total[10m]) > 0
         annotations:

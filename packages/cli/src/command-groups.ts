@@ -5,49 +5,79 @@
 import type { Command } from "commander";
 
 export interface CommandGroup {
+  /** Heading in the list of commands. */
+  readonly heading: string;
   readonly commands: readonly string[];
+  readonly aliases?: readonly string[];
   readonly load: () => Promise<(program: Command) => void>;
 }
 
+const under = (heading: string, groups: readonly Omit<CommandGroup, "heading">[]): readonly CommandGroup[] =>
+  groups.map((group) => ({ ...group, heading }));
+
 export const commandGroups: readonly CommandGroup[] = [
-  { commands: ["serve"], load: async () => (await import("./commands/serve.ts")).addServeCommand },
-  { commands: ["host"], load: async () => (await import("./commands/host.ts")).addHostCommands },
-  { commands: ["switch"], load: async () => (await import("./commands/switch.ts")).addSwitchCommands },
-  { commands: ["manager"], load: async () => (await import("./commands/manager.ts")).addManagerCommands },
-  { commands: ["find"], load: async () => (await import("./commands/find.ts")).addFindCommand },
-  { commands: ["vm"], load: async () => (await import("./commands/vm.ts")).addVmCommands },
-  { commands: ["migrate"], load: async () => (await import("./commands/migrate.ts")).addMigrateCommand },
-  { commands: ["move"], load: async () => (await import("./commands/move.ts")).addMoveCommands },
-  { commands: ["batch"], load: async () => (await import("./commands/batch.ts")).addBatchCommands },
-  { commands: ["bulk"], load: async () => (await import("./commands/bulk.ts")).addBulkCommands },
-  { commands: ["balance"], load: async () => (await import("./commands/balance.ts")).addBalanceCommand },
-  { commands: ["plan"], load: async () => (await import("./commands/plan.ts")).addPlanCommand },
-  { commands: ["dpm"], load: async () => (await import("./commands/dpm.ts")).addDpmCommands },
-  { commands: ["rule"], load: async () => (await import("./commands/rule.ts")).addRuleCommands },
-  { commands: ["pool"], load: async () => (await import("./commands/pool.ts")).addPoolCommands },
-  { commands: ["disk"], load: async () => (await import("./commands/disk.ts")).addDiskCommands },
-  { commands: ["storage"], load: async () => (await import("./commands/storage.ts")).addStorageCommands },
-  { commands: ["alarm"], load: async () => (await import("./commands/alarm.ts")).addAlarmCommands },
-  { commands: ["ha"], load: async () => (await import("./commands/ha.ts")).addHaCommands },
-  { commands: ["automation"], load: async () => (await import("./commands/automation.ts")).addAutomationCommands },
-  { commands: ["setting"], load: async () => (await import("./commands/setting.ts")).addSettingCommands },
-  { commands: ["task"], load: async () => (await import("./commands/task.ts")).addTaskCommands },
-  { commands: ["fabric"], load: async () => (await import("./commands/fabric.ts")).addFabricCommands },
-  { commands: ["snapshot"], load: async () => (await import("./commands/snapshot.ts")).addSnapshotCommands },
-  { commands: ["user", "token"], load: async () => (await import("./commands/account.ts")).addAccountCommands },
-  {
-    commands: ["power-account"],
-    load: async () => (await import("./commands/power-account.ts")).addPowerAccountCommands,
-  },
-  { commands: ["audit"], load: async () => (await import("./commands/audit.ts")).addAuditCommands },
-  { commands: ["store"], load: async () => (await import("./commands/store.ts")).addStoreCommands },
-  { commands: ["lab"], load: async () => (await import("./commands/lab.ts")).addLabCommands },
-  { commands: ["simulate"], load: async () => (await import("./commands/simulate.ts")).addSimulateCommand },
-  { commands: ["completion"], load: async () => (await import("./commands/completion.ts")).addCompletionCommand },
-  { commands: ["doctor"], load: async () => (await import("./commands/doctor.ts")).addDoctorCommand },
-  {
-    commands: ["support-bundle"],
-    load: async () => (await import("./commands/support-bundle.ts")).addSupportBundleCommand,
-  },
-  { commands: ["help"], load: async () => (await import("./commands/help.ts")).addHelpCommand },
+  ...under("Get started:", [
+    { commands: ["serve"], load: async () => (await import("./commands/serve.ts")).addServeCommand },
+    { commands: ["doctor"], load: async () => (await import("./commands/doctor.ts")).addDoctorCommand },
+    { commands: ["help"], load: async () => (await import("./commands/help.ts")).addHelpCommand },
+  ]),
+  ...under("Hosts and VMs:", [
+    { commands: ["host"], load: async () => (await import("./commands/host.ts")).addHostCommands },
+    { commands: ["vm"], load: async () => (await import("./commands/vm.ts")).addVmCommands },
+    { commands: ["find"], load: async () => (await import("./commands/find.ts")).addFindCommand },
+    { commands: ["manager"], load: async () => (await import("./commands/manager.ts")).addManagerCommands },
+  ]),
+  ...under("Migration:", [
+    { commands: ["migrate"], load: async () => (await import("./commands/migrate.ts")).addMigrateCommand },
+    {
+      commands: ["migration"],
+      aliases: ["move"],
+      load: async () => (await import("./commands/move.ts")).addMoveCommands,
+    },
+    { commands: ["batch"], load: async () => (await import("./commands/batch.ts")).addBatchCommands },
+    { commands: ["bulk"], load: async () => (await import("./commands/bulk.ts")).addBulkCommands },
+  ]),
+  ...under("Cluster:", [
+    {
+      commands: ["balance"],
+      aliases: ["drs"],
+      load: async () => (await import("./commands/balance.ts")).addBalanceCommand,
+    },
+    { commands: ["failover"], aliases: ["ha"], load: async () => (await import("./commands/ha.ts")).addHaCommands },
+    { commands: ["standby"], aliases: ["dpm"], load: async () => (await import("./commands/dpm.ts")).addDpmCommands },
+    { commands: ["rule"], load: async () => (await import("./commands/rule.ts")).addRuleCommands },
+    { commands: ["pool"], load: async () => (await import("./commands/pool.ts")).addPoolCommands },
+    { commands: ["automation"], load: async () => (await import("./commands/automation.ts")).addAutomationCommands },
+  ]),
+  ...under("Network and storage:", [
+    { commands: ["fabric"], load: async () => (await import("./commands/fabric.ts")).addFabricCommands },
+    { commands: ["switch"], load: async () => (await import("./commands/switch.ts")).addSwitchCommands },
+    { commands: ["disk"], load: async () => (await import("./commands/disk.ts")).addDiskCommands },
+    { commands: ["storage"], load: async () => (await import("./commands/storage.ts")).addStorageCommands },
+  ]),
+  ...under("Monitoring:", [
+    { commands: ["alarm"], load: async () => (await import("./commands/alarm.ts")).addAlarmCommands },
+    { commands: ["task"], load: async () => (await import("./commands/task.ts")).addTaskCommands },
+    { commands: ["audit"], load: async () => (await import("./commands/audit.ts")).addAuditCommands },
+  ]),
+  ...under("Administration:", [
+    { commands: ["setting"], load: async () => (await import("./commands/setting.ts")).addSettingCommands },
+    { commands: ["user", "token"], load: async () => (await import("./commands/account.ts")).addAccountCommands },
+    {
+      commands: ["power-account"],
+      load: async () => (await import("./commands/power-account.ts")).addPowerAccountCommands,
+    },
+    { commands: ["store"], load: async () => (await import("./commands/store.ts")).addStoreCommands },
+    {
+      commands: ["support-bundle"],
+      load: async () => (await import("./commands/support-bundle.ts")).addSupportBundleCommand,
+    },
+    { commands: ["completion"], load: async () => (await import("./commands/completion.ts")).addCompletionCommand },
+  ]),
+  ...under("Planning and testing:", [
+    { commands: ["plan"], load: async () => (await import("./commands/plan.ts")).addPlanCommand },
+    { commands: ["snapshot"], load: async () => (await import("./commands/snapshot.ts")).addSnapshotCommands },
+    { commands: ["simulate"], load: async () => (await import("./commands/simulate.ts")).addSimulateCommand },
+    { commands: ["lab"], load: async () => (await import("./commands/lab.ts")).addLabCommands },
+  ]),
 ];

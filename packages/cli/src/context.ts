@@ -8,6 +8,7 @@ import type { Inventory } from "@trunkline/model";
 
 export interface GlobalOptions {
   readonly json?: boolean;
+  readonly verbose?: boolean;
   readonly inventory?: string;
   readonly lab?: string;
   readonly state?: string;
@@ -80,6 +81,8 @@ export const journalPath = (options: GlobalOptions): string => join(stateFolder(
 export function interruptSignal(onFirst: () => void): { readonly signal: AbortSignal; readonly release: () => void } {
   const controller = new AbortController();
   const onInterrupt = (): void => {
+    // Leaves the line of a progress bar, to which the terminal has added "^C".
+    if (process.stderr.isTTY) process.stderr.write("\n");
     onFirst();
     controller.abort(new Error("interrupted"));
     release();

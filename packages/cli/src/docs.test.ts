@@ -111,7 +111,7 @@ it("docs/openapi.json contains the schemas that docs/reference/cli.md names", ()
 
 it.each([
   ["trunkline migrate vm1", []],
-  ["$ ./trunkline move show ID", []],
+  ["$ ./trunkline migration show ID", []],
   ["trunkline lab up [TOPOLOGY]", []],
   ["sudo env X=y trunkline --lab a migrate vm1 --to h2 --rate=1G -v | tee log", []],
   ["git clone URL trunkline && cd trunkline && ./quickstart", []],
@@ -121,7 +121,7 @@ it.each([
   ["trunkline migrate vm1 --too h2", ["trunkline migrate vm1 --too h2: there is no option --too"]],
   ["trunkline lab build", ["trunkline lab build: there is no command build"]],
   ["trunkline serve --simulated", []],
-  ["trunkline drs plan", ["trunkline drs plan: there is no command drs"]],
+  ["trunkline hosts list", ["trunkline hosts list: there is no command hosts"]],
   ["trunkline batch run vm1=h2 vm2=h1 vm3 --after vm3:vm1", []],
   ["trunkline host list h1", ["trunkline host list h1: too many arguments"]],
 ] as const)("commands in a page are checked: %s", (line, problems) => {
@@ -199,7 +199,7 @@ function problemOf(words: readonly string[]): string | undefined {
       if (option?.required === true && !word.includes("=")) index += 1;
       continue;
     }
-    const next = command.commands.find((child) => child.name() === word);
+    const next = command.commands.find((child) => child.name() === word || child.aliases().includes(word));
     // `lab run MACHINE trunkline …` runs a second command line.
     if (word === "trunkline" && command.name() === "run") return problemOf(words.slice(index + 1));
     if (next !== undefined) command = next;

@@ -4,6 +4,7 @@ import { buildProgram } from "./program.ts";
 export const outline = (await buildProgram()).commands.map((command) => ({
   usage: [command.name(), ...command.registeredArguments.map(shown)].join(" "),
   about: command.description(),
+  aliases: command.aliases(),
 }));
 
 function shown(argument: { name(): string; readonly required: boolean; readonly variadic: boolean }): string {

@@ -25,7 +25,11 @@ describe("the command tree", () => {
   it("has the same descriptions as its outline", async () => {
     const { commands } = await buildProgram();
     expect(outline.map(({ about }) => about)).toEqual(commands.map((command) => command.description()));
-    expect(outline).toContainEqual({ usage: "migrate <vm>", about: "move a running VM to another host" });
+    expect(outline).toContainEqual({
+      usage: "migrate <vm>",
+      about: "migrate a running VM to another host",
+      aliases: [],
+    });
   });
 
   it.each([

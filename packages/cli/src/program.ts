@@ -1,6 +1,7 @@
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { chooseOwnHosts } from "./access/own-hosts.ts";
 import { chooseServiceFolder } from "./access/installed-service.ts";
+import { chooseSimulation } from "./access/running-simulation.ts";
 import { commandGroups } from "./command-groups.ts";
 import type { CommandGroup } from "./command-groups.ts";
 import { commandIn } from "./command-line.ts";
@@ -13,24 +14,46 @@ export async function buildProgram(args: readonly string[] = []): Promise<Comman
 }
 
 export const groupsIn = (args: readonly string[]): readonly CommandGroup[] =>
-  commandGroups.filter(({ commands }) => commands.includes(commandIn(args) ?? ""));
+  commandGroups.filter(({ commands, aliases = [] }) => [...commands, ...aliases].includes(commandIn(args) ?? ""));
 
 export async function programOf(groups: readonly Pick<CommandGroup, "load">[]): Promise<Command> {
   const program = new Command("trunkline")
     .description("Live migration and load balancing for libvirt/KVM clusters, including their network")
     .option("--json", "print one JSON document on standard output")
-    .option("--inventory <file>", "file with hosts, switches and links (default: the running lab)")
+    .option("-v, --verbose", "print more details")
+    .option("--inventory <file>", "file with hosts, switches and links")
     .option("--lab <lab>", "name of the lab")
     .option("--state <folder>", "folder with the data of Trunkline")
-    .option("--server <url>", "running controller (default: the controller that uses the state folder)")
+    .option("--server <url>", "controller (default: the one that uses the state folder)")
     .version(version, "-V, --version", "print the version")
     .showHelpAfterError("(add --help to see all options)")
+    .configureHelp({ showGlobalOptions: true, subcommandTerm })
+    .addHelpText("after", firstSteps)
     .exitOverride()
     .hook("preAction", chooseOwnHosts)
-    .hook("preAction", chooseServiceFolder);
+    .hook("preAction", chooseServiceFolder)
+    .hook("preAction", chooseSimulation);
   for (const add of await Promise.all(groups.map(async ({ load }) => await load()))) add(program);
   inheritSettings(program);
   return program;
+}
+
+const firstSteps = `
+First steps:
+  trunkline serve --simulated --detach   try Trunkline without hosts
+  trunkline host add root@kvm1           or add your own hosts
+  trunkline vm list                      list the VMs
+  trunkline migrate VM --dry-run         check a migration; changes nothing
+  trunkline host maintenance enter HOST  migrate all VMs away from a host
+  trunkline help                         list the pages of the manual`;
+
+/** Leaves out aliases and the "[options]" of every command, so that the descriptions have room. */
+function subcommandTerm(command: Command): string {
+  const names = command.registeredArguments.map((argument) => {
+    const name = `${argument.name().includes("|") ? "choice" : argument.name()}${argument.variadic ? "..." : ""}`;
+    return argument.required ? `<${name}>` : `[${name}]`;
+  });
+  return [command.name(), ...(command.parent?.parent === null ? [] : names)].join(" ");
 }
 
 /** Command tree with names and descriptions only. It is sufficient for command lines without a command. */
@@ -39,7 +62,10 @@ export async function outlinedProgram(): Promise<Command> {
   return await programOf([
     {
       load: async () => (program) => {
-        for (const { usage, about } of outline) program.command(usage).description(about);
+        for (const { usage, about, aliases } of outline) {
+          const command = program.command(usage).description(about).aliases(aliases);
+          command.helpGroup(groupsIn([command.name()])[0]?.heading ?? "");
+        }
       },
     },
   ]);
@@ -52,9 +78,16 @@ export async function outlinedProgram(): Promise<Command> {
 function inheritSettings(command: Command): void {
   for (const child of command.commands) {
     child.copyInheritedSettings(command);
-    for (const option of ["--json", "--inventory <file>", "--lab <lab>", "--state <folder>", "--server <url>"]) {
-      const flag = option.split(" ")[0];
-      if (child.options.every((existing) => existing.long !== flag)) child.option(option);
+    for (const option of [
+      "--json",
+      "-v, --verbose",
+      "--inventory <file>",
+      "--lab <lab>",
+      "--state <folder>",
+      "--server <url>",
+    ]) {
+      const inherited = new Option(option).hideHelp();
+      if (child.options.every(({ long }) => long !== inherited.long)) child.addOption(inherited);
     }
     inheritSettings(child);
   }

@@ -4,6 +4,7 @@ import { TrunklineError } from "@trunkline/model";
 import { protectCommand } from "./command-line.ts";
 import { exitCode, printError } from "./output/print.ts";
 import { groupsIn, outlinedProgram, programOf } from "./program.ts";
+import { commandName, inTermsOf } from "./usage-error.ts";
 
 export async function runProgram(args: readonly string[]): Promise<number> {
   const json = args.includes("--json");
@@ -22,10 +23,14 @@ export async function runProgram(args: readonly string[]): Promise<number> {
         if (json || command !== program) printError(missingSubcommand(command), json);
         return exitCode.usage;
       }
-      if (!isHelp && json) printError(new TrunklineError("usage.invalid", error.message.replace(/^error: /, "")), true);
+      if (!isHelp && json)
+        printError(
+          inTermsOf(reached(), new TrunklineError("usage.invalid", error.message.replace(/^error: /, ""))),
+          true,
+        );
       return isHelp ? exitCode.success : exitCode.usage;
     }
-    printError(error, json);
+    printError(inTermsOf(reached(), error), json);
     return error instanceof TrunklineError && error.code === "usage.invalid" ? exitCode.usage : exitCode.failed;
   }
 }
@@ -45,9 +50,7 @@ function reachedIn(program: Command): () => Command {
 
 function missingSubcommand(command: Command): TrunklineError {
   const subcommands = command.commands.map((each) => each.name());
-  const words: string[] = [];
-  for (let each: Command | null = command; each !== null; each = each.parent) words.unshift(each.name());
-  const name = words.join(" ");
+  const name = commandName(command);
   const what = command.parent === null ? "a command" : "a subcommand";
   return new TrunklineError(
     "usage.invalid",

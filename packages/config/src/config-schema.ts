@@ -112,23 +112,28 @@ export const configSchema = z
       .describe("How the hosts are watched."),
     admission: z
       .strictObject({
-        maxMoves: whole(1, 256, 16, "Simultaneous moves in the cluster; hosts and links have their own budgets."),
+        maxMoves: whole(1, 256, 16, "Simultaneous migrations in the cluster; hosts and links have their own budgets."),
       })
       .prefault({})
-      .describe("How many moves run side by side."),
+      .describe("How many migrations run side by side."),
     balance: z
       .strictObject({
         automation: z
           .enum(["manual", "partial", "full"])
           .default("manual")
-          .describe("`manual`: only recommends moves. `partial`: makes those for rules. `full`: makes all."),
+          .describe("`manual`: only recommends migrations. `partial`: makes those for rules. `full`: makes all."),
         threshold: z
           .literal([1, 2, 3, 4, 5])
           .default(3)
-          .describe("Migration threshold: 1 moves only for rules, 5 for any small gain."),
+          .describe("Migration threshold: 1 migrates only for rules, 5 for any small gain."),
         intervalMs: whole(1_000, 3_600_000, sharedLimits.balanceIntervalMs, "Time between two plans."),
-        watchMs: whole(1_000, 86_400_000, sharedLimits.balanceWatchMs, "Time to observe a VM's load before moving it."),
-        maxMoves: whole(1, 500, sharedLimits.balanceMoves, "Maximum number of VMs that a plan moves."),
+        watchMs: whole(
+          1_000,
+          86_400_000,
+          sharedLimits.balanceWatchMs,
+          "Time to observe a VM's load before migrating it.",
+        ),
+        maxMoves: whole(1, 500, sharedLimits.balanceMoves, "Maximum number of VMs that a plan migrates."),
         forecastMs: whole(
           0,
           86_400_000,
@@ -176,15 +181,15 @@ export const configSchema = z
         automation: z
           .enum(["off", "manual", "automatic"])
           .default("off")
-          .describe("`manual`: recommends which hosts to put to sleep or wake. `automatic`: does it."),
-        lowRatio: ratio(0.05, 0.9, 0.8, "Hosts sleep only while the others are less busy."),
+          .describe("`manual`: recommends which hosts to put into standby or wake. `automatic`: does it."),
+        lowRatio: ratio(0.05, 0.9, 0.8, "Hosts enter standby only while the others are less busy."),
         highRatio: ratio(0.1, 0.95, 0.84, "Load above which a host is woken."),
         sleepWindowMs: whole(0, 86_400_000, 900_000, "Demand within this time keeps hosts awake."),
         minHosts: whole(1, 10_000, 1, "Hosts that stay awake."),
         failoverHosts: whole(0, 100, 1, "Hosts that may fail, the largest first: the others can take all VMs."),
-        sleepsPerDay: whole(1, 48, 4, "Maximum number of sleeps per host and day."),
+        sleepsPerDay: whole(1, 48, 4, "Maximum number of standby periods per host and day."),
         intervalMs: whole(1_000, 3_600_000, limits.powerIntervalMs, "Time between two plans."),
-        hours: hours("When hosts may sleep, such as `mon-fri 19:00-07:00` or `sat-sun`; empty: always."),
+        hours: hours("When hosts may be in standby, such as `mon-fri 19:00-07:00` or `sat-sun`; empty: always."),
         timeZone: timeZone(),
         harmlessServices: z
           .array(z.union([z.string(), z.int().transform(String)]).pipe(z.string().min(1).max(255)))
@@ -195,7 +200,7 @@ export const configSchema = z
           ),
         idleWatts: whole(1, 100_000, 180, "Watts of an idle host without a power meter."),
         peakWatts: whole(1, 100_000, 300, "Watts of a busy host."),
-        asleepWatts: whole(0, 10_000, 8, "Watts of a sleeping host."),
+        asleepWatts: whole(0, 10_000, 8, "Watts of a host in standby."),
         wakeMs: whole(1_000, 3_600_000, 240_000, "Time to wake a host that never slept."),
       })
       .prefault({})
@@ -209,7 +214,12 @@ export const configSchema = z
         hours: hours("When a host may leave service for its update; empty: always."),
         timeZone: timeZone(),
         installMs: whole(60_000, 86_400_000, 3_600_000, "Time for an installation."),
-        bootMs: whole(60_000, 7_200_000, 900_000, "Time for a reboot. Then the power of a silent host is cycled once."),
+        bootMs: whole(
+          60_000,
+          7_200_000,
+          900_000,
+          "Time for a reboot. Then the power of an unreachable host is cycled once.",
+        ),
         checkMs: whole(90_000, 7_200_000, 300_000, "Time for an updated host to be as before for a minute."),
         beforeHost: hook("before"),
         afterHost: hook("after"),
@@ -294,7 +304,12 @@ export const configSchema = z
       .describe("The log, on standard error."),
     shutdown: z
       .strictObject({
-        waitForMovesMs: whole(0, 3_600_000, 60_000, "Time for running moves to finish before a stop cancels copies."),
+        waitForMovesMs: whole(
+          0,
+          3_600_000,
+          60_000,
+          "Time for running migrations to finish before a stop cancels copies.",
+        ),
       })
       .prefault({})
       .describe("How the service stops."),

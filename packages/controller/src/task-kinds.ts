@@ -129,7 +129,7 @@ export function taskKinds(parts: KindParts): TaskKinds {
     failover: {
       unfinished: async () => failovers().map((task) => ({ task })),
       live: (task) => failovers().find(({ id }) => id === task.id) ?? task,
-      cancel: "VMs of a failed host are restarted one by one. Cancel a restart with: trunkline ha cancel VM",
+      cancel: "VMs of a failed host are restarted one by one. Cancel a restart with: trunkline failover cancel VM",
     },
     lease: { cancel: "the host would keep a half-configured watchdog" },
     "storage-drain": storage,

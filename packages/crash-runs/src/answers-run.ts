@@ -1,6 +1,6 @@
 /**
  * Checks in one seeded run whether all commands agree that a VM can run on a host. `migrate --to` is the reference.
- * The invariant `answers-differ` is violated if `migrate` without a target, `host compare`, `ha explain` or `vm start`
+ * The invariant `answers-differ` is violated if `migrate` without a target, `host compare`, `failover explain` or `vm start`
  * gives another answer.
  */
 import { Service } from "@trunkline/controller";
@@ -185,7 +185,7 @@ async function compareHosts(
 }
 
 /**
- * Compares `ha explain` with the checks of a start. A host that can start a VM may be filled by other VMs of the same failed host. So a missing
+ * Compares `failover explain` with the checks of a start. A host that can start a VM may be filled by other VMs of the same failed host. So a missing
  * target is an error only if the VM was alone on its host.
  */
 async function compareFailover(
@@ -204,7 +204,7 @@ async function compareFailover(
   const open = [...references].filter(([, { canStart }]) => canStart).map(([host]) => host);
   const why = lost.find((one) => one.vm === vm.id)?.why;
   if (isAlone && why !== undefined && open.length > 0)
-    differ(run, vm, "any host", `ha explain finds none: ${why}`, `${open.join(", ")} can`);
+    differ(run, vm, "any host", `failover explain finds none: ${why}`, `${open.join(", ")} can`);
 }
 
 async function compareStart(

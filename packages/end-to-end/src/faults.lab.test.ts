@@ -58,7 +58,7 @@ describe.skipIf(!isRoot)("a migration with a fault", () => {
 
   const trunkline = (...args: readonly string[]) =>
     new RunningCommand([...args, "--json", "--lab", name, "--state", state]);
-  const migrate = (...args: readonly string[]) => trunkline("migrate", vm, "--to", target, ...args);
+  const migrate = (...args: readonly string[]) => trunkline("migrate", vm, "--to", target, "--verbose", ...args);
 
   async function newestMove(): Promise<JournalMove> {
     const { json } = await trunkline("move", "list").ended;

@@ -1,4 +1,4 @@
-/** `ha prepare` with real sanlock, on an NFS export of the host h2 with root_squash. The tests build on each other. */
+/** `failover prepare` with real sanlock, on an NFS export of the host h2 with root_squash. The tests build on each other. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { guestHosts } from "./testing/guest-hosts.fixture.ts";

@@ -10,7 +10,8 @@ import { RunningCommand } from "./testing/command.fixture.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "trunkline-migrate-"));
 const state = join(folder, "simulated");
-const env = { TRUNKLINE_STATE: state };
+// Commands find the simulation in the folder that `serve` was given.
+const env = { TRUNKLINE_STATE: folder };
 
 /** Forwards all requests, but delays the answer to a migration request until the test calls `releaseAnswer`. */
 let proxy: Server;

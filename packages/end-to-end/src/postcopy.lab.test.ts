@@ -87,7 +87,7 @@ describe.skipIf(!isRoot)("post-copy", () => {
     await virsh(lab, source, "domjobabort", vm, "--postcopy");
     const { json, stderr } = await command.ended;
     await expectMovedWhole(json as MoveReport);
-    expect(stderr).toContain("reconciling");
+    expect(stderr).toContain("recovering");
   });
 
   test("continues if the command is killed, and the next command reports the result", async () => {

@@ -215,7 +215,7 @@ describe.skipIf(!isRoot)("the service", () => {
     await service.stopped();
     const [, target] = await placesFor(lab, "vm5");
     const place = ["--json", "--state", state, "--lab", name];
-    const command = new RunningCommand(["migrate", "vm5", "--to", target, "--rate", "20M", ...place]);
+    const command = new RunningCommand(["migrate", "vm5", "--to", target, "--rate", "20M", "--verbose", ...place]);
     await command.says(/round [1-9]/);
     const refused = {
       exitCode: 1,

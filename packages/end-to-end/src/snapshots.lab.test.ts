@@ -39,7 +39,7 @@ describe.skipIf(!isRoot)("a migrated VM", () => {
   });
 
   const migrate = (vm: string, to: string, ...args: readonly string[]) =>
-    new RunningCommand(["migrate", vm, "--to", to, "--json", "--lab", name, "--state", state, ...args]);
+    new RunningCommand(["migrate", vm, "--to", to, "--json", "--verbose", "--lab", name, "--state", state, ...args]);
 
   async function snapshotsOn(host: string): Promise<readonly string[]> {
     const names = (await virsh(lab, host, "snapshot-list", "app1", "--name", "--topological")).split("\n");

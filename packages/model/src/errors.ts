@@ -13,7 +13,7 @@ export interface ErrorEntry {
 export const errorTable = {
   "usage.invalid": {
     meaning: "The command or request cannot be carried out as it is written.",
-    hint: "Correct the problem in the message. For help, see trunkline COMMAND --help or /api/v1/openapi.json.",
+    hint: "Correct the problem in the message.",
   },
   "inventory.missing": {
     meaning: "There is no inventory, so Trunkline has no hosts.",
@@ -52,12 +52,12 @@ export const errorTable = {
     hint: "List the hosts with: trunkline host list",
   },
   "host.unreachable": {
-    meaning: "The libvirt daemon of the host does not answer, so the state of its VMs is unknown.",
-    hint: "Check that libvirtd runs on the host, and test the connection with: virsh -c URI list",
+    meaning: "The host is unreachable, so the state of its VMs is unknown.",
+    hint: "Check that the host is on and on the network, then test its connections with: trunkline doctor",
   },
   "host.failed": {
-    meaning: "The libvirt daemon of the host reported an error.",
-    hint: "Read the message of libvirt. The log of libvirt on the host may contain details.",
+    meaning: "An operation on the host failed.",
+    hint: "Remove the cause that the message names, and try again. The logs of the host may contain details.",
   },
   "host.invalid": {
     meaning: "The host's name, URI or addresses are not valid.",
@@ -72,8 +72,8 @@ export const errorTable = {
     hint: "Remove it from the file and restart the controller.",
   },
   "host.busy": {
-    meaning: "The host has queued or running moves, or its VMs are still being restarted on other hosts.",
-    hint: "Wait until they end, or cancel them. List them with: trunkline move list, trunkline ha status",
+    meaning: "The host has queued or running migrations, or its VMs are still being restarted on other hosts.",
+    hint: "Wait until they end, or cancel them. List them with: trunkline migration list, trunkline failover status",
   },
   "host.in-maintenance": {
     meaning: "The host is in maintenance mode and accepts no VMs.",
@@ -85,11 +85,11 @@ export const errorTable = {
   },
   "host.cuts-off": {
     meaning:
-      "The last VM that moved to the host cannot be reached on the network, so automation moves no more VMs to it.",
-    hint: "Fix the network of the host, then move a VM to it manually: trunkline migrate VM --to HOST",
+      "The last VM that migrated to the host cannot be reached on the network, so automation migrates no more VMs to it.",
+    hint: "Fix the network of the host, then migrate a VM to it manually: trunkline migrate VM --to HOST",
   },
   "host.not-awake": {
-    meaning: "The host is asleep, falling asleep or waking up.",
+    meaning: "The host is in standby, entering standby or waking up.",
     hint: "Wake the host with: trunkline host wake HOST",
   },
   "power.no-way": {
@@ -98,7 +98,7 @@ export const errorTable = {
   },
   "power.needed": {
     meaning: "The host must stay on: the other hosts do not have enough capacity, or a running service needs it.",
-    hint: "See the reasons with: trunkline dpm plan",
+    hint: "See the reasons with: trunkline standby plan",
   },
   "power.unreachable": {
     meaning: "The power control of the host does not answer, so its power state is unknown.",
@@ -162,8 +162,8 @@ export const errorTable = {
     hint: "The message contains the reason for each host. Free some capacity, or end maintenance of a host.",
   },
   "vm.busy": {
-    meaning: "The VM is being moved, started or stopped.",
-    hint: "Wait until this ends, or cancel the move. List the moves with: trunkline move list",
+    meaning: "The VM is being migrated, started or stopped.",
+    hint: "Wait until this ends, or cancel the migration. List the migrations with: trunkline migration list",
   },
   "vm.transient": {
     meaning: "The VM has no stored definition, so it disappears when it stops.",
@@ -174,47 +174,47 @@ export const errorTable = {
     hint: "Add a console with virsh edit, and restart the VM.",
   },
   "move.refused": {
-    meaning: "A check blocks the move. Nothing was changed.",
+    meaning: "A check blocks the migration. Nothing was changed.",
     hint: "Apply the fix of each blocking check, and run the command again.",
   },
   "move.failed": {
-    meaning: "The move failed. Its record shows where the VM runs.",
-    hint: "Show the record with: trunkline move show ID",
+    meaning: "The migration failed. Its record shows where the VM runs.",
+    hint: "Show the record with: trunkline migration show ID",
   },
   "move.cancelled": {
-    meaning: "The move was cancelled before the switch-over. The VM runs on its source host.",
+    meaning: "The migration was cancelled before the switch-over. The VM runs on its source host.",
     hint: "Run the command again when you are ready.",
   },
   "move.unsettled": {
-    meaning: "The result of the move is unknown until both hosts answer.",
-    hint: "If a host does not answer, restart its libvirtd. Then repeat the command to finish the move.",
+    meaning: "The result of the migration is unknown until both hosts answer.",
+    hint: "If a host does not answer, restart its libvirtd. Then repeat the command to finish the migration.",
   },
   "move.unknown": {
-    meaning: "There is no move with that ID.",
-    hint: "List the moves with: trunkline move list",
+    meaning: "There is no migration with that ID.",
+    hint: "List the migrations with: trunkline migration list",
   },
   "move.deadline": {
     meaning:
-      "The move was cancelled, because the copy did not finish before the deadline. The VM still runs on its source host.",
+      "The migration was cancelled, because the copy did not finish before the deadline. The VM still runs on its source host.",
     hint: "Use a longer --deadline, a higher --rate or a longer --max-downtime; trunkline migrate --dry-run predicts the duration.",
   },
   "move.endless": {
     meaning:
-      "The move was cancelled, because the guest changes its memory faster than it is copied. The VM still runs on its source host.",
-    hint: "Use --mode auto, which slows the guest down, or a higher --rate; or move the VM when it is less busy.",
+      "The migration was cancelled, because the guest changes its memory faster than it is copied. The VM still runs on its source host.",
+    hint: "Use --mode auto, which slows the guest down, or a higher --rate; or migrate the VM when it is less busy.",
   },
   "move.stalled": {
     meaning:
-      "The move was cancelled, because no data was copied for two minutes. The VM still runs on its source host.",
+      "The migration was cancelled, because no data was copied for two minutes. The VM still runs on its source host.",
     hint: "Check the migration network between the hosts, and the QEMU log of the target in /var/log/libvirt/qemu.",
   },
   "move.too-late": {
-    meaning: "The move is switching over or has ended, so it can no longer be cancelled or changed.",
-    hint: "Wait until the move ends, then move the VM back.",
+    meaning: "The migration is switching over or has ended, so it can no longer be cancelled or changed.",
+    hint: "Wait until the migration ends, then migrate the VM back.",
   },
   "move.not-waiting": {
-    meaning: "The move has already started or ended, so it is no longer in the queue.",
-    hint: "Show the move with: trunkline move show ID",
+    meaning: "The migration has already started or ended, so it is no longer in the queue.",
+    hint: "Show the migration with: trunkline migration show ID",
   },
   "disk.unknown": {
     meaning: "The VM has no disk of that name.",
@@ -225,7 +225,7 @@ export const errorTable = {
     hint: "List the storage pools on the host with: virsh pool-list --details",
   },
   "leftover.unknown": {
-    meaning: "No move left a file with that ID.",
+    meaning: "No migration or disk move left a file with that ID.",
     hint: "List the files with: trunkline disk leftovers",
   },
   "leftover.needed": {
@@ -245,7 +245,7 @@ export const errorTable = {
     hint: "Check `alarms` in the configuration file, then send a test with: trunkline alarm test",
   },
   "batch.refused": {
-    meaning: "Some VMs of the batch cannot move to their target. Nothing was changed.",
+    meaning: "Some VMs of the batch cannot migrate to their target. Nothing was changed.",
     hint: "Fix the problem of each VM, or leave the VM out; trunkline batch run --dry-run shows the whole plan.",
   },
   "batch.unknown": {
@@ -282,7 +282,7 @@ export const errorTable = {
   },
   "task.unknown": {
     meaning: "There is no task with that ID.",
-    hint: "List the tasks with: trunkline task list",
+    hint: "List the tasks with: trunkline task list --verbose",
   },
   "task.over": {
     meaning: "The task has ended, so it cannot be cancelled.",
@@ -322,12 +322,12 @@ export const errorTable = {
     hint: "GET /api/v1/scenarios lists the scenarios. The command accepts any folder with a cluster.yaml.",
   },
   "queue.full": {
-    meaning: "The queue of moves is full.",
-    hint: "Wait until some moves have ended, or cancel some. List them with: trunkline move list",
+    meaning: "The queue of migrations is full.",
+    hint: "Wait until some migrations have ended, or cancel some. List them with: trunkline migration list",
   },
   "request.invalid": {
     meaning: "The request is not valid.",
-    hint: "The details list each invalid field; /api/v1/openapi.json describes the API.",
+    hint: "Correct the values that the message names.",
   },
   "request.unknown-path": {
     meaning: "The API has no operation at this path.",
@@ -347,7 +347,7 @@ export const errorTable = {
   },
   "request.in-doubt": {
     meaning: "A request with that key was started, but its result is unknown.",
-    hint: "Check whether the request took effect, for example with trunkline move list. Then use a new key.",
+    hint: "Check whether the request took effect, for example with trunkline migration list. Then use a new key.",
   },
   "auth.missing": {
     meaning: "The request has no login.",
@@ -407,7 +407,7 @@ export const errorTable = {
   },
   "manager.busy": {
     meaning: "The manager's cluster has queued, running or unsettled migrations.",
-    hint: "Wait until they end, or cancel them. List them with: trunkline move list",
+    hint: "Wait until they end, or cancel them. List them with: trunkline migration list",
   },
   "manager.read-only": {
     meaning: "Trunkline may read the manager's cluster, but may not migrate its VMs.",
@@ -455,11 +455,11 @@ export const errorTable = {
   },
   "failover.alive": {
     meaning: "The host is not off. Its VMs may still be running, and could run twice.",
-    hint: "To move all VMs away from a running host: trunkline host maintenance enter HOST",
+    hint: "To migrate all VMs away from a running host: trunkline host maintenance enter HOST",
   },
   "lease.refused": {
     meaning: "The host's lease on shared storage could not be configured or removed.",
-    hint: "See what would change, and what prevents it, with: trunkline ha prepare HOST --dry-run",
+    hint: "See what would change, and what prevents it, with: trunkline failover prepare HOST --dry-run",
   },
   "snapshot.invalid": {
     meaning: "The file is not a snapshot of a cluster, or was written by an incompatible version.",
@@ -475,7 +475,7 @@ export const errorTable = {
   },
   "store.locked": {
     meaning: "Another Trunkline process uses this store.",
-    hint: "Wait until that process ends, or cancel its move. List the moves with: trunkline move list",
+    hint: "Wait until that process ends, or cancel its migration. List the migrations with: trunkline migration list",
   },
   "store.foreign": {
     meaning: "The file is not a store of Trunkline, or was written by a newer version.",
@@ -491,7 +491,7 @@ export const errorTable = {
   },
   "internal.defect": {
     meaning: "Internal error in Trunkline. The operation was stopped.",
-    hint: "Please report this error with its message and the record of the move.",
+    hint: "Please report this error with its message and the record of the migration.",
   },
 } as const satisfies Record<string, ErrorEntry>;
 

@@ -22,7 +22,7 @@ export interface HostLease {
   readonly isOverdue?: boolean;
   /** Weaknesses that do not invalidate the proof. */
   readonly warnings?: readonly string[];
-  /** When `ha prepare --try-watchdog` last reset the host. */
+  /** When `failover prepare --try-watchdog` last reset the host. */
   readonly watchdogTriedAt?: string;
   /**
    * Set before the controller releases the lease because storage has failed, until the lease is in use again. In

@@ -14,11 +14,11 @@ export function placementText({ cause, from, by, origin, why }: VmPlacement): st
     case "migration":
       switch (origin) {
         case "drs":
-          return `moved${source} by DRS${reason}`;
+          return `migrated${source} by DRS${reason}`;
         case "dpm":
-          return `moved${source} by power management${reason}`;
+          return `migrated${source} by power management${reason}`;
         case "evacuation":
-          return `moved${source} because that host was evacuated by ${by ?? "an unknown user"}`;
+          return `migrated${source} because that host was evacuated by ${by ?? "an unknown user"}`;
         case "update":
           return `returned${source} after an update of its host`;
         default:

@@ -2,9 +2,12 @@ export interface Column<T> {
   readonly title: string;
   readonly value: (row: T) => string;
   readonly isNumber?: boolean;
+  /** The column appears only in a verbose table. */
+  readonly isDetail?: boolean;
 }
 
-export function table<T>(rows: readonly T[], columns: readonly Column<T>[]): string {
+export function table<T>(rows: readonly T[], allColumns: readonly Column<T>[], verbose = false): string {
+  const columns = allColumns.filter(({ isDetail }) => verbose || isDetail !== true);
   const cells = [
     columns.map((column) => column.title),
     ...rows.map((row) => columns.map((column) => column.value(row))),

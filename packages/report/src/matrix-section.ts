@@ -63,7 +63,7 @@ export function matrixSection(report: FabricReport): Markup {
   return section(
     "vlans",
     "VLANs on each host",
-    "A VM can move to a host only if the host has its port group, and every trunk from there to the rest of the VLAN carries it.",
+    "A VM can migrate to a host only if the host has its port group, and every trunk from there to the rest of the VLAN carries it.",
     [
       legend([
         ["ok", "works"],

@@ -25,7 +25,7 @@ const titles: Readonly<Partial<Record<FindingRule, string>>> = {
   "stateful-asymmetry": "A firewall sees only one direction",
   "interconnect-loss": "If the sites lose each other",
   "move-network": "The migration network needs attention",
-  announce: "Moved VMs are not announced",
+  announce: "Migrated VMs are not announced",
 };
 
 const toneNames: Readonly<Record<Tone, string>> = {

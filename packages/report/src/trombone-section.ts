@@ -14,7 +14,7 @@ export function tromboneSection({ trombones, counts }: FabricReport): Markup {
   return section(
     "trombones",
     "Trombones",
-    "A VM keeps its gateway when it moves. If the active router is in another site, routed traffic crosses the interconnect, and crosses it again to reach a neighbour in the VM's own site.",
+    "A VM keeps its gateway when it migrates. If the active router is in another site, routed traffic crosses the interconnect, and crosses it again to reach a neighbour in the VM's own site.",
     trombones.length === 0
       ? empty(none)
       : [
@@ -33,7 +33,7 @@ function card(trombone: Trombone, hasHosts: boolean): Markup {
 ${picture(trombone, hasHosts)}
 <dl>${[
     vmsNow.length > 0 && entry("Now", vms(vmsNow)),
-    vmsAfterMove.length > 0 && entry("If moved", vms(vmsAfterMove)),
+    vmsAfterMove.length > 0 && entry("If migrated", vms(vmsAfterMove)),
     doubt !== undefined && entry("Doubt", doubt),
     places.length > 0 && entry("Where", placeList(places.slice(0, 4))),
     entry("Fix", adviceOf(trombone)),

@@ -27,7 +27,7 @@ const shown = {
   unmetThreadMinutes: { label: "unmet demand, thread-minutes", digits: 1, scale: 1 },
   busiestHostRatio: { label: "busiest host, CPU demand in %", digits: 1, scale: 100 },
   moves: { label: "moves", digits: 1, scale: 1 },
-  movedBack: { label: "moved back within one hour", digits: 1, scale: 1 },
+  movedBack: { label: "migrated back within one hour", digits: 1, scale: 1 },
   copiedMiB: { label: "memory copied, MiB", digits: 0, scale: 1 },
   energyKWh: { label: "energy, kWh", digits: 3, scale: 1 },
 } as const satisfies Record<MeasureComparison["name"], { label: string; digits: number; scale: number }>;

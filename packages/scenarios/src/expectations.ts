@@ -71,7 +71,7 @@ export function forbiddenMoves(expected: Expectations, moves: readonly ObservedM
     const departure = moves.slice(0, index).findLast((move) => move.vm === vm && move.source === target);
     const isEarlyReturn = departure !== undefined && atMs - departure.atMs < noReturnMinutes * 60_000;
     return [
-      ...(neverMoved.includes(vm) ? [`${vm} must never move, but was migrated to ${target}`] : []),
+      ...(neverMoved.includes(vm) ? [`${vm} must never migrate, but was migrated to ${target}`] : []),
       ...(neverTargets.includes(target) ? [`${target} must never be a target, but ${vm} was migrated there`] : []),
       ...(isEarlyReturn ? [`${vm} returned to ${target} within ${noReturnMinutes} minutes`] : []),
     ];

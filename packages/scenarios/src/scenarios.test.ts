@@ -41,7 +41,7 @@ describe("scenarios", () => {
       "db-1 returned to ada within 30 minutes",
     ]);
     const move = { atMs: 0, vm: "db-2", source: "grace", target: "ada" };
-    expect(forbiddenMoves(expected, [move])).toEqual(["db-2 must never move, but was migrated to ada"]);
+    expect(forbiddenMoves(expected, [move])).toEqual(["db-2 must never migrate, but was migrated to ada"]);
   });
 
   it("keep hosts on if it is unknown whether these serve other machines", async () => {

@@ -31,7 +31,7 @@ it("errors of a batch refer to the request, not to a command line", async () => 
   const { title, detail, hint } = problemIn(await post({ moves: [...body.moves, { vm: "vm-00001" }] }));
   expect(detail).toContain("vm-00001");
   expect(title).toContain("request");
-  expect(hint).toContain("/api/v1/openapi.json");
+  expect(hint).toBe("Correct the problem in the message.");
 });
 
 it("a dry run returns a plan and changes nothing", async () => {

@@ -1,6 +1,6 @@
 import type { FastifySchemaCompiler } from "fastify";
 import type { z } from "zod";
-import { missingFields } from "@trunkline/api";
+import { validationMessages } from "./validation-messages.ts";
 
 export class SchemaMismatch extends Error {
   override readonly name = "SchemaMismatch";
@@ -17,6 +17,6 @@ export const validatorCompiler: FastifySchemaCompiler<z.ZodType> =
   ({ schema }) =>
   (data: unknown) => {
     // Fastify passes null for a missing body.
-    const { data: value, error } = schema.safeParse(data ?? undefined, { error: missingFields });
+    const { data: value, error } = schema.safeParse(data ?? undefined, { error: validationMessages });
     return error === undefined ? { value } : { error: new SchemaMismatch(error.issues) };
   };

@@ -8,10 +8,11 @@ export function hostError(host: HostName, doing: string, cause: unknown): Trunkl
   if (cause instanceof LibvirtError && cause.remote !== undefined)
     return new TrunklineError("host.failed", `${host} refused to ${doing}: ${cause.remote.message}`, {
       cause,
+      hint: "The message is from libvirt. The log of libvirt on the host may contain details.",
       details: { host, libvirtCode: cause.remote.code, libvirtDomain: cause.remote.domain },
     });
   const hint = cause instanceof LibvirtError ? { hint: cause.hint } : {};
-  return new TrunklineError("host.unreachable", `${host} could not be asked to ${doing}: ${messageOf(cause)}`, {
+  return new TrunklineError("host.unreachable", `${host} is unreachable (could not ${doing}): ${messageOf(cause)}`, {
     cause,
     ...hint,
     details: { host },

@@ -184,7 +184,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     if (job === "migration-in")
       throw new TrunklineError(
         "host.failed",
-        `VM ${vm} is still moving to ${this.host}, which can describe the VM only after the move`,
+        `VM ${vm} is still migrating to ${this.host}, which can describe the VM only after the migration`,
       );
     const xml = await this.#ifPresent(doing, "domainGetXmlDesc", { dom, flags: 0 }, signal);
     if (xml === undefined) return undefined;
@@ -486,7 +486,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
 
   async tune(vm: VmId, { maxRateBps, maxDowntimeMs }: TransferBounds, signal: AbortSignal): Promise<void> {
     const dom = domByUuid(vm);
-    const doing = "change the limits of the move";
+    const doing = "change the limits of the migration";
     if (maxRateBps !== undefined)
       await this.#ask(
         doing,
@@ -519,7 +519,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
 
   async lastTransfer(vm: VmId, signal: AbortSignal): Promise<TransferFigures | undefined> {
     const args = { dom: domByUuid(vm), flags: jobStatsFlags.completed | jobStatsFlags.keepCompleted };
-    const stats = await this.#ifPresent("read the statistics of the move", "domainGetJobStats", args, signal);
+    const stats = await this.#ifPresent("read the statistics of the migration", "domainGetJobStats", args, signal);
     return stats === undefined || stats.params.length === 0 ? undefined : figuresOf(stats.params);
   }
 
@@ -528,7 +528,8 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
    * connection.
    */
   async watch(listener: (event: HypervisorEvent) => void, signal: AbortSignal): Promise<() => void> {
-    const connection = this.#control.standing ?? (await this.#connection(this.#observation, "report events", signal));
+    const connection =
+      this.#control.standing ?? (await this.#connection(this.#observation, "receive its events", signal));
     return await watchEvents(connection, listener, signal);
   }
 
@@ -541,7 +542,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   }
 
   async abort(vm: VmId, signal: AbortSignal): Promise<void> {
-    await this.#ask("abort the move", "domainAbortJob", { dom: domByUuid(vm) }, signal);
+    await this.#ask("abort the migration", "domainAbortJob", { dom: domByUuid(vm) }, signal);
   }
 
   async pausePostCopy(vm: VmId, signal: AbortSignal): Promise<void> {

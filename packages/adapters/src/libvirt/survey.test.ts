@@ -153,7 +153,7 @@ test("reports an incoming VM without its XML, and describes it after its arrival
     ["vm2", "running", 1_024, 1],
   ]);
   expect((await hypervisor.facts(never)).vms).toHaveLength(2);
-  await expect(hypervisor.describeVm(vmId(uuidOf(1)), never)).rejects.toThrow("is still moving to h1");
+  await expect(hypervisor.describeVm(vmId(uuidOf(1)), never)).rejects.toThrow("is still migrating to h1");
   expect(libvirt.calls.filter((name) => name === "domainGetXmlDesc")).toHaveLength(2);
   libvirt.vms.set(uuidOf(1), smallVm(1));
   const second = await hypervisor.survey(new Map(first.vms.map((vm) => [vm.id, vm])), never);

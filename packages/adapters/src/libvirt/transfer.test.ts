@@ -204,7 +204,7 @@ describe("the transfer of a VM", () => {
     const transfer = await hosts.open(spec, {
       domainMigratePerform3Params: () => ({ refuse: remoteErrorCode.operationFailed }),
     });
-    await expect(transfer.performPeerToPeer(never)).rejects.toThrow("move the VM");
+    await expect(transfer.performPeerToPeer(never)).rejects.toThrow("migrate the VM");
     expect(hosts.calls).toEqual(["source: slow down above 90 %", "source: slow down above 50 %"]);
   });
 

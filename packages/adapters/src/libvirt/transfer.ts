@@ -87,7 +87,7 @@ class LibvirtTransfer implements Transfer {
     assert(this.#reached === "nothing", "begin comes first and once");
     await this.#setThrottleTrigger(this.#throttleTrigger, signal);
     await this.#preparePaused(signal);
-    await this.#on(this.#source, "begin the move", async ({ connection }) => {
+    await this.#on(this.#source, "begin the migration", async ({ connection }) => {
       await this.#begin(connection, signal);
     });
   }
@@ -141,7 +141,7 @@ class LibvirtTransfer implements Transfer {
    */
   async #beginAgain(error: unknown, signal: AbortSignal): Promise<void> {
     this.#giveUpFeature(error, signal);
-    await this.#on(this.#source, "begin the move again", async ({ connection }) => {
+    await this.#on(this.#source, "begin the migration again", async ({ connection }) => {
       if (this.#reached === "prepared") await this.#cancelTransfer(signal);
       else await this.#sendConfirm(1, signal);
       this.#reached = "nothing";
@@ -272,7 +272,7 @@ class LibvirtTransfer implements Transfer {
     await this.#setThrottleTrigger(this.#throttleTrigger, signal);
     await this.#preparePaused(signal);
     const move = async (): Promise<void> =>
-      await this.#on(this.#source, "move the VM", async ({ connection }) => {
+      await this.#on(this.#source, "migrate the VM", async ({ connection }) => {
         const autoConverge = this.#options.autoConverge === undefined ? 0 : migrateFlags.autoConverge;
         const flags = this.#commonFlags | migrateFlags.peerToPeer | autoConverge;
         const args = { dom: this.#dom, targetUri: targetPeerUri, params: this.#params(), cookie: emptyCookie, flags };
@@ -472,6 +472,6 @@ async function dial(host: InventoryHost, signal: AbortSignal, connections?: SshC
   try {
     return await libvirtOf(host, connections)(signal);
   } catch (error) {
-    throw hostError(host.name, "open a connection for the move", error);
+    throw hostError(host.name, "open a connection for the migration", error);
   }
 }

@@ -134,7 +134,7 @@ export class OpenVSwitch implements VirtualSwitch {
       if (error instanceof TrunklineError) throw error;
       throw new TrunklineError(
         "host.unreachable",
-        `switch ${this.name} could not be asked to ${doing}: ${messageOf(error)}`,
+        `switch ${this.name} is unreachable (could not ${doing}): ${messageOf(error)}`,
         {
           cause: error,
           details: { switch: this.name },

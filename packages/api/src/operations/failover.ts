@@ -34,7 +34,7 @@ export const failoverOperations = operationsOf({
     role: "operator",
     acts: "once-by-key",
     summary:
-      "Confirms that a silent host is off, so that its VMs restart on other hosts. Refused if there is any sign that the host is running.",
+      "Confirms that an unreachable host is off, so that its VMs restart on other hosts. Refused if there is any sign that the host is running.",
     params: hostParams,
     body: confirmOffBody,
     answers: { 200: failoverStatusSchema },

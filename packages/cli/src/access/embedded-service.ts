@@ -59,7 +59,7 @@ export async function embedService(
     memoryCredentials: [pass.record],
     readiness: () => ({ isReady: true, why: "" }),
     onReport: (report) => {
-      if (isStarting) note(`finished an interrupted move: ${reportText(report)}`);
+      if (isStarting) note(`finished an interrupted migration: ${reportText(report)}`);
     },
   });
   const close = async (): Promise<void> => {

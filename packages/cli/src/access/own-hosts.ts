@@ -18,11 +18,12 @@ export async function meansOwnHosts(options: GlobalOptions, path: string): Promi
   const isNamed =
     namesHosts(options) || namesState(options) || (options.server ?? process.env["TRUNKLINE_URL"]) !== undefined;
   if (isNamed || path.startsWith("lab ") || listLabs().length === 0) return false;
-  return path === "host add" || path === "manager add" || hasManagerFile(defaultFolder()) || (await hasAddedHosts());
+  return path === "host add" || path === "manager add" || (await hasOwnHosts(defaultFolder()));
 }
 
-async function hasAddedHosts(): Promise<boolean> {
-  const folder = defaultFolder();
+/** Whether hosts or managers were added to this state folder. */
+export async function hasOwnHosts(folder: string): Promise<boolean> {
+  if (hasManagerFile(folder)) return true;
   if (!["journal.db", "database.json"].some((name) => existsSync(join(folder, name)))) return false;
   const { openStateStore } = await import("./state-store.ts");
   try {

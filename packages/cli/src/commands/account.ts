@@ -8,6 +8,7 @@ import { withClient } from "../access/open-client.ts";
 import { readPassword } from "../access/read-password.ts";
 import type { GlobalOptions } from "../context.ts";
 import { note, printJson, printText } from "../output/print.ts";
+import { localTime } from "../output/units.ts";
 
 const acting = { acts: true, needsInventory: false, needsService: true } as const;
 
@@ -111,7 +112,7 @@ async function listUsers(options: GlobalOptions): Promise<void> {
         { title: "USER", value: (row) => row.name },
         { title: "ROLE", value: (row) => row.role },
         { title: "LOGIN", value: (row) => (row.isFromProvider === true ? "OpenID provider" : "password") },
-        { title: "SINCE", value: (row) => row.createdAt },
+        { title: "SINCE", value: (row) => localTime(row.createdAt) },
       ]),
     );
 }
@@ -152,8 +153,8 @@ async function listTokens(options: GlobalOptions): Promise<void> {
         { title: "TOKEN", value: (row) => row.name },
         { title: "ROLE", value: (row) => row.role },
         { title: "SCOPES", value: (row) => row.scopes?.join(",") ?? "all" },
-        { title: "SINCE", value: (row) => row.createdAt },
-        { title: "EXPIRES", value: (row) => row.expiresAt ?? "never" },
+        { title: "SINCE", value: (row) => localTime(row.createdAt) },
+        { title: "EXPIRES", value: (row) => (row.expiresAt === null ? "never" : localTime(row.expiresAt)) },
       ]),
     );
 }

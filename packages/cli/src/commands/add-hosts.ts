@@ -10,6 +10,7 @@ import type { GlobalOptions } from "../context.ts";
 import { hostProfileLines } from "../output/host-profile-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import type { InspectedHost } from "./inspect-hosts.ts";
+import { memory } from "../output/units.ts";
 
 interface AddOptions extends GlobalOptions {
   readonly name?: string;
@@ -30,7 +31,7 @@ export function addAddCommand(host: Command): void {
       "--name <name>",
       "name of the host in Trunkline (default: the name in the address; for an IP address or URI, the hostname)",
     )
-    .option("--peer-uri <uri>", "libvirt URI by which other hosts reach this host in peer-to-peer moves")
+    .option("--peer-uri <uri>", "libvirt URI by which other hosts reach this host in peer-to-peer migrations")
     .option("--memory <MiB>", "total memory for VMs (default: all)")
     .option("--migration-address <ip>", "address of the host in the migration network")
     .option("--dry-run", "show what was detected, without adding the hosts")
@@ -73,7 +74,7 @@ async function add(destinations: readonly string[], options: AddOptions): Promis
       printText(
         kind === "known"
           ? `${knownAs(destination, host.name)} already added: ${host.uri}`
-          : `host ${host.name} was added: ${host.uri}, ${host.figures?.memoryMiB ?? "–"} MiB`,
+          : `host ${host.name} was added: ${host.uri}, ${memory(host.figures?.memoryMiB)}`,
       );
     for (const { error } of failed) note(`${error.message}. ${error.hint}`);
     if (taken.length > 0 && options.ownHosts === true)
@@ -106,7 +107,13 @@ async function preview(destinations: readonly string[], options: AddOptions): Pr
     });
   else {
     for (const { name, uri, memoryMiB, profile } of seen)
-      printText([`host ${name} can be added: ${uri}, ${memoryMiB} MiB`, ...hostProfileLines(profile), ""].join("\n"));
+      printText(
+        [
+          `host ${name} can be added: ${uri}, ${memory(memoryMiB)}`,
+          ...hostProfileLines(profile, options.verbose),
+          "",
+        ].join("\n"),
+      );
     for (const { error } of failed) note(`${error.message}. ${error.hint}`);
   }
   if (failed.length > 0) process.exitCode = exitCode.failed;

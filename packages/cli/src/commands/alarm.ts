@@ -8,6 +8,7 @@ import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
 import { exitCode, printJson, printText } from "../output/print.ts";
 import { verdictLine } from "../output/verdict-text.ts";
+import { localTime } from "../output/units.ts";
 
 export function addAlarmCommands(program: Command): void {
   const alarm = program.command("alarm").description("problems that need attention");
@@ -124,7 +125,7 @@ async function mail({ smtp, from, to, password, off, ...globals }: MailOptions):
 const alarmText = ({ id, severity, title, why, since, acknowledged }: Alarm): string =>
   [
     `${severity.padEnd("critical".length)}  ${title}`,
-    `          ${why}${since === null ? "" : ` (since ${since})`}`,
+    `          ${why}${since === null ? "" : ` (since ${localTime(since)})`}`,
     acknowledged === undefined
       ? `          id: ${id}`
       : `          acknowledged by ${acknowledged.by}${acknowledged.comment === "" ? "" : `: ${acknowledged.comment}`}`,

@@ -5,7 +5,7 @@ import { TrunklineError, countText } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
-import { exitCode, printJson, printText } from "../output/print.ts";
+import { exitCode, printDocument, printJson, printText } from "../output/print.ts";
 
 type Entry = AnswerOf<"audit.list">["items"][number];
 
@@ -21,7 +21,7 @@ export async function exportAudit(options: ExportOptions): Promise<void> {
   if (!/^\d{1,15}$/.test(after))
     throw new TrunklineError("usage.invalid", `--after ${after} is not the number of an entry`);
   await withClient(options, readOnly, async ({ client }) => {
-    for await (const entry of entriesOf(client, Number(after))) printText(auditLineOf(entry));
+    for await (const entry of entriesOf(client, Number(after))) printDocument(auditLineOf(entry));
   });
 }
 

@@ -7,6 +7,7 @@ import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
 import { printJson, printText } from "../output/print.ts";
 import type { ExportOptions, VerifyOptions } from "./audit-chain.ts";
+import { localTime } from "../output/units.ts";
 
 const listed = 100;
 
@@ -27,16 +28,20 @@ export function addAuditCommands(program: Command): void {
       if (options.json === true) printJson({ audit: items });
       else
         printText(
-          table(items, [
-            { title: "AT", value: (row) => row.at },
-            { title: "WHO", value: (row) => row.actor },
-            { title: "ROLE", value: (row) => row.role },
-            { title: "ACTION", value: (row) => row.action },
-            { title: "SUBJECT", value: subjectText },
-            { title: "STATUS", value: (row) => String(row.status), isNumber: true },
-            { title: "FROM", value: (row) => row.address ?? "" },
-            { title: "WHY", value: (row) => row.reason ?? "" },
-          ]),
+          table(
+            items,
+            [
+              { title: "TIME", value: (row) => localTime(row.at) },
+              { title: "WHO", value: (row) => row.actor },
+              { title: "ROLE", value: (row) => row.role, isDetail: true },
+              { title: "ACTION", value: (row) => row.action },
+              { title: "SUBJECT", value: subjectText },
+              { title: "STATUS", value: (row) => String(row.status), isNumber: true },
+              { title: "FROM", value: (row) => row.address ?? "", isDetail: true },
+              { title: "WHY", value: (row) => row.reason ?? "" },
+            ],
+            options.verbose,
+          ),
         );
     });
 }

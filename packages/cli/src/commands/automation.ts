@@ -5,9 +5,10 @@ import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
 import { printJson, printText } from "../output/print.ts";
+import { localTime } from "../output/units.ts";
 
 export function addAutomationCommands(program: Command): void {
-  const automation = program.command("automation").description("pause and resume automatic moves");
+  const automation = program.command("automation").description("pause and resume automatic migrations");
   automation
     .command("show")
     .description("show whether automation is paused, since when, by whom and why")
@@ -32,7 +33,7 @@ export function addAutomationCommands(program: Command): void {
     });
   automation
     .command("resume")
-    .description("resume automatic moves")
+    .description("resume automatic migrations")
     .action(async (_: unknown, command: Command) => {
       await change(command.optsWithGlobals<GlobalOptions>(), undefined);
     });
@@ -55,6 +56,6 @@ function print(automation: Automation, options: GlobalOptions): void {
   else if (!automation.paused) printText("automation is on");
   else
     printText(
-      `automation has been paused since ${automation.since} by ${automation.by}: ${automation.reason}\n${whilePaused}`,
+      `automation has been paused since ${localTime(automation.since)} by ${automation.by}: ${automation.reason}\n${whilePaused}`,
     );
 }

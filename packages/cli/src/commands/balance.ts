@@ -33,15 +33,16 @@ interface Balanced {
 export function addBalanceCommand(program: Command): void {
   program
     .command("balance")
-    .description("recommend moves that spread the load")
+    .alias("drs")
+    .description("recommend migrations that spread the load")
     .option(
       "--threshold <1|2|3|4|5>",
-      "migration threshold, from 1 (only moves for rules) to 5 (also moves with a small gain)",
+      "migration threshold, from 1 (only migrations for rules) to 5 (also those with a small gain)",
       "3",
     )
-    .option("--max-moves <count>", "maximum number of moves")
+    .option("--max-moves <count>", "maximum number of migrations")
     .option("--from <file>", "use a saved snapshot")
-    .option("--apply", "run the recommended moves as a batch")
+    .option("--apply", "run the recommended migrations as a batch")
     .addOption(
       new Option(
         "--export <cloudstack|opennebula|watcher>",
@@ -69,17 +70,17 @@ async function balance(options: BalanceOptions): Promise<void> {
     return;
   }
   const interrupt = interruptSignal(() => {
-    note("cancelling the moves; interrupt again to exit immediately");
+    note("cancelling the migrations; interrupt again to exit immediately");
   });
   try {
     const acting = { acts: options.apply === true };
     const balanced = await withClient(options, acting, async ({ client }): Promise<Balanced> => {
       const plan = await planOf(client, threshold, maxMoves);
       if (options.apply !== true || plan.moves.length === 0) return { plan };
-      if (options.json !== true) note(balanceText(plan));
+      if (options.json !== true) note(balanceText(plan, options.verbose));
       const moves = plan.moves.flatMap(({ vm, target, isTemporary }) => (isTemporary ? [] : [{ vm, target }]));
       const body: BatchBody = { moves, mode: "auto", onFailure: "continue" };
-      const waits = { waits: true, json: options.json === true, cancel: interrupt.signal };
+      const waits = { waits: true, json: options.json === true, verbose: options.verbose, cancel: interrupt.signal };
       const batch = await followBatch(client, async () => await requestBatch(client, body), waits);
       return { plan, batch };
     });
@@ -112,7 +113,7 @@ async function exportPlan(
 
 function show({ plan, batch }: Balanced, options: BalanceOptions): void {
   if (options.json === true) printJson({ plan, batch: batch ?? null });
-  else printText(batch === undefined ? balanceText(plan) : batchText(batch));
+  else printText(batch === undefined ? balanceText(plan, options.verbose) : batchText(batch, options.verbose));
   if (batch !== undefined && batch.state !== "completed") process.exitCode = exitCode.failed;
 }
 
@@ -129,5 +130,5 @@ function thresholdOf(text: string): BalanceThreshold {
 
 function countOf(text: string): number {
   if (/^\d{1,4}$/.test(text)) return Number(text);
-  throw new TrunklineError("usage.invalid", `--max-moves ${text} is not a number of moves`);
+  throw new TrunklineError("usage.invalid", `--max-moves ${text} is not a number of migrations`);
 }

@@ -48,7 +48,7 @@ describe("the arguments of a batch", () => {
     [["vm1"], { after: ["vm1"] }, "is not VM:VM"],
     [["vm1"], { after: ["vm2:vm1"] }, "vm2 is not in the batch"],
     [["vm1"], { after: [], onFailure: "wait" }, "neither stop nor continue"],
-    [["vm1"], { after: [], mode: "quick" }, "there is no mode quick"],
+    [["vm1"], { after: [], mode: "quick" }, "--mode quick is not valid"],
     [["vm1"], { after: [], file: join(folder, "missing.yaml") }, "could not be read"],
   ])("%j with the options %j are rejected", (words, options, message) => {
     expect(() => batchBody(words, options)).toThrow(

@@ -13,6 +13,7 @@ import { batchPlanText, batchText, countsText } from "../output/batch-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import type { BatchOptionTexts } from "./batch-body.ts";
 import { addMoveOptions } from "./move-options.ts";
+import { localTime } from "../output/units.ts";
 
 interface RunOptions extends GlobalOptions, BatchOptionTexts {
   readonly dryRun?: boolean;
@@ -23,15 +24,15 @@ const listedBatches = 20;
 const readOnly = { acts: false, needsInventory: false } as const;
 
 export function addBatchCommands(program: Command): void {
-  const batch = program.command("batch").description("move several VMs with one request");
-  const run = batch.command("run").description("plan the order and move the VMs");
+  const batch = program.command("batch").description("migrate several VMs with one request");
+  const run = batch.command("run").description("plan the order and migrate the VMs");
   addMoveOptions(run)
     .argument("[vm=host...]", "VM and its target host; without HOST, the host with the most free capacity")
-    .option("--file <file>", "list of moves as YAML or JSON (trunkline help cli has an example)")
-    .option("--after <vm:vm>", "move the first VM after the second; repeatable", collected, [])
+    .option("--file <file>", "list of migrations as YAML or JSON (trunkline help cli has an example)")
+    .option("--after <vm:vm>", "migrate the first VM after the second; repeatable", collected, [])
     .option(
       "--on-failure <stop|continue>",
-      "stop: cancel all waiting moves; continue: cancel only moves that depend on the failed one (default: stop)",
+      "stop: cancel all waiting migrations; continue: cancel only migrations that depend on the failed one (default: stop)",
     )
     .option("--dry-run", "show the order and duration only")
     .option("--no-wait", "return immediately; the controller continues")
@@ -47,7 +48,7 @@ export function addBatchCommands(program: Command): void {
   batch
     .command("show")
     .argument("<batch>", "ID of the batch")
-    .description("show the progress of each move")
+    .description("show the progress of each migration")
     .action(async (id: string, _: unknown, command: Command) => {
       const options = command.optsWithGlobals<GlobalOptions>();
       show(await withClient(options, readOnly, async ({ client }) => await showBatch(client, idOf(id))), options);
@@ -55,7 +56,7 @@ export function addBatchCommands(program: Command): void {
   batch
     .command("cancel")
     .argument("<batch>", "ID of the batch")
-    .description("cancel all moves of the batch that have not switched over yet")
+    .description("cancel all migrations of the batch that have not switched over yet")
     .action(async (id: string, _: unknown, command: Command) => {
       await cancel(idOf(id), command.optsWithGlobals<GlobalOptions>());
     });
@@ -75,7 +76,7 @@ async function runBatch(moves: readonly string[], options: RunOptions): Promise<
   if (options.dryRun === true) {
     const plan = await withClient(options, { acts: false }, async ({ client }) => await preview(client, body));
     if (isJson) printJson({ plan });
-    else printText(batchPlanText(plan));
+    else printText(batchPlanText(plan, options.verbose));
     process.exitCode = plan.blocked.length === 0 ? exitCode.success : exitCode.failed;
     return;
   }
@@ -90,7 +91,12 @@ async function runBatch(moves: readonly string[], options: RunOptions): Promise<
           hint: "Leave out --no-wait, or start a controller with: trunkline serve",
         });
       const begin = async (): Promise<Batch> => await requestBatch(client, body);
-      return await followBatch(client, begin, { waits, json: isJson, cancel: interrupt.signal });
+      return await followBatch(client, begin, {
+        waits,
+        json: isJson,
+        verbose: options.verbose,
+        cancel: interrupt.signal,
+      });
     });
     show(batch, options);
     if (batch.state !== "completed" && batch.state !== "running") process.exitCode = exitCode.failed;
@@ -108,7 +114,7 @@ async function preview(client: Client, body: BatchBody): Promise<BatchPlan> {
 
 function show(batch: Batch, options: GlobalOptions): void {
   if (options.json === true) printJson({ batch });
-  else printText(batchText(batch));
+  else printText(batchText(batch, options.verbose));
 }
 
 async function list(options: GlobalOptions): Promise<void> {
@@ -121,13 +127,17 @@ async function list(options: GlobalOptions): Promise<void> {
   if (options.json === true) printJson({ batches: items });
   else
     printText(
-      table(items, [
-        { title: "BATCH", value: (row: Batch) => row.id },
-        { title: "STATE", value: (row) => row.state },
-        { title: "MOVES", value: (row) => countsText(row).trim() },
-        { title: "BY", value: (row) => row.requestedBy },
-        { title: "BEGUN", value: (row) => row.requestedAt },
-      ]),
+      table(
+        items,
+        [
+          { title: "BATCH", value: (row: Batch) => row.id },
+          { title: "STATE", value: (row) => row.state },
+          { title: "VMS", value: (row) => countsText(row) },
+          { title: "BY", value: (row) => row.requestedBy, isDetail: true },
+          { title: "STARTED", value: (row) => localTime(row.requestedAt) },
+        ],
+        options.verbose,
+      ),
     );
 }
 

@@ -9,7 +9,7 @@ import type { Access } from "../access/open-client.ts";
 import { interruptSignal } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
-import { roughly } from "../output/text.ts";
+import { localTime, roughly } from "../output/units.ts";
 import { addMoveOptions, moveOptionsOf } from "./move-options.ts";
 import type { MoveOptionTexts } from "./move-options.ts";
 import { followTask } from "../follow/follow-task.ts";
@@ -147,18 +147,24 @@ async function list(options: GlobalOptions): Promise<void> {
     return;
   }
   printText(
-    table(items, [
-      { title: "TASK", value: (row: BulkTask) => row.id },
-      { title: "ACTION", value: (row) => row.action },
-      { title: "STATE", value: (row) => row.state },
-      { title: "VMS", value: (row) => String(row.vms), isNumber: true },
-      { title: "DONE", value: (row) => String(row.done), isNumber: true },
-      { title: "FAILED", value: (row) => String(row.failed), isNumber: true },
-      { title: "BY", value: (row) => row.requestedBy },
-      { title: "BEGUN", value: (row) => row.requestedAt },
-    ]),
+    table(
+      items,
+      [
+        { title: "TASK", value: (row: BulkTask) => row.id },
+        { title: "ACTION", value: (row) => row.action },
+        { title: "STATE", value: (row) => row.state },
+        { title: "VMS", value: (row) => String(row.vms), isNumber: true },
+        { title: "DONE", value: (row) => String(row.done), isNumber: true },
+        { title: "FAILED", value: (row) => String(row.failed), isNumber: true },
+        { title: "BY", value: (row) => row.requestedBy, isDetail: true },
+        { title: "STARTED", value: (row) => localTime(row.requestedAt) },
+      ],
+      options.verbose,
+    ),
   );
 }
+
+const actionText = (action: BulkAction): string => (action === "migrate" ? "migration" : action);
 
 function show(task: BulkTask, options: GlobalOptions): void {
   if (task.state === "failed") process.exitCode = exitCode.failed;
@@ -167,7 +173,7 @@ function show(task: BulkTask, options: GlobalOptions): void {
     return;
   }
   const { id, action, state, vms, done, failed, failures } = task;
-  printText(`${action} of ${countText(vms, "VM")}: ${state}, ${done} done, ${failed} failed`);
+  printText(`${actionText(action)} of ${countText(vms, "VM")}: ${state}, ${done} done, ${failed} failed`);
   for (const { name, why } of failures) printText(`  ${name}: ${why}`);
   if (state === "running") printText(`follow it with: trunkline bulk show ${id}`);
 }
@@ -178,5 +184,5 @@ function planText({ action, vms, skipped, hosts, predictedMs }: BulkPlan): strin
   );
   const left = skipped.map(({ why, vms: count, names }) => `  not changed: ${count} (${why}): ${names.join(", ")}`);
   const time = predictedMs === undefined ? "" : `, about ${roughly(predictedMs)}`;
-  return [`${action} of ${countText(vms, "VM")}${time}`, ...rows, ...left].join("\n");
+  return [`${actionText(action)} of ${countText(vms, "VM")}${time}`, ...rows, ...left].join("\n");
 }

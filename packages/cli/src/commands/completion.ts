@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { TrunklineError } from "@trunkline/model";
 import { completionScripts, shells } from "../completion/scripts.ts";
-import { printText } from "../output/print.ts";
+import { printDocument } from "../output/print.ts";
 
 export function addCompletionCommand(program: Command): void {
   program
@@ -15,6 +15,6 @@ export function addCompletionCommand(program: Command): void {
           "usage.invalid",
           `completion does not support the shell ${wanted}; it supports ${shells.join(", ")}`,
         );
-      printText(completionScripts[shell].trimEnd());
+      printDocument(completionScripts[shell].trimEnd());
     });
 }

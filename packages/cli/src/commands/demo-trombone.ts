@@ -64,7 +64,7 @@ export async function runTrombone(options: LabCommandOptions, signal: AbortSigna
 
   await announceStep("before", `${demoSetup.from} and ${demoSetup.to} are both in the first data centre`);
   for (const vm of [demoSetup.from, demoSetup.to]) await moveThere(options, vm);
-  await announceStep("after", "both VMs have moved to the second data centre, but their gateway has not");
+  await announceStep("after", "both VMs have migrated to the second data centre, but their gateway has not");
 
   const crossing = await interconnectOf(lab);
   const drops: FilterPlan["drops"] = ["hello", "virtualMac", "gatewayArp"];
@@ -83,13 +83,13 @@ export async function runTrombone(options: LabCommandOptions, signal: AbortSigna
 export async function runEvpn(options: LabCommandOptions, signal: AbortSignal): Promise<readonly TromboneStep[]> {
   const { steps, announceStep } = stepAnnouncer(options, openLab(options.lab, { signal }));
   for (const vm of [demoSetup.from, demoSetup.to]) await moveThere(options, vm);
-  await announceStep("evpn", "the same VMs have moved in an EVPN fabric, where every leaf switch is their gateway");
+  await announceStep("evpn", "the same VMs have migrated in an EVPN fabric, where every leaf switch is their gateway");
   return steps;
 }
 
 async function moveThere(options: GlobalOptions, vm: string): Promise<void> {
-  note(`\n${vm} moves to ${demoSetup.target}`);
-  const printer = progressPrinter({ stream: process.stderr, showAllChecks: false, now: () => performance.now() });
+  note("");
+  const printer = progressPrinter({ verbose: options.verbose === true });
   const never = new AbortController().signal;
   const report = await withClient(
     options,
@@ -98,7 +98,7 @@ async function moveThere(options: GlobalOptions, vm: string): Promise<void> {
   );
   printer.end();
   if (report.outcome === "completed") return;
-  throw new TrunklineError("move.failed", `${vm} did not move: ${report.failure?.message ?? report.outcome}`);
+  throw new TrunklineError("move.failed", `${vm} did not migrate: ${report.failure?.message ?? report.outcome}`);
 }
 
 async function interconnectOf(lab: Lab): Promise<Fabric["links"][number]> {

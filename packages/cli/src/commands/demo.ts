@@ -43,7 +43,7 @@ export async function runDemo(
   const lab = openLab(options.lab);
   const moves: DemoMove[] = [];
   for (let number = 1; number <= count; number += 1) {
-    const move = await moveOnce(lab, options, `move ${number} of ${count}`);
+    const move = await moveOnce(lab, options, `migration ${number} of ${count}`);
     moves.push(move);
     if (move.outcome !== "completed") break;
   }
@@ -67,10 +67,10 @@ async function moveOnce(lab: Lab, options: GlobalOptions, title: string): Promis
     throw new TrunklineError("lab.failed", `the VM ${vmName} does not run on any host of the lab`, {
       hint: "Repair the lab with: trunkline lab up",
     });
-  note(`\n${title}: ${vmName} from ${source} to ${target}`);
+  note(`\n${title}`);
   const before = await guestStatus(lab);
 
-  const printer = progressPrinter({ stream: process.stderr, showAllChecks: false, now: () => performance.now() });
+  const printer = progressPrinter({ verbose: options.verbose === true });
   const spec = { vm: vmName, target: hostName(target) };
   const never = new AbortController().signal;
   const report = await withClient(
@@ -89,7 +89,10 @@ async function moveOnce(lab: Lab, options: GlobalOptions, title: string): Promis
     memoryErrors: after.memoryErrors,
     sanSessionSurvived: after.writeErrors === 0 && after.recordsWritten > before.recordsWritten && sessions.length > 0,
   });
-  if (options.json !== true) printSummary(report, move, after.recordsWritten, after.memoryPagesChecked);
+  if (options.json !== true) {
+    printText(reportText(report, options.verbose));
+    printText(proofText(move, after.recordsWritten, after.memoryPagesChecked));
+  }
   return move;
 }
 
@@ -126,9 +129,16 @@ function demoMove(
   };
 }
 
-function printSummary(report: MoveReport, move: DemoMove, records: number, pages: number): void {
-  printText(reportText(report));
+function proofText(move: DemoMove, records: number, pages: number): string {
   const results = [
+    {
+      rule: "tcp-session",
+      severity: move.tcpSessionSurvived && move.tcpBytesLost === 0 ? "pass" : "block",
+      subject: move.vm,
+      message: move.tcpSessionSurvived
+        ? `the client's session stayed open, ${move.tcpBytesLost ?? "an unknown number of"} bytes lost`
+        : "the client's session ended, or was not measured",
+    },
     {
       rule: "disk-records",
       severity: move.diskWritesLost === 0 ? "pass" : "block",
@@ -150,5 +160,5 @@ function printSummary(report: MoveReport, move: DemoMove, records: number, pages
       message: `${pages} pages verified inside the guest, ${move.memoryErrors} wrong`,
     },
   ] as const;
-  printText(checkLines(results, true));
+  return checkLines(results, true);
 }

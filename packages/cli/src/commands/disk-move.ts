@@ -8,11 +8,11 @@ import { interruptSignal } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { followDiskMove, requestDiskMove } from "../follow/follow-disk-move.ts";
 import type { DiskMoveBody } from "../follow/follow-disk-move.ts";
-import { diskMovePlanText, diskMoveReportText } from "../output/disk-move-text.ts";
+import { diskMovePlanText, diskMoveReportText, diskMoveVerdict } from "../output/disk-move-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { progressPrinter } from "../output/progress.ts";
-import { checkLines } from "../output/text.ts";
-import { positiveInteger, rateOf, wholeNumber } from "./move-options.ts";
+import { checkLines, shortId } from "../output/text.ts";
+import { durationOf, rateOf, wholeNumber } from "./move-options.ts";
 
 interface DiskMoveCommandOptions extends GlobalOptions {
   readonly to: string;
@@ -35,7 +35,7 @@ export function addDiskMoveCommand(disk: Command): void {
     .requiredOption("--to <place>", "storage pool of the host, its folder, or a block device")
     .option("--format <qcow2|raw>", "format of the new image (default: as before)")
     .option("--rate <bps>", "bandwidth limit in bits per second, such as 200M or 1G")
-    .option("--deadline <seconds>", "cancel the move if the copy takes longer")
+    .option("--deadline <seconds>", "cancel the move if the copy takes longer, such as 600 or 10m")
     .option("--no-pause", "do not pause the guest for the switch (trunkline help disks)")
     .option(
       "--accept <check>",
@@ -52,14 +52,15 @@ export function addDiskMoveCommand(disk: Command): void {
 
 async function moveDisk(vm: string, disk: string, options: DiskMoveCommandOptions): Promise<void> {
   const request = requestBodyOf(vm, disk, options);
+  const verbose = options.verbose === true;
   if (request.dryRun === true) {
     const report = await withClient(options, { acts: false }, async ({ client }) => await preview(client, request));
     if (options.json === true) printJson(report);
-    else printText([checkLines(report.checks, true), diskMovePlanText(report)].join("\n"));
+    else printText([diskMoveVerdict(report), checkLines(report.checks, verbose), diskMovePlanText(report)].join("\n"));
     process.exitCode = report.outcome === "ready" ? exitCode.success : exitCode.failed;
     return;
   }
-  const printer = progressPrinter({ stream: process.stderr, showAllChecks: false, now: () => performance.now() });
+  const printer = progressPrinter({ verbose });
   const interrupt = interruptSignal(() => {
     note("cancelling; interrupt again to exit immediately (the copy then continues until the next command)");
   });
@@ -72,7 +73,7 @@ async function moveDisk(vm: string, disk: string, options: DiskMoveCommandOption
           });
         const { id } = (await requestDiskMove(client, request)).request;
         if (options.json === true) printJson({ moveId: id, outcome: "queued" });
-        else printText(`the disk move is queued; see its progress with: trunkline move show ${id}`);
+        else printText(`the disk move is queued; see its progress with: trunkline migration show ${shortId(id)}`);
         return;
       }
       const report = await followDiskMove(client, request, printer, interrupt.signal);
@@ -104,7 +105,7 @@ function requestBodyOf(vm: string, disk: string, options: DiskMoveCommandOptions
     to,
     format: formatOf(options.format),
     maxRateBps: rate === undefined ? undefined : rateOf("--rate", rate),
-    deadlineMs: deadline === undefined ? undefined : positiveInteger("--deadline", deadline) * 1000,
+    deadlineMs: deadline === undefined ? undefined : durationOf("--deadline", deadline, "s"),
     pause,
     accept,
     priority: wholeNumber("--priority", priority),

@@ -9,7 +9,7 @@ import { exitCode, printJson, printText } from "../output/print.ts";
 export function addDoctorCommand(program: Command): void {
   program
     .command("doctor")
-    .description("check this machine, the service and the hosts, and suggest fixes")
+    .description("check this machine and the hosts, and suggest fixes")
     .option("--config <file>", "also check this configuration file")
     .action(async (_: unknown, command: Command) => {
       const options = command.optsWithGlobals<ExamineOptions>();
@@ -33,9 +33,9 @@ function findingsText(findings: readonly Finding[]): string {
     .map(({ name }) => name);
   const met =
     unchecked.length === 0
-      ? "all requirements for moves are met"
-      : `no requirement for moves is known to be missing; not checked: ${unchecked.join(", ")}`;
-  const verdict = lacking.length === 0 ? met : `moves will not work until this is fixed: ${lacking.join(", ")}`;
+      ? "all requirements for migrations are met"
+      : `no requirement for migrations is known to be missing; not checked: ${unchecked.join(", ")}`;
+  const verdict = lacking.length === 0 ? met : `migrations will not work until this is fixed: ${lacking.join(", ")}`;
   return [...blocks, verdict].join("\n\n");
 }
 

@@ -12,15 +12,18 @@ import { powerText, standbyText, whyText } from "../output/power-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 
 export function addDpmCommands(program: Command): void {
-  const dpm = program.command("dpm").description("power management: turn hosts off while they are not needed");
+  const dpm = program
+    .command("standby")
+    .alias("dpm")
+    .description("power management: turn hosts off while they are not needed");
   dpm
     .command("plan")
-    .description("show which hosts should sleep or wake, without changing anything")
+    .description("show which hosts should enter standby or wake up, without changing anything")
     .action(async (_: unknown, command: Command) => {
       const options = command.optsWithGlobals<GlobalOptions>();
       const overview = await overviewOf(options);
       if (options.json === true) printJson(overview);
-      else printText(powerText(overview));
+      else printText(powerText(overview, options.verbose));
     });
   dpm
     .command("apply")
@@ -32,14 +35,14 @@ export function addDpmCommands(program: Command): void {
   dpm
     .command("explain")
     .argument("[host]", "name of the host (default: all hosts)")
-    .description("show why a host sleeps or stays awake")
+    .description("show why a host is in standby or stays on")
     .action(async (name: string | undefined, _: unknown, command: Command) => {
       await explain(name, command.optsWithGlobals<GlobalOptions>());
     });
   dpm
     .command("set")
     .argument("<host>", "name of the host")
-    .argument("<off|manual|automatic|default>", "off: the host stays awake; default: the setting of the cluster")
+    .argument("<off|manual|automatic|default>", "off: the host stays on; default: the setting of the cluster")
     .description("set the power automation of a host")
     .action(async (name: string, automation: string, _: unknown, command: Command) => {
       await set(name, automation, command.optsWithGlobals<GlobalOptions>());
@@ -58,7 +61,7 @@ async function apply(options: ConfirmOptions): Promise<void> {
   const json = options.json === true;
   const done = await withClient(options, { acts: true }, async ({ client }) => {
     const overview = await client.call("power.plan", {}, { signal: requestTimeout("long") });
-    if (!json) note(powerText(overview));
+    if (!json) note(powerText(overview, options.verbose));
     // Scripts have no terminal and rely on the controller's own checks.
     const turnsOff = overview.plan.actions.some(({ action }) => action !== "wake");
     if (turnsOff && !json && process.stdin.isTTY) await confirm(options, "carry out this plan?");
@@ -76,7 +79,7 @@ async function apply(options: ConfirmOptions): Promise<void> {
   else
     printText(
       done.hosts.length === 0
-        ? "no host needs to sleep or wake"
+        ? "no host needs to enter standby or wake up"
         : done.hosts.map(({ standby }) => standbyText(standby)).join("\n"),
     );
   if (done.hosts.some(({ isDone }) => !isDone)) process.exitCode = exitCode.failed;

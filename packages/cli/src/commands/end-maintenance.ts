@@ -39,6 +39,7 @@ async function endAndReturn(name: string, options: ExitOptions): Promise<void> {
       const followed = await followBatch(client, begin, {
         waits,
         json: options.json === true,
+        verbose: options.verbose,
         cancel: interrupt.signal,
       });
       const input = { params: { name: hostName(name) } };
@@ -47,7 +48,9 @@ async function endAndReturn(name: string, options: ExitOptions): Promise<void> {
     });
     if (options.json === true) printJson({ host: name, maintenance: "no", batch, movedDisks });
     else {
-      printText(`${name} accepts VMs again\n${batch === null ? "no VM has to return" : batchText(batch)}`);
+      printText(
+        `${name} accepts VMs again\n${batch === null ? "no VM has to return" : batchText(batch, options.verbose)}`,
+      );
       for (const { name: vm, disk, from, to } of movedDisks)
         printText(
           `disk ${disk} of ${vm} stays in the storage pool ${to}. To move it back: trunkline disk move ${vm} ${disk} --to ${from}`,

@@ -8,7 +8,7 @@ import { withClient } from "../access/open-client.ts";
 import { movesOf, openFabric, readText } from "../fabric/open-fabric.ts";
 import type { FabricOptions } from "../fabric/open-fabric.ts";
 import { printJson, printText } from "../output/print.ts";
-import { rate } from "../output/fabric-text.ts";
+import { duration, percent, rate } from "../output/units.ts";
 
 interface LoadOptions extends FabricOptions {
   readonly moves?: string;
@@ -22,11 +22,11 @@ export function addFabricLoadCommand(fabric: Command): void {
     .option("--file <document>", "use this fabric document")
     .option(
       "--moves <vm=host,…>",
-      "moves that run at the same time, or a JSON file with [{ endpoint, target, bytes, maxRateBps }]",
+      "migrations that run at the same time, or a JSON file with [{ endpoint, target, bytes, maxRateBps }]",
     )
     .option("--all", "include links without load")
     .option("--top <n>", "also show the n VMs with the most traffic")
-    .description("show the load of each link and direction before, during and after moves")
+    .description("show the load of each link and direction before, during and after migrations")
     .action(async (_: unknown, command: Command) => {
       await load(command.optsWithGlobals<LoadOptions>());
     });
@@ -53,13 +53,14 @@ async function load(options: LoadOptions): Promise<void> {
     [
       links.length === 0
         ? `the load of all links is unknown: there are no measurements, no flows in the fabric document and ${moves.length === 0 ? "no --moves" : "no move with a known path"}`
-        : loadTable(links),
+        : loadTable(links, { hasMoves: moves.length > 0, verbose: options.verbose === true }),
       ...report.moves.map((move) =>
         move.kind === "unknown"
           ? `${move.endpoint} to ${move.target}: ${move.why}`
           : `${move.endpoint} to ${move.target}: ${rate(move.bps)}${move.kind === "estimate" ? " at most" : ""}, limited by ${limitText(move.limitedBy)}`,
       ),
       ...(timeline === null ? [] : timelineLines(timeline)),
+      ...links.flatMap(({ afterUnknown }) => afterUnknown ?? []),
       ...uncounted(report.uncountedFlows.before.length),
       ...(options.top === undefined ? [] : [talkerText(talkers)]),
     ].join("\n"),
@@ -115,25 +116,37 @@ function linkView(load: LinkLoad): Record<string, unknown> {
   };
 }
 
-const loadTable = (links: readonly LinkLoad[]): string =>
-  table(links, [
-    { title: "LINK", value: (link) => link.link },
-    { title: "SENDER", value: (link) => link.from },
-    {
-      title: "CAPACITY",
-      value: ({ capacityBps }) => (capacityBps === undefined ? "–" : rate(capacityBps)),
-      isNumber: true,
-    },
-    { title: "BEFORE", value: (link) => rate(link.baseBps), isNumber: true },
-    { title: "FROM", value: ({ baseFrom }) => baseFrom },
-    { title: "DURING", value: ({ duringBps }) => (duringBps === undefined ? "–" : rate(duringBps)), isNumber: true },
-    { title: "AFTER", value: (link) => rate(link.afterBps), isNumber: true },
-    {
-      title: "PEAK",
-      value: ({ utilisation: { during } }) => (during.known ? `${Math.round(during.value * 100)} %` : "–"),
-      isNumber: true,
-    },
-  ]);
+const loadTable = (
+  links: readonly LinkLoad[],
+  { hasMoves, verbose }: { readonly hasMoves: boolean; readonly verbose: boolean },
+): string =>
+  table(
+    links,
+    [
+      { title: "FROM", value: ({ from }) => from },
+      { title: "TO", value: ({ to }) => to },
+      { title: "CAPACITY", value: ({ capacityBps }) => rate(capacityBps), isNumber: true },
+      { title: hasMoves ? "BEFORE" : "LOAD", value: ({ baseBps }) => rate(baseBps), isNumber: true },
+      { title: "DURING", value: ({ duringBps }) => rate(duringBps), isNumber: true, isDetail: !hasMoves },
+      {
+        title: "AFTER",
+        value: ({ afterBps, afterUnknown }) => (afterUnknown === undefined ? rate(afterBps) : "unknown"),
+        isNumber: true,
+        isDetail: !hasMoves,
+      },
+      {
+        title: hasMoves ? "PEAK" : "USED",
+        value: ({ utilisation: { during } }) => percent(during.known ? during.value : undefined),
+        isNumber: true,
+      },
+      { title: "SOURCE", value: ({ baseFrom }) => baseFrom, isDetail: hasMoves },
+      { title: "LINK", value: ({ link }) => link, isDetail: !hasParallelLinks(links) },
+    ],
+    verbose,
+  );
+
+const hasParallelLinks = (links: readonly LinkLoad[]): boolean =>
+  new Set(links.map(({ from, to }) => `${from}\n${to}`)).size < links.length;
 
 const limitText = (limitedBy: string | { readonly kind: string }): string =>
   typeof limitedBy === "string" ? limitedBy : limitedBy.kind;
@@ -142,14 +155,14 @@ const timelineLines = ({ makespanMs, moves }: LoadTimeline): readonly string[] =
   ...moves.map((move) => {
     switch (move.kind) {
       case "ended":
-        return `${move.endpoint}: ${(move.startMs / 1000).toFixed(1)} s to ${(move.endMs / 1000).toFixed(1)} s, ${rate(move.averageBps)} on average`;
+        return `${move.endpoint}: ends after ${duration(move.endMs)}, ${rate(move.averageBps)} on average`;
       case "never-ends":
         return `${move.endpoint}: would never finish: ${move.why}`;
       case "unknown":
         return `${move.endpoint}: ${move.why}`;
     }
   }),
-  `all moves end after ${(makespanMs / 1000).toFixed(1)} s`,
+  `all migrations end after ${duration(makespanMs)}`,
 ];
 
 const uncounted = (count: number): readonly string[] =>
@@ -163,7 +176,7 @@ function loadsOf(text: string | undefined, fabric: Fabric): readonly MoveLoad[] 
     data = JSON.parse(readText(text));
   } catch (error) {
     if (error instanceof TrunklineError) throw error;
-    throw new TrunklineError("usage.invalid", `${text} is neither VM=HOST nor a JSON file with moves`);
+    throw new TrunklineError("usage.invalid", `${text} is neither VM=HOST nor a JSON file with migrations`);
   }
   const isMove = (value: unknown): value is MoveLoad =>
     typeof value === "object" && value !== null && "endpoint" in value && "target" in value;

@@ -55,7 +55,7 @@ export function addFabricCommands(program: Command): void {
   fabric
     .command("check")
     .option(...fileOption)
-    .option("--move <vm=host,…>", "first show the problems that these moves would cause")
+    .option("--move <vm=host,…>", "first show the problems that these migrations would cause")
     .option(
       "--without <device[/port]>",
       "show only the effects of a failure of this device, or of the link at this port",
@@ -69,7 +69,7 @@ export function addFabricCommands(program: Command): void {
     .argument("<endpoint>", "name or IP address of an endpoint")
     .argument("<endpoint>", "name or IP address of an endpoint")
     .option(...fileOption)
-    .option("--after <vm=host,…>", "assume that these VMs have moved")
+    .option("--after <vm=host,…>", "assume that these VMs have migrated")
     .description("show the path of traffic in both directions; exit code 1 if one direction does not work")
     .action(async (from: string, to: string, _: unknown, command: Command) => {
       await path(from, to, command.optsWithGlobals<PathOptions>());
@@ -77,7 +77,7 @@ export function addFabricCommands(program: Command): void {
   fabric
     .command("fix")
     .alias("mend")
-    .option("--move <vm=host,…>", "include fixes that these moves need")
+    .option("--move <vm=host,…>", "include fixes that these migrations need")
     .option("--dry-run", "show the changes without applying them")
     .option("--yes", "apply without asking")
     .description("apply the fixes for Open vSwitch ports; all are undone if one fails")

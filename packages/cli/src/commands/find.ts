@@ -9,7 +9,7 @@ export function addFindCommand(program: Command): void {
   program
     .command("find")
     .argument("<words...>", "part of a name, an IP or MAC address, a UUID, a VLAN or a switch port")
-    .description("find VMs, hosts, networks and switch ports by name, address, UUID or VLAN")
+    .description("search by name, IP or MAC address, UUID or VLAN")
     .action(async (words: readonly string[], _: unknown, command: Command) => {
       const options = command.optsWithGlobals<GlobalOptions>();
       const text = words.join(" ");

@@ -105,7 +105,7 @@ async function joined(
       ? "sanlock has not joined; see on the host: journalctl -u trunkline-lease -u sanlock"
       : (setup.why ?? `${other} does not see its lease, so ${setup.path} is not the same storage on both`);
   throw new TrunklineError("lease.refused", `${host}: ${why}`, {
-    hint: `To restore the files of the host: trunkline ha prepare --undo ${host}`,
+    hint: `To restore the files of the host: trunkline failover prepare --undo ${host}`,
   });
 }
 

@@ -15,7 +15,7 @@ interface RetryOptions extends GlobalOptions {
 }
 
 export function addHaCommands(program: Command): void {
-  const ha = program.command("ha").description("high availability: restart VMs of failed hosts");
+  const ha = program.command("failover").alias("ha").description("restart the VMs of failed hosts (high availability)");
   ha.command("status")
     .description("show failing hosts and where their VMs restart")
     .action(async (_: unknown, command: Command) => {

@@ -22,7 +22,7 @@ describe("trunkline help", () => {
   it("lists all commands and all pages", async () => {
     const { exitCode, out } = await help();
     expect(exitCode).toBe(0);
-    expect(out).toMatch(/^ {2}migrate \[options\] <vm> /m);
+    expect(out).toMatch(/^ {2}migrate +migrate a running VM/m);
     const pages = readdirSync(join(import.meta.dirname, "../../../../docs"), {
       recursive: true,
       encoding: "utf8",
@@ -40,7 +40,7 @@ describe("trunkline help", () => {
     [["tasks/operations.md"], /^Run the service$/m],
     [["migrate"], /^Usage: trunkline migrate /],
     [["host", "add"], /^Usage: trunkline host add /],
-    [["balance"], /^Usage: trunkline balance [^]*^Balanc/m],
+    [["balance"], /^Usage: trunkline balance\|drs [^]*^Balanc/m],
   ])("shows the page or the usage for %j", async (words, text) => {
     const { exitCode, out } = await help(...words);
     expect([exitCode, out]).toEqual([0, expect.stringMatching(text)]);

@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { Command, CommanderError } from "commander";
 import { TrunklineError } from "@trunkline/model";
 import { indexRows, pageText } from "../output/page-text.ts";
-import { printJson, printText } from "../output/print.ts";
+import { printDocument, printJson, printText } from "../output/print.ts";
 import { pageFiles, topicAliases } from "../pages.ts";
 
 export function addHelpCommand(program: Command): void {
@@ -26,7 +26,8 @@ export function addHelpCommand(program: Command): void {
       if (usage === undefined && page === undefined)
         throw unknownTopic(words, [...namesOf(await outlinedProgram()), ...pages.keys()]);
       if (isJson) printJson({ topic: words.join(" "), usage: usage ?? null, page: page ?? null });
-      else printText([usage, page === undefined ? undefined : pageText(page, columns())].filter(Boolean).join("\n"));
+      else
+        printDocument([usage, page === undefined ? undefined : pageText(page, columns())].filter(Boolean).join("\n"));
     });
 }
 

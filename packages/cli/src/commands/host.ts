@@ -1,15 +1,6 @@
 import type { Command } from "commander";
 import type { AnswerOf, Client } from "@trunkline/api";
-import {
-  TrunklineError,
-  countText,
-  hostName,
-  hostNamed,
-  messageOf,
-  table,
-  unknownsText,
-  versionText,
-} from "@trunkline/model";
+import { TrunklineError, countText, hostName, hostNamed, messageOf, unknownsText, versionText } from "@trunkline/model";
 import type {
   Evacuation,
   EvacuationPlan,
@@ -18,7 +9,6 @@ import type {
   HostObservation,
   HostProfile,
   Snapshot,
-  StandbyPhase,
 } from "@trunkline/model";
 import { whyHeld } from "@trunkline/scheduler";
 import { randomUUID } from "node:crypto";
@@ -38,9 +28,13 @@ import { addUpdateCommands } from "./host-update.ts";
 import { addStandbyCommands } from "./standby.ts";
 import { savedSnapshot } from "../access/saved-snapshot.ts";
 import { evacuationText, maintenanceText, planText } from "../output/evacuation-text.ts";
-import { hostFieldLines, hostProfileLines } from "../output/host-profile-text.ts";
+import { hostProfileLines } from "../output/host-profile-text.ts";
+import { hostListText, hostText } from "../output/host-text.ts";
+import type { HostStates } from "../output/host-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
-import { ago, findingLines } from "../output/text.ts";
+import { findingLines } from "../output/text.ts";
+import { localTime } from "../output/units.ts";
+import { vmListText } from "../output/vm-text.ts";
 
 interface MaintenanceOptions extends GlobalOptions {
   readonly dryRun?: boolean;
@@ -51,10 +45,10 @@ interface MaintenanceOptions extends GlobalOptions {
 }
 
 export function addHostCommands(program: Command): void {
-  const host = program.command("host").description("hosts: list, add, maintenance, standby");
+  const host = program.command("host").description("hosts: list, add, maintenance, standby, updates");
   host
     .command("list")
-    .description("list all hosts and their state")
+    .description("list all hosts with their state and load")
     .action(async (_: unknown, command: Command) => {
       await list(command.optsWithGlobals<GlobalOptions>());
     });
@@ -82,23 +76,26 @@ export function addHostCommands(program: Command): void {
 }
 
 function addMaintenanceCommands(host: Command): void {
-  const maintenance = host.command("maintenance").description("maintenance mode");
+  const maintenance = host.command("maintenance").description("evacuate a host for maintenance, and get its VMs back");
   maintenance
     .command("enter")
     .argument("<host>", "name of the host")
-    .option("--dry-run", "show the order of the moves, and blocked VMs with their fixes")
+    .option("--dry-run", "show the order of the migrations, and blocked VMs with their fixes")
     .option("--from <snapshot>", "use a saved snapshot; implies --dry-run")
-    .option("--leave-stopped", "leave VMs that are off on the host (default: move them, too)")
-    .option("--shut-down <vm...>", "shut these VMs down and start them on another host if they cannot move otherwise")
+    .option("--leave-stopped", "leave VMs that are off on the host (default: migrate them, too)")
+    .option(
+      "--shut-down <vm...>",
+      "shut these VMs down and start them on another host if they cannot migrate otherwise",
+    )
     .option("--no-wait", "return immediately; the controller continues")
-    .description("move all VMs away from a host; it accepts no VMs until maintenance ends")
+    .description("migrate all VMs away from a host; it accepts no VMs until maintenance ends")
     .action(async (name: string, _: unknown, command: Command) => {
       await enter(name, command.optsWithGlobals<MaintenanceOptions>());
     });
   maintenance
     .command("exit")
     .argument("<host>", "name of the host")
-    .option("--return", "move the VMs back that left the host because of maintenance; works later, too")
+    .option("--return", "migrate the VMs back that left the host because of maintenance; works later, too")
     .option("--no-wait", "return immediately; the controller continues")
     .description("end maintenance or cancel the evacuation")
     .action(async (name: string, _: unknown, command: Command) => {
@@ -111,11 +108,6 @@ function addMaintenanceCommands(host: Command): void {
     .action(async (name: string, _: unknown, command: Command) => {
       await showMaintenance(name, command.optsWithGlobals<GlobalOptions>());
     });
-}
-
-interface HostStates {
-  readonly snapshot: Snapshot;
-  readonly phases: ReadonlyMap<string, StandbyPhase>;
 }
 
 async function readHostStates(access: Access): Promise<HostStates> {
@@ -162,29 +154,13 @@ async function list(options: GlobalOptions): Promise<void> {
   const { snapshot } = states;
   const hosts = snapshot.hosts.map((host) => rowOf(host, states));
   if (options.json === true) printJson({ takenAt: snapshot.takenAt, hosts });
-  else
-    printText(
-      table(hosts, [
-        { title: "HOST", value: (row) => String(row["name"]) },
-        { title: "STATE", value: (row) => String(row["state"]) },
-        {
-          title: "MAINTENANCE",
-          value: (row) => (row["quarantine"] === null ? String(row["maintenance"]) : "quarantine"),
-        },
-        { title: "VMS", value: (row) => String(row["vms"] ?? "–"), isNumber: true },
-        { title: "MiB", value: (row) => String(row["memoryMiB"] ?? "–"), isNumber: true },
-        { title: "SEEN", value: (row) => ago(row["observedAt"], snapshot.takenAt) },
-        { title: "LIBVIRT", value: (row) => String(row["libvirt"] ?? "–") },
-        { title: "QEMU", value: (row) => String(row["qemu"] ?? "–") },
-        { title: "URI", value: (row) => String(row["uri"]) },
-      ]),
-    );
+  else printText(hostListText(states, options.verbose));
   const silent = snapshot.hosts.flatMap(({ manager }) => (manager?.silentSince === undefined ? [] : [manager.name]));
   for (const name of new Set(silent))
     note(`the manager ${name} cannot be read, so its data is old: trunkline manager list`);
   for (const host of hosts)
     if (host["why"] !== null && options.json !== true) {
-      note(`${host["name"]} has been unreachable since ${host["since"]}: ${host["why"]}`);
+      note(`${host["name"]} has been unreachable since ${localTime(String(host["since"]))}: ${host["why"]}`);
       if (host["hint"] !== null) note(`  ${host["hint"]}`);
     }
 }
@@ -210,10 +186,10 @@ async function show(name: string, options: GlobalOptions): Promise<void> {
     printJson({ host: { ...rowOf(host, states), figures: host.figures }, vms, profile });
     return;
   }
-  printText(hostFieldLines(rowOf(host, states)).join("\n"));
-  for (const vm of vms)
-    printText(`  ${vm.name} is ${vm.isLastSeen ? "last seen " : ""}${vm.power}, ${vm.memoryMiB} MiB (${vm.id})`);
-  if (profile !== null) printText(["", "detected:", ...hostProfileLines(profile)].join("\n"));
+  const { verbose } = options;
+  const equipment = profile === null ? [] : [hostProfileLines(profile, verbose).join("\n")];
+  const vmList = host.figures === null ? [] : [vmListText(vms, snapshot.takenAt, { verbose, showsHost: false })];
+  printText([[hostText(host, states), ...equipment].join("\n"), ...vmList].join("\n\n"));
 }
 
 /** Returns null on errors, for example if the controller's version does not support the request. */
@@ -250,7 +226,7 @@ async function enter(name: string, options: MaintenanceOptions): Promise<void> {
     if (manager !== undefined)
       note(`containers stay on ${name}, and its manager may still place guests there: use its maintenance mode, too`);
     if (options.dryRun === true) return { plan };
-    if (options.json !== true) note(planText(plan));
+    if (options.json !== true) note(planText(plan, options.verbose));
     const waits = options.wait !== false;
     if (!waits && isEmbedded)
       throw new TrunklineError("service.unreachable", "--no-wait needs a running controller", {
@@ -258,7 +234,12 @@ async function enter(name: string, options: MaintenanceOptions): Promise<void> {
       });
     return {
       plan,
-      evacuation: await followEvacuation(client, name, request, { waits, json: options.json === true }),
+      evacuation: await followEvacuation(client, name, request, {
+        waits,
+        plan,
+        json: options.json === true,
+        verbose: options.verbose,
+      }),
     };
   });
   showOutcome(entered, options);
@@ -266,7 +247,7 @@ async function enter(name: string, options: MaintenanceOptions): Promise<void> {
 
 function showOutcome({ plan, evacuation }: Entered, options: MaintenanceOptions): void {
   if (options.json === true) printJson({ plan, evacuation: evacuation ?? null });
-  else printText(evacuation === undefined ? planText(plan) : evacuationText(evacuation));
+  else printText(evacuation === undefined ? planText(plan, options.verbose) : evacuationText(evacuation));
   const isWell =
     evacuation === undefined
       ? plan.blocked.length === 0
@@ -321,7 +302,10 @@ async function compare(name: string, others: readonly string[], options: GlobalO
     return found;
   });
   if (options.json === true) printJson({ host: name, others: hosts });
-  else printText(hosts.length === 0 ? "no other host answers" : hosts.map(textOf).join("\n"));
+  else
+    printText(
+      hosts.length === 0 ? "no other host answers" : hosts.map((one) => textOf(one, options.verbose)).join("\n"),
+    );
 }
 
 function othersOf(name: string, { hosts }: Snapshot): readonly string[] {
@@ -329,11 +313,15 @@ function othersOf(name: string, { hosts }: Snapshot): readonly string[] {
   return hosts.filter((host) => host !== meant && host.reach.kind === "up").map((host) => host.name);
 }
 
-function textOf({ other, vms, movable, obstacles, unknowns = [] }: HostCompatibility): string {
+function textOf({ other, vms, movable, obstacles, unknowns = [] }: HostCompatibility, verbose = false): string {
   const lines = obstacles.flatMap((obstacle) => {
     const others = obstacle.vms.length - 1;
     const message = `${obstacle.message}${others === 0 ? "" : ` (the same for ${countText(others, "more VM")})`}`;
-    return findingLines({ ...obstacle, message });
+    return findingLines({
+      ...obstacle,
+      message,
+      fix: verbose || obstacle.severity !== "warn" ? obstacle.fix : undefined,
+    });
   });
   const uncertainty = unknowns.length === 0 ? "" : `, but ${unknownsText(unknowns)}`;
   return [`${other} can take ${movable} of ${countText(vms, "VM")}${uncertainty}`, ...lines].join("\n");
@@ -349,7 +337,7 @@ function addQuarantineCommands(host: Command): void {
     .command("enter")
     .argument("<host>", "name of the host")
     .requiredOption("--reason <text>", "reason, such as a failing disk")
-    .description("accept no more VMs on the host, and let load balancing move its VMs away")
+    .description("accept no more VMs on the host, and let load balancing migrate its VMs away")
     .action(async (name: string, _: unknown, command: Command) => {
       const options = command.optsWithGlobals<EnterOptions>();
       await change(name, { reason: options.reason }, options);
@@ -357,7 +345,7 @@ function addQuarantineCommands(host: Command): void {
   quarantine
     .command("exit")
     .argument("<host>", "name of the host")
-    .description("accept VMs on the host again; VMs are not moved back")
+    .description("accept VMs on the host again; VMs are not migrated back")
     .action(async (name: string, _: unknown, command: Command) => {
       await change(name, { reason: null }, command.optsWithGlobals<GlobalOptions>());
     });

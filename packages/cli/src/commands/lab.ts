@@ -57,9 +57,7 @@ async function linux(options: GlobalOptions & { readonly lab: string }): Promise
 }
 
 export function addLabCommands(program: Command): void {
-  const lab = program
-    .command("lab")
-    .description("test environment with libvirt hosts, switches and storage on this machine");
+  const lab = program.command("lab").description("libvirt hosts and switches on this machine, for tests");
   const nameOf = (options: LabCommandOptions): string => options.lab ?? process.env["TRUNKLINE_LAB"] ?? defaultLab;
 
   lab
@@ -122,11 +120,11 @@ export function addLabCommands(program: Command): void {
     .command("demo")
     .argument(
       "[story]",
-      "move: a VM with an open TCP session moves to another host and back while it writes to disk; trombone: traffic through a distant gateway; linux: ordinary Linux hosts",
+      "move: a VM with an open TCP session migrates to another host and back while it writes to disk; trombone: traffic through a distant gateway; linux: ordinary Linux hosts",
       "move",
     )
     .description("run a demonstration")
-    .option("--moves <n>", "number of moves", "2")
+    .option("--moves <n>", "number of migrations", "2")
     .action(async (story: string, _: unknown, command: Command) => {
       const options = command.optsWithGlobals<LabCommandOptions>();
       const ownLab = { ...options, lab: options.lab ?? process.env["TRUNKLINE_LAB"] ?? story };
@@ -144,7 +142,7 @@ export function addLabCommands(program: Command): void {
         });
       const name = nameOf(options);
       if (!/^[1-9]\d{0,3}$/.test(options.moves ?? "2"))
-        throw new TrunklineError("usage.invalid", `--moves ${options.moves} is not a number of moves`);
+        throw new TrunklineError("usage.invalid", `--moves ${options.moves} is not a number of migrations`);
       await up(name, "two-hosts");
       const { moves, holds } = await runDemo({ ...options, lab: name }, Number(options.moves ?? "2"));
       if (options.json === true) printJson({ moves });

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
+import pc from "picocolors";
 import type { Client } from "@trunkline/api";
 import { TrunklineError, hostName } from "@trunkline/model";
 import type { MovePreview, MoveReport } from "@trunkline/model";
@@ -12,54 +13,48 @@ import type { MoveSpec } from "../follow/follow-move.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { progressPrinter } from "../output/progress.ts";
 import { choiceText } from "../output/choice-text.ts";
-import { cheaperLine, checkLines, predictedLine, readyText, reportText } from "../output/text.ts";
+import { cheaperLine, checkLines, predictionLines, readyText, reportText, shortId } from "../output/text.ts";
 import { addMoveOptions, moveOptionsOf } from "./move-options.ts";
 import type { MoveOptionTexts } from "./move-options.ts";
 
 interface MigrateOptions extends GlobalOptions, MoveOptionTexts {
   readonly to?: string;
   readonly dryRun?: boolean;
-  readonly verbose?: boolean;
   readonly wait?: boolean;
   readonly queue?: boolean;
 }
 
-export function addMigrateCommand(program: Command): void {
-  const migrate = program.command("migrate").description("move a running VM to another host");
-  addMoveOptions(migrate)
+/** @param parent the program, or the command `vm`. */
+export function addMigrateCommand(parent: Command): void {
+  const migrate = parent
+    .command("migrate")
+    .description("migrate a running VM to another host")
     .argument("<vm>", "name or UUID")
     .option("--to <host>", "target host (default: the best one)")
     .option("--dry-run", "check and predict only")
-    .option("--queue", "if the VM is already being moved, wait for that move (default: refuse)")
+    .option("--queue", "if the VM is already migrating, wait for that migration (default: refuse)")
     .option("--wait", "wait for the end (the default)")
-    .option("--no-wait", "return as soon as the move is queued")
-    .option("-v, --verbose", "include passed checks")
-    .action(async (vm: string, _: unknown, command: Command) => {
-      const options = command.optsWithGlobals<MigrateOptions>();
-      const input = inputOf(vm, options);
-      const printer = progressPrinter({
-        stream: process.stderr,
-        showAllChecks: options.verbose === true,
-        now: () => performance.now(),
-      });
-      const interrupt = interruptSignal(() => {
-        note(
-          "cancelling; interrupt again to exit immediately (the next command then checks both hosts and finishes or undoes the move)",
-        );
-      });
-      try {
-        const report = await withClient(options, { acts: !input.dryRun }, async ({ client, isEmbedded }) => {
-          if (input.dryRun) return await preview(client, input);
-          if (options.wait === false) return await startOnly(client, input, isEmbedded, interrupt.signal);
-          return await requestAndFollow(client, input, printer, interrupt.signal);
-        });
-        printer.end();
-        show(report, input, options);
-      } finally {
-        printer.end();
-        interrupt.release();
-      }
+    .option("--no-wait", "return as soon as the migration is queued");
+  addMoveOptions(migrate).action(async (vm: string, _: unknown, command: Command) => {
+    const options = command.optsWithGlobals<MigrateOptions>();
+    const input = inputOf(vm, options);
+    const printer = progressPrinter({ verbose: options.verbose === true });
+    const interrupt = interruptSignal(() => {
+      note("cancelling; interrupt again to exit immediately (the next command then finishes or undoes the migration)");
     });
+    try {
+      const report = await withClient(options, { acts: !input.dryRun }, async ({ client, isEmbedded }) => {
+        if (input.dryRun) return await preview(client, input);
+        if (options.wait === false) return await startOnly(client, input, isEmbedded, interrupt.signal);
+        return await requestAndFollow(client, input, printer, interrupt.signal);
+      });
+      printer.end();
+      show(report, input, options);
+    } finally {
+      printer.end();
+      interrupt.release();
+    }
+  });
 }
 
 async function preview(client: Client, input: MoveSpec): Promise<MovePreview> {
@@ -79,8 +74,8 @@ async function startOnly(client: Client, input: MoveSpec, isEmbedded: boolean, c
   if (cancel.aborted) {
     const callOptions = { signal: requestTimeout(), idempotencyKey: randomUUID() };
     await client.call("moves.cancel", { params: { id } }, callOptions);
-    throw new TrunklineError("move.cancelled", `the move of ${input.vm} to ${target} was cancelled`, {
-      hint: `See how it ended with: trunkline move show ${id}`,
+    throw new TrunklineError("move.cancelled", `the migration of ${input.vm} to ${target} was cancelled`, {
+      hint: `See how it ended with: trunkline migration show ${id}`,
       details: { moveId: id },
     });
   }
@@ -91,24 +86,17 @@ function show(report: MovePreview | Started, input: MoveSpec, options: MigrateOp
   if (!("outcome" in report)) {
     if (options.json === true) printJson({ ...report, outcome: "queued" });
     else
-      printText(`the move to ${report.target} is queued; see its progress with: trunkline move show ${report.moveId}`);
+      printText(
+        `the migration to ${report.target} is queued; see its progress with: trunkline migration show ${shortId(report.moveId)}`,
+      );
     return;
   }
   // In a dry run, a VM that already runs on the target counts as ready.
   const outcome = input.dryRun === true && report.outcome !== "refused" ? "ready" : report.outcome;
-  const text = outcome === "ready" ? readyText(report) : reportText({ ...report, outcome });
+  const verbose = options.verbose === true;
   if (options.json === true) printJson({ ...report, outcome });
-  else if (input.dryRun === true)
-    printText(
-      [
-        checkLines(report.checks, true),
-        ...(report.predicted === null ? [] : [predictedLine(report.predicted)]),
-        ...(report.cheaper === undefined ? [] : [cheaperLine(report.cheaper)]),
-        text,
-        ...(report.choice === undefined ? [] : [choiceText(report.target, report.choice)]),
-      ].join("\n"),
-    );
-  else printText(text);
+  else if (outcome === "ready" || input.dryRun === true) printText(previewText(report, verbose));
+  else printText(reportText({ ...report, outcome }, verbose));
   const isDone = outcome === "ready" || (outcome === "completed" && report.reached !== false);
   process.exitCode = isDone ? exitCode.success : exitCode.failed;
 }
@@ -117,4 +105,16 @@ function inputOf(vm: string, options: MigrateOptions): MoveSpec {
   const target = options.to === undefined ? {} : { target: hostName(options.to) };
   const queue = options.queue === true ? { queue: true } : {};
   return { vm, ...target, ...queue, dryRun: options.dryRun === true, ...moveOptionsOf(options) };
+}
+
+function previewText(preview: MovePreview, verbose: boolean): string {
+  const { vm, target, outcome, checks, predicted, cheaper, choice } = preview;
+  const isRefused = outcome === "refused";
+  return [
+    isRefused ? `${vm} ${pc.red("cannot migrate")} to ${target}; nothing was changed` : readyText(preview),
+    ...(checks.length === 0 ? [] : [checkLines(checks, verbose)]),
+    ...(predicted === null || (isRefused && !verbose) ? [] : predictionLines(predicted, verbose)),
+    ...(cheaper === undefined ? [] : [cheaperLine(cheaper)]),
+    ...(choice === undefined ? [] : [choiceText(target, choice, verbose || isRefused)]),
+  ].join("\n");
 }

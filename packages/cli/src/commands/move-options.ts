@@ -23,23 +23,23 @@ export interface MoveOptionTexts {
 export function addMoveOptions(command: Command): Command {
   return command
     .option("--priority <n>", "priority in the queue, -100 to 100; higher values start first", "0")
-    .option("--p2p", "peer-to-peer: the source's libvirt drives the move (trunkline help state-machine)")
+    .option("--p2p", "peer-to-peer: the source's libvirt drives the migration (trunkline help state-machine)")
     .option(
       "--no-handover",
       "do not forward network frames to the target while the guest is paused (trunkline help client-outage)",
     )
     .option("--rate <bps>", "bandwidth limit in bits per second, such as 200M or 1G")
-    .option("--max-downtime <ms>", "maximum time for which the guest is paused")
+    .option("--max-downtime <ms>", "maximum time for which the guest is paused, such as 300 or 1s")
     .option("--connections <n>", "number of TCP connections (default: depends on the round-trip time)")
     .option("--compress", "compress memory pages that are sent again; uses more CPU")
     .option("--transport <auto|plain|parallel|zstd|zero-copy>", "how memory travels (trunkline help prediction)")
     .option("--mode <auto|precopy|auto-converge|postcopy>", "how memory is copied", "auto")
     .option("--tls <off|opportunistic|required>", "encryption of the memory transfer")
-    .option("--deadline <seconds>", "cancel the move if the copy takes longer")
+    .option("--deadline <seconds>", "cancel the migration if the copy takes longer, such as 600 or 10m")
     .option("--allow-postcopy", "use post-copy if the copy would otherwise never finish (trunkline help prediction)")
     .option(
       "--accept <check>",
-      "move although this check blocks; repeatable (trunkline help checks)",
+      "migrate although this check blocks; repeatable (trunkline help checks)",
       (rule: string, others?: readonly string[]) => [...(others ?? []), rule],
     )
     .option("--copy-storage <full|incremental>", "copy disks that are not on shared storage")
@@ -49,10 +49,9 @@ export function addMoveOptions(command: Command): Command {
 export function moveOptionsOf(options: MoveOptionTexts): MoveOptions {
   const maxRateBps = options.rate === undefined ? undefined : rateOf("--rate", options.rate);
   const tls = options.tls === undefined ? undefined : securityOf(options.tls);
-  const deadlineMs =
-    options.deadline === undefined ? undefined : positiveInteger("--deadline", options.deadline) * 1000;
+  const deadlineMs = options.deadline === undefined ? undefined : durationOf("--deadline", options.deadline, "s");
   const maxDowntimeMs =
-    options.maxDowntime === undefined ? undefined : positiveInteger("--max-downtime", options.maxDowntime);
+    options.maxDowntime === undefined ? undefined : durationOf("--max-downtime", options.maxDowntime, "ms");
   const connections =
     options.connections === undefined ? undefined : positiveInteger("--connections", options.connections);
   return {
@@ -82,7 +81,7 @@ function storageCopyOf(text: string): StorageCopy {
 function modeOf(text: string): MoveMode {
   const mode = modes.find((known) => known === text);
   if (mode !== undefined) return mode;
-  throw new TrunklineError("usage.invalid", `there is no mode ${text}; choose one of ${modes.join(", ")}`);
+  throw new TrunklineError("usage.invalid", `--mode ${text} is not valid; choose one of ${modes.join(", ")}`);
 }
 
 function transportOf(text: string): MoveOptions["transport"] {
@@ -110,6 +109,24 @@ export function rateOf(what: string, text: string): number {
       `${what} ${text} is not a rate; write bits per second, such as 200M or 1G`,
     );
   return rate;
+}
+
+const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1e3, m: 6e4, min: 6e4, h: 3.6e6 };
+
+/** @param unit of a number without a unit. @returns milliseconds. */
+export function durationOf(option: string, text: string, unit: "ms" | "s"): number {
+  const [, count, typed = unit] = /^(\d+(?:\.\d+)?) ?(ms|s|min|m|h)?$/.exec(text) ?? [];
+  const ms = Math.round(Number(count) * (unitsMs[typed] ?? 0));
+  if (ms > 0) return ms;
+  throw new TrunklineError("usage.invalid", `${option} ${text} is not a duration such as 300ms, 30s or 10m`);
+}
+
+/** A number without a unit means MiB. @returns MiB. */
+export function memoryOf(option: string, text: string): number {
+  const [, count, unit = "M"] = /^(\d+(?:\.\d+)?) ?(?:([MGT])(?:i?B)?)?$/i.exec(text) ?? [];
+  const mebibytes = Number(count) * 1_024 ** "MGT".indexOf(unit.toUpperCase());
+  if (Number.isInteger(mebibytes) && mebibytes > 0) return mebibytes;
+  throw new TrunklineError("usage.invalid", `${option} ${text} is not a size such as 512M or 4G`);
 }
 
 export function positiveInteger(option: string, text: string): number {

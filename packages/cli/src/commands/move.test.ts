@@ -56,16 +56,16 @@ async function run(...words: readonly string[]): Promise<Ended> {
   return { exitCode: await runProgram(["move", ...words]), output: output.join("") };
 }
 
-it("`move show` accepts the first characters of an ID, and shows why a migration was refused and how to fix it", async () => {
+it("`migration show` accepts the first characters of an ID, and shows why a migration was refused and how to fix it", async () => {
   const { exitCode, output } = await show(id.slice(0, 8).toUpperCase());
   expect(exitCode).toBe(0);
   expect(output).toMatch(/BLOCK .*MiB[^]*fix: /);
 });
 
-it("`move show` fails with a message if no migration has the ID", async () => {
+it("`migration show` fails with a message if no migration has the ID", async () => {
   const other = id.startsWith("a") ? "b" : "a";
   for (const text of [`${other}${id.slice(1, 8)}`, "web1"])
-    expect(await show(text)).toMatchObject({ exitCode: 1, output: expect.stringContaining(`no move ${text}`) });
+    expect(await show(text)).toMatchObject({ exitCode: 1, output: expect.stringContaining(`no migration ${text}`) });
 });
 
 it("the requester is the user who called sudo", () => {
@@ -75,7 +75,7 @@ it("the requester is the user who called sudo", () => {
   expect(userName()).not.toBe("anna");
 });
 
-it("`move list` lists the migrations of a controller that cannot move disks", async () => {
+it("`migration list` lists the migrations of a controller that cannot move disks", async () => {
   const unknown = problemOf(new TrunklineError("request.unknown-path", "there is no such path"), "r1");
   const server = createServer(({ url }, response) => {
     const isKnown = url?.startsWith("/api/v1/moves") === true;

@@ -11,7 +11,8 @@ import type { GlobalOptions } from "../context.ts";
 import { diskMovePlanText, diskMoveReportText } from "../output/disk-move-text.ts";
 import { printJson, printText } from "../output/print.ts";
 import { rateOf } from "./move-options.ts";
-import { accuracyText, checkLines, mbit, reportText } from "../output/text.ts";
+import { accuracyText, checkLines, phaseText, reportText, shortId } from "../output/text.ts";
+import { duration, localTime, percent, rate as rateText } from "../output/units.ts";
 
 type Move = AnswerOf<"moves.show">;
 
@@ -29,49 +30,50 @@ interface ListOptions extends GlobalOptions {
 }
 
 export function addMoveCommands(program: Command): void {
-  const move = program.command("move").description("queue and history of moves");
+  const move = program.command("migration").alias("move").description("queue and history of migrations and disk moves");
   move
     .command("list")
-    .option("--waiting", "only queued and running moves")
-    .description("list the newest moves")
+    .option("--waiting", "only queued and running migrations")
+    .description("list the newest migrations")
     .action(async (_: unknown, command: Command) => {
       await list(command.optsWithGlobals<ListOptions>());
     });
   move
     .command("show")
-    .argument("<move>", "ID of the move, or its first characters")
-    .description("show a move: what it waits for, its result and its steps")
+    .argument("<migration>", "ID of the migration, or its first characters")
+    .description("show what a migration waits for, or its full report; --verbose adds its steps")
     .action(async (id: string, _: unknown, command: Command) => {
       await show(id, command.optsWithGlobals<GlobalOptions>());
     });
   move
     .command("accuracy")
-    .option("--vm <vm>", "only moves of this VM")
-    .option("--host <host>", "only moves from or to this host")
-    .description("compare predictions of finished moves with their results")
+    .option("--vm <vm>", "only migrations of this VM")
+    .option("--host <host>", "only migrations from or to this host")
+    .description("compare predictions of finished migrations with their results")
     .action(async (_: unknown, command: Command) => {
       await accuracy(command.optsWithGlobals<AccuracyOptions>());
     });
   move
     .command("cancel")
-    .argument("<move>", "ID of the move, or its first characters")
-    .description("cancel a move before its switch-over")
+    .argument("<migration>", "ID of the migration, or its first characters")
+    .description("cancel a migration before its switch-over")
     .action(async (id: string, _: unknown, command: Command) => {
       await cancel(id, command.optsWithGlobals<GlobalOptions>());
     });
   move
     .command("rate")
-    .argument("<move>", "ID of a queued or running move")
+    .argument("<migration>", "ID of a queued or running migration")
     .argument("<rate>", "maximum rate in bits per second, such as 500M or 2G")
-    .description("limit the bandwidth of a move, even while it is running")
+    .description("limit the bandwidth of a migration, even while it is running")
     .action(async (id: string, rate: string, _: unknown, command: Command) => {
       await bound(id, rate, command.optsWithGlobals<GlobalOptions>());
     });
   move
     .command("prioritise")
-    .argument("<move>", "ID of a queued move")
+    .alias("prioritize")
+    .argument("<migration>", "ID of a queued migration")
     .argument("<priority>", "-100 to 100; higher values start first (default: 0)")
-    .description("change the priority of a queued move")
+    .description("change the priority of a queued migration")
     .action(async (id: string, priority: string, _: unknown, command: Command) => {
       await prioritise(id, priority, command.optsWithGlobals<GlobalOptions>());
     });
@@ -81,15 +83,17 @@ type AnyMove = Move | DiskMove;
 
 const isOfDisk = (move: AnyMove): move is DiskMove => "disk" in move.request;
 
+const nounOf = ({ request }: { readonly request: object }): string => ("disk" in request ? "disk move" : "migration");
+
 /** @param text ID of a migration or disk move, or a unique prefix. */
 async function findMove(client: Client, text: string): Promise<AnyMove> {
   const wanted = text.toLowerCase();
   const items = /^[0-9a-f-]{1,36}$/.test(wanted) ? await listAll(client, { idPrefix: wanted, limit: 2 }) : [];
   const [only, another] = items;
-  if (only === undefined) throw new TrunklineError("move.unknown", `there is no move ${text}`);
+  if (only === undefined) throw new TrunklineError("move.unknown", `there is no migration ${text}`);
   if (another === undefined) return only;
-  throw new TrunklineError("move.unknown", `the IDs of several moves begin with ${text}`, {
-    hint: `Type more characters, such as ${only.request.id} (${only.request.vmName}, ${only.createdAt}).`,
+  throw new TrunklineError("move.unknown", `the IDs of several migrations begin with ${text}`, {
+    hint: `Type more characters, such as ${only.request.id} (${only.request.vmName}, ${localTime(only.createdAt)}).`,
   });
 }
 
@@ -117,21 +121,29 @@ async function list(options: ListOptions): Promise<void> {
     printJson({ moves: items.filter((move) => !isOfDisk(move)), diskMoves: items.filter(isOfDisk) });
     return;
   }
+  if (items.length === 0) {
+    printText(options.waiting === true ? "no migration is queued or running" : "no migrations yet");
+    return;
+  }
   printText(
-    table(items, [
-      { title: "MOVE", value: (row: AnyMove) => row.request.id },
-      {
-        title: "VM",
-        value: (row) => (isOfDisk(row) ? `${row.request.vmName} ${row.request.disk}` : row.request.vmName),
-      },
-      { title: "FROM", value: (row) => (isOfDisk(row) ? placeText(row.request.plan.from) : row.request.source) },
-      { title: "TO", value: targetOf },
-      { title: "STATE", value: (row) => row.state.phase },
-      { title: "BY", value: (row) => row.request.asked.by },
-      { title: "STARTED", value: (row) => row.createdAt },
-      { title: "TOTAL ms", value: (row) => String(row.report?.measured?.moveMs ?? "–"), isNumber: true },
-      { title: "DOWNTIME ms", value: (row) => String(pauseOf(row) ?? "–"), isNumber: true },
-    ]),
+    table(
+      items,
+      [
+        { title: "ID", value: ({ request: { id } }: AnyMove) => (options.verbose === true ? id : shortId(id)) },
+        {
+          title: "VM",
+          value: (row) => (isOfDisk(row) ? `${row.request.vmName} ${row.request.disk}` : row.request.vmName),
+        },
+        { title: "FROM", value: (row) => (isOfDisk(row) ? placeText(row.request.plan.from) : row.request.source) },
+        { title: "TO", value: targetOf },
+        { title: "STATE", value: (row) => phaseText(row.state.phase) },
+        { title: "BY", value: (row) => row.request.asked.by, isDetail: true },
+        { title: "STARTED", value: (row) => localTime(row.createdAt) },
+        { title: "DURATION", value: (row) => duration(row.report?.measured?.moveMs), isNumber: true },
+        { title: "DOWNTIME", value: (row) => duration(pauseOf(row)), isNumber: true },
+      ],
+      options.verbose,
+    ),
   );
   for (const move of items.filter(({ waitsFor }) => waitsFor.length > 0))
     printText(`${move.request.vmName} to ${targetOf(move)} is waiting: ${reasonsText(move.waitsFor)}`);
@@ -172,13 +184,14 @@ async function show(text: string, options: GlobalOptions): Promise<void> {
   }
   const { request, report, state, waitsFor } = move;
   if (report === null)
-    printText(`${request.vmName} from ${request.source} to ${request.target}: ${state.phase}, no result yet`);
-  else printText(reportText(report));
-  if (report?.outcome === "refused") printText(checkLines(report.checks, false));
+    printText(
+      `${request.vmName} from ${request.source} to ${request.target}: ${phaseText(state.phase)}, no result yet`,
+    );
+  else printText(reportText(report, true));
   for (const { message } of waitsFor) printText(`  waiting: ${message}`);
-  for (const { at, event, state: reached } of transitions) {
+  for (const { at, event, state: reached } of options.verbose === true ? transitions : []) {
     const step = "step" in reached ? `/${reached.step}` : "";
-    printText(`  ${at}  ${(event?.kind ?? "requested").padEnd(18)} ${reached.phase}${step}`);
+    printText(`  ${localTime(at)}  ${(event?.kind ?? "requested").padEnd(18)} ${reached.phase}${step}`);
   }
 }
 
@@ -188,14 +201,15 @@ function showDiskMove(move: DiskMove, options: GlobalOptions): void {
     return;
   }
   const { request, report, state, steps, waitsFor, progress } = move;
-  const share = progress === null ? "" : `, ${Math.floor((100 * progress.copiedBytes) / progress.totalBytes)} % copied`;
+  const share = progress === null ? "" : `, ${percent(progress.copiedBytes / progress.totalBytes)} copied`;
   if (report === null)
-    printText(`${request.vmName} ${request.disk} to ${request.to}: ${state.phase}${share}, no result yet`);
+    printText(`${request.vmName} ${request.disk} to ${request.to}: ${phaseText(state.phase)}${share}, no result yet`);
   else printText([diskMoveReportText(report), diskMovePlanText(report)].join("\n"));
   if (report?.outcome === "refused") printText(checkLines(report.checks, false));
   if ("why" in state && state.why !== null) printText(`  ${state.why}`);
   for (const { message } of waitsFor) printText(`  waiting: ${message}`);
-  for (const { at, event, phase } of steps) printText(`  ${at}  ${event.padEnd(18)} ${phase}`);
+  for (const { at, event, phase } of options.verbose === true ? steps : [])
+    printText(`  ${localTime(at)}  ${event.padEnd(18)} ${phase}`);
 }
 
 async function cancel(text: string, options: GlobalOptions): Promise<void> {
@@ -211,7 +225,9 @@ async function cancel(text: string, options: GlobalOptions): Promise<void> {
     const { request, state } = await client.call(operation, { params: { id } }, callOptions);
     if (options.json === true) printJson({ moveId: id, cancelRequested: true, state: state.phase });
     else
-      printText(`the move of ${request.vmName} is being cancelled; see its progress with: trunkline move show ${id}`);
+      printText(
+        `the ${nounOf(move)} of ${request.vmName} is being cancelled; see its progress with: trunkline migration show ${shortId(id)}`,
+      );
   });
 }
 
@@ -222,23 +238,23 @@ async function interruptHolder(move: AnyMove, options: GlobalOptions): Promise<v
   if (!(isOfDisk(move) ? isDiskMoveCancellable(move.state) : isCancellable(move.state)))
     throw new TrunklineError(
       "move.too-late",
-      `move ${id} of ${vmName} is ${state.phase} and can no longer be cancelled`,
+      `${nounOf(move)} ${id} of ${vmName} is ${state.phase} and can no longer be cancelled`,
     );
   const { journalHolder } = await import("../access/journal-holder.ts");
   const holder = journalHolder(journalPath(options));
   if (holder === undefined)
     throw new TrunklineError(
       "move.unsettled",
-      `move ${id} was interrupted while it was ${state.phase}, and no process continues it`,
+      `${nounOf(move)} ${id} was interrupted while it was ${state.phase}, and no process continues it`,
       {
-        hint: "The next trunkline migrate or trunkline serve checks both hosts, and finishes or undoes the move.",
+        hint: "The next trunkline migrate or trunkline serve checks both hosts, and finishes or undoes the migration.",
       },
     );
   process.kill(holder.pid, "SIGINT");
   if (options.json === true) printJson({ moveId: id, cancelRequested: true, pid: holder.pid });
   else
     printText(
-      `process ${holder.pid} is cancelling the move of ${vmName}; see its progress with: trunkline move show ${id}`,
+      `process ${holder.pid} is cancelling the ${nounOf(move)} of ${vmName}; see its progress with: trunkline migration show ${shortId(id)}`,
     );
 }
 
@@ -251,11 +267,11 @@ async function bound(id: string, text: string, options: GlobalOptions): Promise<
     return await client.call(operation, input, { signal: requestTimeout(), idempotencyKey: randomUUID() });
   });
   if (options.json === true) printJson({ moveId: request.id, maxRateBps });
-  else printText(`the move of ${request.vmName} is limited to ${mbit(maxRateBps ?? undefined)}`);
+  else printText(`the ${nounOf({ request })} of ${request.vmName} is limited to ${rateText(maxRateBps)}`);
 }
 
 async function prioritise(id: string, text: string, options: GlobalOptions): Promise<void> {
-  if (!/^-?\d{1,3}$/.test(text)) throw new TrunklineError("usage.invalid", `${text} is not a whole number`);
+  if (!/^-?\d{1,3}$/.test(text)) throw new TrunklineError("usage.invalid", `<priority> ${text} is not a whole number`);
   const body = { priority: Number(text) };
   const { request, waitsFor } = await withClient(options, changing, async ({ client }) => {
     const move = await findMove(client, id);
@@ -264,5 +280,5 @@ async function prioritise(id: string, text: string, options: GlobalOptions): Pro
     return await client.call(operation, input, { signal: requestTimeout(), idempotencyKey: randomUUID() });
   });
   if (options.json === true) printJson({ moveId: request.id, priority: request.asked.priority, waitsFor });
-  else printText(`the move of ${request.vmName} has priority ${request.asked.priority}`);
+  else printText(`the ${nounOf({ request })} of ${request.vmName} has priority ${request.asked.priority}`);
 }

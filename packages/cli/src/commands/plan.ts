@@ -22,8 +22,8 @@ export function addPlanCommand(program: Command): void {
     .option("--hosts <count>", "plan for this number of equal, new hosts")
     .option("--cores <count>", "processor cores of each new host")
     .option("--memory <gib>", "memory of each new host in GiB")
-    .option("--export <watcher>", "print the moves for OpenStack as an action plan of Watcher")
-    .description("show how the VMs of another system would run here, without hosts or a controller")
+    .option("--export <watcher>", "print the migrations for OpenStack as an action plan of Watcher")
+    .description("show how another system's VMs would run on libvirt hosts")
     .action((files: readonly string[], _: unknown, command: Command) => {
       plan(files, command.optsWithGlobals<PlanCommandOptions>());
     });

@@ -86,12 +86,15 @@ export function addPoolCommands(program: Command): void {
 
 const withClaims = (command: Command): Command =>
   command
-    .option("--cpu-shares <low|normal|high|N>", "priority compared with other members of the parent pool")
-    .option("--cpu-reservation <threads>", "reservation (default: 0)")
-    .option("--cpu-limit <threads>", "limit (default: none)")
-    .option("--memory-shares <low|normal|high|N>", "priority compared with other members of the parent pool")
-    .option("--memory-reservation <MiB>", "reservation (default: 0)")
-    .option("--memory-limit <MiB>", "limit (default: none)");
+    .option(
+      "--cpu-shares <low|normal|high|N>",
+      "priority within the parent pool; the hosts apply it if pools.enforceCpu is on",
+    )
+    .option("--cpu-reservation <threads>", "reservation; affects placement only (default: 0)")
+    .option("--cpu-limit <threads>", "limit; the hosts apply it if pools.enforceCpu is on (default: none)")
+    .option("--memory-shares <low|normal|high|N>", "priority within the parent pool; affects placement only")
+    .option("--memory-reservation <MiB>", "reservation; affects placement only (default: 0)")
+    .option("--memory-limit <MiB>", "limit; affects placement only (default: none)");
 
 type PoolClient = Parameters<Parameters<typeof withClient>[2]>[0]["client"];
 

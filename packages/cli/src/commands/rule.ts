@@ -25,10 +25,10 @@ const kinds = {
   apart: "each VM runs on a different host",
   on: "the VMs run on these hosts only",
   off: "the VMs do not run on these hosts",
-  stay: "load balancing does not move the VMs, but maintenance does",
-  manual: "load balancing only recommends moves of the VMs",
-  partial: "load balancing moves the VMs only for rules",
-  full: "load balancing moves the VMs",
+  stay: "load balancing does not migrate the VMs, but maintenance does",
+  manual: "load balancing only recommends migrations of the VMs",
+  partial: "load balancing migrates the VMs only for rules",
+  full: "load balancing migrates the VMs",
 } as const satisfies Readonly<Record<RuleKind, string>>;
 
 export function addRuleCommands(program: Command): void {
@@ -45,7 +45,7 @@ export function addRuleCommands(program: Command): void {
   rule
     .command("remove")
     .argument("<rule>", "name of the rule")
-    .description("remove a rule; VMs are not moved back")
+    .description("remove a rule; VMs are not migrated back")
     .action(async (name: string, _: unknown, command: Command) => {
       await remove(name, command.optsWithGlobals<GlobalOptions>());
     });
@@ -69,7 +69,7 @@ function addKind(add: Command, kind: RuleKind, description: string): void {
     .argument("<vms...>", "names or UUIDs")
     .option("--should", "preference only: may be violated for capacity, maintenance or a rule without --should")
     .option("--replace", "replace the rule with this name")
-    .option("--dry-run", "show the resulting moves and conflicting rules only")
+    .option("--dry-run", "show the resulting migrations and conflicting rules only")
     .description(description);
   if (fieldTexts[kind] !== undefined) command.alias(kind);
   if (kind === "on" || kind === "off") command.requiredOption("--host <hosts...>", "hosts");
@@ -124,5 +124,5 @@ async function remove(name: string, options: GlobalOptions): Promise<void> {
     await client.call("rules.remove", { params: { name } }, callOptions);
   });
   if (options.json === true) printJson({ rule: name, removed: true });
-  else printText(`rule ${name} was removed; VMs are not moved back`);
+  else printText(`rule ${name} was removed; VMs are not migrated back`);
 }

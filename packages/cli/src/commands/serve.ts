@@ -7,7 +7,7 @@ import { reportFailure } from "../serve/service-output.ts";
 export function addServeCommand(program: Command): void {
   program
     .command("serve")
-    .description("run the controller: observe hosts, queue moves, serve the API and the web pages")
+    .description("run the controller with its web pages and API")
     .option("--config <file>", "configuration file (trunkline help configuration)")
     .option("--host <address>", "address to listen on; any address except loopback needs TLS (default: 127.0.0.1)")
     .option("--port <n>", "port to listen on (default: 8440; 0 chooses a free port)")

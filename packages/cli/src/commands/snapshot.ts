@@ -6,6 +6,7 @@ import { freshSnapshot } from "../access/fresh-snapshot.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
 import { note, printJson } from "../output/print.ts";
+import { localTime } from "../output/units.ts";
 
 interface SaveOptions extends GlobalOptions {
   readonly force?: boolean;
@@ -45,5 +46,5 @@ async function save(file: string, options: SaveOptions): Promise<void> {
   }
   const { hosts, vms, takenAt } = taken;
   if (options.json === true) printJson({ file, takenAt, hosts: hosts.length, vms: vms.length });
-  else note(`${hosts.length} hosts and ${vms.length} VMs as of ${takenAt} written to ${file}`);
+  else note(`${hosts.length} hosts and ${vms.length} VMs as of ${localTime(takenAt)} written to ${file}`);
 }

@@ -26,8 +26,8 @@ interface BundleOptions extends GlobalOptions {
 export function addSupportBundleCommand(program: Command): void {
   program
     .command("support-bundle")
-    .description("collect versions, configuration, moves, log and the findings of doctor in one file, without secrets")
-    .option("--move <move>", "include this move; repeatable (default: the newest 20 moves)", collect, [])
+    .description("collect logs and settings for a bug report, without secrets")
+    .option("--move <migration>", "include this migration; repeatable (default: the newest 20 migrations)", collect, [])
     .option("-o, --output <file>", "output file (default: trunkline-support-TIME.tar.gz)")
     .action(async (_: unknown, command: Command) => {
       await bundle(command.optsWithGlobals<BundleOptions>());

@@ -9,6 +9,7 @@ import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { followTask } from "../follow/follow-task.ts";
 import { taskLine, taskTable, taskText } from "../output/task-text.ts";
 import type { Access } from "../access/open-client.ts";
+import { timeOf } from "./time-option.ts";
 
 interface ListOptions extends GlobalOptions {
   readonly about?: string;
@@ -28,7 +29,7 @@ export function addTaskCommands(program: Command): void {
     .command("list")
     .option("--about <name>", "only those of this host or VM")
     .option("--by <user>", "only those of this user or automation")
-    .option("--since <time>", "only those from this time on, such as 2026-03-01T12:00:00Z")
+    .option("--since <time>", "only those from this time on, such as yesterday, 2h, 14:30 or 2026-03-01")
     .option("--until <time>", "only those before this time")
     .option("--problems", "only failures and problems")
     .description("list running tasks, then the newest 100 ended tasks and events")
@@ -39,8 +40,8 @@ export function addTaskCommands(program: Command): void {
         limit: listed,
         about,
         by,
-        since,
-        until,
+        since: since === undefined ? undefined : timeOf("--since", since),
+        until: until === undefined ? undefined : timeOf("--until", until),
         problems: problems === true ? "only" : undefined,
       } as const;
       const { items } = await withClient(
@@ -49,11 +50,11 @@ export function addTaskCommands(program: Command): void {
         async ({ client }) => await client.call("tasks.list", { query }, { signal: requestTimeout() }),
       );
       if (options.json === true) printJson({ tasks: items });
-      else printText(taskTable(items));
+      else printText(items.length === 0 ? "no tasks or events" : taskTable(items, options.verbose));
     });
   task
     .command("show")
-    .argument("<task>", "ID of the task")
+    .argument("<task>", "ID of the task, from trunkline task list --verbose")
     .description("show a task and the tasks that it has requested")
     .action(async (id: string, _: unknown, command: Command) => {
       const options = command.optsWithGlobals<GlobalOptions>();
@@ -61,7 +62,7 @@ export function addTaskCommands(program: Command): void {
     });
   task
     .command("wait")
-    .argument("<task>", "ID of the task")
+    .argument("<task>", "ID of the task, from trunkline task list --verbose")
     .description("wait until a task has ended; Ctrl-C leaves the task running")
     .action(async (id: string, _: unknown, command: Command) => {
       const options = command.optsWithGlobals<GlobalOptions>();
@@ -71,7 +72,7 @@ export function addTaskCommands(program: Command): void {
     });
   task
     .command("cancel")
-    .argument("<task>", "ID of the task")
+    .argument("<task>", "ID of the task, from trunkline task list --verbose")
     .option("--wait", "wait until the work that has begun is over")
     .description("cancel a task: it begins no further work, also after a restart of the controller")
     .action(async (id: string, _: unknown, command: Command) => {
@@ -104,7 +105,7 @@ async function waitFor({ client, isEmbedded }: Access, id: string, { json }: Glo
 const showTask = async (client: Client, id: string): Promise<TaskDetails> =>
   await client.call("tasks.show", { params: { id } }, { signal: requestTimeout() });
 
-function print(task: TaskDetails, { json }: GlobalOptions): void {
+function print(task: TaskDetails, { json, verbose }: GlobalOptions): void {
   if (json === true) printJson({ task });
-  else printText(taskText(task));
+  else printText(taskText(task, verbose));
 }

@@ -11,6 +11,7 @@ import { followUpdates } from "../follow/follow-updates.ts";
 import { exitCode, printJson, printText } from "../output/print.ts";
 import { positiveInteger } from "./move-options.ts";
 import { updatePlanText, updateRunText } from "../output/update-text.ts";
+import { localTime } from "../output/units.ts";
 
 type Body = InputOf<"updates.create">["body"];
 
@@ -30,7 +31,7 @@ export function addUpdateRunCommands(update: Command): void {
     .argument("[hosts...]", "hosts in the order of their update (default: all that answer, oldest QEMU first)")
     .option("--dry-run", "show which hosts would be updated, and where their VMs go")
     .option("--pause <first|each>", "wait for an operator after the first host, or after each")
-    .option("--return <home|none>", "home: VMs move back when their host is ready", "home")
+    .option("--return <home|none>", "home: VMs migrate back when their host is ready", "home")
     .option("--reboot <needed|always|never>", "when to reboot a host", "needed")
     .option("--at-once <n>", "update up to n hosts at a time, if the others have room for their VMs", "1")
     .option("--shut-down <vms...>", "shut these VMs down while their host is updated")
@@ -98,7 +99,7 @@ async function run(names: readonly string[], options: RunOptions): Promise<void>
     return;
   }
   if (options.json === true) printJson({ plan: answer });
-  else printText(updatePlanText(answer, atOnce));
+  else printText(updatePlanText(answer, atOnce, options.verbose));
   if (answer.hosts.some(({ problems }) => problems.length > 0)) process.exitCode = exitCode.failed;
 }
 
@@ -146,14 +147,14 @@ async function change(
  */
 async function follow(
   { client, isEmbedded }: Access,
-  { wait = true, json = false }: WaitOptions,
+  { wait = true, json = false, verbose = false }: WaitOptions,
   begin: () => Promise<UpdateRun>,
 ): Promise<UpdateRun> {
   if (isEmbedded)
     throw new TrunklineError("service.unreachable", "host updates need a running controller", {
       hint: "Start a controller with: trunkline serve",
     });
-  return await followUpdates(client, begin, { waits: wait, json });
+  return await followUpdates(client, begin, { waits: wait, json, verbose });
 }
 
 async function runOf(client: Client, id: string | undefined): Promise<UpdateRun> {
@@ -177,7 +178,7 @@ async function list(options: GlobalOptions): Promise<void> {
         { title: "RUN", value: ({ id }) => id },
         { title: "STATE", value: ({ state }) => state },
         { title: "BY", value: ({ requestedBy }) => requestedBy },
-        { title: "REQUESTED", value: ({ requestedAt }) => requestedAt },
+        { title: "REQUESTED", value: ({ requestedAt }) => localTime(requestedAt) },
         { title: "HOSTS", value: ({ hosts }) => hosts.map(({ host }) => host).join(", ") },
       ]),
     );

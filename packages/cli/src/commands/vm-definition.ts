@@ -5,7 +5,8 @@ import type { KeptDefinitionEntry } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
-import { note, printJson, printText } from "../output/print.ts";
+import { note, printDocument, printJson, printText } from "../output/print.ts";
+import { localTime } from "../output/units.ts";
 
 interface DefinitionOptions extends GlobalOptions {
   readonly uefiVars?: string;
@@ -37,7 +38,7 @@ async function list(options: GlobalOptions): Promise<void> {
       table(items, [
         { title: "VM", value: ({ name }) => name },
         { title: "HOST", value: ({ host }) => host },
-        { title: "READ", value: ({ readAt }) => readAt },
+        { title: "READ", value: ({ readAt }) => localTime(readAt) },
         { title: "UUID", value: ({ vm: id }) => id },
       ]),
     );
@@ -57,8 +58,8 @@ async function show(wanted: string, { uefiVars, ...options }: DefinitionOptions)
       printJson({ definition: kept });
       return;
     }
-    printText(kept.xml.trimEnd());
-    note(`read on ${kept.host} at ${kept.readAt}`);
+    printDocument(kept.xml.trimEnd());
+    note(`read on ${kept.host} at ${localTime(kept.readAt)}`);
     if (kept.xml.includes(" passwd='")) note("console passwords are not saved: the definition contains new ones");
     if (kept.uefiVariables !== null)
       note(

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { firstPlaceOf, targetsOf } from "@trunkline/scheduler";
-import { TrunklineError, placementText, storageLockOf, table, vmsNamed } from "@trunkline/model";
-import type { Snapshot, StorageLock, VmObservation, VmPlacement } from "@trunkline/model";
+import { TrunklineError, storageLockOf, vmsNamed } from "@trunkline/model";
+import type { Snapshot, VmDetails, VmObservation, VmPlacement } from "@trunkline/model";
 import { withClient } from "../access/open-client.ts";
 import type { Access } from "../access/open-client.ts";
 import { freshSnapshot } from "../access/fresh-snapshot.ts";
@@ -10,12 +10,15 @@ import type { GlobalOptions } from "../context.ts";
 import { firstPlaceText, targetsText } from "../output/balance-text.ts";
 import { savedSnapshot } from "../access/saved-snapshot.ts";
 import { note, printJson, printText } from "../output/print.ts";
-import { ago } from "../output/text.ts";
+import { localTime } from "../output/units.ts";
+import { vmListText, vmText } from "../output/vm-text.ts";
+import { addMigrateCommand } from "./migrate.ts";
+import { memoryOf, positiveInteger } from "./move-options.ts";
 import { addVmDefinitionCommand } from "./vm-definition.ts";
 import { addVmPowerCommands } from "./vm-power.ts";
 
 export function addVmCommands(program: Command): void {
-  const vm = program.command("vm").description("virtual machines: list, start, stop, place");
+  const vm = program.command("vm").description("virtual machines: list, migrate, start, stop");
   vm.command("list")
     .description("list all VMs; shows the last known state for unreachable hosts")
     .action(async (_: unknown, command: Command) => {
@@ -23,13 +26,14 @@ export function addVmCommands(program: Command): void {
     });
   vm.command("show")
     .argument("<vm>", "name or UUID")
-    .description("show a VM")
+    .description("show a VM with its load, disks and networks")
     .action(async (wanted: string, _: unknown, command: Command) => {
       await show(wanted, command.optsWithGlobals<GlobalOptions>());
     });
+  addMigrateCommand(vm);
   vm.command("place")
     .argument("[vm]", "stopped VM; for a new VM, use --memory and --vcpus instead")
-    .option("--memory <mib>", "memory of a new VM")
+    .option("--memory <mib>", "memory of a new VM, such as 512 or 4G")
     .option("--vcpus <n>", "virtual CPUs of a new VM", "1")
     .option("--from <file>", "use a saved snapshot")
     .description("find the best host for a stopped or new VM")
@@ -68,12 +72,11 @@ async function place(wanted: string | undefined, options: PlaceOptions): Promise
 }
 
 function sizeOf({ memory, vcpus }: PlaceOptions): { readonly memoryMiB: number; readonly vcpus: number } {
-  const [memoryMiB, threads] = [Number(memory), Number(vcpus ?? "1")];
-  if (!Number.isInteger(memoryMiB) || memoryMiB <= 0 || !Number.isInteger(threads) || threads <= 0)
+  if (memory === undefined)
     throw new TrunklineError("usage.invalid", "specify a stopped VM, or the size of a new VM", {
-      hint: "trunkline vm place --memory 4096 --vcpus 2",
+      hint: "For example: trunkline vm place --memory 4G --vcpus 2",
     });
-  return { memoryMiB, vcpus: threads };
+  return { memoryMiB: memoryOf("--memory", memory), vcpus: positiveInteger("--vcpus", vcpus ?? "1") };
 }
 
 function stoppedVm({ vms }: Snapshot, wanted: string): VmObservation {
@@ -115,45 +118,29 @@ async function list(options: GlobalOptions): Promise<void> {
     printJson({ takenAt, vms, silent });
     return;
   }
-  printText(
-    table(vms, [
-      { title: "VM", value: (row) => row.name },
-      { title: "HOST", value: (row) => row.host },
-      { title: "STATE", value: (row) => (row.isLastSeen ? `${row.power}?` : row.power) },
-      { title: "MiB", value: (row) => String(row.memoryMiB), isNumber: true },
-      { title: "SEEN", value: (row) => ago(row.observedAt, takenAt) },
-      { title: "UUID", value: (row) => row.id },
-    ]),
-  );
+  printText(vmListText(vms, takenAt, options));
   for (const { host, why, since } of silent)
-    note(`${host} has not answered since ${since}; its VMs are shown with their last known state: ${why}`);
+    note(
+      `${host} has been unreachable since ${localTime(since)}; its VMs are shown with their last known state: ${why}`,
+    );
 }
 
 async function show(wanted: string, options: GlobalOptions): Promise<void> {
-  const { found, disks, placement } = await withClient(options, { acts: false }, async (access) => {
+  const { found, ...facts } = await withClient(options, { acts: false }, async (access) => {
     const copies = vmsNamed((await freshSnapshot(access)).vms, wanted);
-    const [disksOf, placementOf] = await Promise.all([locksOf(access, copies[0]), lastPlacement(access, copies[0])]);
-    return { found: copies, disks: disksOf, placement: placementOf };
+    const [details, placement] = await Promise.all([detailsOf(access, copies[0]), lastPlacement(access, copies[0])]);
+    return { found: copies, details, placement };
   });
   if (found.length === 0) throw new TrunklineError("vm.unknown", `no reachable host has a VM "${wanted}"`);
   if (options.json === true) {
-    printJson({ vm: found[0], copies: found, disks, placement });
+    const disks = facts.details?.disks.map((disk) => ({ target: disk.target, ...storageLockOf(disk) })) ?? null;
+    printJson({ vm: found[0], copies: found, disks, placement: facts.placement });
     return;
   }
-  for (const vm of found)
-    printText(
-      `${vm.name} (${vm.id}) ${vm.isLastSeen ? "was last seen" : "is"} ${vm.power} (${vm.reason}) on ${vm.host}, ` +
-        `${vm.memoryMiB} MiB, ${vm.macs.join(", ")}`,
-    );
-  if (placement !== null) printText(`on ${placement.host} since ${placement.at}, ${placementText(placement)}`);
-  if (disks === null || disks.length === 0) return;
-  printText(
-    table(disks, [
-      { title: "DISK", value: ({ target }) => target },
-      { title: "LOCK", value: ({ lock }) => lock },
-      { title: "WHY", value: ({ why }) => why },
-    ]),
+  const texts = found.map((vm, at) =>
+    vmText(vm, at === 0 ? facts : { details: null, placement: null }, options.verbose),
   );
+  printText(texts.join("\n\n"));
 }
 
 async function lastPlacement({ client }: Access, vm: VmObservation | undefined): Promise<VmPlacement | null> {
@@ -163,13 +150,7 @@ async function lastPlacement({ client }: Access, vm: VmObservation | undefined):
   return latest?.host === vm.host ? latest : null;
 }
 
-async function locksOf(
-  { client }: Access,
-  vm: VmObservation | undefined,
-): Promise<readonly (StorageLock & { readonly target: string })[] | null> {
+async function detailsOf({ client }: Access, vm: VmObservation | undefined): Promise<VmDetails | null> {
   if (vm === undefined || vm.isLastSeen) return null;
-  const details = await client
-    .call("vms.details", { params: { id: vm.id } }, { signal: requestTimeout() })
-    .catch(() => undefined);
-  return details?.disks.map((disk) => ({ target: disk.target, ...storageLockOf(disk) })) ?? null;
+  return await client.call("vms.details", { params: { id: vm.id } }, { signal: requestTimeout() }).catch(() => null);
 }

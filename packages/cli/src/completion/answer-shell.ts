@@ -141,7 +141,7 @@ async function controllerNames(
     case "batch":
       return (await client.call("batches.list", { query: {} }, { signal })).items.map(({ id, steps, state }) => ({
         word: id,
-        about: `${steps.length} moves, ${state}`,
+        about: `${steps.length} migrations, ${state}`,
       }));
     case "alarm":
       return (await client.call("alarms.list", {}, { signal })).items.map(({ id, title }) => ({

@@ -4,6 +4,8 @@ import type { ValueShape } from "./placeholder.ts";
 
 export interface CommandNode {
   readonly name: string;
+  /** Accepted, but not offered. */
+  readonly aliases?: readonly string[];
   readonly about: string;
   readonly commands: readonly CommandNode[];
   readonly arguments: readonly (ValueShape & { readonly isVariadic: boolean })[];
@@ -21,6 +23,7 @@ export function nodeOf(command: Command, everywhere: ReadonlySet<string> = new S
   const inherited = command.parent === null ? new Set(own.flatMap(({ long }) => long ?? [])) : everywhere;
   return {
     name: command.name(),
+    aliases: command.aliases(),
     about: command.description(),
     commands: command.commands.map((child) => nodeOf(child, inherited)),
     arguments: command.registeredArguments.map((argument) => ({

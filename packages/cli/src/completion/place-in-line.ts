@@ -38,10 +38,10 @@ export function placeInLine(root: CommandNode, words: readonly string[], current
       option = value.length > 0 ? undefined : found;
       hasOptionsEnded = word === "--";
     } else {
-      const child = node.commands.find(({ name }) => name === word);
+      const child = node.commands.find(({ name, aliases = [] }) => name === word || aliases.includes(word));
       if (child === undefined) given.push(word);
       else {
-        path.push(word);
+        path.push(child.name);
         [node, given] = [child, []];
       }
     }

@@ -51,7 +51,7 @@ it("every argument and option for an existing object of the cluster is completed
       "switch show: switch",
       "user role: user",
       "token remove: token",
-      "move cancel: move",
+      "migration cancel: move",
       "batch show: batch",
       "alarm acknowledge: alarm",
       "setting set: setting",

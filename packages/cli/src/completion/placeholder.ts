@@ -71,7 +71,7 @@ const named: Readonly<Partial<Record<string, Values>>> = {
   manager: controller("manager"),
   user: controller("user"),
   token: controller("token"),
-  move: controller("move"),
+  migration: controller("move"),
   batch: controller("batch"),
   alarm: controller("alarm"),
   setting: controller("setting"),

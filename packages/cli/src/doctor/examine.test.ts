@@ -168,7 +168,7 @@ describe("hosts", () => {
     const withInventory = await ask({});
     expect(withInventory.get("added clock")).toMatchObject({
       state: "degraded",
-      message: expect.stringContaining("ms difference"),
+      message: expect.stringMatching(/^\d+ h \d+ min difference/),
     });
     // The inventory also contains this host, without a shell.
     expect(withInventory.get("gone clock")?.state).toBe("unknown");

@@ -9,7 +9,14 @@ import { defined, TrunklineError, noHosts } from "@trunkline/model";
 import type { HostFacts, Inventory, InventoryHost } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { openStateStore } from "../access/state-store.ts";
-import { journalPath, namesHosts, namesState, resolveInventory, stateFolder as stateFolderOf } from "../context.ts";
+import {
+  hasManagerFile,
+  journalPath,
+  namesHosts,
+  namesState,
+  resolveInventory,
+  stateFolder as stateFolderOf,
+} from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { limits } from "../limits.ts";
 import { areas, askAll } from "./finding.ts";
@@ -18,6 +25,7 @@ import { compareUuids, compareVersions, hostQuestions } from "./hosts.ts";
 import { leaseQuestions } from "./leases.ts";
 import { machineQuestions } from "./machine.ts";
 import type { Machine } from "./machine.ts";
+import { managerQuestions } from "./managers.ts";
 import { powerQuestions } from "./power.ts";
 import { secretFindings } from "./secrets.ts";
 import { stateQuestions } from "./state.ts";
@@ -35,7 +43,10 @@ export async function examine(
 ): Promise<readonly Finding[]> {
   const { findings: configFindings, resolved } = withConfig(options);
   const added = await addedHosts(resolved);
-  const { findings: inventoryFindings, inventory } = await findInventory(resolved, added.length > 0);
+  const { findings: inventoryFindings, inventory } = await findInventory(
+    resolved,
+    added.length > 0 || hasManagerFile(stateFolderOf(resolved)),
+  );
   const world = inventory === undefined ? undefined : realWorld(inventory, stateFolderOf(resolved));
   if (world !== undefined) await attachHosts(world, added);
   const observed: HostFacts[] = [];
@@ -46,7 +57,12 @@ export async function examine(
         ...stateQuestions(journalPath(resolved), options.server),
         ...(world === undefined
           ? []
-          : [...hostQuestions(world, observed), ...powerQuestions(world), ...leaseQuestions(world)]),
+          : [
+              ...hostQuestions(world, observed),
+              ...powerQuestions(world),
+              ...leaseQuestions(world),
+              ...managerQuestions(world.managers),
+            ]),
       ],
       deadlineMs,
     );
@@ -106,7 +122,7 @@ async function findInventory(
     if (!namesHosts(options) && isMissing && hasAdded) return { findings: [], inventory: noHosts };
     if (!namesHosts(options) && isMissing)
       return { findings: [{ ...about, state: "unknown", message: error.message, isNeeded: false, fix: error.hint }] };
-    return { findings: [problemOf(about, error, "without hosts, no VM can be moved")] };
+    return { findings: [problemOf(about, error, "without hosts, no VM can be migrated")] };
   }
 }
 

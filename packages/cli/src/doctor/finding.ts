@@ -1,5 +1,6 @@
 import { messageOf } from "@trunkline/model";
 import { limits } from "../limits.ts";
+import { duration } from "../output/units.ts";
 
 export const areas = ["machine", "lab", "state", "service", "hosts"] as const;
 
@@ -36,7 +37,7 @@ async function answerTo({ area, name, ask }: Question, deadlineMs: number): Prom
   const unknown = (message: string): Finding => ({ area, name, state: "unknown", message, isNeeded: false });
   const timers: NodeJS.Timeout[] = [];
   const tooLate = new Promise<readonly Finding[]>((resolve) => {
-    const late = `no answer within ${deadlineMs} ms`;
+    const late = `no answer within ${duration(deadlineMs)}`;
     timers.push(
       setTimeout(() => {
         abortController.abort(new Error(late));

@@ -4,6 +4,7 @@ import type { HostFacts, InventoryHost } from "@trunkline/model";
 import type { HostDiagnostics, World } from "@trunkline/ports";
 import { limits } from "../limits.ts";
 import type { Finding, Question } from "./finding.ts";
+import { duration } from "../output/units.ts";
 
 export function hostQuestions(world: World, observed: HostFacts[]): readonly Question[] {
   return world.inventory.hosts.flatMap((host): readonly Question[] => [
@@ -48,7 +49,7 @@ export function compareVersions(observed: readonly HostFacts[]): readonly Findin
       ...about,
       state: "degraded",
       message: `QEMU ${oldest} on ${first.host}, ${newest} on ${last.host}`,
-      consequence: "VMs can move to the newer QEMU, but back only if the older QEMU supports their machine type",
+      consequence: "VMs can migrate to the newer QEMU, but back only if the older QEMU supports their machine type",
       fix: `upgrade ${first.host} to QEMU ${newest}`,
     },
   ];
@@ -72,7 +73,9 @@ export function compareUuids(observed: readonly HostFacts[]): readonly Finding[]
         isNeeded: false,
         state: "degraded",
         message: isOne ? `${names} are the same host` : `${names} have the same UUID: ${uuid}`,
-        consequence: isOne ? "Trunkline uses only one of the names" : "libvirt refuses all moves between these hosts",
+        consequence: isOne
+          ? "Trunkline uses only one of the names"
+          : "libvirt refuses all migrations between these hosts",
         fix: isOne
           ? "keep one of the names: trunkline host remove NAME, or remove the others from the inventory"
           : 'set host_uuid_source = "machine-id" in /etc/libvirt/libvirtd.conf (or virtqemud.conf), then restart the daemon',
@@ -102,7 +105,7 @@ async function libvirtFinding(
       ...about,
       state: "missing",
       message: messageOf(error),
-      consequence: "no VM can be moved to or from this host",
+      consequence: "no VM can be migrated to or from this host",
       fix: `test the connection with: virsh -c '${uri}' list`,
     };
   }
@@ -116,7 +119,7 @@ async function migrationFinding(
   const about = { area: "hosts", name: `${host.name} migration`, isNeeded: false } as const;
   const address = host.migration?.address;
   if (address === undefined && diagnostics !== undefined)
-    return { ...about, state: "ok", message: "each move uses the fastest network that both hosts share" };
+    return { ...about, state: "ok", message: "each migration uses the fastest network that both hosts share" };
   if (address === undefined)
     return {
       ...about,
@@ -132,7 +135,7 @@ async function migrationFinding(
     ...about,
     state: "degraded",
     message: `the host does not have the address ${address}`,
-    consequence: "moves to this host fail, because QEMU cannot listen on the address",
+    consequence: "migrations to this host fail, because QEMU cannot listen on the address",
     fix: `add ${address} to an interface of the host, or correct the inventory`,
   };
 }
@@ -172,7 +175,7 @@ async function clockFinding(
   const skew = (await diagnostics?.clockSkewMs(signal)) ?? withoutShell;
   if (!skew.known) return { ...about, state: "unknown", message: `not checked: ${skew.why}` };
   const skewMs = skew.value;
-  const message = skewMs === 0 ? "same time as on this machine" : `${skewMs} ms difference to this machine`;
+  const message = skewMs === 0 ? "same time as on this machine" : `${duration(skewMs)} difference to this machine`;
   if (skewMs <= limits.clockSkewMs) return { ...about, state: "ok", message };
   return {
     ...about,

@@ -31,7 +31,7 @@ function findingOf({ own }: LeaseReading, all: readonly LeaseReading[]): Finding
     (blind.length > 0 ? `${blind.join(", ")} cannot see its lease, so ${path} may be other storage there` : undefined);
   if (message !== undefined) {
     const consequence = `without a power control, the VMs of ${host} restart only after a person has confirmed that it is off`;
-    return { ...about, state: "missing", message, consequence, fix: `trunkline ha prepare ${host} --dry-run` };
+    return { ...about, state: "missing", message, consequence, fix: `trunkline failover prepare ${host} --dry-run` };
   }
   if (warnings.length === 0)
     return { ...about, state: "ok", message: `its lease in ${path} would prove within ${withinS} s that it is off` };

@@ -39,7 +39,7 @@ const tools: readonly Tool[] = [
     name: "tcpdump",
     package: "tcpdump",
     asks: version,
-    consequence: "announcements of moved guests cannot be captured",
+    consequence: "announcements of migrated guests cannot be captured",
   },
   {
     name: "ssh",
@@ -133,7 +133,7 @@ async function rightsFinding(machine: Machine, signal: AbortSignal): Promise<Fin
       ...about,
       state: "missing",
       message: "not root",
-      consequence: `${noLab}; moves between your own hosts do not need root on this machine`,
+      consequence: `${noLab}; migrations between your own hosts do not need root on this machine`,
       fix: "run the lab's commands with sudo",
     };
   const path = await findTool("unshare", machine.toolFolders);

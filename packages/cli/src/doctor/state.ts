@@ -11,6 +11,7 @@ import { databaseOf } from "../access/state-store.ts";
 import type { Database } from "../access/state-store.ts";
 import { limits } from "../limits.ts";
 import type { Finding, Question } from "./finding.ts";
+import { localTime, size } from "../output/units.ts";
 
 export function stateQuestions(journal: string, serviceUrl: string | undefined): readonly Question[] {
   const folder = resolve(dirname(journal));
@@ -35,7 +36,7 @@ async function folderFinding(folder: string): Promise<Finding> {
   try {
     await access(existing, constants.W_OK | constants.X_OK);
   } catch {
-    const consequence = "no VM can be moved, because Trunkline cannot record the move";
+    const consequence = "no VM can be migrated, because Trunkline cannot record the migration";
     const fix = "make the folder writable for this user, or choose another folder with --state";
     return { ...about, state: "missing", message: `${existing} cannot be written`, consequence, fix };
   }
@@ -46,7 +47,7 @@ async function folderFinding(folder: string): Promise<Finding> {
     ...about,
     state: "degraded",
     message: `${folder} is open to other users (mode ${(mode & 0o777).toString(8)})`,
-    consequence: "they can read the history of moves and the hashes of passwords and tokens",
+    consequence: "they can read the history of migrations and the hashes of passwords and tokens",
     fix: `chmod 700 ${folder}`,
   };
 }
@@ -56,9 +57,9 @@ async function spaceFinding(folder: string): Promise<Finding> {
   const existing = await nearestExisting(folder);
   const { bavail, bsize } = await statfs(existing);
   const freeBytes = bavail * bsize;
-  const message = `${Math.floor(freeBytes / 1024 ** 2)} MiB free at ${existing}`;
+  const message = `${size(freeBytes)} free at ${existing}`;
   if (freeBytes >= limits.freeSpaceTightBytes) return { ...about, state: "ok", message };
-  const consequence = "if the disk is full, no VM can be moved, because Trunkline cannot record the move";
+  const consequence = "if the disk is full, no VM can be migrated, because Trunkline cannot record the migration";
   const isEnough = freeBytes >= limits.freeSpaceNeededBytes;
   return { ...about, state: isEnough ? "degraded" : "missing", message, consequence, fix: "free some disk space" };
 }
@@ -76,7 +77,7 @@ async function databaseFinding(database: Database): Promise<Finding> {
       await store.close();
     }
   } catch (error) {
-    const consequence = "no VM can be moved, and controllers without the database stop";
+    const consequence = "no VM can be migrated, and controllers without the database stop";
     const fix = error instanceof TrunklineError ? error.hint : "check the database server";
     return { ...about, state: "missing", message: `${database.url}: ${messageOf(error)}`, consequence, fix };
   }
@@ -85,7 +86,8 @@ async function databaseFinding(database: Database): Promise<Finding> {
 function storeFindings(journal: string): readonly Finding[] {
   const about = { area: "state", name: "store", isNeeded: true } as const;
   try {
-    if (!existsSync(journal)) return [{ ...about, state: "ok", message: "no store yet; the first move creates it" }];
+    if (!existsSync(journal))
+      return [{ ...about, state: "ok", message: "no store yet; the first migration creates it" }];
     const { version } = inspectStore(journal);
     const message = `${journal}, schema ${version}`;
     const store: Finding = isNewestSchema(version)
@@ -99,7 +101,7 @@ function storeFindings(journal: string): readonly Finding[] {
         };
     return [store, ...ownerFindings(journal), leaseFinding(journal)];
   } catch (error) {
-    const consequence = "no VM can be moved with this state folder";
+    const consequence = "no VM can be migrated with this state folder";
     const fix = error instanceof TrunklineError ? error.hint : "check the permissions of the file";
     return [{ ...about, state: "missing", message: messageOf(error), consequence, fix }];
   }
@@ -130,7 +132,7 @@ function leaseFinding(journal: string): Finding {
   const about = { area: "state", name: "lease", isNeeded: false } as const;
   const holder = journalHolder(journal);
   if (holder === undefined) return { ...about, state: "ok", message: "no process uses the store" };
-  const since = holder.since === undefined ? "" : ` since ${holder.since}`;
+  const since = holder.since === undefined ? "" : ` since ${localTime(holder.since)}`;
   return { ...about, state: "ok", message: `the store is in use by process ${holder.pid} (${holder.command})${since}` };
 }
 
@@ -152,7 +154,7 @@ async function serviceFinding(journal: string, named: string | undefined, signal
       ...about,
       state: "degraded",
       message: `${url} cannot be used: ${cause}`,
-      consequence: "hosts are not monitored, and queued moves do not start",
+      consequence: "hosts are not monitored, and queued migrations do not start",
       fix: "find the cause with: systemctl status trunkline; journalctl -u trunkline",
     };
   }

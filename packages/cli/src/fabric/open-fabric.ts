@@ -40,8 +40,8 @@ export function movesOf(text: string | undefined, fabric: Fabric): readonly Plan
   return text.split(",").map((pair) => {
     const [endpoint = "", target = "", ...rest] = pair.split("=");
     if (endpoint === "" || target === "" || rest.length > 0)
-      throw new TrunklineError("usage.invalid", `"${pair}" is not a move`, {
-        hint: "Write VM=HOST, and separate several moves by commas.",
+      throw new TrunklineError("usage.invalid", `"${pair}" is not a migration`, {
+        hint: "Write VM=HOST, and separate several migrations by commas.",
       });
     demandKnown("endpoint", endpoint, endpoints);
     demandKnown("device", target, devices);

@@ -2,10 +2,9 @@ import { randomUUID } from "node:crypto";
 import type { Client, InputOf } from "@trunkline/api";
 import type { Batch, BatchId } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
-import { countsText } from "../output/batch-text.ts";
-import { note } from "../output/print.ts";
-import { PhasePrinter } from "./phase-printer.ts";
 import { followTask } from "./follow-task.ts";
+import { MigrationListPrinter } from "./migration-list-printer.ts";
+import type { ListOptions } from "./migration-list-printer.ts";
 
 export type BatchBody = InputOf<"batches.create">["body"];
 
@@ -13,29 +12,33 @@ export type BatchBody = InputOf<"batches.create">["body"];
 export async function followBatch<Begun extends Batch | null>(
   client: Client,
   begin: () => Promise<Begun>,
-  { waits, json, cancel }: { readonly waits: boolean; readonly json: boolean; readonly cancel: AbortSignal },
+  { waits, cancel, ...output }: ListOptions & { readonly waits: boolean; readonly cancel: AbortSignal },
 ): Promise<Batch | Begun> {
-  const moves = new Set<string>();
-  const phases = new PhasePrinter();
-  let printed = "";
-  return await followTask<Batch | Begun>(client, {
-    begin,
-    waits,
-    isOver: (batch) => batch?.state !== "running",
-    read: async (batch) => batch && (await showBatch(client, batch.id)),
-    cancel: { signal: cancel, request: async (batch) => batch && (await cancelBatch(client, batch.id)) },
-    onMessage: (message, batch) => {
-      if (message.kind !== "event") return undefined;
-      const { event } = message.event;
-      if (!json && event.kind === "move" && moves.has(event.move)) phases.print(event);
-      if (event.kind !== "batch" || event.batch.id !== batch?.id) return undefined;
-      for (const { move } of event.batch.steps) if (move !== null) moves.add(move);
-      const counts = countsText(event.batch);
-      if (!json && counts !== printed) note(counts);
-      printed = counts;
-      return event.batch.state === "running" ? undefined : "read";
-    },
-  });
+  const printer = new MigrationListPrinter(output);
+  const printed = <Known extends Batch | null>(batch: Known): Known => {
+    const vms = batch?.steps.map((step) => ({ ...step, weight: step.predictedMs }));
+    if (waits && batch !== null) printer.update(vms ?? [], batch.predictedMs);
+    return batch;
+  };
+  try {
+    return await followTask<Batch | Begun>(client, {
+      begin: async () => printed(await begin()),
+      waits,
+      isOver: (batch) => batch?.state !== "running",
+      read: async (batch) => batch && (await showBatch(client, batch.id)),
+      cancel: { signal: cancel, request: async (batch) => batch && (await cancelBatch(client, batch.id)) },
+      remark: printer.remark,
+      onMessage: (message, batch) => {
+        printer.message(message);
+        if (message.kind !== "event") return undefined;
+        const { event } = message.event;
+        if (event.kind !== "batch" || event.batch.id !== batch?.id) return undefined;
+        return printed(event.batch).state === "running" ? undefined : "read";
+      },
+    });
+  } finally {
+    printer.end();
+  }
 }
 
 export const showBatch = async (client: Client, id: BatchId): Promise<Batch> =>

@@ -25,6 +25,7 @@ export async function followDiskMove(
   const { request, report } = await followTask<DiskMove>(client, {
     begin: async () => {
       const move = await requestDiskMove(client, requested);
+      printer.begin(`moving ${move.request.vmName} ${move.request.disk} to ${move.request.to}`);
       printer.waits(move.waitsFor);
       return move;
     },
@@ -49,7 +50,7 @@ export async function followDiskMove(
   });
   if (report !== null) return report;
   throw new TrunklineError("move.unsettled", `it is unknown which image ${request.vmName} uses`, {
-    hint: `The controller asks again. See the result with: trunkline move show ${request.id}`,
+    hint: `The controller asks again. See the result with: trunkline migration show ${request.id}`,
   });
 }
 

@@ -1,30 +1,42 @@
 import { randomUUID } from "node:crypto";
 import type { Client } from "@trunkline/api";
 import { TrunklineError, hostName } from "@trunkline/model";
-import type { Evacuation } from "@trunkline/model";
+import type { Evacuation, EvacuationPlan } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
-import { PhasePrinter } from "./phase-printer.ts";
 import { followTask } from "./follow-task.ts";
+import { MigrationListPrinter } from "./migration-list-printer.ts";
+import type { ListOptions } from "./migration-list-printer.ts";
 
 export interface EvacuationRequest {
   readonly moveStopped: boolean;
   readonly shutDown: readonly string[] | undefined;
 }
 
+interface FollowOptions extends ListOptions {
+  readonly waits: boolean;
+  readonly plan: Pick<EvacuationPlan, "waves" | "predictedMs">;
+}
+
 export async function followEvacuation(
   client: Client,
   name: string,
   request: EvacuationRequest,
-  { waits, json }: { readonly waits: boolean; readonly json: boolean },
+  { waits, plan, ...output }: FollowOptions,
 ): Promise<Evacuation> {
-  const phases = new PhasePrinter();
+  const printer = new MigrationListPrinter(output);
+  const durations = new Map(plan.waves.flat().map(({ vm, predicted }) => [vm, predicted.totalMs]));
+  const printed = (evacuation: Evacuation): Evacuation => {
+    const vms = evacuation.vms.map((vm) => ({ ...vm, weight: durations.get(vm.vm) ?? 0 }));
+    if (waits) printer.update(vms, plan.predictedMs);
+    return evacuation;
+  };
   const ended = await followTask<Evacuation>(client, {
     begin: async () => {
       const input = { params: { name: hostName(name) }, body: { action: "enter" as const, ...request } };
       const callOptions = { signal: requestTimeout(), idempotencyKey: randomUUID() };
       const answer = await client.call("maintenance.change", input, callOptions);
       if (answer.action !== "enter") throw new TypeError("the controller returned an unexpected answer");
-      return answer.evacuation;
+      return printed(answer.evacuation);
     },
     waits,
     isOver: ({ state }) => state !== "running",
@@ -38,12 +50,13 @@ export async function followEvacuation(
     },
     // Events use the name from the inventory, which may differ from the typed name.
     onMessage: (message, { host }) => {
+      printer.message(message);
       if (message.kind !== "event") return undefined;
       const { event } = message.event;
-      if (!json) phases.print(event);
-      return event.kind === "evacuation" && event.evacuation.host === host ? event.evacuation : undefined;
+      return event.kind === "evacuation" && event.evacuation.host === host ? printed(event.evacuation) : undefined;
     },
-  });
+    remark: printer.remark,
+  }).finally(() => printer.end());
   if (ended.state !== "cancelled") return ended;
   throw new TrunklineError("move.cancelled", `the evacuation of ${ended.host} was cancelled`);
 }

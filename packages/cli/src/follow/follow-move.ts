@@ -26,8 +26,10 @@ export async function requestAndFollow(
 ): Promise<MoveReport> {
   const { report } = await followTask<FollowedMove>(client, {
     begin: async () => {
-      const { id, target, choice } = await requestMove(client, spec);
-      if (choice !== undefined) printer.remark(`target ${target}: ${choice.why}`);
+      const { id, vmName, source, target, choice } = await requestMove(client, spec);
+      const title = `migrating ${vmName} from ${source} to ${target}`;
+      if (choice === undefined) printer.begin(title);
+      else printer.begin(`${title}, the best target`, choice.why);
       return { id, isQueued: true, report: null };
     },
     read: async ({ id }) => {
@@ -63,10 +65,10 @@ function printEvent(event: ClusterEvent, id: MoveId, printer: MovePrinter): bool
   if (!("move" in event) || event.move !== id) return false;
   switch (event.kind) {
     case "move":
-      if (event.phase !== "queued") printer.phase(event.phase, event.why);
+      printer.phase(event.phase, event.why);
       return false;
     case "move-checked":
-      printer.checked(event, event.checks, event.predicted);
+      printer.checked(event.checks, event.predicted);
       return false;
     case "move-remark":
       printer.remark(event.text);
@@ -83,6 +85,8 @@ async function cancelMove(client: Client, id: MoveId): Promise<void> {
     await client.call("moves.cancel", { params: { id } }, { signal: requestTimeout(), idempotencyKey: randomUUID() });
   } catch (error) {
     if (!(error instanceof TrunklineError) || error.code !== "move.too-late") throw error;
-    throw new TrunklineError(error.code, "the move is switching over and can no longer be cancelled", { cause: error });
+    throw new TrunklineError(error.code, "the migration is switching over and can no longer be cancelled", {
+      cause: error,
+    });
   }
 }

@@ -4,6 +4,7 @@ import { hostName } from "@trunkline/model";
 import type { HostStandby } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { limits } from "../limits.ts";
+import { standbyPhaseText } from "../output/power-text.ts";
 import { note } from "../output/print.ts";
 import { followTask } from "./follow-task.ts";
 
@@ -18,7 +19,7 @@ export async function followStandby(
   const printed = (standby: HostStandby, before?: HostStandby): HostStandby => {
     const { phase, why } = standby;
     const isNew = phase !== before?.phase || why !== before.why;
-    if (isNew && !json) note(`${name} is ${phase}${why === null ? "" : `: ${why}`}`);
+    if (isNew && !json) note(`${name} is ${standbyPhaseText(phase)}${why === null ? "" : `: ${why}`}`);
     return standby;
   };
   return await followTask<HostStandby>(client, {

@@ -24,7 +24,12 @@ const follow = async (afterReset: unknown) => {
     "maintenance.show": { evacuation: afterReset },
   };
   const client = clientOf(answers, [{ kind: "reset", sequence: 9 }]);
-  return await followEvacuation(client, "h1", { moveStopped: false, shutDown: undefined }, { waits: true, json: true });
+  return await followEvacuation(
+    client,
+    "h1",
+    { moveStopped: false, shutDown: undefined },
+    { waits: true, json: true, plan: { waves: [], predictedMs: 0 } },
+  );
 };
 
 it("an evacuation whose last event was lost is read again", async () => {

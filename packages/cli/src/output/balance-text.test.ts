@@ -40,19 +40,20 @@ const plan: BalancePlan = {
 };
 
 it("the text of a balance plan contains the score with its parts, the hosts, each migration with its reason, and skipped hosts", () => {
-  expect(balanceText(plan).split("\n")).toEqual([
-    "balance score 76.8 of 100, 96.1 after 1 move; best possible score 99.2",
-    "  deductions: contention -10.1 -> -0.0, headroom -13.1 -> -3.9",
-    "",
-    "HOST     CPU  AFTER  MEMORY  AFTER  SCORE  AFTER",
-    "ada    124 %   79 %    25 %   25 %   64.6   93.4",
-    "grace   20 %   65 %    25 %   25 %  100.0   97.5  grace is in maintenance",
-    "",
-    "  web-01 from ada to grace: gains 96.8 (level 2), costs 0.4, takes 9120 ms",
+  expect(balanceText(plan, true).split("\n")).toEqual([
+    "1 migration recommended at threshold 3; balance score 76.8, afterwards 96.1",
+    "  web-01 from ada to grace: gains 96.8 points (level 2), costs 0.4, takes 9.1 s",
     "      124 % of the threads of ada are asked for",
     "  broken   rule db-pair",
     "      vm1, vm2 on ada",
     "  skipped  ada: no move helps",
-    "  threshold 3; moves at each threshold: 1: 0, 2: 1, 3: 1, 4: 1, 5: 2",
+    "  best possible score: 99.2",
+    "  points lost to contention: 10.1, afterwards 0.0",
+    "  points lost to headroom: 13.1, afterwards 3.9",
+    "  migrations at the thresholds 1 to 5: 0, 1, 1, 1, 2",
+    "",
+    "HOST     CPU  AFTER  MEMORY  AFTER  SCORE  AFTER",
+    "ada    124 %   79 %    25 %   25 %   64.6   93.4",
+    "grace   20 %   65 %    25 %   25 %  100.0   97.5  grace is in maintenance",
   ]);
 });

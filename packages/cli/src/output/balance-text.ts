@@ -1,28 +1,36 @@
 import { countText, table } from "@trunkline/model";
 import type { BalancePlan, FirstPlace, HostObservation, HostPressure, VmTarget, VmTargets } from "@trunkline/model";
-import { roughly } from "./text.ts";
+import { percent, roughly } from "./units.ts";
 
-export function balanceText(plan: BalancePlan): string {
+export function balanceText(plan: BalancePlan, verbose = false): string {
   const { score, terms, hosts, moves, held, leftAlone = [], threshold, movesByThreshold } = plan;
-  const lost = terms.map(({ name, before, after }) => `${name} -${points(before)} -> -${points(after)}`).join(", ");
-  const others = movesByThreshold.map((count, at) => `${at + 1}: ${count}`).join(", ");
+  const hasMoves = moves.length > 0;
+  const change = (before: number, after: number): string =>
+    hasMoves ? `${points(before)}, afterwards ${points(after)}` : points(before);
+  const details = [
+    `  best possible score: ${points(score.bound)}`,
+    ...terms.map(({ name, before, after }) => `  points lost to ${name}: ${change(before, after)}`),
+    `  migrations at the thresholds 1 to 5: ${movesByThreshold.join(", ")}`,
+  ];
+  const count = hasMoves ? countText(moves.length, "migration") : "no migration";
   return [
-    `balance score ${points(score.before)} of 100, ${points(score.after)} after ${countText(moves.length, "move")}; best possible score ${points(score.bound)}`,
-    `  deductions: ${lost}`,
-    "",
-    table(hosts, hostColumns),
-    "",
+    `${count} recommended at threshold ${threshold}; balance score ${change(score.before, score.after)}${hasMoves ? "" : " of 100"}`,
     ...movesText(plan),
     ...outcomesText(plan),
     ...held.map(({ host, why }) => `  skipped  ${host}: ${why}`),
     ...leftAlone.map(({ vms, why }) => `  left     ${countText(vms, "VM")} in place: ${why}`),
-    `  threshold ${threshold}; moves at each threshold: ${others}`,
+    ...(verbose ? details : []),
+    "",
+    table(hosts, hasMoves ? hostColumns : hostColumns.filter(({ title }) => title !== "AFTER")),
   ].join("\n");
 }
 
 export function movesText({ moves }: BalancePlan): readonly string[] {
   return moves.flatMap(({ name, source, target, gain, cost, mends, level, predicted, reason }) => {
-    const gains = [...(mends.length === 0 || gain !== 0 ? [points(gain)] : []), ...mends.map((rule) => `rule ${rule}`)];
+    const gains = [
+      ...(mends.length === 0 || gain !== 0 ? [`${points(gain)} points`] : []),
+      ...mends.map((rule) => `rule ${rule}`),
+    ];
     return [
       `  ${name} from ${source} to ${target}: gains ${gains.join(" and ")} (level ${level}), costs ${points(cost)}, takes ${roughly(predicted.totalMs)}`,
       `      ${reason}`,
@@ -90,5 +98,5 @@ const hostColumns = [
   { title: "", value: ({ closed, slowDisks }: HostPressure) => closed ?? slowDisks ?? "" },
 ] as const;
 
-const points = (value: number): string => value.toFixed(1);
-const percent = (ratio: number): string => `${Math.round(ratio * 100)} %`;
+/** Adding zero turns a negative zero into zero. */
+const points = (value: number): string => (Math.round(value * 10) / 10 + 0).toFixed(1);

@@ -22,15 +22,16 @@ it("the text of a batch plan lists blocked VMs first, and then the waves with th
     unknowns: [{ topic: "network", rules: ["vlan-heard"], vms: ["vm1", "vm2"] }],
   };
   expect(stripVTControlCharacters(batchPlanText(plan)).split("\n")).toEqual([
+    "2 migrations, about 4 s, 1 VM blocked",
     "  BLOCKED  vm9: it does not run",
     "  wave 1",
-    "    vm1 from h1 to h2, starts after 0 ms, takes 2000 ms (asked for)",
+    "    vm1 from h1 to h2, takes 2 s",
     "  wave 2",
-    "    vm2 from h1 to h2, starts after 2000 ms, takes 2000 ms, after vm1 (asked for)",
+    "    vm2 from h1 to h2, starts after 2 s, takes 2 s, after vm1",
     "  stays    vm3: it runs on h2 already",
     "  unknown  it is unknown whether the network reaches vm1, vm2 on the target (vlan-heard)",
-    "  2 moves, 4000 ms predicted, 1 VM blocked",
   ]);
+  expect(batchPlanText(plan, true)).toContain("after vm1 (asked for)");
 });
 
 it("the text of a batch contains each step with its migration and reason, and the progress", () => {
@@ -65,11 +66,11 @@ it("the text of a batch contains each step with its migration and reason, and th
     ],
   };
   expect(batchText(batch).split("\n")).toEqual([
-    "batch b1 failed: some VMs were not moved, for the reasons below",
+    "batch b1 failed: some VMs were not migrated, for the reasons below",
     "  not started, because vm1 was not moved (it broke)",
-    "  failed     vm1 from h1 to h2 (move m1): it broke",
-    "  called-off vm2 from h1 to h2: not started",
-    "  moved      vm3 on h1: it runs on h1 already",
-    "  1 of 3 moved, 1 failed, 1 called-off",
+    "  failed    vm1 from h1 to h2 (migration m1): it broke",
+    "  cancelled vm2 from h1 to h2: not started",
+    "  migrated  vm3 on h1: it runs on h1 already",
+    "  1 of 3 migrated, 1 failed, 1 cancelled",
   ]);
 });

@@ -1,7 +1,7 @@
 import type { HostName, OtherTarget, TargetChoice } from "@trunkline/model";
 
-export function choiceText(target: HostName, { why, others }: TargetChoice): string {
-  return [`${target} was chosen: ${why}`, ...others.map(otherText)].join("\n");
+export function choiceText(target: HostName, { why, others }: TargetChoice, showsOthers: boolean): string {
+  return [`  ${target} was chosen: ${why}`, ...(showsOthers ? others.map(otherText) : [])].join("\n");
 }
 
 function otherText({ host, canTake, why }: OtherTarget): string {

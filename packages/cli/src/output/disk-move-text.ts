@@ -1,30 +1,43 @@
 import pc from "picocolors";
-import { sizeText } from "@trunkline/model";
 import type { DiskMovePreview, DiskMoveReport } from "@trunkline/model";
+import { duration, factLines, rate, size } from "./units.ts";
 
 type Report = DiskMoveReport | DiskMovePreview;
 
-export function diskMovePlanText({ vm, host, disk, from, to, predicted, room, links }: Report): string {
-  if (predicted === null) return `${vm} ${disk} on ${host}: ${from.path} to ${to.path}`;
+/** The first line of a dry run. */
+export function diskMoveVerdict({ vm, disk, to, outcome }: DiskMovePreview): string {
+  const can = outcome === "ready" ? "can" : pc.red("cannot");
+  return `${vm} ${disk} ${can} move to ${to.pool ?? to.path}; nothing was changed`;
+}
+
+export function diskMovePlanText({ from, to, predicted, room, links }: Report): string {
+  const images = [
+    ["From", from.path],
+    ["To", to.path],
+  ] as const;
+  if (predicted === null) return factLines(images).join("\n");
   const { bytes, totalMs, range, limitedBy, pauseMs } = predicted;
-  const [source, target] = [from.pool ?? from.path, to.pool ?? to.path];
-  const size = room === null ? sizeText(bytes) : `${sizeText(bytes)} of ${sizeText(room.fullBytes)}`;
   const format = from.format === to.format ? to.format : `${from.format} to ${to.format}`;
-  return [
-    `${vm} ${disk}: ${size} used, ${format}, from ${source} to ${target} as ${to.path}`,
-    `  takes ${span(totalMs)} (${span(range.low)} to ${span(range.high)}), limited by ${limitedBy}; pause at the switch ${(pauseMs / 1_000).toFixed(1)} s`,
+  return factLines([
+    ...images,
+    ["Allocated", `${size(bytes)}${room === null ? "" : ` of ${size(room.fullBytes)}`}, ${format}`],
+    ["Duration", `${duration(totalMs)} (${duration(range.low)} to ${duration(range.high)}), limited by ${limitedBy}`],
+    ["Guest paused", duration(pauseMs)],
     ...(room === null
       ? []
-      : [
-          `  room: ${sizeText(room.neededBytes)} now, ${sizeText(room.fullBytes)} at most; ${target} has ${sizeText(room.availableBytes)} free, of which ${sizeText(room.promisedBytes)} are promised to other disks`,
-        ]),
+      : ([
+          ["Space needed", `${size(room.neededBytes)} now, ${size(room.fullBytes)} at most`],
+          ["Space free", `${size(room.availableBytes)}; other disks may grow by ${size(room.promisedBytes)}`],
+        ] as const)),
     ...links.map(({ from: start, to: end, bps, capacityBps }) => {
-      const capacity = capacityBps === null ? "" : ` of ${gbit(capacityBps)}`;
-      return `  link ${start} to ${end}: ${gbit(bps)}${capacity} Gbit/s`;
+      const capacity = capacityBps === null ? "" : ` of ${rate(capacityBps)}`;
+      return ["Link", `${start} to ${end}: ${rate(bps)}${capacity}`] as const;
     }),
-    `  then ${from.path} is unused and stays: trunkline disk leftovers`,
-  ].join("\n");
+    ["Old image", oldImageText],
+  ]).join("\n");
 }
+
+const oldImageText = "stays until you delete it: trunkline disk leftovers";
 
 export function diskMoveReportText(report: DiskMoveReport): string {
   const { vm, disk, from, to, uses, outcome, failure, measured, predicted } = report;
@@ -36,21 +49,15 @@ export function diskMoveReportText(report: DiskMoveReport): string {
     cancelled: `the move of ${name} was cancelled; ${where}`,
     refused: `${name} was ${pc.yellow("not moved")}: nothing was changed, ${where}`,
   };
-  const expected = predicted === null ? "" : `, predicted ${span(predicted.totalMs)}`;
-  const pause = measured?.pauseMs === undefined ? "" : `; the guest was paused for ${measured.pauseMs} ms`;
+  const expected = predicted === null ? "" : ` (predicted ${duration(predicted.totalMs)})`;
+  const figures = factLines([
+    ["Duration", measured === null ? undefined : `${duration(measured.moveMs)}${expected}`],
+    ["Guest paused", measured?.pauseMs === undefined ? undefined : duration(measured.pauseMs)],
+    ["Old image", oldImageText],
+  ]);
   return [
     headlines[outcome],
     ...(failure === null ? [] : [`  ${failure.message}`]),
-    ...(outcome === "completed" && measured !== null ? [`  took ${span(measured.moveMs)}${expected}${pause}`] : []),
-    ...(outcome === "completed" ? [`  ${from.path} is unused and stays: trunkline disk leftovers`] : []),
+    ...(outcome === "completed" ? figures : []),
   ].join("\n");
-}
-
-const gbit = (bps: number): string => (bps / 1e9).toFixed(1);
-
-function span(ms: number): string {
-  const seconds = Math.round(ms / 1_000);
-  if (seconds < 60) return `${seconds} s`;
-  const minutes = Math.floor(seconds / 60);
-  return minutes < 60 ? `${minutes} min ${seconds % 60} s` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }

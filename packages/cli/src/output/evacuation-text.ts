@@ -2,28 +2,27 @@ import pc from "picocolors";
 import type { AnswerOf } from "@trunkline/api";
 import { countText } from "@trunkline/model";
 import type { EvacuatedVm, Evacuation, EvacuationPlan, PlannedMove } from "@trunkline/model";
-import { checkLines, mib, ms, roughly, unknownLines } from "./text.ts";
+import { networkCheckLines, vmStateText } from "./batch-text.ts";
+import { progressText } from "./progress-bar.ts";
+import { unknownLines } from "./text.ts";
+import { roughly, size } from "./units.ts";
 
-/** Lists blockers first, because they need action. */
-export function planText({ host, blocked, waves, stays, predictedMs, network, unknowns }: EvacuationPlan): string {
-  const lines = [`evacuation of ${host}`];
-  for (const vm of blocked) {
-    lines.push(`  ${pc.red("BLOCKED")}  ${vm.name}: ${vm.why}`, ...optionLines(vm));
-  }
-  for (const [at, wave] of waves.entries()) {
-    lines.push(`  wave ${at + 1}`);
-    for (const move of wave)
-      lines.push(`    ${move.name} to ${move.target}, ${ms(move.predicted.totalMs)}${kindText(move)} (${move.reason})`);
-  }
+/** Lists blockers right after the result, because they need action. */
+export function planText(plan: EvacuationPlan, verbose = false): string {
+  const { host, blocked, waves, stays, predictedMs, network, unknowns } = plan;
+  const count = waves.flat().length;
+  const migrations = count === 0 ? "no migrations" : `${countText(count, "migration")}, about ${roughly(predictedMs)}`;
+  const stopped = blocked.length === 0 ? "" : `, ${countText(blocked.length, "VM")} blocked`;
+  const lines = [`evacuation of ${host}: ${migrations}${stopped}`];
+  for (const vm of blocked) lines.push(`  ${pc.red("BLOCKED")}  ${vm.name}: ${vm.why}`, ...optionLines(vm));
+  for (const [at, wave] of waves.entries())
+    lines.push(`  wave ${at + 1}`, ...wave.map((move) => `    ${moveText(move)}${verbose ? ` (${move.reason})` : ""}`));
   for (const vm of stays) lines.push(`  stays    ${vm.name}: ${vm.why}`, ...optionLines(vm));
-  if (network.length > 0) lines.push("  network:", indented(checkLines(network, true)));
-  lines.push(...unknownLines(unknowns));
-  const count = waves.reduce((sum, wave) => sum + wave.length, 0);
-  lines.push(
-    `  ${countText(count, "move")}, ${ms(predictedMs)} predicted${blocked.length === 0 ? "" : `, ${countText(blocked.length, "VM")} blocked`}`,
-  );
-  return lines.join("\n");
+  return [...lines, ...networkCheckLines(network, verbose), ...unknownLines(unknowns)].join("\n");
 }
+
+const moveText = (move: PlannedMove): string =>
+  `${move.name} to ${move.target}, ${roughly(move.predicted.totalMs)}${kindText(move)}`;
 
 const optionLines = ({ options = [] }: Pick<EvacuatedVm, "options">): readonly string[] =>
   options.map(({ text }) => `           - ${text}`);
@@ -32,8 +31,8 @@ function kindText({ isOff, copiedDiskBytes, diskMoves = [], shutsDown }: Planned
   if (isOff === true) return ", off";
   if (shutsDown === true) return ", is shut down and starts there";
   if (diskMoves.length > 0)
-    return `, after ${diskMoves.map(({ disk, pool, bytes }) => `${disk} (${mib(bytes)}) has moved to ${pool}`).join(" and ")}`;
-  return copiedDiskBytes === undefined ? "" : `, with ${mib(copiedDiskBytes)} of local disks`;
+    return `, after ${diskMoves.map(({ disk, pool, bytes }) => `${disk} (${size(bytes)}) has moved to ${pool}`).join(" and ")}`;
+  return copiedDiskBytes === undefined ? "" : `, with ${size(copiedDiskBytes)} of local disks`;
 }
 
 export function evacuationText({ host, state, vms }: Evacuation): string {
@@ -45,7 +44,7 @@ export function evacuationText({ host, state, vms }: Evacuation): string {
   }[state];
   const lines = vms.flatMap(({ name, state: at, target, why, options }) => {
     const where = target === null ? "" : ` to ${target}`;
-    const line = `  ${at.padEnd(8)} ${name}${where}${why === null ? "" : `: ${why}`}`;
+    const line = `  ${vmStateText(at).padEnd(9)} ${name}${where}${why === null ? "" : `: ${why}`}`;
     return [line, ...(at === "stuck" || at === "stays" ? optionLines({ options }) : [])];
   });
   const next =
@@ -63,16 +62,12 @@ export function evacuationText({ host, state, vms }: Evacuation): string {
 export function maintenanceText({ host, evacuation, progress, away, returning }: AnswerOf<"maintenance.show">): string {
   const lines = [evacuation === null ? `${host} is not in maintenance` : evacuationText(evacuation)];
   if (evacuation === null && returning?.state === "running") lines.push(`${host} is getting its VMs back`);
-  if (progress !== null) {
-    const left = progress.remainingMs === null ? "" : `, about ${roughly(progress.remainingMs)} left`;
-    lines.push(`  ${Math.floor(progress.ratio * 100)} % copied${left}`);
-  }
+  if (progress !== null)
+    lines.push(`  copied ${progressText({ ratio: progress.ratio, remainingMs: progress.remainingMs ?? undefined })}`);
   if (evacuation === null && returning?.state !== "running" && away.length > 0)
     lines.push(
       `  ${countText(away.length, "VM")} left because of maintenance: ${away.map(({ name }) => name).join(", ")}`,
-      `  move them back with: trunkline host maintenance exit ${host} --return`,
+      `  migrate them back with: trunkline host maintenance exit ${host} --return`,
     );
   return lines.join("\n");
 }
-
-const indented = (text: string): string => text.replaceAll(/^/gm, "    ");

@@ -1,5 +1,5 @@
 import type { ExportFormat, ExportedPlan } from "@trunkline/planning";
-import { note, printJson, printText } from "./print.ts";
+import { note, printDocument, printJson } from "./print.ts";
 
 export function printExportedPlan(
   format: ExportFormat,
@@ -13,5 +13,5 @@ export function printExportedPlan(
   }
   for (const { name, why } of left) note(`${name} left out: ${why}`);
   if (commands.length === 0) note("there are no migrations to export");
-  else printText(commands.join("\n"));
+  else printDocument(commands.join("\n"));
 }

@@ -59,7 +59,7 @@ endpoints:
 it("the findings of a move come first, and the findings of the current network follow under a heading", () => {
   const findings = findingsOf(fabric, [{ endpoint: "vm1", target: "h2" }]);
   expect(findings.map(({ rule, isAboutMove }) => [rule, isAboutMove])).toContainEqual(["single-point", false]);
-  const [caused, others] = moveFindingLines(findings).split("problems that also exist without the move:");
+  const [caused, others] = moveFindingLines(findings).split("problems that also exist without the migration:");
   expect(caused).toContain("move-network");
   expect(caused).not.toContain("single-point");
   expect(others).toContain("single-point");

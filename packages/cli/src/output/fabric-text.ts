@@ -11,6 +11,7 @@ import type {
 } from "@trunkline/fabric";
 import { table } from "@trunkline/model";
 import type { ShownFinding } from "../fabric/findings-of.ts";
+import { duration, percent, rate } from "./units.ts";
 
 const marks: Readonly<Record<FindingSeverity, string>> = {
   block: pc.red("BLOCK"),
@@ -32,8 +33,8 @@ export function moveFindingLines(findings: readonly ShownFinding[]): string {
   const caused = findings.filter(({ isAboutMove }) => isAboutMove === true);
   const others = findings.filter(({ isAboutMove }) => isAboutMove !== true);
   return [
-    caused.length === 0 ? "the move causes no problems in the known part of the fabric" : findingLines(caused),
-    ...(others.length === 0 ? [] : ["", "problems that also exist without the move:", findingLines(others)]),
+    caused.length === 0 ? "the migration causes no problems in the known part of the fabric" : findingLines(caused),
+    ...(others.length === 0 ? [] : ["", "problems that also exist without the migration:", findingLines(others)]),
   ].join("\n");
 }
 
@@ -71,19 +72,14 @@ function quantity(value: number, unit: FindingFigure["unit"]): string {
     case "us":
       return `${(value / 1000).toFixed(1)} ms`;
     case "ms":
-      return `${Math.round(value)} ms`;
+      return duration(value);
     case "bytes":
       return `${value} bytes`;
     case "ratio":
-      return `${Math.round(value * 100)} %`;
+      return percent(value);
     case "count":
       return String(value);
   }
-}
-
-export function rate(bps: number): string {
-  if (bps >= 1e9) return `${(bps / 1e9).toFixed(2)} Gbit/s`;
-  return bps >= 1e6 ? `${(bps / 1e6).toFixed(1)} Mbit/s` : `${Math.round(bps / 1e3)} kbit/s`;
 }
 
 export interface PathView {

@@ -10,10 +10,11 @@ import type {
 } from "@trunkline/model";
 import { fenceAfterMs } from "@trunkline/scheduler";
 import { verdictLine } from "./verdict-text.ts";
+import { duration, memory } from "./units.ts";
 
 const columns: readonly Column<PlannedRestart>[] = [
   { title: "VM", value: ({ name }) => name },
-  { title: "MEMORY", value: ({ memoryMiB }) => `${memoryMiB} MiB`, isNumber: true },
+  { title: "MEMORY", value: ({ memoryMiB }) => memory(memoryMiB), isNumber: true },
   { title: "HOST", value: ({ target }) => target },
   { title: "WHY", value: ({ reason }) => reason },
 ];
@@ -81,8 +82,12 @@ const protectionColumns: readonly Column<HostProtection>[] = [
 
 const hostColumns = (now: string): readonly Column<HostFailure>[] => [
   { title: "HOST", value: ({ host }) => host },
-  { title: "STATE", value: ({ phase }) => phase },
-  { title: "SILENT", value: ({ silentSince }) => `${secondsSince(silentSince, now)} s`, isNumber: true },
+  { title: "STATE", value: ({ phase }) => (phase === "silent" ? "unreachable" : phase) },
+  {
+    title: "UNREACHABLE FOR",
+    value: ({ silentSince }) => duration(secondsSince(silentSince, now) * 1_000),
+    isNumber: true,
+  },
   { title: "WHY", value: ({ why, proof }) => why ?? (proof === null ? "" : proofText(proof)) },
 ];
 

@@ -1,6 +1,6 @@
 import { countText, managerProductNames, table } from "@trunkline/model";
 import type { ManagerStatus, ManagerTest } from "@trunkline/model";
-import { ago } from "./text.ts";
+import { ago } from "./units.ts";
 
 const accessText = ({ allows }: ManagerStatus): string => (allows.length === 0 ? "read only" : allows.join(", "));
 

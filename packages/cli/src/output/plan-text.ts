@@ -7,7 +7,7 @@ export function clusterPlanText(plan: ClusterPlan, nightRatio: number, showsPlac
   const { name, vms, balance, unplaced, standby, networks } = plan;
   const load =
     vms.unknownLoad === 0 ? "" : `; the load of ${vms.unknownLoad} is unknown, so all their vCPUs count as busy`;
-  const sleepers = (hosts: readonly string[]): string => (hosts.length === 0 ? "none" : hosts.join(", "));
+  const namesOrNone = (hosts: readonly string[]): string => (hosts.length === 0 ? "none" : hosts.join(", "));
   const title =
     plan.isSingleHost === true
       ? `host ${name}, which is in no cluster:`
@@ -15,13 +15,13 @@ export function clusterPlanText(plan: ClusterPlan, nightRatio: number, showsPlac
   return [
     `${title} ${countText(vms.running, "running VM")}, ${vms.paused === 0 ? "" : `${vms.paused} paused, `}${vms.off} off${load}`,
     "",
-    balanceText(balance),
+    balanceText(balance, true),
     "",
     ...(showsPlacement && plan.placement.length > 0 ? [placementText(plan.placement), ""] : []),
     ...unplacedText(unplaced),
-    "hosts that could sleep:",
-    `  always                    ${sleepers(standby.always)}`,
-    `  at ${Math.round(nightRatio * 100)} % of the CPU demand  ${sleepers(standby.night)}`,
+    "hosts that could be in standby:",
+    `  always                    ${namesOrNone(standby.always)}`,
+    `  at ${Math.round(nightRatio * 100)} % of the CPU demand  ${namesOrNone(standby.night)}`,
     "",
     networksText(networks),
   ].join("\n");

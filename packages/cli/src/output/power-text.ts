@@ -1,15 +1,31 @@
 import { countText } from "@trunkline/model";
-import type { HostStandby, PowerAction, PowerOverview, StandbyPreview } from "@trunkline/model";
+import type { HostStandby, PowerAction, PowerOverview, StandbyPhase, StandbyPreview } from "@trunkline/model";
+import { decimal, duration, factLines, localTime, percent, roughly } from "./units.ts";
+
+const phaseTexts: Readonly<Record<StandbyPhase, string>> = {
+  awake: "on",
+  emptying: "evacuating",
+  "turning-off": "entering standby",
+  asleep: "in standby",
+  waking: "waking up",
+  checking: "being checked",
+  lost: "not waking up",
+};
+
+export const standbyPhaseText = (phase: StandbyPhase): string => phaseTexts[phase];
 
 export function standbyText({ host, phase, since, why, lastExit, automation }: HostStandby): string {
+  const withReason = (text: string, reason: string | null): string => (reason === null ? text : `${text}: ${reason}`);
   const exit =
     lastExit === null
       ? "never"
-      : `${lastExit.outcome}, ${lastExit.at}, ${Math.round(lastExit.tookMs / 1_000)} s${lastExit.why === null ? "" : `: ${lastExit.why}`}`;
+      : withReason(`${lastExit.outcome} at ${localTime(lastExit.at)} after ${duration(lastExit.tookMs)}`, lastExit.why);
   return [
-    `${host} is ${phase} since ${since}${why === null ? "" : `: ${why}`}`,
-    `  last exited standby: ${exit}`,
-    ...(automation === null ? [] : [`  power automation of this host: ${automation}`]),
+    withReason(`${host} is ${phaseTexts[phase]} since ${localTime(since)}`, why),
+    ...factLines([
+      ["Last wake-up", exit],
+      ["Automation", automation ?? undefined],
+    ]),
   ].join("\n");
 }
 
@@ -20,29 +36,46 @@ export function previewText({ host, effects, refusal, canForce }: StandbyPreview
   return [...steps, `  ${host} must stay on: ${refusal}${force}`].join("\n");
 }
 
-export function powerText({ plan, energy }: PowerOverview): string {
+export function powerText({ plan, energy }: PowerOverview, verbose = false): string {
   const { before, after, outlook, actions, automation, assumptions } = plan;
-  const threads = (value: number): string => value.toFixed(1);
-  const kwh = (wattHours: number): string => (wattHours / 1_000).toFixed(1);
+  const change = (text: (state: typeof before) => string): string =>
+    actions.length === 0 ? text(before) : `${text(before)}, afterwards ${text(after)}`;
+  const [now, soon, later] = [outlook.nowThreads, outlook.soonThreads, outlook.laterThreads].map((one) => decimal(one));
+  const kwh = (wattHours: number): string => `${decimal(wattHours / 1_000)} kWh`;
+  const details = [
+    ["Balance score", change(({ score }) => score.toFixed(1))],
+    ["CPU demand", `${now} threads now, ${soon} soon, ${later} later`],
+    ["Forecast", outlook.basis],
+  ] as const;
   return [
-    `${countText(before.awakeHosts, "host")} awake, ${after.awakeHosts} after ${countText(actions.length, "change")}; ${before.watts.toFixed(0)} W, then ${after.watts.toFixed(0)} W`,
-    `  CPU demand in threads: ${threads(outlook.nowThreads)} now, ${threads(outlook.soonThreads)} soon, ${threads(outlook.laterThreads)} later`,
-    `  ${outlook.basis}`,
-    `  score ${before.score.toFixed(1)} -> ${after.score.toFixed(1)}; CPU ${percent(before.cpuRatio)} -> ${percent(after.cpuRatio)}, memory ${percent(before.memoryRatio)} -> ${percent(after.memoryRatio)}`,
-    "",
+    actions.length === 0
+      ? "no host should enter standby or wake up; see the reasons with: trunkline standby explain"
+      : `${countText(actions.length, "change")} recommended`,
     ...actions.flatMap(actionText),
-    `  automation ${automation}; ${kwh(energy.usedWh)} kWh used and ${kwh(energy.savedWh)} kWh saved since ${energy.since}`,
-    ...assumptions.map((text) => `  ${text}`),
+    ...factLines([
+      ["Hosts on", change(({ awakeHosts }) => String(awakeHosts))],
+      ["Power", change(({ watts }) => `${decimal(watts, 0)} W`) + (assumptions.length === 0 ? "" : " (estimated)")],
+      ["CPU used", change(({ cpuRatio }) => percent(cpuRatio))],
+      ["Memory", change(({ memoryRatio }) => percent(memoryRatio))],
+      ["Automation", automation],
+      ["Energy", `${kwh(energy.usedWh)} used and ${kwh(energy.savedWh)} saved since ${localTime(energy.since)}`],
+      ...(verbose ? [...details, ...assumptions.map((text) => ["Assumption", text] as const)] : []),
+    ]),
   ].join("\n");
 }
 
 function actionText({ host, reason, sleepMs, savesJ, costsJ, riskThreadS, vms }: PowerAction): readonly string[] {
-  const kilojoules = (joules: number): string => `${Math.round(joules / 1_000)} kJ`;
-  const what =
-    sleepMs === null
-      ? `wake ${host}: costs ${kilojoules(costsJ)}, ${countText(vms, "VM")} would move to it`
-      : `put ${host} to sleep for ${Math.round(sleepMs / 60_000)} min: saves ${kilojoules(savesJ)}, costs ${kilojoules(costsJ)}, ${countText(vms, "VM")} would move away, risk ${riskThreadS.toFixed(1)} thread-seconds`;
-  return [`  ${what}`, `      ${reason.message}`];
+  const energy = (joules: number): string => `${decimal(joules / 3_600, 0)} Wh`;
+  if (sleepMs === null)
+    return [
+      `  wake ${host}: costs ${energy(costsJ)}, ${countText(vms, "VM")} would migrate to it`,
+      `      ${reason.message}`,
+    ];
+  return [
+    `  put ${host} into standby for ${roughly(sleepMs)}: saves ${energy(savesJ)}, costs ${energy(costsJ)}`,
+    `      ${countText(vms, "VM")} would migrate away; risk ${decimal(riskThreadS)} thread-seconds`,
+    `      ${reason.message}`,
+  ];
 }
 
 export function whyText({ plan, hosts }: PowerOverview, only: string | undefined): string {
@@ -51,9 +84,7 @@ export function whyText({ plan, hosts }: PowerOverview, only: string | undefined
   const known = hosts.filter(({ host }) => host === only);
   return [
     ...acted.flatMap(actionText),
-    ...held.map(({ host, phase, reason }) => `  ${host} stays ${phase}: ${reason.message}`),
+    ...held.map(({ host, phase, reason }) => `${host} stays ${phaseTexts[phase]}: ${reason.message}`),
     ...known.map((standby) => standbyText(standby)),
   ].join("\n");
 }
-
-const percent = (ratio: number): string => `${Math.round(ratio * 100)} %`;

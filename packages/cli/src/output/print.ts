@@ -7,6 +7,7 @@ import { LabError } from "@trunkline/lab";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { ErrorDetails } from "@trunkline/model";
 import { note } from "./note.ts";
+import { writeLines } from "./wrap.ts";
 
 export { note };
 
@@ -17,6 +18,11 @@ export function printJson(document: unknown): void {
 }
 
 export function printText(text: string): void {
+  writeLines(process.stdout, text);
+}
+
+/** Prints text whose lines must stay as they are, such as XML, a script or a token. */
+export function printDocument(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 

@@ -1,96 +1,129 @@
 /**
- * Prints the progress of a move to standard error: as one redrawn line on a terminal, otherwise as plain lines. Copy
- * rounds are included, because a percentage alone jumps back at the start of each round.
+ * Prints the progress of a migration or disk move to standard error: a bar on a terminal, otherwise a few plain lines.
+ * Verbose output adds each phase and the figures of each copy round.
  */
-import type { CheckResult, MoveReport, Prediction, WaitReason } from "@trunkline/model";
+import { isBlocked } from "@trunkline/model";
+import type { CheckResult, Prediction, WaitReason } from "@trunkline/model";
 import type { ProgressMessage } from "@trunkline/api";
-import { checkLines, mbit, mib, predictedLine, reportText } from "./text.ts";
+import { ProgressBar, extrapolatedMs, progressText } from "./progress-bar.ts";
+import type { Progress } from "./progress-bar.ts";
+import { checkLines, phaseText, predictionLines } from "./text.ts";
+import { rate, size } from "./units.ts";
+
+type Transfer = ProgressMessage["progress"];
 
 export interface ProgressOptions {
-  readonly stream: NodeJS.WritableStream & { readonly isTTY?: boolean };
-  readonly showAllChecks: boolean;
-  readonly now: () => number;
+  readonly verbose: boolean;
+  readonly bar?: ProgressBar;
+  readonly now?: () => number;
 }
 
 export interface MovePrinter {
+  /** @param detail appears only in verbose output. */
+  begin(title: string, detail?: string): void;
   phase(phase: string, why: string | null): void;
-  progress(progress: ProgressMessage["progress"]): void;
+  progress(transfer: Transfer): void;
   remark(text: string): void;
   waits(reasons: readonly WaitReason[]): void;
-  settled(report: MoveReport): void;
-  checked(vm: CheckedVm, checks: readonly CheckResult[], predicted: Prediction): void;
+  checked(checks: readonly CheckResult[], predicted: Prediction): void;
   end(): void;
 }
 
-export interface CheckedVm {
-  readonly vmName: string;
-  readonly source: string;
-  readonly memoryMiB: number;
-}
+const limits = {
+  /** Minimum interval between verbose lines with figures. */
+  verbosePauseMs: 2_000,
+  /** A pipe gets a line for each quarter, but not sooner than the first interval and not later than the second. */
+  shortestPauseMs: 5_000,
+  longestPauseMs: 300_000,
+} as const;
 
-/** Minimum interval between plain lines, to keep logs short. */
-const plainPauseMs = 2_000;
+/** Phases that mean a risk or a problem. They always get a line. */
+const unusualPhases: ReadonlySet<string> = new Set(["post-copy", "reconciling", "unsettled"]);
 
-export function progressPrinter({ stream, showAllChecks, now }: ProgressOptions): MovePrinter {
-  let isLineOpen = false;
-  let lastPlainAt = Number.NEGATIVE_INFINITY;
-  let shown = "queued";
-  const startedAt = now();
+export function progressPrinter(options: ProgressOptions): MovePrinter {
+  const { verbose, bar = new ProgressBar(), now = () => performance.now() } = options;
+  const startedMs = now();
+  let printed = { text: "", quarter: 0, atMs: verbose ? Number.NEGATIVE_INFINITY : startedMs };
+  let shown: Progress = { ratio: 0, remainingMs: undefined, activity: "checking" };
+  let prediction: Prediction | undefined;
 
-  const clear = (): void => {
-    if (isLineOpen) stream.write("\r\u001B[2K");
-    isLineOpen = false;
+  const show = (change: Partial<Progress>): void => {
+    shown = { ...shown, ...change };
+    bar.show(shown);
   };
-  const line = (text: string): void => {
-    clear();
-    stream.write(`${text}\n`);
+  // The controller polls both hosts twice a second. Prints only changes.
+  const printOnce = (text: string, prefix = ""): void => {
+    if (text !== printed.text) bar.line(`  ${prefix}${text}`);
+    printed = { ...printed, text };
   };
   return {
-    phase: (next, why) => {
-      const text = why === null ? next : `${next}: ${why}`;
-      // The controller polls both hosts twice a second. Print only changes.
-      if (text === shown) return;
-      shown = text;
-      line(`  ${`${((now() - startedAt) / 1000).toFixed(1)} s`.padStart(8)}  ${text}`);
+    begin: (title, detail) => {
+      bar.line(verbose && detail !== undefined ? `${title}\n  ${detail}` : title);
+      show({});
     },
-    progress: (progress) => {
-      if (!stream.isTTY && now() - lastPlainAt < plainPauseMs) return;
-      lastPlainAt = now();
-      const text = `            ${progressText(progress)}`;
-      if (!stream.isTTY) {
-        stream.write(`${text}\n`);
-        return;
-      }
-      clear();
-      stream.write(text);
-      isLineOpen = true;
+    phase: (phase, why) => {
+      if (phase === "queued") return;
+      const activity = phaseText(phase);
+      const text = why === null ? activity : `${activity}: ${why}`;
+      if (verbose) printOnce(text, `${((now() - startedMs) / 1_000).toFixed(1).padStart(6)} s  `);
+      else if (why !== null || unusualPhases.has(phase) || (phase === "copying" && !bar.isVisible)) printOnce(text);
+      show({ activity, remainingMs: undefined, ...(phase === "switching" ? { ratio: 1 } : {}) });
     },
-    remark: (text) => {
-      line(`            ${text}`);
+    progress: (transfer) => {
+      const ratio = copiedRatio(transfer);
+      show({ ratio, remainingMs: remainingMs(transfer, prediction) });
+      const [quarter, pauseMs] = [Math.min(3, Math.floor(ratio * 4)), now() - printed.atMs];
+      const isQuarterDue = quarter > printed.quarter && pauseMs >= limits.shortestPauseMs;
+      const isDue = verbose
+        ? pauseMs >= limits.verbosePauseMs
+        : !bar.isVisible && (isQuarterDue || pauseMs >= limits.longestPauseMs);
+      if (!isDue) return;
+      printed = { ...printed, quarter: Math.max(quarter, printed.quarter), atMs: now() };
+      bar.line(verbose ? `            ${transferText(transfer)}` : `  copied ${progressText(shown)}`);
     },
+    remark: (text) => bar.line(`  ${text}`),
     waits: (reasons) => {
-      const text = `waiting: ${reasons.map((reason) => reason.message).join("; ")}`;
-      if (reasons.length === 0 || text === shown) return;
-      shown = text;
-      line(`            ${text}`);
+      if (reasons.length === 0) return;
+      printOnce(`waiting: ${reasons.map(({ message }) => message).join("; ")}`);
+      show({ activity: "waiting" });
     },
-    settled: (report) => {
-      line(`finished an interrupted move: ${reportText(report)}`);
+    checked: (checks, predicted) => {
+      prediction = predicted;
+      // The report of a refused migration contains its checks.
+      if (isBlocked(checks)) return;
+      bar.line([checkLines(checks, verbose), ...predictionLines(predicted, verbose)].join("\n"));
     },
-    checked: (vm, checks, predicted) => {
-      line(`${vm.vmName} on ${vm.source}: ${vm.memoryMiB} MiB`);
-      line(checkLines(checks, showAllChecks));
-      line(predictedLine(predicted));
-    },
-    end: clear,
+    end: () => bar.end(),
   };
 }
 
-function progressText(progress: ProgressMessage["progress"]): string {
-  const { memoryRemainingBytes, memoryTotalBytes, round, rateBps, dirtyRateBps } = progress;
-  const dirty = dirtyRateBps === undefined || dirtyRateBps === 0 ? "" : `, changed at ${mbit(dirtyRateBps)}`;
-  const { disks } = progress;
+export function copiedRatio({ memoryTotalBytes, memoryRemainingBytes, disks }: Transfer): number {
+  const totalBytes = memoryTotalBytes + (disks?.totalBytes ?? 0);
+  return totalBytes === 0 ? 0 : 1 - (memoryRemainingBytes + (disks?.remainingBytes ?? 0)) / totalBytes;
+}
+
+/**
+ * In the first round, the prediction limits the estimate, because QEMU counts unused memory as remaining although it
+ * takes no time. Later rounds end only if the guest changes its memory more slowly than it is sent.
+ */
+function remainingMs(transfer: Transfer, prediction: Prediction | undefined): number | undefined {
+  const { elapsedMs, round, rateBps = 0, dirtyRateBps = 0, memoryRemainingBytes, memoryTotalBytes } = transfer;
+  if (round > 1 && memoryTotalBytes > 0)
+    return rateBps > dirtyRateBps ? (memoryRemainingBytes * 8_000) / (rateBps - dirtyRateBps) : undefined;
+  if (prediction?.converges === false) return undefined;
+  const measuredMs = extrapolatedMs(copiedRatio(transfer), elapsedMs);
+  const predictedMs = (prediction?.totalMs ?? 0) - elapsedMs;
+  return predictedMs > 0 ? Math.min(predictedMs, measuredMs ?? predictedMs) : measuredMs;
+}
+
+function transferText(transfer: Transfer): string {
+  const { memoryRemainingBytes, memoryTotalBytes, round, rateBps, dirtyRateBps = 0, disks } = transfer;
   if (disks !== undefined && (memoryTotalBytes === 0 || (disks.remainingBytes > 0 && round <= 1)))
-    return `disks: ${mib(disks.remainingBytes)} of ${mib(disks.totalBytes)} remain`;
-  return `round ${round}: ${mib(memoryRemainingBytes)} of ${mib(memoryTotalBytes)} remain, sent at ${mbit(rateBps)}${dirty}`;
+    return `disks: ${size(disks.remainingBytes)} of ${size(disks.totalBytes)} remain`;
+  if (memoryTotalBytes === 0) return "the copy is starting";
+  return [
+    `round ${round}: ${size(memoryRemainingBytes)} of ${size(memoryTotalBytes)} remain`,
+    ...(rateBps === undefined ? [] : [`sent at ${rate(rateBps)}`]),
+    ...(dirtyRateBps === 0 ? [] : [`changed at ${rate(dirtyRateBps)}`]),
+  ].join(", ");
 }

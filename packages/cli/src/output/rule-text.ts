@@ -15,7 +15,8 @@ export function ruleStatusText({ rule, state, why }: RuleStatus): string {
 
 export function previewText({ status, others, plan }: RulePreview): string {
   const changed = others.map(({ rule, state }) => `  with this rule, rule ${rule.name} is ${state}`);
-  const begin = plan.moves.length === 0 ? ["no VM would move"] : [`${countText(plan.moves.length, "VM")} would move:`];
+  const begin =
+    plan.moves.length === 0 ? ["no VM would migrate"] : [`${countText(plan.moves.length, "VM")} would migrate:`];
   return [ruleStatusText(status), ...changed, ...begin, ...movesText(plan), ...outcomesText(plan)].join("\n");
 }
 

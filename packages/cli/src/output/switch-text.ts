@@ -10,7 +10,7 @@ import type {
   SwitchRemark,
   SwitchStatus,
 } from "@trunkline/model";
-import { ago } from "./text.ts";
+import { ago, rate } from "./units.ts";
 
 export const remarkLines = (remarks: readonly SwitchRemark[]): readonly string[] =>
   remarks.flatMap(({ message, fix }) => [`note: ${message}`, `  ${fix}`]);
@@ -75,7 +75,6 @@ export function switchText(
 
 function loadColumns(loads: readonly PortLoad[]): readonly Column<PhysicalPort>[] {
   const byPort = new Map(loads.map((load) => [load.port, load]));
-  const rate = (bps: number | undefined): string => (bps === undefined ? "–" : `${(bps / 1e6).toFixed(1)} Mbit/s`);
   return [
     { title: "RECEIVED", value: ({ name }) => rate(byPort.get(name)?.receivedBps), isNumber: true },
     { title: "SENT", value: ({ name }) => rate(byPort.get(name)?.sentBps), isNumber: true },

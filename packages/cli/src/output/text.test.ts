@@ -1,7 +1,8 @@
+import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import { hostName, moveId } from "@trunkline/model";
 import type { MoveReport } from "@trunkline/model";
-import { checkLines, readyText, reportText, roughly } from "./text.ts";
+import { checkLines, readyText, reportText } from "./text.ts";
 
 const report: MoveReport = {
   moveId: moveId("m1"),
@@ -19,8 +20,21 @@ const report: MoveReport = {
 
 describe("the text of a report", () => {
   it("contains the command that shows the migration", () => {
-    expect(reportText(report)).toContain("trunkline move show m1");
-    expect(reportText({ ...report, outcome: "failed", measured: null })).toContain("trunkline move show m1");
+    expect(reportText(report)).toContain("trunkline migration show m1");
+    expect(reportText({ ...report, outcome: "failed", measured: null })).toContain("trunkline migration show m1");
+  });
+
+  it("begins with the result, and shows passed verifications only if it is verbose", () => {
+    const evidence = [{ rule: "runs-once", severity: "pass", subject: "vm1", message: "h1 has no copy" }] as const;
+    const done = { ...report, evidence, measured: { moveMs: 11_576, downtimeMs: 108.4, rounds: 3, phases: {} } };
+    expect(stripVTControlCharacters(reportText(done)).split("\n")).toEqual([
+      "vm1 migrated from h1 to h2",
+      "  Duration          11.6 s",
+      "  Downtime          108 ms",
+      "  Verification      1 of 1 checks pass",
+      "  details: trunkline migration show m1",
+    ]);
+    expect(reportText(done, true)).toMatch(/Rounds +3[^]*h1 has no copy/);
   });
 
   it("states that the VM runs on neither host", () => {
@@ -54,7 +68,7 @@ describe("the text of a report", () => {
     ["was refused", { ...report, outcome: "refused", measured: null }],
     ["had nothing to do", { ...report, measured: null }],
   ] as const)("contains no command that shows the migration if it %s", (_why, unrecorded) => {
-    expect(reportText(unrecorded)).not.toContain("move show");
+    expect(reportText(unrecorded)).not.toContain("migration show");
   });
 });
 
@@ -72,29 +86,25 @@ describe("the text of checks", () => {
     const text = checkLines([block, unasked("identity-collision"), unasked("cpu-compatible")], false);
     expect(text.match(/silent/g)).toHaveLength(1);
     expect(text).toContain("fix: wake it");
-    expect(text).toContain("2 more checks could not run, because h2 does not answer");
+    expect(text).toContain("2 more checks could not run, because h2 is unreachable");
   });
 
   it("names in each summary what is unknown about the network and the data", () => {
     const checks = [unasked("vlan-heard"), unasked("disk-reachable"), unasked("cpu-compatible")];
     expect(readyText({ ...report, checks })).toBe(
-      "vm1 can move to h2, but it is unknown whether the network reaches vm1 on the target (vlan-heard); it is unknown whether the target has the data of vm1 (disk-reachable); the result of cpu-compatible is unknown; nothing was changed",
+      "vm1 can migrate to h2, but it is unknown whether the network reaches vm1 on the target (vlan-heard); it is unknown whether the target has the data of vm1 (disk-reachable); the result of cpu-compatible is unknown; nothing was changed",
     );
-    expect(readyText({ ...report, checks: [] })).toBe("vm1 can move to h2; nothing was changed");
+    expect(readyText({ ...report, checks: [] })).toBe("vm1 can migrate to h2; nothing was changed");
     expect(checkLines(checks, false)).toContain("0 of 3 checks pass; it is unknown whether the network reaches the VM");
+  });
+
+  it("contains the fix of a warning only if all checks are listed", () => {
+    const warning = { ...block, severity: "warn", fix: "drop VRRP" } as const;
+    expect(checkLines([warning], false)).not.toContain("drop VRRP");
+    expect(checkLines([warning], true)).toContain("fix: drop VRRP");
   });
 
   it("lists all checks separately if the target answers", () => {
     expect(checkLines([block, unasked("cpu-compatible")], false)).toContain("cpu-compatible");
   });
-});
-
-it.each([
-  [9_120.4, "9120 ms"],
-  [10_000, "10 s"],
-  [74_101, "74 s"],
-  [120_000, "2 min"],
-  [5_400_000, "90 min"],
-])("a predicted duration of %s ms is printed as %s", (valueMs, text) => {
-  expect(roughly(valueMs)).toBe(text);
 });

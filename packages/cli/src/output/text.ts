@@ -1,4 +1,4 @@
-/** Formats values for people. Unknown values are a dash, never zero. */
+/** Texts of checks, predictions and reports of migrations. */
 import pc from "picocolors";
 import { countText, isBlocked, unknownChecksText, unknownsText } from "@trunkline/model";
 import type {
@@ -12,29 +12,7 @@ import type {
   Severity,
   Unknown,
 } from "@trunkline/model";
-
-export const ms = (value: number | undefined): string => (value === undefined ? "–" : `${Math.round(value)} ms`);
-
-export function roughly(valueMs: number): string {
-  if (valueMs < 10_000) return ms(valueMs);
-  return valueMs < 120_000 ? `${Math.round(valueMs / 1_000)} s` : `${Math.round(valueMs / 60_000)} min`;
-}
-
-export function mib(bytes: number | undefined): string {
-  return bytes === undefined ? "–" : `${(bytes / 1024 / 1024).toFixed(1)} MiB`;
-}
-
-export function ago(at: string | number | null | undefined, now: string): string {
-  if (typeof at !== "string") return "–";
-  const seconds = Math.max(0, Math.round((Date.parse(now) - Date.parse(at)) / 1000));
-  if (seconds < 60) return `${seconds} s ago`;
-  if (seconds < 3600) return `${Math.round(seconds / 60)} min ago`;
-  return `${Math.round(seconds / 3600)} h ago`;
-}
-
-export function mbit(bps: number | undefined): string {
-  return bps === undefined ? "–" : `${Math.round(bps / 1e6)} Mbit/s`;
-}
+import { duration, factLines, percent, roughly, size } from "./units.ts";
 
 const marks: Readonly<Record<Severity, string>> = {
   pass: pc.green("pass   "),
@@ -43,43 +21,64 @@ const marks: Readonly<Record<Severity, string>> = {
   unknown: pc.cyan("unknown"),
 };
 
-export const predictedLine = (predicted: Prediction): string =>
-  `  predicted: ${predictionText(predicted)} (${predicted.basis})`;
+/** Phases of migrations and disk moves, in the words of the web pages. */
+const phaseTexts: Readonly<Record<string, string>> = {
+  switching: "switching over",
+  announcing: "verifying",
+  proving: "verifying",
+  cleaning: "cleaning up",
+  reconciling: "recovering",
+};
+
+export const phaseText = (phase: string): string => phaseTexts[phase] ?? phase;
+
+export function predictionLines(predicted: Prediction, verbose: boolean): readonly string[] {
+  const { totalMs, downtimeMs, bytes, converges, ranges, basis } = predicted;
+  const basisLines = verbose ? factLines([["Based on", basis]]) : [];
+  if (!converges)
+    return ["  predicted: the copy would never finish: the guest changes memory faster than it is sent", ...basisLines];
+  if (!verbose) return [`  predicted: ${duration(totalMs)} in total, ${duration(downtimeMs)} of downtime`];
+  const text = (value: number, range: Range | undefined, format: (value: number) => string): string =>
+    `${format(value)} predicted${range === undefined ? "" : `, from ${format(range.low)} to ${format(range.high)}`}`;
+  return [
+    ...factLines([
+      ["Duration", text(totalMs, ranges?.totalMs, duration)],
+      ["Downtime", text(downtimeMs, ranges?.downtimeMs, duration)],
+      ["Memory sent", text(bytes, ranges?.bytes, size)],
+    ]),
+    ...basisLines,
+  ];
+}
 
 export function cheaperLine({ at, totalMs }: CheaperTime): string {
   const time = new Date(at).toTimeString().slice(0, "00:00".length);
   return `  at ${time} the VM is usually quiet, and the migration would take about ${roughly(totalMs)}`;
 }
 
-function predictionText({ totalMs, downtimeMs, bytes, converges, ranges }: Prediction): string {
-  if (!converges) return "the copy would never finish: the guest changes memory faster than it is sent";
-  const between = (range: Range | undefined, text: (value: number) => string): string =>
-    range === undefined ? "" : ` (${text(range.low)} to ${text(range.high)})`;
-  return [
-    `${ms(totalMs)}${between(ranges?.totalMs, ms)} in total`,
-    `${ms(downtimeMs)}${between(ranges?.downtimeMs, ms)} of downtime`,
-    `${mib(bytes)}${between(ranges?.bytes, mib)}`,
-  ].join(", ");
-}
-
 export function findingLines({ severity, rule, message, fix }: Omit<CheckResult, "subject">): readonly string[] {
-  const line = `  ${marks[severity]}  ${rule.padEnd(18)} ${message}`;
+  const line = `  ${marks[severity]}  ${rule.padEnd(17)}  ${message}`;
   return fix === undefined || severity === "pass" ? [line] : [line, `${" ".repeat(11)}fix: ${fix}`];
 }
 
+/** A warning needs no action, and its fix may be long and have side effects. */
+export const withoutFix = (check: CheckResult): CheckResult =>
+  check.severity === "warn" ? { ...check, fix: undefined } : check;
+
+/** Lists blocking checks first, unless all checks are listed. */
 export function checkLines(checks: readonly CheckResult[], all: boolean): string {
-  const shown = all ? checks : checks.filter((check) => check.severity !== "pass");
+  const of = (severity: Severity): readonly CheckResult[] => checks.filter((check) => check.severity === severity);
+  const shown = all ? checks : [...of("block"), ...of("warn").map(withoutFix), ...of("unknown")];
   const lines = withoutEchoes(shown).flatMap(findingLines);
-  const passed = checks.filter((check) => check.severity === "pass").length;
   const unknowns = isBlocked(checks) ? "" : unknownChecksText(checks);
-  const summary = `  ${passed} of ${checks.length} checks pass${unknowns === "" ? "" : `; ${unknowns}`}`;
-  return [...lines, ...(all ? [] : [summary])].join("\n");
+  const summary = `  ${of("pass").length} of ${checks.length} checks pass${unknowns === "" ? "" : `; ${unknowns}`}`;
+  const more = of("warn").some(({ fix }) => fix !== undefined) ? ["  --verbose shows how to avoid the warnings"] : [];
+  return [...lines, ...(all ? [] : [summary, ...more])].join("\n");
 }
 
 export const unknownLines = (unknowns: readonly Unknown[] = []): readonly string[] =>
   unknowns.map((unknown) => `  ${marks.unknown}  ${unknownsText([unknown])}`);
 
-/** The last line of a dry run that no check blocks. */
+/** The first line of a dry run that no check blocks. */
 export function readyText({
   vm,
   source,
@@ -88,7 +87,7 @@ export function readyText({
 }: Pick<MoveReport, "vm" | "source" | "target" | "checks">): string {
   if (source === target) return `${vm} already runs on ${target}`;
   const unknowns = unknownChecksText(checks, vm);
-  return `${vm} can move to ${target}${unknowns === "" ? "" : `, but ${unknowns}`}; nothing was changed`;
+  return `${vm} can migrate to ${target}${unknowns === "" ? "" : `, but ${unknowns}`}; nothing was changed`;
 }
 
 /** Combines all unknown checks into one line if the target does not respond. */
@@ -98,53 +97,85 @@ function withoutEchoes(checks: readonly CheckResult[]): readonly CheckResult[] {
   // Combine the checks only if the target's VMs could not be listed. The rule "target-reachable" also blocks hosts that
   // respond but seem to be the same machine.
   if (silence === undefined || !unasked.some(({ rule }) => rule === "identity-collision")) return checks;
-  const message = `${countText(unasked.length, "more check")} could not run, because ${silence.subject} does not answer`;
+  const message = `${countText(unasked.length, "more check")} could not run, because ${silence.subject} is unreachable`;
   const rest = { rule: silence.rule, severity: "unknown", subject: silence.subject, message } as const;
   return [...checks.filter(({ severity }) => severity !== "unknown"), rest];
 }
 
-export function reportText(report: MoveReport): string {
-  const { measured, predicted } = report;
-  const lines = [headline(report)];
-  lines.push(...cutOffLines(report));
-  if (report.failure !== null) lines.push(`  ${report.failure.message}`);
-  if (measured !== null && report.outcome === "completed") {
-    const pair = (label: string, was: string, expected: string | undefined): string =>
-      `  ${label.padEnd(18)} ${was.padStart(12)}${expected === undefined ? "" : `   predicted ${expected}`}`;
-    lines.push(pair("total", ms(measured.moveMs), predicted === null ? undefined : ms(predicted.totalMs)));
-    lines.push(pair("downtime", ms(measured.downtimeMs), predicted === null ? undefined : ms(predicted.downtimeMs)));
-    if (measured.clientGapMs !== undefined) lines.push(pair("client outage", ms(measured.clientGapMs), undefined));
-    lines.push(pair("memory sent", mib(measured.bytesSent), predicted === null ? undefined : mib(predicted.bytes)));
-    lines.push(pair("rounds", measured.rounds === undefined ? "–" : String(measured.rounds), undefined));
-    if (measured.switchLearnedMs !== undefined)
-      lines.push(pair("switches updated", ms(measured.switchLearnedMs), undefined));
-  }
-  if (report.network !== undefined) lines.push(...networkLines(report.network));
-  if (report.evidence.length > 0) lines.push("verification:", checkLines(report.evidence, true));
-  if (wasRecorded(report)) lines.push(pc.dim(`  details: trunkline move show ${report.moveId}`));
-  return lines.join("\n");
+/** Begins with the result. A refused migration continues with the checks that block it. */
+export function reportText(report: MoveReport, verbose = false): string {
+  const { failure, outcome, checks, network, evidence } = report;
+  const isRefused = outcome === "refused" && isBlocked(checks);
+  return [
+    headline(report),
+    ...cutOffLines(report),
+    ...(isRefused ? [checkLines(checks, false)] : failure === null ? [] : [`  ${failure.message}`]),
+    ...figureLines(report, verbose),
+    ...(verbose && network !== undefined ? networkLines(network) : []),
+    ...(evidence.length === 0 ? [] : verificationLines(report, verbose)),
+    ...(!verbose && wasRecorded(report)
+      ? [pc.dim(`  details: trunkline migration show ${shortId(report.moveId)}`)]
+      : []),
+  ].join("\n");
+}
+
+/** Commands accept the beginning of an ID. */
+export const shortId = (id: string): string => id.slice(0, 8);
+
+function figureLines({ measured, predicted, outcome }: MoveReport, verbose: boolean): readonly string[] {
+  if (measured === null || outcome !== "completed") return [];
+  const { moveMs, downtimeMs, clientGapMs, bytesSent, rounds, switchLearnedMs } = measured;
+  const text = (format: (value: number) => string, value?: number, expected?: number): string | undefined =>
+    value === undefined
+      ? undefined
+      : `${format(value)}${expected === undefined ? "" : ` (predicted ${format(expected)})`}`;
+  const details = [
+    ["Memory sent", text(size, bytesSent, predicted?.bytes)],
+    ["Rounds", text(String, rounds)],
+    ["Switches updated", text(duration, switchLearnedMs)],
+  ] as const;
+  return factLines([
+    ["Duration", text(duration, moveMs, predicted?.totalMs)],
+    ["Downtime", text(duration, downtimeMs, predicted?.downtimeMs)],
+    ["Client outage", text(duration, clientGapMs)],
+    ...(verbose ? details : []),
+  ]);
+}
+
+function verificationLines({ evidence, reached }: MoveReport, verbose: boolean): readonly string[] {
+  if (verbose) return ["verification:", checkLines(evidence, true)];
+  const passed = evidence.filter(({ severity }) => severity === "pass").length;
+  // The lines about a VM that is cut off already contain that finding.
+  const others = evidence.filter(
+    ({ severity, rule }) => severity !== "pass" && !(reached === false && rule === "reached"),
+  );
+  return [
+    ...factLines([["Verification", `${passed} of ${evidence.length} checks pass`]]),
+    ...others.flatMap(findingLines),
+  ];
 }
 
 export function accuracyText({ moves, total, bytes, downtimeMs, withinRange, endForetold }: Accuracy): string {
-  if (moves === 0) return "no finished move has a prediction yet";
+  if (moves === 0) return "no finished migration has a prediction yet";
   const share = (value: number | null | undefined): string =>
     value === null || value === undefined ? "–" : `${(value * 100).toFixed(1)} %`;
   const line = (label: string, median: string, p90: string): string =>
     `  ${label.padEnd(18)} ${median.padStart(10)} ${p90.padStart(16)}`;
   return [
-    `${countText(moves, "finished move")} with a prediction`,
+    `${countText(moves, "finished migration")} with a prediction`,
     line("prediction error", "median", "90th percentile"),
     line("total", share(total?.median), share(total?.p90)),
     line("memory sent", share(bytes?.median), share(bytes?.p90)),
-    line("downtime", ms(downtimeMs?.median), ms(downtimeMs?.p90)),
-    `  within the predicted range: ${share(withinRange)}; correct about whether the copy finishes: ${share(endForetold)}`,
+    line("downtime", duration(downtimeMs?.median), duration(downtimeMs?.p90)),
+    `  within the predicted range: ${percent(withinRange)}`,
+    `  correct about whether the copy finishes: ${percent(endForetold)}`,
   ].join("\n");
 }
 
 function networkLines({ links, flows }: NetworkReport): readonly string[] {
   const linkLines = links.map(({ from, to, predictedBytes, measuredBytes }) => {
-    const predicted = `predicted ${mib(predictedBytes ?? undefined)}`;
-    return `  ${`${from} > ${to}`.padEnd(18)} ${mib(measuredBytes ?? undefined).padStart(12)}   ${predicted}`;
+    const predicted = `predicted ${size(predictedBytes)}`;
+    return `  ${`${from} > ${to}`.padEnd(18)} ${size(measuredBytes).padStart(12)}   ${predicted}`;
   });
   const flowLines = flows.map(({ flow, before, after, roundTripDeltaUs, siteCrossingsBefore, siteCrossingsAfter }) => {
     const slower = roundTripDeltaUs === null ? "" : `, ${(roundTripDeltaUs / 1000).toFixed(1)} ms more per round trip`;
@@ -157,13 +188,13 @@ function networkLines({ links, flows }: NetworkReport): readonly string[] {
   ];
 }
 
-/** The journal contains no refused moves, and no moves of VMs that were already on the target. */
+/** The journal contains no refused migrations, and none of VMs that were already on the target. */
 function wasRecorded(report: MoveReport): boolean {
   return report.outcome !== "refused" && !(report.outcome === "completed" && report.measured === null);
 }
 
 /**
- * Reports a VM that runs but may be unreachable, with the command that undoes the move. These lines precede all figures.
+ * Reports a VM that runs but may be unreachable, with the command that undoes the migration. These lines precede all figures.
  */
 function cutOffLines({ reached, evidence }: MoveReport): readonly string[] {
   if (reached === null) return [`  ${pc.cyan("it is unknown")} whether the network reaches the VM there`];
@@ -183,17 +214,17 @@ function headline(report: MoveReport): string {
   switch (report.outcome) {
     case "completed":
       if (report.reached === false)
-        return `${name} was moved from ${report.source} to ${report.target} and runs there, but ${pc.red("cannot be reached")}`;
+        return `${name} was migrated from ${report.source} to ${report.target} and runs there, but ${pc.red("cannot be reached")}`;
       return report.measured === null
         ? `${name} ${isOff ? "is already" : "already runs"} on ${report.runsOn ?? report.target}; nothing to do`
-        : `${name} ${pc.green("moved")} from ${report.source} to ${report.target}`;
+        : `${name} ${pc.green("migrated")} from ${report.source} to ${report.target}`;
     case "refused":
-      return `${name} was ${pc.yellow("not moved")}: nothing was changed, ${where}`;
+      return `${name} was ${pc.yellow("not migrated")}: nothing was changed, ${where}`;
     case "failed":
-      return `the move of ${name} to ${report.target} ${pc.red("failed")}; ${report.runsOn === null && !isOff ? "the VM runs on neither host" : where}`;
+      return `the migration of ${name} to ${report.target} ${pc.red("failed")}; ${report.runsOn === null && !isOff ? "the VM runs on neither host" : where}`;
     case "cancelled":
-      return `the move of ${name} was cancelled; ${where}`;
+      return `the migration of ${name} was cancelled; ${where}`;
     case "unsettled":
-      return `the result of the move of ${name} is ${pc.red("unknown")}: ${where}; ${report.source} and ${report.target} must both answer`;
+      return `the result of the migration of ${name} is ${pc.red("unknown")}: ${where}; ${report.source} and ${report.target} must both answer`;
   }
 }

@@ -1,8 +1,17 @@
 import { countText, table } from "@trunkline/model";
-import type { ClusterEvent, PlannedHostUpdate, UpdatePlan, UpdateRun, UpdatedHost } from "@trunkline/model";
-import { roughly } from "./text.ts";
+import type {
+  ClusterEvent,
+  PlannedHostUpdate,
+  UpdatePhase,
+  UpdatePlan,
+  UpdateRun,
+  UpdatedHost,
+} from "@trunkline/model";
+import { updateDurationMs } from "@trunkline/scheduler";
+import type { Progress } from "./progress-bar.ts";
+import { roughly } from "./units.ts";
 
-export function updatePlanText({ hosts, leftOut }: UpdatePlan, atOnce = 1): string {
+export function updatePlanText({ hosts, leftOut }: UpdatePlan, atOnce = 1, verbose = false): string {
   const due = hosts.filter(({ isDue }) => isDue);
   const pace = atOnce === 1 ? "one after the other" : `up to ${atOnce} at a time; the table is for one at a time`;
   const overview = `${due.length} of ${countText(hosts.length, "host")} would be updated, ${pace}`;
@@ -11,16 +20,25 @@ export function updatePlanText({ hosts, leftOut }: UpdatePlan, atOnce = 1): stri
   );
   if (due.length === 0) return [overview, ...problems, ...leftOutLines(leftOut)].join("\n");
   const total = `, in ${roughly(due.reduce((sum, { takesMs = 0 }) => sum + takesMs, 0))}`;
-  const rows = table(due, [
-    { title: "HOST", value: ({ host }) => host },
-    { title: "UPDATES", value: ({ updates, isAsleep }) => (isAsleep ? "in standby" : String(updates)), isNumber: true },
-    { title: "REBOOT", value: ({ reboot }) => reboot[0] ?? "if the updates need it" },
-    { title: "QEMU", value: ({ qemu }) => (qemu === undefined ? "–" : `${qemu.from} to ${qemu.to}`) },
-    { title: "VMS", value: ({ vms }) => String(vms.length), isNumber: true },
-    { title: "GO TO", value: targetsOf },
-    { title: "EMPTY AFTER", value: ({ emptyingMs }) => roughly(emptyingMs) },
-    { title: "TAKES", value: ({ takesMs }) => (takesMs === undefined ? "–" : roughly(takesMs)) },
-  ]);
+  const rows = table(
+    due,
+    [
+      { title: "HOST", value: ({ host }) => host },
+      {
+        title: "UPDATES",
+        value: ({ updates, isAsleep }) => (isAsleep ? "in standby" : String(updates)),
+        isNumber: true,
+      },
+      { title: "REBOOT", value: ({ reboot }) => (reboot.length === 0 ? "if needed" : "yes") },
+      { title: "QEMU", value: ({ qemu }) => (qemu === undefined ? "–" : `${qemu.from} to ${qemu.to}`) },
+      { title: "VMS", value: ({ vms }) => String(vms.length), isNumber: true },
+      { title: "GO TO", value: targetsOf, isDetail: true },
+      { title: "EMPTY AFTER", value: ({ emptyingMs }) => roughly(emptyingMs) },
+      { title: "TAKES", value: ({ takesMs }) => (takesMs === undefined ? "–" : roughly(takesMs)) },
+      { title: "REASON TO REBOOT", value: ({ reboot }) => reboot[0] ?? "", isDetail: true },
+    ],
+    verbose,
+  );
   const risks = due.flatMap(({ host, warnings = [] }) => warnings.map((warning) => `  WARNING  ${host}: ${warning}`));
   const removals = due.flatMap(({ host, removes }) =>
     removes === undefined ? [] : [`  REMOVES  ${host}: ${removes.join(", ")}`],
@@ -88,11 +106,56 @@ function workMs({ phase, since, tookMs }: UpdatedHost, nowMs: number): number {
   return Object.values({ ...tookMs, waiting: 0 }).reduce((sum, ms) => sum + ms, currentMs);
 }
 
-/**
- * Returns the line for an event of the run. Omits why the run has stopped or paused, because the final report says so.
- */
-export function updateEventText(event: ClusterEvent, run: string): string | undefined {
+/** Phases that get a line in a pipe. The final report says why a run has stopped or paused. */
+const mainPhases: ReadonlySet<UpdatePhase | null> = new Set(["emptying", "installing", "rebooting", "done", "failed"]);
+
+/** Returns the line for an event of the run. What a host waits for always gets a line. */
+export function updateEventText(
+  event: ClusterEvent,
+  run: string,
+  { verbose, hasBar }: { readonly verbose: boolean; readonly hasBar: boolean },
+): string | undefined {
   if (event.kind !== "host-update" || event.run !== run) return undefined;
-  if (event.host === null) return `the run is ${event.state}`;
-  return `${event.host}: ${event.phase ?? ""}${event.why === null || event.phase === "failed" ? "" : `: ${event.why}`}`;
+  if (event.host === null) return verbose ? `the run is ${event.state}` : undefined;
+  const why = event.why === null || event.phase === "failed" ? "" : `: ${event.why}`;
+  const isPrinted = verbose || why !== "" || (!hasBar && mainPhases.has(event.phase));
+  return isPrinted ? `${event.host}: ${event.phase ?? ""}${why}` : undefined;
+}
+
+const workPhases: readonly UpdatePhase[] = [
+  "preparing",
+  "emptying",
+  "installing",
+  "rebooting",
+  "checking",
+  "returning",
+];
+
+/**
+ * Each host is expected to take as long as the updated hosts of this run, or else of the last run. Without either, the
+ * plan's assumption applies.
+ */
+export function updateProgress(run: UpdateRun, last: UpdateRun | undefined, nowMs: number): Progress {
+  const { hosts, options } = run;
+  const finished = [run, last]
+    .map((one) => one?.hosts.filter(({ phase, after }) => phase === "done" && after !== null) ?? [])
+    .find((some) => some.length > 0);
+  const hostMs =
+    finished === undefined
+      ? updateDurationMs(0, options, undefined)
+      : finished.reduce((sum, host) => sum + workMs(host, nowMs), 0) / finished.length;
+  const open = hosts.filter(({ phase }) => phase !== "done" && phase !== "failed");
+  const working = open.filter(({ phase }) => phase !== "waiting");
+  const shareOf = ({ phase }: UpdatedHost): number => Math.max(0, workPhases.indexOf(phase)) / workPhases.length;
+  // A host that is late is still expected to need a part of its time.
+  const leftMs = (host: UpdatedHost): number =>
+    host.phase === "waiting" ? hostMs : Math.max(hostMs - workMs(host, nowMs), ((1 - shareOf(host)) * hostMs) / 2);
+  const done = hosts.length - open.length;
+  const counts = `${hosts.filter(({ phase }) => phase === "done").length} of ${countText(hosts.length, "host")} done`;
+  return {
+    ratio: (done + working.reduce((sum, host) => sum + shareOf(host), 0)) / Math.max(1, hosts.length),
+    remainingMs:
+      open.reduce((sum, host) => sum + leftMs(host), 0) / Math.max(1, Math.min(options.atOnce ?? 1, open.length)),
+    activity: [counts, ...working.map(({ host, phase }) => `${host} ${phase}`)].join(", "),
+  };
 }

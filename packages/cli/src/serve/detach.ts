@@ -1,6 +1,6 @@
 /** `trunkline serve --detach` and `--stop`: a service without a service manager, for evaluation. */
 import { spawn } from "node:child_process";
-import { closeSync, openSync, readFileSync } from "node:fs";
+import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { makeFolder } from "@trunkline/config";
@@ -11,6 +11,7 @@ import { limits } from "../limits.ts";
 import { note, printJson } from "../output/print.ts";
 import { servedJournal } from "./serve.ts";
 import type { ServeOptions } from "./serve.ts";
+import { factLines } from "../output/units.ts";
 
 /** Idempotent: reports a service that already runs. */
 export async function detach(options: ServeOptions): Promise<void> {
@@ -68,8 +69,8 @@ export async function stop(options: ServeOptions): Promise<void> {
     }
     await delay(limits.stopAskMs);
   }
-  throw new TrunklineError("service.unavailable", `process ${pid} is still stopping, because moves are running`, {
-    hint: "List them with: trunkline move list --waiting. Repeat the command to cancel moves that have not switched over.",
+  throw new TrunklineError("service.unavailable", `process ${pid} is still stopping, because migrations are running`, {
+    hint: "List them with: trunkline migration list --waiting. Repeat the command to cancel migrations that have not switched over.",
   });
 }
 
@@ -94,12 +95,23 @@ function printStarted(
     printJson({ url, stateFolder: folder, log, started: isNew });
     return;
   }
-  note(`${isNew ? "The controller was started" : "A controller is already running"} at ${url}. Log file: ${log}`);
-  const reached =
-    options.simulated === true
-      ? `Use it with: trunkline --state ${folder} vm list`
-      : "Commands for its hosts use it automatically";
-  note(`${reached}. Stop it with: trunkline serve --stop --state ${folder}`);
+  const tokenFile = join(folder, "first-admin-token");
+  const simulated = options.simulated === true ? " with a simulated cluster" : "";
+  const facts = factLines(
+    [
+      ["Log in with", existsSync(tokenFile) ? `the token in ${tokenFile}` : undefined],
+      ["Log file", log],
+      ["List the VMs", `trunkline vm list --state ${folder}`],
+      ["Stop it", `trunkline serve --stop --state ${folder}`],
+    ],
+    "List the VMs".length,
+  );
+  note(
+    [
+      `${isNew ? "The controller was started" : "A controller is already running"} at ${url}${simulated}`,
+      ...facts,
+    ].join("\n"),
+  );
 }
 
 const shownLines = 5;

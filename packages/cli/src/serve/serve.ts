@@ -32,6 +32,7 @@ import { notifyReady } from "./notify-systemd.ts";
 import { policyTrials } from "./policy-trials.ts";
 import { logProcessErrors, usesPrettyLog } from "./service-output.ts";
 import { giveUpLead, takeLead, urlForOthers } from "./take-lead.ts";
+import { simulationFolder } from "../access/running-simulation.ts";
 
 export interface ServeOptions extends GlobalOptions {
   readonly config?: string;
@@ -204,7 +205,7 @@ async function stopInTurn(service: Service, { config, logger, stopping }: Servin
   if (left.length > 0)
     logger.warn(
       { moves: left.map((move) => move.id) },
-      `waiting up to ${timeoutMs} ms for the moves of ${left.map((move) => move.vmName).join(", ")}; interrupt again to cancel them`,
+      `waiting up to ${timeoutMs} ms for the migrations of ${left.map((move) => move.vmName).join(", ")}; interrupt again to cancel them`,
     );
   await service.stop(AbortSignal.any([stopping.second, systemClock.deadline(timeoutMs)]));
 }
@@ -228,7 +229,7 @@ function portOf(text: string): number {
 
 function folderOf(options: ServeOptions, config: ServiceConfig): string {
   const named = options.state ?? config.stateFolder ?? process.env["TRUNKLINE_STATE"];
-  if (options.simulated === true) return join(named ?? defaultFolder(), "simulated");
+  if (options.simulated === true) return simulationFolder(named ?? defaultFolder());
   const inventory = options.inventory ?? config.inventory;
   return named ?? stateFolder({ ...options, ...(inventory === undefined ? {} : { inventory }) });
 }
@@ -342,7 +343,7 @@ function stopSignals(logger: Logger): StopSignals {
   const [first, second] = [new AbortController(), new AbortController()];
   const onSignal = (name: NodeJS.Signals): void => {
     const isFirst = !first.signal.aborted;
-    logger.info({ signal: name }, isFirst ? "the controller is stopping" : "running moves are being cancelled");
+    logger.info({ signal: name }, isFirst ? "the controller is stopping" : "running migrations are being cancelled");
     (isFirst ? first : second).abort();
   };
   process.on("SIGINT", onSignal);

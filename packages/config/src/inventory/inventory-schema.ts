@@ -80,7 +80,7 @@ const linkSchema = z.strictObject({
     .strictObject({ moves: moves.optional(), rateBps: z.number().positive().optional() })
     .refine(
       (budget) => (fixedShareBps(budget) ?? rateStepBps) >= rateStepBps,
-      `the bandwidth for each move must be at least 1 MiB/s (${rateStepBps} bit/s), the minimum of libvirt`,
+      `the bandwidth for each migration must be at least 1 MiB/s (${rateStepBps} bit/s), the minimum of libvirt`,
     )
     .optional(),
 });
@@ -105,7 +105,7 @@ const parts = {
   manageVmsOf: z
     .array(z.enum(vmManagers))
     .optional()
-    .describe("Other management systems whose VMs Trunkline may restart, balance and move for power saving."),
+    .describe("Other management systems whose VMs Trunkline may restart, balance and migrate for power saving."),
   evpn: z
     .array(
       z.strictObject({

@@ -200,7 +200,7 @@ function movedDisks({ snapshot, diskMoves }: AlarmSources): readonly Untitled[] 
   return [...newest].flatMap(([of, { request, state, changedAt }]): readonly Untitled[] => {
     const { id, vm, vmName, disk, to, host } = request;
     const about = { since: changedAt, vm, host };
-    const more = commandLine(["trunkline", "move", "show", id]);
+    const more = commandLine(["trunkline", "migration", "show", id]);
     const isUp = snapshot.hosts.some(({ name, reach }) => name === host && reach.kind === "up");
     if (state.phase === "unsettled" && isUp) {
       const title = `it is unknown which image of its disk ${disk} ${vmName} must use`;

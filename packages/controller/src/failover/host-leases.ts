@@ -63,7 +63,7 @@ export class HostLeases {
    */
   async hasAnswered(host: HostName): Promise<void> {
     if (!this.#silent.has(host)) return;
-    await this.#markUnknown(host, "the lease was not read since the host was last silent");
+    await this.#markUnknown(host, "the lease was not read since the host was last unreachable");
     this.#silent.delete(host);
   }
 

@@ -46,7 +46,7 @@ function whyInvalid(lease: HostLease, leases: readonly HostLease[]): string | un
   if (lease.problem !== null) {
     const twin = leases.find(({ host, number }) => host !== lease.host && number === lease.number);
     if (twin === undefined || lease.generation > 0) return lease.problem;
-    return `${twin.host} has the same host number ${lease.number}. Run: trunkline ha prepare ${lease.host}`;
+    return `${twin.host} has the same host number ${lease.number}. Run: trunkline failover prepare ${lease.host}`;
   }
   const hasWitness = leases.some(({ host, generation }) => host !== lease.host && generation > 0);
   return hasWitness ? undefined : "no other host has a lease, so no host could report its lease as dead";
@@ -54,5 +54,8 @@ function whyInvalid(lease: HostLease, leases: readonly HostLease[]): string | un
 
 const warningsOf = ({ host, warnings = [], watchdogTriedAt }: HostLease): readonly string[] =>
   watchdogTriedAt === undefined
-    ? [...warnings, `its watchdog was never tried. In maintenance, run: trunkline ha prepare --try-watchdog ${host}`]
+    ? [
+        ...warnings,
+        `its watchdog was never tried. In maintenance, run: trunkline failover prepare --try-watchdog ${host}`,
+      ]
     : warnings;

@@ -100,5 +100,5 @@ function watchdogTimeOf(
     return "its software watchdog has the option soft_noboot, so it does not reset the host";
   const reset = resetTimeOf(watchdogs, trial);
   if (typeof reset === "number" || trial?.outcome === "running") return reset;
-  return `${reset}. To measure it, run in maintenance: trunkline ha prepare --try-watchdog ${host}`;
+  return `${reset}. To measure it, run in maintenance: trunkline failover prepare --try-watchdog ${host}`;
 }

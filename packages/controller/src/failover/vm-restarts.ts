@@ -172,7 +172,7 @@ export class VmRestarts {
     const [restart, ...others] = this.#all().filter(({ vm, name }) => vm === wanted || isNamed(name, [wanted]));
     if (restart !== undefined) return [restart, ...others];
     throw new TrunklineError("vm.unknown", `no VM "${wanted}" of a failed host is waiting for a restart`, {
-      hint: "List the waiting VMs with: trunkline ha status",
+      hint: "List the waiting VMs with: trunkline failover status",
     });
   }
 
@@ -362,7 +362,7 @@ export class VmRestarts {
     const known = this.#held.get(restart.vm);
     if (known !== undefined && nowMs - known.atMs < failoverLimits.failureCooldownMs) return known.why;
     const text = await whyHeld(this.#options, restart);
-    const retry = `trunkline ha retry ${restart.name} --despite-autostart`;
+    const retry = `trunkline failover retry ${restart.name} --despite-autostart`;
     const back = `${text ?? ""}. The VM starts when ${restart.from} is back`;
     const why =
       text === duplicateRisk(restart.from)

@@ -123,7 +123,7 @@ export class HostController {
         "host.busy",
         `waiting for a restart on another host: ${waiting.map((vm) => vm.name).join(", ")}`,
         {
-          hint: "Show the reason with: trunkline ha status. Cancel a restart that is not needed with: trunkline ha cancel VM",
+          hint: "Show the reason with: trunkline failover status. Cancel a restart that is not needed with: trunkline failover cancel VM",
         },
       );
     await store.intents.removeHost(name);

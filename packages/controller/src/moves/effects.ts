@@ -189,7 +189,7 @@ export class EffectRunner {
       return await (await this.#verification)?.result(signal);
     } catch (error) {
       const { vmName } = this.#request;
-      const message = `the verification of the move failed: ${messageOf(error)}`;
+      const message = `the verification of the migration failed: ${messageOf(error)}`;
       const remark = { rule: "witness", severity: "unknown", subject: vmName, message } as const;
       return { client: undefined, switchLearnedMs: undefined, reached: null, evidence: [remark] };
     }

@@ -1,7 +1,7 @@
 import type { CheckResult, MoveReport, MoveRequest, TransferFigures } from "@trunkline/model";
 import { lostSnapshots } from "@trunkline/migration";
 import type { MoveState } from "@trunkline/migration";
-import type { FrameHandover, HandoverFigures, Journal, World } from "@trunkline/ports";
+import type { HandoverFigures, Journal, World } from "@trunkline/ports";
 import type { JudgedMove } from "./judged-move.ts";
 import { reportOf } from "./report.ts";
 import { startMeter } from "./verify/link-meter.ts";
@@ -38,7 +38,8 @@ export async function transferAndVerify(
     onSourceOnly: lostSnapshots(facts).map(({ name }) => name),
   });
   const isIdle = request.guest !== undefined;
-  const opened = request.handover && !isIdle ? openHandover(world, request, facts.vm, observer) : undefined;
+  const opened =
+    request.handover && !isIdle ? world.openHandover(request.source, request.target, facts.vm, request.id) : undefined;
   const handover = typeof opened === "string" ? undefined : opened;
   const metered = startMeter(world, judged.network.links, world.clock.deadline(moveLimits.meterMs));
   const ready = Promise.all([metered, addQueues(world, request, observer)]);
@@ -134,18 +135,6 @@ async function restoreOnSource(
   if (!isOnSource) return [];
   const signal = world.clock.deadline(moveLimits.descriptionsMs);
   return await restoreCarried(journal, [world.hypervisor(source)], vm, signal, before);
-}
-
-function openHandover(
-  world: World,
-  request: MoveRequest,
-  vm: JudgedMove["facts"]["vm"],
-  observer: MoveObserver,
-): FrameHandover | string {
-  const handover = world.openHandover(request.source, request.target, vm, request.id);
-  if (typeof handover === "string")
-    observer.remark(`packets for the paused guest are not forwarded to the target: ${handover}`);
-  return handover;
 }
 
 async function figuresFromTarget(

@@ -200,7 +200,11 @@ export class StandbyController {
   refuseExit(host: HostName): void {
     const phase = this.phaseOf(host);
     if (phase === "awake") return;
-    throw new TrunklineError("host.not-awake", `${host} is ${phase}. Wake it first`, { details: { host, phase } });
+    throw new TrunklineError(
+      "host.not-awake",
+      `${host} is ${phase === "asleep" ? "in standby" : phase}. Wake it first`,
+      { details: { host, phase } },
+    );
   }
 
   known(host: HostName): HostStandby {

@@ -402,7 +402,7 @@ export class VmController implements VmPlane {
     const disk = this.#options.diskMoveOf(vm);
     if (disk !== undefined)
       throw new TrunklineError("vm.busy", `${disk.disk} of ${disk.vmName} is being moved to ${disk.to}`, {
-        hint: `Wait until this ends, or cancel it with: trunkline move cancel ${disk.id}`,
+        hint: `Wait until this ends, or cancel it with: trunkline migration cancel ${disk.id}`,
       });
     if (this.#busy.has(vm)) throw new TrunklineError("vm.busy", `the VM ${vm} is being started or stopped`);
     this.#busy.add(vm);

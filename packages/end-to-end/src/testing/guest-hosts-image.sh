@@ -1,7 +1,7 @@
 #!/bin/bash
 # guest-hosts-image.sh ROOT IMAGE: builds the folder IMAGE with disk, kernel, initramfs and ssh keys of a Debian 12 host
 # that runs as a QEMU guest. A folder that starts with ROOT keeps the installed packages for the next build. `disk` has
-# sanlock only in a package repository, so that `trunkline ha prepare` can install it without a network. `disk-sanlock` has it
+# sanlock only in a package repository, so that `trunkline failover prepare` can install it without a network. `disk-sanlock` has it
 # installed, which saves minutes.
 #
 # Run this in new PID and mount namespaces, so that no processes and mounts remain if it is killed.

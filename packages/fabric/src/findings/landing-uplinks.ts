@@ -35,7 +35,7 @@ export function landingUplinks(
         severity: "warn",
         certainty: "yes",
         subjects: [...faults.map(({ subject }) => subject), segment, host],
-        message: `${faults.map(({ problem }) => problem).join(", ")}; a VM of ${network} that moves to ${host} would be cut off${isStandby ? " when the standby uplink takes over" : ""}`,
+        message: `${faults.map(({ problem }) => problem).join(", ")}; a VM of ${network} that migrates to ${host} would be cut off${isStandby ? " when the standby uplink takes over" : ""}`,
         evidence: [`the cluster of ${host} has VMs in ${segment}`],
         ...(fix.length > 0 && { fix }),
         ...(advice !== undefined && { advice }),

@@ -19,6 +19,8 @@ import type { Paths } from "./paths.ts";
 export interface FlowLoads {
   readonly isMeasured: boolean;
   readonly bps: Float64Array;
+  /** Load of the described flows alone. Absent if `bps` contains no measurements. */
+  readonly describedBps?: Float64Array;
   /** `trafficClasses.length` values per direction, in the order of `trafficClasses`. */
   readonly byClassBps: Float64Array;
   /** Number of flows per direction whose path is uncertain. */
@@ -122,12 +124,21 @@ function withMeasured(index: FabricIndex, described: FlowLoads): FlowLoads {
     bps[at] = measuredBps;
     uncertain[at] = 0;
   }
-  return { isMeasured: true, bps, byClassBps, uncertain, uncounted: described.uncounted };
+  return { isMeasured: true, bps, describedBps: described.bps, byClassBps, uncertain, uncounted: described.uncounted };
 }
 
-/** The measured load may be lower than the described flows that leave the link. The result is never negative. */
-export const loadAt = ({ bps }: Pick<FlowLoads, "bps">, at: number, changeBps = 0): number =>
-  Math.max(0, (bps[at] ?? 0) + changeBps);
+/**
+ * If a link carries less than its described flows, these flows are below their described rates. Flows that leave then
+ * take only their share of the measured load with them. The result is never negative.
+ */
+export function loadAt(
+  { bps, describedBps }: Pick<FlowLoads, "bps" | "describedBps">,
+  at: number,
+  changeBps = 0,
+): number {
+  const [load, described] = [bps[at] ?? 0, describedBps?.[at] ?? 0];
+  return Math.max(0, load + (changeBps < 0 && described > load ? (changeBps * load) / described : changeBps));
+}
 
 export function tracksInOrder(index: FabricIndex, paths: Paths): readonly FlowTrack[] {
   return index.remember(tracksOfTheFabric, "", () => flowsInOrder(index).map(sharedTracks(index, paths, undefined)));

@@ -408,7 +408,21 @@ it("a load after a migration is 0, not negative, if the measured load was below 
 
   const report = loadsOf(measured, { moves: [{ endpoint: "vm1", target: "h3" }] });
   expect(link(report, "h1", "sw1")).toMatchObject({ baseBps: 1 * gbps, baseFrom: "measured", afterBps: 0 });
+  expect(link(report, "h1", "sw1").utilisation.after.known).toBe(false);
   expect(link(report, "sw1", "h1")).toMatchObject({ baseBps: 0, afterBps: 0 });
+});
+
+it("a flow that stays keeps its share of a measured load that is below the described rates", () => {
+  const atRest = { measured: { fromABps: 1 * gbps, fromBBps: 0, measuredAt: "2026-12-21T12:00:00.000Z" } };
+  const fabric = buildFabric({ ...star, links: [["h1/up0 sw1/p1", atRest], "h2/up0 sw1/p2", "h3/up0 sw1/p3"] });
+  const flows = [
+    { name: "leaves", from: "vm1", to: "vm2", rateBps: 3 * gbps },
+    { name: "stays", from: "neighbour", to: "vm2", rateBps: 1 * gbps },
+  ];
+  const neighbours = fabric.endpoints.flatMap((vm) => (vm.name === "vm1" ? [{ ...vm, name: "neighbour" }] : []));
+  const index = indexFabric({ ...fabric, flows, endpoints: [...fabric.endpoints, ...neighbours] });
+  const report = linkLoadsOver(index, shortestPaths(index), { moves: [{ endpoint: "vm1", target: "h3" }] });
+  expect(link(report, "h1", "sw1")).toMatchObject({ baseBps: 1 * gbps, afterBps: 0.25 * gbps });
 });
 
 describe("a report of link loads", () => {

@@ -137,6 +137,8 @@ export interface LinkLoad {
   /** Load of flows and moves. Undefined if a move without a known limit uses the link. */
   readonly duringBps?: number;
   readonly afterBps: number;
+  /** Why `afterBps` is only a lower bound. Absent: it is a prediction. */
+  readonly afterUnknown?: string;
   readonly spread?: Spread;
   readonly utilisation: {
     readonly base: Known<number>;
@@ -311,6 +313,11 @@ function linkLoad(table: LinkTable, at: number, base: FlowLoads, change: LoadCha
   const uncertain = base.uncertain[at] ?? 0;
   const isUncertain = uncertain > 0 || uncertain + (change.uncertain.get(at) ?? 0) > 0;
   if (isUncertain) uncertainties.add("the path of some flows is uncertain");
+  // All described flows leave, and the measurement is too low to show what other traffic stays.
+  const afterUnknown =
+    afterBps === 0 && baseBps > 0 && tidy(base.describedBps?.[at] ?? 0) > baseBps
+      ? `the load that stays on ${link} from ${from} is unknown, because the described flows exceed the measured load`
+      : undefined;
   return {
     link,
     from,
@@ -320,6 +327,7 @@ function linkLoad(table: LinkTable, at: number, base: FlowLoads, change: LoadCha
     baseFrom: base.isMeasured && measuredBps !== undefined ? "measured" : "flows",
     ...(isBounded ? { duringBps } : {}),
     afterBps,
+    ...(afterUnknown === undefined ? {} : { afterUnknown }),
     ...(spread === undefined || spread.worstBps === Infinity
       ? {}
       : {
@@ -334,7 +342,7 @@ function linkLoad(table: LinkTable, at: number, base: FlowLoads, change: LoadCha
       during: isBounded
         ? ofCapacity(duringBps)
         : { known: false, why: "a migration without a known bandwidth limit uses this link" },
-      after: ofCapacity(afterBps),
+      after: afterUnknown === undefined ? ofCapacity(afterBps) : { known: false, why: afterUnknown },
     },
     ...(displacedBps > 0 ? { displacedBps } : {}),
     moves: [...new Set(streams.map(({ move }) => move.move.endpoint))].toSorted(),

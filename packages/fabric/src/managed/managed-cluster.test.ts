@@ -117,7 +117,7 @@ describe("Proxmox VE", () => {
     });
     expect(open).toMatchObject([{ severity: "block", subject: "sw/p2" }]);
     expect(blocks).not.toEqual([]);
-    expect(findings.map(({ message }) => message).join("\n")).toContain("moves to h2 would be cut off");
+    expect(findings.map(({ message }) => message).join("\n")).toContain("migrates to h2 would be cut off");
   });
 
   test("writes the fix of an uplink for /etc/network/interfaces", () => {

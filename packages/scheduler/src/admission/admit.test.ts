@@ -26,8 +26,8 @@ describe("admission", () => {
       starts: ["m1", "m2"],
       reasons: {
         m3: [
-          "host-out: h1 already sends 2 of 2 migrations (vm1, vm2)",
-          "host-in: h2 already receives 2 of 2 migrations (vm1, vm2)",
+          "host-out: h1 is at its limit of 2 outgoing migrations (vm1, vm2)",
+          "host-in: h2 is at its limit of 2 incoming migrations (vm1, vm2)",
         ],
       },
     });
@@ -36,7 +36,7 @@ describe("admission", () => {
   it("counts running moves, including unsettled ones", () => {
     const inFlight = [runningMove("m1", "vm1 h1 h2"), { ...runningMove("m2", "vm4 h3 h2"), isUnsettled: true }];
     expect(verdict({ inFlight, waiting: [waitingMove("m3", "vm3 h4 h2")] }).reasons).toEqual({
-      m3: ["host-in: h2 already receives 2 of 2 migrations (vm1, vm4)"],
+      m3: ["host-in: h2 is at its limit of 2 incoming migrations (vm1, vm4)"],
     });
   });
 
@@ -61,7 +61,7 @@ describe("admission", () => {
     expect(verdict({ inFlight, waiting })).toEqual({
       starts: [],
       reasons: {
-        m4: ["host-in: h2 already receives 2 of 2 migrations (vm1, vm2)"],
+        m4: ["host-in: h2 is at its limit of 2 incoming migrations (vm1, vm2)"],
         m5: [
           "turn: the next slot for migrations from h1 is reserved for the migration of vm4 from h1 to h2, which is ahead in the queue",
         ],
@@ -114,7 +114,7 @@ describe("admission", () => {
     expect(verdict({ network: narrow, waiting })).toEqual({
       starts: ["m1"],
       reasons: {
-        m2: ["host-out: h1 already sends 1 of 1 migrations (vm1)"],
+        m2: ["host-out: h1 is at its limit of 1 outgoing migration (vm1)"],
         m3: ["host-in: h3 receives no migrations: its limit is 0"],
       },
     });

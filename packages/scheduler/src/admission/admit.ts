@@ -15,6 +15,7 @@
  *    later ones of their own VM.
  * 7. Every waiting move has at least one reason.
  */
+import { countText } from "@trunkline/model";
 import { pathFinder } from "@trunkline/fabric";
 import type { PathFinder } from "@trunkline/fabric";
 import type { Asked, Automation, MoveId, Network, VmId, WaitReason, MoveOrigin } from "@trunkline/model";
@@ -81,7 +82,8 @@ function fullText(budget: Budget & { readonly kind: "host-out" | "host-in" | "li
   const doing = { "host-in": "receives", "host-out": "sends", link: "carries" }[kind];
   if (slots === 0) return `${subject} ${doing} no migrations: its limit is 0`;
   const names = namesOf(holders);
-  if (holders.length >= slots) return `${subject} already ${doing} ${holders.length} of ${slots} migrations (${names})`;
+  const noun = { "host-in": "incoming migration", "host-out": "outgoing migration", link: "migration" }[kind];
+  if (holders.length >= slots) return `${subject} is at its limit of ${countText(slots, noun)} (${names})`;
   const rate = `${mbit(budget.takenBps)} of ${mbit(budget.rateBps ?? 0)} Mbit/s`;
   return `the migrations that ${subject} carries already use ${rate} (${names})`;
 }

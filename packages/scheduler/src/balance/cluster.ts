@@ -335,7 +335,7 @@ function whyLeft(
   if (target !== undefined) return `its migration to ${target} is already requested`;
   if (vm.power !== "running") return `it is ${vm.power}`;
   if (vm.isLastSeen || host?.reach.kind !== "up") return `${vm.host} does not answer`;
-  if (host.maintenance !== "no") return `${vm.host} is in maintenance, which moves it`;
+  if (host.maintenance !== "no") return `${vm.host} is in maintenance, which migrates it`;
   return undefined;
 }
 
@@ -361,12 +361,12 @@ function manualText(
   usual: BalanceAutomation | undefined,
 ): string | undefined {
   if (usual === undefined || automationOf(id, ruleIndex, usual) !== "manual") return undefined;
-  return "load balancing is manual for it and only recommends moves";
+  return "load balancing is manual for it and only recommends migrations";
 }
 
 function partialText({ id }: VmObservation, ruleIndex: RuleIndex, usual: BalanceAutomation | undefined): string | null {
   if (usual === undefined || automationOf(id, ruleIndex, usual) !== "partial") return null;
-  return "load balancing is partially automatic for it and moves it only for rules";
+  return "load balancing is partially automatic for it and migrates it only for rules";
 }
 
 const automationOf = (vm: VmId, ruleIndex: RuleIndex, usual: BalanceAutomation): BalanceAutomation =>

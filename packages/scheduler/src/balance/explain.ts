@@ -96,7 +96,7 @@ export function reasonText(
   const bursts =
     loadBefore.cpuRatio < 1 && loadBefore.burstRatio >= minNamedBurst ? ", and its VMs have large bursts" : "";
   return loadBefore.isForecast
-    ? `CPU demand on ${source} will soon be ${percent(loadBefore.cpuRatio)}, as at the same time before; with this move it will be ${after}`
+    ? `CPU demand on ${source} will soon be ${percent(loadBefore.cpuRatio)}, as at the same time before; with this migration it will be ${after}`
     : `CPU demand on ${source} is ${percent(loadBefore.cpuRatio)}${bursts}; afterwards it is ${after}`;
 }
 
@@ -161,7 +161,7 @@ function nothingMovable({ left, vms }: BalanceCluster, name: HostName): string {
   const [first, ...others] = [...left, ...resting].filter(({ vm }) => vm.host === name);
   if (first === undefined) return "it runs no VM; its load comes from the host itself";
   const more = others.length === 0 ? "" : `, and ${others.length} more`;
-  return `none of its VMs can be moved now: ${first.vm.name}, because ${first.why}${more}`;
+  return `none of its VMs can be migrated now: ${first.vm.name}, because ${first.why}${more}`;
 }
 
 const percent = (ratio: number): string => `${Math.round(ratio * 100)} %`;

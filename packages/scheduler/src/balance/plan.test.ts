@@ -47,7 +47,7 @@ describe("VMs of another management system", () => {
     expect(moveTexts(plan)).toEqual([]);
     expect(plan.leftAlone).toEqual([{ vms: 3, why: expect.stringContaining("manageVmsOf: [OpenStack]") }]);
     expect(plan.held[0]?.why).toContain(
-      "none of its VMs can be moved now: vm1, because OpenStack manages this VM; to let Trunkline manage it, add `manageVmsOf: [OpenStack]` to the inventory, and 2 more",
+      "none of its VMs can be migrated now: vm1, because OpenStack manages this VM; to let Trunkline manage it, add `manageVmsOf: [OpenStack]` to the inventory, and 2 more",
     );
     expect(planBalance(input(twoHosts, crowded)).leftAlone).toBeUndefined();
     const mixed = [...stacked.slice(0, 2), ...crowded.slice(2)];
@@ -175,7 +175,7 @@ describe("no VM is moved", () => {
     const plan = planBalance(input(twoHosts, vms, { resting, arrivals }));
     expect(plan.moves).toEqual([]);
     expect(names(plan)[0]).toBe(
-      "none of its VMs can be moved now: vm1, because its migration to h2 is already requested, and 2 more",
+      "none of its VMs can be migrated now: vm1, because its migration to h2 is already requested, and 2 more",
     );
   });
 });

@@ -258,7 +258,7 @@ function ruleOutcomes(
 function whyBroken(rule: number, cluster: BalanceCluster, table: PressureTable): readonly string[] {
   const ids = new Set(cluster.rules[rule]?.vms.map(({ id }) => id));
   const sentences: string[] = [];
-  for (const { vm, why } of cluster.left) if (ids.has(vm.id)) sentences.push(`${vm.name} is not moved: ${why}`);
+  for (const { vm, why } of cluster.left) if (ids.has(vm.id)) sentences.push(`${vm.name} is not migrated: ${why}`);
   for (const index of (cluster.counted[rule]?.vms ?? []).toSorted((one, other) => one - other)) {
     const vm = cluster.vms[index]?.vm;
     if (vm === undefined || !ids.has(vm.id)) continue;

@@ -29,7 +29,7 @@ export function targetsOf(input: ClusterInput, id: VmId): VmTargets | undefined 
   const host = cluster.hosts.findIndex(({ name }) => name === vm.host);
   const targets = index < 0 ? [] : ranked(cluster, table, index);
   const companions = [first, ...others].flatMap((one) => (one === undefined || one.id === id ? [] : [one.name]));
-  const groupText = companions.length === 0 ? [] : [`${companions.join(", ")} must move together with it`];
+  const groupText = companions.length === 0 ? [] : [`${companions.join(", ")} must migrate together with it`];
   const reasons = [...obstaclesOf(cluster, id), ...rulesOf(cluster, id), ...groupText, ...bestOf(targets)];
   return { vm: id, name: vm.name, host: vm.host, here: pressureOf(table, host), why: reasons, targets };
 }

@@ -69,7 +69,7 @@ describe("a group that must be together", () => {
   it("is named when the targets of one member are requested", () => {
     const found = targetsOf(inputOf(crowded, pair), vmNumber(3));
     expect(found?.name).toBe("vm3");
-    expect(found?.why).toContain("vm1, vm2 must move together with it");
+    expect(found?.why).toContain("vm1, vm2 must migrate together with it");
     expect(found?.targets[0]).toMatchObject({ host: "h2", obstacle: null });
   });
 });

@@ -32,7 +32,7 @@ describe("power actions", () => {
     expect(found.skipped).toEqual([
       { why: "Not running", vms: 1, names: ["vm2"] },
       { why: "Transient: the VM would be deleted when it stops", vms: 1, names: ["vm3"] },
-      { why: "h3 does not respond", vms: 1, names: ["vm4"] },
+      { why: "h3 is unreachable", vms: 1, names: ["vm4"] },
     ]);
     expect(names(plan(seen, "power-off", { mayVanish: true }).vms)).toEqual(["vm1", "vm3"]);
     expect(names(plan(seen, "start").vms)).toEqual(["vm2"]);

@@ -76,7 +76,7 @@ function whyNot(
   moving: ReadonlySet<VmId>,
 ): string | undefined {
   if (vm.allows?.some((allowed) => allowed === action) === false) return `Use ${vm.manager ?? "its manager"} for this`;
-  if (vm.isLastSeen) return `${vm.host} does not respond`;
+  if (vm.isLastSeen) return `${vm.host} is unreachable`;
   if (moving.has(vm.id)) return "A migration is already running or queued";
   const isActive = holdsMemory(vm);
   if (action === "start") return isActive ? "Already running" : undefined;

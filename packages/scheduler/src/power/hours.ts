@@ -23,7 +23,9 @@ export function parseHours(text: string): Hours | undefined {
 
 /** @param hours empty: hosts may always sleep. @returns why all hosts must be awake; null: they may sleep. */
 export function whyAllAwake(hours: readonly string[], timeZone: string, at: string): string | null {
-  return isWithinHours(hours, timeZone, at) ? null : `hosts may sleep only at ${hours.join(", ")} (${timeZone})`;
+  return isWithinHours(hours, timeZone, at)
+    ? null
+    : `hosts may be in standby only at ${hours.join(", ")} (${timeZone})`;
 }
 
 /** @param hours empty: always. */

@@ -30,7 +30,8 @@ export function outlookOf({ history, nowThreads, wakeMs, sleepWindowMs }: Outloo
   const highest = (ms: number): number =>
     Math.max(...steps.filter(({ afterMs }, index) => index === 0 || afterMs <= ms).map(({ high }) => high));
   const percent = (ratio: number): string => `${Math.round(ratio * 100)} %`;
-  const accuracy = errorRatio === null ? "accuracy not measured yet" : `median error ${percent(errorRatio)}`;
+  const accuracy =
+    errorRatio === null ? "accuracy not measured yet" : `median error ${percent(errorRatio)} over ${measured} steps`;
   const weightsText = `${percent(weights.now)} from the current demand, ${percent(weights.day)} from yesterday, ${percent(weights.week)} from last week`;
   const hours = Math.round(limits.powerHorizonMs / 3_600_000);
   return {
@@ -38,7 +39,7 @@ export function outlookOf({ history, nowThreads, wakeMs, sleepWindowMs }: Outloo
     soonThreads: Math.max(nowThreads, highest(wakeTimesAhead * wakeMs)),
     laterThreads: Math.max(recentPeak, highest(limits.shortestSleepMs)),
     riseThreads,
-    basis: `${hours}-hour forecast (${accuracy} over ${measured} steps), ${weightsText}`,
+    basis: `${hours}-hour forecast (${accuracy}), ${weightsText}`,
     steps,
   };
 }

@@ -1,5 +1,5 @@
 /**
- * Decides which hosts to wake and which to put to sleep, and explains why the others stay as they are. Each change is
+ * Decides which hosts to wake and which to put into standby, and explains why the others stay as they are. Each change is
  * tried in a simulation of the whole cluster with the score of load balancing. Current demand is enough to wake a host.
  * A host sleeps only if recent demand and the forecast for the coming hours allow it. Pure: no host is queried.
  *
@@ -218,21 +218,21 @@ class Planner {
     return this.#actions.length === 0 ? undefined : trial;
   }
 
-  /** Rising demand may continue to rise, so no host is put to sleep for a while after another one woke. */
+  /** Rising demand may continue to rise, so no host enters standby for a while after another one woke. */
   #justWoken(): StandbyReason | undefined {
     const { hosts, settings } = this.#input;
     for (const { host, standby } of hosts.values()) {
       if (standby?.phase === "waking" || standby?.phase === "checking")
         return {
           kind: "under-way",
-          message: `${host} is being woken; no other host is put to sleep until it is ready`,
+          message: `${host} is being woken; no other host enters standby until it is ready`,
         };
       const wokeMs = this.#nowMs - Date.parse(standby?.lastExit?.at ?? longAgo);
       if (standby?.lastExit?.outcome !== "succeeded" || wokeMs >= settings.sleepWindowMs) continue;
       const minutes = [wokeMs, settings.sleepWindowMs].map((ms) => Math.round(ms / 60_000));
       return {
         kind: "rested",
-        message: `${host} woke ${minutes[0]} min ago; no host is put to sleep within ${minutes[1]} min`,
+        message: `${host} woke ${minutes[0]} min ago; no host enters standby within ${minutes[1]} min`,
       };
     }
     return undefined;
@@ -285,7 +285,7 @@ class Planner {
     if (held !== undefined) return { kind: "evacuation", message: `${held.vm.name} is not migrated: ${held.why}` };
     if (busyRatio < settings.lowRatio) return undefined;
     const [ratio, low] = [busyRatio, settings.lowRatio].map((each) => `${Math.round(each * 100)} %`);
-    const message = `the awake hosts are ${ratio} busy with the expected demand; below ${low}, some may sleep`;
+    const message = `the awake hosts are ${ratio} busy with the expected demand; below ${low}, some may enter standby`;
     return { kind: "load", message };
   }
 
@@ -397,17 +397,17 @@ function whyNotWorth(
   if (sleepMs < limits.shortestSleepMs || savesJ < costsJ * minSavingsRatio)
     return {
       kind: "worth",
-      message: `it would be needed again in ${minutes} min; sleeping saves ${kilojoules(savesJ)} and costs ${kilojoules(costsJ)}`,
+      message: `it would be needed again in ${minutes} min; standby saves ${kilojoules(savesJ)} and costs ${kilojoules(costsJ)}`,
     };
   const maxRiskThreadS = (threads * sleepMs * maxUnmetShare) / msPerS;
   if (riskThreadS <= maxRiskThreadS) return undefined;
-  const message = `while it sleeps (${minutes} min), VMs might lack ${riskThreadS.toFixed(1)} thread-seconds of CPU time; the maximum is ${maxRiskThreadS.toFixed(1)}`;
+  const message = `during its standby (${minutes} min), VMs might lack ${riskThreadS.toFixed(1)} thread-seconds of CPU time; the maximum is ${maxRiskThreadS.toFixed(1)}`;
   return { kind: "forecast", message };
 }
 
 const phaseText: Readonly<Record<StandbyPhase, string>> = {
   awake: "awake",
-  emptying: "being emptied before it sleeps",
+  emptying: "being emptied before its standby",
   "turning-off": "being turned off",
   asleep: "asleep",
   waking: "being woken",
@@ -416,7 +416,7 @@ const phaseText: Readonly<Record<StandbyPhase, string>> = {
 };
 
 const notNeeded: StandbyReason = { kind: "not-needed", message: "the awake hosts are sufficient" };
-const betterOthers: StandbyReason = { kind: "not-needed", message: "other hosts are easier to put to sleep" };
+const betterOthers: StandbyReason = { kind: "not-needed", message: "other hosts are easier to put into standby" };
 const wakesOthers: StandbyReason = { kind: "load", message: "other hosts are being woken" };
 const noSavings = { sleepMs: null, savesJ: 0, riskThreadS: 0 } as const;
 const unknownFigures: PowerFigures = { idleWatts: 0, peakWatts: 0, asleepWatts: 0, wakeMs: 0 };

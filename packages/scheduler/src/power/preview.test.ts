@@ -23,7 +23,7 @@ describe("preview of putting a host to sleep", () => {
     const { effects, refusal } = previewStandby(question());
     expect(refusal).toBeNull();
     expect(effects.join("\n")).toMatch(
-      /^2 VMs move \(vm1, vm2\).*\n.*\n.*shut down by suspend.*\n.*host wake h1.*never/,
+      /^2 VMs migrate \(vm1, vm2\).*\n.*\n.*shut down by suspend.*\n.*host wake h1.*never/,
     );
     const tried = { outcome: "succeeded", at: "", tookMs: 95_000, method: "ipmi", why: null } as const;
     const test = previewStandby(question({ action: "test-wake", vms: [], lastExit: tried })).effects;

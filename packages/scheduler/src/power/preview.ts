@@ -64,5 +64,5 @@ function movedText(vms: StandbyQuestion["vms"]): string {
   const named = vms.slice(0, limits.previewedVms).map(({ name }) => name);
   const more = vms.length - named.length;
   const names = `${named.join(", ")}${more === 0 ? "" : ` and ${more} more`}`;
-  return vms.length === 1 ? `The VM ${names} moves` : `${vms.length} VMs move (${names})`;
+  return vms.length === 1 ? `The VM ${names} migrates` : `${vms.length} VMs migrate (${names})`;
 }

@@ -27,14 +27,14 @@ export function whyAwake(
     return { kind: "failed-wake", message: `it did not wake at ${exit.at}: ${exit.why ?? "for an unknown reason"}` };
   const today = (standby?.slept ?? []).filter((at) => nowMs - Date.parse(at) < limits.sleepRecordMs).length;
   if (today < settings.sleepsPerDay) return undefined;
-  return { kind: "wear", message: `it was put to sleep ${today} times within a day, which is the maximum` };
+  return { kind: "wear", message: `it entered standby ${today} times within a day, which is the maximum` };
 }
 
 export function whyNotWoken(powered: PoweredHost | undefined): StandbyReason | undefined {
   if (powered === undefined || !powered.hasPowerControl)
     return { kind: "no-way", message: "the inventory has no power control that can wake it" };
   if (powered.standby?.staysInMaintenance === true)
-    return { kind: "automation", message: "it was in maintenance when it fell asleep, so it would not accept VMs" };
+    return { kind: "automation", message: "it was in maintenance when it entered standby, so it would not accept VMs" };
   const exit = powered.standby?.lastExit;
   if (exit?.outcome !== "failed") return undefined;
   return { kind: "failed-wake", message: `it did not wake at ${exit.at}: ${exit.why ?? "for an unknown reason"}` };

@@ -12,7 +12,7 @@ import type { CallName, FaultHooks } from "./faults.ts";
 
 export interface Ask {
   readonly name: CallName;
-  /** Completes the sentence "h1 could not be asked to …". */
+  /** Completes the sentence "could not …". */
   readonly doing: string;
   readonly vm: VmId | undefined;
   readonly signal: AbortSignal;
@@ -219,7 +219,7 @@ export class Connection implements Client {
 }
 
 export const unreachable = (host: HostName, doing: string, why: string): TrunklineError =>
-  new TrunklineError("host.unreachable", `${host} could not be asked to ${doing}: ${why}`, { details: { host } });
+  new TrunklineError("host.unreachable", `${host} is unreachable (could not ${doing}): ${why}`, { details: { host } });
 
 const refused = (host: HostName, doing: string, message: string, libvirtCode: number): TrunklineError =>
   new TrunklineError("host.failed", `${host} refused to ${doing}: ${message}`, { details: { host, libvirtCode } });

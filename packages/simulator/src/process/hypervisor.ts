@@ -409,7 +409,7 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
   async watch(listener: (event: HypervisorEvent) => void, signal: AbortSignal): Promise<() => void> {
     let stop: () => void = () => undefined;
     await this.#answered<true>(
-      { name: "watch", doing: "report events", signal },
+      { name: "watch", doing: "receive its events", signal },
       (_host, answer, connection: Connection) => {
         stop = connection.listen(listener);
         answer.done(true);

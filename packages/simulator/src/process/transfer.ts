@@ -58,7 +58,7 @@ class SimulatedTransfer implements Transfer {
 
   async begin(signal: AbortSignal): Promise<void> {
     assert(this.#reached === "nothing", "begin comes first and once");
-    const question = { name: "begin", doing: "begin the move", thinkMs: pace.beginMs } as const;
+    const question = { name: "begin", doing: "begin the migration", thinkMs: pace.beginMs } as const;
     this.#migration = await this.#call<Migration>(this.#source, question, signal, (answer, host) => {
       if (this.#options.recoversPostCopy === true) {
         const broken = migrationOf(host.copies.get(this.#options.vm));
@@ -132,7 +132,7 @@ class SimulatedTransfer implements Transfer {
     } catch (error) {
       if (copying.lost === undefined) throw error;
       const { name } = this.#ends.target;
-      const message = `${name} could not be asked to take the VM: ${copying.lost}`;
+      const message = `${name} is unreachable (could not take the VM): ${copying.lost}`;
       throw new TrunklineError("host.unreachable", message, { cause: error, details: { host: name } });
     } finally {
       copying.isOver = true;
@@ -207,7 +207,7 @@ class SimulatedTransfer implements Transfer {
       targetPeerUri !== undefined,
       "a peer-to-peer migration needs the libvirt URI that the source uses for the target",
     );
-    const question = { name: "perform-peer-to-peer", doing: "move the VM", thinkMs: pace.questionMs } as const;
+    const question = { name: "perform-peer-to-peer", doing: "migrate the VM", thinkMs: pace.questionMs } as const;
     await this.#call<undefined>(this.#source, { ...question, deadlineMs: null }, signal, (answer, host) => {
       const copy = this.#idleCopy(host, answer);
       if (copy === undefined || refusesSnapshots(host, copy.vm.id, answer)) return;

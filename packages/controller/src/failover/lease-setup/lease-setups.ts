@@ -1,4 +1,4 @@
-/** Configures the leases of hosts: `trunkline ha prepare`. */
+/** Configures the leases of hosts: `trunkline failover prepare`. */
 import { TrunklineError, hostObject, messageOf, taskId } from "@trunkline/model";
 import type { HostLease, HostName, LeaseSetup, Snapshot } from "@trunkline/model";
 import { noShell, sharedLimits, watchdogTrialS } from "@trunkline/ports";

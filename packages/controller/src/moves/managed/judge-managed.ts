@@ -65,7 +65,7 @@ export async function judgeManagedMove(
   const vm = reading.vms.find(({ id }) => id === asked.vm);
   if (vm === undefined) throw new TrunklineError("vm.unknown", `${added.name} no longer has the VM ${asked.vmName}`);
   if (vm.power === "shutoff" && asked.allowOffline === true)
-    throw managedError(cluster, vm.name, "moves of VMs that are off");
+    throw managedError(cluster, vm.name, "migrations of VMs that are off");
 
   const shared = (planView && fabrics.get(planView)) ?? new WeakMap<ManagerReading, Promise<FabricAnswer>>();
   const freshAt = planView === undefined ? [vm.host, target] : [];

@@ -59,7 +59,7 @@ export function HostPlan({ host, automation }: HostPlanProps) {
           </>
         )}
       </AnswerView>
-      <CodeLine text={`trunkline ha explain ${shellWord(host)}`} />
+      <CodeLine text={`trunkline failover explain ${shellWord(host)}`} />
     </Panel>
   );
 }

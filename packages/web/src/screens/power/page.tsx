@@ -94,7 +94,7 @@ function Overview({ overview: { plan, energy, hosts } }: { readonly overview: An
             ]}
           />
         )}
-        <CodeLine text="trunkline dpm plan" />
+        <CodeLine text="trunkline standby plan" />
       </Panel>
       <Panel title="Hosts" isWide>
         <PowerHosts plan={plan} known={hosts} />

@@ -1,0 +1,116 @@
+/** VMs with the labels of the web pages. */
+import { countText, placementText, storageLockOf, table } from "@trunkline/model";
+import type { DiskBacking, PowerState, VmDetails, VmObservation, VmPlacement } from "@trunkline/model";
+import { ago, factLines, localTime, memory, percent, rate, size, unknown } from "./units.ts";
+
+const powerTexts: Readonly<Record<PowerState, string>> = {
+  running: "running",
+  paused: "paused",
+  shutoff: "powered off",
+  crashed: "crashed",
+  other: "other",
+};
+
+function stateText({ power, reason, isLastSeen }: VmObservation): string {
+  if (isLastSeen) return `${powerTexts[power]} (last known)`;
+  // libvirt reports a VM as paused while it arrives on a host.
+  if (power === "paused" && (reason === "migration" || reason === "postcopy")) return "migrating";
+  return power === "paused" && reason === "io-error" ? "paused after a disk error" : powerTexts[power];
+}
+
+export function vmListText(
+  vms: readonly VmObservation[],
+  now: string,
+  { verbose = false, showsHost = true }: { readonly verbose?: boolean; readonly showsHost?: boolean },
+): string {
+  if (vms.length === 0) return "no VMs";
+  return table(
+    vms,
+    [
+      { title: "VM", value: ({ name }) => name },
+      { title: "HOST", value: ({ host }) => host, isDetail: !showsHost },
+      { title: "STATE", value: stateText },
+      { title: "VCPUS", value: ({ vcpus }) => String(vcpus), isNumber: true },
+      { title: "CPU", value: ({ cpuUsedRatio }) => percent(cpuUsedRatio), isNumber: true },
+      { title: "MEMORY", value: ({ memoryMiB }) => memory(memoryMiB), isNumber: true },
+      { title: "LAST CONTACT", value: ({ observedAt }) => ago(observedAt, now), isDetail: true },
+      { title: "UUID", value: ({ id }) => id, isDetail: true },
+    ],
+    verbose,
+  );
+}
+
+export interface VmFacts {
+  /** null: the host did not report them. */
+  readonly details: VmDetails | null;
+  readonly placement: VmPlacement | null;
+}
+
+export function vmText(vm: VmObservation, { details, placement }: VmFacts, verbose = false): string {
+  const cpus = countText(vm.vcpus, "vCPU");
+  const known = <T>(value: T | null | undefined, format: (value: T) => string): string | undefined =>
+    value === null || value === undefined ? undefined : format(value);
+  const hardware = [
+    ["Machine", known(details, ({ machine, firmware }) => `${machine}, ${firmware}`)],
+    ["CPU model", details?.cpuModel ?? undefined],
+    ["MAC address", vm.macs.join(", ") || unknown],
+    ["State reason", vm.reason],
+  ] as const;
+  const lines = factLines([
+    ["Placement", known(placement, (place) => `since ${localTime(place.at)}, ${placementText(place)}`)],
+    ["Managed by", vm.manager],
+    ["IP address", details?.addresses.join(", ") || unknown],
+    ["CPU", known(vm.cpuUsedRatio, (ratio) => `${percent(ratio)} of ${cpus}`) ?? cpus],
+    ["Memory", `${known(vm.memoryInUseMiB, (used) => `${memory(used)} used of `) ?? ""}${memory(vm.memoryMiB)}`],
+    ["Network in", known(vm.rxBps, rate)],
+    ["Network out", known(vm.txBps, rate)],
+    ["Guest OS", details?.guestSystem ?? undefined],
+    ["Snapshots", known(details?.snapshotCount, String)],
+    ["Autostart", known(details?.isAutostarted, (isOn) => (isOn ? "on" : "off"))],
+    ["Transient", vm.persistent ? undefined : "the VM disappears when it stops"],
+    ["UUID", vm.id],
+    ...(verbose ? hardware : []),
+  ]);
+  const tables = details === null ? [] : [diskTable(details, verbose), nicTable(details)].flat();
+  return [[`${vm.name}: ${stateText(vm)} on ${vm.host}`, ...lines].join("\n"), ...tables].join("\n\n");
+}
+
+function diskTable({ disks }: VmDetails, verbose: boolean): readonly string[] {
+  if (disks.length === 0) return [];
+  const text = table(disks, [
+    { title: "DISK", value: ({ target }) => target },
+    { title: "SIZE", value: ({ capacityBytes }) => size(capacityBytes), isNumber: true },
+    { title: "ALLOCATED", value: ({ allocatedBytes }) => size(allocatedBytes), isNumber: true },
+    { title: "FORMAT", value: ({ format, isReadOnly }) => (isReadOnly ? `${format}, read-only` : format) },
+    { title: "LOCK", value: (disk) => storageLockOf(disk).lock },
+    { title: "LOCATION", value: ({ backing }) => locationText(backing) },
+  ]);
+  const locks = verbose ? disks.map((disk) => `  lock of ${disk.target}: ${storageLockOf(disk).why}`) : [];
+  return [[text, ...locks].join("\n")];
+}
+
+function locationText(backing: DiskBacking): string {
+  switch (backing.kind) {
+    case "file":
+    case "block":
+      return backing.path;
+    case "network":
+      return `${backing.protocol}:${backing.name}`;
+    case "volume":
+      return `${backing.pool}/${backing.volume}`;
+    case "empty":
+      return "no medium";
+  }
+}
+
+function nicTable({ nics }: VmDetails): readonly string[] {
+  if (nics.length === 0) return [];
+  return [
+    table(nics, [
+      { title: "MAC", value: ({ mac }) => mac },
+      { title: "NETWORK", value: ({ network, bridge, device }) => network ?? bridge ?? device ?? unknown },
+      { title: "VLAN", value: ({ vlans }) => vlans.join(", ") || "untagged" },
+      { title: "PORT", value: ({ port }) => port ?? unknown },
+    ]),
+  ];
+}
