@@ -313,6 +313,7 @@ export class Service implements ControlPlane {
       ...shared,
       isMoving: (vm) => diskQueue.ofVm(vm) !== undefined || unfinished.all().some((move) => move.vm === vm),
       cephDisksOf: (vm) => this.vms.cephDisksOf(vm),
+      isRestarted: (vm) => intents.restarts.get(vm)?.phase === "running",
       diskMoves: this.diskMoves,
       parentTasks,
       settings: options.storage ?? manualStorage,

@@ -28,6 +28,7 @@ const hasCeph = isInstalled("ceph-mon");
 if (!hasCeph) console.warn("The tests with Ceph are skipped, because the packages of install/ceph.list are missing.");
 
 const hosts = ["kvm1", "kvm2", "kvm3"] as const;
+const vms = ["app1", "app2"] as const;
 const monitor = "192.168.10.9";
 const secret = "c0ffee00-0000-4000-8000-000000000001";
 const clusterScript = readFileSync(new URL("testing/ceph-cluster.sh", import.meta.url), "utf8");
@@ -88,9 +89,9 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
   const imagesIn = async (pool: string): Promise<string> => await admin("adm", "rbd", "ls", pool);
   const leftovers = async (): Promise<readonly LeftoverStatus[]> =>
     (await trunkline<{ readonly leftovers: readonly LeftoverStatus[] }>("disk", "leftovers")).leftovers;
-  const silentAlarms = async (): Promise<readonly string[]> =>
+  const alarmsOf = async (wanted: Alarm["kind"]): Promise<readonly string[]> =>
     (await trunkline<{ readonly alarms: readonly Alarm[] }>("alarm", "list")).alarms.flatMap(({ kind, title }) =>
-      kind === "storage-silent" ? [title] : [],
+      kind === wanted ? [title] : [],
     );
 
   async function expectIntact(vm: string): Promise<void> {
@@ -103,6 +104,15 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
     for (const definition of [[], ["--inactive"]])
       expect((await virsh(lab, "kvm1", "domblklist", vm, ...definition)).split(/\s+/)).toContain(image);
     await expectIntact(vm);
+  }
+
+  /** The links fail first, so that Ceph sees no closed connection and the locks stay. */
+  async function failHost(host: string): Promise<void> {
+    for (const port of ["eno1", "eno2", "eno3"]) await lab.linkDown(host, port);
+    for (const vm of vms) for (const pid of await lab.qemuPids(host, vm)) process.kill(pid, "SIGKILL");
+    await until(
+      async () => (await tryOn("adm", "trunkline", "host", "confirm-off", host, "--yes", "--no-wait")).code === 0,
+    );
   }
 
   beforeAll(async () => {
@@ -220,12 +230,12 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
       const { stdout } = await pings;
       console.info(stdout);
       expect(stdout).toContain(` ${stallS} received`);
-      await until(async () => (await silentAlarms()).length > 0);
-      expect(await silentAlarms()).toEqual(["the storage of the disk vda of app1 does not answer"]);
+      await until(async () => (await alarmsOf("storage-silent")).length > 0);
+      expect(await alarmsOf("storage-silent")).toEqual(["the storage of the disk vda of app1 does not answer"]);
     } finally {
       await signalOsd("CONT");
     }
-    await until(async () => (await silentAlarms()).length === 0);
+    await until(async () => (await alarmsOf("storage-silent")).length === 0);
     await expectIntact("app1");
   });
 
@@ -248,19 +258,12 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
   });
 
   test("a failover waits for a host of the same cluster, and the guests keep their records", async () => {
-    const vms = ["app1", "app2"];
     const restarts = async (): Promise<FailoverStatus["vms"]> => (await trunkline<FailoverStatus>("ha", "status")).vms;
     await trunkline("host", "maintenance", "enter", "kvm2");
     const before = await Promise.all(vms.map(async (vm) => (await lab.guestStatus(vm))?.recordsWritten ?? Infinity));
-    // The links fail first, so that Ceph sees no closed connection and the locks stay.
-    for (const port of ["eno1", "eno2", "eno3"]) await lab.linkDown("kvm1", port);
-    for (const vm of vms) for (const pid of await lab.qemuPids("kvm1", vm)) process.kill(pid, "SIGKILL");
-    await until(
-      async () => (await tryOn("adm", "trunkline", "host", "confirm-off", "kvm1", "--yes", "--no-wait")).code === 0,
-    );
+    await failHost("kvm1");
     const whyWaiting = async (): Promise<string> => (await restarts()).find((vm) => vm.name === "app2")?.why ?? "";
     await until(async () => (await whyWaiting()).includes("Ceph cluster"));
-    console.info(JSON.stringify(await restarts()));
     expect(await virsh(lab, "kvm3", "list", "--all", "--name")).toBe("");
 
     await trunkline("host", "maintenance", "exit", "kvm2");
@@ -272,5 +275,18 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
       await expectIntact(vm);
       expect((await lab.guestStatus(vm))?.recordsWritten).toBeGreaterThan(before[at] ?? Infinity);
     }
+  });
+
+  test("an alarm names restarted VMs whose Ceph user may not break the lock of the failed host", async () => {
+    const definitionHost = async (vm: string): Promise<string> =>
+      (await trunkline<{ readonly definition: { readonly host: string } }>("vm", "definition", vm)).definition.host;
+    await setKey("kvm3", key);
+    await on("kvm3", "sh", "-c", 'echo "$0" >/etc/ceph/ceph.conf', `[global]\nmon_host = ${monitor}`);
+    for (const vm of vms) await until(async () => (await definitionHost(vm)) === "kvm2");
+    expect(await alarmsOf("disk-locked")).toEqual([]);
+    await admin("adm", "ceph", "auth", "caps", "client.libvirt", "mon", "allow r", "osd", "allow rwx");
+    await failHost("kvm2");
+    await until(async () => (await alarmsOf("disk-locked")).length === vms.length);
+    expect((await lab.guestStatus("app1"))?.writeErrors).toBeGreaterThan(0);
   });
 });

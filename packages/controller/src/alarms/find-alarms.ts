@@ -292,6 +292,13 @@ function stoppedByDisk({ vm, vmName, host, target, reason }: StoppedByDisk): Unt
       why: `${host} gets no answer from Ceph, so the guest waits for its disk. Check ceph health detail, and the storage network of ${host}`,
       ...about,
     };
+  if (reason === "locked")
+    return {
+      ...critical("disk-locked", `${vm} ${target}`),
+      title: `the failed host of ${vmName} still has the lock of its disk ${target}`,
+      why: "every write of the guest fails if its Ceph user lacks the capability mon 'profile rbd'. Add it with ceph auth caps, then restart the VM",
+      ...about,
+    };
   const resume = `then continue the VM on ${host}: ${commandLine(["virsh", "resume", vmName])}`;
   return reason === "no-space"
     ? {

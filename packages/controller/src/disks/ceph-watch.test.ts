@@ -1,7 +1,8 @@
 import { known } from "@trunkline/migration";
 import type { NetworkBacking, Snapshot } from "@trunkline/model";
-import type { CephAccess, World } from "@trunkline/ports";
+import type { CephAccess, CephImageUse, World } from "@trunkline/ports";
 import { expect, it } from "vitest";
+import { CephLocks } from "./ceph-locks.ts";
 import { CephWatch } from "./ceph-watch.ts";
 
 const never = new AbortController().signal;
@@ -31,5 +32,23 @@ it("names all disks of a pool that is silent twice, opens one image of each pool
   expect(await round()).toEqual(["vms/a", "vms/b"]);
   expect(opened).toEqual(["vms/a", "fast/c", "vms/a"]);
   isStalled = false;
+  expect(await round()).toEqual([]);
+});
+
+it("reports a lock that stays with a failed host, although Ceph lists that host as a client at first", async () => {
+  let nowMs = 0;
+  let use: CephImageUse = { snapshots: [], watchers: ["failed", "new"], hasStaleLock: false };
+  const cephImageUse = async () => known(use);
+  const world = { files: () => ({ cephImageUse }), clock: { nowMs: () => nowMs } } as unknown as World;
+  const locks = new CephLocks(world, (vm) => [{ target: "vda", image: imageOf(vm) }]);
+  const round = async (): Promise<readonly string[]> => {
+    nowMs += 60_000;
+    const found = await locks.round({ vms } as unknown as Snapshot, (vm) => vm.endsWith("/a"), never);
+    return found.map(({ vmName }) => vmName);
+  };
+  expect(await round()).toEqual([]);
+  use = { snapshots: [], watchers: ["new"], hasStaleLock: true };
+  expect([await round(), await round()]).toEqual([[], ["vms/a"]]);
+  use = { ...use, hasStaleLock: false };
   expect(await round()).toEqual([]);
 });

@@ -12,16 +12,16 @@ import { StoragePlans } from "./storage-plans.ts";
 import type { StoragePlansOptions } from "./storage-plans.ts";
 import { viewStorage } from "./storage-view.ts";
 import type { StorageView } from "./storage-view.ts";
-import type { CephDisksOf } from "./ceph-watch.ts";
 import { StorageWatch } from "./storage-watch.ts";
+import type { StorageWatchOptions } from "./storage-watch.ts";
 import type { ParentTasks } from "../tasks/parent-tasks.ts";
 
-export interface StorageOptions extends LeftoversOptions, StoragePlansOptions {
+export interface StorageOptions
+  extends LeftoversOptions, StoragePlansOptions, Pick<StorageWatchOptions, "cephDisksOf" | "isRestarted"> {
   readonly world: World;
   readonly store: Pick<Store, "disks" | "definitions" | "loads">;
   readonly snapshot: () => Snapshot;
   readonly cluster: ClusterView;
-  readonly cephDisksOf: CephDisksOf;
   readonly parentTasks: ParentTasks;
 }
 

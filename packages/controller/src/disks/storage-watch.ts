@@ -1,8 +1,9 @@
 /** Watches the free space of all storage pools, and VMs that a full, failed or silent disk has stopped. */
 import { messageOf } from "@trunkline/model";
-import type { Snapshot, SpaceHistory, StoragePool } from "@trunkline/model";
+import type { Snapshot, SpaceHistory, StoragePool, VmId } from "@trunkline/model";
 import { repeat, sharedLimits } from "@trunkline/ports";
 import type { Definitions, LoadHistory, ServiceLog, World } from "@trunkline/ports";
+import { CephLocks } from "./ceph-locks.ts";
 import { CephWatch } from "./ceph-watch.ts";
 import type { CephDisksOf } from "./ceph-watch.ts";
 import { readStorage } from "./read-storage.ts";
@@ -25,12 +26,15 @@ export interface StorageWatchOptions {
   };
   readonly snapshot: () => Snapshot;
   readonly cephDisksOf: CephDisksOf;
+  /** True if a failover has started the VM, and its failed host has not returned. */
+  readonly isRestarted: (vm: VmId) => boolean;
   readonly log: Pick<ServiceLog, "warn">;
 }
 
 export class StorageWatch {
   readonly #options: StorageWatchOptions;
   readonly #ceph: CephWatch;
+  readonly #locks: CephLocks;
   #pools: readonly StoragePool[] = [];
   #stopped: readonly StoppedByDisk[] = [];
   #readAtMs: number | undefined;
@@ -38,6 +42,7 @@ export class StorageWatch {
   constructor(options: StorageWatchOptions) {
     this.#options = options;
     this.#ceph = new CephWatch(options.world, options.cephDisksOf);
+    this.#locks = new CephLocks(options.world, options.cephDisksOf);
   }
 
   get observed(): { readonly pools: readonly StoragePool[]; readonly stopped: readonly StoppedByDisk[] } {
@@ -53,7 +58,11 @@ export class StorageWatch {
 
   async round(signal: AbortSignal): Promise<void> {
     const { world, snapshot } = this.#options;
-    const found = await Promise.all([this.#findStopped(snapshot(), signal), this.#ceph.round(snapshot(), signal)]);
+    const found = await Promise.all([
+      this.#findStopped(snapshot(), signal),
+      this.#ceph.round(snapshot(), signal),
+      this.#locks.round(snapshot(), this.#options.isRestarted, signal),
+    ]);
     this.#stopped = found.flat();
     const nowMs = world.clock.nowMs();
     if (this.#readAtMs !== undefined && nowMs - this.#readAtMs < limits.storagePoolsMs) return;

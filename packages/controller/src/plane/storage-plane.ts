@@ -17,8 +17,8 @@ export interface StoppedByDisk {
   readonly vmName: string;
   readonly host: HostName;
   readonly target: string;
-  /** `silent`: the VM is not paused, but its guest waits for the disk. */
-  readonly reason: "no-space" | "failed" | "silent";
+  /** `silent` and `locked`: the VM is not paused, but its guest cannot write to the disk. */
+  readonly reason: "no-space" | "failed" | "silent" | "locked";
 }
 
 export interface StoragePlane {

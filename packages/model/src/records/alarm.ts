@@ -34,6 +34,8 @@ const kind = z.enum([
   "disk-failed",
   /** The storage of a running VM does not answer, so its guest waits for the disk. */
   "storage-silent",
+  /** A restarted VM has not taken the lock of its RBD image from its failed host. */
+  "disk-locked",
   "move-failed",
   "network-fault",
   "rule-broken",

@@ -34,6 +34,8 @@ export interface CephImageUse {
   readonly snapshots: readonly string[];
   /** Addresses of the clients that have the image open for writing. */
   readonly watchers: readonly string[];
+  /** A client that no longer has the image open still has its lock, as after the failure of its host. */
+  readonly hasStaleLock: boolean;
 }
 
 export interface CephPoolSpace {

@@ -7,7 +7,7 @@ import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { NetworkBacking } from "@trunkline/model";
-import type { CephAccess, CephImageIdentity, CephImages } from "@trunkline/ports";
+import type { CephAccess, CephImageIdentity, CephImageUse, CephImages } from "@trunkline/ports";
 import { errorOutputOf, hasTimedOut, linesIn, neverRan, notFound, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
 import { runAllowed } from "../../shell/privileges.ts";
@@ -52,17 +52,10 @@ export function cephImages(shell: HostShell): CephImages {
     openCephImage: async (image, signal) => await unknownOnError(async () => await open(shell, image, signal)),
     identifyCephImage: async (image, signal) =>
       await ask(image, 'ceph fsid && rbd info --format json -- "$1"', signal, identityIn),
-    cephImageUse: async (image, signal) =>
-      await ask(image, 'rbd snap ls --format json -- "$1" && rbd status --format json -- "$1"', signal, (answer) => {
-        const [snapshots, status] = documentsIn(answer, use) ?? [];
-        return (
-          snapshots &&
-          status && {
-            snapshots: snapshots.map(({ name }) => name),
-            watchers: status.watchers.map(({ address }) => address),
-          }
-        );
-      }),
+    cephImageUse: async (image, signal) => {
+      const commands = ["snap ls", "status", "lock ls"].map((question) => `rbd ${question} --format json -- "$1"`);
+      return await ask(image, commands.join(" && "), signal, useIn);
+    },
     cephPoolSpace: async (pool, signal) =>
       await ask(pool, "ceph fsid && ceph df detail --format json", signal, (answer) => {
         const fsid = fsidIn(answer);
@@ -176,7 +169,8 @@ function qemuNameOf({ name, hosts, cephClient: { user, configFile } = {} }: Netw
 const info = z.tuple([z.object({ id: z.string().min(1), modify_timestamp: z.string().optional() })]);
 const use = z.tuple([
   z.array(z.object({ name: z.string() })),
-  z.object({ watchers: z.array(z.object({ address: z.string() })) }),
+  z.object({ watchers: z.array(z.object({ address: z.string(), client: z.number() })) }),
+  z.array(z.object({ locker: z.string() })),
 ]);
 const poolStats = z.object({ stored: z.number(), max_avail: z.number(), quota_bytes: z.number().default(0) });
 const usage = z.tuple([z.object({ pools: z.array(z.object({ name: z.string(), stats: poolStats })) })]);
@@ -197,4 +191,15 @@ function identityIn(answer: ShellResult): CephImageIdentity | null | undefined {
   if (answer.status !== 0 && /error opening (?:image|pool) .*\(2\) No such file/.test(answer.stderr)) return null;
   const [image] = documentsIn(answer, info) ?? [];
   return image && { fsid, imageId: image.id, modifiedAt: image.modify_timestamp };
+}
+
+function useIn(answer: ShellResult): CephImageUse | undefined {
+  const documents = documentsIn(answer, use);
+  if (documents === undefined) return undefined;
+  const [snapshots, { watchers }, locks] = documents;
+  return {
+    snapshots: snapshots.map(({ name }) => name),
+    watchers: watchers.map(({ address }) => address),
+    hasStaleLock: locks.some(({ locker }) => !watchers.some(({ client }) => locker === `client.${client}`)),
+  };
 }
