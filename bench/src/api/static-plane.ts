@@ -1,6 +1,6 @@
 /** A controller with a static snapshot. Rejects all changes. */
 import type { ControlPlane } from "@trunkline/controller";
-import { TrunklineError, hostName, vmId } from "@trunkline/model";
+import { TrunklineError, hostName, notChecked, vmId } from "@trunkline/model";
 import type { Snapshot } from "@trunkline/model";
 
 export function staticPlane(hosts: number, vms: number): ControlPlane {
@@ -11,6 +11,7 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
   return {
     cluster: { snapshot: () => snapshot, refresh: async () => snapshot },
     alarms: { list: async () => [], acknowledge: refuse, test: refuse },
+    verdicts: { list: async () => [] },
     tasks: { open: async () => [], stored: async () => [], find: refuse, children: refuse, cancel: refuse },
     loads: { of: () => [], vms: { of: () => [] } },
     moves: {
@@ -79,9 +80,24 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
       retry: refuse,
       cancel: refuse,
     },
-    updates: { preview: refuse, begin: refuse, proceed: refuse, stop: refuse, find: refuse, list: async () => [] },
+    updates: {
+      pending: () => ({ hosts: [], verdict: notChecked("this benchmark cluster is read-only") }),
+      preview: refuse,
+      begin: refuse,
+      proceed: refuse,
+      stop: refuse,
+      find: refuse,
+      list: async () => [],
+    },
     hostPlans: { compatibility: refuse, failover: refuse, standby: refuse },
-    fabric: { read: refuse, readWithHosts: refuse, observe: refuse, switches: refuse, changePorts: refuse },
+    fabric: {
+      read: refuse,
+      readWithHosts: refuse,
+      health: refuse,
+      observe: refuse,
+      switches: refuse,
+      changePorts: refuse,
+    },
     storage: {
       pools: refuse,
       disks: refuse,

@@ -10,13 +10,10 @@ test("hosts are updated from the page, and their state is shown", async () => {
   await page.getByText("12 updates pending on 4 of 4 hosts").waitFor();
   await page.getByRole("button", { name: "Update hosts" }).click();
   const dialog = page.getByRole("dialog");
-  await dialog
-    .getByRole("row", { name: /ada 3 packages/ })
-    .getByText("3 packages")
-    .click();
+  await dialog.getByRole("row").filter({ hasText: "ada" }).getByText("3 packages").click();
   await dialog.getByRole("listitem").filter({ hasText: " → " }).first().waitFor();
   await dialog.getByLabel("Select ada").uncheck();
-  await dialog.getByLabel("Reboot").selectOption("never");
+  await dialog.getByRole("combobox", { name: "Reboot" }).selectOption("never");
   await dialog.getByText("--reboot never --pause first").waitFor();
   await dialog.getByText(/^Duration: about \d+ min/).waitFor();
   await expectAccessible(page);
