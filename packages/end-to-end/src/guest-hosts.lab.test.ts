@@ -7,6 +7,8 @@ import { LeasedHosts, caseMs } from "./testing/leased-hosts.fixture.ts";
 
 describe.skipIf(process.getuid?.() !== 0)("hosts with sanlock and the watchdog i6300esb", { timeout: caseMs }, () => {
   const cluster = new LeasedHosts({ sectorBytes: 512 });
+  // A host that boots before its storage is back keeps its definitions, because their disks cannot be compared.
+  const oldDefinitions = async (): Promise<string> => await cluster.hosts.on(cluster.empty, "virsh list --all --name");
 
   test("ha prepare configures sanlock, and restarts neither VMs nor libvirt", async () => {
     const before = await cluster.lives();
@@ -26,6 +28,7 @@ describe.skipIf(process.getuid?.() !== 0)("hosts with sanlock and the watchdog i
       await cluster.hosts.setNetwork(host, !isOn);
     });
     expect(phases).toContain("fencing");
+    expect(await oldDefinitions()).toBe("");
   });
 
   test("VMs restart once on the other host after a power cut", async () => {
@@ -34,5 +37,6 @@ describe.skipIf(process.getuid?.() !== 0)("hosts with sanlock and the watchdog i
       else cluster.hosts.turnOn(host);
     });
     expect(phases).toContain("fenced");
+    expect(await oldDefinitions()).toBe("");
   });
 });

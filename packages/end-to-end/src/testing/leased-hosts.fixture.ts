@@ -105,7 +105,7 @@ export class LeasedHosts {
       assert.deepEqual([lost, restarts.map(({ held }) => held)], [[], [null, null]]);
     });
     assert.deepEqual((await hosts.on(busy, "virsh list --name")).split("\n").toSorted(), guestVms);
-    assert.deepEqual(await hosts.on(empty, "virsh list --all --name"), "");
+    assert.deepEqual(await hosts.on(empty, "virsh list --name; virsh list --all --autostart --name"), "");
   }
 
   /**
