@@ -11,9 +11,10 @@ const limitThreads = 0.1;
 const tolerance = 1.2;
 const patience = { timeout: 600_000, interval: 2_000 };
 
-/** The guest is a boot sector with an endless loop: `jmp $`. */
-const defineBusyVm = `{ printf '\\353\\376'; head -c 508 /dev/zero; printf '\\125\\252'; } >/srv/vms/busy.img
-truncate -s 1M /srv/vms/busy.img; chmod 666 /srv/vms/busy.img
+/** The guest is a boot sector with an endless loop: `jmp $`. The file server does not trust root. */
+const defineBusyVm = `{ printf '\\353\\376'; head -c 508 /dev/zero; printf '\\125\\252'; } >/tmp/busy.img
+truncate -s 1M /tmp/busy.img
+setpriv --reuid libvirt-qemu --regid libvirt-qemu --clear-groups sh -c 'umask 077; cat >/srv/vms/busy.img' </tmp/busy.img
 cat >/tmp/busy.xml <<END
 <domain type="qemu"><name>busy</name><memory unit="MiB">16</memory><os><type arch="x86_64" machine="pc">hvm</type></os>
 <devices><disk type="file" device="disk"><driver name="qemu" type="raw" cache="none"/><source file="/srv/vms/busy.img"/>

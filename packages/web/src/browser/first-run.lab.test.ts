@@ -23,6 +23,17 @@ const on = async (machine: string, script: string): Promise<string> =>
 const inNetworkOf = (machine: string): string => `ip netns exec tl-${lab}-${machine}`;
 const slowly = { timeout: 300_000 };
 
+/** Offers the Redfish service of kvm2, which has a network of its own, on a local port. */
+const redfishRelay = `import { spawn } from "node:child_process";
+import { createServer } from "node:net";
+createServer((socket) => {
+  const relay = spawn("sh", ["-c", "exec ${inNetworkOf("kvm2-bmc")} busybox nc 127.0.0.1 443"]);
+  for (const stream of [socket, relay.stdin]) stream.on("error", () => undefined);
+  socket.pipe(relay.stdin);
+  relay.stdout.pipe(socket);
+  socket.once("close", () => relay.kill());
+}).listen(8443, "127.0.0.1");`;
+
 function runsDuringTest(command: string): void {
   const child = spawn("sh", ["-c", `exec ${command}`], { stdio: "ignore" });
   onTestFinished(() => void child.kill());
@@ -56,9 +67,7 @@ describe.skipIf(process.getuid?.() !== 0 || !hasBrowser())("the first run (requi
       runsDuringTest(
         `${inNetworkOf("adm")} env SNMP_PERSISTENT_DIR=${folder} snmpd -f -C -c ${agent} -I -smux 127.0.0.1:1161`,
       );
-      runsDuringTest(
-        `${inNetworkOf("adm")} busybox nc -ll -p 8443 -e ${inNetworkOf("kvm2-bmc")} busybox nc 127.0.0.1 443`,
-      );
+      runsDuringTest(`${inNetworkOf("adm")} ${process.execPath} ${file("relay.mjs", redfishRelay)}`);
       const executablePath = file("chromium", `#!/bin/sh\nexec ${inNetworkOf("adm")} ${findBrowser()} "$@"\n`);
       await using browser = await chromium.launch({ executablePath });
       await using open = await openPage(browser, { url: "http://127.0.0.1:8440" });

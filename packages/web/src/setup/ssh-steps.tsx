@@ -12,7 +12,7 @@ export function SshSteps({ login, what }: { readonly login: SshLogin; readonly w
   if (login.open === undefined) return null;
   const { state, account, user, publicKey, hostKey } = login.open;
   return (
-    <div className="tl-setup">
+    <div key={state} ref={reveal} className="tl-setup">
       {hostKey !== null && (
         <section aria-label="Fingerprint">
           <h2>Confirm the fingerprint</h2>
@@ -71,5 +71,8 @@ export function SshSteps({ login, what }: { readonly login: SshLogin; readonly w
     </div>
   );
 }
+
+/** On a small screen, the steps appear below the visible part of the dialog. */
+const reveal = (steps: HTMLElement | null): void => void steps?.scrollIntoView({ block: "nearest" });
 
 const keyFileOf = (type: string): string => ["ed25519", "ecdsa"].find((name) => type.includes(name)) ?? "rsa";

@@ -53,7 +53,7 @@ export function AddHost({ onClose }: { readonly onClose: () => void }) {
       <TextField
         label="Host name or address"
         placeholder="root@kvm1.example.org"
-        help="With the user for ssh: root, or a user with sudo. A libvirt URI such as qemu+tls://kvm1/system also works."
+        help="Put the user for ssh in front: root, or a user with sudo. A libvirt URI also works."
         {...field("address")}
       />
       <FieldRow>
