@@ -111,7 +111,8 @@ test("a resource pool gets VMs and a reservation, and loses a VM again", async (
   await dialog.getByLabel("VMs", { exact: true }).fill("web-01 web-02");
   await dialog.getByRole("button", { name: "Save" }).click();
   const row = page.getByRole("row", { name: /^shop 2 VMs Normal shares, 4 threads reserved/ });
-  await row.waitFor();
+  await row.getByText("Placement only").waitFor();
+  await page.getByRole("checkbox", { name: "Apply CPU shares and limits on the hosts", checked: false }).waitFor();
   await row.getByRole("button", { name: "Edit" }).click();
   await dialog.getByRole("button", { name: "Remove web-02" }).click();
   await expectAccessible(page);
