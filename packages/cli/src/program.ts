@@ -90,5 +90,7 @@ function inheritSettings(command: Command): void {
       if (child.options.every(({ long }) => long !== inherited.long)) child.addOption(inherited);
     }
     inheritSettings(child);
+    // The help of a group is about its commands.
+    if (child.commands.length > 0) child.configureHelp({ subcommandTerm });
   }
 }

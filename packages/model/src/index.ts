@@ -28,6 +28,7 @@ export * from "./load-span.ts";
 export * from "./manager.ts";
 export * from "./host-memory.ts";
 export * from "./memory-text.ts";
+export * from "./no-handover-remark.ts";
 export * from "./named.ts";
 export * from "./network.ts";
 export * from "./placement-text.ts";

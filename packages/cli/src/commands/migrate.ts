@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import pc from "picocolors";
 import type { Client } from "@trunkline/api";
-import { TrunklineError, hostName } from "@trunkline/model";
+import { TrunklineError, freeMemoryText, hostName, transportText } from "@trunkline/model";
 import type { MovePreview, MoveReport } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -108,12 +108,14 @@ function inputOf(vm: string, options: MigrateOptions): MoveSpec {
 }
 
 function previewText(preview: MovePreview, verbose: boolean): string {
-  const { vm, target, outcome, checks, predicted, cheaper, choice } = preview;
+  const { vm, source, target, outcome, checks, predicted, cheaper, choice, freeMemory } = preview;
   const isRefused = outcome === "refused";
   return [
     isRefused ? `${vm} ${pc.red("cannot migrate")} to ${target}; nothing was changed` : readyText(preview),
     ...(checks.length === 0 ? [] : [checkLines(checks, verbose)]),
     ...(predicted === null || (isRefused && !verbose) ? [] : predictionLines(predicted, verbose)),
+    ...(predicted?.transport === undefined || isRefused ? [] : [`  transport: ${transportText(predicted.transport)}`]),
+    ...(freeMemory === undefined ? [] : [`  ${freeMemoryText(freeMemory, source)}`, `    ${freeMemory.fix}`]),
     ...(cheaper === undefined ? [] : [cheaperLine(cheaper)]),
     ...(choice === undefined ? [] : [choiceText(target, choice, verbose || isRefused)]),
   ].join("\n");

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { noHandoverRemark } from "@trunkline/model";
 import { ProgressBar } from "./progress-bar.ts";
 import { progressPrinter } from "./progress.ts";
 
@@ -65,4 +66,11 @@ it("the progress of an unsettled migration prints each reason once, however ofte
   printer.phase("reconciling", "the target does not answer");
   expect(text().match(/source does not answer/g)).toHaveLength(1);
   expect(text().match(/target does not answer/g)).toHaveLength(1);
+});
+
+it.each([false, true])("hosts that cannot forward frames are mentioned only in verbose output: %s", (verbose) => {
+  const { printer, text } = printerFor({ verbose });
+  printer.remark(`${noHandoverRemark}: no Open vSwitch`);
+  printer.remark("ann cancels the migration");
+  expect([text().includes("no Open vSwitch"), text().includes("ann cancels")]).toEqual([verbose, true]);
 });

@@ -2,7 +2,7 @@
  * Prints the progress of a migration or disk move to standard error: a bar on a terminal, otherwise a few plain lines.
  * Verbose output adds each phase and the figures of each copy round.
  */
-import { isBlocked } from "@trunkline/model";
+import { isBlocked, noHandoverRemark } from "@trunkline/model";
 import type { CheckResult, Prediction, WaitReason } from "@trunkline/model";
 import type { ProgressMessage } from "@trunkline/api";
 import { ProgressBar, extrapolatedMs, progressText } from "./progress-bar.ts";
@@ -81,7 +81,9 @@ export function progressPrinter(options: ProgressOptions): MovePrinter {
       printed = { ...printed, quarter: Math.max(quarter, printed.quarter), atMs: now() };
       bar.line(verbose ? `            ${transferText(transfer)}` : `  copied ${progressText(shown)}`);
     },
-    remark: (text) => bar.line(`  ${text}`),
+    remark: (text) => {
+      if (verbose || !text.startsWith(noHandoverRemark)) bar.line(`  ${text}`);
+    },
     waits: (reasons) => {
       if (reasons.length === 0) return;
       printOnce(`waiting: ${reasons.map(({ message }) => message).join("; ")}`);

@@ -1,6 +1,6 @@
 /** Texts of checks, predictions and reports of migrations. */
 import pc from "picocolors";
-import { countText, isBlocked, unknownChecksText, unknownsText } from "@trunkline/model";
+import { countText, isBlocked, transportText, unknownChecksText, unknownsText } from "@trunkline/model";
 import type {
   Accuracy,
   CheaperTime,
@@ -131,6 +131,7 @@ function figureLines({ measured, predicted, outcome }: MoveReport, verbose: bool
       : `${format(value)}${expected === undefined ? "" : ` (predicted ${format(expected)})`}`;
   const details = [
     ["Memory sent", text(size, bytesSent, predicted?.bytes)],
+    ["Transport", predicted?.transport && transportText(predicted.transport)],
     ["Rounds", text(String, rounds)],
     ["Switches updated", text(duration, switchLearnedMs)],
   ] as const;

@@ -40,11 +40,11 @@ it("does not take an order to reboot for a reboot", () => {
   expect(textOf({ phase: "checking", orders: [at] })).toMatch(/^h1 +checking +– +yes /m);
 });
 
-it("expects as much time for each host as the plan assumes, less the time that the current host has used", () => {
+it("expects as much time for each host as the plan assumes, less the phases that the current host has completed", () => {
   const hosts = [{ ...waitingHost(hostName("h1"), at), phase: "rebooting" as const }, waitingHost(hostName("h2"), at)];
   expect(updateProgress(runOf({}, { hosts }), undefined, Date.parse(at) + 180_000)).toEqual({
     ratio: 0.25,
-    remainingMs: 27 * 60_000,
+    remainingMs: 22.5 * 60_000,
     activity: "0 of 2 hosts done, h1 rebooting",
   });
 });

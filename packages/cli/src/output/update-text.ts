@@ -147,9 +147,13 @@ export function updateProgress(run: UpdateRun, last: UpdateRun | undefined, nowM
   const open = hosts.filter(({ phase }) => phase !== "done" && phase !== "failed");
   const working = open.filter(({ phase }) => phase !== "waiting");
   const shareOf = ({ phase }: UpdatedHost): number => Math.max(0, workPhases.indexOf(phase)) / workPhases.length;
-  // A host that is late is still expected to need a part of its time.
-  const leftMs = (host: UpdatedHost): number =>
-    host.phase === "waiting" ? hostMs : Math.max(hostMs - workMs(host, nowMs), ((1 - shareOf(host)) * hostMs) / 2);
+  // The phase bounds the estimate for a host that is early or late.
+  const leftMs = (host: UpdatedHost): number => {
+    const byPhaseMs = (1 - shareOf(host)) * hostMs;
+    return host.phase === "waiting"
+      ? hostMs
+      : Math.min(byPhaseMs, Math.max(hostMs - workMs(host, nowMs), byPhaseMs / 2));
+  };
   const done = hosts.length - open.length;
   const counts = `${hosts.filter(({ phase }) => phase === "done").length} of ${countText(hosts.length, "host")} done`;
   return {

@@ -15,7 +15,7 @@ const narrowestColumn = 28;
 /** A command at the start of a line or after its introduction. A line break inside it would change it when pasted. */
 const command = new RegExp(
   String.raw`(?<=^ *|[:;] +|[ $]"|\b(?:run|with) )(?:\S*/)?(?:${[
-    "trunkline virsh qemu-img qm govc esxcli openstack cmk onevm ovs-\\w+ ip bridge tc nft iptables ebtables ethtool",
+    "trunkline virsh virt-xml qemu-img qm govc esxcli openstack cmk onevm ovs-\\w+ ip bridge tc nft iptables ebtables ethtool",
     "vtysh switchport firewall-cmd ufw sysctl systemctl timedatectl modprobe mount apt-get apt dnf zypper dpkg npm",
     "sudo runuser ssh ssh-[\\w-]+ scp chmod chown usermod setsebool mkdir cp mv rm ln echo printf export curl",
   ]

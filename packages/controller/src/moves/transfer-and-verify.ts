@@ -1,3 +1,4 @@
+import { noHandoverRemark } from "@trunkline/model";
 import type { CheckResult, MoveReport, MoveRequest, TransferFigures } from "@trunkline/model";
 import { lostSnapshots } from "@trunkline/migration";
 import type { MoveState } from "@trunkline/migration";
@@ -40,6 +41,7 @@ export async function transferAndVerify(
   const isIdle = request.guest !== undefined;
   const opened =
     request.handover && !isIdle ? world.openHandover(request.source, request.target, facts.vm, request.id) : undefined;
+  if (typeof opened === "string") observer.remark(`${noHandoverRemark}: ${opened}`);
   const handover = typeof opened === "string" ? undefined : opened;
   const metered = startMeter(world, judged.network.links, world.clock.deadline(moveLimits.meterMs));
   const ready = Promise.all([metered, addQueues(world, request, observer)]);

@@ -1,5 +1,5 @@
+import { memoryLeftMiB } from "@trunkline/model";
 import type { HostObservation } from "@trunkline/model";
-import { memoryLeftMiB } from "../show/host-figures.ts";
 
 /**
  * Sorts hosts by the memory for further VMs, highest first. Memory is rounded to steps, so that small changes do not reorder the rows.

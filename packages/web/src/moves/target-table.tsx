@@ -1,13 +1,13 @@
 import { Button } from "@patternfly/react-core";
 import type { ReactNode } from "react";
 import { useSearchParams } from "react-router";
+import { memoryLeftMiB } from "@trunkline/model";
 import type { HostObservation, MovePreview } from "@trunkline/model";
 import { Brief } from "../controls/brief.tsx";
 import { useAnswer } from "../data/use-answer.ts";
 import { usePreview } from "../data/use-preview.ts";
 import { byFreeMemory } from "../hosts/by-free-memory.ts";
 import { limits } from "../limits.ts";
-import { memoryLeftMiB } from "../show/host-figures.ts";
 import { shortCheck } from "../show/short-text.ts";
 import { duration, gibibytes, percent, unknown } from "../show/units.ts";
 import { AnswerView } from "../states/answer-view.tsx";

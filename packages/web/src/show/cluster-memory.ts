@@ -1,5 +1,5 @@
+import { memoryLeftMiB } from "@trunkline/model";
 import type { HostFigures, HostObservation } from "@trunkline/model";
-import { memoryLeftMiB } from "./host-figures.ts";
 
 export interface ClusterMemory {
   /** Number of hosts that accept VMs. The other fields refer to them. */

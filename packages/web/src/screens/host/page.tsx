@@ -1,7 +1,14 @@
 import { Alert } from "@patternfly/react-core";
 import type { ReactNode } from "react";
 import { useNavigate, useParams } from "react-router";
-import { hostName, versionText, managerProductNames } from "@trunkline/model";
+import {
+  hostName,
+  versionText,
+  managerProductNames,
+  memoryAssignedRatio,
+  memoryLeftMiB,
+  memoryUsedRatio,
+} from "@trunkline/model";
 import type { HostObservation, HostSystem } from "@trunkline/model";
 import { LoadCurves, spanOf } from "../../charts/load-curves.tsx";
 import { ActButton } from "../../controls/act-button.tsx";
@@ -15,7 +22,6 @@ import { useAddress } from "../../data/use-address.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { limits } from "../../limits.ts";
 import { Age } from "../../show/age.tsx";
-import { memoryAssignedRatio, memoryLeftMiB, memoryUsedRatio } from "../../show/host-figures.ts";
 import { gibibytes, percent, plural, unknown } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";

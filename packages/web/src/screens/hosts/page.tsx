@@ -1,5 +1,5 @@
 import { useMemo, useState } from "react";
-import { versionText } from "@trunkline/model";
+import { versionText, memoryAssignedRatio, memoryLeftMiB, memoryUsedRatio } from "@trunkline/model";
 import type { HostObservation } from "@trunkline/model";
 import { LoadBar } from "../../controls/load-bar.tsx";
 import { ActButton } from "../../controls/act-button.tsx";
@@ -8,7 +8,6 @@ import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAddress } from "../../data/use-address.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { Age } from "../../show/age.tsx";
-import { memoryAssignedRatio, memoryLeftMiB, memoryUsedRatio } from "../../show/host-figures.ts";
 import { gibibytes, unknown } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";

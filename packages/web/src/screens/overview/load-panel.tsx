@@ -1,10 +1,10 @@
 import type { AnswerOf } from "@trunkline/api";
+import { memoryUsedRatio } from "@trunkline/model";
 import type { HostObservation } from "@trunkline/model";
 import { HostState } from "../../controls/host-state.tsx";
 import { LoadBar } from "../../controls/load-bar.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
-import { memoryUsedRatio } from "../../show/host-figures.ts";
 import { DataTable } from "../../table/data-table.tsx";
 import type { Column } from "../../table/data-table.tsx";
 

@@ -1,5 +1,5 @@
+import { memoryUsedRatio } from "@trunkline/model";
 import type { HostObservation } from "@trunkline/model";
-import { memoryUsedRatio } from "../../show/host-figures.ts";
 import { percent, plural } from "../../show/units.ts";
 
 export interface HostSummary {

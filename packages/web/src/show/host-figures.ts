@@ -1,1 +1,0 @@
-export { memoryAssignedRatio, memoryLeftMiB, memoryUsedRatio } from "@trunkline/model";
