@@ -50,6 +50,9 @@ describe.skipIf(process.getuid?.() !== 0 || !hasBrowser())("the first run (requi
     const topology = readFileSync(join(root, "lab/topologies/linux-hosts.yaml"), "utf8");
     await buildPages();
     await trunkline("lab", "up", file("hosts.yaml", topology.replace("- name: kvm2\n", "$&    bmc: true\n")));
+    // With a management controller, kvm2 counts as another machine, so the folder of the disks must be declared as shared.
+    for (const host of ["kvm1", "kvm2"])
+      await on(host, `echo 'shared_filesystems = [ "/srv/vms" ]' >>/etc/libvirt/qemu.conf`);
   }, 900_000);
 
   afterAll(async () => {
