@@ -46,7 +46,7 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
     const [file = "", ...args] = [...lab.machineCommand(machine), ...words];
     return await run(file, args).then(
       (output) => ({ ...output, code: 0 }),
-      (error: { readonly stdout: string; readonly stderr: string; readonly code: number }) => error,
+      (error: unknown) => error as { readonly stdout: string; readonly stderr: string; readonly code: number },
     );
   }
 
@@ -178,6 +178,7 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
     await until(async () => (await virsh(lab, "kvm1", "dumpxml", "app1")).includes("<mirror"));
     await on("adm", "trunkline", "move", "cancel", moveId);
     await until(async () => (await imagesIn("fast")) === "");
+    expect(await virsh(lab, "kvm1", "dumpxml", "app1")).not.toContain("<mirror");
     await expectDisk("app1", "/srv/files/app1-vda.raw");
   });
 
@@ -188,6 +189,7 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
     await virsh(lab, "kvm1", "blockjob", "app1", "vda", "--bandwidth", "0");
     await startController();
     await until(async () => (await leftovers()).some(({ path }) => path === "/srv/files/app1-vda.raw"));
+    expect(await imagesIn("vms")).toContain("app1-vda");
     await expectDisk("app1", "vms/app1-vda");
   });
 

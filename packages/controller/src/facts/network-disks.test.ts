@@ -1,11 +1,10 @@
-import { known, unknown } from "@trunkline/migration";
+import { checkMove, checkStart, known, unknown } from "@trunkline/migration";
 import { hostName, vmId } from "@trunkline/model";
 import type { BackedUpVm, DiskBacking, VmDisk } from "@trunkline/model";
 import type { HostFiles } from "@trunkline/ports";
 import { expect, it } from "vitest";
 import { filesOf } from "../../../adapters/src/host/files/disk-host.fixture.ts";
-import { checkMove, checkStart } from "../../../migration/src/checks/checks.ts";
-import { disk, facts, vm } from "../../../migration/src/checks/facts.fixture.ts";
+import { disk, facts, vm } from "@trunkline/migration/testing";
 import { whyNotItsDisks } from "../definitions/judge-backed-up-disks.ts";
 import { proveBackedUpDisks } from "./backed-up-disks.ts";
 import { identifyDisks } from "./disk-identity.ts";

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { known } from "@trunkline/migration";
 import { hostName } from "@trunkline/model";
 import type { PowerState, VmDescription } from "@trunkline/model";
-import { disk, nic, vm } from "../../../migration/src/checks/facts.fixture.ts";
+import { disk, nic, vm } from "@trunkline/migration/testing";
 import { lostInRestart, neededAtNextStart, readVmParts } from "./vm-parts.ts";
 
 const file = (path: string) => ({ kind: "file", path }) as const;

@@ -137,7 +137,7 @@ function Remove({ name }: { readonly name: string }) {
   const run = async (): Promise<void> =>
     await remove.mutateAsync({ params: { name } }).then(
       async () => await navigate("/switches"),
-      (error: TrunklineError) => notify(refusalNotice(`Could not remove ${name}`, error)),
+      (error: unknown) => notify(refusalNotice(`Could not remove ${name}`, error as TrunklineError)),
     );
   return (
     <ConfirmButton
