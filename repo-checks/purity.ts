@@ -35,7 +35,9 @@ const members: Readonly<Record<string, readonly string[]>> = {
 };
 
 export function impuritiesOf(file: SourceFile): readonly string[] {
-  if (isTest(file.path) || fixture.test(file.path) || !isPure(packageOf(file.path) ?? "")) return [];
+  // Only tests may import the entry `testing` of a package (packages.ts).
+  const isForTests = isTest(file.path) || fixture.test(file.path) || file.path.endsWith("/src/testing.ts");
+  if (isForTests || !isPure(packageOf(file.path) ?? "")) return [];
   const modules = importsOf(file.text)
     .filter(({ specifier }) => specifier.startsWith("node:") || builtins.has(specifier) || fixture.test(specifier))
     .map(({ specifier, line }) => ({ what: specifier, line }));

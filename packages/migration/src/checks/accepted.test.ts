@@ -30,6 +30,6 @@ it("checks that do not block stay unchanged", () => {
 
 it("the manual lists the rules that cannot be accepted", () => {
   const page = readFileSync(new URL("../../../../docs/reference/checks.md", import.meta.url), "utf8");
-  const [, list = ""] = /the move's record keeps\. (.*?) cannot be accepted/s.exec(page) ?? [];
+  const [, list = ""] = /the migration's record keeps\. (.*?) cannot be accepted/s.exec(page) ?? [];
   expect([...list.matchAll(/`([^`]+)`/g)].map(([, rule]) => rule)).toEqual(bindingRules);
 });
