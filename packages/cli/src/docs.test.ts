@@ -90,15 +90,6 @@ it("docs/reference/cli.md has the options of the program", () => {
   expect(withoutOptions(wanted, program)).toEqual([]);
 });
 
-it("docs/reference/alarms.md has a row for each kind of alarm, and for no other", () => {
-  const { components } = JSON.parse(read("docs/openapi.json")) as {
-    components: { schemas: { Alarm: { properties: { kind: { enum: string[] } } } } };
-  };
-  const cells = read("docs/reference/alarms.md").match(/^\| `[^|]*/gm) ?? [];
-  const listed = cells.flatMap((cell) => cell.match(/[a-z-]+/g) ?? []);
-  expect(listed.toSorted()).toEqual(components.schemas.Alarm.properties.kind.enum.toSorted());
-});
-
 it("docs/openapi.json contains the schemas that docs/reference/cli.md names", () => {
   const { components } = JSON.parse(read("docs/openapi.json")) as { components: { schemas: object } };
   const spans = [...read("docs/reference/cli.md").matchAll(/`([^`\n]+)`/g)].map(([, span = ""]) => span);

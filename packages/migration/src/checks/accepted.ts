@@ -2,7 +2,7 @@
  * An administrator can accept the block of a named check. It then counts as a warning, and the move's record keeps
  * it.
  */
-import type { CheckResult } from "@trunkline/model";
+import type { CheckResult, CheckRule } from "@trunkline/model";
 import { worstFirst } from "./checks.ts";
 
 /**
@@ -19,7 +19,7 @@ export const bindingRules: readonly string[] = [
   "disk-place",
   "disk-encrypted",
   "controller-vm",
-];
+] satisfies readonly CheckRule[];
 
 export const canBeAccepted = (rule: string): boolean => !bindingRules.includes(rule);
 

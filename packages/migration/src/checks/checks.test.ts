@@ -1,7 +1,8 @@
-import { readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { emptyFabric } from "@trunkline/fabric";
+import { checkTables } from "@trunkline/model";
 import type { CheckResult, Severity } from "@trunkline/model";
 import type { CheckCase } from "./cases/check-case.fixture.ts";
 import { computeCases } from "./cases/compute.fixture.ts";
@@ -131,21 +132,16 @@ describe("checks", () => {
     expect(text).toBe(readFileSync(path, "utf8"));
   });
 
-  it("are all documented", () => {
-    const docs = join(import.meta.dirname, "../../../../docs/reference");
-    const pages = readdirSync(docs).filter((name) => /^checks(-[a-z]+)?\.md$/.test(name));
-    const text = pages.map((name) => readFileSync(join(docs, name), "utf8")).join("\n");
-    const described = new Set([...text.matchAll(/^(?:#{2,3}|\|) `([a-z-]+)`/gm)].map((match) => match[1] ?? ""));
-    // These rules use findings of the fabric, the prediction or the operator's rules instead of the facts of both
-    // hosts.
-    const rules = new Set([
-      ...cases.map(([rule]) => rule),
-      "convergence",
-      "fabric-document",
-      "placement-rules",
-      "cpu-reservation",
-    ]);
-    expect([...rules].filter((rule) => !described.has(rule))).toEqual([]);
+  it("have a row in the manual for each block and warning", () => {
+    const rows = Object.values(checkTables).flatMap((table) =>
+      Object.entries<readonly { readonly severity: Severity }[]>(table).flatMap(([rule, ofRule]) =>
+        ofRule.map(({ severity }) => `${rule} ${severity}`),
+      ),
+    );
+    const reported = cases.flatMap(([rule, , , worst]) =>
+      worst === "block" || worst === "warn" ? [`${rule} ${worst}`] : [],
+    );
+    expect(reported.filter((row) => !rows.includes(row))).toEqual([]);
   });
 });
 

@@ -1,5 +1,5 @@
 import { shellWord } from "@trunkline/model";
-import type { CheckResult, VmReference } from "@trunkline/model";
+import type { CheckResult, CheckRule, VmReference } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 
 type Verdict = Pick<CheckResult, "severity" | "message" | "fix">;
@@ -12,7 +12,7 @@ export function listenersOpen(facts: MoveFacts): readonly CheckResult[] {
   });
 }
 
-function ruleOf({ kind, place }: VmReference): string {
+function ruleOf({ kind, place }: VmReference): CheckRule {
   if (kind === "new-device-name") return "device-name";
   return place.startsWith("graphics") ? "console-address" : "listen-address";
 }

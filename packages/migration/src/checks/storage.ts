@@ -1,10 +1,10 @@
 import { commandLine } from "@trunkline/model";
-import type { CheckResult, DiskBacking, VmDisk } from "@trunkline/model";
+import type { CheckResult, CheckRule, DiskBacking, VmDisk } from "@trunkline/model";
 import { foundOnTarget, howToCompare, copiedDisks } from "./disk-copy.ts";
 import type { MoveFacts } from "./facts.ts";
 import type { DiskProof, LayerProof } from "./storage-facts.ts";
 
-type Verdict = Pick<CheckResult, "severity" | "message" | "fix"> & { readonly rule?: string };
+type Verdict = Pick<CheckResult, "severity" | "message" | "fix"> & { readonly rule?: CheckRule };
 
 export function disksReachable(facts: MoveFacts): readonly CheckResult[] {
   const copied = new Set(copiedDisks(facts).map(({ target }) => target));
@@ -19,10 +19,12 @@ export function disksReachable(facts: MoveFacts): readonly CheckResult[] {
     const below = layers.flatMap((layer, at) => verdictOnLayer(facts, disk, layer, disk.backingChain?.[at]) ?? []);
     const own = isCopied ? [] : [verdictOn(facts, disk, disk.backing, proof)];
     const isMedium = disk.device === "cdrom" || disk.device === "floppy";
+    const usualRule = ({ severity }: Verdict): CheckRule =>
+      isMedium && severity === "block" ? "host-local-backing" : "disk-reachable";
     return [...own, ...below].map((verdict) => ({
       subject,
       ...verdict,
-      rule: verdict.rule ?? (isMedium && verdict.severity === "block" ? "host-local-backing" : "disk-reachable"),
+      rule: verdict.rule ?? usualRule(verdict),
     }));
   });
 }

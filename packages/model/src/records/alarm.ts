@@ -1,49 +1,9 @@
 import { z } from "zod";
+import { alarmTable } from "./alarm-table.ts";
 import { hostNameText, moveIdText, record, timestamp, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 
-const kind = z.enum([
-  "vm-cut-off",
-  /** A VM of a manager would be cut off if anybody migrated it to the host. */
-  "vm-at-risk",
-  /** After a migration, the VM's traffic crosses between sites and comes back. */
-  "trombone",
-  "vm-locked",
-  "manager-silent",
-  "vm-crashed",
-  "vm-not-restarted",
-  /** Another host has a second, possibly outdated, definition of the VM. */
-  "vm-defined-twice",
-  "host-silent",
-  "host-cut-off",
-  "host-not-waking",
-  "power-control",
-  "host-lease",
-  "failover-reserve",
-  /** Failover is set to automatic, but would wait for a user. */
-  "failover-unprotected",
-  "host-quarantined",
-  "host-cpu",
-  "host-memory",
-  "evacuation-stuck",
-  "update-failed",
-  "update-paused",
-  "storage-full",
-  "storage-filling",
-  /** A VM is paused because the storage of a disk reported an error. */
-  "disk-failed",
-  /** The storage of a running VM does not answer, so its guest waits for the disk. */
-  "storage-silent",
-  /** A restarted VM has not taken the lock of its RBD image from its failed host. */
-  "disk-locked",
-  "move-failed",
-  "network-fault",
-  "rule-broken",
-  /** The controller cannot store its records, so it starts no moves. */
-  "store-failed",
-  /** A check could not read its data, so the result is unknown. */
-  "not-known",
-]);
+const kind = z.enum(alarmTable.map((row) => row.kind));
 
 const acknowledgement = z.object({ by: z.string(), at: timestamp, comment: z.string() });
 export interface Acknowledgement extends RecordOf<typeof acknowledgement> {}

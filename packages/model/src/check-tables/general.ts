@@ -1,0 +1,252 @@
+/** Checks of the place, the processor, the memory and its copy. */
+import { block, unknown, warn } from "./row.ts";
+
+export const generalTables = {
+  place: {
+    "vm-location": [
+      block("the source is unreachable, or does not have the VM", "`trunkline vm list` shows where the VM is"),
+      block(
+        "the VM is off, has crashed, or was paused by another migration. Other paused VMs can migrate",
+        "start the VM, or add `--allow-offline` if it is off",
+      ),
+      block(
+        "the guest sleeps (`pmsuspended`). Trunkline shows such a VM as `paused` with the reason `sleeping`",
+        "`trunkline vm resume` wakes it",
+      ),
+      block(
+        "the target has a copy that is not shut off; for a VM that is off, any definition of it",
+        "find the true copy: `virsh domstate --reason` on both hosts",
+      ),
+      warn("the VM is paused because a disk reported an error", "`virsh domblkerror`"),
+    ],
+    "target-reachable": [
+      block("libvirt on the target does not answer", "`virsh -c URI list`"),
+      block(
+        "both hosts report the same UUID, as cloned machines do",
+        "different `host_uuid` in `/etc/libvirt/libvirtd.conf`, then restart libvirtd",
+      ),
+      warn("the target's QEMU is older, which upstream does not support", "upgrade QEMU"),
+    ],
+    "identity-collision": [
+      block(
+        "another VM on the target has the same name or MAC address",
+        "`virsh domrename` while the other VM is off; `virsh edit`",
+      ),
+      block("the target has a VM with the same UUID that is not shut off", "find the true copy, as above"),
+      warn("the target has a stopped definition of the VM, which the migration replaces"),
+    ],
+    "qemu-older": [
+      block(
+        "the target's QEMU is older, and the migration is automatic: an evacuation, load balancing or standby",
+        "upgrade QEMU, migrate the VM yourself, or set `balance.olderQemu` for clusters that stay mixed",
+      ),
+    ],
+    "controller-vm": [
+      warn("Trunkline runs in this VM, so libvirt on the source drives the migration (`--p2p`)"),
+      block("the same, and the target has no `peerUri` in the inventory", "add `peerUri`, or run Trunkline elsewhere"),
+    ],
+    "job-in-progress": [
+      block(
+        "libvirt migrates, backs up or dumps the VM",
+        "wait; `virsh domjobinfo` shows the progress. Aborting a backup loses it",
+      ),
+    ],
+    "stored-definition": [
+      warn(
+        "only the stored definition needs a disk, medium, file, device, secret or network that the target lacks, so the next start there fails. For a start or a shutdown on the way, this blocks",
+        "provide it, or `virsh edit`",
+      ),
+      warn(
+        "in `failover explain`: a disk or NIC was attached without `--config`, or the VM has checkpoints. A restart loses them",
+        "attach it with `--config`",
+      ),
+    ],
+    "placement-rules": [
+      block(
+        "the migration breaks a [must rule](rules.md), and is automatic or the rule is `on` or `off`",
+        "disable the rule, or migrate the other VMs first",
+      ),
+      warn(
+        "the migration breaks a should rule, or you named the VM and the migration breaks `affinity` or `anti-affinity`",
+        "the same",
+      ),
+    ],
+    "cpu-reservation": [
+      block(
+        "the VM's [resource pool](pools.md) reserves threads for it, and the target has too few unreserved threads",
+        "migrate another VM with a reservation away, or reserve less",
+      ),
+    ],
+    "target-maintenance": [
+      block(
+        "the target is in maintenance. Plans leave such a host out, and `migrate` fails with `host.in-maintenance`",
+        "end the maintenance",
+      ),
+    ],
+    "target-quarantine": [
+      block(
+        "the target is in quarantine. Plans leave such a host out, and `migrate` fails with `host.in-quarantine`",
+        "end the quarantine",
+      ),
+    ],
+    "saved-memory": [
+      block("the VM is off, and libvirt has saved its memory on the source", "start the VM, then migrate it"),
+    ],
+    "vm-files": [
+      block(
+        "the VM is off, and its UEFI variables or TPM state cannot be copied",
+        "a `shell` with root or sudo on both hosts",
+      ),
+    ],
+  },
+  snapshots: {
+    snapshots: [
+      block(
+        "the migration copies a disk that the snapshot covers: the copy contains only what the guest sees",
+        "put the disk on shared storage",
+      ),
+      block(
+        "the migration copies the disk of a running VM, and its image has snapshots that libvirt does not list (`qemu-img snapshot`)",
+        "migrate the VM while it is off",
+      ),
+      block("an external snapshot needs files that the target does not share", "the same"),
+      block(
+        "the VM has more than 200 snapshots or 4 MiB of descriptions, or the descriptions cannot be read",
+        "`virsh snapshot-list --tree`",
+      ),
+      warn(
+        "the target's libvirt cannot revert to the snapshot: 11.2 and 11.3 to internal ones, before 9.9 to external ones",
+        "upgrade libvirt",
+      ),
+    ],
+  },
+  compute: {
+    "cpu-compatible": [
+      block(
+        "the target lacks a CPU model or feature that the running guest has; the message names it",
+        "a model that both hosts offer: `virsh hypervisor-cpu-baseline` with the domain capabilities of both",
+      ),
+      unknown(
+        "the guest has `host-passthrough` or `maximum`, which list no features, and the hosts differ in CPU model, features or microcode",
+      ),
+    ],
+    "machine-type": [
+      block(
+        "the target's QEMU lacks the machine type",
+        "upgrade QEMU, or use an older type at the VM's next cold start",
+      ),
+      block(
+        "the target lacks the accelerator",
+        "enable virtualisation and load `kvm`; for emulation install the emulator",
+      ),
+    ],
+    "memory-fits": [
+      block(
+        "running and paused VMs, arriving migrations and this VM exceed the target's memory (`memoryMiB` of the inventory, otherwise libvirt's)",
+        "migrate a VM away, or choose another target",
+      ),
+      block("the VM may use more memory than is free, reclaimable caches included", "the same"),
+    ],
+  },
+  releases: {
+    "cpu-threads": [
+      warn(
+        'KVM guest with several CPU threads in a socket, to QEMU 10.0 or later with libvirt before 11.10: "extra features: ht"',
+        "libvirt 11.10 on the target",
+      ),
+    ],
+    "cpu-vmx": [
+      warn("guest with nested virtualisation, from libvirt before 9.10 to 9.10–10.1", "libvirt 10.2 on the target"),
+    ],
+    "tls-rekey": [
+      warn(
+        "encrypted copy of 16 GiB or more over one connection, from QEMU before 10.1, which may crash",
+        "`--connections 2`, QEMU 10.1 on the source",
+      ),
+    ],
+    "tls-disk-copy": [
+      warn(
+        "encrypted copy of disks over several connections, from libvirt before 10.3",
+        "`--connections 1`, libvirt 10.3 on the source",
+      ),
+    ],
+    "post-copy-recovery": [
+      warn(
+        "post-copy to libvirt 11.2 or 11.3, which crashes when a broken post-copy is resumed",
+        "libvirt 11.4 on the target",
+      ),
+    ],
+    userfaultfd: [
+      warn(
+        "post-copy, and QEMU on the target may not catch page faults",
+        "`sysctl vm.unprivileged_userfaultfd=1`; since libvirt 10.1 also `/dev/userfaultfd`",
+      ),
+    ],
+    "storage-unrecognised": [
+      block(
+        'libvirt on the source takes the shared file system for a local one: "unsafe" (MooseFS, JuiceFS, BeeGFS before libvirt 9.6, a folder that the source exports)',
+        "`shared_filesystems` in `/etc/libvirt/qemu.conf` of both hosts",
+      ),
+    ],
+    "tcg-dirty-bitmap": [
+      block(
+        "emulated guest (without KVM) whose RAM block is a multiple of 256 KiB, from QEMU before 8.2.2, which loses writes of such a guest",
+        "KVM, QEMU 8.2.2 on the source, or a start with a RAM block that is 8 KiB smaller",
+      ),
+    ],
+  },
+  distance: {
+    distance: [
+      warn(
+        "the round-trip times vary strongly, and the shortest is at most 50 ms: load is more likely than distance, so the other rows do not apply",
+      ),
+      warn("a round trip takes more than 150 ms", "a host in between, or a cold start on the target"),
+      warn(
+        "a disk stays behind: the VM's reads and writes may take a round trip longer",
+        "storage in the target's site, or `--copy-storage full`",
+      ),
+      warn(
+        "a disk moves too: each write takes a round trip longer until the migration is over. With libvirt before 8.0, the copy ends only if the guest writes little",
+      ),
+      warn(
+        "the TCP windows limit eight connections together to less than 250 Mbit/s, or less than the hosts' own rate",
+        "raise the `sysctl` values that the message names",
+      ),
+    ],
+  },
+  copy: {
+    convergence: [
+      block(
+        "`--mode auto`, and the guest dirties memory faster than it is sent, even if slowed down. Only measured or learned rates block",
+        "a higher `--rate`, a longer `--max-downtime`, a quieter hour, `--allow-postcopy`; `--mode precopy` tries it anyway",
+      ),
+      block("`--mode postcopy`, and `migration.postCopy` of a host is `never`", "`--mode auto`"),
+      warn("the guest will be slowed down, the copy ends after the `--deadline`, or post-copy is used"),
+      warn("the copy does not end in the requested mode", "`--mode auto`"),
+      unknown("the copy may not end in the requested mode", "the same"),
+    ],
+    transport: [
+      block(
+        "`--transport` requests something that one of the hosts [cannot do](prediction.md#transport)",
+        "omit the option, or upgrade that host",
+      ),
+    ],
+  },
+  plans: {
+    "snapshot-only": [unknown("the plan uses a saved cluster snapshot, so the target was not checked")],
+    refused: [block("the checks have already refused this target for the VM during this evacuation")],
+    restart: [block("in a failover, the host has refused the VM, or its start there has failed too often")],
+  },
+  managers: {
+    "vm-location": [block("the VM does not run, or there is no current data of its host")],
+    "target-reachable": [block("there is no current data of the target")],
+    "job-in-progress": [block("the VM is locked, or somebody is migrating it")],
+    "target-maintenance": [block("the target is in maintenance mode, also in that of the manager")],
+    "memory-fits": [warn("the target has less free memory than the VM may use")],
+    "manager-check": [
+      block("the manager's own check finds a problem with storage or devices"),
+      unknown("the login may not ask for this check"),
+    ],
+    "manager-ha": [warn("Proxmox's HA manager will ignore the rate limit")],
+  },
+};

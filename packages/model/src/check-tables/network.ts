@@ -1,0 +1,144 @@
+/** Checks of bridges, VLANs and the migration network. */
+import { block, unknown, warn } from "./row.ts";
+
+export const networkTables = {
+  network: {
+    "bridge-present": [
+      block(
+        "the target lacks the bridge",
+        "`ovs-vsctl add-br BRIDGE` or `ip link add name BRIDGE type bridge`; then connect its uplink",
+      ),
+      block(
+        "one host has a Linux bridge, the other Open vSwitch: libvirt would refuse the port",
+        "the same type on both",
+      ),
+      warn("the NIC uses QEMU's user-mode network, whose sessions end"),
+    ],
+    "network-present": [
+      block(
+        "the libvirt network is missing or inactive, or lacks the port group and so the VM's VLAN",
+        "`virsh net-define`, `net-start`, `net-edit`",
+      ),
+    ],
+    "same-network": [
+      block("only the source's bridge has an uplink", "connect the target's"),
+      block(
+        "a libvirt network is of another kind on the target: bridged, behind NAT, routed or isolated",
+        "compare `virsh net-dumpxml NETWORK`",
+      ),
+      warn("uplinks or port groups use different VLAN tags", "compare them"),
+      unknown(
+        "the VM's port on the source is in a VLAN that its definition does not name, as a hook script would set it",
+        "name the VLAN in the definition, or install the script on the target",
+      ),
+    ],
+    "host-bound-network": [
+      warn(
+        "the network is local to each host (NAT, routed, isolated): port forwards, DHCP leases, routes and neighbours of the source are lost",
+        "set them up on the target",
+      ),
+    ],
+    "nic-device": [
+      block(
+        "the device below a macvtap is missing",
+        "`ip link add … type vlan` for a VLAN; otherwise a libvirt network that names each host's card",
+      ),
+      block("a card is passed through without a partner", "add a partner while the VM is off"),
+      unknown("the card has a partner, but the target may have no free card", "`virsh nodedev-list --cap pci`"),
+    ],
+    "bridge-mtu": [
+      block(
+        "bridge, uplink or device on the target have a smaller MTU than the NIC uses on the source",
+        "`ip link set dev DEVICE mtu MTU`, `ovs-vsctl set interface BRIDGE mtu_request=MTU`",
+      ),
+    ],
+  },
+  "vlan-trunked": {
+    "vlan-trunked": [
+      block(
+        "a port does not carry the VLAN; the message names the port and the peers that would be cut off",
+        "the command that adds the VLAN to the port",
+      ),
+      block(
+        "one end of an active uplink tags the VLAN and the other does not, or all uplinks are down",
+        "the end that differs from the source",
+      ),
+      warn("the VLAN is missing only behind a standby uplink", "the command for that port"),
+      warn("a port lacks the VLAN, but the VM does not reach these peers from the source either", "the same"),
+      warn("the ports contradict the packets of `vlan-heard`, so a description is wrong", "`trunkline fabric diff`"),
+      unknown(
+        "a port could not be read or its VLANs are assumed, a link or the target's switch is not described, or no other member is known",
+        "complete the inventory",
+      ),
+    ],
+  },
+  "vlan-heard": {
+    "vlan-heard": [
+      block(
+        "frames leave the source and do not arrive, or arrive with another tag than the target's bridge expects",
+        "add the VLAN to the switch port or LAG that the message names (from LLDP, if available)",
+      ),
+      block(
+        "test frames through an active cable do not arrive at the source",
+        "the same tagging on both ends of the cable",
+      ),
+      warn("only a standby member of the bond loses them", "add the VLAN to its switch port"),
+      warn(
+        "the VM is already cut off: only the target hears others in its network",
+        "add the VLAN at the source, for the VMs that stay",
+      ),
+      unknown("a host could not listen, or no frame was sent while it listened", "check the switch port"),
+      unknown(
+        "the packets prove only one direction, one of several uplinks, or one VLAN of a NIC with a trunk",
+        "check the switch ports, or `trunkline switch add`",
+      ),
+    ],
+  },
+  "migration-network": {
+    "migration-network": [
+      block(
+        "neither ping nor a TCP connection gets through, or packets of full size are lost",
+        "check address, VLAN, MTU and links",
+      ),
+      block(
+        "the target's firewall filters libvirt's port for memory (49152, or `migration_port_min`)",
+        "open TCP 49152 to 49215",
+      ),
+      block("a port lacks the migration VLAN, and no packet has proven otherwise", "the command for that port"),
+      warn("the same, but packets get through", "correct the description of the port"),
+      warn(
+        "the hosts' fastest common network loses packets of full size, so another one is used",
+        "the same MTU on hosts and switches",
+      ),
+      warn(
+        "the target has no migration address, so the memory goes to the address of its host name",
+        "`migration.address` in the [inventory](inventory.md#hosts)",
+      ),
+      unknown("neither test was possible", "on the source: `ping -c 3 ADDRESS`"),
+      unknown("only TCP gets through, so an MTU above 1500 bytes could not be tested", "allow ping"),
+    ],
+  },
+  "fabric-document": {
+    "fabric-document": [
+      unknown("the document cannot be read", "`trunkline fabric check --file FILE` gives the reason"),
+    ],
+  },
+  "evpn-moves": {
+    "evpn-moves": [
+      block(
+        "the next migration would reach the limit, and the fabric would then ignore the VM",
+        "wait for the time in the message; batches and load balancing wait automatically",
+      ),
+      block(
+        "a leaf has a static entry for the VM's address, so no other leaf can learn it; warn if the address has moved before",
+        "`bridge fdb del MAC dev PORT master` on the switch in the message",
+      ),
+      block(
+        "the fabric ignores the VM already",
+        "make sure that no other machine has the address; then `vtysh -c 'clear evpn dup-addr vni VNI mac MAC'` on the switches in the message, in their order",
+      ),
+      warn("the same, in a fabric that only reports duplicates", "wait"),
+      unknown("a switch did not answer"),
+    ],
+  },
+};

@@ -1,0 +1,132 @@
+/** Checks of disks, in migrations and in disk moves. */
+import { block, unknown, warn } from "./row.ts";
+
+export const storageTables = {
+  storage: {
+    "disk-reachable": [
+      block(
+        "the target lacks the disk",
+        "shared storage; for a file also [`--copy-storage full`](../tasks/migrate.md#copy-local-disks)",
+      ),
+      block(
+        "the target cannot open the disk, or not in time; the message has the reason",
+        "for a network disk: storage network, access list of the SAN; [for Ceph](ceph.md#migration-and-failover) also the key",
+      ),
+      block(
+        "nothing proves that a block device with the same name is the same device",
+        "on both hosts: `lsblk -o NAME,WWN,SERIAL,SIZE,TYPE DEVICE`",
+      ),
+      block(
+        "nothing proves that a volume of a pool, or a network disk without a server's address, is the same disk",
+        "`virsh vol-path` on both hosts; `<host>` in the disk's `<source>`, or `ceph-common` on both hosts. A person can accept this for a migration; a failover never does",
+      ),
+      unknown(
+        "a network disk has the same address, but the target's access cannot be tested, as with an iSCSI secret or a private Ceph secret. A failover tries the start",
+      ),
+      block(
+        "a backing image is missing or different, unless `--copy-storage full` copies all images",
+        "shared storage, or a copy under the same name on the target",
+      ),
+      block("the VM is off, and its backing chain could not be read from the image", "`qemu-img info --backing-chain`"),
+      unknown(
+        "a file could not be compared: no `shell`, no permission",
+        "on both hosts: `findmnt -T FOLDER`, `stat -Lc '%i %s' FILE`",
+      ),
+      warn(
+        "the medium of a CD or floppy drive with `startupPolicy='optional'` or `'requisite'` is missing: libvirt leaves the drive empty",
+      ),
+    ],
+    "other-disk": [
+      block(
+        "the target has another file, device, volume or Ceph image under the name of a disk or floppy that the guest may write to",
+        "shared storage",
+      ),
+    ],
+    drbd: [
+      block(
+        "the disk is a DRBD device",
+        "`drbdadm status`: if the target is `UpToDate` and the resource has `allow-two-primaries`, accept the check",
+      ),
+    ],
+    "disk-encrypted": [
+      block("`--copy-storage full` would copy an encrypted disk while its VM runs", "migrate the VM while it is off"),
+    ],
+    "host-local-backing": [
+      block("the medium in a CD or floppy drive is missing on the target", "a copy under the same name"),
+    ],
+  },
+  "disk-copy": {
+    "disk-copy": [
+      block("the target's file may be the file that the VM uses", "compare the two, as above"),
+      block(
+        "the target has no running storage pool for the file's folder",
+        "`virsh pool-define-as NAME dir --target FOLDER`, `virsh pool-start NAME`",
+      ),
+      block(
+        "the file system has too little room for the allocated data of all disks that go there, other migrations and disk moves included; with `full` also for backing images",
+        "free some space",
+      ),
+      block(
+        "`full`: the target has another file with this name",
+        "`trunkline disk leftovers` if an earlier move left it; otherwise find its owner, then move it away",
+      ),
+      block("the VM is off, and the disk has a backing image", "start the VM, then migrate it"),
+      block(
+        "the disk is a volume, and its folder belongs to a pool with another name on the target",
+        "the same name and folder on both hosts",
+      ),
+      block("`incremental`: the target lacks the file", "create an image above the same backing file"),
+      block("the size of the disk or the room of the pool could not be read", "`virsh domblkinfo`, `virsh pool-list`"),
+      warn("the allocated data fits, the full size of the disk does not", "free some space"),
+      warn(
+        "the VM runs, and its qcow2 image has preallocated metadata, as images of `virt-install` do: the copy takes the full size. Room and duration include this",
+        "migrate the VM while it is off, which sends no holes",
+      ),
+    ],
+  },
+  "disk-shared": {
+    "disk-shared": [
+      block("the disk is marked `<shareable/>`, and the target does not share it", "storage that the target shares"),
+      block("another VM on any known host, running or stored, uses the file as a disk or backing image", "the same"),
+      block(
+        "the source's libvirt does not list its VMs, or the disk is on shared storage and another host does not answer",
+        "try again when the host answers",
+      ),
+      unknown(
+        "another host does not answer, and nothing shows that it reaches the disk",
+        "`virsh domblklist` on that host",
+      ),
+    ],
+  },
+  "disk-move": {
+    "disk-shared": [
+      block(
+        "the disk is marked `<shareable/>`, or another VM on any host uses the image, also as a backing file; or a host that may reach the image does not answer",
+      ),
+    ],
+    "disk-place": [
+      block(
+        "the new place contains a file, a partition table, a file system or another VM's disk; the disk is already there; or the VM's next start would use another image than the running VM",
+      ),
+    ],
+    "disk-room": [
+      block(
+        "the free room, less a reserve of 5 %, is smaller than the disk's allocated data. QEMU copies preallocated clusters, too: a qcow2 image with preallocated metadata needs its full size",
+      ),
+      warn(
+        "the room does not suffice if the guest fills the disk, or if all disks of the pool grow to their full size",
+      ),
+    ],
+    "disk-snapshots": [
+      block("the disk has snapshots, in libvirt or only in its image: only the present state of a disk can be copied"),
+      block("a snapshot leaves the disk out, so a revert would attach its old image"),
+    ],
+    "disk-checkpoints": [
+      block(
+        "the new format is raw, which cannot store the changes since a checkpoint. If you accept this, make a full backup afterwards",
+      ),
+    ],
+    "disk-encrypted": [block("the copy of an encrypted disk would not be encrypted")],
+    "job-in-progress": [block("libvirt backs up, copies or migrates the VM")],
+  },
+};

@@ -1,0 +1,76 @@
+/** Checks of a migration that has ended. */
+import { block, pass, unknown, warn } from "./row.ts";
+
+export const verificationTables = {
+  verification: {
+    "runs-once": [pass("the target has the VM, and the source has no copy")],
+    "split-brain": [block("both hosts have run the VM", "check the VM's file systems")],
+    reached: [
+      warn("the VM [cannot be reached](cli.md#is-it-reached) on the target", "the command that migrates it back"),
+    ],
+    "session-answered": [
+      warn(
+        "a session that a [probe](inventory.md#probes) opened before the migration gets no answer",
+        "check the VM's address, VLAN and routes on the target",
+      ),
+    ],
+    "client-silence": [warn("the client outage had not ended when the probe stopped")],
+    announced: [
+      warn(
+        "a probe in the VM's network received no reverse ARP from the VM",
+        "check the probe's VLAN, and that it has `tcpdump`",
+      ),
+    ],
+    "switch-learned": [
+      warn("a switch has not learned the VM's new port within 3 s", "`announce_self` in QEMU's monitor"),
+    ],
+    "announced-again": [
+      warn(
+        "the VM did not answer, or a switch had not learned its port, within 3 s, so the target announced the VM again",
+      ),
+    ],
+    "frames-handed-over": [
+      warn("the [hand-over of frames](../contributors/client-outage.md#handing-frames-over) did not work"),
+    ],
+    "stream-encrypted": [
+      warn(
+        "`--tls opportunistic`, and the memory was sent unencrypted",
+        "[certificates for QEMU](../tasks/security.md#encrypt-migrations)",
+      ),
+    ],
+    transport: [warn("the memory was sent without the planned transport")],
+    autostart: [
+      warn("the VM had autostart on the source, and it could not be enabled on the target", "`virsh autostart`"),
+    ],
+    "stored-definition": [
+      warn(
+        "the [definition for the next start](../contributors/state-machine.md#stored-definition) changed during the migration",
+        "`virsh edit`",
+      ),
+    ],
+    snapshots: [
+      warn(
+        "the target does not list some snapshots yet. Their data is unchanged, and Trunkline tries again",
+        "`virsh snapshot-list --tree`",
+      ),
+    ],
+    checkpoints: [
+      warn("checkpoints could not be restored, so the next incremental backup will fail", "make a full backup"),
+    ],
+    "disk-copy": [
+      warn(
+        "an incomplete copy of a disk may remain on the target",
+        "make sure that no VM uses the file, then remove it",
+      ),
+    ],
+    witness: [unknown("the verification itself failed")],
+  },
+  evpn: {
+    "evpn-new-leaf": [warn("the target's leaf does not have the VM behind one of its ports")],
+    "evpn-old-leaf": [warn("another leaf does not send the VM's frames to the target's leaf")],
+    "evpn-sequence": [warn("the fabric has not counted exactly one more change")],
+    "evpn-host-route": [warn("a leaf or border with routes to single VMs does not use the target's leaf")],
+    "evpn-frozen": [warn("the fabric takes the migration for a duplicate address, and ignores the VM")],
+    "evpn-switch": [unknown("a switch did not answer")],
+  },
+};

@@ -1,0 +1,121 @@
+/**
+ * Every kind of alarm, with its usual severity and its condition in Markdown. The schema of alarms takes its kinds from
+ * this table, and docs/reference/alarms.md is generated from it.
+ */
+export const alarmTable = [
+  {
+    kind: "vm-cut-off",
+    severity: "critical",
+    when: "a VM is unreachable in the network since its last migration; a [manager's](managers.md#alarms) VM is on a host that lacks its network or VLAN",
+  },
+  { kind: "vm-crashed", severity: "critical", when: "the guest of a VM has crashed" },
+  {
+    kind: "vm-not-restarted",
+    severity: "critical",
+    when: "the host of a VM [has failed](failover.md), and the VM does not restart automatically",
+  },
+  {
+    kind: "vm-defined-twice",
+    severity: "warning",
+    when: "a second host has a definition of the VM, which may be old and name another disk; critical if that host would start it when it boots",
+  },
+  {
+    kind: "store-failed",
+    severity: "critical",
+    when: "a controller cannot write its store, because the disk is full or the database does not answer; it migrates no VM",
+  },
+  { kind: "host-silent", severity: "critical", when: "a host is unreachable. Only a warning if no VM ran there" },
+  {
+    kind: "host-cut-off",
+    severity: "critical",
+    when: "the VM network of a host has no link; the VMs [leave the host](failover.md#hosts-without-a-vm-network)",
+  },
+  { kind: "network-fault", severity: "critical", when: "a [finding](findings.md) that certainly stops traffic" },
+  {
+    kind: "move-failed",
+    severity: "warning",
+    when: "the last migration of a VM, or the last move of a disk, has failed. Critical while the result is unknown",
+  },
+  { kind: "storage-full", severity: "critical", when: "a VM is paused because its [storage](storage.md) has no room" },
+  { kind: "disk-failed", severity: "critical", when: "a VM is paused because a disk reported an error" },
+  {
+    kind: "disk-locked",
+    severity: "critical",
+    when: "a restarted VM has not taken the [lock of its RBD image](ceph.md#migration-and-failover) from its failed host",
+  },
+  {
+    kind: "storage-silent",
+    severity: "critical",
+    when: "the [Ceph pool](ceph.md#when-ceph-stalls) of a running VM does not answer",
+  },
+  {
+    kind: "storage-filling",
+    severity: "warning",
+    when: "a [storage pool](storage.md) is 85 % full (`storage.fullRatio`), or will be full within a week",
+  },
+  { kind: "host-not-waking", severity: "warning", when: "a host was turned on and does not return" },
+  {
+    kind: "power-control",
+    severity: "warning",
+    when: "a [power control](power-control.md) does not answer, belongs to another machine, or reports no UUID; [failover](failover.md) may need it",
+  },
+  {
+    kind: "host-lease",
+    severity: "warning",
+    when: "a host cannot renew its [lease](failover.md#hosts-without-a-power-control), or the end of the lease would prove nothing",
+  },
+  {
+    kind: "failover-reserve",
+    severity: "warning",
+    when: "failover is on, but the [memory is too small](failover.md#room-for-a-failover) for it",
+  },
+  {
+    kind: "failover-unprotected",
+    severity: "warning",
+    when: "failover is automatic, but automation is paused, or a host has neither a power control nor a lease",
+  },
+  {
+    kind: "host-quarantined",
+    severity: "warning",
+    when: "a host is in [quarantine](balance.md#hosts-that-may-fail-soon)",
+  },
+  {
+    kind: "host-cpu",
+    severity: "warning",
+    when: "a host has used 95 % of its CPU on average for five minutes (`alarms.hostCpuRatio`)",
+  },
+  {
+    kind: "host-memory",
+    severity: "warning",
+    when: "a host has used 95 % of its memory on average for five minutes (`alarms.hostMemoryRatio`)",
+  },
+  { kind: "evacuation-stuck", severity: "warning", when: "VMs cannot leave a host that enters maintenance" },
+  { kind: "update-failed", severity: "warning", when: "the update of a host failed, and the host stays empty" },
+  { kind: "update-paused", severity: "warning", when: "an update run waits for an operator" },
+  {
+    kind: "vm-at-risk",
+    severity: "warning",
+    when: "VMs of a [manager](managers.md#alarms) would be cut off if anybody migrated them to this host",
+  },
+  {
+    kind: "trombone",
+    severity: "warning",
+    when: "since a migration, the traffic of a manager's VM crosses to another site and back; needs sites and gateways from a fabric document",
+  },
+  {
+    kind: "vm-locked",
+    severity: "warning",
+    when: "a manager's VM has had the lock of a migration for a minute without a running task",
+  },
+  {
+    kind: "manager-silent",
+    severity: "warning",
+    when: "a manager is unreachable, refuses the login, has another certificate or has no quorum",
+  },
+  { kind: "rule-broken", severity: "warning", when: "a [rule](rules.md) is broken or suspended" },
+  {
+    kind: "not-known",
+    severity: "warning",
+    when: "something could not be checked, such as the VLAN of a manager's VM whose switch port is unknown",
+  },
+] as const;
