@@ -73,6 +73,30 @@ describe("runs in which controllers and hosts fail while disks move", () => {
     timeoutMs,
   );
 
+  it(
+    "start a stopped VM only from its newest image, wherever the controller is killed and the power fails",
+    async () => {
+      const spec = clusterOf({ ...vm1, isStopped: true });
+      const at = { call: "store-disk", when: "after" } as const;
+      const started: DiskFault = { kind: "started", vm: "vm1", forMs: 0, at, lagMs: 0 };
+      const faults = [
+        [started],
+        [{ ...started, at: { ...at, when: "before" } }],
+        [started, { ...powerFails, at, lagMs: 5 }],
+      ] as const;
+      for (let number = 2; number <= 7; number += 1)
+        for (const [kind, some] of faults.entries()) {
+          const killPoints = [{ kind: "record", number }] as const;
+          expect([number, kind, await lawsOf({ spec, faults: some, killPoints, autostarted: ["vm1"] })]).toEqual([
+            number,
+            kind,
+            [],
+          ]);
+        }
+    },
+    timeoutMs,
+  );
+
   it("end although the guest writes as fast as its disk is copied, wherever the controller is killed", async () => {
     const spec = clusterOf({ ...vm1, disks: [{ target: "vda", isBusy: true }] });
     const run = await diskRun(1, { ...quiet, spec });

@@ -1,5 +1,5 @@
 /**
- * Moves disks of running VMs in virtual time with a seed. Controllers are killed at any record and call, hosts lose
+ * Moves disks of running and stopped VMs in virtual time with a seed. Controllers are killed at any record and call, hosts lose
  * their power, daemons and emulators die, and persons move disks with virsh. At the end everything responds again, and
  * the records are compared with the cluster.
  * Invariants in addition to those that the simulator checks at every instant (`stale-disk`, `split-disk`,
@@ -54,7 +54,7 @@ class Run {
     this.#run = new RunLog(seed, this.#clock);
     this.#random = new SeededRandom(seed);
     this.#changes = changes;
-    this.#scenario = { ...drawDiskScenario(this.#random), ...changes };
+    this.#scenario = { ...drawDiskScenario(seed, this.#random), ...changes };
     this.#cluster = new SimulatedCluster({ ...this.#scenario.spec, seed, clock: this.#clock });
     this.#dueFaults = [...this.#scenario.faults];
     this.#plannedMoves = [...this.#scenario.moves];
@@ -153,12 +153,18 @@ class Run {
     this.#faultsEndMs = Math.max(this.#faultsEndMs, this.#clock.nowMs() + inMs + lagMs + forMs);
     await this.#clock.sleep(inMs + lagMs, never());
     const { id } = this.#cluster.vm(vm);
-    const host = this.#cluster.hosts.find(({ copies }) => copies.has(id));
+    const { hosts } = this.#cluster;
+    const running = hosts.find(({ copies }) => copies.has(id));
+    const host = running ?? (this.#hasNeverRun(vm) ? hosts.find(({ definitions }) => definitions.has(id)) : undefined);
     if (host === undefined) return;
     this.#run.log(`fault: ${kind} at ${vm} on ${host.name}`);
     if (kind === "emulator") this.#cluster.killEmulator(host.name, vm);
-    else if (kind === "switched" || kind === "removed") this.#byHand(kind, vm, host.name);
-    else {
+    else if (kind === "started") {
+      if (running === undefined)
+        this.#run.log(`virsh start ${vm}: ${this.#cluster.tryStart(vm, host.name) ?? "started"}`);
+    } else if (kind === "switched" || kind === "removed") {
+      if (running !== undefined) this.#byHand(kind, vm, host.name);
+    } else {
       if (kind === "power") this.#cluster.turnOff(host.name);
       else if (kind === "daemon-hangs") this.#cluster.hangDaemon(host.name);
       else this.#cluster.killDaemon(host.name);
@@ -166,6 +172,10 @@ class Run {
       await this.#clock.sleep(forMs, never());
       this.#repair(host.name);
     }
+  }
+
+  #hasNeverRun(vm: string): boolean {
+    return this.#cluster.historyOf(vm).length === 0;
   }
 
   #byHand(kind: "switched" | "removed", vm: string, host: string): void {

@@ -1,12 +1,20 @@
-import { oneSwitch } from "@trunkline/simulator";
-import type { CallName, ClusterSpec, DiskSpec, SeededRandom, VmSpec } from "@trunkline/simulator";
+import { SeededRandom, oneSwitch } from "@trunkline/simulator";
+import type { CallName, ClusterSpec, DiskSpec, VmSpec } from "@trunkline/simulator";
 
 /**
  * `power`: the host loses power for a while. `daemon-dies`, `daemon-hangs`: its libvirtd. `emulator`: QEMU of the VM.
  * `both`: libvirtd and then QEMU, which has the effect of a loss of power. `switched`: a person moves the disk with virsh.
- * `removed`: a person removes the image that the VM uses.
+ * `removed`: a person removes the image that the VM uses. `started`: a person starts a stopped VM with virsh.
  */
-export type DiskFaultKind = "power" | "daemon-dies" | "daemon-hangs" | "emulator" | "both" | "switched" | "removed";
+export type DiskFaultKind =
+  | "power"
+  | "daemon-dies"
+  | "daemon-hangs"
+  | "emulator"
+  | "both"
+  | "switched"
+  | "removed"
+  | "started";
 
 export interface DiskFault {
   readonly kind: DiskFaultKind;
@@ -53,7 +61,29 @@ export const callsOfDisks = [
 
 const pools = ["san", "fast", "own"] as const;
 
-export function drawDiskScenario(random: SeededRandom): DiskScenario {
+/** Later additions have random sequences of their own, so that the rest of a run stays the same. */
+export const drawDiskScenario = (seed: number, random: SeededRandom): DiskScenario =>
+  withStoppedVm(drawRunningVms(random), new SeededRandom(seed + apartStopped));
+
+const apartStopped = 5_000_011;
+
+/** The VM of the first disk move is off, and a person may start it at any moment of that disk move. */
+function withStoppedVm(scenario: DiskScenario, random: SeededRandom): DiskScenario {
+  const { spec, moves, faults } = scenario;
+  const vm = moves[0]?.vm;
+  if (vm === undefined || random.next() < 0.7) return scenario;
+  const calls = ["create-volume", "store-disk"] as const;
+  const starts = Array.from({ length: random.below(3) }, (): DiskFault => {
+    const call = calls[random.below(calls.length + 1)];
+    const when = random.next() < 0.5 ? "before" : "after";
+    const at = call === undefined ? { ms: random.next() * 20_000 } : ({ call, when } as const);
+    return { kind: "started", vm, forMs: 0, at, lagMs: random.next() < 0.5 ? 0 : random.next() * 400 };
+  });
+  const vms = spec.vms.map((one) => (one.name === vm ? { ...one, isStopped: true } : one));
+  return { ...scenario, spec: { ...spec, vms }, faults: [...faults, ...starts] };
+}
+
+function drawRunningVms(random: SeededRandom): DiskScenario {
   const hosts = Array.from({ length: 2 + random.below(2) }, (_, at) => `h${at + 1}`);
   const names = Array.from({ length: 1 + random.below(3) }, (_, at) => `vm${at + 1}`);
   const oneOf = <T>(values: readonly T[]): T => values[random.below(values.length)] as T;

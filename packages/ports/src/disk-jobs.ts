@@ -19,6 +19,11 @@ export interface DiskJobs {
    */
   storeLiveDisk(vm: VmId, target: string, signal: AbortSignal): Promise<void>;
   /**
+   * Makes the stored definition of a stopped VM name the new image. The disk keeps its encryption. Fails if the VM
+   * runs, or if its disk is no longer the old image.
+   */
+  storeCopiedDisk(change: StoredDiskChange, signal: AbortSignal): Promise<void>;
+  /**
    * Asks QEMU itself whether a disk of the running VM uses this image. If libvirt dies during `switchDisk`, it may
    * afterwards report the old image although QEMU has switched (seen with libvirt 9.0).
    */
@@ -53,6 +58,10 @@ export interface DiskCopyOrder {
   readonly synchronousWrites?: boolean;
 }
 
+export interface StoredDiskChange extends Pick<DiskCopyOrder, "vm" | "target" | "to" | "capacityBytes"> {
+  readonly fromPath: string;
+}
+
 export interface DiskPlaces {
   readonly power: PowerState;
   /** Image that the guest writes to. Undefined while the VM is off. */
@@ -60,6 +69,8 @@ export interface DiskPlaces {
   /** Image that the next start uses. Undefined without a stored definition. */
   readonly stored: DiskImageRef | undefined;
   readonly copy?: DiskCopyProgress;
+  /** Part of the file or device that contains the image in use, or the stored one if the VM is off. Absent: all of it. */
+  readonly slice?: { readonly offsetBytes: number; readonly bytes: number };
   /** libvirt still lists a copy that has ended, and does not know how it ended. */
   readonly hasStaleCopy?: true;
 }

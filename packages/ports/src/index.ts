@@ -7,6 +7,7 @@ export * from "./host/firmware-files.ts";
 export * from "./host/host-diagnostics.ts";
 export type * from "./host/ceph-images.ts";
 export * from "./host/host-files.ts";
+export type * from "./host/image-copies.ts";
 export * from "./host/host-link.ts";
 export * from "./host/host-packets.ts";
 export * from "./host/host-ports.ts";

@@ -24,7 +24,7 @@ import {
 import type { Connection, DiskSource, DomainDisk, ProcedureResult, XmlElement } from "@trunkline/libvirt";
 import { TrunklineError } from "@trunkline/model";
 import type { NetworkBacking, VmId } from "@trunkline/model";
-import type { DiskCopyOrder, DiskFlushes, DiskImageRef, DiskPlaces } from "@trunkline/ports";
+import type { DiskCopyOrder, DiskFlushes, DiskImageRef, DiskPlaces, StoredDiskChange } from "@trunkline/ports";
 import { powerOf } from "./domain-state.ts";
 import { resolveSource } from "./images-in-use.ts";
 import { askMonitor } from "./monitor.ts";
@@ -44,19 +44,21 @@ export async function startDiskCopy(connection: Connection, order: DiskCopyOrder
 /**
  * The new image as a <disk>. QEMU cannot mirror a raw disk to a larger device, except into a slice of the disk's size.
  */
-export function targetXml({ to, capacityBytes }: Pick<DiskCopyOrder, "to" | "capacityBytes">): string {
+export const targetXml = (order: NewImage): string => buildXml(targetDisk(order));
+
+type NewImage = Pick<DiskCopyOrder, "to" | "capacityBytes">;
+
+function targetDisk({ to, capacityBytes }: NewImage, settings: readonly XmlElement[] = []): XmlElement {
   const slices =
     to.kind === "block" && to.format === "raw"
       ? [element("slices", {}, [element("slice", { type: "storage", offset: 0, size: capacityBytes })])]
       : [];
-  return buildXml(
-    element("disk", { type: to.kind, device: "disk" }, [
-      element("driver", { name: "qemu", type: to.format }),
-      to.ceph === undefined
-        ? element("source", { [to.kind === "file" ? "file" : "dev"]: to.path }, slices)
-        : cephSource(to.ceph),
-    ]),
-  );
+  return element("disk", { type: to.kind, device: "disk" }, [
+    element("driver", { name: "qemu", type: to.format }),
+    to.ceph === undefined
+      ? element("source", { [to.kind === "file" ? "file" : "dev"]: to.path }, [...slices, ...settings])
+      : cephSource(to.ceph),
+  ]);
 }
 
 function cephSource({ name, hosts, cephClient: { user, secretUuid, secretUsage } = {} }: NetworkBacking): XmlElement {
@@ -105,6 +107,7 @@ export async function diskPlaces(
       await imageRef(connection, source, format, signal);
     return {
       power,
+      ...sliceOf(findDisk(document, target)),
       live: isActive && live !== undefined ? await imageOf(live.source, live.format) : undefined,
       stored: kept && (await imageOf(kept.source, kept.format)),
       ...(mirrorsWithoutJob === readings ? { hasStaleCopy: true } : {}),
@@ -123,6 +126,18 @@ export async function diskPlaces(
   throw new TrunklineError("host.failed", `the state of disk ${target} changed during each of ${readings} readings`);
 }
 
+const findDisk = (domain: XmlElement, target: string): XmlElement | undefined =>
+  findAll(domain, "devices", "disk").find((disk) => hasTarget(disk, target));
+
+const hasTarget = (device: XmlElement, target: string): boolean =>
+  device.name === "disk" && attribute(find(device, "target"), "dev") === target;
+
+function sliceOf(disk: XmlElement | undefined): Pick<DiskPlaces, "slice"> {
+  const slice = find(disk, "source", "slices", "slice");
+  if (slice === undefined) return {};
+  return { slice: { offsetBytes: Number(attribute(slice, "offset")), bytes: Number(attribute(slice, "size")) } };
+}
+
 const readings = 5;
 /** Time for libvirt to process the end of a job. */
 const jobEndMs = 250;
@@ -137,6 +152,8 @@ async function imageRef(
   signal: AbortSignal,
 ): Promise<DiskImageRef> {
   const backing = await resolveSource(connection, source, signal);
+  if (source.kind === "volume" && backing.kind === "file" && /^\/dev\/(?!shm\/)/.test(backing.path))
+    return { kind: "block", path: backing.path, format };
   if (backing.kind === "file" || backing.kind === "block") return { kind: backing.kind, path: backing.path, format };
   if (backing.kind === "network" && backing.protocol === "rbd")
     return { kind: "network", path: `rbd:${backing.name}`, format, ceph: backing };
@@ -228,11 +245,28 @@ export async function storeLiveDisk(
   await connection.call("domainDefineXmlFlags", { xml, flags: 0 }, { signal });
 }
 
+export async function storeCopiedDisk(
+  connection: Connection,
+  change: StoredDiskChange,
+  signal: AbortSignal,
+): Promise<void> {
+  const { vm, target, fromPath } = change;
+  const places = await diskPlaces(connection, vm, target, signal);
+  if (places?.live !== undefined) throw new TrunklineError("host.failed", "the VM was started");
+  if (places?.stored?.path !== fromPath)
+    throw new TrunklineError("host.failed", `the disk ${target} of the VM is no longer ${fromPath}`);
+  const args = { dom: domByUuid(vm), flags: xmlFlags.secure | xmlFlags.inactive };
+  const stored = parseXml((await connection.call("domainGetXmlDesc", args, { signal })).xml);
+  const settings = ["encryption", "seclabel"].flatMap((name) => findAll(findDisk(stored, target), "source", name));
+  const xml = buildXml(withImageOf(stored, targetDisk(change, settings), target));
+  await connection.call("domainDefineXmlFlags", { xml, flags: 0 }, { signal });
+}
+
 /** Takes the image of a disk, with format, slice and encryption, from another definition of the same VM. */
-export function withDiskOf(stored: XmlElement, live: XmlElement, target: string): XmlElement {
-  const isWanted = (device: XmlElement): boolean =>
-    device.name === "disk" && attribute(find(device, "target"), "dev") === target;
-  const from = findAll(live, "devices", "disk").find(isWanted);
+export const withDiskOf = (stored: XmlElement, live: XmlElement, target: string): XmlElement =>
+  withImageOf(stored, findDisk(live, target), target);
+
+function withImageOf(stored: XmlElement, from: XmlElement | undefined, target: string): XmlElement {
   const source = find(from, "source");
   if (source === undefined) throw new TrunklineError("host.failed", `the VM has no disk ${target}`);
   const withImage = (disk: XmlElement): XmlElement => {
@@ -248,7 +282,7 @@ export function withDiskOf(stored: XmlElement, live: XmlElement, target: string)
     );
   };
   const changed = (devices: XmlElement): XmlElement =>
-    mapElements(devices, (device) => (isWanted(device) ? withImage(device) : device));
+    mapElements(devices, (device) => (hasTarget(device, target) ? withImage(device) : device));
   return mapElements(stored, (child) => (child.name === "devices" ? changed(child) : child));
 }
 

@@ -52,6 +52,7 @@ import type {
   StoragePools,
   StorageRoom,
   StoredDefinition,
+  StoredDiskChange,
   TransferBounds,
   TransferProgress,
   VmConsoleLine,
@@ -79,6 +80,7 @@ import {
   diskPlaces,
   limitDiskCopy,
   startDiskCopy,
+  storeCopiedDisk,
   storeLiveDisk,
   switchDisk,
   usesImage,
@@ -467,6 +469,11 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   async storeLiveDisk(vm: VmId, target: string, signal: AbortSignal): Promise<void> {
     const store = async (connection: Connection): Promise<void> => await storeLiveDisk(connection, vm, target, signal);
     await this.#on(`store the new image of disk ${target}`, signal, store);
+  }
+
+  async storeCopiedDisk(change: StoredDiskChange, signal: AbortSignal): Promise<void> {
+    const store = async (connection: Connection): Promise<void> => await storeCopiedDisk(connection, change, signal);
+    await this.#on(`store the new image of disk ${change.target}`, signal, store);
   }
 
   async suspend(vm: VmId, signal: AbortSignal): Promise<void> {

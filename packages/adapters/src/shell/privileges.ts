@@ -71,7 +71,7 @@ export function asQemuUser(command: readonly string[], rootStatus: number): read
  * on Debian and Ubuntu, and qemu elsewhere. The script has no single quotes or line breaks, so that every login shell
  * passes it on unchanged.
  */
-const qemuUserScript = [
+export const qemuUserScript = [
   'setting() { sed -n "s/^[[:blank:]]*$1[[:blank:]]*=[[:blank:]]*\\"+*\\([^\\"]*\\)\\".*/\\1/p" /etc/libvirt/qemu.conf 2>/dev/null | tail -n 1; };',
   "user=$(setting user); group=$(setting group);",
   '[ -n "$user" ] || user=$(id -u libvirt-qemu 2>/dev/null) || user=qemu;',

@@ -14,7 +14,7 @@ export const diskMoveOperations = operationsOf({
     role: "operator",
     acts: "once-by-key",
     summary:
-      "Moves a disk of a running VM to another place on its host. Returns 202 and the queued disk move, or 200 and the report of the checks with `dryRun`.",
+      "Moves a disk of a VM to another place on its host. Returns 202 and the queued disk move, or 200 and the report of the checks with `dryRun`.",
     body: diskMoveBodySchema,
     answers: { 200: diskMovePreviewSchema, 202: diskMoveSchema },
     errors: [

@@ -29,7 +29,7 @@ interface DiskMoveCommandOptions extends GlobalOptions {
 export function addDiskMoveCommand(disk: Command): void {
   disk
     .command("move")
-    .description("move a disk of a running VM to other storage of its host")
+    .description("move a disk of a VM to other storage of its host")
     .argument("<vm>", "name or UUID")
     .argument("<disk>", "name of the disk in the guest, such as vda")
     .requiredOption("--to <place>", "storage pool of the host, its folder, or a block device")

@@ -22,7 +22,7 @@ export function diskMovePlanText({ from, to, predicted, room, links }: Report): 
     ...images,
     ["Allocated", `${size(bytes)}${room === null ? "" : ` of ${size(room.fullBytes)}`}, ${format}`],
     ["Duration", `${duration(totalMs)} (${duration(range.low)} to ${duration(range.high)}), limited by ${limitedBy}`],
-    ["Guest paused", duration(pauseMs)],
+    ["Guest paused", pauseMs === 0 ? undefined : duration(pauseMs)],
     ...(room === null
       ? []
       : ([

@@ -1,4 +1,5 @@
 import { basename } from "node:path";
+import { unknown } from "@trunkline/migration";
 import type { DiskMoveEffect, DiskMoveEvent, DiskObservation, ImageName } from "@trunkline/migration";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { DiskMoveRequest, HostName, MoveFailure, Snapshot, VmId } from "@trunkline/model";
@@ -18,6 +19,7 @@ import { placeOfCephImage } from "../facts/network-disks.ts";
 import { diskHostOf } from "./disk-move-plan.ts";
 import type { DiskHost } from "./disk-move-plan.ts";
 import { noteLeftover } from "./note-leftover.ts";
+import { progressOf, withOfflineCopy } from "./offline-copy.ts";
 
 const limits = {
   retryMs: 500,
@@ -72,7 +74,9 @@ export class DiskEffects {
         });
       case "start-copy":
         return await this.#try("copy-started", async () => {
-          const { to, capacityBytes } = plan;
+          const { from, to, capacityBytes, offline } = plan;
+          if (offline !== undefined)
+            return await this.#files().startImageCopy({ id: request.id, from, to, ...offline, ...pace }, signal);
           const { synchronousWrites } = effect;
           await this.#host.startDiskCopy({ vm, target: disk, to, capacityBytes, ...pace, synchronousWrites }, signal);
         });
@@ -80,6 +84,7 @@ export class DiskEffects {
         await this.#sleep(effect.afterMs);
         return { kind: "sighted", sight: await this.#observeAndFlush() };
       case "end-copy":
+        if (plan.offline !== undefined) return await this.#tried(async () => await this.#unlock());
         return await this.#tried(async () => await this.#host.cancelDiskCopy(vm, disk, signal));
       case "switch":
         return await this.#switch(effect.pauses);
@@ -96,6 +101,7 @@ export class DiskEffects {
       case "prove":
         return await this.#prove();
       case "clean":
+        await this.#unlock();
         await this.#clean(effect.removes);
         return { kind: "cleaned" };
     }
@@ -103,17 +109,37 @@ export class DiskEffects {
 
   async #switch(pauses: boolean): Promise<DiskMoveEvent> {
     const { request, world, disksChange } = this.#options;
-    const { host, vm, disk } = request;
+    const { host, vm, disk, plan } = request;
     await disksChange(host, vm, `the VM was switched to another image of its disk ${disk}`);
     const signal = this.#deadline();
     if (pauses) this.#pausedAtMs = world.clock.nowMs();
     const done = await tryRead(
       (async () => {
+        if (plan.offline !== undefined) return await this.#storeCopy(signal);
         if (pauses) await this.#host.suspend(vm, signal);
         await this.#host.switchDisk(vm, disk, signal);
       })(),
     );
     return { kind: "sighted", sight: await this.#observeAndFlush(), problem: done.known ? undefined : done.why };
+  }
+
+  /** Asks for the locks again, because the journal may have taken long since the last answer. */
+  async #storeCopy(signal: AbortSignal): Promise<void> {
+    const { id, vm, disk, plan } = this.#options.request;
+    const copy = await this.#files().imageCopy(id, signal);
+    if (!copy.known || copy.value.kind !== "ready")
+      throw new TrunklineError("host.failed", copy.known ? "the copy has ended" : copy.why);
+    const { from, to, capacityBytes } = plan;
+    await this.#host.storeCopiedDisk({ vm, target: disk, fromPath: from.path, to, capacityBytes }, signal);
+  }
+
+  /**
+   * Ends the copy for a stopped VM, so that the VM can start again.
+   * @throws host.failed, host.unreachable: the disk move then continues from its journal.
+   */
+  async #unlock(): Promise<void> {
+    const { id, plan } = this.#options.request;
+    if (plan.offline !== undefined) await this.#files().endImageCopy(id, this.#deadline());
   }
 
   /**
@@ -122,15 +148,23 @@ export class DiskEffects {
    */
   async #observeAndFlush(): Promise<DiskObservation> {
     const observation = await this.#observe();
-    const isSwitched = observation.kind === "present" && observation.live === "new" && observation.stored === "new";
-    if (isSwitched && !this.#isFlushed) await this.#flush();
-    return observation;
+    const { request, world, leaving } = this.#options;
+    const isOffline = request.plan.offline !== undefined;
+    const isSwitched =
+      observation.kind === "present" && observation.stored === "new" && (isOffline || observation.live === "new");
+    if (!isSwitched || this.#isFlushed) return observation;
+    if ((await this.#flush()) || !isOffline) return observation;
+    // No guest waits, so the journal calls the new image the newest one only when the definition is safe.
+    await world.clock.sleep(limits.unflushedMs, leaving);
+    this.#isFlushed = true;
+    return await this.#observe();
   }
 
-  async #flush(): Promise<void> {
+  async #flush(): Promise<boolean> {
     const { world, request } = this.#options;
     const flushed = await world.files(request.host)?.flushDefinitions(this.#deadline());
     this.#isFlushed = flushed?.known === true;
+    return this.#isFlushed;
   }
 
   async #prove(): Promise<DiskMoveEvent> {
@@ -138,6 +172,7 @@ export class DiskEffects {
     const { host, vm, disk, plan } = request;
     if (!this.#isFlushed) await world.clock.sleep(limits.unflushedMs, leaving);
     await disksChange(host, vm, `the VM uses another image of its disk ${disk}`);
+    await this.#unlock();
     // After an error, the VM stays protected from a start elsewhere until the next regular read.
     await Promise.all([tryRead(readDefinition(host, vm, this.#deadline())), this.#leave(plan.from, plan.to.path)]);
     return { kind: "proved", sight: await this.#observe(), note: null };
@@ -198,7 +233,19 @@ export class DiskEffects {
     await noteLeftover(world, store.disks, { id, host, path, vm, vmName, replacedBy, format, ceph, bytes });
   }
 
+  /** Asks for the copy last, so that a copy that holds its locks has held them while libvirt answered. */
   async #observe(): Promise<DiskObservation> {
+    const { world, request, copies } = this.#options;
+    const observation = await this.#observeVm();
+    if (request.plan.offline === undefined || observation.kind !== "present") return observation;
+    const copy = (await world.files(request.host)?.imageCopy(request.id, this.#deadline())) ?? unknown(noShell);
+    if (!copy.known) return { kind: "silent", why: copy.why };
+    const progress = progressOf(copy.value, request.plan);
+    if (progress !== undefined) copies(progress);
+    return withOfflineCopy(observation, copy.value, request);
+  }
+
+  async #observeVm(): Promise<DiskObservation> {
     const { request } = this.#options;
     const home = await tryRead(this.#placesOn(request.host));
     if (home.known && home.value?.live !== undefined) return await this.#confirmed(home.value);

@@ -1,7 +1,7 @@
 import { known, reservedBytes, unknown } from "@trunkline/migration";
 import type { DiskMoveFacts, Known } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
-import type { DiskMovePlan, DiskRoomForecast, VmObservation, VmSnapshot } from "@trunkline/model";
+import type { DiskMovePlan, DiskRoomForecast, HostName, VmObservation, VmSnapshot } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { StoragePoolReading, World } from "@trunkline/ports";
 import { otherUsersOf } from "../facts/disk-users.ts";
@@ -16,12 +16,20 @@ export async function gatherDiskFacts(
   world: World,
   vm: VmObservation,
   disk: string,
-  { plan, pools, storedPath }: DiskMoveTarget,
+  { plan, pools, storedPath, obstacle }: DiskMoveTarget,
+  alsoDefinedOn: readonly HostName[],
   signal: AbortSignal,
 ): Promise<DiskMoveFacts> {
   const hypervisor = world.hypervisor(vm.host);
   const [parts, users, content, checkpoints, room, cephUse] = await Promise.all([
-    readVmParts(world, { vm, readsImage: ({ target }) => target === disk }, signal),
+    readVmParts(
+      world,
+      {
+        vm: { ...vm, power: plan.offline === undefined ? "running" : "shutoff" },
+        readsImage: ({ target }) => target === disk,
+      },
+      signal,
+    ),
     otherUsersOf(world, { id: vm.id, host: vm.host, path: plan.from.path }, signal),
     contentOf(world, vm, plan, pools, signal),
     tryRead((async () => (await hypervisor.checkpoints?.(vm.id, signal))?.length ?? 0)()),
@@ -46,6 +54,11 @@ export async function gatherDiskFacts(
     }),
     checkpoints,
     isEncrypted: own.isEncrypted === true,
+    offline: plan.offline && {
+      obstacle,
+      alsoDefinedOn,
+      hasSavedMemory: parts.stored.known ? known(parts.stored.value?.hasSavedMemory === true) : parts.stored,
+    },
   };
 }
 

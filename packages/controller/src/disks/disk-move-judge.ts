@@ -51,8 +51,9 @@ export async function judgeDiskMove(
 ): Promise<JudgedDiskMove> {
   const target = await planDiskMove(world, { ...requested, vm }, signal);
   const { plan, pools } = target;
+  const alsoDefinedOn = snapshot.vms.flatMap(({ id, host }) => (id === vm.id && host !== vm.host ? [host] : []));
   const [facts, moves, route] = await Promise.all([
-    gatherDiskFacts(world, vm, requested.disk, target, signal),
+    gatherDiskFacts(world, vm, requested.disk, target, alsoDefinedOn, signal),
     store.disks.pageMoves({ host: vm.host, isOver: true, limit: limits.history }),
     routeOf({ world, snapshot }, vm, plan, signal),
   ]);

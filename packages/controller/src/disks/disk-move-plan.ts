@@ -8,6 +8,7 @@ import { identifyFiles } from "../facts/identify-files.ts";
 import { isInCephPool } from "../facts/network-disks.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { takesNewImages } from "./inspect-pools.ts";
+import { planOfflineCopy, requireLockable } from "./offline-copy.ts";
 
 export interface DiskMoveBody {
   readonly vm: VmObservation;
@@ -21,6 +22,8 @@ export interface DiskMoveTarget {
   /** Image that the next start of the VM uses. */
   readonly storedPath: string | undefined;
   readonly pools: readonly StoragePoolReading[];
+  /** Why the host cannot copy the image of a stopped VM. */
+  readonly obstacle?: string | undefined;
 }
 
 export type DiskHost = Hypervisor & DiskJobs;
@@ -44,17 +47,35 @@ export async function planDiskMove(
     host.storagePools?.(signal, { of: [to, withoutSlash(to), dirname(to)] }),
   ]);
   if (places === undefined) throw await unknownDisk(host, vm, disk, signal);
-  const { live, stored } = places;
-  if (live === undefined) throw new TrunklineError("vm.not-running", `${vm.name} is not running`);
-  if (live.ceph !== undefined) await requireAnswer(world, vm, live.ceph, signal);
+  const { live, stored, slice } = places;
+  const image = live ?? stored;
+  if (image === undefined) throw await unknownDisk(host, vm, disk, signal);
+  // The disk is only in the stored definition.
+  if (live === undefined && places.power !== "shutoff")
+    throw new TrunklineError(
+      "disk.unknown",
+      `${vm.name} runs without its disk ${disk}, which it gets at its next start`,
+      {
+        hint: "Shut the VM down first.",
+      },
+    );
+  if (live === undefined) requireLockable(vm, disk, image);
+  if (image.ceph !== undefined) await requireAnswer(world, vm, image.ceph, signal);
   const sizes = await host.diskSizes(vm.id, [disk], signal);
   const size = sizes?.find(({ target }) => target === disk);
   if (size === undefined)
     throw new TrunklineError("host.failed", `${vm.host} did not report the size of ${disk} of ${vm.name}`);
-  const { ceph } = live;
-  const pool = ceph === undefined ? poolOf(pools, live.path) : pools.find((one) => isInCephPool(ceph, one.ceph));
-  const from = { ...live, pool: pool?.name ?? null };
+  const { ceph } = image;
+  const pool = ceph === undefined ? poolOf(pools, image.path) : pools.find((one) => isInCephPool(ceph, one.ceph));
+  const from = { ...image, pool: pool?.name ?? null };
   const target = await placeFor(world, { vm, disk, to, format }, { from, pools }, signal);
+  if (live === undefined) {
+    requireLockable(vm, disk, target);
+    const capacityBytes = slice !== undefined && image.format === "raw" ? slice.bytes : size.capacityBytes;
+    const question = { from, to: target, slice, size: { ...size, capacityBytes } };
+    const { obstacle, ...copy } = await planOfflineCopy(world.files(vm.host), question, signal);
+    return { plan: { from, to: target, capacityBytes, ...copy }, storedPath: image.path, pools, obstacle };
+  }
   const heldBytes = await heldBytesOf(host, live, size, signal);
   const ownBytes = Math.max(heldBytes, await mappedBytes(world, vm, live, size.capacityBytes, signal));
   const allocatedBytes = Math.min(size.capacityBytes, ownBytes + size.belowBytes);
@@ -141,9 +162,7 @@ async function placeFor(
     const taken = new Set(pool.volumes.map(({ name }) => name));
     const name = nameFor(from.path, vm.name, disk, isVolumeGroup ? "" : `.${format}`, taken);
     const path = join(pool.path, name);
-    return isVolumeGroup
-      ? { pool: pool.name, kind: "block", path, format: "raw" }
-      : { pool: pool.name, kind: "file", path, format };
+    return isVolumeGroup ? placeOnDevice(body, pool.name, path) : { pool: pool.name, kind: "file", path, format };
   }
   if (pool !== undefined)
     throw new TrunklineError(
@@ -152,14 +171,21 @@ async function placeFor(
     );
   if (to.startsWith("/")) {
     const [seen] = await identifyFiles(world.files(vm.host), [to], signal);
-    if (seen?.place.kind === "device")
-      return { pool: poolOf(pools, to)?.name ?? null, kind: "block", path: to, format };
+    if (seen?.place.kind === "device") return placeOnDevice(body, poolOf(pools, to)?.name ?? null, to);
   }
   const names = pools.filter((one) => one.isActive && isTarget(one)).map(({ name }) => name);
   throw new TrunklineError(
     "disk.no-place",
     `${to} is neither a storage pool of ${vm.host} nor a block device there. Its pools: ${names.join(", ") || "none"}`,
   );
+}
+
+/** libvirt creates no qcow2 image on a block device. */
+function placeOnDevice({ to, format }: DiskMoveBody, pool: string | null, path: string): DiskPlace {
+  if (format !== "qcow2") return { pool, kind: "block", path, format: "raw" };
+  throw new TrunklineError("disk.no-place", `${to} is block storage, which takes only raw images`, {
+    hint: "Leave out the format.",
+  });
 }
 
 const isTarget = ({ type, ceph }: StoragePoolReading): boolean => ceph !== undefined || takesNewImages(type);

@@ -182,9 +182,11 @@ export class DiskMoveQueue implements OtherWork {
   async settled(): Promise<void> {
     const { clock } = this.#options.world;
     const untilMs = clock.nowMs() + limits.settleMs;
-    const isOpen = ({ move, run }: Running): boolean => {
-      const { state } = run?.move ?? move;
-      return state.phase === "unsettled" ? state.isPausedByUs : state.phase !== "copying";
+    const isOpen = ({ move, run, progress }: Running): boolean => {
+      const { state, request } = run?.move ?? move;
+      // A complete copy keeps a stopped VM from starting, until its disk is switched.
+      if (state.phase === "copying") return request.plan.offline !== undefined && progress?.isReady !== false;
+      return state.phase !== "unsettled" || state.isPausedByUs;
     };
     while (clock.nowMs() < untilMs && [...this.#running.values()].some(isOpen))
       await clock.sleep(limits.settlePollMs, this.#leaving.signal);
@@ -323,6 +325,9 @@ export class DiskMoveQueue implements OtherWork {
       vm = chooseVm(snapshot(), request.vm, undefined);
       const question = { ...request, by: request.asked.by };
       judged = await judgeDiskMove({ world, store, snapshot: snapshot() }, vm, question, this.#leaving.signal);
+      // The VM may have crashed, and the copy would keep it from being restarted.
+      if (judged.plan.offline !== undefined && request.plan.offline === undefined)
+        throw new TrunklineError("vm.not-running", `${vm.name} has stopped since the disk move was requested`);
     } catch (error) {
       this.#leaving.signal.throwIfAborted();
       if (!(error instanceof TrunklineError) || error.code === "store.failed") throw error;

@@ -86,6 +86,11 @@ export class DiskMoveRequests implements DiskMovePlane {
   }
 
   async limitRate(id: MoveId, maxRateBps: number, actor: string): Promise<DiskMoveView> {
+    const { request, state } = await this.find(id);
+    if (request.plan.offline !== undefined && state.phase !== "queued")
+      throw new TrunklineError("move.too-late", `${request.vmName} is off, so the rate of its copy cannot change`, {
+        hint: "Cancel the disk move, and request it again with another rate.",
+      });
     const isDone = await this.#options.diskQueue.limitRate(id, maxRateBps);
     const move = await this.#changed(id, isDone, "move.too-late", "no longer copies data");
     this.#options.moveEvents.remark(move.request, `${actor} limits the rate to ${maxRateBps / 1e6} Mbit/s`);

@@ -71,6 +71,8 @@ export class DiskMoveRun {
       if (this.move.state.phase === "copying") {
         const failure = await this.#room.observe(this.#options.signal);
         if (failure !== undefined) this.cancel(failure);
+      }
+      if (this.move.state.phase === "copying" && this.move.request.plan.offline === undefined) {
         await this.#pace.observe(this.#progress, this.#options.signal);
         if (await this.#writes.observe(this.#progress, this.#options.signal)) await this.#take({ kind: "outrun" });
       }

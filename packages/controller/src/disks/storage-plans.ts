@@ -50,7 +50,10 @@ export class StoragePlans {
       spec.kind === "balance" ? this.#movedToday() : new Set<string>(),
       store.disks.leftovers(),
     ]);
-    const state = stateOf(view, { snapshot: snapshot(), resting, leftovers });
+    // A stopped VM cannot start during its copy, which only a person may cause.
+    const stopped = spec.kind === "balance" ? snapshot().vms.filter(({ power }) => power === "shutoff") : [];
+    const fixedVms = new Set(stopped.map(({ id, host }) => `${id} ${host}`));
+    const state = stateOf(view, { fixedVms, resting, leftovers });
     const draftOf = spec.kind === "balance" ? balanceWith(settings) : drainOf(spec, view);
     const draft = await this.#judged(draftOf, state, signal);
     return { ...draft, requested: [], removesOld: settings.automation === "automatic" && settings.removeOld };
@@ -129,16 +132,14 @@ function drainOf({ host, pool }: Extract<StorageSpec, { kind: "drain" }>, { pool
 }
 
 interface StateFacts {
-  readonly snapshot: Snapshot;
+  /** VMs whose disks stay, as `VM HOST`. */
+  readonly fixedVms: ReadonlySet<string>;
   readonly resting: ReadonlySet<string>;
   readonly leftovers: readonly DiskLeftover[];
 }
 
-function stateOf({ pools, disks }: StorageView, { snapshot, resting, leftovers }: StateFacts): StorageState {
+function stateOf({ pools, disks }: StorageView, { resting, leftovers, fixedVms }: StateFacts): StorageState {
   const active = pools.filter(({ isActive }) => isActive);
-  const running = new Set(
-    snapshot.vms.filter(({ power }) => power !== "shutoff").map(({ id, host }) => `${id} ${host}`),
-  );
   const spaceOf = ({ host, path }: DiskLeftover): string | undefined =>
     active.find(({ hosts, path: folder }) => hosts.includes(host) && folder !== null && path.startsWith(`${folder}/`))
       ?.space;
@@ -165,22 +166,18 @@ function stateOf({ pools, disks }: StorageView, { snapshot, resting, leftovers }
     disks: disks.flatMap((disk): readonly PlannedDisk[] => {
       const { vm, vmName, host, target, pool, heldBytes } = disk;
       if (pool === null) return [];
-      const isRunning = running.has(`${vm} ${host}`);
-      const fixedBecause = whyFixed(disk, isRunning, resting.has(`${vm} ${target}`));
+      const fixedBecause = fixedVms.has(`${vm} ${host}`)
+        ? "the VM is off, and could not start during the copy"
+        : whyFixed(disk, resting.has(`${vm} ${target}`));
       return [{ vm, vmName, host, target, pool, heldBytes: heldBytes ?? 0, fixedBecause }];
     }),
     refused: new Map(),
   };
 }
 
-function whyFixed(
-  { device, heldBytes, usedBy }: DiskUse,
-  isRunning: boolean,
-  isInCooldown: boolean,
-): string | undefined {
+function whyFixed({ device, heldBytes, usedBy }: DiskUse, isInCooldown: boolean): string | undefined {
   if (device !== "disk" && device !== "lun")
     return `the guest only reads this ${device}. Insert another medium instead`;
-  if (!isRunning) return "the VM is off. Start the VM first";
   if (usedBy.length > 0) return `the image is also used by ${usedBy.map(({ vmName }) => vmName).join(", ")}`;
   if (heldBytes === null) return "the host does not report the size of the image";
   return isInCooldown ? "the disk was moved within the last day" : undefined;

@@ -30,7 +30,19 @@ export interface DiskMoveFacts {
   readonly image?: Known<ImageContents> | undefined;
   readonly checkpoints: Known<number>;
   readonly isEncrypted: boolean;
+  /** Only if the VM is off. */
+  readonly offline?: OfflineMoveFacts | undefined;
 }
+
+interface OfflineMoveFacts {
+  /** Why the host cannot copy the image. Undefined: it can. */
+  readonly obstacle: string | undefined;
+  readonly hasSavedMemory: Known<boolean>;
+  /** Other hosts that have a definition of the VM. */
+  readonly alsoDefinedOn: readonly string[];
+}
+
+const copiesFile = ({ offline }: DiskMovePlan): boolean => offline?.method === "file";
 
 export const checkDiskMove = (facts: DiskMoveFacts): readonly CheckResult[] => {
   const found = [
@@ -43,6 +55,9 @@ export const checkDiskMove = (facts: DiskMoveFacts): readonly CheckResult[] => {
     ...notEncrypted(facts),
     ...backingFilesMerged(facts),
     ...sameDefinition(facts),
+    ...copiesOffline(facts),
+    ...noSavedMemory(facts),
+    ...oneDefinition(facts),
   ];
   return worstFirst(found.map((verdict) => ({ subject: `${facts.vm.name}/${facts.disk.target}`, ...verdict })));
 };
@@ -158,25 +173,28 @@ function snapshotsLost(facts: DiskMoveFacts): Verdict {
       fix: list,
     };
   if (snapshots.value.length === 0) return { rule, ...otherSnapshotsLost(facts, list) };
+  const loss = copiesFile(facts.plan) ? "and a revert to them would attach the old image" : "which cannot be copied";
   return {
     rule,
     severity: "block",
-    message: `${disk.target} has snapshots, which cannot be copied: ${snapshots.value.join(", ")}`,
+    message: `${disk.target} has snapshots, ${loss}: ${snapshots.value.join(", ")}`,
     fix: `delete the snapshots that you do not need; ${list}`,
   };
 }
 
 function otherSnapshotsLost(
-  { disk, host, plan: { from }, image, revertingSnapshots = [] }: DiskMoveFacts,
+  { disk, host, plan, image, revertingSnapshots = [] }: DiskMoveFacts,
   list: string,
 ): Omit<Verdict, "rule"> {
+  const { from } = plan;
+  const inImage = image?.known === true ? image.value.snapshots : [];
   const command =
     from.ceph === undefined ? ["qemu-img", "snapshot", "-U", "-l", from.path] : ["rbd", "snap", "ls", from.ceph.name];
   const listInImage = `on ${host}: ${commandLine(command)}`;
-  if (image?.known === true && image.value.snapshots.length > 0)
+  if (inImage.length > 0 && !copiesFile(plan))
     return {
       severity: "block",
-      message: `${from.path} contains snapshots that libvirt does not list, and they cannot be copied: ${image.value.snapshots.join(", ")}`,
+      message: `${from.path} contains snapshots that libvirt does not list, and they cannot be copied: ${inImage.join(", ")}`,
       fix: `delete the snapshots that you do not need${from.ceph === undefined ? " while the VM is off" : ""}; ${listInImage}`,
     };
   if (revertingSnapshots.length > 0)
@@ -191,6 +209,8 @@ function otherSnapshotsLost(
       message: `it is unknown whether ${from.path} contains snapshots, which the copy would lack: ${image.why}`,
       fix: listInImage,
     };
+  if (inImage.length > 0)
+    return { severity: "pass", message: `the new file gets the snapshots of the old one: ${inImage.join(", ")}` };
   return { severity: "pass", message: `${disk.target} has no snapshots` };
 }
 
@@ -200,17 +220,22 @@ function backingFilesMerged({ disk: { target, backingChain = [] } }: DiskMoveFac
   return [{ rule: "disk-place", severity: "pass", message }];
 }
 
-/** Dirty bitmaps survive a copy from qcow2 to qcow2. */
+/** Dirty bitmaps survive a live copy from qcow2 to qcow2, and a copy of the file. */
 function checkpointsLost({ vm, host, plan, checkpoints }: DiskMoveFacts): readonly Verdict[] {
   const rule = "disk-checkpoints";
-  if (plan.to.format !== "raw" || plan.from.format === "raw") return [];
+  if (plan.from.format === "raw" || copiesFile(plan)) return [];
+  if (plan.to.format !== "raw" && plan.offline === undefined) return [];
+  const [loser, remedy] =
+    plan.to.format === "raw"
+      ? ["raw images", "use --format qcow2"]
+      : ["converted images of stopped VMs", "move the disk while the VM runs"];
   if (!checkpoints.known)
     return [
       {
         rule,
         severity: "block",
-        message: `raw images lose checkpoints, and ${host} does not report those of the VM: ${checkpoints.why}`,
-        fix: "try again, or use --format qcow2",
+        message: `${loser} lose checkpoints, and ${host} does not report those of the VM: ${checkpoints.why}`,
+        fix: `try again, or ${remedy}`,
       },
     ];
   if (checkpoints.value === 0) return [];
@@ -218,20 +243,20 @@ function checkpointsLost({ vm, host, plan, checkpoints }: DiskMoveFacts): readon
     {
       rule,
       severity: "block",
-      message: `raw images cannot store the changes since the checkpoints of ${vm.name}, so the next backup must be a full one`,
-      fix: "use --format qcow2, or accept this check and make a full backup afterwards",
+      message: `${loser} cannot store the changes since the checkpoints of ${vm.name}, so the next backup must be a full one`,
+      fix: `${remedy}, or accept this check and make a full backup afterwards`,
     },
   ];
 }
 
-const notEncrypted = ({ disk, isEncrypted }: DiskMoveFacts): readonly Verdict[] =>
-  isEncrypted
+const notEncrypted = ({ disk, isEncrypted, plan }: DiskMoveFacts): readonly Verdict[] =>
+  isEncrypted && !copiesFile(plan)
     ? [
         {
           rule: "disk-encrypted",
           severity: "block",
           message: `${disk.target} is encrypted, and the copy would not be`,
-          fix: "move the VM to another host instead, or leave the disk where it is",
+          fix: "an encrypted file without a backing file can move to another folder, in the same format, while its VM is off",
         },
       ]
     : [];
@@ -244,6 +269,59 @@ function sameDefinition({ vm, host, disk, plan, storedPath }: DiskMoveFacts): re
       severity: "block",
       message: `${vm.name} uses ${plan.from.path} as ${disk.target}, but its next start would use ${storedPath}`,
       fix: `correct the stored definition on ${host}: ${commandLine(["virsh", "edit", vm.name])}`,
+    },
+  ];
+}
+
+function copiesOffline({ vm, host, disk, plan, image, offline, isEncrypted }: DiskMoveFacts): readonly Verdict[] {
+  // qemu-img cannot read an encrypted image, which has its own block.
+  if (offline === undefined || (isEncrypted && !copiesFile(plan))) return [];
+  const rule = "disk-copy";
+  const why = offline.obstacle ?? (image?.known === false ? image.why : whyOtherChain(disk, image?.value));
+  if (why === undefined)
+    return [{ rule, severity: "pass", message: `${vm.name} is off, and cannot start until the disk move has ended` }];
+  return [
+    {
+      rule,
+      severity: "block",
+      message: `${host} cannot copy ${plan.from.path} while ${vm.name} is off: ${why}`,
+      fix: "start the VM first. The copy for a stopped VM needs a shell with root or sudo on its host, and qemu-img",
+    },
+  ];
+}
+
+/** qemu-img follows the backing files in the image, but QEMU those in the definition. */
+function whyOtherChain({ backingChain = [] }: VmDisk, image: ImageContents | undefined): string | undefined {
+  const [defined, inImage] = [backingChain, image?.backingChain ?? []].map((chain) =>
+    JSON.stringify(chain.map((layer) => ("path" in layer ? layer.path : layer))),
+  );
+  return defined === inImage ? undefined : "its definition names other backing files than the image does";
+}
+
+/** libvirt restores saved memory with the definition that was saved with it. */
+function noSavedMemory({ vm, offline }: DiskMoveFacts): readonly Verdict[] {
+  const saved = offline?.hasSavedMemory;
+  if (saved === undefined || (saved.known && !saved.value)) return [];
+  return [
+    {
+      rule: "disk-place",
+      severity: "block",
+      message: saved.known
+        ? `${vm.name} has saved memory, with which it would continue on the old image`
+        : `it is unknown whether ${vm.name} has saved memory: ${saved.why}`,
+      fix: "start the VM first",
+    },
+  ];
+}
+
+function oneDefinition({ vm, host, offline }: DiskMoveFacts): readonly Verdict[] {
+  if (offline === undefined || offline.alsoDefinedOn.length === 0) return [];
+  return [
+    {
+      rule: "disk-place",
+      severity: "block",
+      message: `${vm.name} is defined on ${[host, ...offline.alsoDefinedOn].join(" and ")}, and only one of these definitions would get the new image`,
+      fix: "remove the outdated definition, or start the VM first",
     },
   ];
 }

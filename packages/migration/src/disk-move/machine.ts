@@ -11,6 +11,8 @@
  * - The new image is removed only if no guest has ever used it.
  * - A disk move completes only after the host reported that the VM uses the new image, now and at its next start.
  * - Only a guest that the disk move has paused is resumed.
+ *
+ * The copy for a stopped VM locks the images instead of pausing the guest. `prove` and `clean` unlock them.
  */
 import type { MoveFailure } from "@trunkline/model";
 import { limits } from "../limits.ts";
@@ -133,6 +135,10 @@ function judge(before: DiskMoveUnderWay, observation: DiskObservation): DiskMove
       if (state.isPausedByUs) return to(next, { kind: "resume" });
       return unsettled({ ...state, newest: "new", uses: "new" }, "the stored definition still contains the old image");
     }
+    case "store-old":
+      return state.attempt < limits.diskStoreAttempts
+        ? to({ ...state, phase: "switching", attempt: state.attempt + 1 }, { kind: "store-live" })
+        : unsettled(state, "the VM runs on the old image, but its stored definition contains the outdated copy", true);
     case "stayed": {
       if (state.isPausedByUs) return to({ ...state, newest: "old" }, { kind: "resume" });
       if (beginsAgain(state, observation))

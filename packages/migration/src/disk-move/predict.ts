@@ -37,14 +37,15 @@ export interface FinishedDiskMove extends Pick<DiskMoveReport, "from" | "to" | "
 }
 
 export function predictDiskMove({ plan, maxRateBps, qemu, history }: DiskMoveForecast): DiskMovePrediction {
-  const { allocatedBytes: bytes, capacityBytes, from, to } = plan;
+  const { allocatedBytes: bytes, capacityBytes, from, to, offline } = plan;
   const unlimited = history.filter((move) => move.maxRateBps === undefined);
   const same = unlimited.filter((move) => move.from.pool === from.pool && move.to.pool === to.pool);
   const earlier = (same.length > 0 ? same : unlimited).flatMap(speedOf);
   const known = earlier.slice(0, usual.moves);
   const speed = medianOf(known.map(({ bytesPerS }) => bytesPerS)) ?? usual.bytesPerS;
   const restMs = medianOf(known.map((move) => move.restMs)) ?? usual.restMs;
-  const countedBytes = qemu === undefined || isOlder(qemu, firstSkipping) ? capacityBytes : bytes;
+  const skipsHoles = offline !== undefined || (qemu !== undefined && !isOlder(qemu, firstSkipping));
+  const countedBytes = skipsHoles ? bytes : capacityBytes;
   const limitedMs = maxRateBps === undefined ? 0 : (8_000 * countedBytes) / maxRateBps;
   const copyMsAt = (bytesPerS: number): number => Math.max((1_000 * bytes) / bytesPerS, limitedMs);
   const durationAt = (bytesPerS: number): number => Math.round(restMs + copyMsAt(bytesPerS));
@@ -56,7 +57,10 @@ export function predictDiskMove({ plan, maxRateBps, qemu, history }: DiskMoveFor
     totalMs: durationAt(speed),
     range: { low: durationAt(speed * errorFactor), high: durationAt(speed / errorFactor) },
     ...(known.length === 0 ? {} : { copyMs: Math.round(copyMsAt(speed)) }),
-    pauseMs: medianOf(history.flatMap(({ measured }) => measured?.pauseMs ?? [])) ?? usual.pauseMs,
+    pauseMs:
+      offline === undefined
+        ? (medianOf(history.flatMap(({ measured }) => measured?.pauseMs ?? [])) ?? usual.pauseMs)
+        : 0,
     bytes,
     limitedBy: isLimited ? "the requested rate" : slowerPool(plan, unlimited),
     basis: known.length === 0 ? "no earlier disk moves" : basis,

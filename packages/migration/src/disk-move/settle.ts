@@ -12,6 +12,8 @@ export type DiskVerdict =
   | { readonly kind: "moved" }
   /** The guest uses the new image, but the next start would use another one. */
   | { readonly kind: "store-live" }
+  /** A stopped VM was started from the old image at the switch, and its next start would use the outdated copy. */
+  | { readonly kind: "store-old" }
   /** A start from either image could lose data, so a person must choose. */
   | { readonly kind: "doubt"; readonly why: string }
   /** libvirt would start, migrate and copy the VM with the old image, which the guest no longer writes to. */
@@ -22,8 +24,8 @@ export type DiskVerdict =
 export function settleDisk(observation: DiskObservation, { newest }: Pick<DiskMoveUnderWay, "newest">): DiskVerdict {
   if (observation.kind === "silent") return { kind: "wait", why: observation.why };
   if (observation.kind === "gone") return { kind: "changed", uses: "unknown", why: "no host has a VM with this disk" };
-  const { power, live, stored, copy } = observation;
-  if (power === "off") return settleOff(stored, newest);
+  const { power, live, stored, copy, whyNoCopy } = observation;
+  if (power === "off") return settleOff(observation, newest);
   if (observation.isMisreported === true)
     return misreported[power === "paused" && newest === "equal" && observation.hasStaleCopy !== true ? "equal" : "new"];
   if (live === "old" && newest === "new") return rolledBack;
@@ -35,8 +37,13 @@ export function settleDisk(observation: DiskObservation, { newest }: Pick<DiskMo
       return stored === "new" || stored === "none" ? { kind: "moved" } : { kind: "store-live" };
     case "old":
       if (newest === "either") return rolledBack;
+      if (newest === "equal" && stored === "new") return { kind: "store-old" };
       // A guest that is still paused has used neither image since the pause.
-      return { kind: "stayed", mayRemove: newest === "old" || power === "paused", why: "the copy ended early" };
+      return {
+        kind: "stayed",
+        mayRemove: newest === "old" || power === "paused",
+        why: whyNoCopy ?? "the copy ended early",
+      };
     case "other":
     case "none":
       return {
@@ -69,7 +76,7 @@ const rolledBack: DiskVerdict = {
 };
 
 function settleOff(
-  stored: Extract<DiskObservation, { kind: "present" }>["stored"],
+  { stored, copy, whyNoCopy = "the VM was powered off" }: Extract<DiskObservation, { kind: "present" }>,
   newest: DiskMoveUnderWay["newest"],
 ): DiskVerdict {
   const isComplete = newest !== "old";
@@ -77,7 +84,9 @@ function settleOff(
   if (stored !== "old")
     return { kind: "changed", uses: "unknown", why: "the VM is off, and somebody else changed its stored definition" };
   if (newest === "old" || newest === "equal")
-    return { kind: "stayed", mayRemove: newest === "old", why: "the VM was powered off" };
+    return copy === "none"
+      ? { kind: "stayed", mayRemove: newest === "old", why: whyNoCopy }
+      : { kind: "copying", isReady: copy === "ready" };
   return {
     kind: "doubt",
     why: "the VM is off, and its definition contains the old image, but the new one may have newer data",

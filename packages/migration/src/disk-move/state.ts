@@ -22,8 +22,8 @@ export interface DiskMoveUnderWay {
   /** `maybe`: the host did not confirm that it created the new image. `given`: a block device that existed before. */
   readonly volume: "maybe" | "ours" | "given";
   /**
-   * Image with the newest data. `equal`: the guest is paused, so both have the same data. `either`: the VM was switched
-   * without a pause.
+   * Image with the newest data. `equal`: the guest is paused or off, so both have the same data. `either`: the VM was
+   * switched without a pause.
    */
   readonly newest: "old" | "equal" | "either" | "new";
   /** The guest is to be paused for the switch. */
@@ -56,6 +56,8 @@ export type DiskObservation =
       /** Image that the next start uses. */
       readonly stored: ImageName;
       readonly copy: "none" | "running" | "ready";
+      /** Only for the disk of a stopped VM: why no copy runs. */
+      readonly whyNoCopy?: string | undefined;
       /** libvirt reports the old image, but QEMU uses the new one. */
       readonly isMisreported?: true;
       /** libvirt also lists the copy that has ended, and so refuses to save the VM. */

@@ -108,6 +108,12 @@ export const storageTables = {
       block(
         "the new place contains a file, a partition table, a file system or another VM's disk; the disk is already there; or the VM's next start would use another image than the running VM",
       ),
+      block("a stopped VM has saved memory, or is also defined on another host. Both would still use the old image"),
+    ],
+    "disk-copy": [
+      block(
+        "the host cannot copy the image of a [stopped VM](#stopped-vms): it lacks a shell, root or `qemu-img`, or the definition names other backing files than the image",
+      ),
     ],
     "disk-room": [
       block(
@@ -118,15 +124,16 @@ export const storageTables = {
       ),
     ],
     "disk-snapshots": [
-      block("the disk has snapshots, in libvirt or only in its image: only the present state of a disk can be copied"),
+      block("the disk has snapshots that libvirt lists. They name the old image"),
+      block("the image contains other snapshots, unless the [whole file](#stopped-vms) is copied"),
       block("a snapshot leaves the disk out, so a revert would attach its old image"),
     ],
     "disk-checkpoints": [
       block(
-        "the new format is raw, which cannot store the changes since a checkpoint. If you accept this, make a full backup afterwards",
+        "the new format is raw, or the image of a stopped VM is converted. Both lose the changes since a checkpoint. If you accept this, make a full backup afterwards",
       ),
     ],
-    "disk-encrypted": [block("the copy of an encrypted disk would not be encrypted")],
+    "disk-encrypted": [block("the disk is encrypted, unless the whole file is copied")],
     "job-in-progress": [block("libvirt backs up, copies or migrates the VM")],
   },
 };

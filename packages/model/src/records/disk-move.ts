@@ -1,4 +1,4 @@
-/** A disk move copies a disk of a running VM to another place on the same host, and then switches the VM to the copy. */
+/** A disk move copies a disk of a VM to another place on the same host, and then switches the VM to the copy. */
 import { z } from "zod";
 import type { ImageObservation } from "../disk-identity.ts";
 import type { HostName, VmId } from "../ids.ts";
@@ -49,6 +49,20 @@ const plan = z.object({
     .boolean()
     .optional()
     .describe("During the copy, a write of the guest completes only when both images have the data."),
+  offline: z
+    .object({
+      method: z
+        .enum(["file", "convert"])
+        .describe(
+          "`file`: the new file equals the old one, with its snapshots, checkpoints and encryption. `convert`: it gets only the data that the guest sees.",
+        ),
+      slice: z
+        .object({ offsetBytes: z.number(), bytes: z.number() })
+        .optional()
+        .describe("Part of the old file or device that contains the image. Absent: all of it."),
+    })
+    .optional()
+    .describe("Only if the VM is off. The VM cannot start until the disk move has ended."),
 });
 export interface DiskMovePlan extends RecordOf<typeof plan> {}
 

@@ -1,7 +1,8 @@
-/** Identifies and tests the disk images of one host. Only the methods for markers and RBD images create or remove one. */
+/** Identifies and tests the disk images of one host. Only the methods for markers, copies and RBD images change one. */
 import type { Known } from "@trunkline/migration";
 import type { ImageContents, ImageObservation } from "@trunkline/model";
 import type { CephImages } from "./ceph-images.ts";
+import type { ImageCopies } from "./image-copies.ts";
 
 export interface MarkerReading {
   /** Undefined if the host has no permission to look for the marker. */
@@ -9,7 +10,7 @@ export interface MarkerReading {
   readonly inode?: string;
 }
 
-export interface HostFiles extends CephImages {
+export interface HostFiles extends CephImages, ImageCopies {
   /** Returns one observation for each path, and follows symbolic links. Never rejects: the place is then `unseen`. */
   identify(paths: readonly string[], signal: AbortSignal): Promise<readonly ImageObservation[]>;
   /** Returns the candidates that lead to the same inode as `path`. A missing file has no aliases. */

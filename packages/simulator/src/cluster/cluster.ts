@@ -295,6 +295,14 @@ export class SimulatedCluster {
     this.host(host).boot(this.vm(vm));
   }
 
+  /** Like `virsh start`. @returns why the host refuses; undefined if the VM runs. */
+  tryStart(vm: string, name: string): string | undefined {
+    const [host, found] = [this.host(name), this.vm(vm)];
+    const refusal = host.answers ? host.refusal(found, host.storedDisksOf(found)) : "libvirt does not answer";
+    if (refusal === undefined) host.boot(found);
+    return refusal;
+  }
+
   stopVm(vm: string): void {
     for (const host of this.#hosts.values()) {
       const copy = this.#copy(host.name, vm);

@@ -24,6 +24,8 @@ interface LiveDisk {
 }
 
 export class DiskLedger {
+  /** Images that the copy for a stopped VM has locked. */
+  readonly locked = new Set<DiskImage>();
   readonly #nowMs: () => number;
   readonly #ledger: Ledger;
   readonly #newest = new Map<string, DiskImage>();
@@ -129,7 +131,10 @@ export class DiskLedger {
   }
 
   isOpen(image: DiskImage): boolean {
-    return [...this.#open.keys()].some((live) => live.image === image || live.copy?.image === image);
+    return (
+      this.locked.has(image) ||
+      [...this.#open.keys()].some((live) => live.image === image || live.copy?.image === image)
+    );
   }
 
   isUsed(image: DiskImage): boolean {

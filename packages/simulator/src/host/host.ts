@@ -8,6 +8,7 @@ import { pace } from "../limits.ts";
 import type { Descriptions } from "./descriptions.ts";
 import type { LiveDisk } from "./disk-copy.ts";
 import { HostLease } from "./host-lease.ts";
+import type { ImageCopy } from "./image-copy.ts";
 import type { SharedState } from "./shared-state.ts";
 import type { Memory } from "./ledger.ts";
 import { bytesOf } from "./spec.ts";
@@ -71,6 +72,8 @@ export class Host {
   readonly #unsynced = new Map<VmId, { readonly before: Definition; readonly untilMs: number }>();
   readonly autostarted = new Set<VmId>();
   readonly descriptions = new Map<VmId, Descriptions>();
+  /** Copies for stopped VMs by their ID. Undefined: the ID was ended before its copy began. */
+  readonly imageCopies = new Map<string, ImageCopy | undefined>();
   readonly clients = new Set<Client>();
   readonly lastTransfers = new Map<VmId, TransferFigures>();
   readonly peak = { in: 0, out: 0 };
@@ -325,9 +328,13 @@ export class Host {
     for (const { bridge } of vm.nics)
       if (!this.shared.network.hasBridge(this.name, bridge))
         return `Cannot get interface MTU on '${bridge}': No such device`;
-    for (const { path } of disks.values())
-      if (this.shared.storage.find(this.spec, path) === undefined)
+    for (const { path } of disks.values()) {
+      const image = this.shared.storage.find(this.spec, path);
+      if (image === undefined)
         return `internal error: process exited while connecting to monitor: Could not open '${path}': No such file or directory`;
+      if (this.shared.disks.locked.has(image))
+        return `internal error: process exited while connecting to monitor: Failed to get shared "write" lock. Is another process using the image [${path}]?`;
+    }
     if (this.memoryUsedMiB + vm.memoryMiB > this.spec.memoryMiB)
       return "internal error: process exited while connecting to monitor: cannot set up guest memory 'pc.ram': Cannot allocate memory";
     return undefined;
@@ -350,6 +357,8 @@ export class Host {
     for (const copy of [...this.copies.values(), ...this.#lost.values()])
       this.end(copy, `${this.name} went ${power}`, excuse === undefined ? {} : { excuse });
     this.daemon = "down";
+    for (const copy of this.imageCopies.values()) copy?.end();
+    this.imageCopies.clear();
     for (const { before, untilMs } of this.#unsynced.values())
       if (this.shared.timers.nowMs() < untilMs) this.#store(before);
     this.#unsynced.clear();

@@ -7,6 +7,7 @@ import type {
   NewVolume,
   StoragePoolReading,
   StorageRoom,
+  StoredDiskChange,
   VmDiskError,
   VmDisks,
   WantedVolumes,
@@ -110,6 +111,19 @@ export function storeLiveDisk(host: Host, vm: VmId, target: string, answer: Answ
   if (definition !== undefined) host.define(definition.vm, new Map([...definition.disks, [target, disk.live.ref]]));
   host.emit({ kind: "changed", vm });
   answer.done(undefined);
+}
+
+export function storeCopiedDisk(host: Host, change: StoredDiskChange, answer: Answer<undefined>): void {
+  const { vm, target, fromPath, to } = change;
+  const definition = host.definitions.get(vm);
+  if (host.copies.has(vm)) answer.refuse("the VM was started");
+  else if (definition?.disks.get(target)?.path !== fromPath)
+    answer.refuse(`the disk ${target} of the VM is no longer ${fromPath}`);
+  else {
+    host.define(definition.vm, new Map([...definition.disks, [target, to]]));
+    host.emit({ kind: "changed", vm });
+    answer.done(undefined);
+  }
 }
 
 export function suspendVm(host: Host, vm: VmId, answer: Answer<undefined>): void {

@@ -31,6 +31,7 @@ import type {
   StoragePools,
   StorageRoom,
   StoredDefinition,
+  StoredDiskChange,
   TransferBounds,
   TransferProgress,
   VmConsoleLine,
@@ -61,6 +62,7 @@ import {
   roomFor,
   startDiskCopy,
   storagePools,
+  storeCopiedDisk,
   storeLiveDisk,
   suspendVm,
   switchDisk,
@@ -357,6 +359,11 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
   async storeLiveDisk(vm: VmId, target: string, signal: AbortSignal): Promise<void> {
     const question = { name: "store-disk", doing: "store the new image of a disk", vm, signal } as const;
     await this.#act(question, (host, answer) => storeLiveDisk(host, vm, target, answer));
+  }
+
+  async storeCopiedDisk(change: StoredDiskChange, signal: AbortSignal): Promise<void> {
+    const question = { name: "store-disk", doing: "store the new image of a disk", vm: change.vm, signal } as const;
+    await this.#act(question, (host, answer) => storeCopiedDisk(host, change, answer));
   }
 
   async suspend(vm: VmId, signal: AbortSignal): Promise<void> {

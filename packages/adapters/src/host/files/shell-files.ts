@@ -18,6 +18,7 @@ import { isDenied, runAllowed } from "../../shell/privileges.ts";
 import { cephImages } from "./ceph-images.ts";
 import { identifyFiles } from "./identify-files.ts";
 import { imageContentsIn } from "./image-contents.ts";
+import { imageCopies } from "./image-copies.ts";
 import { shellMarkers } from "./markers.ts";
 
 const limits = {
@@ -43,6 +44,7 @@ export function shellFiles(shell: HostShell): HostFiles {
   return {
     ...shellMarkers(shell),
     ...cephImages(shell),
+    ...imageCopies(shell),
     identify: async (paths, signal) => await identifyFiles(shell, paths, signal),
     aliases: async (path, candidates, signal) =>
       await unknownOnError<readonly string[]>(async () => {

@@ -2,8 +2,9 @@ import { known, unknown } from "@trunkline/migration";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { ImageContents, ImageMount, ImagePlace } from "@trunkline/model";
 import { unidentified } from "@trunkline/ports";
-import type { FirmwareFiles, HostFiles, HostStorage } from "@trunkline/ports";
+import type { FirmwareFiles, HostFiles, HostStorage, ImageCopyState } from "@trunkline/ports";
 import type { Host } from "../../host/host.ts";
+import { ImageCopy } from "../../host/image-copy.ts";
 import { folderOf, poolKind, poolNameOf, poolsOf } from "../../host/storage.ts";
 import type { DiskImage } from "../../host/storage.ts";
 import { notSimulated } from "./host-line.ts";
@@ -38,6 +39,23 @@ export const simulatedFiles = (line: HostLine): HostFiles => ({
   cephImageNames: async (_image, signal) => await line.lacks("Ceph images", signal),
   createCephImage: async (_image, _bytes, signal) => await refuseCeph(line, signal),
   removeCephImage: async (_image, signal) => await refuseCeph(line, signal),
+  measureImageCopy: async ({ from: { path } }, signal) =>
+    await line.ask(signal, (host) => {
+      const image = imageAt(host, path);
+      return image === undefined ? unknown(missing(path)) : known(image.heldBytes);
+    }),
+  startImageCopy: async (order, signal) => {
+    const { imageCopies, shared, spec } = await line.reach(signal);
+    if (imageCopies.has(order.id)) throw new TrunklineError("host.failed", `the copy ${order.id} exists`);
+    imageCopies.set(order.id, new ImageCopy(shared, spec, order));
+  },
+  imageCopy: async (id, signal) =>
+    await line.ask<ImageCopyState>(signal, ({ imageCopies }) => known(imageCopies.get(id)?.state ?? { kind: "none" })),
+  endImageCopy: async (id, signal) => {
+    const { imageCopies } = await line.reach(signal);
+    imageCopies.get(id)?.end();
+    imageCopies.set(id, undefined);
+  },
   checksum: async (path, _patience, signal) => {
     const image = imageAt(await line.reach(signal), path);
     return image && `${image.holds}@${image.writtenMs}`;

@@ -40,7 +40,7 @@ export function DrainDialog({ pool: { id, name, hosts }, nameOf, close }: DrainD
     <Modal variant="medium" isOpen onClose={close} aria-label={title}>
       <ModalHeader
         title={title}
-        description="The VMs keep running. Each is paused for a moment when its disk switches."
+        description="Running VMs pause for a moment when their disks switch. Stopped VMs cannot start during their copies."
       />
       <ModalBody>
         <AnswerView answer={plan} name="plan">

@@ -77,7 +77,10 @@ export function MoveDialog({ disk, pools, close }: MoveDialogProps) {
   const title = `Move ${target} of ${vmName}`;
   return (
     <Modal variant="medium" isOpen onClose={close} aria-label={title}>
-      <ModalHeader title={title} description={`From ${from}. The VM keeps running.`} />
+      <ModalHeader
+        title={title}
+        description={`From ${from}. A running VM keeps running; a stopped one cannot start during the copy.`}
+      />
       <ModalBody>
         {others.length === 0 ? (
           <p>{host} has no other active storage pool. To use storage of another host, migrate the VM with its disks.</p>
