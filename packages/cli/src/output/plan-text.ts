@@ -20,7 +20,7 @@ export function clusterPlanText(plan: ClusterPlan, nightRatio: number, showsPlac
     ...(showsPlacement && plan.placement.length > 0 ? [placementText(plan.placement), ""] : []),
     ...unplacedText(unplaced),
     "hosts that could be in standby:",
-    `  always                    ${namesOrNone(standby.always)}`,
+    `  always                     ${namesOrNone(standby.always)}`,
     `  at ${Math.round(nightRatio * 100)} % of the CPU demand  ${namesOrNone(standby.night)}`,
     "",
     networksText(networks),

@@ -28,12 +28,14 @@ const filled: Readonly<Record<string, string>> = {
   migrate: "/migrate?vm=web-02",
   simulator: "/simulator?seeds=3&faults=some",
 };
+/** The manual has no picture of these screens, because the simulated cluster leaves them almost empty. */
+const emptyScreens = new Set(["console", "managers", "switches"]);
 const screens = (await everyScreen(service)).map(({ name, address }) => ({ name, address: filled[name] ?? address }));
 const places: readonly DialogPlace[] =
   addresses.length > 0
     ? addresses.map((address) => ({ name: nameOf(address), address }))
     : folder === undefined
-      ? screens
+      ? screens.filter(({ name }) => !emptyScreens.has(name))
       : [...screens, ...(await everyDialog(service)).map((place) => ({ ...place, name: `dialog-${place.name}` }))];
 await using open = await openPage(browser, service);
 const { page, faults } = open;
