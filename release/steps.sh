@@ -36,8 +36,8 @@ test_main_commands() {
   run trunkline --version -- "$1"
   run trunkline help install -- "Start the service"
   run trunkline serve --simulated --detach --port 0 -- "http://"
-  run trunkline migrate web-01 --to ada --dry-run --state "$state" -- "can move to ada"
-  run trunkline migrate web-01 --to ada --state "$state" -- "web-01 moved from grace to ada"
+  run trunkline migrate web-01 --to ada --dry-run --state "$state" -- "can migrate to ada"
+  run trunkline migrate web-01 --to ada --state "$state" -- "web-01 migrated from grace to ada"
   url=$(sed -E 's/.*"url":"([^"]*)".*/\1/' "$system$state/service.json")
   run fetch "$url/" -- '<div id="'
   run trunkline simulate one-host-hot -- "end: score"

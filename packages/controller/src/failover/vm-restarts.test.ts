@@ -234,7 +234,10 @@ it("a VM that its failed host would start at boot is restarted only after a pers
       await failover.confirmOff(h1, "ann", false, never);
       await clock.sleep(30_000, never);
       const [held] = (await failover.retry(["web1"], false, "ann")).vms;
-      expect(held).toMatchObject({ phase: "held", why: expect.stringContaining("failover retry web1 --despite-autostart") });
+      expect(held).toMatchObject({
+        phase: "held",
+        why: expect.stringContaining("failover retry web1 --despite-autostart"),
+      });
       await expect(failover.retry(["web1", "web9"], true, "ann")).rejects.toMatchObject({ code: "vm.unknown" });
       await clock.sleep(30_000, never);
       expect(cluster.runningOn("web1")).toEqual([]);

@@ -73,6 +73,8 @@ export function SshSteps({ login, what }: { readonly login: SshLogin; readonly w
 }
 
 /** On a small screen, the steps appear below the visible part of the dialog. */
-const reveal = (steps: HTMLElement | null): void => void steps?.scrollIntoView({ block: "nearest" });
+const reveal = (steps: HTMLElement | null): void => {
+  steps?.scrollIntoView({ block: "nearest" });
+};
 
 const keyFileOf = (type: string): string => ["ed25519", "ecdsa"].find((name) => type.includes(name)) ?? "rsa";
