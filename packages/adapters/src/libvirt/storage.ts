@@ -5,6 +5,7 @@ import {
   element,
   find,
   numberParam,
+  parseDomain,
   parseStoragePool,
   parseXml,
   remoteErrorCode,
@@ -29,7 +30,7 @@ export async function diskSizes(
     const spec = { doms: [dom], stats: statsGroups.block, flags: statsFlags.backing };
     const [stats, ...infos] = await Promise.all([
       connection.call("connectGetAllDomainStats", spec, { signal }),
-      ...disks.map(async (path) => await connection.call("domainGetBlockInfo", { dom, path, flags: 0 }, { signal })),
+      ...disks.map(async (path) => await sizeOf(connection, vm, path, signal)),
     ]);
     const below = bytesBelow(stats.records[0]?.params ?? []);
     return infos.map((info, at): DiskSize => {
@@ -38,6 +39,27 @@ export async function diskSizes(
       return { target, capacityBytes, allocatedBytes, belowBytes: below.get(target) ?? 0 };
     });
   });
+}
+
+/** libvirt looks up the volume of a disk only when it starts the VM, so it knows no size of such a disk before. */
+async function sizeOf(
+  connection: Connection,
+  vm: VmId,
+  disk: string,
+  signal: AbortSignal,
+): Promise<{ readonly capacityBytes: bigint; readonly allocationBytes: bigint }> {
+  const dom = domByUuid(vm);
+  try {
+    return await connection.call("domainGetBlockInfo", { dom, path: disk, flags: 0 }, { signal });
+  } catch (error) {
+    if (remoteCodeOf(error) === undefined) throw error;
+    const { xml } = await connection.call("domainGetXmlDesc", { dom, flags: 0 }, { signal });
+    const source = parseDomain(xml).disks.find(({ target }) => target === disk)?.source;
+    if (source?.kind !== "volume") throw error;
+    const { pool } = await connection.call("storagePoolLookupByName", { name: source.pool }, { signal });
+    const { volume } = await connection.call("storageVolLookupByName", { pool, name: source.volume }, { signal });
+    return await connection.call("storageVolGetInfo", { volume }, { signal });
+  }
 }
 
 /**
