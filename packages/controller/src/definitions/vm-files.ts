@@ -1,5 +1,5 @@
 /**
- * Copies the files that belong to a VM but not to its disks: UEFI variables and TPM state. libvirt moves them only with
+ * Copies the files that belong to a VM but not to its disks: UEFI variables and TPM state. libvirt moves both only with
  * a running VM.
  */
 import { TrunklineError } from "@trunkline/model";
@@ -18,18 +18,57 @@ type FileWorld = Pick<World, "hypervisor" | "firmware">;
 /** @throws host.failed if a file exists but cannot be read; host.unreachable. */
 export async function readVmFiles(world: FileWorld, host: HostName, vm: VmId, signal: AbortSignal): Promise<VmFiles> {
   const stored = await world.hypervisor(host).storedDefinition(vm, signal);
-  const path = stored?.uefiVariables;
-  if (path === undefined && stored?.hasTpmState !== true) return {};
-  const firmware = firmwareOf(world, host, "read");
-  const [variables, tpmState] = await Promise.all([
-    path === undefined ? undefined : firmware.readUefiVariables(path, signal),
-    stored?.hasTpmState === true ? firmware.readTpmState(vm, signal) : undefined,
-  ]);
-  const base64 = contentOf(host, variables);
+  const tpmState =
+    stored?.hasTpmState === true ? await firmwareOf(world, host, "read").readTpmState(vm, signal) : undefined;
   return {
-    uefiVariables: path === undefined || base64 === undefined ? undefined : { path, base64 },
+    uefiVariables: await variablesAt(world, host, stored?.uefiVariables, signal),
     tpmState: contentOf(host, tpmState),
   };
+}
+
+/** @throws host.failed if the file exists but cannot be read; host.unreachable. */
+export async function readUefiVariables(
+  world: FileWorld,
+  host: HostName,
+  vm: VmId,
+  signal: AbortSignal,
+): Promise<UefiVariables | undefined> {
+  return await variablesAt(
+    world,
+    host,
+    (await world.hypervisor(host).storedDefinition(vm, signal))?.uefiVariables,
+    signal,
+  );
+}
+
+async function variablesAt(
+  world: FileWorld,
+  host: HostName,
+  path: string | undefined,
+  signal: AbortSignal,
+): Promise<UefiVariables | undefined> {
+  if (path === undefined) return undefined;
+  const base64 = contentOf(host, await firmwareOf(world, host, "read").readUefiVariables(path, signal));
+  return base64 === undefined ? undefined : { path, base64 };
+}
+
+/**
+ * Prepares the migration of a paused VM. QEMU writes the variables that it has received to their file only when the
+ * guest runs again (hw/block/pflash_cfi01.c), so a VM that is stopped before then would lose them.
+ * @throws host.failed, host.unreachable.
+ */
+export async function copyUefiVariables(
+  world: FileWorld,
+  [source, target]: readonly [source: HostName, target: HostName],
+  vm: VmId,
+  signal: AbortSignal,
+): Promise<void> {
+  const uefiVariables = await readUefiVariables(world, source, vm, signal);
+  if (uefiVariables === undefined) return;
+  // The hosts may share the file, in a folder in which root cannot write.
+  const there = await firmwareOf(world, target, "write").readUefiVariables(uefiVariables.path, signal);
+  if (there.kind !== "read" || there.base64 !== uefiVariables.base64)
+    await writeVmFiles(world, target, vm, { uefiVariables }, signal);
 }
 
 /** Moves the definition of a VM that is off, with its files. @throws host.failed, host.unreachable. */

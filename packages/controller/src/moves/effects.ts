@@ -4,6 +4,7 @@ import type { CheckResult, MigrationEndpoint, MoveFailure, MoveRequest } from "@
 import type { Hypervisor, Journal, Transfer, TransferOptions, World } from "@trunkline/ports";
 import { rateBoundOf } from "./plan-transfer.ts";
 import type { VerificationResult, Verification } from "./verify/verification.ts";
+import { copyUefiVariables } from "../definitions/vm-files.ts";
 import { makeVolumes } from "./make-volumes.ts";
 import { takeOffSnapshots } from "./carried-descriptions.ts";
 import { moveStoppedVm, removeDefinition } from "./stopped-vm.ts";
@@ -46,7 +47,7 @@ export class EffectRunner {
     switch (effect.kind) {
       case "begin":
         return await this.#call("begin", { kind: "begun" }, async () => {
-          await makeVolumes(this.#target, this.#request, this.volumes, signal);
+          await this.#createFiles(signal);
           this.#transfer = await this.#open(signal);
           await takeOffSnapshots(this.#source, this.#before, signal);
           await this.#transfer.begin(signal);
@@ -64,7 +65,7 @@ export class EffectRunner {
         );
       case "perform-peer-to-peer":
         return await this.#call("perform", { kind: "performed" }, async () => {
-          await makeVolumes(this.#target, this.#request, this.volumes, signal);
+          await this.#createFiles(signal);
           if (this.#isOff) {
             await takeOffSnapshots(this.#source, this.#before, signal);
             return await moveStoppedVm(this.#world, this.#request, signal);
@@ -147,6 +148,13 @@ export class EffectRunner {
   get #openedTransfer(): Transfer {
     assert(this.#transfer !== undefined, "every phase after begin has the transfer that begin opened");
     return this.#transfer;
+  }
+
+  async #createFiles(signal: AbortSignal): Promise<void> {
+    const { vm, source, target, guest, accept } = this.#request;
+    await makeVolumes(this.#target, this.#request, this.volumes, signal);
+    if (guest === "paused" && accept?.includes("vm-files") !== true)
+      await copyUefiVariables(this.#world, [source, target], vm, signal);
   }
 
   async #open(signal: AbortSignal, path: Pick<TransferOptions, "recoversPostCopy"> = {}): Promise<Transfer> {

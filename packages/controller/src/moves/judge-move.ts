@@ -18,6 +18,7 @@ import { evpnMoves } from "../facts/evpn-moves.ts";
 import { readEvpnTables } from "../network/evpn-tables.ts";
 import { placementsOf } from "../network/fabric-now.ts";
 import { gatherFacts } from "../facts/gather-facts.ts";
+import { checkPausedFiles } from "./check-vm-files.ts";
 import { judgeStopped } from "./judge-stopped.ts";
 import type { JudgedMove, LinkUser, MoveContext } from "./judged-move.ts";
 import { planTransfer, postCopyPolicyOf } from "./plan-transfer.ts";
@@ -92,13 +93,14 @@ export async function judgeMove(
     idleProcessors: async (): Promise<readonly IdleProcessors[]> =>
       await idleProcessorsOf(world, context, request, signal),
   };
-  const [{ plan, predicted, predictWith, check, refined: expected }, counted] = await Promise.all([
+  const [{ plan, predicted, predictWith, check, refined: expected }, counted, files] = await Promise.all([
     planTransfer(world, journal, request, guest, signal),
     evpnMoves(
       world,
       facts,
       context.planView?.evpn ?? (async (macs) => await readEvpnTables(world.evpnSwitches?.() ?? [], macs, signal)),
     ),
+    isPaused ? checkPausedFiles(world, vm, target, signal) : [],
   ]);
   const { checks, network } = networkImpact(facts, predicted);
   const others = context.alongside.filter((move) => move.vm !== request.vm);
@@ -116,6 +118,7 @@ export async function judgeMove(
       checkMove({ ...facts, stream }, [
         convergence,
         ...checks,
+        ...files,
         ...kept,
         ...downgrade,
         ...counted.checks,

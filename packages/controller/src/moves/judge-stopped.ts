@@ -1,11 +1,10 @@
 import { acceptBlocks, checkStoppedMove, checkStopAndStart, diskCopiesOf, networkImpact } from "@trunkline/migration";
 import { HostReservations, RuleIndex, whyHeld } from "@trunkline/scheduler";
-import type { CheckResult, DiskCopy, MoveRequest, Prediction, VmSummary } from "@trunkline/model";
+import type { DiskCopy, MoveRequest, Prediction, VmSummary } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { gatherFacts } from "../facts/gather-facts.ts";
-import { tryRead } from "../concurrency/try-read.ts";
 import { placementsOf } from "../network/fabric-now.ts";
-import { readVmFiles } from "../definitions/vm-files.ts";
+import { checkStoppedFiles } from "./check-vm-files.ts";
 import type { JudgedMove, MoveContext } from "./judged-move.ts";
 
 const limits = {
@@ -39,7 +38,7 @@ export async function judgeStopped(
   } as const;
   const [facts, files] = await Promise.all([
     gatherFacts(world, question, signal),
-    filesMovable(world, vm, target, signal),
+    checkStoppedFiles(world, vm, target, signal),
   ]);
   const others = alongside.filter((move) => move.vm !== vm.id);
   const host = snapshot.hosts.find(({ name }) => name === target);
@@ -66,38 +65,6 @@ export async function judgeStopped(
     ...(disks.length === 0 ? {} : { plan: { mode: "precopy", maxDowntimeMs: 0, downtimeRises: false, disks } }),
   };
   return { request, facts, checks: acceptBlocks(found, asked.accept, asked.asked.by), predicted, network };
-}
-
-async function filesMovable(
-  world: World,
-  { id, name, host }: VmSummary,
-  target: MoveRequest["target"],
-  signal: AbortSignal,
-): Promise<readonly CheckResult[]> {
-  const stored = await tryRead(world.hypervisor(host).storedDefinition(id, signal));
-  if (stored.known && stored.value?.hasSavedMemory === true)
-    return [
-      {
-        rule: "saved-memory",
-        severity: "block",
-        subject: name,
-        message: `the memory of ${name} was saved on ${host} when the VM was stopped`,
-        fix: `start ${name}: the guest continues, and can then be migrated with its memory`,
-      },
-    ];
-  const files = await tryRead(readVmFiles(world, host, id, signal));
-  const known = { rule: "vm-files", subject: name } as const;
-  const fix = `give ${host} and ${target} a shell in the inventory, whose user may run sudo without a password`;
-  if (!files.known) return [{ ...known, severity: "block", message: files.why, fix }];
-  const { uefiVariables, tpmState } = files.value;
-  const kinds = [
-    ...(uefiVariables === undefined ? [] : ["UEFI variables"]),
-    ...(tpmState === undefined ? [] : ["TPM state"]),
-  ].join(" and ");
-  if (kinds === "") return [];
-  return world.firmware(target) === undefined
-    ? [{ ...known, severity: "block", message: `${kinds} of ${name} cannot be written on ${target}`, fix }]
-    : [{ ...known, severity: "pass", message: `${kinds} of ${name} are copied to ${target}` }];
 }
 
 function predictionOf(disks: readonly DiskCopy[]): Prediction {

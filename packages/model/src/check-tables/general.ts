@@ -97,6 +97,10 @@ export const generalTables = {
         "the VM is off, and its UEFI variables or TPM state cannot be copied",
         "a `shell` with root or sudo on both hosts",
       ),
+      block(
+        "the VM is paused, and its UEFI variables cannot be copied. QEMU stores them on the target only when the guest runs again",
+        "resume the VM first",
+      ),
     ],
   },
   snapshots: {
