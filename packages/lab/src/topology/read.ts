@@ -150,7 +150,7 @@ function parseParts(raw: unknown, name: string, problems: Problem[]): Topology |
 }
 
 function needsNoSan(vms: unknown): boolean {
-  const shared = z.array(z.looseObject({ disk: z.literal("shared") })).min(1);
+  const shared = z.array(z.looseObject({ disk: z.literal("shared") }));
   return shared.safeParse(vms).success;
 }
 

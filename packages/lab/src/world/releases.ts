@@ -21,9 +21,12 @@ const DEFAULT_MIRROR = "http://deb.debian.org/debian";
 const PACKAGES = [
   "libvirt-daemon-system",
   "libvirt-daemon-driver-qemu",
+  "libvirt-daemon-driver-storage-rbd",
   "libvirt-clients",
   "qemu-system-x86",
   "qemu-utils",
+  "qemu-block-extra",
+  "ceph-common",
   "ovmf",
   "swtpm",
   "swtpm-tools",

@@ -1,0 +1,152 @@
+/** Seeded VMs with different parts, and the parts for which each operation may refuse them. */
+import { randomOf } from "./move-history.fixture.ts";
+
+export const operations = ["migration", "evacuation", "disk move", "failover"] as const;
+export type Operation = (typeof operations)[number];
+
+/** Storage pools of both hosts. Folders below /srv/vms are shared. */
+export const folders = {
+  shared: "/srv/vms/first",
+  local: "/var/lib/libvirt/images/first",
+  "other-shared": "/srv/vms/second",
+  "other-local": "/var/lib/libvirt/images/second",
+} as const;
+export type Sharing = "shared" | "local";
+
+/** Values that occur twice are drawn twice as often. */
+const choices = {
+  state: [
+    "running",
+    "running",
+    "running",
+    "paused",
+    "sleeping",
+    "stopped",
+    "stopped",
+    "stopped",
+    "running",
+    "running",
+    "paused",
+    "saved",
+  ],
+  source: ["file", "file", "volume", "rbd"],
+  sharing: ["shared", "shared", "local"],
+  image: ["qcow2", "qcow2", "preallocated", "raw", "clone", "luks"],
+  baseSharing: ["shared", "shared", "local"],
+  isOdd: [false, false, true],
+  firmware: ["bios", "bios", "uefi"],
+  hasTpm: [false, false, false, false, false, true],
+  medium: ["none", "none", "none", "none", "none", "none", "shared", "shared", "shared", "local"],
+  snapshot: ["none", "none", "none", "internal", "external", "image"],
+  hotPlug: ["none", "none", "none", "live", "stored"],
+  pool: ["other-shared", "other-local", "ceph-fast"],
+} as const;
+type Drawn = { readonly [Part in keyof typeof choices]: (typeof choices)[Part][number] };
+
+/**
+ * - `snapshot`: `image` exists only in the image, and libvirt does not know it.
+ * - `hotPlug`: a second disk that the running VM gets. Only `stored` adds it to the stored definition.
+ * - `pool`: where a disk move takes the first disk.
+ */
+export interface GeneratedVm extends Drawn {
+  readonly name: string;
+}
+
+export interface Round {
+  readonly number: number;
+  readonly operation: Operation;
+  readonly vms: readonly GeneratedVm[];
+}
+
+const roundsPerOperation = 3;
+const vmsPerRound = 13;
+
+export const isActive = ({ state }: Drawn): boolean => state !== "stopped" && state !== "saved";
+
+/** Replaces the parts that libvirt 9.0 cannot combine. */
+function possible(drawn: Drawn): Drawn {
+  const isRbd = drawn.source === "rbd";
+  // The boot sector that sends the guest to sleep needs a BIOS and a disk that the test can write.
+  const firmware = drawn.state === "sleeping" ? "bios" : drawn.firmware;
+  const image = isRbd ? "raw" : drawn.image;
+  const isQcow2 = image !== "raw" && image !== "luks";
+  const canHave = {
+    none: true,
+    internal: isQcow2 && firmware === "bios" && drawn.source === "file",
+    external: drawn.source === "file" && image !== "luks",
+    image: isQcow2 || isRbd,
+  };
+  return {
+    ...drawn,
+    firmware,
+    image,
+    sharing: isRbd ? "shared" : drawn.sharing,
+    snapshot: canHave[drawn.snapshot] ? drawn.snapshot : "none",
+    hotPlug: isActive(drawn) && drawn.state !== "sleeping" ? drawn.hotPlug : "none",
+  };
+}
+
+export function roundsOf(seed: number): readonly Round[] {
+  const random = randomOf(seed);
+  const draw = (): Drawn =>
+    Object.fromEntries(Object.entries(choices).map(([part, values]) => [part, values[random(values.length)]])) as Drawn;
+  return Array.from({ length: roundsPerOperation * operations.length }, (_, at) => ({
+    number: at + 1,
+    operation: operations[at % operations.length] ?? "migration",
+    vms: Array.from({ length: vmsPerRound }, (__, vm) => ({ ...possible(draw()), name: `r${at + 1}v${vm + 1}` })),
+  }));
+}
+
+export function titleOf(vm: GeneratedVm, operation: Operation): string {
+  const parts = [
+    vm.state,
+    vm.source === "rbd" ? "RBD" : `${vm.sharing} ${vm.image} ${vm.source}`,
+    vm.image === "clone" && `${vm.baseSharing} base`,
+    vm.isOdd && "odd size",
+    vm.firmware === "uefi" && "UEFI",
+    vm.hasTpm && "TPM",
+    vm.medium !== "none" && `${vm.medium} medium`,
+    vm.snapshot !== "none" && `${vm.snapshot} snapshot`,
+    vm.hotPlug !== "none" && `hot-plugged disk (${vm.hotPlug})`,
+    operation === "disk move" && `to ${vm.pool}`,
+  ];
+  return `${vm.name}: ${parts.filter((part) => part !== false).join(", ")}`;
+}
+
+/**
+ * The words of which a refusal must contain one. They name the parts that the manual describes as limits of this
+ * operation. A VM without such a part must not be refused.
+ */
+export function reasonsToRefuse(vm: GeneratedVm, operation: Operation): readonly string[] {
+  const isLocal = vm.sharing === "local";
+  const hasLocalBase = vm.image === "clone" && vm.baseSharing === "local";
+  const hasBacking = vm.image === "clone" || vm.snapshot === "external";
+  const ofMigration = [
+    vm.state === "sleeping" && "sleep",
+    vm.state === "saved" && "saved",
+    vm.medium === "local" && `${vm.name}-medium`,
+    isLocal && vm.snapshot !== "none" && "snapshot",
+    isLocal && vm.image === "luks" && isActive(vm) && "encrypted",
+    isLocal && hasBacking && !isActive(vm) && "backing",
+    hasLocalBase && !isLocal && `${vm.name}-base`,
+  ];
+  const reasons = {
+    migration: ofMigration,
+    evacuation: ofMigration,
+    "disk move": [
+      vm.state === "sleeping" && "sleep",
+      vm.state === "saved" && "saved",
+      vm.snapshot !== "none" && "snapshot",
+      vm.image === "luks" && "encrypted",
+      !isActive(vm) && (vm.source === "rbd" || vm.pool === "ceph-fast") && "network image",
+    ],
+    failover: [
+      vm.state === "saved" && "saved",
+      vm.hasTpm && "TPM",
+      vm.medium === "local" && `${vm.name}-medium`,
+      isLocal && `${vm.name}-disk`,
+      hasLocalBase && `${vm.name}-base`,
+    ],
+  }[operation];
+  return reasons.filter((reason) => reason !== false);
+}
