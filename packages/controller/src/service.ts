@@ -312,7 +312,7 @@ export class Service implements ControlPlane {
     this.storage = new StorageController({
       ...shared,
       isMoving: (vm) => diskQueue.ofVm(vm) !== undefined || unfinished.all().some((move) => move.vm === vm),
-      cephDisksOf: (vm) => this.vms.cephDisksOf(vm),
+      disksOf: (vm) => this.vms.disksOf(vm),
       isRestarted: (vm) => intents.restarts.get(vm)?.phase === "running",
       diskMoves: this.diskMoves,
       parentTasks,

@@ -24,6 +24,7 @@ const quiet = {
   autostarted: [],
   removesLeftovers: false,
   killPoints: [],
+  startHangsMs: undefined,
 } as const;
 const powerFails: DiskFault = {
   kind: "power",
@@ -96,6 +97,20 @@ describe("runs in which controllers and hosts fail while disks move", () => {
     },
     timeoutMs,
   );
+
+  it("move disks into and out of an RBD pool, and delete the old images", async () => {
+    const { hosts, ...rest } = quiet.spec;
+    const spec = { ...rest, hosts: hosts.map((host) => ({ ...host, cephCluster: "a" })) };
+    const moves = [
+      { ...move, to: "ceph" },
+      { ...move, afterMs: 30_000 },
+    ];
+    const { violations, outcomes } = await diskRun(1, { ...quiet, spec, moves, removesLeftovers: true });
+    expect([violations, outcomes]).toMatchObject([
+      [],
+      { "disk completed with an RBD image": 2, "leftover removed": 2 },
+    ]);
+  });
 
   it("end although the guest writes as fast as its disk is copied, wherever the controller is killed", async () => {
     const spec = clusterOf({ ...vm1, disks: [{ target: "vda", isBusy: true }] });

@@ -1,6 +1,6 @@
 /**
  * Moves disks of running and stopped VMs in virtual time with a seed. Controllers are killed at any record and call, hosts lose
- * their power, daemons and emulators die, and persons move disks with virsh. At the end everything responds again, and
+ * their power, daemons and emulators die, starts hang and fail, and persons move disks with virsh. At the end everything responds again, and
  * the records are compared with the cluster.
  * Invariants in addition to those that the simulator checks at every instant (`stale-disk`, `split-disk`,
  * `removed-in-use`, `wrong-disk`, `runs-twice`):
@@ -63,6 +63,14 @@ class Run {
       const { id } = this.#cluster.vm(name);
       this.#cluster.hosts.find(({ definitions }) => definitions.has(id))?.autostarted.add(id);
     }
+    for (const host of this.#cluster.hosts)
+      host.startHangsMs = ({ name }) => {
+        const { startHangsMs } = this.#scenario;
+        if (startHangsMs === undefined || "hanging start" in this.#run.outcomes) return undefined;
+        this.#run.log(`the start of ${name} hangs on ${host.name}`);
+        this.#run.outcomes["hanging start"] = 1;
+        return startHangsMs;
+      };
   }
 
   async toEnd(): Promise<CrashRun> {
@@ -186,7 +194,7 @@ class Run {
     if (kind === "removed") this.#cluster.removeImage(host, path);
     else if (isSwitching) this.#run.log(`refused: a copy of ${target} of ${vm} by hand`);
     else {
-      const copy = path.replace(/(\.\w+)$/, "-by-hand$1");
+      const copy = path.replace(/(\.\w+)?$/, "-by-hand$1");
       for (const name of [path, copy, `${vm} ${target}`]) this.#foreign.add(name);
       this.#cluster.copyDisk(vm, copy, target);
       this.#cluster.host(host).syncDefinitions();
@@ -308,6 +316,10 @@ class Run {
     for (const move of moves) {
       const { request, state, report } = move;
       outcomes[`disk ${state.phase}`] = (outcomes[`disk ${state.phase}`] ?? 0) + 1;
+      const { from, to, offline } = request.plan;
+      const kind = offline ? "of a stopped VM" : (from.ceph ?? to.ceph) ? "with an RBD image" : undefined;
+      if (kind !== undefined && state.phase === "completed")
+        outcomes[`disk completed ${kind}`] = (outcomes[`disk completed ${kind}`] ?? 0) + 1;
       const disk = `${request.vmName} ${request.disk}`;
       if (report === null && !mayWait(move, doubtful))
         this.#run.violate("unsettled", `the move of ${disk} is ${textOf(state)}`);

@@ -45,6 +45,8 @@ export interface DiskScenario {
   readonly autostarted: readonly string[];
   /** The operator asks to delete all images that are left behind, again and again. */
   readonly removesLeftovers: boolean;
+  /** The first start that a controller orders hangs for this time, and then fails. */
+  readonly startHangsMs?: number | undefined;
 }
 
 export const callsOfDisks = [
@@ -63,9 +65,30 @@ const pools = ["san", "fast", "own"] as const;
 
 /** Later additions have random sequences of their own, so that the rest of a run stays the same. */
 export const drawDiskScenario = (seed: number, random: SeededRandom): DiskScenario =>
-  withStoppedVm(drawRunningVms(random), new SeededRandom(seed + apartStopped));
+  withHangingStart(
+    withCeph(withStoppedVm(drawRunningVms(random), new SeededRandom(seed + apart)), new SeededRandom(seed + 2 * apart)),
+    new SeededRandom(seed + 3 * apart),
+  );
 
-const apartStopped = 5_000_011;
+const apart = 5_000_011;
+
+const withHangingStart = (scenario: DiskScenario, random: SeededRandom): DiskScenario =>
+  random.next() < 0.4 ? { ...scenario, startHangsMs: random.next() * 60_000 } : scenario;
+
+/** Some disks are RBD images, and some disk moves go to the RBD pool. */
+function withCeph(scenario: DiskScenario, random: SeededRandom): DiskScenario {
+  const { spec, moves } = scenario;
+  if (random.next() < 0.65) return scenario;
+  const onCeph = (disk: DiskSpec): DiskSpec => (random.next() < 0.5 ? { ...disk, pool: "ceph" } : disk);
+  const vms = spec.vms.map((vm) =>
+    vm.snapshots === 0 && vm.checkpoints === 0 ? { ...vm, disks: vm.disks?.map(onCeph) } : vm,
+  );
+  return {
+    ...scenario,
+    spec: { ...spec, hosts: spec.hosts.map((host) => ({ ...host, cephCluster: "a" })), vms },
+    moves: moves.map((move) => (random.next() < 0.4 ? { ...move, to: "ceph", format: "raw" } : move)),
+  };
+}
 
 /** The VM of the first disk move is off, and a person may start it at any moment of that disk move. */
 function withStoppedVm(scenario: DiskScenario, random: SeededRandom): DiskScenario {

@@ -98,6 +98,22 @@ export function drawFailoverScenario(seed: number, random: SeededRandom, given?:
   };
 }
 
+/**
+ * In some runs, VMs have RBD disks that name no monitor, and hosts of a second Ceph cluster have other images with the
+ * same names.
+ */
+export function withCephClusters(spec: ClusterSpec, random: SeededRandom): ClusterSpec {
+  if (random.next() < 0.7) return spec;
+  const hosts = spec.hosts.map((host) => ({ ...host, cephCluster: random.next() < 0.3 ? "b" : "a" }));
+  const vms = spec.vms.map((vm): VmSpec => {
+    if (vm.pool !== undefined || vm.snapshots !== undefined || random.next() < 0.4) return vm;
+    const own = hosts.find(({ name }) => name === vm.host)?.cephCluster;
+    const strangersOn = hosts.filter(({ cephCluster }) => cephCluster !== own).map(({ name }) => name);
+    return { ...vm, disks: [{ target: "vda", pool: "ceph", lacksMonitor: true }], strangersOn };
+  });
+  return { ...spec, hosts, vms };
+}
+
 function sleepsOf(hosts: readonly string[], first: FailoverFault, random: SeededRandom): FailoverScenario["sleeps"] {
   if (random.next() < 0.7) return [];
   const host = random.next() < 0.7 ? first.host : (hosts[random.below(hosts.length)] ?? "h1");

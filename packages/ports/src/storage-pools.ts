@@ -11,14 +11,20 @@ export interface StoragePools {
   storagePools(signal: AbortSignal, volumes?: WantedVolumes): Promise<readonly StoragePoolReading[]>;
   /** Returns the VMs that are paused because a disk has no room or failed. */
   diskErrors(signal: AbortSignal): Promise<readonly VmDiskError[]>;
-  /** Returns the disks of all VMs, running or not. Sizes are null if they were not reported, and for VMs with network disks. */
-  vmDisks(signal: AbortSignal): Promise<readonly VmDisks[]>;
+  /**
+   * Returns the disks of all VMs, running or not. Sizes are null if they were not reported, for VMs with network disks,
+   * and for VMs whose images `isStalled` rejects.
+   */
+  vmDisks(signal: AbortSignal, isStalled?: StallTest): Promise<readonly VmDisks[]>;
   /**
    * Returns the images of VMs and of their stored definitions and snapshots.
    * @param fileNames omits descriptions that contain none of these names.
    */
   imageUsers(signal: AbortSignal, fileNames?: readonly string[]): Promise<readonly ImageUser[]>;
 }
+
+/** True if the storage of one of these images does not answer. */
+export type StallTest = (images: readonly DiskBacking[]) => Promise<boolean>;
 
 export interface StoragePoolReading {
   readonly name: string;

@@ -48,6 +48,7 @@ import type {
   ImageUser,
   NewVolume,
   ReadSnapshot,
+  StallTest,
   StoragePoolReading,
   StoragePools,
   StorageRoom,
@@ -404,8 +405,12 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     return await this.#on(doing, signal, async (connection) => await diskErrorsOf(connection, signal));
   }
 
-  async vmDisks(signal: AbortSignal): Promise<readonly VmDisks[]> {
-    return await this.#on("list the disks of its VMs", signal, async (line) => await vmDisksOf(line, signal));
+  async vmDisks(signal: AbortSignal, isStalled?: StallTest): Promise<readonly VmDisks[]> {
+    return await this.#on(
+      "list the disks of its VMs",
+      signal,
+      async (line) => await vmDisksOf(line, signal, isStalled),
+    );
   }
 
   async imageUsers(signal: AbortSignal, fileNames?: readonly string[]): Promise<readonly ImageUser[]> {

@@ -18,6 +18,7 @@ import { vmId } from "@trunkline/model";
 import type { DiskBacking, SizedDisk } from "@trunkline/model";
 import type {
   ImageUser,
+  StallTest,
   StoragePoolReading,
   StorageVolume,
   VmDiskError,
@@ -118,7 +119,11 @@ const disksAtMost = 256;
 /** VIR_DOMAIN_DISK_ERROR_NO_SPACE. */
 const noSpace = 2;
 
-export async function vmDisksOf(connection: Connection, signal: AbortSignal): Promise<readonly VmDisks[]> {
+export async function vmDisksOf(
+  connection: Connection,
+  signal: AbortSignal,
+  isStalled?: StallTest,
+): Promise<readonly VmDisks[]> {
   const [domains, snapshots, checkpoints] = await Promise.all([
     domainsWith(connection, 0, signal),
     countsOf(connection, "snapshots", signal),
@@ -135,12 +140,12 @@ export async function vmDisksOf(connection: Connection, signal: AbortSignal): Pr
     }));
     return [{ dom, disks: await Promise.all(disks) }];
   });
-  // QEMU asks the storage for the sizes of all disks of a VM, and freezes the guest while a network disk stalls.
-  const doms = vms
-    .filter(
-      ({ disks }) => !disks.flatMap(({ backing, backingChain = [] }) => [backing, ...backingChain]).some(mayBeRemote),
-    )
-    .map(({ dom }) => dom);
+  // QEMU asks the storage for the sizes of all disks of a VM, and freezes the guest while the storage stalls.
+  const harmless = vms.map(async ({ dom, disks }) => {
+    const images = disks.flatMap(({ backing, backingChain = [] }) => [backing, ...backingChain]);
+    return images.some(mayBeRemote) || (await isStalled?.(images)) === true ? [] : [dom];
+  });
+  const doms = (await Promise.all(harmless)).flat();
   const stats = { doms, stats: statsGroups.state | statsGroups.block, flags: statsFlags.noWait };
   // An empty list would stand for all VMs.
   const records =

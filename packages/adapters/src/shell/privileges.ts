@@ -62,7 +62,7 @@ const isAnswer = (result: ShellResult): boolean =>
  * @param rootStatus exit status of `asRoot`. Without a sudo, the login user may be root itself.
  */
 export function asQemuUser(command: readonly string[], rootStatus: number): readonly string[] {
-  const words = ["sh", "-c", qemuUserScript, "qemu-user", ...command];
+  const words = ["sh", "-c", qemuUserScript(), "qemu-user", ...command];
   return neverRan.includes(rootStatus) ? words : asRoot(words);
 }
 
@@ -70,14 +70,18 @@ export function asQemuUser(command: readonly string[], rootStatus: number): read
  * qemu.conf may name the user and the group, or give their numbers after a plus sign. The default user is libvirt-qemu
  * on Debian and Ubuntu, and qemu elsewhere. The script has no single quotes or line breaks, so that every login shell
  * passes it on unchanged.
+ * @param options further options of setpriv(1).
  */
-export const qemuUserScript = [
-  'setting() { sed -n "s/^[[:blank:]]*$1[[:blank:]]*=[[:blank:]]*\\"+*\\([^\\"]*\\)\\".*/\\1/p" /etc/libvirt/qemu.conf 2>/dev/null | tail -n 1; };',
-  "user=$(setting user); group=$(setting group);",
-  '[ -n "$user" ] || user=$(id -u libvirt-qemu 2>/dev/null) || user=qemu;',
-  '[ -n "$group" ] || group=$(id -g "$user") || exit 126;',
-  'exec setpriv --reuid "$user" --regid "$group" --init-groups -- "$@"',
-].join(" ");
+export const qemuUserScript = (...options: readonly string[]): string =>
+  [
+    'setting() { sed -n "s/^[[:blank:]]*$1[[:blank:]]*=[[:blank:]]*\\"+*\\([^\\"]*\\)\\".*/\\1/p" /etc/libvirt/qemu.conf 2>/dev/null | tail -n 1; };',
+    "user=$(setting user); group=$(setting group);",
+    '[ -n "$user" ] || user=$(id -u libvirt-qemu 2>/dev/null) || user=qemu;',
+    '[ -n "$group" ] || group=$(id -g "$user") || exit 126;',
+    'exec setpriv --reuid "$user" --regid "$group" --init-groups',
+    ...options,
+    '-- "$@"',
+  ].join(" ");
 
 /** Matches the messages of ping, tcpdump and other programs that may not open a raw socket. */
 export const lacksPermission = (stderr: string): boolean => /not permitted|permission/i.test(stderr);

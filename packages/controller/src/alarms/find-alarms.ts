@@ -283,13 +283,13 @@ function busyHosts({ loads, thresholds }: AlarmSources): readonly Untitled[] {
   });
 }
 
-function stoppedByDisk({ vm, vmName, host, target, reason }: StoppedByDisk): Untitled {
+function stoppedByDisk({ vm, vmName, host, target, reason, storage = "the storage" }: StoppedByDisk): Untitled {
   const about = { since: null, vm, host };
   if (reason === "silent")
     return {
       ...critical("storage-silent", `${vm} ${target}`),
       title: `the storage of the disk ${target} of ${vmName} does not answer`,
-      why: `${host} gets no answer from Ceph, so the guest waits for its disk. Check ceph health detail, and the storage network of ${host}`,
+      why: `${host} gets no answer from ${storage}, so the guest waits for its disk. Check the storage server, and the storage network of ${host}`,
       ...about,
     };
   if (reason === "locked")

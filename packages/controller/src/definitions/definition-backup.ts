@@ -5,10 +5,10 @@ import { TrunklineError, grouped, messageOf } from "@trunkline/model";
 import type {
   HostName,
   KeptDefinitionEntry,
-  NetworkBacking,
   BackedUpVm,
   Snapshot,
   UefiVariables,
+  VmDisk,
   VmId,
   VmObservation,
 } from "@trunkline/model";
@@ -18,7 +18,6 @@ import { SharedFolders } from "../facts/disk-folders.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { identifyDisks } from "../facts/disk-identity.ts";
 import { hasUnidentifiedImage, withKnownImages } from "./known-images.ts";
-import { isCephImage } from "../facts/network-disks.ts";
 import { lostInRestart, readVmParts } from "../facts/vm-parts.ts";
 import { SecondDefinitions } from "./second-definitions.ts";
 import { controllerLimits } from "../limits.ts";
@@ -56,8 +55,8 @@ export class DefinitionBackup {
   /** Stopped definitions, as `VM HOST`, that are older than the stored one because the VM ran on another host. */
   readonly #outdated = new Set<string>();
   readonly #images = new Map<VmId, string>();
-  /** The RBD disks of VMs at their last read. */
-  readonly #cephDisks = new Map<VmId, readonly { readonly target: string; readonly image: NetworkBacking }[]>();
+  /** The disks of VMs at their last read. */
+  readonly #disks = new Map<VmId, readonly VmDisk[]>();
   /** Last read of each host. Reads run one after the other, so that an old result never replaces a new one. */
   readonly #reading = new Map<HostName, Promise<void>>();
   #entries: Map<VmId, KeptDefinitionEntry> | undefined;
@@ -130,8 +129,8 @@ export class DefinitionBackup {
     }
   }
 
-  cephDisksOf(vm: VmId): readonly { readonly target: string; readonly image: NetworkBacking }[] {
-    return this.#cephDisks.get(vm) ?? [];
+  disksOf(vm: VmId): readonly VmDisk[] {
+    return this.#disks.get(vm) ?? [];
   }
 
   /** Reads the host's definitions soon. Otherwise, the host could fail again before the next round. */
@@ -182,7 +181,7 @@ export class DefinitionBackup {
       await this.#readInTurn(host, asked, signal);
     await askHosts(due, { hostsAtOnce: limits.definitionHostsAtOnce, clock: this.#world.clock }, read, signal);
     const present = new Set(vms.map(({ id }) => id));
-    for (const vm of this.#cephDisks.keys()) if (!present.has(vm)) this.#cephDisks.delete(vm);
+    for (const vm of this.#disks.keys()) if (!present.has(vm)) this.#disks.delete(vm);
     const gone = [...entries.values()].filter(
       ({ vm, host, readAt }) =>
         up.has(host) && !present.has(vm) && !isWithin(readAt, now, limits.definitionRetentionMs),
@@ -301,11 +300,7 @@ export class DefinitionBackup {
   async #readVm(vm: VmObservation, signal: AbortSignal): Promise<BackedUpVm | undefined> {
     const parts = await readVmParts(this.#world, { vm }, signal);
     if (parts === undefined) return undefined;
-    const onCeph = parts.current.disks.flatMap(({ target, backing }) =>
-      isCephImage(backing) ? [{ target, image: backing }] : [],
-    );
-    if (onCeph.length > 0) this.#cephDisks.set(vm.id, onCeph);
-    else this.#cephDisks.delete(vm.id);
+    this.#disks.set(vm.id, parts.current.disks);
     if (!parts.stored.known) throw new TrunklineError("host.failed", parts.stored.why);
     const stored = parts.stored.value;
     if (stored?.xml === undefined) return undefined;

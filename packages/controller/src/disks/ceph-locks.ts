@@ -4,8 +4,9 @@
  */
 import type { Snapshot, VmId } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
+import { isCephImage } from "../facts/network-disks.ts";
 import type { StoppedByDisk } from "../plane/storage-plane.ts";
-import type { CephDisksOf } from "./ceph-watch.ts";
+import type { DisksOf } from "./stall-watch.ts";
 
 const limits = {
   /** Time for which a lock may stay after the restart. A guest takes the lock with its first write. */
@@ -22,10 +23,10 @@ interface LockReading {
 
 export class CephLocks {
   readonly #world: Pick<World, "files" | "clock">;
-  readonly #disksOf: CephDisksOf;
+  readonly #disksOf: DisksOf;
   #readings = new Map<string, LockReading>();
 
-  constructor(world: Pick<World, "files" | "clock">, disksOf: CephDisksOf) {
+  constructor(world: Pick<World, "files" | "clock">, disksOf: DisksOf) {
     this.#world = world;
     this.#disksOf = disksOf;
   }
@@ -40,7 +41,9 @@ export class CephLocks {
     const disks = vms
       .filter(({ id, power, isLastSeen }) => power === "running" && !isLastSeen && isRestarted(id))
       .flatMap(({ id: vm, name: vmName, host }) =>
-        this.#disksOf(vm).map((disk) => ({ vm, vmName, host, ...disk, key: `${vm} ${host} ${disk.target}` })),
+        this.#disksOf(vm).flatMap(({ target, backing: image }) =>
+          isCephImage(image) ? { vm, vmName, host, target, image, key: `${vm} ${host} ${target}` } : [],
+        ),
       );
     const readingOf = (key: string): LockReading => this.#readings.get(key) ?? { readAtMs: 0 };
     this.#readings = new Map(disks.map(({ key }) => [key, readingOf(key)]));

@@ -1,11 +1,19 @@
 import { basename, dirname, extname, join } from "node:path";
 import { unknown } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
-import type { DiskFormat, DiskMovePlan, DiskPlace, NetworkBacking, VmObservation } from "@trunkline/model";
+import type {
+  DiskFormat,
+  DiskMovePlan,
+  DiskPlace,
+  NetworkBacking,
+  VmDescription,
+  VmObservation,
+} from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { DiskImageRef, DiskJobs, DiskSize, Hypervisor, StoragePoolReading, World } from "@trunkline/ports";
 import { identifyFiles } from "../facts/identify-files.ts";
 import { isInCephPool } from "../facts/network-disks.ts";
+import { readDiskSizes } from "../facts/stalled-storage.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { takesNewImages } from "./inspect-pools.ts";
 import { planOfflineCopy, requireLockable } from "./offline-copy.ts";
@@ -42,14 +50,15 @@ export async function planDiskMove(
   signal: AbortSignal,
 ): Promise<DiskMoveTarget> {
   const host = diskHostOf(world, vm.host);
-  const [places, pools = []] = await Promise.all([
+  const [described, places, pools = []] = await Promise.all([
+    host.describeVm(vm.id, signal),
     host.diskPlaces(vm.id, disk, signal),
     host.storagePools?.(signal, { of: [to, withoutSlash(to), dirname(to)] }),
   ]);
-  if (places === undefined) throw await unknownDisk(host, vm, disk, signal);
+  if (described === undefined || places === undefined) throw unknownDisk(vm, described, disk);
   const { live, stored, slice } = places;
   const image = live ?? stored;
-  if (image === undefined) throw await unknownDisk(host, vm, disk, signal);
+  if (image === undefined) throw unknownDisk(vm, described, disk);
   // The disk is only in the stored definition.
   if (live === undefined && places.power !== "shutoff")
     throw new TrunklineError(
@@ -60,19 +69,18 @@ export async function planDiskMove(
       },
     );
   if (live === undefined) requireLockable(vm, disk, image);
-  if (image.ceph !== undefined) await requireAnswer(world, vm, image.ceph, signal);
-  const sizes = await host.diskSizes(vm.id, [disk], signal);
-  const size = sizes?.find(({ target }) => target === disk);
-  if (size === undefined)
+  const [reported] = (await readDiskSizes(world, { host: vm.host, vm: described, targets: [disk] }, signal)) ?? [];
+  if (reported === undefined)
     throw new TrunklineError("host.failed", `${vm.host} did not report the size of ${disk} of ${vm.name}`);
+  const size = slice !== undefined && image.format === "raw" ? { ...reported, capacityBytes: slice.bytes } : reported;
   const { ceph } = image;
   const pool = ceph === undefined ? poolOf(pools, image.path) : pools.find((one) => isInCephPool(ceph, one.ceph));
   const from = { ...image, pool: pool?.name ?? null };
   const target = await placeFor(world, { vm, disk, to, format }, { from, pools }, signal);
   if (live === undefined) {
     requireLockable(vm, disk, target);
-    const capacityBytes = slice !== undefined && image.format === "raw" ? slice.bytes : size.capacityBytes;
-    const question = { from, to: target, slice, size: { ...size, capacityBytes } };
+    const { capacityBytes } = size;
+    const question = { from, to: target, slice, size };
     const { obstacle, ...copy } = await planOfflineCopy(world.files(vm.host), question, signal);
     return { plan: { from, to: target, capacityBytes, ...copy }, storedPath: image.path, pools, obstacle };
   }
@@ -84,20 +92,6 @@ export async function planDiskMove(
     storedPath: stored?.path,
     pools,
   };
-}
-
-/** QEMU would freeze the guest if it were asked for the size of an RBD image while Ceph stalls. */
-async function requireAnswer(
-  world: World,
-  vm: VmObservation,
-  image: NetworkBacking,
-  signal: AbortSignal,
-): Promise<void> {
-  const access = await world.files(vm.host)?.openCephImage(image, signal);
-  if (access?.known === true && access.value.kind === "silent")
-    throw new TrunklineError("host.failed", `${vm.host} cannot read ${image.name}: ${access.value.why}`, {
-      hint: "Check the Ceph cluster with: ceph health detail",
-    });
 }
 
 /**
@@ -131,8 +125,8 @@ async function mappedBytes(
   return share?.known === true ? Math.ceil(share.value * capacityBytes) : 0;
 }
 
-async function unknownDisk(host: DiskHost, vm: VmObservation, disk: string, signal: AbortSignal): Promise<Error> {
-  const disks = (await host.describeVm(vm.id, signal))?.disks ?? [];
+function unknownDisk(vm: VmObservation, described: VmDescription | undefined, disk: string): Error {
+  const disks = described?.disks ?? [];
   const names = disks.filter(({ device }) => device === "disk").map(({ target }) => target);
   return new TrunklineError("disk.unknown", `${vm.name} has no disk ${disk}. Its disks: ${names.join(", ")}`);
 }

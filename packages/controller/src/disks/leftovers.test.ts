@@ -34,6 +34,8 @@ interface Stage {
   readonly isOpen?: boolean;
   readonly isMoving?: boolean;
   readonly hasPool?: boolean;
+  /** The only host with a storage pool for the folder. */
+  readonly poolOn?: string;
   readonly hasNewContent?: boolean;
   readonly image?: ImageObservation;
   /** Snapshots inside the old image. */
@@ -71,7 +73,14 @@ async function staged(stage: Stage) {
         if (host === h1) return [user("db1", current)];
         return users === "silent" ? await Promise.reject(new Error("no route to host")) : users;
       },
-      storagePools: async () => [{ name: "images", volumes: host === h2 ? layers : [] }],
+      storagePools: async () => [
+        {
+          name: "images",
+          path: "/vms",
+          isActive: hasPool && (stage.poolOn ?? host) === host,
+          volumes: host === h2 ? layers : [],
+        },
+      ],
       roomFor: async () => (hasPool ? { pool: "images", availableBytes: 1, hasFile: true } : undefined),
       removeVolume: async (path: string) => void removed.push(`${host} ${path}`),
     }),
@@ -112,6 +121,13 @@ describe("a file that a disk move left behind", () => {
     await expect(leftovers.remove("m1-vda", "ann", never)).rejects.toMatchObject({ code: "leftover.unknown" });
   });
 
+  it("is deleted by another host that shares it, if only that host has a storage pool for the folder", async () => {
+    const { leftovers, removed } = await staged({ poolOn: h2 });
+    expect((await leftovers.list(never))[0]?.why).toEqual([]);
+    await leftovers.remove("m1-vda", "ann", never);
+    expect(removed).toEqual([`h2 ${old}`]);
+  });
+
   it.each<[string, Stage, RegExp]>([
     ["its VM is off", { power: "shutoff" }, /web is not running/],
     ["its VM uses the old file again", { uses: old }, /web does not use its new disk/],
@@ -121,6 +137,7 @@ describe("a file that a disk move left behind", () => {
     ["it contains a snapshot", { snapshots: ["before-upgrade"] }, /only copy of these snapshots: before-upgrade/],
     ["a host is silent", { users: "silent" }, /h2 may use the file: no route to host/],
     ["its content changed", { hasNewContent: true }, /changed or replaced/],
+    ["no storage pool contains it", { hasPool: false }, /no active storage pool/],
     ["its VM is being moved", { isMoving: true }, /web is being moved/],
     ["it was not identified", { image: { place: { kind: "unseen", why: "no shell" } } }, /could not identify/],
     ["it is a block device", { image: { place: { kind: "device", number: "8:0" } } }, /block devices/],
@@ -138,7 +155,6 @@ describe("a file that a disk move left behind", () => {
       /the image \/vms\/top.qcow2 on h2/,
     ],
     ["a program has it open", { isOpen: true }, /has the file open/],
-    ["no storage pool contains it", { hasPool: false }, /no active storage pool/],
   ])("is kept if %s", async (_, stage, reason) => {
     const { leftovers, removed } = await staged(stage);
     await expect(leftovers.remove("m1-vda", "ann", never)).rejects.toThrow(reason);

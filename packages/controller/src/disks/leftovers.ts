@@ -3,9 +3,12 @@
  * balancing for the images of its own disk moves. Invariant: in both cases a file is deleted only if `reasonsToKeep`
  * finds no reason and no program has it open.
  */
-import { TrunklineError } from "@trunkline/model";
-import type { DiskLeftover, LeftoverStatus, Snapshot, VmId } from "@trunkline/model";
+import { dirname } from "node:path";
+import { TrunklineError, remembered } from "@trunkline/model";
+import type { DiskLeftover, HostName, LeftoverStatus, Snapshot, VmId } from "@trunkline/model";
 import type { DiskRecords, ServiceLog, World } from "@trunkline/ports";
+import { tryRead } from "../concurrency/try-read.ts";
+import { compareImages } from "../facts/disk-compare.ts";
 import { identifyFiles } from "../facts/identify-files.ts";
 import { placeOfCephImage } from "../facts/network-disks.ts";
 import { askedOnce, askedWithLayers, reasonsToKeep, whyOpen } from "./reasons-to-keep.ts";
@@ -31,8 +34,11 @@ export class Leftovers {
     const { world, store, snapshot } = this.#options;
     const leftovers = await store.disks.leftovers();
     const question = { world, snapshot: snapshot(), ask: askedOnce(world, leftovers) };
+    const foldersOf = poolFolders(world, signal);
     const statuses = leftovers.map(async (leftover) => {
-      return statusOf(leftover, this.#whyMoving(leftover) ?? (await reasonsToKeep(question, leftover, signal)));
+      const why = this.#whyMoving(leftover) ?? (await reasonsToKeep(question, leftover, signal));
+      const lacksPool = why.length === 0 && (await hostToDelete(world, leftover, foldersOf, signal)) === undefined;
+      return statusOf(leftover, lacksPool ? [withoutPool(leftover)] : why);
     });
     return (await Promise.all(statuses)).toSorted((one, other) => (one.leftAt < other.leftAt ? -1 : 1));
   }
@@ -60,12 +66,10 @@ export class Leftovers {
         throw new TrunklineError("leftover.needed", `${path} on ${host} was not deleted: ${reasons.join("; ")}`, {
           details: { reasons },
         });
-      const hypervisor = world.hypervisor(host);
-      if (ceph === undefined && (await hypervisor.roomFor(path, signal)) === undefined)
-        throw new TrunklineError(
-          "leftover.needed",
-          `${path} was not deleted: no active storage pool of ${host} contains it`,
-        );
+      const deleter = await hostToDelete(world, leftover, poolFolders(world, signal), signal);
+      if (deleter === undefined)
+        throw new TrunklineError("leftover.needed", `${path} on ${host} was not deleted: ${withoutPool(leftover)}`);
+      const hypervisor = world.hypervisor(deleter);
       log.info(`${actor} deletes ${path} on ${host}, a former disk of ${vmName}`, { vm, host });
       await (ceph === undefined ? hypervisor.removeVolume(path, signal) : files?.removeCephImage(ceph, signal));
       await store.disks.removeLeftover(id);
@@ -89,6 +93,39 @@ export class Leftovers {
     return this.#options.isMoving(vm) ? [`${vmName} is being moved`] : undefined;
   }
 }
+
+type FoldersOf = (host: HostName) => Promise<readonly (string | undefined)[]>;
+
+/** Asks each host once for the folders of its active storage pools. A silent host has none. */
+function poolFolders(world: World, signal: AbortSignal): FoldersOf {
+  const answers = new Map<HostName, ReturnType<FoldersOf>>();
+  const ask: FoldersOf = async (host) => {
+    const pools = await tryRead((async () => await world.hypervisor(host).storagePools?.(signal, "none"))());
+    return pools.known ? (pools.value ?? []).filter(({ isActive }) => isActive).map(({ path }) => path) : [];
+  };
+  return async (host) => await remembered(answers, host, async () => await ask(host));
+}
+
+/** libvirt deletes only files of a storage pool. Any host that provably shares the file may have this pool. */
+async function hostToDelete(
+  world: World,
+  { host, path, ceph }: DiskLeftover,
+  foldersOf: FoldersOf,
+  signal: AbortSignal,
+): Promise<HostName | undefined> {
+  const hasPool = async (name: HostName): Promise<boolean> => (await foldersOf(name)).includes(dirname(path));
+  if (ceph !== undefined || (await hasPool(host))) return host;
+  const own = world.files(host);
+  for (const { name } of world.inventory.hosts) {
+    const other = world.files(name);
+    if (own === undefined || other === undefined || !(await hasPool(name))) continue;
+    if ((await compareImages([own, path], [other, path], true, signal)).kind === "same") return name;
+  }
+  return undefined;
+}
+
+const withoutPool = ({ host, path }: DiskLeftover): string =>
+  `no active storage pool contains the file. Start one for ${dirname(path)} on ${host}, or delete the file by hand`;
 
 const statusOf = (leftover: DiskLeftover, why: readonly string[]): LeftoverStatus => ({
   id: leftover.id,

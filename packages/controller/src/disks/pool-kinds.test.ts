@@ -16,6 +16,7 @@ function worldWith(pool: object, live = file): World {
   const common = { name: "new", path: "/dev/new", isActive: true, capacityBytes: 900, availableBytes: 0, volumes: [] };
   const hypervisor = {
     startDiskCopy: async () => undefined,
+    describeVm: async () => ({ disks: [] }),
     diskPlaces: async () => ({ live }),
     diskSizes: async () => [{ target: "vda", capacityBytes: 64, allocatedBytes: 0, belowBytes: 0 }],
     storagePools: async () => [{ ...common, ...pool }],

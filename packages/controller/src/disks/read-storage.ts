@@ -2,6 +2,7 @@ import { messageOf } from "@trunkline/model";
 import type { HostName, SilentHost, Snapshot } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { VmDisks, World } from "@trunkline/ports";
+import { stallTestOf } from "../facts/stalled-storage.ts";
 import { poolsOn } from "./inspect-pools.ts";
 import type { HostPool } from "./inspect-pools.ts";
 
@@ -32,7 +33,9 @@ export async function readStorage(
       try {
         const [own, used] = await Promise.all([
           poolsOn(world, name, bounded),
-          parts === "all" ? world.hypervisor(name).vmDisks?.(bounded) : undefined,
+          parts === "all"
+            ? world.hypervisor(name).vmDisks?.(bounded, stallTestOf(world.files(name), bounded))
+            : undefined,
         ]);
         pools.push(...own);
         if (used !== undefined) disks.set(name, used);

@@ -4,9 +4,9 @@ import type { Snapshot, SpaceHistory, StoragePool, VmId } from "@trunkline/model
 import { repeat, sharedLimits } from "@trunkline/ports";
 import type { Definitions, LoadHistory, ServiceLog, World } from "@trunkline/ports";
 import { CephLocks } from "./ceph-locks.ts";
-import { CephWatch } from "./ceph-watch.ts";
-import type { CephDisksOf } from "./ceph-watch.ts";
 import { readStorage } from "./read-storage.ts";
+import { StallWatch } from "./stall-watch.ts";
+import type { DisksOf } from "./stall-watch.ts";
 import type { StoppedByDisk } from "../plane/storage-plane.ts";
 import { viewStorage } from "./storage-view.ts";
 
@@ -25,7 +25,7 @@ export interface StorageWatchOptions {
     readonly definitions: Pick<Definitions, "folderProofs">;
   };
   readonly snapshot: () => Snapshot;
-  readonly cephDisksOf: CephDisksOf;
+  readonly disksOf: DisksOf;
   /** True if a failover has started the VM, and its failed host has not returned. */
   readonly isRestarted: (vm: VmId) => boolean;
   readonly log: Pick<ServiceLog, "warn">;
@@ -33,7 +33,7 @@ export interface StorageWatchOptions {
 
 export class StorageWatch {
   readonly #options: StorageWatchOptions;
-  readonly #ceph: CephWatch;
+  readonly #stalls: StallWatch;
   readonly #locks: CephLocks;
   #pools: readonly StoragePool[] = [];
   #stopped: readonly StoppedByDisk[] = [];
@@ -41,8 +41,8 @@ export class StorageWatch {
 
   constructor(options: StorageWatchOptions) {
     this.#options = options;
-    this.#ceph = new CephWatch(options.world, options.cephDisksOf);
-    this.#locks = new CephLocks(options.world, options.cephDisksOf);
+    this.#stalls = new StallWatch(options.world, options.disksOf);
+    this.#locks = new CephLocks(options.world, options.disksOf);
   }
 
   get observed(): { readonly pools: readonly StoragePool[]; readonly stopped: readonly StoppedByDisk[] } {
@@ -60,7 +60,7 @@ export class StorageWatch {
     const { world, snapshot } = this.#options;
     const found = await Promise.all([
       this.#findStopped(snapshot(), signal),
-      this.#ceph.round(snapshot(), signal),
+      this.#stalls.round(snapshot(), signal),
       this.#locks.round(snapshot(), this.#options.isRestarted, signal),
     ]);
     this.#stopped = found.flat();

@@ -4,7 +4,7 @@ import type { VmDisk } from "@trunkline/model";
 import type { HostFiles } from "@trunkline/ports";
 import { compareBackings } from "./disk-compare.ts";
 import { nameOf } from "./disk-identity.ts";
-import { isCephImage } from "./network-disks.ts";
+import { iscsiUriOf, isCephImage } from "./network-disks.ts";
 import { noShell } from "@trunkline/ports";
 
 export async function tryDisk(
@@ -60,12 +60,7 @@ function locationOf({ backing }: VmDisk): string | undefined {
       const [host] = backing.hosts;
       if (backing.hasSecret || host === undefined) return undefined;
       const authority = host.port === undefined ? host.name : `${host.name}:${host.port}`;
-      if (backing.protocol === "iscsi") {
-        // libvirt writes "iqn…/LUN"; a missing LUN means 0 (formatdomain, "Disks").
-        const unit = backing.name.includes("/") ? backing.name : `${backing.name}/0`;
-        return `iscsi://${authority}/${unit}`;
-      }
-      return backing.protocol === "nbd" ? `nbd://${authority}/${backing.name}` : undefined;
+      return backing.protocol === "nbd" ? `nbd://${authority}/${backing.name}` : iscsiUriOf(backing);
     }
     case "volume":
     case "empty":

@@ -4,6 +4,7 @@ import type { ArrivingDisk, DiskRoom, LocalDisk, StorageFacts } from "@trunkline
 import type { HostName, MoveRequest, StorageCopy, VmDescription } from "@trunkline/model";
 import type { DiskSize, HostFiles, StorageRoom, World } from "@trunkline/ports";
 import { pathOf } from "./disk-identity.ts";
+import { readDiskSizes } from "./stalled-storage.ts";
 import { usableRoomFor } from "./usable-room.ts";
 import { otherUsersOf } from "./disk-users.ts";
 import { tryRead } from "../concurrency/try-read.ts";
@@ -29,7 +30,7 @@ export async function inspectDisks(
   const names = files.map((file) => file.target);
   const others = alongside.filter((move) => move.target === target && move.vm !== vm.id);
   const [sizes, ...arriving] = await Promise.all([
-    tryRead(world.hypervisor(source).diskSizes(vm.id, names, signal)),
+    tryRead(readDiskSizes(world, { host: source, vm, targets: names }, signal)),
     ...others.map(async (move) => await stillToCopy(world, move, signal)),
   ]);
   const overwritten = copy === "incremental" ? { overwrittenOn: target } : {};
@@ -113,14 +114,11 @@ async function plannedDisks(
   signal: AbortSignal,
 ): Promise<readonly { readonly path: string; readonly allocatedBytes: number }[]> {
   if (plan !== undefined) return plan.disks ?? [];
-  const hypervisor = world.hypervisor(source);
-  const described = await hypervisor.describeVm(vm, signal);
-  const files = described === undefined ? [] : await filesOf(world.files(source), described, signal);
-  const sizes = await hypervisor.diskSizes(
-    vm,
-    files.map(({ target }) => target),
-    signal,
-  );
+  const described = await world.hypervisor(source).describeVm(vm, signal);
+  if (described === undefined) return [];
+  const files = await filesOf(world.files(source), described, signal);
+  const targets = files.map(({ target }) => target);
+  const sizes = await readDiskSizes(world, { host: source, vm: described, targets }, signal);
   return files.flatMap(({ target, path }) => {
     const size = sizes?.find((one) => one.target === target);
     return size === undefined ? [] : [{ path, allocatedBytes: sent(copyStorage, size).allocatedBytes }];

@@ -50,8 +50,22 @@ export async function placeOfCephImage(
  * iscsi-direct pools and a URI for Gluster pools. For RBD pools it writes only `POOL/NAME`.
  */
 export function placeOfNetworkVolume(path: string): ImagePlace {
-  const [, server, id] = /^ip-(.+?)-iscsi-(.+-lun-\d+)$/.exec(path) ?? /^gluster:\/\/([^/]*)\/(.+)$/.exec(path) ?? [];
+  const [, server, id] = lunPath.exec(path) ?? /^gluster:\/\/([^/]*)\/(.+)$/.exec(path) ?? [];
   if (server === undefined || id === undefined)
     return { kind: "unseen", why: `the volume's path ${path} names no server` };
   return isOwnAddress(server) ? ownServer : { kind: "network", id, server };
+}
+
+const lunPath = /^ip-(.+?)-iscsi-((.+)-lun-(\d+))$/;
+
+export function iscsiUriOfVolume(path: string): string | undefined {
+  const [, portal, , target, lun] = lunPath.exec(path) ?? [];
+  return portal === undefined ? undefined : `iscsi://${portal}/${target}/${lun}`;
+}
+
+/** libvirt writes the name as "iqn…/LUN"; a missing LUN means 0 (formatdomain, "Disks"). */
+export function iscsiUriOf({ protocol, name, hosts: [host] }: NetworkBacking): string | undefined {
+  if (protocol !== "iscsi" || host === undefined) return undefined;
+  const portal = host.port === undefined ? host.name : `${host.name}:${host.port}`;
+  return `iscsi://${portal}/${name.includes("/") ? name : `${name}/0`}`;
 }

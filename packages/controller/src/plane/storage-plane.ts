@@ -19,6 +19,8 @@ export interface StoppedByDisk {
   readonly target: string;
   /** `silent` and `locked`: the VM is not paused, but its guest cannot write to the disk. */
   readonly reason: "no-space" | "failed" | "silent" | "locked";
+  /** Only for the reason `silent`: the folder, device, pool or target that does not answer. */
+  readonly storage?: string;
 }
 
 export interface StoragePlane {

@@ -51,11 +51,13 @@ import { DefinitionBackup } from "../definitions/definition-backup.ts";
 import { findDefinitionBackup } from "../definitions/find-definition-backup.ts";
 import { defineFromBackup, storeReplaced, whyNotElsewhere, whyNotOnTarget } from "../definitions/start-from-backup.ts";
 import { moveDefinitionWithFiles, readVmFiles } from "../definitions/vm-files.ts";
-import { isCephImage } from "../facts/network-disks.ts";
+import { readDiskSizes } from "../facts/stalled-storage.ts";
 import { readVmParts } from "../facts/vm-parts.ts";
+import type { VmParts } from "../facts/vm-parts.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { withNewPasswords } from "../definitions/new-passwords.ts";
 import type { PlacementTracker } from "./placement-tracker.ts";
+import { checkDisksOfStart } from "./start-disks.ts";
 import type { SecondDefinitions } from "../definitions/second-definitions.ts";
 import type { VmPlane, VmPowerRequest } from "../plane/vm-plane.ts";
 
@@ -134,8 +136,8 @@ export class VmController implements VmPlane {
     return await this.#options.store.definitions.list();
   }
 
-  cephDisksOf(vm: VmId): ReturnType<DefinitionBackup["cephDisksOf"]> {
-    return this.#definitions.cephDisksOf(vm);
+  disksOf(vm: VmId): readonly VmDisk[] {
+    return this.#definitions.disksOf(vm);
   }
 
   async definition(vm: VmId): Promise<KeptDefinition> {
@@ -185,7 +187,7 @@ export class VmController implements VmPlane {
     await this.#options.cluster.observe(signal);
     this.#refuseManaged(vm, "its disks and devices");
     const { name, host } = this.#activeOr(vm, "stopped");
-    const details = await gatherVmDetails(this.#options.world.hypervisor(host), vm, signal);
+    const details = await gatherVmDetails(this.#options.world, host, vm, signal);
     if (details !== undefined) {
       this.#addresses.learn(vm, host, details.addresses);
       return this.#options.failover.autostarts.has(vm) ? { ...details, isAutostarted: true } : details;
@@ -202,7 +204,11 @@ export class VmController implements VmPlane {
     const stranded = this.#strandedCopy(vm, seen);
     const definition =
       stranded ?? seen.vms.find((copy) => copy.id === vm && !copy.isLastSeen && copy.power === "shutoff");
-    const tie = definition === undefined ? undefined : await this.#tieOf(definition, signal);
+    const parts =
+      definition?.isLastSeen === false
+        ? await readVmParts(world, { vm: definition, readsImage: () => false }, signal)
+        : undefined;
+    const tie = definition === undefined ? undefined : await this.#tieOf(definition, parts, signal);
     const asleep = new Set(seen.hosts.map(({ name }) => name).filter(isAsleep));
     const judged = startVerdicts();
     const arrivals: readonly Arrival[] = unfinished.all();
@@ -219,7 +225,9 @@ export class VmController implements VmPlane {
         tie,
       });
       if (answer.kind === "start") {
-        const warnings = this.#options.failover.warningsOfStart(vm);
+        const start = parts && { world, snapshot: seen, vm: parts.current, host: answer.plan.host };
+        const ofDisks = start === undefined ? [] : await checkDisksOfStart(start, signal);
+        const warnings = [...ofDisks, ...this.#options.failover.warningsOfStart(vm)];
         return warnings.length === 0 ? answer.plan : { ...answer.plan, warnings };
       }
       if (answer.kind !== "ask" || definition === undefined) throw refusalOf(answer, vm);
@@ -425,10 +433,9 @@ export class VmController implements VmPlane {
     throw new TrunklineError("vm.not-running", `${first.name} is not running`);
   }
 
-  async #tieOf(vm: VmObservation, signal: AbortSignal): Promise<string | undefined> {
+  async #tieOf(vm: VmObservation, parts: VmParts | undefined, signal: AbortSignal): Promise<string | undefined> {
     const { world, failover } = this.#options;
     if (vm.isLastSeen) return (await failover.whyHeld(vm.id, vm.host)) ?? undefined;
-    const parts = await readVmParts(world, { vm, readsImage: () => false }, signal);
     if (parts === undefined) return `${vm.host} did not report the VM's properties`;
     if (!parts.stored.known) return parts.stored.why;
     const stored = parts.stored.value;
@@ -489,16 +496,18 @@ function refusalOf(answer: Exclude<StartAnswer, { readonly kind: "start" }>, vm:
 }
 
 /** Reads the details of a VM. Failed queries leave their fields empty. */
-async function gatherVmDetails(hypervisor: Hypervisor, vm: VmId, signal: AbortSignal): Promise<VmDetails | undefined> {
+async function gatherVmDetails(
+  world: World,
+  host: HostName,
+  vm: VmId,
+  signal: AbortSignal,
+): Promise<VmDetails | undefined> {
+  const hypervisor = world.hypervisor(host);
   const description = await hypervisor.describeVm(vm, signal);
   if (description === undefined) return undefined;
   const targets = description.disks.filter(({ backing }) => backing.kind !== "empty").map(({ target }) => target);
-  // QEMU reads from an RBD image to report its size, and freezes the guest if Ceph stalls.
-  const isOnCeph = description.disks.some(({ backing, backingChain = [] }) =>
-    [backing, ...backingChain].some(isCephImage),
-  );
   const [sizes, addresses, stored, system, freeMemory] = await Promise.all([
-    isOnCeph ? undefined : hypervisor.diskSizes(vm, targets, signal).catch(() => undefined),
+    readDiskSizes(world, { host, vm: description, targets, isOptional: true }, signal).catch(() => undefined),
     hypervisor.guestAddresses(vm, signal).catch(() => []),
     hypervisor.storedDefinition(vm, signal).catch(() => undefined),
     hypervisor.guestSystem?.(vm, signal).catch(() => undefined),

@@ -46,7 +46,7 @@ export const alarmTable = [
   {
     kind: "storage-silent",
     severity: "critical",
-    when: "the [Ceph pool](ceph.md#when-ceph-stalls) of a running VM does not answer",
+    when: "the [storage](storage.md#when-storage-stalls) of a running VM does not answer",
   },
   {
     kind: "storage-filling",

@@ -21,7 +21,9 @@ export interface CephImages {
   removeCephImage(image: NetworkBacking, signal: AbortSignal): Promise<void>;
 }
 
-export type CephAccess = { readonly kind: "opens" } | { readonly kind: "refused" | "silent"; readonly why: string };
+export type CephAccess =
+  | { readonly kind: "opens"; readonly capacityBytes?: number | undefined }
+  | { readonly kind: "refused" | "silent"; readonly why: string };
 
 export interface CephImageIdentity {
   readonly fsid: string;

@@ -1,6 +1,7 @@
 /** Identifies and tests the disk images of one host. Only the methods for markers, copies and RBD images change one. */
 import type { Known } from "@trunkline/migration";
 import type { ImageContents, ImageObservation } from "@trunkline/model";
+import type { DiskSize } from "../hypervisor.ts";
 import type { CephImages } from "./ceph-images.ts";
 import type { ImageCopies } from "./image-copies.ts";
 
@@ -40,6 +41,14 @@ export interface HostFiles extends CephImages, ImageCopies {
    * @param layers `top` leaves out the backing chain, and so works if a backing file is missing.
    */
   readImage(path: string, format: string, signal: AbortSignal, layers?: "top"): Promise<Known<ImageContents>>;
+  /** Reads the sizes from the image instead of asking the QEMU that uses it. @param location as for `tryOpen`. */
+  imageSize(location: string, format: string, signal: AbortSignal): Promise<Known<Omit<DiskSize, "target">>>;
+  /**
+   * Reads from the storage of an image past the host's cache, in a process of its own.
+   * @param location a path, or a URI `iscsi://…`.
+   * @returns false if the storage does not answer within 10 s. An error counts as an answer.
+   */
+  storageAnswers(location: string, signal: AbortSignal): Promise<Known<boolean>>;
   /** True if QEMU on any host has the file open, also as a backing image. */
   isLocked(path: string, signal: AbortSignal): Promise<Known<boolean>>;
   /** Returns the share of the disk that a qcow2 image maps, with or without data: 0 to 1. */

@@ -18,6 +18,7 @@ import { simulatedWorld } from "../process/world.ts";
 import type { ClusterView } from "../process/world.ts";
 import { migrationOf } from "../transfer/migration.ts";
 import type { SharedState } from "../host/shared-state.ts";
+import { imageRefOf } from "../host/ceph.ts";
 import { switchTo } from "../host/disk-copy.ts";
 import { describedData, noDescriptions } from "../host/descriptions.ts";
 import type { Descriptions } from "../host/descriptions.ts";
@@ -342,7 +343,7 @@ export class SimulatedCluster {
     const { format, capacityBytes, heldBytes } = live.image;
     live.copy?.stop();
     const image = this.#shared.storage.write(host.spec, path, "", { format, capacityBytes, heldBytes });
-    switchTo(copy, target, { kind: "file", path, format }, image);
+    switchTo(copy, target, imageRefOf(path, format), image);
     host.recordSwitches(copy);
     host.emit({ kind: "disks-changed", vm: id, why: `its disk ${target} was copied or committed` });
   }

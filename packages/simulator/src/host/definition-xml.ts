@@ -1,3 +1,5 @@
+import type { DiskImageRef } from "@trunkline/ports";
+import { imageRefOf } from "./ceph.ts";
 import type { DiskRefs, Vm } from "./vm.ts";
 
 export const definitionXml = ({ id, name, memoryMiB, vcpus, nics }: Vm, disks: DiskRefs): string =>
@@ -10,8 +12,8 @@ export const definitionXml = ({ id, name, memoryMiB, vcpus, nics }: Vm, disks: D
     "  <os><type arch='x86_64'>hvm</type></os>",
     "  <devices>",
     ...[...disks].map(
-      ([target, { path, format }]) =>
-        `    <disk type='file' device='disk'><driver type='${format}'/><source file='${escaped(path)}'/><target dev='${target}'/></disk>`,
+      ([target, ref]) =>
+        `    <disk type='${ref.kind}' device='disk'><driver type='${ref.format}'/>${sourceXml(ref)}<target dev='${target}'/></disk>`,
     ),
     ...nics.map(
       ({ mac, bridge }) =>
@@ -23,11 +25,18 @@ export const definitionXml = ({ id, name, memoryMiB, vcpus, nics }: Vm, disks: D
     "",
   ].join("\n");
 
+function sourceXml({ path, ceph }: DiskImageRef): string {
+  if (ceph === undefined) return `<source file='${escaped(path)}'/>`;
+  const hosts = ceph.hosts.map(({ name }) => `<host name='${escaped(name)}'/>`);
+  return `<source protocol='rbd' name='${escaped(ceph.name)}'>${hosts.join("")}</source>`;
+}
+
 export function disksIn(xml: string): DiskRefs {
   const disks = [...xml.matchAll(/<disk .*?<\/disk>/gs)].flatMap(([disk]) => {
     const value = (pattern: RegExp): string => pattern.exec(disk)?.[1] ?? "";
-    const path = unescaped(value(/<source file=['"]([^'"]*)/));
-    const ref = { kind: "file", path, format: value(/<driver [^>]*type=['"]([^'"]*)/) || "raw" } as const;
+    const image = value(/<source protocol=['"]rbd['"] name=['"]([^'"]*)/);
+    const path = unescaped(image === "" ? value(/<source file=['"]([^'"]*)/) : `rbd:${image}`);
+    const ref = imageRefOf(path, value(/<driver [^>]*type=['"]([^'"]*)/) || "raw", disk.includes("<host "));
     return path === "" ? [] : [[value(/<target dev=['"]([^'"]*)/), ref] as const];
   });
   return new Map(disks);

@@ -39,6 +39,8 @@ export interface HostSpec {
   readonly pools?: readonly string[];
   /** Pools on the host's own disk. Other hosts may have other files with the same paths. */
   readonly localPools?: readonly string[];
+  /** Ceph cluster in which the host has the RBD pool `ceph`. Default: none. */
+  readonly cephCluster?: string;
   readonly libvirtVersion?: Version;
   readonly hypervisorVersion?: Version;
   readonly machines?: readonly string[];
@@ -99,8 +101,10 @@ export interface VmSpec {
 
 export interface DiskSpec {
   readonly target: string;
-  /** Default: the VM's pool. */
+  /** Default: the VM's pool. In the pool `ceph`, the disk is a raw RBD image. */
   readonly pool?: string;
+  /** The RBD disk names no monitor. Required if the hosts belong to different Ceph clusters. */
+  readonly lacksMonitor?: boolean;
   /** Default: qcow2. */
   readonly format?: string;
   readonly capacityMiB?: number;

@@ -1,5 +1,6 @@
 /** Disk images of a cluster. As in reality, hosts may have different files at the same path. */
 import { remembered } from "@trunkline/model";
+import { cephPool, isCephPath } from "./ceph.ts";
 import type { HostSpec } from "./spec.ts";
 import { bytesOf } from "./spec.ts";
 
@@ -16,7 +17,7 @@ export interface DiskImage {
   writtenMs: number | undefined;
 }
 
-type Place = Pick<HostSpec, "name" | "pools" | "localPools">;
+type Place = Pick<HostSpec, "name" | "pools" | "localPools" | "cephCluster">;
 
 export class Storage {
   readonly #images = new Map<string, DiskImage>();
@@ -75,15 +76,12 @@ export class Storage {
   all(): readonly { readonly host: string | undefined; readonly path: string; readonly image: DiskImage }[] {
     return [...this.#images].map(([place, image]) => {
       const at = place.indexOf("/");
-      return { host: at === 0 ? undefined : place.slice(0, at - 1), path: place.slice(at), image };
+      return { host: at === 0 || isCephPath(place) ? undefined : place.slice(0, at - 1), path: pathAt(place), image };
     });
   }
 
   imagesIn(host: Place, pool: string): readonly (readonly [path: string, image: DiskImage])[] {
-    return [...(this.#poolOf(host, pool)?.images ?? [])].map(([place, image]) => [
-      place.slice(place.indexOf("/")),
-      image,
-    ]);
+    return [...(this.#poolOf(host, pool)?.images ?? [])].map(([place, image]) => [pathAt(place), image]);
   }
 
   room(host: Place, pool: string): { readonly capacityBytes: number; readonly availableBytes: number } {
@@ -93,7 +91,7 @@ export class Storage {
   }
 
   #poolOf(host: Place, pool: string): PoolFolder | undefined {
-    const folder = placeOf(host, folderOf(pool));
+    const folder = placeOf(host, pool === cephPool ? `rbd:${pool}` : folderOf(pool));
     return folder === undefined ? undefined : this.#pools.get(folder);
   }
 }
@@ -131,7 +129,11 @@ class PoolFolder {
 }
 
 /** Pools are folders of the second level, such as `/srv/san`. */
-const poolFolderOf = (place: string): string => place.split("/", 3).join("/");
+const poolFolderOf = (place: string): string =>
+  isCephPath(place) ? place.replace(/\/[^@]*/, "") : place.split("/", 3).join("/");
+
+const pathAt = (place: string): string =>
+  isCephPath(place) ? place.replace(/@.*/, "") : place.slice(place.indexOf("/"));
 
 export const poolsOf = ({ pools = defaultPools, localPools = [] }: Place): readonly string[] => [
   ...pools,
@@ -140,7 +142,7 @@ export const poolsOf = ({ pools = defaultPools, localPools = [] }: Place): reado
 
 export const folderOf = (pool: string): string => `/srv/${pool}`;
 
-export const poolNameOf = (path: string): string => path.split("/")[2] ?? "";
+export const poolNameOf = (path: string): string => (isCephPath(path) ? cephPool : (path.split("/")[2] ?? ""));
 
 /** File system of a path: pools are folders of one NFS server, or of the host's own disk. */
 export function poolKind(
@@ -153,6 +155,7 @@ export function poolKind(
 }
 
 function placeOf(host: Place, path: string): string | undefined {
+  if (isCephPath(path)) return host.cephCluster && `${path}@${host.cephCluster}`;
   const kind = poolKind(host, path);
   return kind === "local" ? `${host.name}:${path}` : kind && path;
 }

@@ -2,6 +2,7 @@ import { vmId } from "@trunkline/model";
 import type { VmId, VmNic } from "@trunkline/model";
 import type { DiskImageRef } from "@trunkline/ports";
 import type { SeededRandom } from "../clock/seeded-random.ts";
+import { cephPool, imageRefOf } from "./ceph.ts";
 import { bytesOf } from "./spec.ts";
 import type { DiskSpec, VmSpec } from "./spec.ts";
 import { folderOf } from "./storage.ts";
@@ -70,7 +71,8 @@ const nameOf = ({ name }: VmSpec, { target }: DiskSpec): string => (target === f
 
 function refOf(spec: VmSpec, disk: DiskSpec): DiskImageRef {
   const { format = "qcow2", pool = spec.pool ?? "san", sharedWith = nameOf(spec, disk) } = disk;
-  return { kind: "file", path: `${folderOf(pool)}/${sharedWith}.${format}`, format };
+  const path = pool === cephPool ? `rbd:${pool}/${sharedWith}` : `${folderOf(pool)}/${sharedWith}.${format}`;
+  return imageRefOf(path, format, disk.lacksMonitor !== true);
 }
 
 /** 52:54:00 is QEMU's prefix for guests. */

@@ -12,6 +12,7 @@ import type {
   VmDisks,
   WantedVolumes,
 } from "@trunkline/ports";
+import { cephBacking, cephPool } from "../host/ceph.ts";
 import { DiskCopy, switchTo } from "../host/disk-copy.ts";
 import type { LiveDisk } from "../host/disk-copy.ts";
 import type { Copy, Host } from "../host/host.ts";
@@ -204,7 +205,15 @@ export function storagePools(
   const isWanted = (name: string): boolean =>
     typeof volumes === "object" ? volumes.of.some((one) => one === name || one === folderOf(name)) : volumes !== "none";
   const imagesIn = (name: string) => (isWanted(name) ? storage.imagesIn(spec, name) : []);
-  return poolsOf(spec).map((name) => ({
+  const ceph = {
+    name: cephPool,
+    type: "rbd",
+    path: undefined,
+    ceph: cephBacking(cephPool),
+    isActive: true,
+    volumes: [],
+  };
+  const folders = poolsOf(spec).map((name) => ({
     name,
     type: spec.localPools?.includes(name) === true ? "dir" : "netfs",
     path: folderOf(name),
@@ -218,6 +227,7 @@ export function storagePools(
       allocatedBytes: heldBytes,
     })),
   }));
+  return spec.cephCluster === undefined ? folders : [...folders, { ...ceph, ...storage.room(spec, cephPool) }];
 }
 
 export function vmDisks(host: Host): readonly VmDisks[] {

@@ -89,10 +89,10 @@ export function descriptionOf(vm: Vm, disks: DiskRefs, copy?: Copy): VmDescripti
     vcpus: vm.vcpus,
     cpuXml: `<cpu mode='custom' match='exact'><model>${vm.cpuModel}</model></cpu>`,
     cpuModel: vm.cpuModel,
-    disks: [...disks].map(([target, { kind, path, format }]) => ({
+    disks: [...disks].map(([target, { kind, path, format, ceph }]) => ({
       target,
       device: "disk",
-      backing: { kind: kind === "block" ? kind : "file", path },
+      backing: ceph ?? { kind: kind === "block" ? kind : "file", path },
       format,
       isReadOnly: false,
       ...(vm.sharedDisks.has(target) ? { isShareable: true } : {}),

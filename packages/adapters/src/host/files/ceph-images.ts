@@ -136,7 +136,10 @@ async function open(shell: HostShell, image: NetworkBacking, signal: AbortSignal
   if (image.hasSecret && !hasKey) return unknown("the stored description of the disk does not name its secret");
   const command = ["sh", "-c", openScript, "ceph-open", secretUuid, secretUsage, qemuNameOf(image, hasKey)];
   const answer = await shell.run(command, { timeoutMs: limits.questionS * 1_000 + limits.shellMs, signal });
-  if (answer.status === 0) return known({ kind: "opens" });
+  if (answer.status === 0) {
+    const bytes = /^virtual size: .*\((\d+) bytes\)$/m.exec(answer.stdout)?.[1];
+    return known({ kind: "opens", capacityBytes: bytes === undefined ? undefined : Number(bytes) });
+  }
   if (hasTimedOut(answer.status))
     return known({ kind: "silent", why: `Ceph did not answer within ${limits.questionS} s` });
   const why = errorOutputOf(answer).replace(/^qemu-img: Could not open 'json:.*?\}': /, "");

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import type { DiskBacking, ImageContents } from "@trunkline/model";
+import type { DiskSize } from "@trunkline/ports";
 
 const image = z.object({ filename: z.string(), snapshots: z.array(z.object({ name: z.string() })).default([]) });
 const chain = z.tuple([image], image);
@@ -21,6 +22,19 @@ export function imageContentsIn(json: string): Known<ImageContents> {
     })),
     snapshots: own.snapshots.map(({ name }) => name),
   });
+}
+
+const sized = z.object({ filename: z.string(), "virtual-size": z.number(), "actual-size": z.number().optional() });
+
+/** Only files report their allocated size. Devices and LUNs count as full. */
+export function imageSizeIn(json: string): Omit<DiskSize, "target"> | undefined {
+  const layers = z.tuple([sized], sized).safeParse(jsonIn(json)).data;
+  if (layers === undefined) return undefined;
+  const allocated = (layer: z.output<typeof sized>): number =>
+    (/^\/(?!dev\/)/.test(layer.filename) ? layer["actual-size"] : undefined) ?? layer["virtual-size"];
+  const [own, ...below] = layers;
+  const belowBytes = below.reduce((sum, layer) => sum + allocated(layer), 0);
+  return { capacityBytes: own["virtual-size"], allocatedBytes: allocated(own), belowBytes };
 }
 
 export function jsonIn(text: string): unknown {

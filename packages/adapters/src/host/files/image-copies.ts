@@ -20,6 +20,9 @@ const limits = {
 
 const jobsFolder = "/run/trunkline-image-copies";
 
+/** Keeps root's access to local files, because the other image may be a device or a file of root. */
+const asQemuUser = qemuUserScript("--inh-caps +dac_override", "--ambient-caps +dac_override");
+
 export function imageCopies(shell: HostShell): ImageCopies {
   const run = async (script: string, words: readonly string[], signal: AbortSignal): Promise<ShellResult> =>
     await shell.run(scriptAsRoot("image-copy", `export LC_ALL=C; ${script}`, ...words), {
@@ -39,13 +42,13 @@ export function imageCopies(shell: HostShell): ImageCopies {
     measureImageCopy: async (source, signal) =>
       await unknownOnError(async () => {
         const { path } = source.from;
-        const answer = await run(measureScript, [qemuUserScript, path, path, ...sourceWords(source)], signal);
+        const answer = await run(measureScript, [asQemuUser, path, path, ...sourceWords(source)], signal);
         const bytes = /"required": (\d+)/.exec(answer.stdout)?.[1];
         return knownOr(bytes === undefined ? undefined : Number(bytes), answer);
       }),
     startImageCopy: async (order, signal) => {
       const { id, from, to, method } = order;
-      const words = [id, jobScript, qemuUserScript, from.path, to.path, method, ...convertWords(order)];
+      const words = [id, jobScript, asQemuUser, from.path, to.path, method, ...convertWords(order)];
       await change(`copy ${from.path}`, startScript, words, signal);
     },
     imageCopy: async (id, signal) =>
@@ -78,16 +81,14 @@ function convertWords(order: ImageCopyOrder): readonly string[] {
 }
 
 /**
- * Takes three arguments: `qemuUserScript`, the old and the new image. Defines `as`, which runs a command as a user who
+ * Takes three arguments: `asQemuUser`, the old and the new image. Defines `as`, which runs a command as a user who
  * may write to both. On NFS with root_squash, this is the user of QEMU.
  */
 const chooseUser = [
   "qemu_user=$1; old=$2; new=$3; shift 3;",
   'fail() { echo "$1" >&2; exit 1; };',
-  'may_write() { as test -w "$old" -a -w "$new" 2>/dev/null; };',
   'as() { "$@"; };',
-  'may_write || as() { sh -c "$qemu_user" qemu-user "$@"; };',
-  'may_write || fail "the image is missing, or neither root nor the user of QEMU may write to it";',
+  'test -w "$old" -a -w "$new" || as() { sh -c "$qemu_user" qemu-user "$@"; };',
 ].join(" ");
 
 const measureScript = [

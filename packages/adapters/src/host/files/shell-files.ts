@@ -17,9 +17,10 @@ import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
 import { isDenied, runAllowed } from "../../shell/privileges.ts";
 import { cephImages } from "./ceph-images.ts";
 import { identifyFiles } from "./identify-files.ts";
-import { imageContentsIn } from "./image-contents.ts";
+import { imageContentsIn, imageSizeIn } from "./image-contents.ts";
 import { imageCopies } from "./image-copies.ts";
 import { shellMarkers } from "./markers.ts";
+import { storageAnswers } from "./storage-answers.ts";
 
 const limits = {
   /** Timeout in seconds for the checksum of a medium or template. Disks read 100 MB/s or more. */
@@ -89,6 +90,11 @@ export function shellFiles(shell: HostShell): HostFiles {
       const json = await ask(command, signal, ({ status, stdout }) => (status === 0 ? stdout : undefined));
       return json.known ? imageContentsIn(json.value) : json;
     },
+    imageSize: async (location, format, signal) => {
+      const command = ["qemu-img", "info", "-U", "--backing-chain", "--output=json", "-f", format, location];
+      return await ask(command, signal, ({ stdout }) => imageSizeIn(stdout));
+    },
+    storageAnswers: async (location, signal) => await storageAnswers(shell, location, signal),
     // Opens the file for writing, and writes nothing. QEMU then takes its locks, which fails while any host has them.
     isLocked: async (path, signal) =>
       await ask(["qemu-io", "-f", "raw", "-c", "quit", path], signal, ({ status, stderr }) => {

@@ -7,6 +7,7 @@ import type { Host } from "../../host/host.ts";
 import { ImageCopy } from "../../host/image-copy.ts";
 import { folderOf, poolKind, poolNameOf, poolsOf } from "../../host/storage.ts";
 import type { DiskImage } from "../../host/storage.ts";
+import { simulatedCephImages } from "./ceph-images.ts";
 import { notSimulated } from "./host-line.ts";
 import type { HostLine } from "./host-line.ts";
 
@@ -32,13 +33,14 @@ export const simulatedFiles = (line: HostLine): HostFiles => ({
     return false;
   },
   volumePath: async (_pool, _volume, signal) => await line.lacks("disks of the type volume", signal),
-  openCephImage: async (_image, signal) => await line.lacks("Ceph images", signal),
-  identifyCephImage: async (_image, signal) => await line.lacks("Ceph images", signal),
-  cephImageUse: async (_image, signal) => await line.lacks("Ceph images", signal),
-  cephPoolSpace: async (_image, signal) => await line.lacks("Ceph images", signal),
-  cephImageNames: async (_image, signal) => await line.lacks("Ceph images", signal),
-  createCephImage: async (_image, _bytes, signal) => await refuseCeph(line, signal),
-  removeCephImage: async (_image, signal) => await refuseCeph(line, signal),
+  ...simulatedCephImages(line),
+  storageAnswers: async (_location, signal) => await line.ask(signal, () => known(true)),
+  imageSize: async (location, _format, signal) =>
+    await line.ask(signal, (host) => {
+      const image = imageAt(host, location);
+      if (image === undefined) return unknown(missing(location));
+      return known({ capacityBytes: image.capacityBytes, allocatedBytes: image.heldBytes, belowBytes: 0 });
+    }),
   measureImageCopy: async ({ from: { path } }, signal) =>
     await line.ask(signal, (host) => {
       const image = imageAt(host, path);
@@ -124,11 +126,6 @@ export function simulatedFirmware(line: HostLine): FirmwareFiles {
     readTpmState: async (_vm, signal) => ({ kind: "absent", why: await refuse(signal) }),
     writeTpmState: async (_vm, _base64, signal) => await refuse(signal),
   };
-}
-
-async function refuseCeph(line: HostLine, signal: AbortSignal): Promise<never> {
-  await line.reach(signal);
-  throw new TrunklineError("host.failed", notSimulated("Ceph images"));
 }
 
 const imageAt = ({ shared, spec }: Host, path: string): DiskImage | undefined => shared.storage.find(spec, path);
