@@ -2,28 +2,18 @@
  * VMs on a real Ceph cluster, which runs on the administrator's machine. virsh, rbd and the guests confirm each result.
  * The tests build on each other.
  */
-import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { promisify } from "node:util";
 import { labDown, labUp, openLab } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
-import type {
-  Alarm,
-  CheckResult,
-  DiskMoveReport,
-  DiskUse,
-  FailoverStatus,
-  LeftoverStatus,
-  StoragePool,
-} from "@trunkline/model";
+import type { DiskMoveReport, DiskUse, FailoverStatus, LeftoverStatus, StoragePool } from "@trunkline/model";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { RunningCommand } from "./testing/command.fixture.ts";
-import { livingGuest, until } from "./testing/faults.fixture.ts";
+import { until } from "./testing/faults.fixture.ts";
 import { isInstalled } from "./testing/is-installed.fixture.ts";
+import { labCommands } from "./testing/lab-commands.fixture.ts";
 import { virsh } from "./testing/second-opinion.fixture.ts";
 
 const name = `ceph${process.pid}`;
-const run = promisify(execFile);
 const hasCeph = isInstalled("ceph-mon");
 if (!hasCeph) console.warn("The tests with Ceph are skipped, because the packages of install/ceph.list are missing.");
 
@@ -41,39 +31,10 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
   let key: string;
   let controller: RunningCommand;
 
-  /** Returns the output, whatever the exit code is. */
-  async function tryOn(machine: string, ...words: readonly string[]) {
-    const [file = "", ...args] = [...lab.machineCommand(machine), ...words];
-    return await run(file, args).then(
-      (output) => ({ ...output, code: 0 }),
-      (error: unknown) => error as { readonly stdout: string; readonly stderr: string; readonly code: number },
-    );
-  }
-
-  async function on(machine: string, ...words: readonly string[]): Promise<string> {
-    const { code, stdout, stderr } = await tryOn(machine, ...words);
-    if (code !== 0) throw new Error(`${machine}: ${words.join(" ").slice(0, 200)} failed:\n${stderr}${stdout}`);
-    return stdout.trim();
-  }
+  const { tryOn, on, trunkline, blocksOf, alarmsOf, expectIntact, failHost } = labCommands(() => lab, vms);
 
   const admin = async (machine: string, ...words: readonly string[]): Promise<string> =>
     await on(machine, "env", "CEPH_CONF=/srv/ceph/ceph.conf", ...words);
-
-  async function trunkline<Result = unknown>(...words: readonly string[]): Promise<Result> {
-    return JSON.parse(await on("adm", "trunkline", ...words, "--json")) as Result;
-  }
-
-  /** The blocks of a dry run, each as "rule: message". */
-  async function blocksOf(...words: readonly string[]): Promise<readonly string[]> {
-    const beganMs = performance.now();
-    const { stdout } = await tryOn("adm", "trunkline", ...words, "--dry-run", "--json");
-    const { checks } = JSON.parse(stdout) as { readonly checks: readonly CheckResult[] };
-    const blocks = checks.flatMap(({ severity, rule, message }) =>
-      severity === "block" ? [`${rule}: ${message}`] : [],
-    );
-    console.info(`${words.join(" ")}: ${Math.round(performance.now() - beganMs)} ms: ${blocks.join("; ")}`);
-    return blocks;
-  }
 
   async function startCluster(machine: string, address: string): Promise<string> {
     await on(machine, "sh", "-c", clusterScript, "ceph-cluster", address);
@@ -89,30 +50,11 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
   const imagesIn = async (pool: string): Promise<string> => await admin("adm", "rbd", "ls", pool);
   const leftovers = async (): Promise<readonly LeftoverStatus[]> =>
     (await trunkline<{ readonly leftovers: readonly LeftoverStatus[] }>("disk", "leftovers")).leftovers;
-  const alarmsOf = async (wanted: Alarm["kind"]): Promise<readonly string[]> =>
-    (await trunkline<{ readonly alarms: readonly Alarm[] }>("alarm", "list")).alarms.flatMap(({ kind, title }) =>
-      kind === wanted ? [title] : [],
-    );
-
-  async function expectIntact(vm: string): Promise<void> {
-    await until(async () => (await lab.guestStatus(vm)) !== undefined);
-    await livingGuest(lab, vm);
-    expect(await lab.guestStatus(vm, { verify: true })).toMatchObject({ diskVerifyErrors: 0, writeErrors: 0 });
-  }
 
   async function expectDisk(vm: string, image: string): Promise<void> {
     for (const definition of [[], ["--inactive"]])
       expect((await virsh(lab, "kvm1", "domblklist", vm, ...definition)).split(/\s+/)).toContain(image);
     await expectIntact(vm);
-  }
-
-  /** The links fail first, so that Ceph sees no closed connection and the locks stay. */
-  async function failHost(host: string): Promise<void> {
-    for (const port of ["eno1", "eno2", "eno3"]) await lab.linkDown(host, port);
-    for (const vm of vms) for (const pid of await lab.qemuPids(host, vm)) process.kill(pid, "SIGKILL");
-    await until(
-      async () => (await tryOn("adm", "trunkline", "host", "confirm-off", host, "--yes", "--no-wait")).code === 0,
-    );
   }
 
   beforeAll(async () => {
