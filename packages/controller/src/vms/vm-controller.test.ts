@@ -71,6 +71,17 @@ it("a stopped VM starts on the host with the most free capacity, and its definit
   });
 });
 
+it("the saved definition has a changed autostart at once, because the host may fail before the next read", async () => {
+  await play([vm("vm1")], async ({ cluster, service, clock }) => {
+    const { id } = cluster.vm("vm1");
+    await clock.sleep(10_000, never);
+    for (const isOn of [true, false]) {
+      await service.vms.setAutostart(id, isOn, "ann", never);
+      expect((await service.vms.definition(id)).isAutostarted === true).toBe(isOn);
+    }
+  });
+});
+
 it("a running VM is not started again, even if a person has just started it by hand", async () => {
   await play([vm("vm1", { isStopped: true }), vm("vm2")], async ({ cluster, act }) => {
     await expect(act("vm2", "start", "h2")).rejects.toMatchObject({ code: "vm.running" });

@@ -263,6 +263,8 @@ export class VmController implements VmPlane {
         throw new TrunklineError("vm.transient", `${copy.name} has no stored definition, so no host can start it`);
       const byHost = await this.#options.failover.autostarts.set(vm, isOn);
       await this.#options.world.hypervisor(copy.host).setAutostart(vm, byHost, signal);
+      // libvirt sends no event for this change, and a failover decides by the saved definition.
+      await this.readDefinition(copy.host, vm, signal);
     });
   }
 
