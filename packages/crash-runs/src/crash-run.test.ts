@@ -71,7 +71,7 @@ const injectedFaults: readonly InjectedFault[] = [
 ];
 /**
  * Faults that are tested with the peer-to-peer driver. With all others, libvirt itself may run a VM twice
- * (docs/contributors/state-machine.md, row 18).
+ * (docs/contributors/state-machine.md, case 18).
  */
 const safeForPeers: ReadonlySet<InjectedFault> = new Set(["none", "called-off"]);
 

@@ -82,7 +82,7 @@ describe.skipIf(!isRoot)("post-copy", () => {
     const command = migrate("--mode", "postcopy");
     await until(async () => (await stateOn(lab, target, vm)) === postCopyState);
     // An emulated guest blocks its QEMU forever if the connection breaks before the page of its stack has arrived
-    // (docs/contributors/state-machine.md, row 25). After the guest has worked on the target, this page is there.
+    // (docs/contributors/state-machine.md, case 25). After the guest has worked on the target, this page is there.
     await livingGuest(lab, vm);
     await virsh(lab, source, "domjobabort", vm, "--postcopy");
     const { json, stderr } = await command.ended;
