@@ -8,6 +8,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { labDown } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
@@ -63,6 +64,10 @@ interface Trial {
   readonly failures: string[];
 }
 
+/** Pauses between its commands, which would otherwise take a processor from the controller. */
+const untilAnswered = async (condition: () => Promise<boolean>, what = () => condition.toString()): Promise<void> =>
+  await until(async () => (await condition()) || (await sleep(2_000, false)), what);
+
 interface Answer {
   readonly checks?: readonly CheckResult[];
   readonly error?: { readonly message: string };
@@ -72,6 +77,7 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
   const folder = mkdtempSync(join(tmpdir(), "whole-vm-"));
   const counts = new Map<string, number>();
   let lab: Lab;
+  let hasRbdPools = true;
 
   const shell = async (machine: string, script: string): Promise<string> =>
     await runOn(lab, machine, "sh", "-ec", script);
@@ -116,7 +122,8 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
 
   async function moveDisks(trials: readonly Trial[]): Promise<void> {
     await forEach(trials, async (trial) => {
-      const { name: vm, pool } = trial.vm;
+      const { name: vm } = trial.vm;
+      const pool = trial.vm.pool === "ceph-fast" && !hasRbdPools ? "other-shared" : trial.vm.pool;
       if (!(await tryAfterDryRun(trial, "disk", "move", vm, "vda", "--to", pool))) return;
       const source = await shell("kvm1", `virsh domblklist ${vm} --inactive | grep vda`);
       const volumes = await shell("kvm1", `virsh -q pool-refresh ${pool} || true; virsh -q vol-list ${pool}`);
@@ -148,8 +155,9 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
     const status = async (): Promise<FailoverStatus> => await trunkline<FailoverStatus>("failover", "status");
     const cables = async (change: Lab["linkUp"]): Promise<unknown> =>
       await Promise.all(["eno1", "eno2"].map(async (port) => await change("kvm1", port)));
-    for (const { vm } of trials) await until(async () => (await command("vm", "definition", vm.name)).code === 0);
-    const plan = JSON.parse((await command("failover", "explain", "kvm1")).stdout) as FailoverPlan;
+    for (const { vm } of trials)
+      await untilAnswered(async () => (await command("vm", "definition", vm.name)).code === 0);
+    const [plan] = (await trunkline<{ readonly hosts: readonly [FailoverPlan] }>("failover", "explain", "kvm1")).hosts;
     for (const trial of trials.filter(({ vm }) => isActive(vm))) {
       const restart = plan.restarts.find((vm) => vm.name === trial.vm.name);
       const refusal = restart?.held ?? plan.lost.find((vm) => vm.name === trial.vm.name)?.why;
@@ -160,15 +168,15 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
 
     await cables(lab.linkDown);
     await shell("kvm1", "for vm in $(virsh list --name); do virsh destroy $vm; done");
-    await until(async () => (await command("host", "confirm-off", "kvm1", "--yes", "--no-wait")).code === 0);
+    await untilAnswered(async () => (await command("host", "confirm-off", "kvm1", "--yes", "--no-wait")).code === 0);
     const restarting = trials
       .filter(({ vm, refusal }) => isActive(vm) && refusal === undefined)
       .map(({ vm }) => vm.name);
     let restarts: FailoverStatus["vms"] = [];
-    await until(async () => {
+    await untilAnswered(async () => {
       restarts = (await status()).vms;
       return !restarts.some((vm) => restarting.includes(vm.name) && (vm.phase === "lost" || vm.phase === "starting"));
-    }).catch(() => undefined);
+    }).catch(() => console.info(restarts));
     await forEach(trials, async (trial) => {
       const { vm, refusal, failures } = trial;
       const restart = restarts.find((one) => one.name === vm.name);
@@ -185,7 +193,7 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
 
     await cables(lab.linkUp);
     let failed: FailoverStatus["hosts"] = [];
-    await until(
+    await untilAnswered(
       async () => (failed = (await status()).hosts).length === 0,
       () => JSON.stringify(failed),
     );
@@ -242,11 +250,18 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
       ...Object.entries(folders).map(
         ([pool, path]) => `mkdir -p ${path}; virsh pool-create-as ${pool} dir --target ${path}`,
       ),
-      ...["vms", "fast"].map(
-        (pool) => `virsh pool-create-as ceph-${pool} rbd --source-host ${cephMonitor} --source-name ${pool} ${auth}`,
-      ),
     ];
-    for (const host of hosts) await shell(host, setup.join("\n"));
+    for (const host of hosts) {
+      await shell(host, setup.join("\n"));
+      const pool = `virsh pool-create-as ceph-fast rbd --source-host ${cephMonitor} --source-name fast ${auth}`;
+      await shell(host, pool).catch((error: unknown) => {
+        if (!String(error).includes("RADOS option: auth_supported")) throw error;
+        console.warn(
+          `No disk moves into an RBD pool, because the libvirt of ${host} sets an option that its Ceph lacks.`,
+        );
+        hasRbdPools = false;
+      });
+    }
     console.info(await shell("kvm1", "virsh version | grep -E 'Using library|hypervisor'"));
   }, labBuildMs);
 
@@ -268,6 +283,9 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
       await trunkline("host", "add", ...hosts);
       await trunkline("serve", "--port", "0", "--detach");
       await apply[operation](trials);
+      console.info(
+        trials.flatMap(({ vm, refusal }) => (refusal === undefined ? [] : [`${vm.name}: ${refusal}`])).join("\n"),
+      );
       await deleteLeftovers();
       await forEach(trials, inspect);
     }, 900_000);
