@@ -71,6 +71,8 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
   storedDefinition(vm: VmId, signal: AbortSignal): Promise<StoredDefinition | undefined>;
   /** Sets whether the VM starts with the host. Fails for a VM without a definition. */
   setAutostart(vm: VmId, isOn: boolean, signal: AbortSignal): Promise<void>;
+  /** Lists the VMs that start with their host. libvirt sends no event when this changes. */
+  autostartedVms?(signal: AbortSignal): Promise<ReadonlySet<VmId>>;
 
   /** Adds a definition in the format of `storedDefinition`, or replaces the VM's definition. */
   define(xml: string, signal: AbortSignal): Promise<void>;

@@ -106,7 +106,7 @@ import { forgetSnapshots, restoreSnapshot, snapshotsOf } from "./snapshots.ts";
 import { diskErrorsOf, imageUsersOf, storagePoolsOf, vmDisksOf } from "./storage-pools.ts";
 import { resumeVm } from "./resume-vm.ts";
 import { startVm } from "./start-timeout.ts";
-import { storedDefinitionOf } from "./stored-definition.ts";
+import { autostartedVms, storedDefinitionOf } from "./stored-definition.ts";
 import { Surveyor } from "./survey.ts";
 import { versionOf } from "./version.ts";
 import { vmLayouts } from "./vm-figures.ts";
@@ -384,6 +384,10 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     const doing = "list the images of its VMs";
     const names = fileName === undefined ? undefined : [fileName];
     return await this.#on(doing, signal, async (connection) => await imagesInUse(connection, names, signal));
+  }
+
+  async autostartedVms(signal: AbortSignal): Promise<ReadonlySet<VmId>> {
+    return await this.#on("list its VMs with autostart", signal, async (line) => await autostartedVms(line, signal));
   }
 
   async activeImages(signal: AbortSignal): Promise<ReadonlyMap<VmId, readonly string[]>> {

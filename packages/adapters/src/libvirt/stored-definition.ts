@@ -1,6 +1,15 @@
 /** Reads the definition for the VM's next start, which `virsh … --config` changes. */
-import { domByUuid, domainSettings, parseDomain, parseXml, readReferences, xmlFlags } from "@trunkline/libvirt";
+import {
+  domByUuid,
+  domainSettings,
+  listDomainsFlags,
+  parseDomain,
+  parseXml,
+  readReferences,
+  xmlFlags,
+} from "@trunkline/libvirt";
 import type { Connection, DomainDescription } from "@trunkline/libvirt";
+import { vmId } from "@trunkline/model";
 import type { VmId } from "@trunkline/model";
 import type { StoredDefinition } from "@trunkline/ports";
 import { describe } from "./description.ts";
@@ -37,6 +46,12 @@ export async function storedDefinitionOf(
     uefiVariables: domain.nvram ?? (await unnamedVariables(domain, async () => await ask(0))),
     ...(domain.tpm?.backend === "emulator" ? { hasTpmState: true } : {}),
   };
+}
+
+export async function autostartedVms(connection: Connection, signal: AbortSignal): Promise<ReadonlySet<VmId>> {
+  const question = { needResults: 1, flags: listDomainsFlags.autostart };
+  const { domains } = await connection.call("connectListAllDomains", question, { signal });
+  return new Set(domains.map(({ uuid }) => vmId(uuid)));
 }
 
 /**

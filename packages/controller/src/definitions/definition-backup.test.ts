@@ -64,6 +64,7 @@ async function opened(lostWith?: HostName): Promise<Round> {
       },
       describeVm: async () => diskless,
       activeImages: async () => new Map([[web, [scene.image]]]),
+      autostartedVms: async () => new Set(scene.stored?.isAutostarted === false ? [] : [web]),
     }),
     ...shellPorts(() => scene.shell && { run: async () => ({ status: 0, stdout: "", stderr: "", ...scene.shell }) }),
   };
@@ -98,6 +99,15 @@ test("the definition of a VM is read once, and again when the VM has another hos
   expect(await round({ at: readMs + hour / 2, vms: [["h2", "running"]] })).toEqual(["h2"]);
   expect(await round({ at: readMs + 2 * hour, vms: [["h2", "running"]] })).toEqual(["h2"]);
   expect(await store.definitions.list()).toMatchObject([{ name: "web", host: h2 }]);
+});
+
+test("a definition is read again after a change of its autostart, which libvirt does not report", async () => {
+  const round = await opened();
+  await round({ stored: { isAutostarted: false } });
+  expect(await round({ stored: { isAutostarted: false } })).toEqual([]);
+  expect(await round()).toEqual(["h1"]);
+  expect(await store.definitions.find(web)).toMatchObject({ isAutostarted: true });
+  expect(await round()).toEqual([]);
 });
 
 test("a definition is read again after an external snapshot, which libvirt does not report", async () => {

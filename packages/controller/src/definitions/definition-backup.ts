@@ -55,6 +55,8 @@ export class DefinitionBackup {
   /** Stopped definitions, as `VM HOST`, that are older than the stored one because the VM ran on another host. */
   readonly #outdated = new Set<string>();
   readonly #images = new Map<VmId, string>();
+  /** VMs that had autostart at their last read. */
+  readonly #autostarted = new Set<VmId>();
   /** The disks of VMs at their last read. */
   readonly #disks = new Map<VmId, readonly VmDisk[]>();
   /** Last read of each host. Reads run one after the other, so that an old result never replaces a new one. */
@@ -150,7 +152,7 @@ export class DefinitionBackup {
     const entries = this.#entries ?? (await this.#load());
     const now = this.#world.clock.timestamp();
     const up = upAmong(hosts);
-    await this.#findSnapshots(
+    await this.#findSilentChanges(
       vms.filter(({ host, power, isLastSeen }) => up.has(host) && power !== "shutoff" && !isLastSeen),
       signal,
     );
@@ -187,19 +189,29 @@ export class DefinitionBackup {
         up.has(host) && !present.has(vm) && !isWithin(readAt, now, limits.definitionRetentionMs),
     );
     if (gone.length > 0) await this.#store.remove(gone.map(({ vm }) => vm));
-    for (const { vm } of gone) entries.delete(vm);
+    for (const { vm } of gone) {
+      entries.delete(vm);
+      this.#autostarted.delete(vm);
+    }
     await this.second.round({ hosts, vms }, (vm) => entries.get(vm)?.host, signal);
     await this.#folders.round(up, signal);
   }
 
   /**
-   * Compares images, because libvirt sends no event for external snapshots, after which a VM writes to another image.
+   * libvirt sends no event for an external snapshot, after which a VM writes to another image, nor for a change of
+   * autostart, with which a failed host would start a VM that already runs elsewhere.
    */
-  async #findSnapshots(vms: readonly VmObservation[], signal: AbortSignal): Promise<void> {
+  async #findSilentChanges(vms: readonly VmObservation[], signal: AbortSignal): Promise<void> {
     const { clock } = this.#world;
     const poll = async (host: HostName, own: readonly VmObservation[]): Promise<void> => {
       const bounded = AbortSignal.any([signal, clock.deadline(sharedLimits.questionMs)]);
-      const images = await tryRead(this.#world.hypervisor(host).activeImages(bounded));
+      const hypervisor = this.#world.hypervisor(host);
+      const [images, autostarted] = await Promise.all([
+        tryRead(hypervisor.activeImages(bounded)),
+        hypervisor.autostartedVms?.(bounded).catch(() => undefined),
+      ]);
+      for (const { id } of own)
+        if (autostarted !== undefined && autostarted.has(id) !== this.#autostarted.has(id)) this.#read.delete(id);
       if (!images.known) return;
       for (const { id } of own) {
         const current = images.value.get(id)?.join("\n");
@@ -284,6 +296,8 @@ export class DefinitionBackup {
     for (const kept of read) {
       const { vm, name, readAt } = kept;
       this.#folders.note(kept);
+      if (kept.isAutostarted) this.#autostarted.add(vm);
+      else this.#autostarted.delete(vm);
       // A VM with an unidentified image cannot fail over, so the next round tries again, after the other VMs.
       if (unidentified.has(kept)) {
         this.#read.delete(vm);

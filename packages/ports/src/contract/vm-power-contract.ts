@@ -46,6 +46,8 @@ export const vmPowerContract: readonly ContractClause[] = [
       for (const isOn of [true, false]) {
         await hypervisor.setAutostart(vm, isOn, never);
         demandEqual((await hypervisor.storedDefinition(vm, never))?.isAutostarted, isOn, "autostart");
+        const listed = await hypervisor.autostartedVms?.(never);
+        if (listed !== undefined) demandEqual(listed.has(vm), isOn, "the list of VMs with autostart");
       }
     },
   },
