@@ -328,6 +328,18 @@ it.each([
   });
 });
 
+it("a failed host leaves its quarantine if its restarted VM was paused meanwhile", async () => {
+  await phasesOf(async ({ cluster, clock, world, service: { failover } }) => {
+    cluster.turnOff("h1");
+    await clock.sleep(120_000, never);
+    await world.hypervisor(hostName(cluster.runningOn("web1")[0] ?? "")).suspend(cluster.vm("web1").id, never);
+    cluster.turnOn("h1");
+    await clock.sleep(300_000, never);
+    expect(failover.status()).toMatchObject({ hosts: [], vms: [] });
+    expect(cluster.host("h1").definitions.size).toBe(0);
+  });
+});
+
 it("a restarted VM has its snapshots, and the returning host drops its old definition", async () => {
   await phasesOf(
     async ({ cluster, clock }) => {

@@ -204,7 +204,9 @@ export class VmRestarts {
       await this.#forgetCopy(host, restart);
       return;
     }
-    if (runsOn === null ? !isStopped(own) : !isRunning(own)) return;
+    // A paused or sleeping VM does not prove that it works, so it justifies only the removal of a stopped copy.
+    const isPausedThere = own.kind === "present" && own.power === "paused" && (old.kind === "absent" || isStopped(old));
+    if (runsOn === null ? !isStopped(own) : !isRunning(own) && !isPausedThere) return;
     const others = old.kind === "present" ? await disksOnlyOn(world, { vm, place, host }, signal) : [];
     if (others.length > 0) {
       await this.#keepCopy(host, { place, vm, name, others, isStopped: isStopped(old) }, signal);
