@@ -20,7 +20,8 @@ import { repositoryRoot } from "./repository.ts";
  */
 const npx = `
 shift
-echo "npx $*" >>"$FAKE/log"
+# Two projects run at the same time, and bash writes a long line in parts.
+{ flock 1; echo "npx $*"; } >>"$FAKE/log"
 case "$*" in
   "vitest list"*) for argument; do :; done; cp "$FAKE/list.json" "\${argument#--json=}" ;;
   *vitest*)
