@@ -39,6 +39,7 @@ const rounds = roundsOf(seed)
 
 const hosts = ["kvm1", "kvm2"] as const;
 const vmsAtOnce = 3;
+const stateFolder = "/root/.local/state/trunkline";
 const libvirtStates = {
   running: "running",
   paused: "paused",
@@ -71,6 +72,7 @@ const untilAnswered = async (condition: () => Promise<boolean>, what = () => con
 interface Answer {
   readonly checks?: readonly CheckResult[];
   readonly error?: { readonly message: string };
+  readonly failure?: { readonly message: string };
 }
 
 describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}`, () => {
@@ -109,7 +111,13 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
       trial.refusal = error?.message ?? blocks.join("; ");
       return false;
     }
-    await trunkline(...words);
+    const { code, stdout } = await command(...words);
+    if (code !== 0) {
+      const { failure, error: refused } = JSON.parse(stdout) as Answer;
+      const log = `tail -n 3 /var/log/libvirt/qemu/${trial.vm.name}.log`;
+      const logs = await Promise.all(hosts.map(async (host) => (await tryOn(lab, host, "sh", "-c", log)).stdout));
+      throw new Error(`${words[0]} failed after its dry run: ${(failure ?? refused)?.message}\n${logs.join("\n")}`);
+    }
     return true;
   }
 
@@ -148,7 +156,8 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
       }
     });
     const returned = await command("host", "maintenance", "exit", "kvm1", "--return");
-    if (returned.code !== 0) console.info(returned.stdout);
+    if (returned.code !== 0)
+      console.info(returned.stdout, await shell("adm", `grep "stays on" ${stateFolder}/serve.log || true`));
   }
 
   async function failOver(trials: readonly Trial[]): Promise<void> {
@@ -162,7 +171,8 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
       const restart = plan.restarts.find((vm) => vm.name === trial.vm.name);
       const refusal = restart?.held ?? plan.lost.find((vm) => vm.name === trial.vm.name)?.why;
       trial.warnings = restart?.warnings.join("; ") ?? "";
-      if (refusal === undefined) trial.expected = "kvm2: running";
+      // The boot sector of a sleeping VM sends it to sleep again.
+      if (refusal === undefined) trial.expected = `kvm2: ${trial.vm.state === "sleeping" ? "pmsuspended" : "running"}`;
       else trial.refusal = refusal;
     }
 
@@ -227,7 +237,7 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
 
   async function cleanUp(): Promise<void> {
     await command("serve", "--stop");
-    await shell("adm", "rm -rf /root/.local/state/trunkline");
+    await shell("adm", `rm -rf ${stateFolder}`);
     for (const port of ["eno1", "eno2"]) await lab.linkUp("kvm1", port);
     const remove = `for vm in $(virsh list --all --name); do
       virsh "destroy $vm; undefine $vm --nvram --managed-save --snapshots-metadata"; done`;

@@ -86,7 +86,10 @@ function imageCommands(vm: GeneratedVm, bytes: number): string {
     raw: `truncate -s ${bytes} ${file}`,
     clone: `qemu-img create -f qcow2 ${base} ${bytes}; qemu-io -c 'write -P 1 6M 64k' ${base}
       qemu-img create -f qcow2 -F qcow2 -b ${base} ${file}`,
-    luks: `qemu-img create -f luks --object secret,id=key,data=${luksPassword} -o key-secret=key,iter-time=10 ${file} ${bytes}`,
+    // qemu-img sometimes fails to time its key derivation.
+    luks: `for try in 1 2 3 4 5; do
+      qemu-img create -f luks --object secret,id=key,data=${luksPassword} -o key-secret=key,iter-time=10 ${file} ${bytes} && break
+      done`,
   }[vm.image];
 }
 

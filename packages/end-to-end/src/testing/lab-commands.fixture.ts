@@ -1,29 +1,14 @@
 /** Commands on the machines of the lab `linux-hosts`, whose machine `adm` runs Trunkline. */
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
 import type { Lab } from "@trunkline/lab";
 import type { Alarm, CheckResult } from "@trunkline/model";
 import { expect } from "vitest";
 import { livingGuest, until } from "./faults.fixture.ts";
-
-const run = promisify(execFile);
+import { runOn, tryOn as tryOnMachine } from "./machines.fixture.ts";
 
 /** @param vms the VMs that a failing host may run. */
 export function labCommands(lab: () => Lab, vms: readonly string[]) {
-  /** Returns the output, whatever the exit code is. */
-  async function tryOn(machine: string, ...words: readonly string[]) {
-    const [file = "", ...args] = [...lab().machineCommand(machine), ...words];
-    return await run(file, args).then(
-      (output) => ({ ...output, code: 0 }),
-      (error: unknown) => error as { readonly stdout: string; readonly stderr: string; readonly code: number },
-    );
-  }
-
-  async function on(machine: string, ...words: readonly string[]): Promise<string> {
-    const { code, stdout, stderr } = await tryOn(machine, ...words);
-    if (code !== 0) throw new Error(`${machine}: ${words.join(" ").slice(0, 200)} failed:\n${stderr}${stdout}`);
-    return stdout.trim();
-  }
+  const tryOn = async (machine: string, ...words: readonly string[]) => await tryOnMachine(lab(), machine, ...words);
+  const on = async (machine: string, ...words: readonly string[]) => await runOn(lab(), machine, ...words);
 
   async function trunkline<Result = unknown>(...words: readonly string[]): Promise<Result> {
     return JSON.parse(await on("adm", "trunkline", ...words, "--json")) as Result;
