@@ -72,7 +72,7 @@ export const errorTable = {
     hint: "Remove it from the file and restart the controller.",
   },
   "host.busy": {
-    meaning: "The host has queued or running migrations, or its VMs are still being restarted on other hosts.",
+    meaning: "The host has unfinished migrations or disk moves, or its VMs are still being restarted on other hosts.",
     hint: "Wait until they end, or cancel them. List them with: trunkline migration list, trunkline failover status",
   },
   "host.in-maintenance": {
@@ -122,7 +122,7 @@ export const errorTable = {
     hint: "Check the address, and that the SNMP access list of the switch allows this machine.",
   },
   "switch.refused": {
-    meaning: "The switch answers, but rejects this community or user.",
+    meaning: "The switch rejects this community or user or hides basic data, or its stored login is unreadable.",
     hint: "Compare the login with the configuration of the switch: show snmp community, show snmp user",
   },
   "switch.unknown": {
@@ -162,7 +162,7 @@ export const errorTable = {
     hint: "The message contains the reason for each host. Free some capacity, or end maintenance of a host.",
   },
   "vm.busy": {
-    meaning: "The VM is being migrated, started or stopped.",
+    meaning: "The VM is being migrated, started or stopped, or one of its disks is being moved.",
     hint: "Wait until this ends, or cancel the migration. List the migrations with: trunkline migration list",
   },
   "vm.transient": {
@@ -338,7 +338,7 @@ export const errorTable = {
     hint: "Send smaller requests.",
   },
   "request.too-many": {
-    meaning: "Too many requests came from this client.",
+    meaning: "Too many requests came from this client, or too many of this kind are open.",
     hint: "Wait for the time in the Retry-After header.",
   },
   "request.key-reused": {
@@ -382,7 +382,7 @@ export const errorTable = {
     hint: "Choose another name, or remove the existing one first.",
   },
   "service.unavailable": {
-    meaning: "The service is starting or stopping.",
+    meaning: "The service is starting or stopping, has no leader, or did not finish the request in time.",
     hint: "Try again in a moment.",
   },
   "service.unreachable": {
