@@ -194,7 +194,7 @@ export const configSchema = z
         harmlessServices: z
           .array(z.union([z.string(), z.int().transform(String)]).pipe(z.string().min(1).max(255)))
           .max(1_000)
-          .default([])
+          .prefault([])
           .describe(
             "TCP ports and programs whose clients do not keep a host on, such as `8080`, `9000-9010` or `nginx`.",
           ),
