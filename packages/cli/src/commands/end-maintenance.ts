@@ -1,13 +1,13 @@
 import { randomUUID } from "node:crypto";
 import { TrunklineError, hostName } from "@trunkline/model";
 import type { Batch } from "@trunkline/model";
-import type { Client } from "@trunkline/api";
+import type { AnswerOf, Client } from "@trunkline/api";
 import { withClient } from "../access/open-client.ts";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { interruptSignal } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { followBatch } from "../follow/follow-batch.ts";
-import { batchText } from "../output/batch-text.ts";
+import { exitedText, returnedText } from "../output/evacuation-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 
 export interface ExitOptions extends GlobalOptions {
@@ -18,9 +18,11 @@ export interface ExitOptions extends GlobalOptions {
 export async function endMaintenance(name: string, options: ExitOptions): Promise<void> {
   if (options.return === true) await endAndReturn(name, options);
   else {
-    await withClient(options, { acts: true }, async ({ client }) => await exit(client, name, false));
-    if (options.json === true) printJson({ host: name, maintenance: "no" });
-    else printText(`${name} accepts VMs again`);
+    await withClient(options, { acts: true }, async ({ client }) => {
+      await exit(client, name, false);
+      if (options.json === true) printJson({ host: name, maintenance: "no" });
+      else printText(exitedText(await statusOf(client, name)));
+    });
   }
 }
 
@@ -42,15 +44,12 @@ async function endAndReturn(name: string, options: ExitOptions): Promise<void> {
         verbose: options.verbose,
         cancel: interrupt.signal,
       });
-      const input = { params: { name: hostName(name) } };
-      const shown = await client.call("maintenance.show", input, { signal: requestTimeout("usual") });
+      const shown = await statusOf(client, name);
       return { batch: followed, movedDisks: shown.movedDisks ?? [] };
     });
     if (options.json === true) printJson({ host: name, maintenance: "no", batch, movedDisks });
     else {
-      printText(
-        `${name} accepts VMs again\n${batch === null ? "no VM has to return" : batchText(batch, options.verbose)}`,
-      );
+      printText(returnedText(name, batch, options.verbose));
       for (const { name: vm, disk, from, to } of movedDisks)
         printText(
           `disk ${disk} of ${vm} stays in the storage pool ${to}. To move it back: trunkline disk move ${vm} ${disk} --to ${from}`,
@@ -61,6 +60,9 @@ async function endAndReturn(name: string, options: ExitOptions): Promise<void> {
     interrupt.release();
   }
 }
+
+const statusOf = async (client: Client, name: string): Promise<AnswerOf<"maintenance.show">> =>
+  await client.call("maintenance.show", { params: { name: hostName(name) } }, { signal: requestTimeout("usual") });
 
 /** @throws batch.refused if maintenance ended, but no VM can return. */
 async function exit(client: Client, name: string, isReturning: boolean): Promise<Batch | null> {

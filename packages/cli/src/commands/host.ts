@@ -27,14 +27,14 @@ import type { ExitOptions } from "./end-maintenance.ts";
 import { addUpdateCommands } from "./host-update.ts";
 import { addStandbyCommands } from "./standby.ts";
 import { savedSnapshot } from "../access/saved-snapshot.ts";
-import { evacuationText, maintenanceText, planText } from "../output/evacuation-text.ts";
+import { enteredText, maintenanceText, planText } from "../output/evacuation-text.ts";
 import { hostProfileLines } from "../output/host-profile-text.ts";
 import { hostListText, hostText } from "../output/host-text.ts";
 import type { HostStates } from "../output/host-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { findingLines } from "../output/text.ts";
 import { localTime } from "../output/units.ts";
-import { vmListText } from "../output/vm-text.ts";
+import { noCpuUseText, vmListText } from "../output/vm-text.ts";
 
 interface MaintenanceOptions extends GlobalOptions {
   readonly dryRun?: boolean;
@@ -150,11 +150,17 @@ function rowOf(host: HostObservation, { snapshot, phases }: HostStates): Record<
 }
 
 async function list(options: GlobalOptions): Promise<void> {
-  const states = await withClient(options, { acts: false }, readHostStates);
+  const { states, isEmbedded } = await withClient(options, { acts: false }, async (access) => ({
+    states: await readHostStates(access),
+    isEmbedded: access.isEmbedded,
+  }));
   const { snapshot } = states;
   const hosts = snapshot.hosts.map((host) => rowOf(host, states));
   if (options.json === true) printJson({ takenAt: snapshot.takenAt, hosts });
-  else printText(hostListText(states, options.verbose));
+  else {
+    printText(hostListText(states, options.verbose));
+    if (isEmbedded && snapshot.hosts.some(({ figures }) => figures?.cpuUsedRatio === null)) note(noCpuUseText);
+  }
   const silent = snapshot.hosts.flatMap(({ manager }) => (manager?.silentSince === undefined ? [] : [manager.name]));
   for (const name of new Set(silent))
     note(`the manager ${name} cannot be read, so its data is old: trunkline manager list`);
@@ -247,7 +253,10 @@ async function enter(name: string, options: MaintenanceOptions): Promise<void> {
 
 function showOutcome({ plan, evacuation }: Entered, options: MaintenanceOptions): void {
   if (options.json === true) printJson({ plan, evacuation: evacuation ?? null });
-  else printText(evacuation === undefined ? planText(plan, options.verbose) : evacuationText(evacuation));
+  else
+    printText(
+      evacuation === undefined ? `${planText(plan, options.verbose)}\nnothing was changed` : enteredText(evacuation),
+    );
   const isWell =
     evacuation === undefined
       ? plan.blocked.length === 0

@@ -11,7 +11,7 @@ import { firstPlaceText, targetsText } from "../output/balance-text.ts";
 import { savedSnapshot } from "../access/saved-snapshot.ts";
 import { note, printJson, printText } from "../output/print.ts";
 import { localTime } from "../output/units.ts";
-import { vmListText, vmText } from "../output/vm-text.ts";
+import { noCpuUseText, vmListText, vmText } from "../output/vm-text.ts";
 import { addMigrateCommand } from "./migrate.ts";
 import { memoryOf, positiveInteger } from "./move-options.ts";
 import { addVmDefinitionCommand } from "./vm-definition.ts";
@@ -110,7 +110,10 @@ async function targets(wanted: string, options: TargetOptions): Promise<void> {
 }
 
 async function list(options: GlobalOptions): Promise<void> {
-  const { vms, hosts, takenAt } = await withClient(options, { acts: false }, freshSnapshot);
+  const { vms, hosts, takenAt, isEmbedded } = await withClient(options, { acts: false }, async (access) => ({
+    ...(await freshSnapshot(access)),
+    isEmbedded: access.isEmbedded,
+  }));
   const silent = hosts.flatMap(({ name, reach }) =>
     reach.kind === "unreachable" ? [{ host: name, why: reach.why, since: reach.since }] : [],
   );
@@ -119,6 +122,7 @@ async function list(options: GlobalOptions): Promise<void> {
     return;
   }
   printText(vmListText(vms, takenAt, options));
+  if (isEmbedded && vms.length > 0 && vms.every(({ cpuUsedRatio }) => cpuUsedRatio === null)) note(noCpuUseText);
   for (const { host, why, since } of silent)
     note(
       `${host} has been unreachable since ${localTime(since)}; its VMs are shown with their last known state: ${why}`,

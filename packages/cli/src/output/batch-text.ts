@@ -54,20 +54,21 @@ function stepText(step: PlannedStep, steps: readonly PlannedStep[]): string {
 }
 
 export function batchText(batch: Batch, verbose = false): string {
-  const { id, state, calledOff, steps } = batch;
+  const { id, state } = batch;
   const headline = {
     running: `batch ${id} is running`,
     completed: `batch ${id} is completed: every VM is on its target host`,
     failed: `batch ${id} failed: some VMs were not migrated, for the reasons below`,
     cancelled: `batch ${id} was cancelled`,
   }[state];
-  return [
-    headline,
-    ...(calledOff === null ? [] : [`  ${calledOff.why}`]),
-    ...steps.map((step) => lineOf(step, verbose)),
-    `  ${countsText(batch)}`,
-  ].join("\n");
+  return [headline, ...batchLines(batch, verbose)].join("\n");
 }
+
+export const batchLines = (batch: Batch, verbose = false): readonly string[] => [
+  ...(batch.calledOff === null ? [] : [`  ${batch.calledOff.why}`]),
+  ...batch.steps.map((step) => lineOf(step, verbose)),
+  `  ${countsText(batch)}`,
+];
 
 /** States of the VMs of a batch or evacuation. */
 const stateTexts: Readonly<Record<string, string>> = {

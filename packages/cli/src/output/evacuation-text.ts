@@ -1,8 +1,8 @@
 import pc from "picocolors";
 import type { AnswerOf } from "@trunkline/api";
 import { countText } from "@trunkline/model";
-import type { EvacuatedVm, Evacuation, EvacuationPlan, PlannedMove } from "@trunkline/model";
-import { networkCheckLines, vmStateText } from "./batch-text.ts";
+import type { Batch, EvacuatedVm, Evacuation, EvacuationPlan, PlannedMove } from "@trunkline/model";
+import { batchLines, batchText, networkCheckLines, vmStateText } from "./batch-text.ts";
 import { progressText } from "./progress-bar.ts";
 import { unknownLines } from "./text.ts";
 import { roughly, size } from "./units.ts";
@@ -17,6 +17,7 @@ export function planText(plan: EvacuationPlan, verbose = false): string {
   for (const vm of blocked) lines.push(`  ${pc.red("BLOCKED")}  ${vm.name}: ${vm.why}`, ...optionLines(vm));
   for (const [at, wave] of waves.entries())
     lines.push(`  wave ${at + 1}`, ...wave.map((move) => `    ${moveText(move)}${verbose ? ` (${move.reason})` : ""}`));
+  if (count > 0) lines.push("  the targets are chosen for the present load, and may still change");
   for (const vm of stays) lines.push(`  stays    ${vm.name}: ${vm.why}`, ...optionLines(vm));
   return [...lines, ...networkCheckLines(network, verbose), ...unknownLines(unknowns)].join("\n");
 }
@@ -35,7 +36,7 @@ function kindText({ isOff, copiedDiskBytes, diskMoves = [], shutsDown }: Planned
   return copiedDiskBytes === undefined ? "" : `, with ${size(copiedDiskBytes)} of local disks`;
 }
 
-export function evacuationText({ host, state, vms }: Evacuation): string {
+function evacuationText({ host, state, vms }: Evacuation): string {
   const headline = {
     done: `${host} is in maintenance mode: no VM runs on it`,
     running: `${host} is being evacuated`,
@@ -59,15 +60,41 @@ export function evacuationText({ host, state, vms }: Evacuation): string {
   return [...first, headline, ...lines, ...next].join("\n");
 }
 
-export function maintenanceText({ host, evacuation, progress, away, returning }: AnswerOf<"maintenance.show">): string {
+/** The result of `maintenance enter`, with the command that ends it. */
+export function enteredText(evacuation: Evacuation): string {
+  const { host, state, vms } = evacuation;
+  const option = vms.some((vm) => vm.state === "moved") ? " --return" : "";
+  const next = state === "done" ? [`  end maintenance with: trunkline host maintenance exit ${host}${option}`] : [];
+  return [evacuationText(evacuation), ...next].join("\n");
+}
+
+type Status = AnswerOf<"maintenance.show">;
+
+export const exitedText = (status: Pick<Status, "host" | "away" | "returning">): string =>
+  [`${status.host} accepts VMs again`, ...awayLines(status)].join("\n");
+
+/** The ID of the batch appears only if the user may need it. */
+export function returnedText(host: string, batch: Batch | null, verbose = false): string {
+  const first = `${host} accepts VMs again`;
+  if (batch === null) return `${first}\nno VM has to return`;
+  return [first, ...(batch.state === "completed" && !verbose ? batchLines(batch) : [batchText(batch, verbose)])].join(
+    "\n",
+  );
+}
+
+function awayLines({ host, away, returning }: Pick<Status, "host" | "away" | "returning">): readonly string[] {
+  if (returning?.state === "running" || away.length === 0) return [];
+  return [
+    `  ${countText(away.length, "VM")} left because of maintenance: ${away.map(({ name }) => name).join(", ")}`,
+    `  migrate them back with: trunkline host maintenance exit ${host} --return`,
+  ];
+}
+
+export function maintenanceText({ host, evacuation, progress, away, returning }: Status): string {
   const lines = [evacuation === null ? `${host} is not in maintenance` : evacuationText(evacuation)];
   if (evacuation === null && returning?.state === "running") lines.push(`${host} is getting its VMs back`);
   if (progress !== null)
     lines.push(`  copied ${progressText({ ratio: progress.ratio, remainingMs: progress.remainingMs ?? undefined })}`);
-  if (evacuation === null && returning?.state !== "running" && away.length > 0)
-    lines.push(
-      `  ${countText(away.length, "VM")} left because of maintenance: ${away.map(({ name }) => name).join(", ")}`,
-      `  migrate them back with: trunkline host maintenance exit ${host} --return`,
-    );
+  if (evacuation === null) lines.push(...awayLines({ host, away, returning }));
   return lines.join("\n");
 }

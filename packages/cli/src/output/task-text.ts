@@ -2,11 +2,22 @@ import { underParents } from "@trunkline/api";
 import type { Task, TaskDetails } from "@trunkline/api";
 import { table } from "@trunkline/model";
 import { localTime } from "./units.ts";
+import { columnsOf, narrowestColumn } from "./wrap.ts";
 
-/** Children are indented below their parent. */
-export const taskTable = (tasks: readonly Task[], verbose = false): string =>
+/** Children are indented below their parent. Details get their own line if a terminal has no room for their column. */
+export function taskTable(tasks: readonly Task[], verbose = false, columns = columnsOf(process.stdout)): string {
+  const rows = underParents(tasks);
+  const wide = tableOf(rows, verbose, true);
+  const [head = "", ...lines] = tableOf(rows, verbose, false).split("\n");
+  if (columns === undefined || wide.indexOf("DETAILS") + narrowestColumn <= columns) return wide;
+  const indent = " ".repeat(head.indexOf("TASK") + 2);
+  const details = rows.map(({ task }) => (task.result === "" ? "" : `\n${indent}${task.result}`));
+  return [head, ...lines.map((line, at) => line + (details[at] ?? ""))].join("\n");
+}
+
+const tableOf = (rows: readonly { task: Task; depth: number }[], verbose: boolean, hasDetails: boolean): string =>
   table(
-    underParents(tasks),
+    rows,
     [
       { title: "TIME", value: ({ task }) => localTime(task.at) },
       { title: "TASK", value: ({ task, depth }) => `${depth === 0 ? "" : `${"  ".repeat(depth - 1)}- `}${task.title}` },
@@ -14,7 +25,7 @@ export const taskTable = (tasks: readonly Task[], verbose = false): string =>
       { title: "WHO", value: ({ task }) => task.by ?? "" },
       { title: "STATE", value: ({ task }) => stateText(task) },
       { title: "ID", value: ({ task }) => (task.taskKind === undefined ? "" : task.id), isDetail: true },
-      { title: "DETAILS", value: ({ task }) => task.result },
+      ...(hasDetails ? [{ title: "DETAILS", value: ({ task }: { task: Task }) => task.result }] : []),
     ],
     verbose,
   );

@@ -108,3 +108,11 @@ describe("the text of checks", () => {
     expect(checkLines([block, unasked("cpu-compatible")], false)).toContain("cpu-compatible");
   });
 });
+
+it("the messages of checks begin in one column, even after a long name", () => {
+  const checks = ["snapshots", "identity-collision"].map(
+    (rule) => ({ rule, severity: "pass", subject: "vm1", message: "fine" }) as const,
+  );
+  const lines = stripVTControlCharacters(checkLines(checks, true)).split("\n");
+  expect(lines.map((line) => line.indexOf("fine"))).toEqual([31, 31]);
+});

@@ -55,8 +55,14 @@ export function cheaperLine({ at, totalMs }: CheaperTime): string {
   return `  at ${time} the VM is usually quiet, and the migration would take about ${roughly(totalMs)}`;
 }
 
-export function findingLines({ severity, rule, message, fix }: Omit<CheckResult, "subject">): readonly string[] {
-  const line = `  ${marks[severity]}  ${rule.padEnd(17)}  ${message}`;
+type Finding = Omit<CheckResult, "subject">;
+
+const usualRuleWidth = 17;
+
+export const findingLines = (finding: Finding): readonly string[] => alignedLines(finding, usualRuleWidth);
+
+function alignedLines({ severity, rule, message, fix }: Finding, ruleWidth: number): readonly string[] {
+  const line = `  ${marks[severity]}  ${rule.padEnd(ruleWidth)}  ${message}`;
   return fix === undefined || severity === "pass" ? [line] : [line, `${" ".repeat(11)}fix: ${fix}`];
 }
 
@@ -68,7 +74,8 @@ export const withoutFix = (check: CheckResult): CheckResult =>
 export function checkLines(checks: readonly CheckResult[], all: boolean): string {
   const of = (severity: Severity): readonly CheckResult[] => checks.filter((check) => check.severity === severity);
   const shown = all ? checks : [...of("block"), ...of("warn").map(withoutFix), ...of("unknown")];
-  const lines = withoutEchoes(shown).flatMap(findingLines);
+  const ruleWidth = Math.max(usualRuleWidth, ...shown.map(({ rule }) => rule.length));
+  const lines = withoutEchoes(shown).flatMap((check) => alignedLines(check, ruleWidth));
   const unknowns = isBlocked(checks) ? "" : unknownChecksText(checks);
   const summary = `  ${of("pass").length} of ${checks.length} checks pass${unknowns === "" ? "" : `; ${unknowns}`}`;
   const more = of("warn").some(({ fix }) => fix !== undefined) ? ["  --verbose shows how to avoid the warnings"] : [];

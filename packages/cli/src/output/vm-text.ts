@@ -18,14 +18,18 @@ function stateText({ power, reason, isLastSeen }: VmObservation): string {
   return power === "paused" && reason === "io-error" ? "paused after a disk error" : powerTexts[power];
 }
 
+/** CPU use is the difference between two readings, and a command without a controller makes only one. */
+export const noCpuUseText = "only a running controller measures CPU use: trunkline serve --detach";
+
 export function vmListText(
   vms: readonly VmObservation[],
   now: string,
   { verbose = false, showsHost = true }: { readonly verbose?: boolean; readonly showsHost?: boolean },
 ): string {
   if (vms.length === 0) return "no VMs";
+  const order = new Intl.Collator("en", { numeric: true });
   return table(
-    vms,
+    vms.toSorted((one, other) => order.compare(one.name, other.name)),
     [
       { title: "VM", value: ({ name }) => name },
       { title: "HOST", value: ({ host }) => host, isDetail: !showsHost },

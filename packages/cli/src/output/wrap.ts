@@ -10,7 +10,7 @@ export interface OutputStream {
 /** Width of a terminal that does not report its size. */
 const assumedColumns = 80;
 /** A column of a table continues below itself only if it has this much room. */
-const narrowestColumn = 28;
+export const narrowestColumn = 28;
 
 /** A command at the start of a line or after its introduction. A line break inside it would change it when pasted. */
 const command = new RegExp(
