@@ -1,5 +1,5 @@
 /** Reads previews of actions. A preview changes nothing, so it is cached like other answers. */
-import { useQuery } from "@tanstack/react-query";
+import { useIsFetching, useQuery, useQueryClient } from "@tanstack/react-query";
 import type { AnswerOf, InputOf } from "@trunkline/api";
 import type { TrunklineError } from "@trunkline/model";
 import { limits } from "../limits.ts";
@@ -30,6 +30,11 @@ export function usePreview<Id extends DryRunId>(
   return useActionPreview(id, input, options) as Answer<PreviewOf<Id>>;
 }
 
+interface PreviewOptions extends AnswerOptions {
+  /** A preview with a revision is discarded when the revision changes, or when no page shows it. */
+  readonly revision?: string;
+}
+
 /**
  * Previews an operation that has a separate preview action. Previews query hosts, so they are refreshed at their own
  * interval and not after events.
@@ -37,14 +42,22 @@ export function usePreview<Id extends DryRunId>(
 export function useActionPreview<Id extends ActId>(
   id: Id,
   input: InputOf<Id>,
-  { everyMs = limits.previewRefreshMs, enabled = true }: AnswerOptions = {},
+  { everyMs = limits.previewRefreshMs, enabled = true, revision }: PreviewOptions = {},
 ): Answer<AnswerOf<Id>> {
   const client = useService();
   return useQuery<AnswerOf<Id>, TrunklineError>({
-    queryKey: ["preview", id, input],
+    queryKey: ["preview", id, input, revision],
+    ...(revision === undefined ? {} : { gcTime: 0 }),
     queryFn: async ({ signal }) => await client.call(id, input, { signal }),
     staleTime: everyMs,
     refetchInterval: everyMs,
     enabled,
   });
+}
+
+/** Repeats the previews of an operation at once, for example after the user has repaired a switch port. */
+export function usePreviewRefresh(id: ActId): { readonly isRunning: boolean; readonly refresh: () => void } {
+  const queries = useQueryClient();
+  const filter = { queryKey: ["preview", id] };
+  return { isRunning: useIsFetching(filter) > 0, refresh: () => void queries.invalidateQueries(filter) };
 }

@@ -107,7 +107,11 @@ export function NetworkImpact({
   siteOf = () => undefined,
 }: NetworkImpactProps) {
   if (links.length === 0 && flows.length === 0)
-    return <p className="tl-subtle">No known link or flow is affected. Links must be described in the inventory.</p>;
+    return (
+      <p className="tl-subtle">
+        The effect on the network is unknown, because no link on the path is known. Add the switches of both hosts.
+      </p>
+    );
   return (
     <ul className="tl-impact">
       {links.map((link) => (

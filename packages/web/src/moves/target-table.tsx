@@ -4,6 +4,7 @@ import { useSearchParams } from "react-router";
 import { memoryLeftMiB } from "@trunkline/model";
 import type { HostObservation, MovePreview } from "@trunkline/model";
 import { Brief } from "../controls/brief.tsx";
+import { StateLabel } from "../controls/state-label.tsx";
 import { useAnswer } from "../data/use-answer.ts";
 import { usePreview } from "../data/use-preview.ts";
 import { byFreeMemory } from "../hosts/by-free-memory.ts";
@@ -78,7 +79,19 @@ function columnsOf(asked: Asked): readonly Column<HostObservation>[] {
     { title: "Free for VMs", isNumber: true, cell: (host) => gibibytes(memoryLeftMiB(host)) },
     { title: "Duration", isNumber: true, cell: cell(({ predicted }) => duration(predicted?.totalMs)) },
     { title: "Downtime", isNumber: true, cell: cell(({ predicted }) => duration(predicted?.downtimeMs)) },
-    { title: "Compatibility", cell: cell((report) => <Verdict report={report} />) },
+    {
+      title: "Compatibility",
+      cell: cell((report) => (
+        <>
+          {obstacleOf(report) !== undefined && (
+            <>
+              <StateLabel status="danger">Blocked</StateLabel>{" "}
+            </>
+          )}
+          <Verdict report={report} />
+        </>
+      )),
+    },
   ];
 }
 

@@ -23,3 +23,7 @@ test("each quantity has one unit; durations have the most readable one", () => {
     "2 days ago",
   ]);
 });
+
+test("small sizes remain distinguishable", () => {
+  expect([120, 145, 256, 512].map(gibibytes)).toEqual(["0.12 GiB", "0.14 GiB", "0.25 GiB", "0.5 GiB"]);
+});

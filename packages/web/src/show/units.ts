@@ -4,6 +4,7 @@ export const unknown = "–";
 
 const whole = new Intl.NumberFormat("en-GB", { maximumFractionDigits: 0 });
 const one = new Intl.NumberFormat("en-GB", { maximumFractionDigits: 1 });
+const two = new Intl.NumberFormat("en-GB", { maximumFractionDigits: 2 });
 
 export const plural = (count: number, singular: string, several = `${singular}s`): string =>
   `${whole.format(count)} ${count === 1 ? singular : several}`;
@@ -12,8 +13,11 @@ export const plural = (count: number, singular: string, several = `${singular}s`
 export const percent = (ratio: number | null | undefined): string =>
   ratio === null || ratio === undefined ? unknown : `${whole.format(ratio * 100)} %`;
 
+/** Sizes below 1 GiB have two decimals, so that 256 MiB is not shown as 0.3 GiB. */
 export const gibibytes = (mebibytes: number | null | undefined): string =>
-  mebibytes === null || mebibytes === undefined ? unknown : `${one.format(mebibytes / 1_024)} GiB`;
+  mebibytes === null || mebibytes === undefined
+    ? unknown
+    : `${(mebibytes < 1_024 ? two : one).format(mebibytes / 1_024)} GiB`;
 
 /** Formats a size in bytes with the same unit as memory. */
 export const dataSize = (bytes: number | null | undefined): string =>

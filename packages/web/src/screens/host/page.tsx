@@ -64,7 +64,7 @@ export function Page() {
       <ScreenHead title={name} beside={host.data !== undefined && <HostState host={host.data} />}>
         {isOwn && <CockpitLink host={name} />}
         {manager === undefined && (
-          <ScreenLink to={`/high-availability?host=${encodeURIComponent(name)}`}>Restart plan</ScreenLink>
+          <ScreenLink to={`/high-availability?host=${encodeURIComponent(name)}`}>Failover plan</ScreenLink>
         )}
         <ActButton
           needs="operator"

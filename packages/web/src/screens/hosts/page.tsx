@@ -72,7 +72,7 @@ const actionsOf = (host: HostObservation) => [
   ...(host.manager === undefined
     ? [
         { label: "Standby and wake-up", address: "/power" },
-        { label: "Restart plan", address: `/high-availability?host=${encodeURIComponent(host.name)}` },
+        { label: "Failover plan", address: `/high-availability?host=${encodeURIComponent(host.name)}` },
       ]
     : [{ label: `Manager ${host.manager.name}`, address: "/managers" }]),
   { label: "Tasks and events", address: `/events?about=${encodeURIComponent(host.name)}` },

@@ -17,12 +17,18 @@ import { PlanNetwork } from "../../moves/plan-network.tsx";
 import { PlanUnknowns } from "../../moves/plan-unknowns.tsx";
 import { StayReason } from "./stay-reason.tsx";
 
-export function EvacuationPreview({ host }: { readonly host: HostName }) {
+interface EvacuationPreviewProps {
+  readonly host: HostName;
+  /** Changes when VMs have returned to the host. An older plan would report that the host is empty. */
+  readonly revision: string;
+}
+
+export function EvacuationPreview({ host, revision }: EvacuationPreviewProps) {
   const may = useMay("operator");
   const preview = useActionPreview(
     "maintenance.change",
     { params: { name: host }, body: { action: "preview", moveStopped: true } },
-    { enabled: may },
+    { enabled: may, revision },
   );
   if (!may) {
     return (
@@ -90,6 +96,9 @@ function Plan({ plan }: { readonly plan: EvacuationPlan }) {
       )}
       <Panel title={`${plural(rows.length, "VM")} will be migrated`} beside={`about ${duration(predictedMs)}`} isWide>
         <DataTable caption="Planned migrations" columns={columns} rows={rows} keyOf={({ vm }) => vm} />
+        {rows.length > 0 && (
+          <p className="tl-subtle">The targets are chosen for the present load, and may still change.</p>
+        )}
       </Panel>
       <PlanUnknowns unknowns={unknowns} />
       {rows.length > 0 && <PlanNetwork links={links} checks={network} />}

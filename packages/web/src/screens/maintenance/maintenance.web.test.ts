@@ -102,3 +102,18 @@ test("after maintenance, the VMs return on request", async () => {
   await expect.poll(async () => (await vmsOnHost()).length, timeout).toBeGreaterThan(staying.length);
   expect(faults).toEqual([]);
 });
+
+test("the plan is made again when its page is opened again, because VMs may have arrived", async () => {
+  await using open = await stage.openAsAdmin(address);
+  const { page } = open;
+  const plan = page.getByRole("table", { name: "Planned migrations" });
+  await plan.waitFor(timeout);
+  await page.getByRole("navigation", { name: "Breadcrumb" }).getByRole("link", { name: "ada" }).click();
+  const button = page.getByRole("button", { name: "Maintenance mode", exact: true });
+  await button.waitFor();
+  const previews: string[] = [];
+  page.on("request", (request) => void previews.push(request.postData() ?? ""));
+  await button.click();
+  await plan.waitFor(timeout);
+  expect(previews.filter((body) => body.includes('"preview"'))).not.toEqual([]);
+});

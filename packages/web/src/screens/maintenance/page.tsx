@@ -69,7 +69,12 @@ export function Page() {
   const act = (action: "enter" | "exit") => (): void =>
     change.mutate(
       { params: { name }, body: bodyOf(action) },
-      { onError: (error) => notify(refusalNotice(`Could not change the maintenance mode of ${name}`, error)) },
+      {
+        onSuccess: () => {
+          if (action === "exit") notify({ variant: "success", title: `${name} accepts VMs again` });
+        },
+        onError: (error) => notify(refusalNotice(`Could not change the maintenance mode of ${name}`, error)),
+      },
     );
   const state = maintenance.data?.maintenance;
   const next = state === "no" ? "enter" : "exit";
@@ -93,7 +98,9 @@ export function Page() {
           <>
             <VmReturn status={status} />
             {status.maintenance === "no" ? (
-              status.returning?.state !== "running" && <EvacuationPreview host={name} />
+              status.returning?.state !== "running" && (
+                <EvacuationPreview host={name} revision={status.returning?.id ?? ""} />
+              )
             ) : (
               <EvacuationStatus status={status} isManaged={manager !== undefined} />
             )}

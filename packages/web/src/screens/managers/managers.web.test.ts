@@ -47,7 +47,7 @@ test("a cluster of Proxmox VE is added, offers none of the manager's own actions
   const ofVm = await actionsAt("/vms/db");
   expect(ofVm).toContain("Check migration");
   expect(ofVm).not.toMatch(/Console|Power off|Shut down/);
-  expect(await actionsAt("/hosts/pve1")).not.toMatch(/Restart plan|Maintenance mode/);
+  expect(await actionsAt("/hosts/pve1")).not.toMatch(/Failover plan|Maintenance mode/);
   expect(await actionsAt("/migrate?vm=db")).not.toContain("Migrate to");
   expect(await actionsAt("/high-availability")).not.toContain("pve1");
   const screens = page.getByRole("navigation", { name: "Screens" }).getByRole("link");

@@ -15,7 +15,7 @@ import { Panel } from "../../controls/panel.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { useAct } from "../../data/use-act.ts";
 import { useAnswer } from "../../data/use-answer.ts";
-import { usePreview } from "../../data/use-preview.ts";
+import { usePreview, usePreviewRefresh } from "../../data/use-preview.ts";
 import { limits } from "../../limits.ts";
 import { FoldedChecks } from "../../moves/folded-checks.tsx";
 import { Forecast } from "../../moves/forecast.tsx";
@@ -25,6 +25,7 @@ import { obstacleOf, isOutOfReach } from "../../moves/verdict.ts";
 import { Age } from "../../show/age.tsx";
 import { curlOf } from "../../show/curl.ts";
 import { shellWord } from "../../show/shell-word.ts";
+import { shortCheck } from "../../show/short-text.ts";
 import { duration, gibibytes } from "../../show/units.ts";
 import { useMay, useCaller } from "../../session/session.ts";
 import { useCommand } from "../../commands/commands.tsx";
@@ -154,15 +155,19 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
           </Stack>
           <Stack>
             {target === undefined ? (
-              <Panel title="Checks">
-                <p className="tl-subtle">Checks start when a target is selected.</p>
+              <Panel title="Checks" beside={hasNoTarget && <CheckAgain />}>
+                <p className="tl-subtle">{hasNoTarget ? "Select a host to see its checks." : "Checking the hosts …"}</p>
               </Panel>
             ) : (
               <AnswerView answer={report} name="preview">
                 {({ checks, failure }) => (
                   <Panel
                     title={`Checks for ${target}`}
-                    beside={<Age at={new Date(report.dataUpdatedAt).toISOString()} />}
+                    beside={
+                      <>
+                        <Age at={new Date(report.dataUpdatedAt).toISOString()} /> <CheckAgain />
+                      </>
+                    }
                   >
                     {isOnTarget && <p>{`${name} is already on ${target}. Select another host.`}</p>}
                     {checks.length === 0 && failure !== null && <p>{failure.message}</p>}
@@ -216,6 +221,15 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
   );
 }
 
+function CheckAgain() {
+  const { isRunning, refresh } = usePreviewRefresh("moves.create");
+  return (
+    <Button variant="link" isInline className="tl-migrate__again" isAriaDisabled={isRunning} onClick={refresh}>
+      Check again
+    </Button>
+  );
+}
+
 function automaticText(report: MovePreview | undefined): string {
   if (report === undefined) return "Selecting a host …";
   return `${report.target}: ${report.choice?.why ?? "compatible"}`;
@@ -242,6 +256,8 @@ function AcceptBlocks({ checks }: { readonly checks: readonly CheckResult[] }) {
   const blocking = checks.filter(({ severity, rule }) => severity === "block" && canBeAccepted(rule));
   const rules = [...new Set([...accepted, ...blocking.map(({ rule }) => rule)])];
   if (rules.length === 0) return null;
+  const findingOf = (rule: string): string =>
+    [...new Set(blocking.filter((check) => check.rule === rule).map(shortCheck))].join("; ");
   const change = (rule: string, isOn: boolean): void => {
     const next = new URLSearchParams(search);
     next.delete("accept");
@@ -258,7 +274,7 @@ function AcceptBlocks({ checks }: { readonly checks: readonly CheckResult[] }) {
           id={`accept-${rule}`}
           label={rule}
           description={
-            accepted.includes(rule) ? `Accepted by ${actor}. This is recorded with the migration.` : undefined
+            accepted.includes(rule) ? `Accepted by ${actor}. This is recorded with the migration.` : findingOf(rule)
           }
           isChecked={accepted.includes(rule)}
           onChange={(_, isOn) => change(rule, isOn)}

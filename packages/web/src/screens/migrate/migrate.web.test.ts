@@ -59,12 +59,17 @@ test("an incompatible host shows the reason and requires an override; a compatib
   const row = page.getByRole("row").filter({ has: page.getByRole("radio", { name: "grace" }) });
   await row.getByText(/^Not enough memory: .* short$/).click({ timeout: timeoutMs });
   await row.getByText("grace would be").waitFor();
+  await row.getByText("Blocked", { exact: true }).waitFor();
   // The current host is not a possible target.
   expect(await page.getByRole("radio").count()).toBe(4);
   expect(await page.getByRole("radio", { name: "ada" }).count()).toBe(0);
   await row.getByRole("radio").click();
   await page.getByRole("group", { name: "Ignore failed checks" }).waitFor({ timeout: timeoutMs });
   expect(await page.getByRole("button", { name: "Migrate to grace" }).getAttribute("aria-disabled")).toBe("true");
+  await Promise.all([
+    page.waitForRequest((request) => request.postData()?.includes('"target":"grace"') === true),
+    page.getByRole("button", { name: "Check again" }).click({ timeout: timeoutMs }),
+  ]);
   // The selection is stored in the address, so it appears a moment after the click.
   await page.getByRole("radio", { name: "barbara" }).click();
   await page.waitForURL(/target=barbara/);

@@ -31,3 +31,8 @@ test("without a prediction or a sample there is no range", () => {
 test("the transfer rate is calculated between two samples; missing values are unknown", () => {
   expect(ratesOf(points)).toEqual({ atMs: [0, 500], sentBps: [null, 9_600], dirtyBps: [null, 80] });
 });
+
+test("a sample from before the copy does not show that no memory is left", () => {
+  const early = { elapsedMs: 100, memoryRemainingBytes: 0, memorySentBytes: 0, round: 0 };
+  expect(remainingCurve([early, ...points.slice(1)], null).remainingBytes).toEqual([400]);
+});

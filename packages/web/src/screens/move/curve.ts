@@ -11,7 +11,9 @@ export interface RemainingCurve {
 export function remainingCurve(points: readonly CopyPoint[], predicted: Prediction | null): RemainingCurve {
   const range = predicted?.ranges?.totalMs;
   const ends = range === undefined ? [] : [0, range.low, range.high];
-  const remaining = new Map(points.map((point) => [point.elapsedMs, point.memoryRemainingBytes]));
+  // QEMU reports no remaining memory until the copy begins.
+  const begun = points.filter((point) => point.memoryRemainingBytes > 0 || point.memorySentBytes > 0);
+  const remaining = new Map(begun.map((point) => [point.elapsedMs, point.memoryRemainingBytes]));
   const atMs = [...new Set([...remaining.keys(), ...ends])].toSorted((one, other) => one - other);
   const startBytes = Math.max(0, ...remaining.values());
   const towards = (endMs: number) => atMs.map((ms) => startBytes * Math.max(0, 1 - ms / endMs));

@@ -49,7 +49,7 @@ export function MigrationResult({ report, isOff }: { readonly report: MoveReport
             rows={rowsOf(report)}
             keyOf={({ name }) => name}
           />
-          <Outage measured={measured} />
+          <Outage measured={measured} evidence={report.evidence} />
         </Panel>
       )}
       {measured === null && failure === null && (
@@ -112,12 +112,14 @@ function rowsOf({ predicted, measured }: MoveReport): readonly Row[] {
   ];
 }
 
-function Outage({ measured }: { readonly measured: Measured }) {
+function Outage({ measured, evidence }: { readonly measured: Measured } & Pick<MoveReport, "evidence">) {
+  const reach = evidence.find(({ rule, severity }) => rule === "reached" && severity === "pass");
   const { clientGapMs, tcpSessionSurvived, switchLearnedMs, framesHandedOver } = measured;
   return (
     <Facts
       rows={[
-        ["Client outage", clientGapMs === undefined ? "Not measured" : duration(clientGapMs)],
+        ...(reach === undefined ? [] : [["Reachability", reach.message] as const]),
+        ["Client outage", clientGapMs === undefined ? "Not measured by a probe" : duration(clientGapMs)],
         ["Session", tcpSessionSurvived === undefined ? unknown : tcpSessionSurvived ? "Kept" : "Lost"],
         [
           "Switches updated",

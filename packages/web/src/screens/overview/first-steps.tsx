@@ -123,14 +123,14 @@ function useSteps(hosts: readonly HostObservation[]): readonly Step[] | undefine
       ],
     },
     {
-      title: "Add the switches",
+      title: "Add the switches (optional)",
       text: "Before a migration, Trunkline checks on the switches that the VLANs of the VM reach the target. It only reads them.",
       isDone: switchCount > 0,
       progress: switchCount === 0 ? undefined : plural(switchCount, "switch", "switches"),
       links: [["Add switch", "/switches?add=yes"]],
     },
     {
-      title: "Add a power control to each host",
+      title: "Add a power control to each host (optional)",
       text: "With IPMI or Redfish, failover can prove that a host is off, and idle hosts can enter standby.",
       isDone: hosts.length > 0 && controls.data !== undefined && next === undefined,
       progress: own.length === 0 ? undefined : `${own.length - without.length} of ${plural(own.length, "host")}`,
