@@ -18,6 +18,7 @@ import { nameOf as nameOfBacking } from "../facts/disk-identity.ts";
 import { placeOfCephImage } from "../facts/network-disks.ts";
 import { diskHostOf } from "./disk-move-plan.ts";
 import type { DiskHost } from "./disk-move-plan.ts";
+import { createImage, isUnlistedFile, removeImage } from "./image-files.ts";
 import { noteLeftover } from "./note-leftover.ts";
 import { progressOf, withOfflineCopy } from "./offline-copy.ts";
 
@@ -70,7 +71,7 @@ export class DiskEffects {
           if (plan.to.ceph !== undefined)
             return await this.#files().createCephImage(plan.to.ceph, plan.capacityBytes, signal);
           const ownedLike = plan.from.kind === "file" && plan.to.kind === "file" ? plan.from.path : undefined;
-          await this.#host.createVolume({ ...plan.to, capacityBytes: plan.capacityBytes, ownedLike }, signal);
+          await createImage(world, request.host, { ...plan.to, capacityBytes: plan.capacityBytes, ownedLike }, signal);
         });
       case "start-copy":
         return await this.#try("copy-started", async () => {
@@ -199,7 +200,8 @@ export class DiskEffects {
     const { world, request } = this.#options;
     if (ceph !== undefined) return (await placeOfCephImage(world.files(request.host), ceph, signal)).kind === "absent";
     const room = kind === "file" ? await tryRead(this.#host.roomFor(path, signal)) : undefined;
-    return room?.known === true && room.value?.hasFile === false;
+    if (room?.known !== true || room.value?.hasFile !== false) return false;
+    return !(await isUnlistedFile(world, request.host, path, signal));
   }
 
   /** @throws host.failed if the host has no shell. */
@@ -216,7 +218,7 @@ export class DiskEffects {
       images.some((image) => nameOfBacking(image) === path),
     );
     if (users.length > 0) throw new TrunklineError("host.failed", `a VM uses ${path}`);
-    if (ceph === undefined) await this.#host.removeVolume(path, signal);
+    if (ceph === undefined) await removeImage(this.#options.world, this.#options.request.host, path, signal);
     else await this.#files().removeCephImage(ceph, this.#options.signal);
   }
 

@@ -9,6 +9,7 @@ import { usableRoomFor } from "../facts/usable-room.ts";
 import { readVmParts } from "../facts/vm-parts.ts";
 import type { VmParts } from "../facts/vm-parts.ts";
 import { tryRead } from "../concurrency/try-read.ts";
+import { isUnlistedFile } from "./image-files.ts";
 import { isExistingDevice } from "./disk-move-plan.ts";
 import type { DiskMoveTarget } from "./disk-move-plan.ts";
 
@@ -119,9 +120,8 @@ async function contentOf(
   if (to.kind === "file") {
     const room = await tryRead(world.hypervisor(host).roomFor(to.path, signal));
     if (!room.known) return room;
-    return room.value === undefined
-      ? unknown("its storage pool is not active")
-      : known(room.value.hasFile ? "another file" : null);
+    if (room.value === undefined) return unknown("its storage pool is not active");
+    return known(room.value.hasFile || (await isUnlistedFile(world, host, to.path, signal)) ? "another file" : null);
   }
   if (!isExistingDevice(to, pools)) return known(null);
   const users = await otherUsersOf(world, { id, host, path: to.path }, signal);

@@ -11,6 +11,7 @@ import { tryRead } from "../concurrency/try-read.ts";
 import { compareImages } from "../facts/disk-compare.ts";
 import { identifyFiles } from "../facts/identify-files.ts";
 import { placeOfCephImage } from "../facts/network-disks.ts";
+import { removeImage } from "./image-files.ts";
 import { askedOnce, askedWithLayers, reasonsToKeep, whyOpen } from "./reasons-to-keep.ts";
 
 export interface LeftoversOptions {
@@ -69,9 +70,8 @@ export class Leftovers {
       const deleter = await hostToDelete(world, leftover, poolFolders(world, signal), signal);
       if (deleter === undefined)
         throw new TrunklineError("leftover.needed", `${path} on ${host} was not deleted: ${withoutPool(leftover)}`);
-      const hypervisor = world.hypervisor(deleter);
       log.info(`${actor} deletes ${path} on ${host}, a former disk of ${vmName}`, { vm, host });
-      await (ceph === undefined ? hypervisor.removeVolume(path, signal) : files?.removeCephImage(ceph, signal));
+      await (ceph === undefined ? removeImage(world, deleter, path, signal) : files?.removeCephImage(ceph, signal));
       await store.disks.removeLeftover(id);
     } finally {
       this.#removed.delete(id);

@@ -4,6 +4,7 @@ import type { ImageContents, ImageObservation } from "@trunkline/model";
 import type { DiskSize } from "../hypervisor.ts";
 import type { CephImages } from "./ceph-images.ts";
 import type { ImageCopies } from "./image-copies.ts";
+import type { QemuUserFiles } from "./qemu-user-files.ts";
 
 export interface MarkerReading {
   /** Undefined if the host has no permission to look for the marker. */
@@ -12,6 +13,7 @@ export interface MarkerReading {
 }
 
 export interface HostFiles extends CephImages, ImageCopies {
+  readonly asQemuUser?: QemuUserFiles;
   /** Returns one observation for each path, and follows symbolic links. Never rejects: the place is then `unseen`. */
   identify(paths: readonly string[], signal: AbortSignal): Promise<readonly ImageObservation[]>;
   /** Returns the candidates that lead to the same inode as `path`. A missing file has no aliases. */

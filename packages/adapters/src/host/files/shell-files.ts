@@ -19,6 +19,7 @@ import { cephImages } from "./ceph-images.ts";
 import { identifyFiles } from "./identify-files.ts";
 import { imageContentsIn, imageSizeIn } from "./image-contents.ts";
 import { imageCopies } from "./image-copies.ts";
+import { qemuUserFiles } from "./qemu-user-files.ts";
 import { shellMarkers } from "./markers.ts";
 import { storageAnswers } from "./storage-answers.ts";
 
@@ -46,6 +47,7 @@ export function shellFiles(shell: HostShell): HostFiles {
     ...shellMarkers(shell),
     ...cephImages(shell),
     ...imageCopies(shell),
+    asQemuUser: qemuUserFiles(shell),
     identify: async (paths, signal) => await identifyFiles(shell, paths, signal),
     aliases: async (path, candidates, signal) =>
       await unknownOnError<readonly string[]>(async () => {

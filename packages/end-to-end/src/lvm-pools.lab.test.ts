@@ -1,0 +1,136 @@
+/**
+ * LVM pools on complete hosts, for a user with sudo. Each host has its own volume group with the same name. The other
+ * pool is on NFS with root_squash. The tests build on each other.
+ */
+import { execFile } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { ensureCompleteRoot } from "@trunkline/lab";
+import type { DiskMoveReport, LeftoverStatus, StoragePool } from "@trunkline/model";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { CompleteHosts, completeHostsMs, linesOf } from "./testing/complete-hosts.fixture.ts";
+import type { Administrator, DryRun } from "./testing/complete-hosts.fixture.ts";
+
+const run = promisify(execFile);
+
+/** Unpacks the packages on this machine, because dpkg takes minutes on an emulated host. Arguments: root, folder. */
+const packLvm = `cd "$2"; mkdir changes work root files
+mount -t overlay lvm -o "lowerdir=$1,upperdir=changes,workdir=work" root
+chroot root sh -ec 'apt-get -qq update; apt-get -qqy --download-only --no-install-recommends install lvm2 libvirt-daemon-driver-storage-logical'
+for deb in root/var/cache/apt/archives/*.deb; do dpkg-deb --extract "$deb" files; done
+tar -C files -cf lvm.tar --exclude=usr/share --exclude='pdata_tools' etc usr`;
+
+/** The hosts run no udev, so LVM must create the device nodes itself. */
+const createPools = `modprobe --all loop dm-mod
+echo 'activation { udev_sync = 0 udev_rules = 0 }' >/etc/lvm/lvmlocal.conf
+truncate -s 600M /srv/group
+vgcreate vg "$(losetup --find --show /srv/group)"
+pid=$(cat /run/libvirtd.pid); kill $pid; while kill -0 $pid 2>/dev/null; do sleep 0.2; done
+libvirtd --daemon
+virsh 'pool-create-as vg logical --target /dev/vg; pool-create-as nfs dir --target /srv/vms'`;
+
+const asQemu = "setpriv --reuid libvirt-qemu --regid libvirt-qemu --clear-groups";
+
+describe.runIf(process.getuid?.() === 0)("LVM pools", { timeout: completeHostsMs }, () => {
+  const hosts = new CompleteHosts();
+  const folder = mkdtempSync(join(tmpdir(), "tl-lvm-"));
+  let admin: Administrator;
+
+  beforeAll(async () => {
+    const root = await ensureCompleteRoot();
+    await Promise.all([
+      hosts.up("complete-hosts"),
+      run("unshare", ["--mount", "sh", "-ec", packLvm, "sh", root, folder]),
+    ]);
+    await hosts.lab.on("kvm1", "virsh 'destroy db1; destroy app1; undefine app1'");
+    const prepared = hosts.lab.topology.hosts.map(async (host) => {
+      const unpack = [...hosts.lab.machineCommand(host), "tar", "-C", "/", "-x", "--skip-old-files"];
+      await run("sh", ["-c", 'exec "$@" <"$0"', join(folder, "lvm.tar"), ...unpack]);
+      await hosts.lab.on(host, createPools);
+    });
+    await Promise.all(prepared);
+    admin = hosts.newAdministrator();
+    await admin.addHosts();
+  }, completeHostsMs);
+
+  afterAll(async () => {
+    await hosts.down();
+    rmSync(folder, { recursive: true });
+  }, completeHostsMs);
+
+  async function expectMove(vm: string, to: string, path: string): Promise<void> {
+    const { json, stderr } = await admin.tries("disk", "move", vm, "vda", "--to", to, "--json");
+    const { outcome, failure, uses, checks = [] } = (json ?? {}) as Partial<DiskMoveReport>;
+    const blocks = linesOf(checks.filter(({ severity }) => severity === "block"));
+    expect({ outcome, failure, uses, blocks, stderr }).toEqual({
+      outcome: "completed",
+      failure: null,
+      uses: path,
+      blocks: "",
+      stderr,
+    });
+    expect(await hosts.lab.on("kvm1", `virsh domblklist ${vm} --inactive`)).toContain(path);
+  }
+
+  const expectData = async (path: string, user = ""): Promise<string> =>
+    await hosts.lab.on("kvm1", `${user} qemu-io -U -r -f raw -c 'read -P 7 1M 1M' ${path}`);
+
+  test("the disk of a stopped VM moves from NFS to a logical volume", async () => {
+    await hosts.lab.on("kvm1", `${asQemu} qemu-io -c 'write -P 7 1M 1M' /srv/vms/db1.qcow2`);
+    await expectMove("db1", "vg", "/dev/vg/db1");
+    await expectData("/dev/vg/db1");
+  });
+
+  test("the disk of a running VM moves to a logical volume", async () => {
+    await expectMove("web1", "vg", "/dev/vg/web1");
+    expect(await hosts.lab.on("kvm1", "virsh domblklist web1")).toContain("/dev/vg/web1");
+  });
+
+  test("a logical volume with the same name in another group blocks a migration, also with copies", async () => {
+    await hosts.lab.on("kvm2", "virsh vol-create-as vg web1 64M");
+    for (const options of [[], ["--copy-storage", "full"]]) {
+      const { json } = await admin.tries("migrate", "web1", "--to", "kvm2", "--dry-run", "--json", ...options);
+      const blocks = (json as DryRun).checks.filter(({ severity }) => severity === "block");
+      console.info(linesOf(blocks));
+      expect(linesOf(blocks)).toContain("/dev/vg/web1");
+    }
+  });
+
+  test("each volume group is listed with its own free space", async () => {
+    const { pools } = (await admin.runs("storage", "list", "--json")).json as {
+      readonly pools: readonly StoragePool[];
+    };
+    for (const host of hosts.lab.topology.hosts) {
+      const freeBytes = Number(await hosts.lab.on(host, "vgs --noheadings --nosuffix --units b -o vg_free vg"));
+      expect(pools.find(({ id }) => id === `${host}/vg`)).toMatchObject({ hosts: [host], freeBytes });
+    }
+  });
+
+  test("the disk of a stopped VM moves from a logical volume to NFS, and the VM starts", async () => {
+    await expectMove("db1", "nfs", "/srv/vms/db1-vda.raw");
+    await expectData("/srv/vms/db1-vda.raw", asQemu);
+    await hosts.lab.on("kvm1", "virsh start db1");
+  });
+
+  test("the old image on NFS, which only QEMU's user may read, is deleted", async () => {
+    await expectMove("db1", "vg", "/dev/vg/db1-vda");
+    const { leftovers } = (await admin.runs("disk", "leftovers", "--json")).json as {
+      readonly leftovers: readonly LeftoverStatus[];
+    };
+    const leftover = leftovers.find(({ path }) => path === "/srv/vms/db1-vda.raw");
+    await admin.runs("disk", "leftovers", "--remove", leftover?.id ?? "");
+    expect(await hosts.lab.on("sw", "ls /srv/export")).not.toContain("db1-vda.raw");
+  });
+
+  test("the disk of a running VM moves to a qcow2 image on NFS, unless a file has its name", async () => {
+    const words = ["disk", "move", "web1", "vda", "--to", "nfs", "--format", "qcow2", "--json"];
+    const { to } = (await admin.runs(...words, "--dry-run")).json as DiskMoveReport;
+    await hosts.lab.on("kvm1", `${asQemu} sh -c 'umask 077; echo text >${to.path}'`);
+    const { checks } = (await admin.tries(...words, "--dry-run")).json as DryRun;
+    expect(linesOf(checks)).toContain("block disk-place");
+    await hosts.lab.on("kvm1", `${asQemu} rm ${to.path}`);
+    expect((await admin.runs(...words)).json).toMatchObject({ outcome: "completed", uses: to.path });
+  });
+});
