@@ -56,6 +56,20 @@ test("VMs return to their host after its maintenance, except for one that was mo
 
       await clock.sleep(10_000, never);
       expect(await service.hosts.returnVms(h1, "ann", never)).toBeNull();
+
+      // A VM that has returned is migrated to its host of the evacuation again, this time on purpose.
+      for (const { name, host } of away.slice(0, 1)) {
+        await service.moves.request({ ...request, vm: name, target: host }, "ben");
+        await until(async () => cluster.runningOn(name).includes(host));
+      }
+      await clock.sleep(20_000, never);
+      expect((await service.hosts.maintenanceVms(h1)).away).toEqual([]);
+      expect(await service.hosts.returnVms(h1, "ann", never)).toBeNull();
+      await service.hosts.enterMaintenance(h1, "ann");
+      await until(async () => (await service.hosts.evacuation(h1))?.state === "done");
+      await clock.sleep(20_000, never);
+      await service.hosts.exitMaintenance(h1, "ann");
+      expect((await service.hosts.maintenanceVms(h1)).away).toMatchObject([{ name: away[1]?.name }]);
       await service.stop(AbortSignal.abort());
     })(),
   );

@@ -1,7 +1,7 @@
 /** Moves VMs back to a host after its maintenance. The batch has the checks and the queue of every other migration. */
 import { returnableVms } from "@trunkline/scheduler";
 import { TrunklineError, commandLine } from "@trunkline/model";
-import type { AwayVm, Batch, HostName, MaintenanceVms, MovedDisk, PlanProgress } from "@trunkline/model";
+import type { AwayVm, AwayVms, Batch, HostName, MaintenanceVms, MovedDisk, PlanProgress } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
@@ -31,6 +31,12 @@ export interface VmReturnsOptions extends OldDisksOptions {
   readonly unfinished: UnfinishedMoves;
 }
 
+/** A VM that has returned once stays wherever it is migrated afterwards. */
+function withoutReturned(away: AwayVms | undefined, batch: Batch | null | undefined): AwayVms | undefined {
+  const returned = new Set(batch?.steps.flatMap(({ vm, state }) => (state === "moved" ? [vm] : [])));
+  return away && { ...away, vms: away.vms.filter(({ vm }) => !returned.has(vm)) };
+}
+
 export class VmReturns {
   readonly #options: VmReturnsOptions;
 
@@ -48,7 +54,11 @@ export class VmReturns {
         : returning?.state === "running"
           ? this.#progress(vmsOfBatch(returning), returning.requestedAt)
           : null;
-    const away = returnableVms(intents.away.get(host), cluster.snapshot(), world.clock.timestamp());
+    const away = returnableVms(
+      withoutReturned(intents.away.get(host), returning),
+      cluster.snapshot(),
+      world.clock.timestamp(),
+    );
     const disks = await Promise.all((intents.away.get(host)?.vms ?? []).map(async (vm) => await this.#movedDisks(vm)));
     return { progress, away, returning, movedDisks: disks.flat() };
   }
@@ -76,7 +86,11 @@ export class VmReturns {
     const current = await this.#batchOf(host);
     if (current?.state === "running") return current;
     await cluster.observe(signal);
-    const vms = returnableVms(intents.away.get(host), cluster.snapshot(), world.clock.timestamp());
+    const vms = returnableVms(
+      withoutReturned(intents.away.get(host), current),
+      cluster.snapshot(),
+      world.clock.timestamp(),
+    );
     if (vms.length === 0) return null;
     await removeOldDisks(
       this.#options,
@@ -92,9 +106,10 @@ export class VmReturns {
       signal,
       { ...cause, returnsTo: host },
     );
-    await intents.hosts.change(host, (record) =>
-      record.away === undefined ? record : { ...record, away: { ...record.away, batch: batch.id } },
-    );
+    await intents.hosts.change(host, (record) => {
+      const away = withoutReturned(record.away, current);
+      return away === undefined ? record : { ...record, away: { ...away, batch: batch.id } };
+    });
     return batch;
   }
 
@@ -119,6 +134,12 @@ export class VmReturns {
   async cancel(host: HostName, actor: string): Promise<void> {
     const batch = await this.#batchOf(host);
     if (batch?.state === "running") await this.#options.batchRequests.cancel(batch.id, actor);
+    // The end of this maintenance forgets the batch, but keeps the VMs that have not returned yet.
+    if (batch !== undefined)
+      await this.#options.intents.hosts.change(host, (record) => ({
+        ...record,
+        away: withoutReturned(record.away, batch),
+      }));
   }
 
   async #batchOf(host: HostName): Promise<Batch | undefined> {
