@@ -125,7 +125,7 @@ function sameNetwork(
         rule,
         severity: "pass",
         subject,
-        message: `${then.name} uses the same VLAN tag on both hosts, through ${onSource} and ${onTarget}`,
+        message: `${then.name} tags frames in the same way on both hosts, through ${onSource} and ${onTarget}`,
       },
     ];
   if (verdicts.every((verdict) => verdict?.unknown.length === 0))
