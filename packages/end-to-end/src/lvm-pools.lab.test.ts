@@ -74,13 +74,14 @@ describe.runIf(process.getuid?.() === 0)("LVM pools", { timeout: completeHostsMs
     expect(await hosts.lab.on("kvm1", `virsh domblklist ${vm} --inactive`)).toContain(path);
   }
 
-  const expectData = async (path: string, user = ""): Promise<string> =>
+  /** qemu-io fails if it reads another pattern than the first test wrote. */
+  const readPattern = async (path: string, user = ""): Promise<string> =>
     await hosts.lab.on("kvm1", `${user} qemu-io -U -r -f raw -c 'read -P 7 1M 1M' ${path}`);
 
   test("the disk of a stopped VM moves from NFS to a logical volume", async () => {
     await hosts.lab.on("kvm1", `${asQemu} qemu-io -c 'write -P 7 1M 1M' /srv/vms/db1.qcow2`);
     await expectMove("db1", "vg", "/dev/vg/db1");
-    await expectData("/dev/vg/db1");
+    expect(await readPattern("/dev/vg/db1")).toContain("read 1048576/1048576 bytes");
   });
 
   test("the disk of a running VM moves to a logical volume", async () => {
@@ -110,7 +111,7 @@ describe.runIf(process.getuid?.() === 0)("LVM pools", { timeout: completeHostsMs
 
   test("the disk of a stopped VM moves from a logical volume to NFS, and the VM starts", async () => {
     await expectMove("db1", "nfs", "/srv/vms/db1-vda.raw");
-    await expectData("/srv/vms/db1-vda.raw", asQemu);
+    expect(await readPattern("/srv/vms/db1-vda.raw", asQemu)).toContain("read 1048576/1048576 bytes");
     await hosts.lab.on("kvm1", "virsh start db1");
   });
 

@@ -314,10 +314,10 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
       // The test must see each part, or it would not notice its loss.
       expect(before).toMatchObject({
         hasUefiVariable: vm.firmware === "uefi",
-        tpm: vm.hasTpm ? expect.stringMatching(/^3082/) : undefined,
         snapshots: vm.snapshot === "internal" || vm.snapshot === "external" ? ["before-upgrade"] : [],
         imageSnapshots: { none: [], external: [], internal: ["before-upgrade"], image: ["by-hand"] }[vm.snapshot],
       });
+      expect(before?.tpm?.slice(0, 4)).toBe(vm.hasTpm ? "3082" : undefined);
       // A disk that is missing in the stored definition ends with the QEMU process. The plan of a failover must say so.
       const { "virtio-disk1": plugged, ...storedDisks } = before?.disks ?? {};
       expect(plugged !== undefined).toBe(vm.hotPlug !== "none");

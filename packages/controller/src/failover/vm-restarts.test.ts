@@ -329,10 +329,10 @@ it.each([
 });
 
 it("a failed host leaves its quarantine if its restarted VM was paused meanwhile", async () => {
-  await phasesOf(async ({ cluster, clock, world, service: { failover } }) => {
+  await phasesOf(async ({ cluster, clock, service: { failover } }) => {
     cluster.turnOff("h1");
     await clock.sleep(120_000, never);
-    await world.hypervisor(hostName(cluster.runningOn("web1")[0] ?? "")).suspend(cluster.vm("web1").id, never);
+    cluster.pauseVm("web1");
     cluster.turnOn("h1");
     await clock.sleep(300_000, never);
     expect(failover.status()).toMatchObject({ hosts: [], vms: [] });

@@ -77,7 +77,7 @@ it("the saved definition has a changed autostart at once, because the host may f
     await clock.sleep(10_000, never);
     for (const isOn of [true, false]) {
       await service.vms.setAutostart(id, isOn, "ann", never);
-      expect((await service.vms.definition(id)).isAutostarted === true).toBe(isOn);
+      expect((await service.vms.definition(id)).isAutostarted).toBe(isOn);
     }
   });
 });

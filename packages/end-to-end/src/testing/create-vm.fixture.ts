@@ -15,7 +15,8 @@ const diskBytes = 8 * 2 ** 20;
 
 /** x86 code that writes "sleep type 1 (S3), enable" to ACPI's PM1a control register, which SeaBIOS puts at port 0x604. */
 const sleepingBootSector = Buffer.concat([
-  Buffer.from("b80024" + "ba0406" + "ef" + "f4" + "ebfd", "hex"),
+  // mov ax, 0x2400; mov dx, 0x604; out dx, ax; hlt; jmp back to hlt
+  Buffer.from(["b80024", "ba0406", "ef", "f4", "ebfd"].join(""), "hex"),
   Buffer.alloc(sectorBytes - 12),
   Buffer.from("55aa", "hex"),
 ]);

@@ -11,7 +11,6 @@ export const folders = {
   "other-shared": "/srv/vms/second",
   "other-local": "/var/lib/libvirt/images/second",
 } as const;
-export type Sharing = "shared" | "local";
 
 /** Values that occur twice are drawn twice as often. */
 const choices = {
