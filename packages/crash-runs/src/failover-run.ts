@@ -188,7 +188,7 @@ class Run {
 
   /**
    * Simulates the operator: requests moves, and confirms that hosts without power are off when the controller has
-   * waited long enough.
+   * waited long enough. A host that boots after a reset has power.
    */
   async #operate(service: Service, process: SimulatedProcess): Promise<void> {
     const { clock } = process.world;
@@ -197,7 +197,7 @@ class Run {
     while (process.isAlive && this.#given.isUnattended !== true) {
       await clock.sleep(personMs, never());
       for (const { host, phase } of service.failover.status().hosts)
-        if (this.#given.isReckless === true || (phase === "unproven" && this.#cluster.host(host).power === "off")) {
+        if (this.#given.isReckless === true || (phase === "unproven" && !this.#cluster.supply(host).isOn)) {
           this.#run.log(`ann confirms that ${host} is off`);
           await service.failover
             .confirmOff(host, "ann", this.#given.isReckless === true, never())
