@@ -40,7 +40,7 @@ describe("trunkline help", () => {
     [["tasks/operations.md"], /^Run the service$/m],
     [["migrate"], /^Usage: trunkline migrate /],
     [["host", "add"], /^Usage: trunkline host add /],
-    [["balance"], /^Usage: trunkline balance\|drs [^]*^Balanc/m],
+    [["balance"], /^Usage: trunkline balance\|drs [^]*^Load balancing/m],
   ])("shows the page or the usage for %j", async (words, text) => {
     const { exitCode, out } = await help(...words);
     expect([exitCode, out]).toEqual([0, expect.stringMatching(text)]);
