@@ -31,7 +31,7 @@ export interface VmReturnsOptions extends OldDisksOptions {
   readonly unfinished: UnfinishedMoves;
 }
 
-/** A VM that has returned once stays wherever it is migrated afterwards. */
+/** Omits the VMs that the batch has brought back, so that another return does not undo their later migrations. */
 function withoutReturned(away: AwayVms | undefined, batch: Batch | null | undefined): AwayVms | undefined {
   const returned = new Set(batch?.steps.flatMap(({ vm, state }) => (state === "moved" ? [vm] : [])));
   return away && { ...away, vms: away.vms.filter(({ vm }) => !returned.has(vm)) };

@@ -2,8 +2,8 @@ import type { Known } from "@trunkline/migration";
 import type { NewVolume } from "../hypervisor.ts";
 
 /**
- * Handles image files as the user of QEMU. On NFS with root_squash, libvirt can neither create such files, nor list or
- * delete those that only this user may read.
+ * Creates, finds and deletes image files as the user of QEMU. libvirt works as root, which has no access to these files
+ * on NFS with root_squash.
  */
 export interface QemuUserFiles {
   /** Creates an empty, sparse image. @throws host.failed, also if the file exists; host.unreachable. */
