@@ -31,6 +31,10 @@ const pool = (name: string, files: ReadonlySet<string>, availableBytes: number):
 export class DiskScript {
   readonly calls: string[] = [];
   readonly files = new Set<string>();
+  /** Files that libvirt does not list, as on NFS with root_squash. */
+  readonly unlistedFiles = new Set<string>();
+  /** The shell may look into the folders of the pools. */
+  seesFolders = true;
   live: string;
   stored: string;
   isPaused = false;
@@ -84,7 +88,13 @@ export class DiskScript {
   }
 
   #filesOf(inner: HostFiles | undefined): HostFiles | undefined {
-    return inner && { ...inner, mappedShare: async () => known(this.mappedShare) };
+    const asQemuUser: HostFiles["asQemuUser"] = {
+      create: async ({ path }) => void this.unlistedFiles.add(path),
+      remove: async (path) => void this.unlistedFiles.delete(path),
+      exists: async (path) =>
+        this.seesFolders ? known(this.files.has(path) || this.unlistedFiles.has(path)) : unknown("Permission denied"),
+    };
+    return inner && { ...inner, asQemuUser, mappedShare: async () => known(this.mappedShare) };
   }
 
   #processesOf(inner: HostProcesses | undefined): HostProcesses | undefined {

@@ -201,7 +201,8 @@ export class DiskEffects {
     if (ceph !== undefined) return (await placeOfCephImage(world.files(request.host), ceph, signal)).kind === "absent";
     const room = kind === "file" ? await tryRead(this.#host.roomFor(path, signal)) : undefined;
     if (room?.known !== true || room.value?.hasFile !== false) return false;
-    return !(await isUnlistedFile(world, request.host, path, signal));
+    const exists = await isUnlistedFile(world, request.host, path, signal);
+    return exists.known && !exists.value;
   }
 
   /** @throws host.failed if the host has no shell. */

@@ -121,7 +121,8 @@ async function contentOf(
     const room = await tryRead(world.hypervisor(host).roomFor(to.path, signal));
     if (!room.known) return room;
     if (room.value === undefined) return unknown("its storage pool is not active");
-    return known(room.value.hasFile || (await isUnlistedFile(world, host, to.path, signal)) ? "another file" : null);
+    const exists = room.value.hasFile ? known(true) : await isUnlistedFile(world, host, to.path, signal);
+    return exists.known ? known(exists.value ? "another file" : null) : exists;
   }
   if (!isExistingDevice(to, pools)) return known(null);
   const users = await otherUsersOf(world, { id, host, path: to.path }, signal);

@@ -282,6 +282,43 @@ describe("a disk move", () => {
     });
   });
 
+  it.each([
+    [true, "contains another file"],
+    [false, "is unused: Permission denied"],
+  ])("is blocked by a file that libvirt does not list (the shell sees it: %s)", async (seesFolders, why) => {
+    await inVirtualTime(async (controllers) => {
+      const { service } = await controllers.begin();
+      controllers.disk.unlistedFiles.add(moved);
+      controllers.disk.seesFolders = seesFolders;
+      const { checks } = await service.diskMoves.preview(requested, never);
+      expect(checks.find(({ rule }) => rule === "disk-place")).toMatchObject({
+        severity: "block",
+        message: expect.stringContaining(why) as string,
+      });
+      await service.stop(AbortSignal.abort());
+    });
+  });
+
+  it.each([
+    [true, []],
+    [false, [moved]],
+  ])("keeps its new image in the list of leftovers unless it is proven deleted (%s)", async (seesFolders, listed) => {
+    await inVirtualTime(async (controllers) => {
+      const { service } = await controllers.begin();
+      const { disk, store } = controllers;
+      disk.failing.set("create-volume", "Permission denied");
+      disk.failing.set("start-copy", "the copy failed");
+      disk.onCall = (name) => {
+        if (name === "start-copy") disk.seesFolders = seesFolders;
+      };
+      const { request } = await service.diskMoves.request(requested, "ada", never);
+      expect((await controllers.endOf(service, request.id)).report).toMatchObject({ outcome: "failed", uses: old });
+      expect([...disk.unlistedFiles]).toEqual(listed);
+      expect((await store.disks.leftovers()).map(({ path }) => path)).toEqual(listed);
+      await service.stop(AbortSignal.abort());
+    });
+  });
+
   it("is cancelled before the storage pool is full, and leaves no file", async () => {
     await inVirtualTime(async (controllers) => {
       const { service } = await controllers.begin();

@@ -1,4 +1,6 @@
 /** Creates and deletes images through libvirt, and as the user of QEMU where root has no access, as on NFS with root_squash. */
+import { known } from "@trunkline/migration";
+import type { Known } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
 import type { HostName } from "@trunkline/model";
 import type { NewVolume, World } from "@trunkline/ports";
@@ -15,20 +17,30 @@ export async function createImage(world: World, host: HostName, image: NewVolume
   }
 }
 
-/** The caller must ensure that the image is not in use. @throws host.failed, host.unreachable. */
+/**
+ * The caller must ensure that the image is not in use.
+ * @throws host.failed, also if the file may still exist; host.unreachable.
+ */
 export async function removeImage(world: World, host: HostName, path: string, signal: AbortSignal): Promise<void> {
   await world.hypervisor(host).removeVolume(path, signal);
-  if (!path.startsWith("/dev/") && (await isUnlistedFile(world, host, path, signal)))
-    await world.files(host)?.asQemuUser?.remove(path, signal);
+  if (path.startsWith("/dev/")) return;
+  const remains = await isUnlistedFile(world, host, path, signal);
+  if (!remains.known)
+    throw new TrunklineError("host.failed", `it is unknown whether ${path} was deleted: ${remains.why}`, {
+      hint: `Allow the user of the shell on ${host} to look into the folder, or to run sudo without a password.`,
+    });
+  if (remains.value) await world.files(host)?.asQemuUser?.remove(path, signal);
 }
 
-/** Call this for a file that its storage pool does not list: libvirt leaves out the files that root may not read. */
+/**
+ * Call this for a file that its storage pool does not list: libvirt leaves out the files that root may not read. On a
+ * host without a shell, the pool's list counts.
+ */
 export async function isUnlistedFile(
   world: World,
   host: HostName,
   path: string,
   signal: AbortSignal,
-): Promise<boolean> {
-  const exists = await world.files(host)?.asQemuUser?.exists(path, signal);
-  return exists?.known === true && exists.value;
+): Promise<Known<boolean>> {
+  return (await world.files(host)?.asQemuUser?.exists(path, signal)) ?? known(false);
 }

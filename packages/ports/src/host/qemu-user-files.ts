@@ -10,6 +10,6 @@ export interface QemuUserFiles {
   create(image: NewVolume, signal: AbortSignal): Promise<void>;
   /** Does nothing if the file does not exist. @throws host.failed, host.unreachable. */
   remove(path: string, signal: AbortSignal): Promise<void>;
-  /** Unknown if this user may not look into the folder. */
+  /** Needs no sudo if the login user may look into the folder. Unknown if no user may. */
   exists(path: string, signal: AbortSignal): Promise<Known<boolean>>;
 }

@@ -3,7 +3,7 @@ import { sharedLimits } from "@trunkline/ports";
 import type { QemuUserFiles } from "@trunkline/ports";
 import { errorOutputOf, isAbsent, knownOr, neverRan, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
-import { qemuUserScript, scriptAsRoot } from "../../shell/privileges.ts";
+import { qemuUserScript, runAllowed, scriptAsRoot } from "../../shell/privileges.ts";
 
 /** `set -C` refuses an existing file, which qemu-img would overwrite. */
 const createScript =
@@ -28,7 +28,7 @@ export function qemuUserFiles(shell: HostShell): QemuUserFiles {
     remove: async (path, signal) => await change(`delete ${path}`, ["rm", "-f", "--", path], signal),
     exists: async (path, signal) =>
       await unknownOnError(async () => {
-        const answer = await run(["stat", "--", path], signal);
+        const answer = await runAllowed(shell, ["stat", "--", path], signal);
         const isMissing = isAbsent(answer.stderr) && !neverRan.includes(answer.status);
         return knownOr(answer.status === 0 ? true : isMissing ? false : undefined, answer);
       }),
