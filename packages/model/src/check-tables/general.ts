@@ -37,7 +37,7 @@ export const generalTables = {
     ],
     "qemu-older": [
       block(
-        "the target's QEMU is older, and the migration is automatic: an evacuation, load balancing or standby",
+        "the target's QEMU is older, and the migration is automatic: an evacuation, a host update, load balancing or standby",
         "upgrade QEMU, migrate the VM yourself, or set `balance.olderQemu` for clusters that stay mixed",
       ),
     ],
@@ -106,14 +106,14 @@ export const generalTables = {
   snapshots: {
     snapshots: [
       block(
-        "the migration copies a disk that the snapshot covers: the copy contains only what the guest sees",
+        "the migration copies a disk that the snapshot covers: the copy contains only what the guest sees. A VM that is off keeps its internal snapshots",
         "put the disk on shared storage",
       ),
       block(
         "the migration copies the disk of a running VM, and its image has snapshots that libvirt does not list (`qemu-img snapshot`)",
         "migrate the VM while it is off",
       ),
-      block("an external snapshot needs files that the target does not share", "the same"),
+      block("an external snapshot needs files that the target does not share", "put the files on shared storage"),
       block(
         "the VM has more than 200 snapshots or 4 MiB of descriptions, or the descriptions cannot be read",
         "`virsh snapshot-list --tree`",
@@ -213,7 +213,7 @@ export const generalTables = {
         "a disk moves too: each write takes a round trip longer until the migration is over. With libvirt before 8.0, the copy ends only if the guest writes little",
       ),
       warn(
-        "the TCP windows limit eight connections together to less than 250 Mbit/s, or less than the hosts' own rate",
+        "the TCP windows limit eight connections together to less than 250 Mbit/s and less than the hosts' own rate",
         "raise the `sysctl` values that the message names",
       ),
     ],
@@ -221,7 +221,7 @@ export const generalTables = {
   copy: {
     convergence: [
       block(
-        "`--mode auto`, and the guest dirties memory faster than it is sent, even if slowed down. Only measured or learned rates block",
+        "`--mode auto`, and the guest dirties memory faster than it is sent, even if slowed down. Only measured or learned dirty rates block",
         "a higher `--rate`, a longer `--max-downtime`, a quieter hour, `--allow-postcopy`; `--mode precopy` tries it anyway",
       ),
       block("`--mode postcopy`, and `migration.postCopy` of a host is `never`", "`--mode auto`"),
@@ -231,7 +231,7 @@ export const generalTables = {
     ],
     transport: [
       block(
-        "`--transport` requests something that one of the hosts [cannot do](prediction.md#transport)",
+        "`--transport` requests something that one of the hosts [cannot do](prediction.md#transport), or that post-copy or TLS excludes",
         "omit the option, or upgrade that host",
       ),
     ],

@@ -15,7 +15,7 @@ export const hostTables = {
     ],
     "host-device": [
       block(
-        "a device of the host is passed through to the VM. Network cards with a [failover partner](https://libvirt.org/formatdomain.html#teaming-a-virtio-hostdev-nic-pair) pass",
+        "a device of the host is passed through to the VM, or the VM has a 9p share. Network cards with a [failover partner](https://libvirt.org/formatdomain.html#teaming-a-virtio-hostdev-nic-pair) pass",
         "`virsh detach-device`, or migrate the VM while it is off",
       ),
       warn(
@@ -107,7 +107,7 @@ export const hostTables = {
     "shared-memory": [warn("the VM gets a copy of the memory, without the programs that share it on the source")],
     "other-manager": [
       block(
-        "[another system](balance.md#vms-that-another-system-manages) manages the VM, and would expect it on the source",
+        "[another system](balance.md#vms-that-another-system-manages) manages the VM, and would expect it on the source, unless the inventory's `manageVmsOf` names that system",
         "migrate the VM with that system; [accept](checks.md#accepting-a-block) the block if the system is gone",
       ),
     ],

@@ -26,7 +26,10 @@ export const networkTables = {
         "a libvirt network is of another kind on the target: bridged, behind NAT, routed or isolated",
         "compare `virsh net-dumpxml NETWORK`",
       ),
-      warn("uplinks or port groups use different VLAN tags", "compare them"),
+      warn(
+        "port groups use different VLAN tags; or the uplinks of Linux bridges do, unless the switch ports put both into the same VLAN",
+        "compare them",
+      ),
       unknown(
         "the VM's port on the source is in a VLAN that its definition does not name, as a hook script would set it",
         "name the VLAN in the definition, or install the script on the target",
@@ -111,7 +114,7 @@ export const networkTables = {
         "the same MTU on hosts and switches",
       ),
       warn(
-        "the target has no migration address, so the memory goes to the address of its host name",
+        "the target has no migration address and no common network of the hosts was found, so the memory goes to the address of its host name",
         "`migration.address` in the [inventory](inventory.md#hosts)",
       ),
       unknown("neither test was possible", "on the source: `ping -c 3 ADDRESS`"),
@@ -137,8 +140,11 @@ export const networkTables = {
         "the fabric ignores the VM already",
         "make sure that no other machine has the address; then `vtysh -c 'clear evpn dup-addr vni VNI mac MAC'` on the switches in the message, in their order",
       ),
-      warn("the same, in a fabric that only reports duplicates", "wait"),
-      unknown("a switch did not answer"),
+      warn(
+        "the fabric only reports duplicates, and the next migration would reach the limit or the address is a duplicate already",
+        "wait, or clear the duplicate",
+      ),
+      unknown("a switch did not answer; this result is named `evpn-switch`"),
     ],
   },
 };

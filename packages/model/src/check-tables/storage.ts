@@ -13,11 +13,11 @@ export const storageTables = {
         "for a network disk: storage network, access list of the SAN; [for Ceph](ceph.md#migration-and-failover) also the key",
       ),
       block(
-        "nothing proves that a block device with the same name is the same device",
+        "nothing proves that a writable block device with the same name is the same device",
         "on both hosts: `lsblk -o NAME,WWN,SERIAL,SIZE,TYPE DEVICE`",
       ),
       block(
-        "nothing proves that a volume of a pool, or a network disk without a server's address, is the same disk",
+        "nothing proves that a writable volume of a pool, or a writable network disk without a server's address, is the same disk",
         "`virsh vol-path` on both hosts; `<host>` in the disk's `<source>`, or `ceph-common` on both hosts. A person can accept this for a migration; a failover never does",
       ),
       unknown(
@@ -29,11 +29,11 @@ export const storageTables = {
       ),
       block("the VM is off, and its backing chain could not be read from the image", "`qemu-img info --backing-chain`"),
       unknown(
-        "a file could not be compared: no `shell`, no permission",
+        "a file could not be compared: no `shell`, no permission. For a start or a VM that is off, this blocks if the disk is writable",
         "on both hosts: `findmnt -T FOLDER`, `stat -Lc '%i %s' FILE`",
       ),
       warn(
-        "the medium of a CD or floppy drive with `startupPolicy='optional'` or `'requisite'` is missing: libvirt leaves the drive empty",
+        "the medium of a CD or floppy drive with `startupPolicy='optional'` or `'requisite'` is missing: libvirt leaves the drive empty. For a start or a VM that is off, `'requisite'` blocks",
       ),
     ],
     "other-disk": [
@@ -44,7 +44,7 @@ export const storageTables = {
     ],
     drbd: [
       block(
-        "the disk is a DRBD device",
+        "the disk is a writable DRBD device",
         "`drbdadm status`: if the target is `UpToDate` and the resource has `allow-two-primaries`, accept the check",
       ),
     ],
@@ -52,7 +52,7 @@ export const storageTables = {
       block("`--copy-storage full` would copy an encrypted disk while its VM runs", "migrate the VM while it is off"),
     ],
     "host-local-backing": [
-      block("the medium in a CD or floppy drive is missing on the target", "a copy under the same name"),
+      block("the medium in a CD or floppy drive is missing or different on the target", "a copy under the same name"),
     ],
   },
   "disk-copy": {
@@ -63,7 +63,7 @@ export const storageTables = {
         "`virsh pool-define-as NAME dir --target FOLDER`, `virsh pool-start NAME`",
       ),
       block(
-        "the file system has too little room for the allocated data of all disks that go there, other migrations and disk moves included; with `full` also for backing images",
+        "the file system has too little room for the allocated data of all disks that go there, those of other migrations included; with `full` also for backing images",
         "free some space",
       ),
       block(
@@ -117,7 +117,7 @@ export const storageTables = {
     ],
     "disk-room": [
       block(
-        "the free room, less a reserve of 5 %, is smaller than the disk's allocated data. QEMU copies preallocated clusters, too: a qcow2 image with preallocated metadata needs its full size",
+        "the free room, less a reserve of 5 %, is smaller than the disk's allocated data. QEMU copies preallocated clusters, too: a qcow2 image with preallocated metadata needs its full size. So does a move to a block device or an LVM pool",
       ),
       warn(
         "the room does not suffice if the guest fills the disk, or if all disks of the pool grow to their full size",
@@ -130,7 +130,7 @@ export const storageTables = {
     ],
     "disk-checkpoints": [
       block(
-        "the new format is raw, or the image of a stopped VM is converted. Both lose the changes since a checkpoint. If you accept this, make a full backup afterwards",
+        "the VM has checkpoints, and a qcow2 image becomes raw or the image of a stopped VM is converted. Both lose the changes since a checkpoint. If you accept this, make a full backup afterwards",
       ),
     ],
     "disk-encrypted": [block("the disk is encrypted, unless the whole file is copied")],
