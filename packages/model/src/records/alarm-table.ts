@@ -24,11 +24,15 @@ export const alarmTable = [
     severity: "critical",
     when: "a controller cannot write its store, because the disk is full or the database does not answer; it migrates no VM",
   },
-  { kind: "host-silent", severity: "critical", when: "a host is unreachable. Only a warning if no VM ran there" },
+  {
+    kind: "host-silent",
+    severity: "critical",
+    when: "a host is unreachable, except in standby or while it reboots for an update. Only a warning if no VM ran there",
+  },
   {
     kind: "host-cut-off",
     severity: "critical",
-    when: "the VM network of a host has no link; the VMs [leave the host](failover.md#hosts-without-a-vm-network)",
+    when: "the VM network of a host has no link; the VMs usually [leave the host](failover.md#hosts-without-a-vm-network)",
   },
   { kind: "network-fault", severity: "critical", when: "a [finding](findings.md) that certainly stops traffic" },
   {
@@ -57,12 +61,12 @@ export const alarmTable = [
   {
     kind: "power-control",
     severity: "warning",
-    when: "a [power control](power-control.md) does not answer, belongs to another machine, or reports no UUID; [failover](failover.md) may need it",
+    when: "[failover](failover.md) is on, and a [power control](power-control.md) does not answer, reports a running host as off, belongs to another machine, or reports no UUID",
   },
   {
     kind: "host-lease",
     severity: "warning",
-    when: "a host cannot renew its [lease](failover.md#hosts-without-a-power-control), or the end of the lease would prove nothing",
+    when: "failover is on, and a host cannot renew its [lease](failover.md#hosts-without-a-power-control), or the end of the lease would prove nothing",
   },
   {
     kind: "failover-reserve",
@@ -72,7 +76,7 @@ export const alarmTable = [
   {
     kind: "failover-unprotected",
     severity: "warning",
-    when: "failover is automatic, but automation is paused, or a host has neither a power control nor a lease",
+    when: "failover is automatic, but automation is paused, or a host has neither a verified power control nor a valid lease",
   },
   {
     kind: "host-quarantined",
