@@ -2,14 +2,19 @@ import { z } from "zod";
 
 const secretFile = (what: string) => z.string().min(1).max(4_096).optional().describe(`File with ${what}.`);
 const ratio = (what: string) =>
-  z.number().min(0.1).max(1).default(0.95).describe(`Alarm if a host uses more ${what} for five minutes.`);
+  z.number().min(0.1).max(1).default(0.95).describe(`Alarm if a host uses more ${what} on average for five minutes.`);
 const address = z.string().min(3).max(320);
 const webUrl = z.url({ protocol: /^https?$/, normalize: false }).max(1_024);
 
 export const alarmConfig = z
   .strictObject({
     intervalMs: z.int().min(5_000).max(3_600_000).default(60_000).describe("Time between two checks."),
-    holdMs: z.int().min(0).max(86_400_000).default(60_000).describe("Time before an alarm, or its end, is reported."),
+    holdMs: z
+      .int()
+      .min(0)
+      .max(86_400_000)
+      .default(60_000)
+      .describe("Time before an alarm, or its end, is sent. Damage by migrations of other tools is sent at once."),
     hostCpuRatio: ratio("CPU"),
     hostMemoryRatio: ratio("memory"),
     mail: z

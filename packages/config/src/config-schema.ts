@@ -87,7 +87,7 @@ export const configSchema = z
     stateFolder: path
       .optional()
       .describe(
-        "Folder of the store. Default: `--state`, `TRUNKLINE_STATE`, `$XDG_STATE_HOME/trunkline` or `~/.local/state/trunkline`.",
+        "Folder of the store; `--state` overrides it. Default: `TRUNKLINE_STATE`, `$XDG_STATE_HOME/trunkline` or `~/.local/state/trunkline`.",
       ),
     store: z
       .strictObject({
@@ -121,7 +121,9 @@ export const configSchema = z
         automation: z
           .enum(["manual", "partial", "full"])
           .default("manual")
-          .describe("`manual`: only recommends migrations. `partial`: makes those for rules. `full`: makes all."),
+          .describe(
+            "`manual`: only recommends migrations. `partial`: makes those for rules. `full`: makes all. Rules can set another level for some VMs.",
+          ),
         threshold: z
           .literal([1, 2, 3, 4, 5])
           .default(3)
@@ -218,7 +220,7 @@ export const configSchema = z
           60_000,
           7_200_000,
           900_000,
-          "Time for a reboot. Then the power of an unreachable host is cycled once.",
+          "Time for a reboot. Then an unreachable host with a power control is turned off and on once.",
         ),
         checkMs: whole(90_000, 7_200_000, 300_000, "Time for an updated host to be as before for a minute."),
         beforeHost: hook("before"),
@@ -266,7 +268,7 @@ export const configSchema = z
       .strictObject({
         bodyBytes: whole(1_024, 16_777_216, 262_144, "Largest request body."),
         requestsPerMinute: whole(1, 1_000_000, 1_200, "Requests of one client."),
-        loginsPerMinute: whole(1, 1_000, 10, "Login attempts of one client."),
+        loginsPerMinute: whole(1, 1_000, 10, "Login attempts from one address."),
         connections: whole(8, 65_536, 2_048, "Open connections, event streams included."),
         eventClients: whole(1, 32_768, 1_024, "Event streams; fewer than `connections`."),
         trustedProxies: z
