@@ -18,7 +18,6 @@ import type {
   VmId,
   VmSummary,
 } from "@trunkline/model";
-import { noShell } from "@trunkline/ports";
 import type { Hypervisor, World } from "@trunkline/ports";
 import { tryDisk } from "./disk-proofs.ts";
 import { fabricNow } from "../network/fabric-now.ts";
@@ -26,7 +25,8 @@ import type { Placements } from "../network/fabric-now.ts";
 import { hostNeedsFound } from "./host-needs.ts";
 import { hostSettings } from "./host-settings.ts";
 import { inspectDisks } from "./local-disks.ts";
-import { chooseMigrationPath, firstMigrationPort, overNetwork } from "./migration-path.ts";
+import { chooseMigrationPath, overNetwork } from "./migration-path.ts";
+import { migrationPortTest } from "./migration-ports.ts";
 import { inspectNics } from "./inspect-nics.ts";
 import type { PlanView } from "./plan-network.ts";
 import { readFabric } from "../network/read-fabric.ts";
@@ -272,13 +272,11 @@ async function migrationNetwork(
   { vm, target, alongside }: MoveQuestion,
   signal: AbortSignal,
 ): Promise<MigrationNetworkFacts> {
-  const [path, port] = await Promise.all([
+  const [path, testPort] = await Promise.all([
     chooseMigrationPath(world, vm.host, target, alongside, signal),
-    firstMigrationPort(world, target, signal),
+    migrationPortTest(world, [vm.host, target], alongside, signal),
   ]);
   if (path.targetAddress === undefined || !path.reaches.known || !path.reaches.value) return path;
   if (path.isPortOpen !== undefined) return path;
-  if (!port.known) return { ...path, isPortOpen: port };
-  const isPortOpen = await world.packets(vm.host)?.isPortOpen(path.targetAddress, port.value, "long", signal);
-  return { ...path, isPortOpen: isPortOpen ?? unknown(noShell) };
+  return { ...path, isPortOpen: await testPort(path.targetAddress, "long") };
 }

@@ -1,12 +1,13 @@
-import { known, unknown } from "@trunkline/migration";
-import type { Known, MigrationNetworkFacts } from "@trunkline/migration";
+import { unknown } from "@trunkline/migration";
+import type { MigrationNetworkFacts } from "@trunkline/migration";
 import type { Fabric } from "@trunkline/fabric";
 import type { HostName, Inventory, MigrationInterface, MoveRequest } from "@trunkline/model";
 import type { HostPackets, PingRoute, World } from "@trunkline/ports";
 import { networkOfHost } from "../discovery/known-networks.ts";
 import { sharedNetworks } from "../discovery/shared-networks.ts";
-import { defaultMigrationPort, noShell } from "@trunkline/ports";
+import { noShell } from "@trunkline/ports";
 import { controllerLimits } from "../limits.ts";
+import { migrationPortTest } from "./migration-ports.ts";
 
 /**
  * Chooses among the networks that both hosts share and packets can cross: the one with the fewest running moves to the target, else the first in the
@@ -20,7 +21,7 @@ export async function chooseMigrationPath(
   signal: AbortSignal,
 ): Promise<MigrationNetworkFacts> {
   const [source, target] = [from, to].map((name) => migrationInterfacesOf(world.inventory, name));
-  if (target?.length === 0) return await findPath(world, [from, to], source?.[0], signal);
+  if (target?.length === 0) return await findPath(world, [from, to], source?.[0], alongside, signal);
   const pairs = (target ?? []).flatMap((migrationInterface, at) => {
     const own = source?.find(({ vlan }) => vlan !== undefined && vlan === migrationInterface.vlan) ?? source?.[at];
     // Without an interface in the target's network, a host may still reach it by routing. Then only the first network is tested.
@@ -29,7 +30,7 @@ export async function chooseMigrationPath(
   const pinged = await Promise.all(
     pairs.map(async ({ own, migrationInterface }) => await tryPath(world, [from, to], own, migrationInterface, signal)),
   );
-  const paths = await withTcpTests(world, [from, to], pinged, signal);
+  const paths = await withTcpTests(world, [from, to], pinged, alongside, signal);
   const users = (path: MigrationNetworkFacts): number =>
     alongside.filter((move) => move.target === to && addressOf(move, target) === path.targetAddress).length;
   const open = paths.filter(isReached);
@@ -41,6 +42,7 @@ async function findPath(
   world: World,
   [from, to]: readonly [HostName, HostName],
   declared: MigrationInterface | undefined,
+  alongside: readonly MoveRequest[],
   signal: AbortSignal,
 ): Promise<MigrationNetworkFacts> {
   const [source, target] = await Promise.all([from, to].map(async (host) => await networkOfHost(world, host, signal)));
@@ -59,7 +61,7 @@ async function findPath(
       return { ...path, isFound: true, ...(network.speedBps === undefined ? {} : { rateBps: network.speedBps }) };
     }),
   );
-  const paths = await withTcpTests(world, [from, to], pinged, signal);
+  const paths = await withTcpTests(world, [from, to], pinged, alongside, signal);
   const open = paths.filter(isReached);
   const whole = open.find(({ lostBytes }) => lostBytes === undefined);
   if (whole === undefined) return open[0] ?? paths[0] ?? noPath(declared, "the hosts share no network");
@@ -79,28 +81,23 @@ async function withTcpTests(
   world: World,
   [from, to]: readonly [HostName, HostName],
   paths: readonly MigrationNetworkFacts[],
+  alongside: readonly MoveRequest[],
   signal: AbortSignal,
 ): Promise<readonly MigrationNetworkFacts[]> {
   const first = paths.findIndex(isReached);
-  const packets = world.packets(from);
-  if (first === 0 || packets === undefined) return paths;
-  const port = await firstMigrationPort(world, to, signal);
-  if (!port.known) return paths;
+  if (first === 0) return paths;
+  const testPort = await migrationPortTest(world, [from, to], alongside, signal);
   return await Promise.all(
     paths.map(async (path, at) => {
       const { targetAddress, reaches } = path;
       if (targetAddress === undefined || (first > 0 && at >= first)) return path;
-      const isOpen = await packets.isPortOpen(targetAddress, port.value, first > 0 ? "brief" : "long", signal);
+      const isOpen = await testPort(targetAddress, first > 0 ? "brief" : "long");
       if (!isOpen.known) return path;
       const pingFailure = reaches.known ? "ping gets no answer" : `ping failed (${reaches.why})`;
       return { ...path, reaches: isOpen, isPortOpen: isOpen, pingFailure };
     }),
   );
 }
-
-/** A host without a shell is assumed to use libvirt's default. */
-export const firstMigrationPort = async (world: World, host: HostName, signal: AbortSignal): Promise<Known<number>> =>
-  (await world.system(host)?.firstMigrationPort(signal)) ?? known(defaultMigrationPort);
 
 const noPath = (source: MigrationInterface | undefined, why: string): MigrationNetworkFacts => ({
   sourceAddress: source?.address,

@@ -104,7 +104,7 @@ export const networkTables = {
         "check address, VLAN, MTU and links",
       ),
       block(
-        "the target's firewall filters libvirt's port for memory (49152, or `migration_port_min`)",
+        "the target's firewall filters the last and the first free one of libvirt's migration ports",
         "open TCP 49152 to 49215",
       ),
       block("a port lacks the migration VLAN, and no packet has proven otherwise", "the command for that port"),

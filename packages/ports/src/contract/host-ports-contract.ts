@@ -130,7 +130,7 @@ export const hostPortsContract: readonly HostPortsClause[] = [
         services: await processes.services(never),
         uptimeS: await system.uptimeS(never),
         cockpitPort: await system.cockpitPort(never),
-        firstMigrationPort: await system.firstMigrationPort(never),
+        migrationPorts: await system.migrationPorts(never),
         listening: resources.listening,
         path: resources.paths.get(image),
         hasAddress: await present(ports.diagnostics(host)).hasAddress(route.to, never),

@@ -35,8 +35,13 @@ export interface QemuConfig {
   readonly runsAsRoot: boolean;
 }
 
-/** libvirt's first migration port by default (qemu.conf, migration_port_min). */
-export const defaultMigrationPort = 49_152;
+export interface PortRange {
+  readonly first: number;
+  readonly last: number;
+}
+
+/** libvirt's default (qemu.conf, migration_port_min and migration_port_max). */
+export const defaultMigrationPorts: PortRange = { first: 49_152, last: 49_215 };
 
 export type SystemProfile = Pick<HostProfile, "user" | "network" | "openVSwitch" | "sharedStorage" | "power">;
 
@@ -47,8 +52,8 @@ export interface OperatingSystem {
   /** Reads what a VM needs on a host in one round trip, because sshd limits parallel sessions. Never rejects. */
   resources(request: ResourceRequest, signal: AbortSignal): Promise<HostResources>;
   qemuConfig(signal: AbortSignal): Promise<Known<QemuConfig>>;
-  /** Returns the first TCP port on which QEMU accepts migrations. */
-  firstMigrationPort(signal: AbortSignal): Promise<Known<number>>;
+  /** Returns the TCP ports on which QEMU accepts migrations. */
+  migrationPorts(signal: AbortSignal): Promise<Known<PortRange>>;
   /** Returns whether QEMU may use userfaultfd(2), which post-copy needs. */
   userfaultfd(signal: AbortSignal): Promise<NonNullable<HostSettings["userfaultfd"]>>;
   /** Returns the TCP port of Cockpit; null if the host does not run Cockpit with its pages for VMs. */

@@ -1,6 +1,6 @@
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
-import { defaultMigrationPort, sharedLimits } from "@trunkline/ports";
+import { defaultMigrationPorts, sharedLimits } from "@trunkline/ports";
 import type { OperatingSystem, QemuConfig } from "@trunkline/ports";
 import { askShell, lastLine, runsCommands, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
@@ -14,11 +14,14 @@ export const shellSystem = (shell: HostShell): OperatingSystem => ({
   uptimeS: async (signal) => await askShell(shell, ["cat", "/proc/uptime"], signal, ({ stdout }) => secondsIn(stdout)),
   resources: async (request, signal) => await readResources(shell, request, signal),
   qemuConfig: async (signal) => await qemuConfigOf(shell, signal),
-  firstMigrationPort: async (signal) =>
+  migrationPorts: async (signal) =>
     await unknownOnError(async () => {
-      const command = ["grep", "-E", "^ *migration_port_min *=", "/etc/libvirt/qemu.conf"];
+      const command = ["grep", "-E", "^ *migration_port_m(in|ax) *=", "/etc/libvirt/qemu.conf"];
       const { stdout } = await shell.run(command, { timeoutMs: sharedLimits.shellMs, signal });
-      return known(Number(/= *(\d+)/.exec(stdout)?.[1] ?? defaultMigrationPort));
+      return known({
+        first: Number(/_min *= *(\d+)/.exec(stdout)?.[1] ?? defaultMigrationPorts.first),
+        last: Number(/_max *= *(\d+)/.exec(stdout)?.[1] ?? defaultMigrationPorts.last),
+      });
     }),
   userfaultfd: async (signal) => await userfaultfdOf(shell, signal),
   cockpitPort: async (signal) => await cockpitPortOf(shell, signal),

@@ -1,6 +1,6 @@
 import { known, unknown } from "@trunkline/migration";
 import type { TcpSocket } from "@trunkline/model";
-import { defaultMigrationPort, unknownProfile, unknownResources } from "@trunkline/ports";
+import { defaultMigrationPorts, unknownProfile, unknownResources } from "@trunkline/ports";
 import type {
   HostDiagnostics,
   HostProcesses,
@@ -23,7 +23,7 @@ export const simulatedSystem = (line: HostLine): OperatingSystem => ({
     return host.known ? resourcesOf(host.value, request) : unknownResources(request, host.why);
   },
   qemuConfig: async (signal) => await line.lacks("qemu.conf", signal),
-  firstMigrationPort: async (signal) => await line.ask(signal, () => known(defaultMigrationPort)),
+  migrationPorts: async (signal) => await line.ask(signal, () => known(defaultMigrationPorts)),
   userfaultfd: async (signal) => await line.lacks("kernel settings", signal),
   cockpitPort: async (signal) => await line.ask(signal, () => known(null)),
   profile: async (signal) => {

@@ -1,0 +1,39 @@
+/**
+ * Tests whether a firewall filters the TCP ports on which a host receives migrations. A QEMU that waits for a migration
+ * takes any connection for its stream and then ends, so the test must avoid the ports of other migrations.
+ */
+import { known, unknown } from "@trunkline/migration";
+import type { Known } from "@trunkline/migration";
+import type { HostName, MoveRequest } from "@trunkline/model";
+import { defaultMigrationPorts, noShell } from "@trunkline/ports";
+import type { World } from "@trunkline/ports";
+
+export type PortTest = (address: string, timeout: "brief" | "long") => Promise<Known<boolean>>;
+
+/** One port for the memory, and one for the disks. */
+const portsPerMigration = 2;
+
+/**
+ * libvirt uses the lowest free port of its range, so the last one is tested. Some firewalls open only a part of the
+ * range. In that case, the first port that no other migration takes decides. A host without a shell is assumed to use
+ * libvirt's default range.
+ */
+export async function migrationPortTest(
+  world: World,
+  [from, to]: readonly [HostName, HostName],
+  alongside: readonly MoveRequest[],
+  signal: AbortSignal,
+): Promise<PortTest> {
+  const range = (await world.system(to)?.migrationPorts(signal)) ?? known(defaultMigrationPorts);
+  const packets = world.packets(from);
+  return async (address, timeout) => {
+    if (packets === undefined) return unknown(noShell);
+    if (!range.known) return range;
+    const { first, last } = range.value;
+    const firstFree = first + portsPerMigration * alongside.filter(({ target }) => target === to).length;
+    if (firstFree > last) return unknown(`other migrations may use all migration ports of ${to}`);
+    const isOpen = await packets.isPortOpen(address, last, timeout, signal);
+    if (!isOpen.known || isOpen.value || firstFree === last) return isOpen;
+    return await packets.isPortOpen(address, firstFree, "brief", signal);
+  };
+}
