@@ -8,6 +8,7 @@ import type { ProcedureResult } from "@trunkline/libvirt";
 import { TrunklineError } from "@trunkline/model";
 import { hostError } from "./errors.ts";
 import type { DefinitionEnd } from "./move-definition.ts";
+import { refreshPool } from "./refresh-pool.ts";
 
 const limits = {
   /** Less than a stream buffers. */
@@ -51,7 +52,7 @@ async function inspectImage(
   try {
     const folder = path.slice(0, Math.max(1, path.lastIndexOf("/")));
     const { pool } = await connection.call("storagePoolLookupByTargetPath", { path: folder }, { signal });
-    await connection.call("storagePoolRefresh", { pool, flags: 0 }, { signal });
+    await refreshPool(connection, pool, signal);
     const { volume } = await connection.call("storageVolLookupByPath", { path }, { signal });
     const xml = parseXml((await connection.call("storageVolGetXmlDesc", { volume, flags: 0 }, { signal })).xml);
     return {

@@ -29,6 +29,7 @@ import { diskOf, networkBackingOf } from "./describe-disks.ts";
 import { eachOf } from "./each-of.ts";
 import { remoteCodeOf } from "./errors.ts";
 import { imagesInUse, mayName, resolveSource } from "./images-in-use.ts";
+import { refreshPool } from "./refresh-pool.ts";
 
 type Pool = ProcedureResult<"connectListAllStoragePools">["pools"][number];
 type Domain = ProcedureResult<"connectListAllDomains">["domains"][number];
@@ -68,7 +69,7 @@ async function readPool(
     typeof volumes === "object" ? volumes.of.some((one) => one === name || one === path) : volumes !== "none";
   const listsVolumes = isActive && isWanted && !remoteRawTypes.has(type);
   if (listsVolumes && volumes === "refreshed") {
-    await connection.call("storagePoolRefresh", { pool, flags: 0 }, { signal });
+    await refreshPool(connection, pool, signal);
     described = await describe();
   }
   const { ceph, ...figures } = described;

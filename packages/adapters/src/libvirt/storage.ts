@@ -18,6 +18,7 @@ import type { Connection, ProcedureResult, TypedParam, XmlElement } from "@trunk
 import type { VmId } from "@trunkline/model";
 import type { DiskSize, NewVolume, StorageRoom } from "@trunkline/ports";
 import { remoteCodeOf } from "./errors.ts";
+import { refreshPool } from "./refresh-pool.ts";
 
 export async function diskSizes(
   connection: Connection,
@@ -88,7 +89,7 @@ export async function roomFor(
     const { pool } = await connection.call("storagePoolLookupByTargetPath", folder, { signal });
     const before = await connection.call("storagePoolGetInfo", { pool }, { signal });
     if (before.state !== storagePoolState.running) return undefined;
-    await connection.call("storagePoolRefresh", { pool, flags: 0 }, { signal });
+    await refreshPool(connection, pool, signal);
     const { availableBytes } = await connection.call("storagePoolGetInfo", { pool }, { signal });
     const volume = await volumeAt(connection, path, signal);
     const room = { pool: pool.name, availableBytes: Number(availableBytes) };
