@@ -60,7 +60,11 @@ describe("compression", () => {
   it("is chosen on a slow link, with no more threads than idle processors", () => {
     expect(chosen()).toMatchObject({ kind: "zstd", connections: 4 });
     expect(chosen({ idle: idle(1.7) })).toMatchObject({ kind: "zstd", connections: 2 });
-    expect(chosen({ input: { rateBps: 250e6 }, idle: idle(0.6) })).toMatchObject({ kind: "zstd", connections: 1 });
+    expect(chosen({ input: { rateBps: 250e6 }, idle: idle(0.3) })).toMatchObject({ kind: "zstd", connections: 1 });
+  });
+
+  it("has a second connection if the link limits the processor time to what is idle", () => {
+    expect(chosen({ input: { rateBps: 250e6 }, idle: idle(0.6) })).toMatchObject({ kind: "zstd", connections: 2 });
   });
 
   it.each<readonly [Changes, string]>([

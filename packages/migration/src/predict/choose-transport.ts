@@ -96,8 +96,12 @@ function withCompression({ facts, input, fromSource, idle }: TransportQuestion):
   const threadBps = compressionSpeedOf(fromSource, linkBps);
   const processors = processorsOf(idle, (linkBps * leastGain) / threadBps);
   if (typeof processors === "string") return processors;
-  const wanted = Math.ceil((linkBps * learned.ratio * spareThreads) / threadBps);
-  const threads = Math.min(wanted, processors.threads, connectionsWithinRate(input));
+  const busyThreads = (linkBps * learned.ratio) / threadBps;
+  // The link is idle while a single thread compresses. A second thread takes no time from guests if the idle processors
+  // keep up with the link.
+  const least = idle.every(({ count = 0 }) => count >= busyThreads) ? 2 : 1;
+  const wanted = Math.min(Math.ceil(busyThreads * spareThreads), processors.threads);
+  const threads = Math.min(Math.max(least, wanted), connectionsWithinRate(input));
   const connections = Math.max(threads, connectionsNeeded(input));
   const compression = { ...learned, bps: Math.min(connections, processors.threads) * threadBps };
   if (compression.bps < linkBps * leastGain) return `compression is not faster than the link of ${rateText(linkBps)}`;
