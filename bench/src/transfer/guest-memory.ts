@@ -33,7 +33,10 @@ export class GuestMemory {
     await this.#inGuest("touch /data/stop; sleep 1; rm -rf /data/*");
     if (kind === "database") return await this.#startDatabase(bytes);
     const archive = commandLine([...this.#lab.machineCommand("kvm1"), "tar", "-c", "-C", "/", "usr"]);
-    await this.#send(`${kind === "files" ? archive : "cat /dev/urandom"} | head -c ${bytes}`, "cat >/data/content");
+    // The archive is smaller than a large guest. Its copies lie too far apart for zstd to find them.
+    const source = kind === "files" ? `for copy in $(seq 100); do ${archive} || break; done` : "cat /dev/urandom";
+    await this.#send(`${source} | head -c ${bytes}`, "cat >/data/content");
+    await this.#inGuest(`test $(stat -c %s /data/content) = ${bytes}`);
     const command = "md5sum /data/content";
     this.#check = { command, expected: await this.#inGuest(command) };
   }
