@@ -14,6 +14,7 @@ const groups: Readonly<Partial<Record<Gateway["kind"], { readonly min: number; r
   hsrp: { min: 0, max: 4095 },
   vrrp: { min: 1, max: 255 },
   glbp: { min: 0, max: 1023 },
+  mlag: { min: 0, max: 4095 },
 };
 const priorityMax = 255;
 const timeMaxMs = 3_600_000;

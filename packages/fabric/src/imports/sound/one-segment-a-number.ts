@@ -71,7 +71,7 @@ function withoutOverlaps(segments: readonly Segment[], notes: NoteList): readonl
       const text = networkOf(subnet);
       const prefix = text === undefined ? undefined : parsePrefix(text);
       if (text === undefined || prefix === undefined)
-        notes.add(`has ${name}, which is not a subnet`, `has ${subnet}, which is no subnet`);
+        notes.add(`segment ${name}`, `has ${subnet}, which is not a subnet; left out`);
       return text === undefined || prefix === undefined ? [] : [{ segment: name, vrf, text, prefix }];
     }),
   );
@@ -99,11 +99,7 @@ function withoutOverlaps(segments: readonly Segment[], notes: NoteList): readonl
   return segments.map((segment) => {
     const { vni, ...rest } = segment;
     const isSecond = vni !== undefined && vnis.has(vni);
-    if (isSecond)
-      notes.add(
-        `has VNI ${segment.name}, which another segment also has; left out`,
-        `has VNI ${vni}, which another segment has; left out`,
-      );
+    if (isSecond) notes.add(`segment ${segment.name}`, `has VNI ${vni}, which another segment has; left out`);
     if (vni !== undefined) vnis.add(vni);
     const subnets = kept.filter((claim) => claim.segment === segment.name).map(({ text }) => text);
     return { ...rest, ...(vni === undefined || isSecond ? {} : { vni }), subnets };

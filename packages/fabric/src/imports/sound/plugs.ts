@@ -39,7 +39,7 @@ function onePlugAPort(fabric: Fabric, notes: NoteList): Fabric {
   const apart = fabric.links.filter((link) => {
     const id = linkId(link);
     const isLoop = link.a.device === link.b.device;
-    if (isLoop) notes.add("connects a device to itself; left out", "joins a device with itself; left out");
+    if (isLoop) notes.add(text(link.a), "is connected to its own device; left out");
     if (isLoop || ids.has(id)) return false;
     ids.add(id);
     for (const end of [link.a, link.b]) append(counts, text(end), id);

@@ -236,7 +236,7 @@ describe("sanitizeFabric: links and ports", () => {
     expect(fabric.links).toEqual([]);
     expect(notes).toEqual([
       "a/1: has 2 neighbours, so an unknown device must be in between; no link was added",
-      "connects a device to itself; left out: joins a device with itself; left out",
+      "a/2: is connected to its own device; left out",
     ]);
   });
 
