@@ -2,7 +2,7 @@ import { Button, FormSelect, FormSelectOption, SearchInput, Alert } from "@patte
 import type { VmSortKey } from "@trunkline/api";
 import { hostName } from "@trunkline/model";
 import type { PowerState, HostObservation, VmEntry, VmPowerAction } from "@trunkline/model";
-import { useMemo, useState } from "react";
+import { useRef, useState } from "react";
 import { Link, useSearchParams } from "react-router";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { useAddress } from "../../data/use-address.ts";
@@ -29,6 +29,7 @@ import type { SelectedVms } from "../../vms/selection.ts";
 import { usePower } from "../../vms/use-power.ts";
 import { VmTable } from "../../vms/vm-table.tsx";
 import { ColumnsButton, useColumns } from "./columns-choice.tsx";
+import { HostFilter } from "./host-filter.tsx";
 import { SelectionBar } from "./selection-bar.tsx";
 import type { VmFilters } from "./selection-bar.tsx";
 import "../../vms/vms.css";
@@ -71,17 +72,8 @@ export function Page() {
   const query = { ...filters, sort, order, cursor, limit: limits.vmsPerPage } as const;
   const vms = useAnswer("vms.list", { query });
   const { call } = useService();
-  const rowLimit = useRowLimit(query, vms);
-  // Memoized because there may be a thousand options, and creating them for each key press is slow.
-  const hostNames = hosts.data?.items.map((each) => each.name).join("\n") ?? "";
-  const hostOptions = useMemo(
-    () =>
-      hostNames
-        .split("\n")
-        .filter((each) => each !== "")
-        .map((each) => <FormSelectOption key={each} value={each} label={each} />),
-    [hostNames],
-  );
+  const filterBar = useRef<HTMLElement>(null);
+  const rowLimit = useRowLimit(query, vms, filterBar);
   const isFiltered = text !== "" || host !== "" || power !== undefined || isUptime(uptime);
   const clear = (): void => {
     typed.type("");
@@ -104,7 +96,7 @@ export function Page() {
         <MoveButton vms={selected} />
       </ScreenHead>
       <BulkProgress />
-      <search className="tl-filters">
+      <search className="tl-filters" ref={filterBar}>
         <SearchInput
           aria-label="Filter by name, IP address, MAC address or UUID"
           placeholder="Name, IP, MAC or UUID"
@@ -112,10 +104,7 @@ export function Page() {
           onChange={(_event, value) => typed.type(value)}
           onClear={() => typed.type("")}
         />
-        <FormSelect aria-label="Host" value={host} onChange={(_event, value) => address.set({ host: value })}>
-          <FormSelectOption value="" label="All hosts" />
-          {hostOptions}
-        </FormSelect>
+        <HostFilter hosts={hosts.data?.items} />
         <FormSelect aria-label="State" value={power ?? ""} onChange={(_event, value) => address.set({ power: value })}>
           <FormSelectOption value="" label="All states" />
           {powers.map((each) => (
