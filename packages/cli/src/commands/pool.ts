@@ -92,9 +92,9 @@ const withClaims = (command: Command): Command =>
     )
     .option("--cpu-reservation <threads>", "reservation; affects placement only (default: 0)")
     .option("--cpu-limit <threads>", "limit; the hosts apply it if pools.enforceCpu is on (default: none)")
-    .option("--memory-shares <low|normal|high|N>", "priority within the parent pool; affects placement only")
-    .option("--memory-reservation <MiB>", "reservation; affects placement only (default: 0)")
-    .option("--memory-limit <MiB>", "limit; affects placement only (default: none)");
+    .option("--memory-shares <low|normal|high|N>", "priority within the parent pool; only reported")
+    .option("--memory-reservation <MiB>", "reservation; only checked against the capacity (default: 0)")
+    .option("--memory-limit <MiB>", "limit; only reported (default: none)");
 
 type PoolClient = Parameters<Parameters<typeof withClient>[2]>[0]["client"];
 

@@ -10,12 +10,13 @@ export function poolListText(statuses: readonly PoolStatus[]): string {
 function enforcementLines(statuses: readonly PoolStatus[]): readonly string[] {
   if (statuses.every(({ cpuControls }) => cpuControls === undefined))
     return [
-      "All values affect placement only. To apply CPU shares and limits on the hosts:",
+      "CPU values affect placement only, and memory values are not enforced.",
+      "To apply CPU shares and limits on the hosts:",
       "  trunkline setting set pools.enforceCpu true",
     ];
   const open = statuses.flatMap(({ cpuControls = [] }) => cpuControls.filter(({ state }) => state !== "applied"));
   return [
-    "A running controller applies CPU shares and limits. Other values affect placement only.",
+    "A running controller applies CPU shares and limits. Reservations and memory values are not enforced.",
     ...open.map(({ name, why }) => `  ${name}: ${why === null ? "not applied yet" : `not applied: ${why}`}`),
   ];
 }

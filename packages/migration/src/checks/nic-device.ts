@@ -53,7 +53,7 @@ function macvtapAttachment(facts: MoveFacts, { mac, device, mtu }: VmNic): reado
     rule: "bridge-mtu",
     severity: isEnough ? "pass" : "block",
     subject,
-    message: `${device} on ${target} has an MTU of ${found.mtu} bytes, but ${vm.name} sends packets up to ${need} bytes`,
+    message: `${device} on ${target} has an MTU of ${found.mtu} bytes, ${isEnough ? "and" : "but"} ${vm.name} sends packets up to ${need} bytes`,
     ...(isEnough ? {} : { fix: `on ${target}: ip link set dev ${word} mtu ${need}` }),
   });
   return results;

@@ -77,7 +77,7 @@ export function PoolDialog({ pool, others, close }: PoolDialogProps) {
         </p>
         <ClaimFields what="Memory" unit="GiB" draft={memory} change={setMemory} />
         <p className="tl-subtle tl-pool-form__wide">
-          Affects placement only. No VM gains or loses memory, whatever the limit.
+          Not enforced: no VM gains or loses memory, whatever the limit. Reservations must fit into the cluster.
         </p>
         <FormGroup label="VMs" fieldId="pool-vms" className="tl-pool-form__wide">
           <VmPicker id="pool-vms" chosen={vms} change={setVms} />

@@ -93,7 +93,7 @@ function PoolTable({ pools, edit }: PoolTableProps) {
         },
         { title: "CPU", cell: ({ status: { pool, cpu } }) => <Share claim={pool.cpu} use={cpu} amount={threads} /> },
         {
-          title: "Memory (placement only)",
+          title: "Memory (not enforced)",
           cell: ({ status: { pool, memory } }) => <Share claim={pool.memory} use={memory} amount={gibibytes} />,
         },
         { title: "CPU on the hosts", cell: ({ status }) => <OnHosts controls={status.cpuControls} /> },
