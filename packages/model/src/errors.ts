@@ -32,7 +32,7 @@ export const errorTable = {
     hint: "Correct the problems listed above; trunkline help fabric-document describes every field.",
   },
   "fabric.import": {
-    meaning: "The file does not have the expected import format.",
+    meaning: "The file does not have the expected import format, or is too large.",
     hint: "Correct the place in the message; trunkline help fabric-import lists the formats.",
   },
   "fabric.unknown": {
@@ -52,7 +52,7 @@ export const errorTable = {
     hint: "List the hosts with: trunkline host list",
   },
   "host.unreachable": {
-    meaning: "The host is unreachable, so the state of its VMs is unknown.",
+    meaning: "The host is unreachable or did not answer a request, so the state of its VMs may be unknown.",
     hint: "Check that the host is on and on the network, then test its connections with: trunkline doctor",
   },
   "host.failed": {
@@ -330,7 +330,7 @@ export const errorTable = {
     hint: "Correct the values that the message names.",
   },
   "request.unknown-path": {
-    meaning: "The API has no operation at this path.",
+    meaning: "The API has no operation with this path and method.",
     hint: "/api/v1/openapi.json lists every operation.",
   },
   "request.too-large": {

@@ -117,7 +117,7 @@ export const storageTables = {
     ],
     "disk-room": [
       block(
-        "the free room, less a reserve of 5 %, is smaller than the disk's allocated data. QEMU copies preallocated clusters, too: a qcow2 image with preallocated metadata needs its full size. So does a move to a block device or an LVM pool",
+        "the free room, less a reserve of 5 %, is smaller than the disk's allocated data. QEMU copies preallocated clusters, too: a qcow2 image with preallocated metadata needs its full size. So does a move to an LVM pool, or to a block device, which needs no reserve",
       ),
       warn(
         "the room does not suffice if the guest fills the disk, or if all disks of the pool grow to their full size",
