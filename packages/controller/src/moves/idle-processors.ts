@@ -1,6 +1,6 @@
 /** Finds out how many processors of a host the threads of a migration may use. */
 import type { IdleProcessors } from "@trunkline/migration";
-import type { HostName, MoveRequest, Snapshot } from "@trunkline/model";
+import type { HostName, MoveRequest, Snapshot, VmId } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { HostSurvey, World } from "@trunkline/ports";
 
@@ -17,34 +17,55 @@ const limits = {
 interface Load {
   readonly threads: number;
   readonly usedRatio: number;
-  readonly vms: readonly { readonly name: string; readonly cpuWaitRatio?: number | null | undefined }[];
+  readonly vms: readonly {
+    readonly id: VmId;
+    readonly name: string;
+    readonly usedThreads?: number | undefined;
+    readonly cpuWaitRatio?: number | null | undefined;
+  }[];
 }
 
-/** Never rejects. Migrations that start together share the idle processors. */
+/**
+ * Never rejects. Migrations that run together share the idle processors.
+ * @param arrived VMs whose migration has just ended. Like migrating VMs, they wait for processors for a moment, while
+ * their QEMU starts and their guest catches up. That does not show that the host is short of processors.
+ */
 export async function idleProcessorsOf(
   world: World,
   { snapshot, alongside }: { readonly snapshot: Snapshot; readonly alongside: readonly MoveRequest[] },
   request: MoveRequest,
+  arrived: readonly VmId[],
   signal: AbortSignal,
 ): Promise<readonly IdleProcessors[]> {
   const of = async (host: HostName): Promise<IdleProcessors> => {
     const load = observedLoad(snapshot, host) ?? (await measuredLoad(world, host, signal).catch(() => undefined));
     if (load === undefined) return { host, count: undefined };
     const others = alongside.filter(({ vm, source, target }) => vm !== request.vm && [source, target].includes(host));
-    const idle = load.threads * (1 - limits.reserveRatio - load.usedRatio);
+    const moving = new Set([...arrived, ...others.map(({ vm }) => vm)]);
+    // The host's load includes the threads of the other migrations, whose share must not be subtracted twice.
+    const usedRatio = others.length === 0 ? load.usedRatio : Math.min(load.usedRatio, guestsRatioOf(load));
+    const idle = load.threads * (1 - limits.reserveRatio - usedRatio);
+    const settled = load.vms.filter(({ id }) => !moving.has(id));
     return {
       host,
       count: idle < limits.leastIdle ? 0 : idle / (1 + others.length),
-      starvedVm: load.vms.find(({ cpuWaitRatio }) => (cpuWaitRatio ?? 0) > limits.starvedWaitRatio)?.name,
+      starvedVm: settled.find(({ cpuWaitRatio }) => (cpuWaitRatio ?? 0) > limits.starvedWaitRatio)?.name,
     };
   };
   return await Promise.all([of(request.source), of(request.target)]);
 }
 
+/** A VM whose load is unknown may use the whole host. */
+const guestsRatioOf = ({ threads, vms }: Load): number =>
+  vms.reduce((sum, { usedThreads = threads }) => sum + usedThreads, 0) / threads;
+
 function observedLoad({ hosts, vms }: Snapshot, host: HostName): Load | undefined {
   const { cpuThreads = 0, cpuUsedRatio = null } = hosts.find(({ name }) => name === host)?.figures ?? {};
   if (cpuUsedRatio === null) return undefined;
-  return { threads: cpuThreads, usedRatio: cpuUsedRatio, vms: vms.filter((vm) => vm.host === host) };
+  const running = vms
+    .filter((vm) => vm.host === host && vm.power === "running")
+    .map((vm) => ({ ...vm, usedThreads: vm.cpuUsedRatio === null ? vm.vcpus : vm.cpuUsedRatio * vm.vcpus }));
+  return { threads: cpuThreads, usedRatio: cpuUsedRatio, vms: running };
 }
 
 /** A command without a running controller has read each host only once, which shows no load. */
@@ -63,6 +84,6 @@ async function measuredLoad(world: World, host: HostName, signal: AbortSignal): 
   return {
     threads: second.cpuThreads,
     usedRatio: (second.cpuBusyNs - first.cpuBusyNs) / passedNs / second.cpuThreads,
-    vms: second.vms.map((vm) => ({ name: vm.name, cpuWaitRatio: waitOf(vm) })),
+    vms: second.vms.map((vm) => ({ id: vm.id, name: vm.name, cpuWaitRatio: waitOf(vm) })),
   };
 }

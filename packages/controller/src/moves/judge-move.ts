@@ -12,6 +12,7 @@ import type {
   MoveRequest,
   StreamSecurity,
   VmSummary,
+  VmId,
 } from "@trunkline/model";
 import type { Journal, World } from "@trunkline/ports";
 import { evpnMoves } from "../facts/evpn-moves.ts";
@@ -90,8 +91,8 @@ export async function judgeMove(
     // Guests with idle CPUs write little memory. Guests without a CPU reading may be idle.
     mayGoAhead: context.begins === true && isWatched && (cpuRatio ?? 0) <= lowCpuRatio && facts.driver === "client",
     isQuiet: cpuRatio !== null && cpuRatio <= lowCpuRatio,
-    idleProcessors: async (): Promise<readonly IdleProcessors[]> =>
-      await idleProcessorsOf(world, context, request, signal),
+    idleProcessors: async (arrived: readonly VmId[]): Promise<readonly IdleProcessors[]> =>
+      await idleProcessorsOf(world, context, request, arrived, signal),
   };
   const [{ plan, predicted, predictWith, check, refined: expected }, counted, files] = await Promise.all([
     planTransfer(world, journal, request, guest, signal),

@@ -13,7 +13,7 @@ import {
   worstOf,
 } from "@trunkline/migration";
 import type { FinishedMove, IdleProcessors, MoveFacts, PredictionInput, TransferChoice } from "@trunkline/migration";
-import type { DirtySample, DiskCopy, HostName, Inventory, MoveRequest, PostCopyPolicy } from "@trunkline/model";
+import type { DirtySample, DiskCopy, HostName, Inventory, MoveRequest, PostCopyPolicy, VmId } from "@trunkline/model";
 import type { Journal, JournalMove, World } from "@trunkline/ports";
 import { rateStepBps } from "@trunkline/scheduler";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
@@ -28,6 +28,8 @@ const limits = {
   paceMoves: 20,
   /** From this predicted duration on, the measurements of the dirty rate add less than a fifth. */
   knownCopyMs: 45_000,
+  /** Time after a migration in which the last reading of its VM may still cover its arrival. */
+  arrivalMs: 4_000,
 } as const;
 
 export interface PlannedTransfer extends TransferChoice {
@@ -57,7 +59,7 @@ export async function planTransfer(
     readonly mayGoAhead: boolean;
     /** True if the guest is known to use little CPU time. */
     readonly isQuiet: boolean;
-    readonly idleProcessors: () => Promise<readonly IdleProcessors[]>;
+    readonly idleProcessors: (arrived: readonly VmId[]) => Promise<readonly IdleProcessors[]>;
   },
   signal: AbortSignal,
 ): Promise<PlannedTransfer> {
@@ -88,7 +90,10 @@ export async function planTransfer(
   let transport = chooseTransport(question);
   if (transport.kind !== "plain") {
     const ofSource = await journal.pageMoves({ host: request.source, isOver: true, limit: limits.historyRows });
-    transport = chooseTransport({ ...question, fromSource: sentBy(ofSource, request), idle: await idleProcessors() });
+    const sinceMs = Date.parse(world.clock.timestamp()) - limits.arrivalMs;
+    const arrived = ofAny.filter(({ changedAt }) => Date.parse(changedAt) > sinceMs).map((move) => move.request.vm);
+    const idle = await idleProcessors(arrived);
+    transport = chooseTransport({ ...question, fromSource: sentBy(ofSource, request), idle });
   }
   const input = { ...known, compression: transport.compression };
   const { mode = "precopy" } = request;
