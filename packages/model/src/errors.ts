@@ -16,7 +16,7 @@ export const errorTable = {
     hint: "Correct the problem in the message.",
   },
   "inventory.missing": {
-    meaning: "There is no inventory, so Trunkline has no hosts.",
+    meaning: "There is no inventory, it cannot be read, or several labs are running and none was chosen.",
     hint: "Add a host with: trunkline host add HOST; use an inventory with --inventory FILE; or build a lab with: trunkline lab up",
   },
   "inventory.invalid": {
@@ -24,7 +24,7 @@ export const errorTable = {
     hint: "Correct the lines listed above; trunkline help inventory describes every field.",
   },
   "fabric.missing": {
-    meaning: "There is no fabric document, or the file cannot be read.",
+    meaning: "There is no fabric document, or an input file cannot be read.",
     hint: "Specify it with --file FILE, or as `fabric` in the inventory; trunkline help fabric-document has an example.",
   },
   "fabric.invalid": {
@@ -32,11 +32,11 @@ export const errorTable = {
     hint: "Correct the problems listed above; trunkline help fabric-document describes every field.",
   },
   "fabric.import": {
-    meaning: "The file does not have the expected import format, or is too large.",
+    meaning: "The input is unreadable, too large, or not in the expected import format.",
     hint: "Correct the place in the message; trunkline help fabric-import lists the formats.",
   },
   "fabric.unknown": {
-    meaning: "The fabric has no device, endpoint, flow or segment of that name.",
+    meaning: "The name matches nothing in the fabric, several endpoints, or a switch that Trunkline cannot change.",
     hint: "List them with: trunkline fabric show",
   },
   "fabric.changed": {
@@ -44,15 +44,15 @@ export const errorTable = {
     hint: "Check the fabric again with: trunkline fabric check",
   },
   "fabric.not-applied": {
-    meaning: "A change of a switch did not take effect, or Trunkline cannot configure this switch.",
+    meaning: "A change of a switch port did not take effect, or could not be rolled back.",
     hint: "Enter the printed commands on the device itself.",
   },
   "host.unknown": {
-    meaning: "There is no host with that name.",
+    meaning: "There is no host with that name, or the name matches several hosts.",
     hint: "List the hosts with: trunkline host list",
   },
   "host.unreachable": {
-    meaning: "The host is unreachable or did not answer a request, so the state of its VMs may be unknown.",
+    meaning: "A host, a virtual switch or a probed VM is unreachable or did not answer, so its state may be unknown.",
     hint: "Check that the host is on and on the network, then test its connections with: trunkline doctor",
   },
   "host.failed": {
@@ -60,11 +60,11 @@ export const errorTable = {
     hint: "Remove the cause that the message names, and try again. The logs of the host may contain details.",
   },
   "host.invalid": {
-    meaning: "The host's name, URI or addresses are not valid.",
+    meaning: "The host's name, URI or another of its fields is not valid.",
     hint: "A libvirt URI looks like qemu+ssh://root@host/system; trunkline help inventory lists every field.",
   },
   "host.exists": {
-    meaning: "A host with that name or URI already exists.",
+    meaning: "A host with that name, URI or UUID already exists.",
     hint: "List the hosts with: trunkline host list",
   },
   "host.declared": {
@@ -72,7 +72,7 @@ export const errorTable = {
     hint: "Remove it from the file and restart the controller.",
   },
   "host.busy": {
-    meaning: "The host has unfinished migrations or disk moves, or its VMs are still being restarted on other hosts.",
+    meaning: "The host is part of unfinished migrations, disk moves or failover restarts.",
     hint: "Wait until they end, or cancel them. List them with: trunkline migration list, trunkline failover status",
   },
   "host.in-maintenance": {
@@ -84,8 +84,7 @@ export const errorTable = {
     hint: "Choose another host, or end the quarantine with: trunkline host quarantine exit HOST",
   },
   "host.cuts-off": {
-    meaning:
-      "The last VM that migrated to the host cannot be reached on the network, so automation migrates no more VMs to it.",
+    meaning: "The last VM that migrated to the host was unreachable there, so automation avoids the host for an hour.",
     hint: "Fix the network of the host, then migrate a VM to it manually: trunkline migrate VM --to HOST",
   },
   "host.not-awake": {
@@ -93,11 +92,11 @@ export const errorTable = {
     hint: "Wake the host with: trunkline host wake HOST",
   },
   "power.no-way": {
-    meaning: "The host has no power control, so Trunkline cannot turn it off or wake it.",
+    meaning: "The host lacks the requested power control, or those needed to turn it off and wake it.",
     hint: "Add a power control to the host in the inventory, under `power`.",
   },
   "power.needed": {
-    meaning: "The host must stay on: the other hosts do not have enough capacity, or a running service needs it.",
+    meaning: "The host cannot enter standby now, for example because its capacity or one of its services is needed.",
     hint: "See the reasons with: trunkline standby plan",
   },
   "power.unreachable": {
@@ -105,16 +104,15 @@ export const errorTable = {
     hint: "Check the address, the cable and the switch port of the management controller.",
   },
   "power.refused": {
-    meaning:
-      "The power control refused the login, or the account may not control the power of the host. Nothing was changed.",
+    meaning: "The login for the power control is missing, unusable or refused, or lacks permission.",
     hint: "Test the login manually. The account needs permission to control the power, such as the IPMI privilege OPERATOR.",
   },
   "power.untrusted": {
-    meaning: "The certificate of the management controller has expired or is not the expected one. No login was sent.",
-    hint: "Renew the certificate on the controller, or compare its fingerprint and enter it in the inventory.",
+    meaning: "The certificate of the management controller is not valid or not trusted, so no login was sent.",
+    hint: "Renew the certificate of the management controller, or compare its fingerprint and enter it in the inventory.",
   },
   "power.failed": {
-    meaning: "The power control reported an error, or does not support this operation.",
+    meaning: "The power control failed, is set up wrongly, or does not support this operation.",
     hint: "Read the message of the power control. If it does not support the operation, configure another one in the inventory.",
   },
   "switch.silent": {
@@ -138,7 +136,7 @@ export const errorTable = {
     hint: "Check whether another device has the same address. If not, update the software of the switch.",
   },
   "vm.unknown": {
-    meaning: "No reachable host has a VM with that name or UUID.",
+    meaning: "The VM was not found where it was expected, such as on a reachable host or in a pool.",
     hint: "List the VMs with: trunkline vm list",
   },
   "vm.ambiguous": {
@@ -146,7 +144,7 @@ export const errorTable = {
     hint: "Use the UUID; trunkline vm list shows it.",
   },
   "vm.running": {
-    meaning: "The VM is already running. It was not started again.",
+    meaning: "The VM is already running, or its guest sleeps in the memory of a host.",
     hint: "Show its host with: trunkline vm show VM",
   },
   "vm.not-running": {
@@ -158,45 +156,44 @@ export const errorTable = {
     hint: "Repair the host; or make sure that it stays off, and remove it with: trunkline host remove HOST",
   },
   "vm.no-place": {
-    meaning: "No host can start the VM at the moment. Nothing was changed.",
+    meaning: "The VM cannot start on the chosen host, or no host can start it at the moment.",
     hint: "The message contains the reason for each host. Free some capacity, or end maintenance of a host.",
   },
   "vm.busy": {
-    meaning: "The VM is being migrated, started or stopped, or one of its disks is being moved.",
+    meaning: "The VM is being migrated, started or stopped, has an unfinished disk move, or was paused by a migration.",
     hint: "Wait until this ends, or cancel the migration. List the migrations with: trunkline migration list",
   },
   "vm.transient": {
     meaning: "The VM has no stored definition, so it disappears when it stops.",
-    hint: "Store the definition on the host of the VM: virsh dumpxml VM | virsh define /dev/stdin; or continue with --may-vanish.",
+    hint: "Store the definition on the host of the VM: virsh dumpxml VM | virsh define /dev/stdin; or stop the VM anyway with: trunkline vm shutdown VM --may-vanish",
   },
   "console.none": {
     meaning: "The VM has no console of this type.",
     hint: "Add a console with virsh edit, and restart the VM.",
   },
   "move.refused": {
-    meaning: "A check blocks the migration. Nothing was changed.",
+    meaning: "The migration or disk move was refused, usually by a check, so nothing was changed.",
     hint: "Apply the fix of each blocking check, and run the command again.",
   },
   "move.failed": {
-    meaning: "The migration failed. Its record shows where the VM runs.",
+    meaning: "The migration or disk move failed, and its record shows the result.",
     hint: "Show the record with: trunkline migration show ID",
   },
   "move.cancelled": {
-    meaning: "The migration was cancelled before the switch-over. The VM runs on its source host.",
+    meaning: "The migration or evacuation was cancelled, and VMs that had not switched over stay on their source host.",
     hint: "Run the command again when you are ready.",
   },
   "move.unsettled": {
-    meaning: "The result of the migration is unknown until both hosts answer.",
+    meaning: "The result of the migration or disk move is unknown until Trunkline has checked its hosts.",
     hint: "If a host does not answer, restart its libvirtd. Then repeat the command to finish the migration.",
   },
   "move.unknown": {
-    meaning: "There is no migration with that ID.",
+    meaning: "No migration or disk move has that ID, or several IDs begin with it.",
     hint: "List the migrations with: trunkline migration list",
   },
   "move.deadline": {
-    meaning:
-      "The migration was cancelled, because the copy did not finish before the deadline. The VM still runs on its source host.",
-    hint: "Use a longer --deadline, a higher --rate or a longer --max-downtime; trunkline migrate --dry-run predicts the duration.",
+    meaning: "The copy missed its deadline, so the migration or disk move was cancelled and the VM stays where it was.",
+    hint: "Use a longer --deadline, a higher --rate or, for a migration, a longer --max-downtime; --dry-run predicts the duration.",
   },
   "move.endless": {
     meaning:
@@ -209,19 +206,19 @@ export const errorTable = {
     hint: "Check the migration network between the hosts, and the QEMU log of the target in /var/log/libvirt/qemu.",
   },
   "move.too-late": {
-    meaning: "The migration is switching over or has ended, so it can no longer be cancelled or changed.",
-    hint: "Wait until the migration ends, then migrate the VM back.",
+    meaning: "The migration or disk move has gone too far to be cancelled or changed.",
+    hint: "Wait until it ends, then move the VM or the disk back.",
   },
   "move.not-waiting": {
-    meaning: "The migration has already started or ended, so it is no longer in the queue.",
+    meaning: "The migration or disk move has already started or ended, so it is no longer in the queue.",
     hint: "Show the migration with: trunkline migration show ID",
   },
   "disk.unknown": {
-    meaning: "The VM has no disk of that name.",
+    meaning: "The VM has no disk of that name, or gets the disk only at its next start.",
     hint: "Show its disks with: trunkline vm show VM",
   },
   "disk.no-place": {
-    meaning: "The disk cannot move there: the host has no such storage pool or block device.",
+    meaning: "The host has no such storage pool or block device, or the disk cannot move into it.",
     hint: "List the storage pools on the host with: virsh pool-list --details",
   },
   "leftover.unknown": {
@@ -229,7 +226,7 @@ export const errorTable = {
     hint: "List the files with: trunkline disk leftovers",
   },
   "leftover.needed": {
-    meaning: "The file was not deleted, because something may still need it.",
+    meaning: "The file was not deleted, because something may still need it or Trunkline cannot delete it now.",
     hint: "Remove the reasons in the message, and try again.",
   },
   "storage.unknown": {
@@ -245,7 +242,7 @@ export const errorTable = {
     hint: "Check `alarms` in the configuration file, then send a test with: trunkline alarm test",
   },
   "batch.refused": {
-    meaning: "Some VMs of the batch cannot migrate to their target. Nothing was changed.",
+    meaning: "The batch was not started, usually because some of its VMs cannot migrate to their target.",
     hint: "Fix the problem of each VM, or leave the VM out; trunkline batch run --dry-run shows the whole plan.",
   },
   "batch.unknown": {
@@ -257,7 +254,7 @@ export const errorTable = {
     hint: "Show the batch with: trunkline batch show ID",
   },
   "update.refused": {
-    meaning: "The host cannot be updated now, or cannot be taken out of its update. Nothing was changed.",
+    meaning: "The host cannot be updated now, or cannot be taken out of its update.",
     hint: "See what blocks the update with: trunkline host update run --dry-run",
   },
   "update.running": {
@@ -301,7 +298,7 @@ export const errorTable = {
     hint: "Choose another name, or remove the existing rule with: trunkline rule remove NAME",
   },
   "rule.invalid": {
-    meaning: "The rule is not valid: too few VMs, missing or unneeded hosts, or too many rules.",
+    meaning: "The rule has too few VMs or unsuitable hosts or fault domains, or there are too many rules.",
     hint: "trunkline help rules has an example of each type.",
   },
   "pool.unknown": {
@@ -334,35 +331,35 @@ export const errorTable = {
     hint: "/api/v1/openapi.json lists every operation.",
   },
   "request.too-large": {
-    meaning: "The request is larger than the service accepts.",
+    meaning: "The request, or the list to export, is too large.",
     hint: "Send smaller requests.",
   },
   "request.too-many": {
     meaning: "Too many requests came from this client, or too many of this kind are open.",
-    hint: "Wait for the time in the Retry-After header.",
+    hint: "Try again later. If the answer has a Retry-After header, wait for that time.",
   },
   "request.key-reused": {
     meaning: "The idempotency key was used for another request.",
     hint: "Use a new key for each new request. Reuse a key only to repeat the same request.",
   },
   "request.in-doubt": {
-    meaning: "A request with that key was started, but its result is unknown.",
-    hint: "Check whether the request took effect, for example with trunkline migration list. Then use a new key.",
+    meaning: "A request with that key is still running, or its result is unknown.",
+    hint: "If the request is still running, repeat it later with the same key. Otherwise check whether it took effect, for example with trunkline migration list. Then use a new key.",
   },
   "auth.missing": {
-    meaning: "The request has no login.",
+    meaning: "The request has no login, or the token file cannot be read.",
     hint: "Send an Authorization header with a bearer token, or log in.",
   },
   "auth.invalid": {
-    meaning: "The token or password is wrong, revoked or expired.",
+    meaning: "The token, password or login is wrong, revoked or expired, or could not be verified.",
     hint: "Log in again, or ask an admin for a new token: trunkline token add NAME",
   },
   "auth.forbidden": {
-    meaning: "Your role does not allow this.",
+    meaning: "Your role, your account or the scopes of your token do not allow this.",
     hint: "Ask an admin for a role that does.",
   },
   "auth.cross-site": {
-    meaning: "The request came from another website and used the cookie of a browser.",
+    meaning: "A login, or a request with a session cookie, did not come from a page of this service.",
     hint: "Use the web pages of this service, or a token.",
   },
   "login.no-provider": {
@@ -370,11 +367,11 @@ export const errorTable = {
     hint: "Log in with a username and password; trunkline help configuration describes the setting login.oidc.",
   },
   "login.provider-failed": {
-    meaning: "The OpenID provider did not answer, or its settings are wrong.",
+    meaning: "The OpenID provider did not answer or reported an error, or its settings are wrong.",
     hint: "Try again, or log in with a username and password. The log of the controller contains the cause.",
   },
   "account.unknown": {
-    meaning: "There is no user or token with that name.",
+    meaning: "There is no user, token or power account with that name.",
     hint: "List them with: trunkline user list, trunkline token list",
   },
   "account.exists": {
@@ -382,11 +379,11 @@ export const errorTable = {
     hint: "Choose another name, or remove the existing one first.",
   },
   "service.unavailable": {
-    meaning: "The service is starting or stopping, has no leader, or did not finish the request in time.",
+    meaning: "The service is starting or stopping, has no reachable leader, or did not finish the request in time.",
     hint: "Try again in a moment.",
   },
   "service.unreachable": {
-    meaning: "The controller does not answer.",
+    meaning: "No controller is running, or the controller does not answer as expected.",
     hint: "Check the address, and that trunkline serve is running.",
   },
   "service.timeout": {
@@ -394,7 +391,7 @@ export const errorTable = {
     hint: "Check whether the request took effect before you repeat it.",
   },
   "host.managed": {
-    meaning: "Proxmox VE or vCenter manages the host, and this action belongs to the manager.",
+    meaning: "Proxmox VE or vCenter manages the host, VM or rule, so Trunkline refuses this action.",
     hint: "Use the manager. trunkline help managers lists what Trunkline does in its cluster.",
   },
   "manager.unknown": {
@@ -402,7 +399,7 @@ export const errorTable = {
     hint: "List the managers with: trunkline manager list",
   },
   "manager.exists": {
-    meaning: "The name of the manager, or of one of its hosts, is already in use.",
+    meaning: "The cluster was already added, or the name of the manager or of one of its hosts is in use.",
     hint: "List the managers with: trunkline manager list",
   },
   "manager.busy": {
@@ -422,19 +419,19 @@ export const errorTable = {
     hint: "Use the address of the web interface, such as https://pve1:8006 or https://vcenter.",
   },
   "manager.untrusted": {
-    meaning: "The manager's certificate is not the pinned one, or is not valid. No secret was sent.",
+    meaning: "The manager's certificate is not valid, not trusted or not the pinned one, so no secret was sent.",
     hint: "Compare the fingerprint with the one that the manager shows. If it is right, add the manager again with --fingerprint.",
   },
   "manager.login": {
-    meaning: "The manager refuses the token or the password.",
+    meaning: "The manager refuses the token or the password, or the stored secret cannot be decrypted.",
     hint: "Check that the login exists and has not expired, then add the manager again with the right secret.",
   },
   "manager.rights": {
-    meaning: "The login may not read the whole cluster, so hosts, VMs or networks would be missing.",
-    hint: "Give the login the role PVEAuditor on / in Proxmox VE, or Read-only on the root of vCenter, with propagation.",
+    meaning: "The login lacks a right that Trunkline needs to read the whole cluster or to migrate its VMs.",
+    hint: "Give the login the role PVEAuditor on / in Proxmox VE, or Read-only on the root of vCenter, with propagation. Migrations on Proxmox VE also need VM.Migrate on /vms.",
   },
   "manager.failed": {
-    meaning: "The manager reported an error, or its answer cannot be read.",
+    meaning: "The manager reported an error, a migration in its cluster failed, or its answer cannot be read.",
     hint: "Read the manager's message. For a bug report, save its answers with: trunkline manager record",
   },
   "setting.invalid": {
@@ -446,7 +443,7 @@ export const errorTable = {
     hint: "Change it in the configuration file, and restart the controller.",
   },
   "config.invalid": {
-    meaning: "The configuration file is not valid.",
+    meaning: "The configuration is not valid, or a file, folder or database that it needs cannot be used.",
     hint: "Correct the lines named above; trunkline help configuration lists every field.",
   },
   "failover.off": {
@@ -454,7 +451,7 @@ export const errorTable = {
     hint: "To restart VMs after you confirm that their host is off: trunkline setting set failover.automation manual",
   },
   "failover.alive": {
-    meaning: "The host is not off. Its VMs may still be running, and could run twice.",
+    meaning: "The host may still be running, so its VMs could run twice.",
     hint: "To migrate all VMs away from a running host: trunkline host maintenance enter HOST",
   },
   "lease.refused": {
@@ -462,7 +459,7 @@ export const errorTable = {
     hint: "See what would change, and what prevents it, with: trunkline failover prepare HOST --dry-run",
   },
   "snapshot.invalid": {
-    meaning: "The file is not a snapshot of a cluster, or was written by an incompatible version.",
+    meaning: "The file is unreadable, is not a snapshot of a cluster, or was written by an incompatible version.",
     hint: "Create a snapshot with: trunkline snapshot save FILE",
   },
   "plan.import": {
@@ -478,16 +475,17 @@ export const errorTable = {
     hint: "Wait until that process ends, or cancel its migration. List the migrations with: trunkline migration list",
   },
   "store.foreign": {
-    meaning: "The file is not a store of Trunkline, or was written by a newer version.",
+    meaning:
+      "The store or another state file is damaged, belongs to another program, or is from an incompatible version.",
     hint: "Use the version of Trunkline that wrote the file, or choose another state folder with --state.",
   },
   "store.failed": {
-    meaning: "The store could not be read or written. Trunkline stops, because it must record every action first.",
+    meaning: "The store, a backup or another file could not be read or written.",
     hint: "Check the free space and the permissions of the state folder.",
   },
   "lab.failed": {
-    meaning: "The lab could not be built, read or removed.",
-    hint: "Read the log file in the message. To remove the incomplete lab: trunkline lab down",
+    meaning: "The lab is not in the state that the demonstration needs.",
+    hint: "Remove the lab with trunkline lab down, and run the demonstration again.",
   },
   "internal.defect": {
     meaning: "Internal error in Trunkline. The operation was stopped.",
