@@ -26,7 +26,7 @@ export function addConfirmOffCommand(host: Command): void {
     .option("--yes", "do not ask for confirmation")
     .option(
       "--force",
-      "confirm even if its power control reports that the host is on, because you checked that it has no power",
+      "confirm even if its power control or its lease shows that the host is on, because you checked that it has no power",
     )
     .option("--no-wait", "return immediately; the controller continues")
     .description("confirm that an unreachable host is off, so that its VMs start on other hosts")

@@ -39,7 +39,7 @@ export function addDiskMoveCommand(disk: Command): void {
     .option("--no-pause", "do not pause the guest for the switch (trunkline help disks)")
     .option(
       "--accept <check>",
-      "move although this check blocks; repeatable (trunkline help disks)",
+      "move although this check blocks, if it can be accepted; repeatable (trunkline help disks)",
       (rule: string, others?: readonly string[]) => [...(others ?? []), rule],
     )
     .option("--priority <n>", "priority in the queue, -100 to 100; higher values start first", "0")

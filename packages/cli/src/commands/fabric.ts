@@ -80,7 +80,7 @@ export function addFabricCommands(program: Command): void {
     .option("--move <vm=host,…>", "include fixes that these migrations need")
     .option("--dry-run", "show the changes without applying them")
     .option("--yes", "apply without asking")
-    .description("apply the fixes for Open vSwitch ports; all are undone if one fails")
+    .description("fix critical problems of Open vSwitch ports; all changes are undone if one fails")
     .action(async (_: unknown, command: Command) => {
       await fixFabric(command.optsWithGlobals<FixOptions>());
     });

@@ -293,7 +293,7 @@ function addCompareCommand(host: Command): void {
     .command("compare")
     .argument("<host>", "host whose VMs are checked")
     .argument("[others...]", "possible targets (default: all other hosts that answer)")
-    .description("show which VMs of a host can run on other hosts, and what blocks the rest")
+    .description("show which running VMs of a host can run on other hosts, and what blocks the rest")
     .action(async (name: string, others: readonly string[], _: unknown, command: Command) => {
       await compare(name, others, command.optsWithGlobals<GlobalOptions>());
     });

@@ -32,7 +32,10 @@ export function addMigrateCommand(parent: Command): void {
     .argument("<vm>", "name or UUID")
     .option("--to <host>", "target host (default: the best one)")
     .option("--dry-run", "check and predict only")
-    .option("--queue", "if the VM is already migrating, wait for that migration (default: refuse)")
+    .option(
+      "--queue",
+      "if the VM is already migrating, wait for that migration (default: refuse, unless --to names its target)",
+    )
     .option("--wait", "wait for the end (the default)")
     .option("--no-wait", "return as soon as the migration is queued");
   addMoveOptions(migrate).action(async (vm: string, _: unknown, command: Command) => {

@@ -29,17 +29,23 @@ export function addMoveOptions(command: Command): Command {
       "do not forward network frames to the target while the guest is paused (trunkline help client-outage)",
     )
     .option("--rate <bps>", "bandwidth limit in bits per second, such as 200M or 1G")
-    .option("--max-downtime <ms>", "maximum time for which the guest is paused, such as 300 or 1s")
-    .option("--connections <n>", "number of TCP connections (default: depends on the round-trip time)")
+    .option("--max-downtime <ms>", "longest pause of the guest that QEMU aims for, such as 300 or 1s")
+    .option(
+      "--connections <n>",
+      "number of TCP connections (default: depends on the transport and the round-trip time)",
+    )
     .option("--compress", "compress memory pages that are sent again; uses more CPU")
     .option("--transport <auto|plain|parallel|zstd|zero-copy>", "how memory travels (trunkline help prediction)")
     .option("--mode <auto|precopy|auto-converge|postcopy>", "how memory is copied", "auto")
     .option("--tls <off|opportunistic|required>", "encryption of the memory transfer")
     .option("--deadline <seconds>", "cancel the migration if the copy takes longer, such as 600 or 10m")
-    .option("--allow-postcopy", "use post-copy if the copy would otherwise never finish (trunkline help prediction)")
+    .option(
+      "--allow-postcopy",
+      "use post-copy at the --deadline, or if --mode auto predicts that the copy may not finish (trunkline help prediction)",
+    )
     .option(
       "--accept <check>",
-      "migrate although this check blocks; repeatable (trunkline help checks)",
+      "migrate although this check blocks, if it can be accepted; repeatable (trunkline help checks)",
       (rule: string, others?: readonly string[]) => [...(others ?? []), rule],
     )
     .option("--copy-storage <full|incremental>", "copy disks that are not on shared storage")

@@ -40,7 +40,7 @@ export function addPoolCommands(program: Command): void {
     .argument("<pool>", "name of the pool")
     .option("--in <pool>", "parent pool (default: the cluster)")
     .option("--no-expandable", "members cannot reserve more than the pool itself")
-    .description("add or change a pool; its VMs stay in the pool")
+    .description("add or change a pool; its VMs stay, and omitted options return to their defaults")
     .action(async (name: string, _: unknown, command: Command) => {
       const options = command.optsWithGlobals<SetOptions>();
       const body = { parent: options.in ?? null, isExpandable: options.expandable !== false, ...claimsOf(options) };
@@ -72,7 +72,7 @@ export function addPoolCommands(program: Command): void {
   pool
     .command("remove")
     .argument("<pool>", "name of the pool")
-    .description("remove a pool; its VMs are in no pool afterwards")
+    .description("remove a pool that contains no pools; its VMs are in no pool afterwards")
     .action(async (name: string, _: unknown, command: Command) => {
       const options = command.optsWithGlobals<GlobalOptions>();
       await withClient(options, { acts: true }, async ({ client }) => {

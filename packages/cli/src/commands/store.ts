@@ -15,14 +15,14 @@ export function addStoreCommands(program: Command): void {
   store
     .command("backup")
     .argument("<file>", "new file for the backup")
-    .description("back up the store, even while a controller is running")
+    .description("back up the store, even while a controller is running; not for PostgreSQL")
     .action(async (file: string, _: unknown, command: Command) => {
       await backup(file, command.optsWithGlobals<GlobalOptions>());
     });
   store
     .command("restore")
     .argument("<file>", "file that was written by trunkline store backup")
-    .description("restore a backup; keeps the old store; stop the controller first")
+    .description("restore a backup; keeps the old store; stop the controller first; not for PostgreSQL")
     .action(async (file: string, _: unknown, command: Command) => {
       await restore(file, command.optsWithGlobals<GlobalOptions>());
     });

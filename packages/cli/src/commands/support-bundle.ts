@@ -27,7 +27,12 @@ export function addSupportBundleCommand(program: Command): void {
   program
     .command("support-bundle")
     .description("collect logs and settings for a bug report, without secrets")
-    .option("--move <migration>", "include this migration; repeatable (default: the newest 20 migrations)", collect, [])
+    .option(
+      "--move <migration>",
+      "include the migration with this full ID; repeatable (default: the newest 20 migrations)",
+      collect,
+      [],
+    )
     .option("-o, --output <file>", "output file (default: trunkline-support-TIME.tar.gz)")
     .action(async (_: unknown, command: Command) => {
       await bundle(command.optsWithGlobals<BundleOptions>());

@@ -33,7 +33,11 @@ export function addUpdateRunCommands(update: Command): void {
     .option("--pause <first|each>", "wait for an operator after the first host, or after each")
     .option("--return <home|none>", "home: VMs migrate back when their host is ready", "home")
     .option("--reboot <needed|always|never>", "when to reboot a host", "needed")
-    .option("--at-once <n>", "update up to n hosts at a time, if the others have room for their VMs", "1")
+    .option(
+      "--at-once <n>",
+      "update up to n hosts at a time, if the others have room for their VMs; ignored with --pause",
+      "1",
+    )
     .option("--shut-down <vms...>", "shut these VMs down while their host is updated")
     .option("--allow-removal <packages...>", "let the updates remove these packages")
     .option("--accept-licenses", "accept the licenses that zypper asks for")
