@@ -18,6 +18,7 @@ import type { Journal, JournalMove, World } from "@trunkline/ports";
 import { rateStepBps } from "@trunkline/scheduler";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
 import type { JudgedMove } from "./judged-move.ts";
+import { loneMoves } from "./lone-moves.ts";
 
 const limits = {
   /** Maximum number of close measurements for a guest whose copy might not converge. Each takes about five seconds. */
@@ -89,7 +90,7 @@ export async function planTransfer(
   // A copy that gains nothing from more threads needs neither the source's whole history nor the load of the hosts.
   let transport = chooseTransport(question);
   if (transport.kind !== "plain") {
-    const ofSource = await journal.pageMoves({ host: request.source, isOver: true, limit: limits.historyRows });
+    const ofSource = await journal.pageMoves({ host: request.source, limit: limits.historyRows });
     const sinceMs = Date.parse(world.clock.timestamp()) - limits.arrivalMs;
     const arrived = ofAny.filter(({ changedAt }) => Date.parse(changedAt) > sinceMs).map((move) => move.request.vm);
     const idle = await idleProcessors(arrived);
@@ -202,8 +203,10 @@ function recentOf(moves: readonly FinishedMove[]): readonly FinishedMove[] {
   return moves.filter((move, at) => at < limits.paceMoves || move === uncompressed);
 }
 
-const sentBy = (moves: readonly JournalMove[], { source }: MoveRequest): readonly FinishedMove[] =>
-  moves.flatMap((move) => (move.request.source === source ? finished(move) : [])).slice(0, limits.paceMoves);
+const sentBy = (moves: readonly JournalMove[], { id, source }: MoveRequest): readonly FinishedMove[] =>
+  loneMoves(moves, id)
+    .flatMap((move) => (move.request.source === source ? finished(move) : []))
+    .slice(0, limits.paceMoves);
 
 function isSamePath({ request }: JournalMove, wanted: MoveRequest): boolean {
   const pair = new Set<string>([wanted.source, wanted.target]);
