@@ -70,4 +70,6 @@ export function ChoiceField<Value extends string>({ label, value, choices, chang
 }
 
 /** Fields side by side, or below each other on a narrow screen. */
-export const FieldRow = ({ children }: { readonly children: ReactNode }) => <div className="tl-fields">{children}</div>;
+export const FieldRow = ({ children }: { readonly children: ReactNode }) => (
+  <div className="tl-field-row">{children}</div>
+);

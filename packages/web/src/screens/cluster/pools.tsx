@@ -142,7 +142,7 @@ function Enforcement() {
       id="pools-enforce"
       className="tl-pool-enforce"
       label={`Apply CPU shares and limits on the hosts${why === undefined ? "" : ` (${why.toLowerCase()})`}`}
-      description="Slows down VMs that exceed a limit. Reservations and all memory values affect only where Trunkline places VMs."
+      description="Slows down VMs that exceed a limit. CPU reservations affect only where Trunkline places VMs. Memory values are not enforced."
       isChecked={change.isPending ? change.variables.body.value === true : setting.value === true}
       isDisabled={why !== undefined}
       onChange={(_, value) =>
