@@ -1,11 +1,13 @@
 /** When a move waits for the measurement of its dirty rate. The real service runs in virtual time. */
 import { expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
+import type { Inventory, MoveRequest } from "@trunkline/model";
 import { silentLog } from "@trunkline/ports";
 import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
 import { openStore } from "@trunkline/store";
 import { Service } from "../index.ts";
 import { plainHosts } from "../plain-hosts.fixture.ts";
+import { postCopyPolicyOf } from "./plan-transfer.ts";
 import { defaultMoveOptions } from "./planned-verdict.ts";
 
 const never = new AbortController().signal;
@@ -55,4 +57,14 @@ it.each([
   ["a long move", 6_144, 0.1],
 ])("%s always waits for the measurement", async (_, memoryMiB, cpuRatio) => {
   expect(Math.min(...(await waitsOf(memoryMiB, cpuRatio)))).toBeGreaterThan(2);
+});
+
+it.each([
+  [{ driver: "client" }, "allowed"],
+  [{ driver: "peer-to-peer" }, "asked"],
+  [{ driver: "client", copyStorage: "full" }, "asked"],
+])("hosts that allow post-copy give a move with %j the policy %s", (options, policy) => {
+  const inventory = { hosts: names.map((name) => ({ name, migration: { postCopy: "allowed" } })) };
+  const request = { source: "h1", target: "h2", ...options } as MoveRequest;
+  expect(postCopyPolicyOf(inventory as unknown as Inventory, request)).toBe(policy);
 });

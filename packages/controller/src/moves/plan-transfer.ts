@@ -182,10 +182,13 @@ async function dirtyRateOf(
   return seen;
 }
 
-export function postCopyPolicyOf({ hosts }: Inventory, { source, target }: MoveRequest): PostCopyPolicy {
+/** Hosts that allow post-copy do not impose it on a move that cannot use it: one that copies disks or that libvirt drives. */
+export function postCopyPolicyOf({ hosts }: Inventory, request: MoveRequest): PostCopyPolicy {
+  const { source, target, driver, copyStorage } = request;
+  const isPossible = driver === "client" && copyStorage === undefined;
   const ends = hosts.filter(({ name }) => name === source || name === target);
   const text = new Set(ends.map(({ migration }) => migration?.postCopy ?? "asked"));
-  return text.has("never") ? "never" : text.has("asked") ? "asked" : "allowed";
+  return text.has("never") ? "never" : text.has("asked") || !isPossible ? "asked" : "allowed";
 }
 
 /** TCP sends at most one window per round trip (RFC 9293, 3.8.6). */
