@@ -32,7 +32,7 @@ export async function resolveInventory(options: GlobalOptions): Promise<Inventor
     throw new TrunklineError("inventory.missing", `several labs are running: ${labs.join(", ")}`, {
       hint: `Choose one with --lab ${only ?? "NAME"}, or use --inventory FILE.`,
     });
-  throw new TrunklineError("inventory.missing", "there is no inventory, and no lab is running");
+  throw new TrunklineError("inventory.missing", "Trunkline knows no hosts yet");
 }
 
 export const namesHosts = (options: GlobalOptions): boolean =>

@@ -147,7 +147,13 @@ export class Service implements ControlPlane {
       world,
       intervalMs: options.observeIntervalMs,
       limits: options.observeLimits ?? {},
-      onEvents: (events) => void eventWriter.add(events.map((event) => withOrder(event, isOff, this.updates.newest))),
+      onEvents: (events) => {
+        // Each command connects to the hosts again, which is no change in the cluster.
+        const news = events.filter(
+          (event) => outlivesProcess || event.kind !== "host-reach" || event.reach.kind !== "up",
+        );
+        void eventWriter.add(news.map((event) => withOrder(event, isOff, this.updates.newest)));
+      },
       onHostEvent: (host, event) => hostEvents.emit({ host, event }),
       intents,
       links: () => network.links,

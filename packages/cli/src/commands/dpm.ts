@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
-import { TrunklineError, hostName } from "@trunkline/model";
+import { TrunklineError, hostNamed, hostName } from "@trunkline/model";
 import type { HostStandby, PowerAutomation, PowerOverview } from "@trunkline/model";
 import { confirm } from "../access/confirm.ts";
 import type { ConfirmOptions } from "../access/confirm.ts";
@@ -85,11 +85,13 @@ async function apply(options: ConfirmOptions): Promise<void> {
   if (done.hosts.some(({ isDone }) => !isDone)) process.exitCode = exitCode.failed;
 }
 
-async function explain(name: string | undefined, options: GlobalOptions): Promise<void> {
+async function explain(typed: string | undefined, options: GlobalOptions): Promise<void> {
   const overview = await overviewOf(options);
   const { held, actions } = overview.plan;
-  const isKnown = [...held, ...actions].some(({ host }) => host === name);
-  if (name !== undefined && !isKnown) throw new TrunklineError("host.unknown", `there is no host "${name}"`);
+  const hosts = [...new Set([...held, ...actions].map(({ host }) => host))].map((host) => ({ name: host }));
+  const name = typed === undefined ? undefined : hostNamed(hosts, typed)?.name;
+  if (typed !== undefined && name === undefined)
+    throw new TrunklineError("host.unknown", `there is no host "${typed}"`);
   if (options.json !== true) printText(whyText(overview, name));
   else printJson({ held: held.filter(({ host }) => name === undefined || host === name), actions });
 }

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import type { Command } from "commander";
-import { TrunklineError, messageOf, table } from "@trunkline/model";
+import { TrunklineError, vmsNamed, messageOf, table } from "@trunkline/model";
 import type { KeptDefinitionEntry } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
@@ -74,7 +74,10 @@ async function show(wanted: string, { uefiVars, ...options }: DefinitionOptions)
 }
 
 function idOf(items: readonly KeptDefinitionEntry[], wanted: string): KeptDefinitionEntry["vm"] {
-  const found = items.filter(({ vm, name }) => name === wanted || vm === wanted.toLowerCase());
+  const found = vmsNamed(
+    items.map((item) => ({ ...item, id: item.vm })),
+    wanted,
+  );
   const [first, other] = found;
   if (first === undefined)
     throw new TrunklineError("vm.unknown", `there is no saved definition of a VM "${wanted}"`, {

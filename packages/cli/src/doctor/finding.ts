@@ -2,7 +2,7 @@ import { messageOf } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { duration } from "../output/units.ts";
 
-export const areas = ["machine", "lab", "state", "service", "hosts"] as const;
+export const areas = ["machine", "state", "service", "hosts", "lab"] as const;
 
 export type Area = (typeof areas)[number];
 

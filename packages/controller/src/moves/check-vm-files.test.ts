@@ -15,7 +15,7 @@ function worldWith(variables: Map<HostName, string | null>, isUefi = true): Worl
   const firmware = (host: HostName): Partial<FirmwareFiles> => ({
     readUefiVariables: async () => {
       const base64 = variables.get(host);
-      return typeof base64 === "string" ? { kind: "read", base64 } : { kind: "absent" };
+      return typeof base64 === "string" ? { kind: "read", base64 } : { kind: "absent", why: "no such file" };
     },
     writeUefiVariables: async ({ base64 }) => {
       variables.set(host, base64);

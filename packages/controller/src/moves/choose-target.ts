@@ -132,7 +132,7 @@ const cost = (judged: Judged): number => fullness(judged) + Math.min(uncertainti
 function roomOf({ cpuRatio, candidate: { memoryLeftMiB, memoryRatio } }: Judged): string {
   const percent = (ratio: number): string => `${Math.round(ratio * 100)} %`;
   const cpu = cpuRatio === null ? "" : `, CPU ${percent(cpuRatio)}`;
-  return `${memoryText(memoryLeftMiB)} free, memory ${percent(memoryRatio)} assigned${cpu} after the migration`;
+  return `${memoryText(memoryLeftMiB)} free, memory ${percent(memoryRatio)} taken${cpu} after the migration`;
 }
 
 function reasonFor(best: Judged, others: readonly Judged[]): string {

@@ -3,7 +3,7 @@
  */
 import { capacityOf, poolStatusesOf, shortagesOf } from "@trunkline/scheduler";
 import type { Shortage } from "@trunkline/scheduler";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, vmsNamed } from "@trunkline/model";
 import type { PoolStatus, PoolVm, ResourceClaims, ResourcePool, Snapshot } from "@trunkline/model";
 import type { CurrentIntents } from "../state/current-intents.ts";
 import { chooseVm } from "../state/choose-vm.ts";
@@ -96,7 +96,8 @@ export class PoolController implements PoolPlane {
   async release(name: string, wanted: string, actor: string): Promise<PoolStatus> {
     return await this.#pools.inTurn(async () => {
       const pool = this.#find(name);
-      const vms = pool.vms.filter((vm) => vm.name !== wanted && vm.id !== wanted.toLowerCase());
+      const released = vmsNamed(pool.vms, wanted);
+      const vms = pool.vms.filter((vm) => !released.includes(vm));
       if (vms.length === pool.vms.length)
         throw new TrunklineError("vm.unknown", `${wanted} is not in the pool ${name}`);
       return await this.#keep([{ ...pool, vms }], actor);

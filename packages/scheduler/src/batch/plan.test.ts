@@ -84,7 +84,7 @@ describe("plan of a batch", () => {
     expect(text(plan)).toEqual(["wave 1: 0 vm1 h1>h2, 1 vm2 h1>h3", "2000 ms"]);
     expect(plan.steps.map(({ reason }) => reason)).toEqual([
       "requested",
-      "most free capacity of 2 hosts: 3072 MiB left, memory 25 % assigned, CPU 13 % afterwards",
+      "most free capacity of 2 hosts: 3072 MiB left, memory 25 % taken, CPU 13 % afterwards",
     ]);
   });
 

@@ -131,7 +131,7 @@ function blockedVm(vm: VmObservation, { fit, unfit }: Candidates, verdictOf: Ver
 
 function reasonFor(chosen: Candidate, fit: readonly Candidate[], placing: Placing): string {
   const percent = (ratio: number): string => `${Math.round(ratio * 100)} %`;
-  const left = `${memoryText(chosen.memoryLeftMiB)} left, memory ${percent(chosen.memoryRatio)} assigned, CPU ${percent(chosen.cpuRatio)} afterwards`;
+  const left = `${memoryText(chosen.memoryLeftMiB)} left, memory ${percent(chosen.memoryRatio)} taken, CPU ${percent(chosen.cpuRatio)} afterwards`;
   const why = placing === "spread" ? "most free capacity" : "best fit";
   return fit.length === 1 ? `the only host with enough capacity: ${left}` : `${why} of ${fit.length} hosts: ${left}`;
 }

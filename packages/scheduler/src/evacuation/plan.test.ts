@@ -64,7 +64,7 @@ describe("plan of an evacuation", () => {
   it("gives a reason for each target", () => {
     const cluster = snapshot([host("h1", 8192), host("h2", 8192), host("h3", 4096)], ["vm1 h1 2048"]);
     expect(planEvacuation(input(cluster)).waves[0]?.[0]?.reason).toBe(
-      "most free capacity of 2 hosts: 6144 MiB left, memory 25 % assigned, CPU 13 % afterwards",
+      "most free capacity of 2 hosts: 6144 MiB left, memory 25 % taken, CPU 13 % afterwards",
     );
   });
 

@@ -8,7 +8,7 @@ it("a check without enough memory names the missing amount", () => {
 });
 
 it("other long texts lose their details, but never the whole statement", () => {
-  const reason = "most free capacity of 3 hosts: 28 GiB left, memory 71 % assigned, CPU 34 % afterwards";
+  const reason = "most free capacity of 3 hosts: 28 GiB left, memory 71 % taken, CPU 34 % afterwards";
   expect(firstClause(reason)).toBe("most free capacity of 3 hosts");
   expect(firstClause("sw1: port p2 does not carry VLAN 10, which web-01, web-02 and web-03 need")).toMatch(/need$/);
   expect(firstClause("it has no power control (IPMI)")).toBe("it has no power control (IPMI)");

@@ -132,7 +132,7 @@ test("before the hosts answer, the page has the VM's name and offers only other 
   answer();
   const automatic = page.locator(".tl-where").getByText(/free capacity.* of \d hosts: /);
   await automatic.waitFor();
-  expect(await automatic.textContent()).not.toMatch(/memory (?:9[5-9]|1\d\d) % assigned/);
+  expect(await automatic.textContent()).not.toMatch(/memory (?:9[5-9]|1\d\d) % taken/);
 });
 
 test("warnings are counted in the table and shown on request; only commands can be copied", async () => {
