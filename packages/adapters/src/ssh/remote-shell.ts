@@ -109,8 +109,11 @@ export class RemoteShell {
   }
 }
 
+/** The ssh that shares its connection prints this whenever a host refuses a forwarded socket, whatever command runs. */
+const refusedChannel = /channel \d+: open failed: .*\r\n?/g;
+
 class Reading {
-  /** Matches a whole line, because a process list can contain the mark too. */
+  /** Matches a whole line, because a process list can contain the mark too. Messages of ssh itself may follow it. */
   readonly #end: RegExp;
   readonly #texts = { stdout: "", stderr: "" };
   readonly #resolve: (result: ShellResult) => void;
@@ -118,7 +121,7 @@ class Reading {
   #isTooLong = false;
 
   constructor(mark: string, resolve: (result: ShellResult) => void, reject: (error: Error) => void) {
-    this.#end = new RegExp(`(?:^|\\n)${mark} ?(\\d*)\\n$`);
+    this.#end = new RegExp(`(?:^|\\n)${mark} ?(\\d*)\\n`);
     this.#resolve = resolve;
     this.fail = reject;
   }
@@ -130,7 +133,8 @@ class Reading {
     const [stdout, stderr] = [this.#endOf("stdout"), this.#endOf("stderr")];
     if (stdout === undefined || stderr === undefined) return;
     if (this.#isTooLong) this.fail(new Error(`the output has more than ${sharedLimits.shellOutputBytes} bytes`));
-    else this.#resolve({ status: stdout.status, stdout: stdout.text, stderr: stderr.text });
+    else
+      this.#resolve({ status: stdout.status, stdout: stdout.text, stderr: stderr.text.replaceAll(refusedChannel, "") });
   }
 
   #endOf(stream: "stdout" | "stderr"): { readonly text: string; readonly status: number } | undefined {
