@@ -1,3 +1,4 @@
+import { basename } from "node:path";
 import { describe, expect, it } from "vitest";
 import { hostName, vmId } from "@trunkline/model";
 import type { DiskLeftover, ImageObservation, Snapshot } from "@trunkline/model";
@@ -36,6 +37,8 @@ interface Stage {
   readonly hasPool?: boolean;
   /** The only host with a storage pool for the folder. */
   readonly poolOn?: string;
+  /** libvirt does not see the file, as on NFS with root_squash. */
+  readonly isUnlisted?: boolean;
   readonly hasNewContent?: boolean;
   readonly image?: ImageObservation;
   /** Snapshots inside the old image. */
@@ -82,7 +85,10 @@ async function staged(stage: Stage) {
         },
       ],
       roomFor: async () => (hasPool ? { pool: "images", availableBytes: 1, hasFile: true } : undefined),
-      removeVolume: async (path: string) => void removed.push(`${host} ${path}`),
+      removeVolume: async (path: string) => {
+        removed.push(`${host} ${path}`);
+        if (stage.isUnlisted !== true) files.delete(basename(path));
+      },
     }),
   } as unknown as World;
   const [seen] = await shellFiles(shell(h1)).identify([old], never);
@@ -119,6 +125,12 @@ describe("a file that a disk move left behind", () => {
     await leftovers.remove("m1-vda", "ann", never);
     expect([removed, records.size]).toEqual([[`h1 ${old}`], 0]);
     await expect(leftovers.remove("m1-vda", "ann", never)).rejects.toMatchObject({ code: "leftover.unknown" });
+  });
+
+  it("stays in the list if neither libvirt nor the user of QEMU can delete it", async () => {
+    const { leftovers, records } = await staged({ isUnlisted: true });
+    await expect(leftovers.remove("m1-vda", "ann", never)).rejects.toThrow("could not delete /vms/old.qcow2");
+    expect(records.size).toBe(1);
   });
 
   it("is deleted by another host that shares it, if only that host has a storage pool for the folder", async () => {
