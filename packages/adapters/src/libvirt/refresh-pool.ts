@@ -4,7 +4,7 @@ import { messageOf } from "@trunkline/model";
 
 const limits = { attempts: 40, pauseMs: 250 } as const;
 
-/** libvirt refuses to refresh a pool while it creates one of its volumes, for example for another migration. */
+/** Retries for ten seconds, because libvirt refuses a refresh while a volume is being created in the pool. */
 export async function refreshPool(
   connection: Connection,
   pool: ProcedureResult<"storagePoolLookupByTargetPath">["pool"],

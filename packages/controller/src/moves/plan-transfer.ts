@@ -182,7 +182,7 @@ async function dirtyRateOf(
   return seen;
 }
 
-/** Hosts that allow post-copy do not impose it on a move that cannot use it: one that copies disks or that libvirt drives. */
+/** A move that copies disks or runs peer-to-peer cannot use post-copy, so `allowed` counts as `asked` for it. */
 export function postCopyPolicyOf({ hosts }: Inventory, request: MoveRequest): PostCopyPolicy {
   const { source, target, driver, copyStorage } = request;
   const isPossible = driver === "client" && copyStorage === undefined;

@@ -33,7 +33,7 @@ export interface TransportQuestion {
 
 export interface ChosenTransport extends TransportChoice {
   readonly compression?: PredictionInput["compression"];
-  /** The hosts cannot do what the request demands, and `reason` says why. */
+  /** True if the hosts do not support the requested transport. `reason` names the cause. */
   readonly isImpossible?: boolean;
 }
 
