@@ -43,6 +43,7 @@ export interface Wiring {
   readonly delayMs?: number;
   /** QEMU confirms announcements, but sends none. */
   readonly isVmSilent?: boolean;
+  readonly vmAddresses?: readonly string[];
 }
 
 const has = (mode: PortMode, flag: string): boolean => portFlags[mode]?.some((one) => one === flag) === true;
@@ -78,6 +79,7 @@ export class JumpingClock implements Clock {
   async sleep(ms: number, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     await new Promise<void>((resolve) => {
+      AbortSignal.any([signal]).addEventListener("abort", () => resolve());
       const timers = this.#timers.get(this.#nowMs + ms) ?? [];
       timers.push(resolve);
       this.#timers.set(this.#nowMs + ms, timers);
@@ -165,7 +167,10 @@ export class VlanNetwork {
           this.announcements += 1;
           if (this.wiring.isVmSilent !== true) this.#broadcast();
         },
-        guestAddresses: async () => [],
+        guestAddresses: async (_vm, signal) => {
+          await this.#clock.sleep(50, signal);
+          return this.wiring.vmAddresses ?? [];
+        },
       }),
     };
   }

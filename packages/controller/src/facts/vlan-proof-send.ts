@@ -33,12 +33,12 @@ export async function whileSendingProbes<T>(
 ): Promise<T> {
   const done = new AbortController();
   const until = AbortSignal.any([signal, done.signal]);
-  let isAsked = true;
-  const asking = tryRead(probeFrom(world, called, until)).finally(() => {
-    isAsked = false;
+  const unasked = new AbortController();
+  const asking = tryRead(probeFrom(world, called, until)).then((isAsked) => {
+    if (!isAsked.known || !isAsked.value) unasked.abort();
   });
   const sendTimes: number[] = [];
-  const calling = tryRead(callVm(world, called, until, { isAsked: () => isAsked, sendTimes }));
+  const calling = tryRead(callVm(world, called, until, { unasked: unasked.signal, sendTimes }));
   try {
     return await listen(sendTimes);
   } finally {
@@ -51,11 +51,12 @@ async function callVm(
   world: ProofWorld,
   { vm, source }: TestedVm,
   until: AbortSignal,
-  { isAsked, sendTimes }: { readonly isAsked: () => boolean; readonly sendTimes: number[] },
+  { unasked, sendTimes }: { readonly unasked: AbortSignal; readonly sendTimes: number[] },
 ): Promise<void> {
   const hypervisor = world.hypervisor(source);
   await world.clock.sleep(limits.vlanReadyMs, until);
-  if (isAsked()) await world.clock.sleep(limits.vlanTimeoutMs - limits.vlanReadyMs, until);
+  // A VM that received no probe will not answer.
+  await tryRead(world.clock.sleep(limits.vlanTimeoutMs - limits.vlanReadyMs, AbortSignal.any([until, unasked])));
   for (let call = 0; call < limits.vlanCalls && !until.aborted; call += 1) {
     const startMs = world.clock.nowMs();
     // Waits for a running announcement, so that none is sent after the VM's migration.
@@ -65,19 +66,20 @@ async function callVm(
   }
 }
 
-/** The VM's answer to the ARP probes is captured at the uplink. */
+/** The VM's answer to the ARP probes is captured at the uplink. @returns false if there was nothing to probe. */
 async function probeFrom(
   world: ProofWorld,
   { vm, source, target, tried }: TestedVm,
   until: AbortSignal,
-): Promise<void> {
+): Promise<boolean> {
   const bridges = [...new Set(tried.flatMap(({ there }) => (there.hasDevice ? [there.name] : [])))];
   const packets = world.packets(target);
-  if (bridges.length === 0 || packets === undefined) return;
+  if (bridges.length === 0 || packets === undefined) return false;
   const addresses = (await world.hypervisor(source).guestAddresses(vm.id, until)).filter(
     (address) => !address.includes(":"),
   );
   await Promise.all(
     bridges.flatMap((bridge) => addresses.map(async (address) => await packets.sendArpProbes(bridge, address, until))),
   );
+  return addresses.length > 0;
 }

@@ -170,6 +170,17 @@ describe("a test with packets", () => {
     expect(network.announcements).toBe(0);
   });
 
+  it.each([
+    ["at once if it has no address to probe", [], true],
+    ["only after it has had time to answer a probe", ["192.0.2.7"], false],
+  ])("announces a VM %s", async (_name, addresses, isEarly) => {
+    const network = new VlanNetwork({ ...working, host: "sub-interface", vmAddresses: addresses }, clock);
+    const proof = new VlanProofCache(network.world).prove(questionOf(network), never);
+    const early = clock.sleep(500, never).then(() => network.announcements > 0);
+    await finished(proof);
+    expect(await early).toBe(isEarly);
+  });
+
   it("proves only the VLAN of the frame on a NIC with a trunk", async () => {
     const [proof] = await prove(new VlanNetwork(working, clock), { vlans: [10, 110], isTrunk: true });
     expect(proof).toMatchObject({ isHeard: known(true), vlan: 110, untested: ["VLAN 10"] });
