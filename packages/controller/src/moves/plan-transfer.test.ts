@@ -14,11 +14,10 @@ const never = new AbortController().signal;
 const names = ["h1", "h2"];
 
 /** @returns the seconds from the request to the start, for a move to h2 and one back. 1 GiB takes about 9 s. */
-async function waitsOf(memoryMiB: number, cpuRatio: number): Promise<readonly number[]> {
+async function waitsOf(memoryMiB: number, cpuRatio: number, writtenMiBps = 0.1): Promise<readonly number[]> {
   const clock = new VirtualClock();
-  const vms = [
-    { name: "web", host: "h1", memoryMiB, dirtyRateBps: 1e6, workingSetMiB: 1, vcpus: 1, cpuDemand: cpuRatio },
-  ];
+  const writes = { dirtyRateBps: writtenMiBps * 8 * 2 ** 20, workingSetMiB: writtenMiBps * 10 };
+  const vms = [{ name: "web", host: "h1", memoryMiB, ...writes, vcpus: 1, cpuDemand: cpuRatio }];
   const cluster = new SimulatedCluster({ hosts: plainHosts(names), ...oneSwitch(names, 1e9), vms, seed: 1, clock });
   const store = await openStore({ path: ":memory:", clock });
   const { world } = cluster.connect("controller");
@@ -46,10 +45,13 @@ async function waitsOf(memoryMiB: number, cpuRatio: number): Promise<readonly nu
   return waits;
 }
 
-it("a quiet guest does not wait for a measurement, once a move has shown how much it writes", async () => {
-  const [first, second] = await waitsOf(1_024, 0.1);
+it("a quiet guest waits for one short measurement, and for none once a move has shown how much it writes", async () => {
+  expect(await waitsOf(1_024, 0.1)).toEqual([1, 0]);
+});
+
+it("a quiet guest waits for the long measurement if the short one shows many writes", async () => {
+  const [first] = await waitsOf(1_024, 0.1, 40);
   expect(first).toBeGreaterThan(2);
-  expect(second).toBe(0);
 });
 
 it.each([

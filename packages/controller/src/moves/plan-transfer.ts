@@ -111,8 +111,9 @@ export async function planTransfer(
     if (goesAhead(ahead, isKnown)) return { ...ahead, refined: firstSample.then((first) => adviceOf(choose(first))) };
   }
   const first = (await firstSample) ?? dirtyRate.samplesOf(request.vm);
+  const isEnough = isQuiet && first.length > 0 && goesAhead(choose([...first, worstOf(first)]), true);
   const dirtied =
-    firstSample === undefined ? first : await dirtyRateOf(first, input, request, facts, dirtyRate, signal);
+    firstSample === undefined || isEnough ? first : await dirtyRateOf(first, input, request, facts, dirtyRate, signal);
   if (dirtied.length === 0) return choose(dirtied);
   return {
     ...choose(dirtied),
@@ -133,7 +134,7 @@ function copiedDisksOf(disks: readonly DiskCopy[], boundBps: number | undefined)
 
 /**
  * For a short copy one dirty-rate measurement is enough. Auto-converge covers guests that write more than expected.
- * @param isKnown the guest is quiet, and earlier migrations have shown how much it writes.
+ * @param isKnown the guest is quiet, and earlier migrations or the first measurement have shown how much it writes.
  */
 const goesAhead = ({ plan, predicted }: TransferChoice, isKnown: boolean): boolean =>
   plan.mode === "precopy" &&
