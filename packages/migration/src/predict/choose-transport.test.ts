@@ -129,6 +129,17 @@ describe("parallel connections", () => {
     expect(chosen({ input: fastLink, idle: idle(1) }).kind).toBe("plain");
   });
 
+  it("are tried on a link of unknown rate, and kept only if they were faster", () => {
+    const after = (onPath: readonly FinishedMove[], memoryInUseBytes = 4096 * MiB): string =>
+      chosen({ input: { rateBps: undefined, memoryInUseBytes, pace: paceOf(onPath) }, onPath }).kind;
+    const single = moved(4096, 16);
+    expect(after([])).toBe("plain");
+    expect(after([single])).toBe("parallel");
+    expect(after([single], 256 * MiB)).not.toBe("parallel");
+    expect(after([moved(4096, 9, undefined, 2), single])).toBe("parallel");
+    expect(after([moved(4096, 15, undefined, 2), single])).toBe("zstd");
+  });
+
   it("use zero-copy only for pinned memory without TLS", () => {
     const input = { ...fastLink, hasHugePages: true };
     expect(chosen({ input }).kind).toBe("zero-copy");

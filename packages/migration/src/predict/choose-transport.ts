@@ -7,7 +7,7 @@ import type { MoveOptions, Transport, TransportChoice, Version } from "@trunklin
 import type { MoveFacts } from "../checks/facts.ts";
 import { knownProblems } from "../checks/version-checks.ts";
 import { limits } from "../limits.ts";
-import { compressionRatioOf, compressionSpeedOf, oneConnectionBps } from "./learn-transport.ts";
+import { compressionRatioOf, compressionSpeedOf, leastGain, oneConnectionOf } from "./learn-transport.ts";
 import type { FinishedMove } from "./pace.ts";
 import { connectionsNeeded, connectionsWithinRate, knownRateBps, predict } from "./predict.ts";
 import type { PredictionInput } from "./predict.ts";
@@ -74,15 +74,19 @@ function requested(question: TransportQuestion, kind: Exclude<Transport, "plain"
 
 /** Returns undefined if one connection is fast enough for the link, and a reason if nothing can be done about it. */
 function withoutCompression({ facts, input, onPath, idle }: TransportQuestion): ChosenTransport | string | undefined {
-  const { rateBps = 0 } = input;
-  const oneBps = oneConnectionBps(onPath);
-  if (oneBps === undefined || rateBps < oneBps * leastGain) return undefined;
-  const processors = processorsOf(idle, 2);
+  const one = oneConnectionOf(onPath);
+  if (one === undefined) return undefined;
+  // Only a second connection shows whether a link that nothing describes carries more.
+  const copyMs = ((input.memoryInUseBytes ?? 0) * 8 * 1000) / one.bps;
+  const rateBps = input.rateBps ?? (one.isLearned && copyMs >= leastTrialMs ? 2 * one.bps : 0);
+  if (rateBps < one.bps * leastGain) return undefined;
+  const processors = processorsOf(idle, leastIdleForTwo);
   if (typeof processors === "string") return processors;
-  const connections = Math.min(limits.connections, processors.threads, Math.ceil(rateBps / oneBps));
+  const connections = Math.min(limits.connections, processors.threads, Math.ceil(rateBps / one.bps));
   // Zero-copy pins all memory of the VM, which changes nothing only for huge pages.
   const isZeroCopy = input.hasHugePages === true && whyNot(facts, "zero-copy") === undefined;
-  const reason = `one connection carries about ${rateText(oneBps)}, and the link offers ${rateText(rateBps)}`;
+  const offer = input.rateBps === undefined ? "may offer more" : `offers ${rateText(rateBps)}`;
+  const reason = `one connection carries about ${rateText(one.bps)}, and the link ${offer}`;
   return { kind: isZeroCopy ? "zero-copy" : "parallel", connections, reason };
 }
 
@@ -166,8 +170,9 @@ function whyNot(facts: MoveFacts, kind: keyof typeof firstReleases): string | un
 const rateText = (bps: number): string =>
   bps < 1e9 ? `${Math.round(bps / 1e6)} Mbit/s` : `${Number((bps / 1e9).toFixed(1))} Gbit/s`;
 
-/** A smaller gain is within the scatter of the measurements. */
-const leastGain = 1.15;
 const leastSavedMs = 500;
+const leastTrialMs = 2_000;
+/** Idle processors that round to two threads. */
+const leastIdleForTwo = 1.5;
 /** Parts of the memory compress better than the mean, and need more threads to keep the link busy. */
 const spareThreads = 2;

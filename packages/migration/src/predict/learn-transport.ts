@@ -12,7 +12,9 @@ const leastMs = 500;
  */
 const assumed = { ratio: 2, threadBps: 1.2e9, connectionBps: 10e9 } as const;
 /** No processor is this slow, so a slower connection was limited by the network. */
-const leastConnectionBps = 2e9;
+const leastConnectionBps = 1e9;
+/** A smaller gain is within the scatter of the measurements. */
+export const leastGain = 1.15;
 const saturatedShare = 0.8;
 
 interface FirstRound {
@@ -55,12 +57,19 @@ export function compressionSpeedOf(moves: readonly FinishedMove[], linkBps: numb
   return Math.max(measured, ...rounds.filter((round) => !isLimitedByHost(round)).map(speedOf));
 }
 
-/** Returns the rate at which a processor limits one connection. Undefined if the network limits it earlier. */
-export function oneConnectionBps(moves: readonly FinishedMove[]): number | undefined {
-  const rates = moves
+/**
+ * Returns the rate at which a processor limits one connection. Undefined if the network limits it earlier: the
+ * connection was very slow, or several connections were no faster.
+ */
+export function oneConnectionOf(
+  moves: readonly FinishedMove[],
+): { readonly bps: number; readonly isLearned: boolean } | undefined {
+  const unbounded = moves
     .flatMap(firstRoundOf)
-    .filter(({ connections, isCompressed }) => connections === 1 && !isCompressed)
-    .flatMap(({ wireBps, boundBps }) => (wireBps < boundBps * saturatedShare ? [wireBps] : []));
-  const bps = median(rates) ?? assumed.connectionBps;
-  return bps < leastConnectionBps ? undefined : bps;
+    .filter(({ isCompressed, wireBps, boundBps }) => !isCompressed && wireBps < boundBps * saturatedShare);
+  const [bps, parallelBps = Infinity] = [true, false].map((isSingle) =>
+    median(unbounded.filter(({ connections }) => (connections === 1) === isSingle).map(({ wireBps }) => wireBps)),
+  );
+  if (bps === undefined) return { bps: assumed.connectionBps, isLearned: false };
+  return bps < leastConnectionBps || parallelBps < bps * leastGain ? undefined : { bps, isLearned: true };
 }
