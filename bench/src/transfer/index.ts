@@ -38,9 +38,9 @@ interface Case {
 const parallel = ["--parallel", "--parallel-connections", "2"];
 const zstd = [...parallel, "--compressed", "--comp-methods", "zstd"];
 const usualRates = [250e6, 1e9, undefined];
-/** Memory of a guest that its kernel and programs need. */
-const systemMiB = 200;
 const MiB = 1024 * 1024;
+/** The rest is for the guest's kernel and programs, and for the buffers of the connection that fills it. */
+const contentBytes = (memoryMiB: number): number => Math.round(memoryMiB * 0.9 - 160) * MiB;
 
 export async function run(options: BenchOptions): Promise<BenchResult> {
   const { quick, args } = options;
@@ -84,7 +84,7 @@ async function migrations(
     };
     const cases: Case[] = [];
     for (const memory of kinds) {
-      await guest.fill(memory, (memoryMiB - systemMiB) * MiB);
+      await guest.fill(memory, contentBytes(memoryMiB));
       for (const rateBps of rates) {
         log(titleOf({ memory, rateBps }));
         const rounds = await TestBed.with(lab, rateBps, signal, async (bed) => {
@@ -103,7 +103,7 @@ async function evacuations(options: BenchOptions, rateBps: number | undefined, r
   return await withHosts(options, { count: 6, memoryMiB }, async (lab) => {
     const vms = lab.plan.vms.map(({ name }) => name);
     const guests = vms.map((vm) => new GuestMemory(lab, vm, signal));
-    for (const guest of guests) await guest.fill("files", (memoryMiB - systemMiB) * MiB);
+    for (const guest of guests) await guest.fill("files", contentBytes(memoryMiB));
     const round = async (bed: TestBed): Promise<Round> => {
       const virsh = [await bed.virsh(vms, [])];
       const { source } = await bed.placeOf("vm1");

@@ -9,6 +9,8 @@
  */
 enum {
   PATROL_SLICE_MS = 20,
+  /* Each wake-up of an emulated guest costs processor time, so a patrol of up to 1 MiB/s wakes up less often. */
+  PATROL_QUIET_SLICE_MS = 250,
   PATROL_ANSWER_MS = 60000,
   PATROL_POLL_MS = 5,
   MAX_BUFFER_MIB = 65536,
@@ -141,7 +143,7 @@ static void *patrol(void *unused) {
       mark += elapsed;
       since_mark = 0;
     }
-    sleep_ms(PATROL_SLICE_MS);
+    sleep_ms(load.rate_mibps <= 1 ? PATROL_QUIET_SLICE_MS : PATROL_SLICE_MS);
   }
   return NULL;
 }
