@@ -243,16 +243,16 @@ export const generalTables = {
   },
   managers: {
     "vm-location": [block("the VM is neither running nor paused, or there is no current data of its host")],
-    "target-reachable": [block("there is no current data of the target")],
+    "target-reachable": [block("the manager cannot reach the target")],
     "job-in-progress": [block("the VM is locked, or somebody is migrating it")],
     "target-maintenance": [block("the target is in maintenance mode, also in that of the manager")],
     "memory-fits": [warn("the target has less free memory than the VM may use")],
     "manager-check": [
       block(
-        "the manager's own check finds a problem with storage, devices or HA rules; on Proxmox VE also a local disk",
+        "the manager's own check finds a problem, such as with storage, devices or HA rules; on Proxmox VE also a local disk",
       ),
       warn("vCenter's check warns, or Proxmox VE would also copy unused disks or migrate other HA guests"),
-      unknown("the login may not ask for this check, or the manager does not answer"),
+      unknown("the login may not ask for this check, or the request for it fails"),
     ],
     "manager-ha": [warn("Proxmox's HA manager will ignore the rate limit")],
   },
