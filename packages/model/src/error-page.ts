@@ -8,7 +8,7 @@ export function errorPage(table: Readonly<Record<string, ErrorEntry>>): string {
   return [
     "# Error codes",
     "",
-    "Codes are stable. An error often has a more specific `hint` than the next step below. The exit code is 2 for `usage.invalid`, 78 if `serve` under systemd fails in a way that a restart cannot fix, and otherwise 1.",
+    "Codes are stable. An error often has a more specific `hint` than the next step below. The exit code is 2 for `usage.invalid`, 78 if `serve` under systemd rejects its configuration, inventory or store as invalid, and otherwise 1. The lab has further `lab.*` codes.",
     "",
     "| code | meaning | next step |",
     "|---|---|---|",

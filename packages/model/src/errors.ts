@@ -36,11 +36,12 @@ export const errorTable = {
     hint: "Correct the place in the message; trunkline help fabric-import lists the formats.",
   },
   "fabric.unknown": {
-    meaning: "The name matches nothing in the fabric, several endpoints, or a switch that Trunkline cannot change.",
+    meaning:
+      "The name, address or VLAN matches nothing in the fabric, several endpoints, or a switch that Trunkline cannot change.",
     hint: "List them with: trunkline fabric show",
   },
   "fabric.changed": {
-    meaning: "The port was changed by somebody else, so the fix was not applied.",
+    meaning: "The port was changed by somebody else, or the requested VLANs are unknown, so the fix was not applied.",
     hint: "Check the fabric again with: trunkline fabric check",
   },
   "fabric.not-applied": {
@@ -52,11 +53,12 @@ export const errorTable = {
     hint: "List the hosts with: trunkline host list",
   },
   "host.unreachable": {
-    meaning: "A host, a virtual switch or a probed VM is unreachable or did not answer, so its state may be unknown.",
+    meaning:
+      "A host, a virtual switch or a probed VM did not answer, or Trunkline has no working access to it. Its state may be unknown.",
     hint: "Check that the host is on and on the network, then test its connections with: trunkline doctor",
   },
   "host.failed": {
-    meaning: "An operation on the host failed.",
+    meaning: "An operation on the host failed or is not supported, or the controller's ssh files are unusable.",
     hint: "Remove the cause that the message names, and try again. The logs of the host may contain details.",
   },
   "host.invalid": {
@@ -68,8 +70,8 @@ export const errorTable = {
     hint: "List the hosts with: trunkline host list",
   },
   "host.declared": {
-    meaning: "The host is in the inventory file, so no command can change or remove it.",
-    hint: "Remove it from the file and restart the controller.",
+    meaning: "The host is in the inventory file, so no command can remove it or change its power controls.",
+    hint: "Edit the file and restart the controller.",
   },
   "host.busy": {
     meaning: "The host is part of unfinished migrations, disk moves or failover restarts.",
@@ -88,7 +90,7 @@ export const errorTable = {
     hint: "Fix the network of the host, then migrate a VM to it manually: trunkline migrate VM --to HOST",
   },
   "host.not-awake": {
-    meaning: "The host is in standby, entering standby or waking up.",
+    meaning: "The host is in standby, is entering standby, or has not finished waking up.",
     hint: "Wake the host with: trunkline host wake HOST",
   },
   "power.no-way": {
@@ -116,7 +118,7 @@ export const errorTable = {
     hint: "Read the message of the power control. If it does not support the operation, configure another one in the inventory.",
   },
   "switch.silent": {
-    meaning: "The switch does not answer, so the state of its ports is unknown.",
+    meaning: "The switch does not answer in time, so the state of its ports is unknown.",
     hint: "Check the address, and that the SNMP access list of the switch allows this machine.",
   },
   "switch.refused": {
@@ -152,7 +154,8 @@ export const errorTable = {
     hint: "Start the VM with: trunkline vm start VM",
   },
   "vm.in-doubt": {
-    meaning: "The VM may still run on a host that does not answer. It was not started, because it could run twice.",
+    meaning:
+      "The VM may still run on a host that does not answer. It was not started or resumed, because it could run twice.",
     hint: "Repair the host; or make sure that it stays off, and remove it with: trunkline host remove HOST",
   },
   "vm.no-place": {
@@ -160,7 +163,8 @@ export const errorTable = {
     hint: "The message contains the reason for each host. Free some capacity, or end maintenance of a host.",
   },
   "vm.busy": {
-    meaning: "The VM is being migrated, started or stopped, has an unfinished disk move, or was paused by a migration.",
+    meaning:
+      "The VM has an unfinished migration or disk move, is being started or stopped, or was paused by a migration.",
     hint: "Wait until this ends, or cancel the migration. List the migrations with: trunkline migration list",
   },
   "vm.transient": {
@@ -180,7 +184,8 @@ export const errorTable = {
     hint: "Show the record with: trunkline migration show ID",
   },
   "move.cancelled": {
-    meaning: "The migration or evacuation was cancelled, and VMs that had not switched over stay on their source host.",
+    meaning:
+      "The migration was cancelled, so the VM stays on its source host. A cancelled evacuation still finishes its running migrations.",
     hint: "Run the command again when you are ready.",
   },
   "move.unsettled": {
@@ -238,7 +243,7 @@ export const errorTable = {
     hint: "List the alarms with: trunkline alarm list --json",
   },
   "alarm.not-sent": {
-    meaning: "A server refused an alarm. Trunkline sends it again at the next check.",
+    meaning: "A server refused an alarm. Unless it was a test, Trunkline sends it again at the next check.",
     hint: "Check `alarms` in the configuration file, then send a test with: trunkline alarm test",
   },
   "batch.refused": {
@@ -408,7 +413,7 @@ export const errorTable = {
   },
   "manager.read-only": {
     meaning: "Trunkline may read the manager's cluster, but may not migrate its VMs.",
-    hint: "Check the migration with --dry-run. To allow migrations, repeat trunkline manager add with --allow migrate.",
+    hint: "Check the migration with --dry-run. To allow migrations on Proxmox VE, repeat trunkline manager add with --allow migrate.",
   },
   "manager.unreachable": {
     meaning: "Proxmox VE or vCenter does not answer. Its data is old, which says nothing about its hosts.",
@@ -423,7 +428,8 @@ export const errorTable = {
     hint: "Compare the fingerprint with the one that the manager shows. If it is right, add the manager again with --fingerprint.",
   },
   "manager.login": {
-    meaning: "The manager refuses the token or the password, or the stored secret cannot be decrypted.",
+    meaning:
+      "The manager refuses the token or the password or asks for a second factor, or the stored secret cannot be decrypted.",
     hint: "Check that the login exists and has not expired, then add the manager again with the right secret.",
   },
   "manager.rights": {
@@ -455,7 +461,7 @@ export const errorTable = {
     hint: "To migrate all VMs away from a running host: trunkline host maintenance enter HOST",
   },
   "lease.refused": {
-    meaning: "The host's lease on shared storage could not be configured or removed.",
+    meaning: "The host's lease on shared storage could not be configured, verified or removed.",
     hint: "See what would change, and what prevents it, with: trunkline failover prepare HOST --dry-run",
   },
   "snapshot.invalid": {
@@ -480,7 +486,8 @@ export const errorTable = {
     hint: "Use the version of Trunkline that wrote the file, or choose another state folder with --state.",
   },
   "store.failed": {
-    meaning: "The store, a backup or another file could not be read or written.",
+    meaning:
+      "The store, a backup or another file could not be read or written, or this controller is no longer the leader.",
     hint: "Check the free space and the permissions of the state folder.",
   },
   "lab.failed": {
