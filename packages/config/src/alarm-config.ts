@@ -8,7 +8,12 @@ const webUrl = z.url({ protocol: /^https?$/, normalize: false }).max(1_024);
 
 export const alarmConfig = z
   .strictObject({
-    intervalMs: z.int().min(5_000).max(3_600_000).default(60_000).describe("Time between two checks."),
+    intervalMs: z
+      .int()
+      .min(5_000)
+      .max(3_600_000)
+      .default(60_000)
+      .describe("Time between two checks; at most 15 s with Proxmox VE or vSphere."),
     holdMs: z
       .int()
       .min(0)

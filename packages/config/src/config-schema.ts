@@ -104,8 +104,13 @@ export const configSchema = z
     inventory: path.optional().describe("Inventory file."),
     observe: z
       .strictObject({
-        intervalMs: whole(250, 60_000, 2_000, "Poll interval of each host. Events arrive at once."),
-        questionMs: whole(500, 60_000, sharedLimits.surveyMs, "Timeout for a host's answer."),
+        intervalMs: whole(
+          250,
+          60_000,
+          2_000,
+          "The leader's poll interval of each libvirt host. Events arrive at once.",
+        ),
+        questionMs: whole(500, 60_000, sharedLimits.surveyMs, "Timeout for a host's answer to a poll."),
         hostsAskedAtOnce: whole(1, 1_024, sharedLimits.hostsAskedAtOnce, "Hosts polled at the same time."),
       })
       .prefault({})
@@ -122,7 +127,7 @@ export const configSchema = z
           .enum(["manual", "partial", "full"])
           .default("manual")
           .describe(
-            "`manual`: only recommends migrations. `partial`: makes those for rules. `full`: makes all. Rules can set another level for some VMs.",
+            "`manual`: only recommends migrations. `partial`: makes those for rules. `full`: makes all, on libvirt hosts. Rules can set another level for some VMs.",
           ),
         threshold: z
           .literal([1, 2, 3, 4, 5])
@@ -133,7 +138,7 @@ export const configSchema = z
           1_000,
           86_400_000,
           sharedLimits.balanceWatchMs,
-          "Time to observe a VM's load before migrating it.",
+          "Time to observe a VM before migrating it automatically for load.",
         ),
         maxMoves: whole(1, 500, sharedLimits.balanceMoves, "Maximum number of VMs that a plan migrates."),
         forecastMs: whole(
@@ -183,13 +188,15 @@ export const configSchema = z
         automation: z
           .enum(["off", "manual", "automatic"])
           .default("off")
-          .describe("`manual`: recommends which hosts to put into standby or wake. `automatic`: does it."),
-        lowRatio: ratio(0.05, 0.9, 0.8, "Hosts enter standby only while the others are less busy."),
-        highRatio: ratio(0.1, 0.95, 0.84, "Load above which a host is woken."),
+          .describe(
+            "`manual`: recommends which hosts to put into standby or wake. `automatic`: does it. Hosts can have their own level.",
+          ),
+        lowRatio: ratio(0.05, 0.9, 0.8, "Hosts enter standby only while the awake hosts are less busy."),
+        highRatio: ratio(0.1, 0.95, 0.84, "Expected load above which a host is woken."),
         sleepWindowMs: whole(0, 86_400_000, 900_000, "Demand within this time keeps hosts awake."),
         minHosts: whole(1, 10_000, 1, "Hosts that stay awake."),
         failoverHosts: whole(0, 100, 1, "Hosts that may fail, the largest first: the others can take all VMs."),
-        sleepsPerDay: whole(1, 48, 4, "Maximum number of standby periods per host and day."),
+        sleepsPerDay: whole(1, 48, 4, "Maximum number of planned standby periods per host in 24 hours."),
         intervalMs: whole(1_000, 3_600_000, limits.powerIntervalMs, "Time between two plans."),
         hours: hours("When hosts may be in standby, such as `mon-fri 19:00-07:00` or `sat-sun`; empty: always."),
         timeZone: timeZone(),
@@ -212,7 +219,7 @@ export const configSchema = z
         automation: z
           .enum(["manual", "automatic"])
           .default("manual")
-          .describe("`automatic`: starts updates within `hours`, and waits for a person after the first host."),
+          .describe("`automatic`: starts package updates within `hours`, and waits for a person after the first host."),
         hours: hours("When a host may leave service for its update; empty: always."),
         timeZone: timeZone(),
         installMs: whole(60_000, 86_400_000, 3_600_000, "Time for an installation."),
@@ -234,7 +241,7 @@ export const configSchema = z
           .enum(failoverAutomations)
           .default("manual")
           .describe(
-            "VMs of a failed host restart elsewhere: never (`off`), after a person confirms that the host is off (`manual`), or by themselves (`automatic`).",
+            "VMs of a failed host restart elsewhere: never (`off`), after a person confirms that the host is off (`manual`), or as soon as that is proven (`automatic`).",
           ),
         firstVms: z
           .array(z.string().min(1).max(255))
@@ -259,14 +266,14 @@ export const configSchema = z
         emptyCutOffHosts: z
           .boolean()
           .default(true)
-          .describe("Migrate VMs away from a host whose VM network has no link."),
+          .describe("Migrate VMs away from a host whose VM network has no link, unless most hosts have none."),
       })
       .prefault({})
       .describe("Hosts that fail; trunkline help failover explains the rules."),
     alarms: alarmConfig,
     http: z
       .strictObject({
-        bodyBytes: whole(1_024, 16_777_216, 262_144, "Largest request body."),
+        bodyBytes: whole(1_024, 16_777_216, 262_144, "Largest request body; bulk requests may have at least 5 MiB."),
         requestsPerMinute: whole(1, 1_000_000, 1_200, "Requests of one client."),
         loginsPerMinute: whole(1, 1_000, 10, "Login attempts from one address."),
         connections: whole(8, 65_536, 2_048, "Open connections, event streams included."),
@@ -288,7 +295,7 @@ export const configSchema = z
           0,
           36_500,
           0,
-          "Days to keep finished tasks, such as migrations with their reports; 0: for ever.",
+          "Minimum days to keep finished tasks, such as migrations with their reports; 0: for ever.",
         ),
         auditDays: whole(0, 36_500, 0, "Days to keep the audit log; 0: for ever."),
       })
