@@ -4,9 +4,12 @@ import { block, unknown, warn } from "./row.ts";
 export const generalTables = {
   place: {
     "vm-location": [
-      block("the source is unreachable, or does not have the VM", "`trunkline vm list` shows where the VM is"),
       block(
-        "the VM is off, has crashed, or was paused by another migration. Other paused VMs can migrate",
+        "the source stops answering, or loses the VM, during the checks",
+        "`trunkline vm list` shows where the VM is",
+      ),
+      block(
+        "the VM is off, has crashed, is starting, or was paused by a migration. Other paused VMs can migrate",
         "start the VM, or add `--allow-offline` if it is off",
       ),
       block(
@@ -37,7 +40,7 @@ export const generalTables = {
     ],
     "qemu-older": [
       block(
-        "the target's QEMU is older, and the migration is automatic: an evacuation, a host update, load balancing or standby",
+        "the target's QEMU is older, and the live migration is automatic: an evacuation, a host update, load balancing or standby",
         "upgrade QEMU, migrate the VM yourself, or set `balance.olderQemu` for clusters that stay mixed",
       ),
     ],
@@ -110,7 +113,7 @@ export const generalTables = {
         "put the disk on shared storage",
       ),
       block(
-        "the migration copies the disk of a running VM, and its image has snapshots that libvirt does not list (`qemu-img snapshot`)",
+        "the migration copies a disk live, and its image has snapshots that libvirt does not list (`qemu-img snapshot`)",
         "migrate the VM while it is off",
       ),
       block("an external snapshot needs files that the target does not share", "put the files on shared storage"),
@@ -119,7 +122,7 @@ export const generalTables = {
         "`virsh snapshot-list --tree`",
       ),
       warn(
-        "the target's libvirt cannot revert to the snapshot: 11.2 and 11.3 to internal ones, before 9.9 to external ones",
+        "in a live migration, the target's libvirt cannot revert to the snapshot: 11.2 and 11.3 to internal ones, before 9.9 to external ones",
         "upgrade libvirt",
       ),
     ],
@@ -146,7 +149,7 @@ export const generalTables = {
     ],
     "memory-fits": [
       block(
-        "running and paused VMs, arriving migrations and this VM exceed the target's memory (`memoryMiB` of the inventory, otherwise libvirt's)",
+        "VMs that are not off, arriving migrations and this VM exceed the target's memory (`memoryMiB` of the inventory, otherwise libvirt's)",
         "migrate a VM away, or choose another target",
       ),
       block("the VM may use more memory than is free, reclaimable caches included", "the same"),
@@ -155,16 +158,19 @@ export const generalTables = {
   releases: {
     "cpu-threads": [
       warn(
-        'KVM guest with several CPU threads in a socket, to QEMU 10.0 or later with libvirt before 11.10: "extra features: ht"',
+        'KVM guest with a named CPU model and several threads in a socket, to QEMU 10.0 or later with libvirt before 11.10: "extra features: ht"',
         "libvirt 11.10 on the target",
       ),
     ],
     "cpu-vmx": [
-      warn("guest with nested virtualisation, from libvirt before 9.10 to 9.10–10.1", "libvirt 10.2 on the target"),
+      warn(
+        "guest with a named CPU model and `vmx`, from libvirt before 9.10 to 9.10–10.1",
+        "libvirt 10.2 on the target",
+      ),
     ],
     "tls-rekey": [
       warn(
-        "encrypted copy of 16 GiB or more over one connection, from QEMU before 10.1, which may crash",
+        "encrypted copy of a VM with 16 GiB or more over one connection, from QEMU before 10.1, which may crash",
         "`--connections 2`, QEMU 10.1 on the source",
       ),
     ],
@@ -176,13 +182,13 @@ export const generalTables = {
     ],
     "post-copy-recovery": [
       warn(
-        "post-copy to libvirt 11.2 or 11.3, which crashes when a broken post-copy is resumed",
+        "post-copy is allowed to libvirt 11.2 or 11.3, which crashes when a broken post-copy is resumed",
         "libvirt 11.4 on the target",
       ),
     ],
     userfaultfd: [
       warn(
-        "post-copy, and QEMU on the target may not catch page faults",
+        "post-copy is allowed, and QEMU on the target may not catch page faults",
         "`sysctl vm.unprivileged_userfaultfd=1`; since libvirt 10.1 also `/dev/userfaultfd`",
       ),
     ],
@@ -202,7 +208,7 @@ export const generalTables = {
   distance: {
     distance: [
       warn(
-        "the round-trip times vary strongly, and the shortest is at most 50 ms: load is more likely than distance, so the other rows do not apply",
+        "the round-trip times vary strongly, and the first is at most 50 ms: load is more likely than distance, so the other rows do not apply",
       ),
       warn("a round trip takes more than 150 ms", "a host in between, or a cold start on the target"),
       warn(
@@ -221,17 +227,17 @@ export const generalTables = {
   copy: {
     convergence: [
       block(
-        "`--mode auto`, and the guest dirties memory faster than it is sent, even if slowed down. Only measured or learned dirty rates block",
+        "`--mode auto` without post-copy, and the guest dirties memory faster than it is sent, even if slowed down. Only measured or learned dirty rates block",
         "a higher `--rate`, a longer `--max-downtime`, a quieter hour, `--allow-postcopy`; `--mode precopy` tries it anyway",
       ),
       block("`--mode postcopy`, and `migration.postCopy` of a host is `never`", "`--mode auto`"),
-      warn("the guest will be slowed down, the copy ends after the `--deadline`, or post-copy is used"),
-      warn("the copy does not end in the requested mode", "`--mode auto`"),
+      warn("`--mode auto` will slow the guest down or miss the `--deadline`, or post-copy is used"),
+      warn("the copy does not end in the requested mode", "a higher `--rate`, `--mode auto`"),
       unknown("the copy may not end in the requested mode", "the same"),
     ],
     transport: [
       block(
-        "`--transport` requests something that one of the hosts [cannot do](prediction.md#transport), or that post-copy or TLS excludes",
+        "`--transport` requests something that one of the hosts [cannot do](prediction.md#transport), or that TLS or `postCopy: allowed` excludes",
         "omit the option, or upgrade that host",
       ),
     ],

@@ -15,7 +15,7 @@ export const hostTables = {
     ],
     "host-device": [
       block(
-        "a device of the host is passed through to the VM, or the VM has a 9p share. Network cards with a [failover partner](https://libvirt.org/formatdomain.html#teaming-a-virtio-hostdev-nic-pair) pass",
+        "a device of the host other than USB is passed through to the VM, or the VM has a 9p share. Network cards with a [failover partner](https://libvirt.org/formatdomain.html#teaming-a-virtio-hostdev-nic-pair) pass",
         "`virsh detach-device`, or migrate the VM while it is off",
       ),
       warn(

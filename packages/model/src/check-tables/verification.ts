@@ -26,7 +26,7 @@ export const verificationTables = {
     ],
     "announced-again": [
       warn(
-        "the VM did not answer, or a switch had not learned its port, within 3 s, so the target announced the VM again",
+        "the VM did not answer as before, or a switch had not learned its port, within 3 s, so the target was asked to announce it again",
       ),
     ],
     "frames-handed-over": [
@@ -34,7 +34,7 @@ export const verificationTables = {
     ],
     "stream-encrypted": [
       warn(
-        "`--tls opportunistic`, and the memory was sent unencrypted",
+        "TLS is `opportunistic`, and the memory was sent unencrypted",
         "[certificates for QEMU](../tasks/security.md#encrypt-migrations)",
       ),
     ],
