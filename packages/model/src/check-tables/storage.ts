@@ -24,10 +24,13 @@ export const storageTables = {
         "a network disk has the same address, but the target's access cannot be tested, as with an iSCSI secret or a private Ceph secret. A failover tries the start",
       ),
       block(
-        "a backing image is missing or different, unless `--copy-storage full` copies all images",
+        "a backing image is missing or different, unless `--copy-storage full` copies the disk",
         "shared storage, or a copy under the same name on the target",
       ),
-      block("the VM is off, and its backing chain could not be read from the image", "`qemu-img info --backing-chain`"),
+      block(
+        "the VM is off, and the backing chain of a writable disk could not be read",
+        "`qemu-img info --backing-chain`",
+      ),
       unknown(
         "a file could not be compared: no `shell`, no permission. For a start or a VM that is off, this blocks if the disk is writable",
         "on both hosts: `findmnt -T FOLDER`, `stat -Lc '%i %s' FILE`",
@@ -52,7 +55,10 @@ export const storageTables = {
       block("`--copy-storage full` would copy an encrypted disk while its VM runs", "migrate the VM while it is off"),
     ],
     "host-local-backing": [
-      block("the medium in a CD or floppy drive is missing or different on the target", "a copy under the same name"),
+      block(
+        "the medium in a CD or floppy drive is missing, different or cannot be opened on the target",
+        "a copy under the same name",
+      ),
     ],
   },
   "disk-copy": {
@@ -79,7 +85,7 @@ export const storageTables = {
       block("the size of the disk or the room of the pool could not be read", "`virsh domblkinfo`, `virsh pool-list`"),
       warn("the allocated data fits, the full size of the disk does not", "free some space"),
       warn(
-        "the VM runs, and its qcow2 image has preallocated metadata, as images of `virt-install` do: the copy takes the full size. Room and duration include this",
+        "the VM runs, and its qcow2 image has preallocated metadata, as images of `virt-install` do: the copy also takes its holes (256 MiB or more). Room and duration include this",
         "migrate the VM while it is off, which sends no holes",
       ),
     ],
@@ -87,7 +93,10 @@ export const storageTables = {
   "disk-shared": {
     "disk-shared": [
       block("the disk is marked `<shareable/>`, and the target does not share it", "storage that the target shares"),
-      block("another VM on any known host, running or stored, uses the file as a disk or backing image", "the same"),
+      block(
+        "the running or stored definition of another VM on any known host names the file as a disk or backing image",
+        "the same",
+      ),
       block(
         "the source's libvirt does not list its VMs, or the disk is on shared storage and another host does not answer",
         "try again when the host answers",
@@ -101,7 +110,7 @@ export const storageTables = {
   "disk-move": {
     "disk-shared": [
       block(
-        "the disk is marked `<shareable/>`, or another VM on any host uses the image, also as a backing file; or a host that may reach the image does not answer",
+        "the disk is marked `<shareable/>`, or another VM's definition on any host names the image, also as a backing file; or a host that may reach the image does not answer",
       ),
     ],
     "disk-place": [
@@ -120,7 +129,7 @@ export const storageTables = {
         "the free room, less a reserve of 5 %, is smaller than the disk's allocated data. QEMU copies preallocated clusters, too: a qcow2 image with preallocated metadata needs its full size. So does a move to an LVM pool, or to a block device, which needs no reserve",
       ),
       warn(
-        "the room does not suffice if the guest fills the disk, or if all disks of the pool grow to their full size",
+        "the room does not suffice if the guest fills the disk, or if all disks of a folder or LVM pool grow to their full size",
       ),
     ],
     "disk-snapshots": [
@@ -130,7 +139,7 @@ export const storageTables = {
     ],
     "disk-checkpoints": [
       block(
-        "the VM has checkpoints, and a qcow2 image becomes raw or the image of a stopped VM is converted. Both lose the changes since a checkpoint. If you accept this, make a full backup afterwards",
+        "the VM has checkpoints, and a qcow2 image becomes raw or is converted while the VM is off. Both lose the changes since a checkpoint. If you accept this, make a full backup afterwards",
       ),
     ],
     "disk-encrypted": [block("the disk is encrypted, unless the whole file is copied")],
