@@ -137,7 +137,10 @@ export const hostTables = {
     ],
     "power-identity": [
       block("the power control belongs to another machine", "correct the address, or set `machineUuid`"),
-      warn("the power control reports no UUID", "compare its address with `ipmitool lan print` on the host"),
+      warn(
+        "the Redfish or IPMI controller reports no UUID",
+        "compare its address with `ipmitool lan print` on the host",
+      ),
     ],
     "power-orders": [
       block("the Redfish service cannot shut the host down", "add `ipmi` as a second method"),
@@ -148,7 +151,7 @@ export const hostTables = {
     ],
     "wake-packet-arrives": [
       warn(
-        "the broadcast address is in no network of the controller's machine",
+        "no network of the controller's machine has this broadcast address",
         "let the router forward directed broadcasts",
       ),
     ],
