@@ -8,10 +8,7 @@ export const networkTables = {
         "the target lacks the bridge",
         "`ovs-vsctl add-br BRIDGE` or `ip link add name BRIDGE type bridge`; then connect its uplink",
       ),
-      block(
-        "one host has a Linux bridge, the other Open vSwitch: libvirt would refuse the port",
-        "the same type on both",
-      ),
+      block("the NIC needs a Linux bridge and the target has Open vSwitch, or the reverse", "the same type on both"),
       warn("the NIC uses QEMU's user-mode network, whose sessions end"),
     ],
     "network-present": [
@@ -43,7 +40,7 @@ export const networkTables = {
     ],
     "nic-device": [
       block(
-        "the device below a macvtap is missing",
+        "the device that a macvtap NIC names is missing",
         "`ip link add … type vlan` for a VLAN; otherwise a libvirt network that names each host's card",
       ),
       block("a card is passed through without a partner", "add a partner while the VM is off"),
@@ -67,8 +64,11 @@ export const networkTables = {
         "the end that differs from the source",
       ),
       warn("the VLAN is missing only behind a standby uplink", "the command for that port"),
-      warn("a port lacks the VLAN, but the VM does not reach these peers from the source either", "the same"),
-      warn("the ports contradict the packets of `vlan-heard`, so a description is wrong", "`trunkline fabric diff`"),
+      warn("one of these faults, but the VM is cut off from these peers on the source too", "the same"),
+      warn(
+        "the ports contradict the packets of `vlan-heard`, so a description may be wrong",
+        "`trunkline fabric diff`",
+      ),
       unknown(
         "a port could not be read or its VLANs are assumed, a link or the target's switch is not described, or no other member is known",
         "complete the inventory",
@@ -105,16 +105,16 @@ export const networkTables = {
       ),
       block(
         "the target's firewall filters the last and the first free one of libvirt's migration ports",
-        "open TCP 49152 to 49215",
+        "open them, by default TCP 49152 to 49215",
       ),
       block("a port lacks the migration VLAN, and no packet has proven otherwise", "the command for that port"),
       warn("the same, but packets get through", "correct the description of the port"),
       warn(
-        "the hosts' fastest common network loses packets of full size, so another one is used",
+        "the target has no migration address, and the fastest common network loses packets of full size, so another one is used",
         "the same MTU on hosts and switches",
       ),
       warn(
-        "the target has no migration address and no common network of the hosts was found, so the memory goes to the address of its host name",
+        "the target has no migration address and no common network was found, so the memory goes to its host name",
         "`migration.address` in the [inventory](inventory.md#hosts)",
       ),
       unknown("neither test was possible", "on the source: `ping -c 3 ADDRESS`"),
