@@ -6,13 +6,13 @@ export const alarmTable = [
   {
     kind: "vm-cut-off",
     severity: "critical",
-    when: "a VM is unreachable in the network since its last migration; a [manager's](managers.md#alarms) VM is on a host that lacks its network or VLAN",
+    when: "the network did not reach a running VM after its last migration; a [manager's](managers.md#alarms) VM runs on a host that lacks its network or VLAN",
   },
   { kind: "vm-crashed", severity: "critical", when: "the guest of a VM has crashed" },
   {
     kind: "vm-not-restarted",
     severity: "critical",
-    when: "the host of a VM [has failed](failover.md), and the VM does not restart automatically",
+    when: "[failover](failover.md) holds back or has given up the restart of a VM; not while the VM waits for memory or for proof",
   },
   {
     kind: "vm-defined-twice",
@@ -22,7 +22,7 @@ export const alarmTable = [
   {
     kind: "store-failed",
     severity: "critical",
-    when: "a controller cannot write its store, because the disk is full or the database does not answer; it migrates no VM",
+    when: "a controller cannot write its store and so starts no migration, or the store's disk has less than 1 MiB free",
   },
   {
     kind: "host-silent",
@@ -76,7 +76,7 @@ export const alarmTable = [
   {
     kind: "failover-unprotected",
     severity: "warning",
-    when: "failover is automatic, but automation is paused, or a host has neither a verified power control nor a valid lease",
+    when: "failover is automatic, but automation is paused, or a host in service has neither a verified power control nor a valid lease",
   },
   {
     kind: "host-quarantined",
