@@ -8,7 +8,7 @@ const leastMs = 500;
 
 /**
  * Programs, texts and databases compress by 2.5 to 3.5 with zstd at level 1, and one thread handles about 150 MB/s
- * (bench transfer). Both assumptions are cautious.
+ * (bench transfer), or half of that if both hosts share two cores.
  */
 const assumed = { ratio: 2, threadBps: 1.2e9, connectionBps: 10e9 } as const;
 /** No processor is this slow, so a slower connection was limited by the network. */
