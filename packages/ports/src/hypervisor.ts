@@ -238,6 +238,11 @@ export interface VmImages {
    * reports it.
    */
   readonly images: readonly DiskBacking[];
+  /**
+   * Images of the stored definition that can have backing files and that the VM does not have open. libvirt reads
+   * backing files at the start of a VM, so `images` may lack them. Absent: none.
+   */
+  readonly closedImages?: readonly { readonly path: string; readonly format: string }[];
 }
 
 export interface NewVolume {

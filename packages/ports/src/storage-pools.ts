@@ -70,4 +70,6 @@ export interface ImageUser {
   readonly name: string;
   readonly vm: VmId;
   readonly images: readonly DiskBacking[];
+  /** As in `VmImages`. */
+  readonly closedImages?: readonly { readonly path: string; readonly format: string }[];
 }

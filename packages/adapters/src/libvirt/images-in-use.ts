@@ -1,5 +1,6 @@
+import { isDeepStrictEqual } from "node:util";
 import { domByUuid, listDomainsFlags, parseDomain, remoteErrorCode, xmlFlags } from "@trunkline/libvirt";
-import type { Connection, DiskSource } from "@trunkline/libvirt";
+import type { Connection, DiskSource, Dom, DomainDisk } from "@trunkline/libvirt";
 import { vmId } from "@trunkline/model";
 import type { DiskBacking } from "@trunkline/model";
 import type { VmImages } from "@trunkline/ports";
@@ -16,19 +17,24 @@ export async function imagesInUse(
   fileNames: readonly string[] | undefined,
   signal: AbortSignal,
 ): Promise<readonly VmImages[]> {
-  const list = async (flags: number): Promise<readonly { readonly uuid: string; readonly name: string }[]> =>
+  const list = async (flags: number): Promise<readonly Dom[]> =>
     (await connection.call("connectListAllDomains", { needResults: 1, flags }, { signal })).domains;
   const [all, persistent] = await Promise.all([list(0), list(listDomainsFlags.persistent)]);
   const stored = new Set(persistent.map(({ uuid }) => uuid));
   const waiting = all.values();
   const found: VmImages[] = [];
   const askOneByOne = async (): Promise<void> => {
-    for (const { uuid, name } of waiting) {
+    for (const { uuid, name, id } of waiting) {
       const asked = [0, ...(stored.has(uuid) ? [xmlFlags.inactive] : [])];
       const xml = await Promise.all(asked.map(async (flags) => await xmlOf(connection, uuid, flags, signal)));
-      const images = xml.flatMap((one) => (one !== undefined && mayName(one, fileNames) ? sourcesIn(one) : []));
+      const [current = [], next = []] = xml.map((one) =>
+        one !== undefined && mayName(one, fileNames) ? parseDomain(one).disks : [],
+      );
+      const images = [...current, ...next].flatMap(sourcesOf);
       const resolved = await Promise.all(images.map(async (image) => await resolveSource(connection, image, signal)));
-      if (resolved.length > 0) found.push({ vm: vmId(uuid), name, images: resolved });
+      const closedImages = await closedImagesOf(connection, next, id === stoppedId ? [] : current, signal);
+      if (resolved.length > 0)
+        found.push({ vm: vmId(uuid), name, images: resolved, ...(closedImages.length > 0 ? { closedImages } : {}) });
     }
   };
   await Promise.all(Array.from({ length: vmsAtOnce }, askOneByOne));
@@ -37,6 +43,23 @@ export async function imagesInUse(
 
 /** VMs that are read in parallel. Each VM needs two calls, and libvirt serves five calls per connection at a time. */
 const vmsAtOnce = 2;
+
+/** libvirt's ID of every VM that does not run. */
+const stoppedId = -1;
+
+async function closedImagesOf(
+  connection: Connection,
+  stored: readonly DomainDisk[],
+  open: readonly DomainDisk[],
+  signal: AbortSignal,
+): Promise<NonNullable<VmImages["closedImages"]>> {
+  const closed = stored.filter(({ source }) => !open.some((disk) => isDeepStrictEqual(disk.source, source)));
+  const images = closed.map(async ({ source, format = "raw" }) => {
+    const image = format === "raw" ? undefined : await resolveSource(connection, source, signal);
+    return image?.kind === "file" || image?.kind === "block" ? [{ path: image.path, format }] : [];
+  });
+  return (await Promise.all(images)).flat();
+}
 
 export async function xmlOf(
   connection: Connection,
@@ -58,12 +81,11 @@ export async function xmlOf(
 export const mayName = (xml: string, fileNames: readonly string[] | undefined): boolean =>
   fileNames === undefined || fileNames.some((name) => /[&<>'"]/.test(name) || xml.includes(name));
 
-const sourcesIn = (xml: string): readonly DiskSource[] =>
-  parseDomain(xml).disks.flatMap(({ source, backingChain, mirror }) => [
-    source,
-    ...backingChain,
-    ...(mirror === undefined ? [] : [mirror.source]),
-  ]);
+const sourcesOf = ({ source, backingChain, mirror }: DomainDisk): readonly DiskSource[] => [
+  source,
+  ...backingChain,
+  ...(mirror === undefined ? [] : [mirror.source]),
+];
 
 export async function resolveSource(
   connection: Connection,

@@ -217,3 +217,17 @@ it("a checkpoint does not use the image that its old definition names", async ()
   });
   expect(await imageUsersOf(connection, ["old.qcow2"], never)).toEqual([]);
 });
+
+it.each([
+  ["a stopped VM", -1, "qcow2", [{ path: "/vms/new.qcow2", format: "qcow2" }]],
+  ["a stopped VM with a raw disk", -1, "raw", undefined],
+  ["a running VM", 1, "qcow2", undefined],
+])("names the images whose backing files libvirt may not know: %s", async (_, id, format, closedImages) => {
+  await answering({
+    connectListAllDomains: () => encodeAnswer("connectListAllDomains", { domains: [{ ...dom, id }], ret: 1 }),
+    domainGetXmlDesc: () =>
+      encodeAnswer("domainGetXmlDesc", { xml: domain.replace("type='qcow2'", `type='${format}'`) }),
+  });
+  const [found] = await imageUsersOf(connection, undefined, never);
+  expect(found?.closedImages).toEqual(closedImages);
+});

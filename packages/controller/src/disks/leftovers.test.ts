@@ -14,7 +14,7 @@ const never = new AbortController().signal;
 const [h1, h2] = [hostName("h1"), hostName("h2")];
 const vm = vmId("6f1d9d1e-1111-4222-8333-abcdefabcdef");
 const other = vmId("00000000-0000-4000-8000-000000000002");
-const [old, current] = ["/vms/old.qcow2", "/vms/new.qcow2"];
+const [old, current, cloned] = ["/vms/old.qcow2", "/vms/new.qcow2", "/vms/clone.qcow2"];
 const user = (name: string, path: string): ImageUser => ({ name, vm: other, images: [{ kind: "file", path }] });
 const layer = (path: string, backing: string): StorageVolume => ({
   name: path,
@@ -24,6 +24,7 @@ const layer = (path: string, backing: string): StorageVolume => ({
   allocatedBytes: 1,
   backing,
 });
+const clone = (path: string): ImageUser => ({ ...user("clone", path), closedImages: [{ path, format: "qcow2" }] });
 
 interface Stage {
   readonly power?: "running" | "shutoff";
@@ -32,6 +33,8 @@ interface Stage {
   /** Users of images on the second host, which shares the folder. `silent`: it does not answer. */
   readonly users?: readonly ImageUser[] | "silent";
   readonly layers?: readonly StorageVolume[];
+  /** The backing file that qemu-img reports for /vms/clone.qcow2. `unreadable`: qemu-img fails. */
+  readonly belowClone?: string;
   readonly isOpen?: boolean;
   readonly isMoving?: boolean;
   readonly hasPool?: boolean;
@@ -50,17 +53,25 @@ async function staged(stage: Stage) {
   const files: Store = new Map([
     ["old.qcow2", { inode: 7, content: "disk", snapshots: stage.snapshots }],
     ["new.qcow2", { inode: 8, content: "disk" }],
+    ["clone.qcow2", { inode: 9, content: "changes" }],
   ]);
   const shell = (host: string) => {
     const answers = shellOf({ bootId: host, mounts: { "/vms": mounted("nfs4", "nas:/vms", files) } });
     const locked = { status: 1, stdout: "", stderr: 'qemu-io: Failed to get "write" lock' };
+    const chain = JSON.stringify([{ filename: cloned }, { filename: stage.belowClone }]);
+    const ofClone =
+      stage.belowClone === "unreadable"
+        ? { status: 1, stdout: "", stderr: "qemu-img: Input/output error" }
+        : { status: 0, stdout: chain, stderr: "" };
     return {
       run: async (command: readonly string[], options: Parameters<typeof answers.run>[1]) =>
         command.includes("qemu-io")
           ? stage.isOpen === true
             ? locked
             : { status: 0, stdout: "", stderr: "" }
-          : await answers.run(command, options),
+          : command.includes("qemu-img") && command.includes(cloned)
+            ? ofClone
+            : await answers.run(command, options),
     };
   };
   const removed: string[] = [];
@@ -127,6 +138,15 @@ describe("a file that a disk move left behind", () => {
     await expect(leftovers.remove("m1-vda", "ann", never)).rejects.toMatchObject({ code: "leftover.unknown" });
   });
 
+  it.each<[string, Stage]>([
+    ["has another backing file", { users: [clone(cloned)], belowClone: current }],
+    ["does not exist", { users: [clone("/vms/deleted.qcow2")] }],
+  ])("is deleted if the image of a stopped VM %s", async (_, stage) => {
+    const { leftovers, removed } = await staged(stage);
+    await leftovers.remove("m1-vda", "ann", never);
+    expect(removed).toEqual([`h1 ${old}`]);
+  });
+
   it("stays in the list if neither libvirt nor the user of QEMU can delete it", async () => {
     const { leftovers, records } = await staged({ isUnlisted: true });
     await expect(leftovers.remove("m1-vda", "ann", never)).rejects.toThrow("could not delete /vms/old.qcow2");
@@ -165,6 +185,21 @@ describe("a file that a disk move left behind", () => {
       "an image is layered on it",
       { layers: [layer("/vms/top.qcow2", "old.qcow2")] },
       /the image \/vms\/top.qcow2 on h2/,
+    ],
+    [
+      "a stopped clone outside the pools needs it",
+      { users: [clone(cloned)], belowClone: old },
+      /clone on h2 uses the file/,
+    ],
+    [
+      "a stopped clone needs it through an image outside the pools",
+      { users: [clone(cloned)], layers: [layer(cloned, "/elsewhere/middle.qcow2")], belowClone: old },
+      /clone on h2 uses the file/,
+    ],
+    [
+      "the image of a stopped VM cannot be read",
+      { users: [clone(cloned)], belowClone: "unreadable" },
+      /h2 may use the file: could not read the backing files of \/vms\/clone.qcow2, a disk of clone/,
     ],
     ["a program has it open", { isOpen: true }, /has the file open/],
   ])("is kept if %s", async (_, stage, reason) => {

@@ -4,7 +4,7 @@
  */
 import { basename, dirname } from "node:path";
 import { unknown } from "@trunkline/migration";
-import { commandLine } from "@trunkline/model";
+import { TrunklineError, commandLine } from "@trunkline/model";
 import type { DiskLeftover, HostName, ImagePlace, Snapshot, VmDescription, VmDisk } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { HostFiles, World } from "@trunkline/ports";
@@ -153,16 +153,54 @@ export function askedOnce(world: World, leftovers: readonly DiskLeftover[]): Ask
   };
 }
 
-/** Also finds images that are layered on another image, even if no VM uses them. */
+/**
+ * Also finds images that are layered on another image, even if no VM uses them. Reads all VMs, because the definition of
+ * a stopped linked clone may not name its backing file.
+ */
 export const askedWithLayers =
   (world: World): AskForImages =>
-  async (host, signal, fileName) => {
-    const [users, layers] = await Promise.all([
-      imageUsersOn(world, host, fileName === undefined ? undefined : [fileName], signal),
-      layersOn(world, host, signal),
+  async (host, signal) => {
+    const [users, volumes] = await Promise.all([
+      imageUsersOn(world, host, undefined, signal),
+      volumesOn(world, host, signal),
     ]);
-    return [...users, ...layers];
+    const layers = [...volumes].flatMap(([path, below]): readonly ImageUse[] =>
+      below === undefined ? [] : [{ name: `the image ${path}`, images: [{ kind: "file", path: below }] }],
+    );
+    const complete: ImageUse[] = [];
+    for (const user of users) complete.push(await withBackingFiles(world.files(host), user, volumes, signal));
+    return [...complete, ...layers];
   };
+
+/** The path of each volume in a host's storage pools, with the path of its backing file. */
+type Volumes = ReadonlyMap<string, string | undefined>;
+
+/** Adds the backing files that neither the definition nor the pools show. @throws host.failed. */
+async function withBackingFiles(
+  files: HostFiles | undefined,
+  user: ImageUse,
+  volumes: Volumes,
+  signal: AbortSignal,
+): Promise<ImageUse> {
+  const images = [...user.images];
+  for (const { path, format } of user.closedImages ?? []) {
+    if (isChainInPools(path, volumes)) continue;
+    const image = (await files?.readImage(path, format, signal)) ?? unknown(noShell);
+    if (image.known) images.push(...image.value.backingChain);
+    else if ((await identifyFiles(files, [path], signal))[0]?.place.kind !== "absent")
+      throw new TrunklineError(
+        "host.failed",
+        `could not read the backing files of ${path}, a disk of ${user.name}: ${image.why}`,
+      );
+  }
+  return { ...user, images };
+}
+
+function isChainInPools(path: string, volumes: Volumes, above: readonly string[] = []): boolean {
+  if (!volumes.has(path) || above.includes(path)) return false;
+  const below = volumes.get(path);
+  return below === undefined || isChainInPools(below, volumes, [...above, path]);
+}
 
 async function imageUsersOn(
   world: World,
@@ -175,14 +213,15 @@ async function imageUsersOn(
   return await hypervisor.imageUsers(signal, names);
 }
 
-async function layersOn(world: World, host: HostName, signal: AbortSignal): Promise<readonly ImageUse[]> {
+async function volumesOn(world: World, host: HostName, signal: AbortSignal): Promise<Volumes> {
   const pools = (await world.hypervisor(host).storagePools?.(signal, "refreshed")) ?? [];
-  return pools.flatMap(({ volumes }) =>
-    volumes.flatMap(({ path, backing }): readonly ImageUse[] => {
-      if (backing === undefined) return [];
-      const below = backing.startsWith("/") ? backing : `${dirname(path)}/${backing}`;
-      return [{ name: `the image ${path}`, images: [{ kind: "file", path: below }] }];
-    }),
+  return new Map(
+    pools
+      .flatMap(({ volumes }) => volumes)
+      .map(({ path, backing }) => [
+        path,
+        backing === undefined || backing.startsWith("/") ? backing : `${dirname(path)}/${backing}`,
+      ]),
   );
 }
 

@@ -20,7 +20,7 @@ export interface UsedDisk {
 }
 
 /** Images of a VM, or of something else that needs them. */
-export interface ImageUse extends Pick<VmImages, "name" | "images"> {
+export interface ImageUse extends Pick<VmImages, "name" | "images" | "closedImages"> {
   readonly vm?: VmId;
 }
 
