@@ -35,7 +35,12 @@ remove_service() {
   systemctl disable --now trunkline.service
 }
 
-# Deletes the store and the configuration, including keys and passwords.
+# Deletes the store and the configuration, including keys and passwords. Keeps the files of the lease if this machine is
+# also a host: trunkline-lease.service needs them, and a controller on another machine may rely on the lease.
 delete_data() {
-  rm -rf /var/lib/trunkline /etc/trunkline
+  rm -rf /var/lib/trunkline
+  [ -d /etc/trunkline ] || return 0
+  find /etc/trunkline/ -mindepth 1 -maxdepth 1 \
+    ! -name lease ! -name lease.sh ! -name before-lease ! -name watchdog-trial -exec rm -rf {} +
+  [ -n "$(ls -A /etc/trunkline)" ] || rm -rf /etc/trunkline
 }
