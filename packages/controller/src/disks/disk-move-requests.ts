@@ -114,7 +114,7 @@ export class DiskMoveRequests implements DiskMovePlane {
     by: string,
   ): JournalDiskMove["request"] {
     const { world, outlivesProcess } = this.#options;
-    const { vm: _, disk, to, priority, parent, ...options } = spec;
+    const { vm: _, disk, to, priority, parent, origin = "operator", ...options } = spec;
     return {
       ...options,
       id: moveId(world.random.uuid()),
@@ -125,7 +125,7 @@ export class DiskMoveRequests implements DiskMovePlane {
       disk,
       to,
       plan,
-      asked: { by, origin: "operator", priority, outlivesProcess, ...defined({ parent }) },
+      asked: { by, origin, priority, outlivesProcess, ...defined({ parent }) },
     };
   }
 

@@ -22,11 +22,13 @@ interface Stage {
   readonly options?: MaintenanceOptions;
   /** Number of maintenances, each with a return. */
   readonly rounds?: number;
+  /** Automation is paused for the first ten minutes of the evacuation. This function runs before it is resumed. */
+  readonly afterPause?: (cluster: SimulatedCluster, service: Service) => Promise<void>;
 }
 
 /** @param whileAway runs after the evacuation, before the VMs return. */
 async function evacuate(
-  { hosts = {}, target = {}, vms, options = { movesStopped: true }, rounds = 1 }: Stage,
+  { hosts = {}, target = {}, vms, options = { movesStopped: true }, rounds = 1, afterPause }: Stage,
   whileAway: (cluster: SimulatedCluster, evacuation: Evacuation, service: Service) => Promise<void>,
 ): Promise<SimulatedCluster> {
   const clock = new VirtualClock();
@@ -48,7 +50,13 @@ async function evacuate(
     (async () => {
       await service.start();
       for (let round = 0; round < rounds; round += 1) {
+        if (afterPause !== undefined) await service.automation.pause("audit", "ann");
         await service.hosts.enterMaintenance(h1, "ann", options);
+        if (afterPause !== undefined) {
+          await clock.sleep(600_000, never);
+          await afterPause(cluster, service);
+          await service.automation.resume("ann");
+        }
         await until(async () => (await service.hosts.evacuation(h1))?.state !== "running");
         const evacuation = await service.hosts.evacuation(h1);
         if (evacuation !== undefined) await whileAway(cluster, evacuation, service);
@@ -132,5 +140,33 @@ test("the reason why a VM stays does not name a disk that the evacuation would c
   const vm = { ...usual, name: "gpu", pool: "ssd", hostDevices: ["PCI device 0000:03:00.0"] };
   await evacuate({ hosts: { pools: [], localPools: ["ssd"] }, vms: [vm] }, async (_, { vms }) => {
     expect(vms).toMatchObject([{ state: "stuck", why: expect.stringContaining("PCI device") as string }]);
+  });
+});
+
+test("no disk moves while automation is paused", async () => {
+  const afterPause: Stage["afterPause"] = async (_, service) => {
+    expect(await service.diskMoves.page({ limit: 9 })).toEqual([]);
+  };
+  const vm = { ...usual, name: "vm1", pool: "ssd" };
+  await evacuate({ hosts: { localPools: ["ssd"] }, vms: [vm], afterPause }, async (now, _, service) => {
+    expect(now.runningOn("vm1")).toEqual(["h2"]);
+    // The origin holds back a disk move that is already queued when the pause begins.
+    expect(await service.diskMoves.page({ limit: 9 })).toMatchObject([
+      { request: { asked: { origin: "evacuation" } } },
+    ]);
+  });
+});
+
+test("no guest is shut down while automation is paused", async () => {
+  const afterPause: Stage["afterPause"] = async (cluster, service) => {
+    expect(cluster.runningOn("new")).toEqual(["h1"]);
+    expect((await service.hosts.evacuation(h1))?.vms).toMatchObject([
+      { state: "waiting", why: "automation is paused" },
+    ]);
+  };
+  const vms = [{ ...usual, name: "new", cpuModel: "Haswell" }];
+  const stage = { target: { cpuModels: ["qemu64"] }, vms, options: { shutDown: ["new"] }, afterPause };
+  await evacuate(stage, async (cluster) => {
+    expect(cluster.runningOn("new")).toEqual(["h2"]);
   });
 });

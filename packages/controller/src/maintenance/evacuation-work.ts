@@ -77,7 +77,7 @@ export class EvacuationWork {
     const moves: MoveId[] = [];
     try {
       for (const { disk, pool } of diskMoves) {
-        const spec = { vm, disk, to: pool, pause: true, priority: 0, parent };
+        const spec = { vm, disk, to: pool, pause: true, priority: 0, parent, origin: "evacuation" } as const;
         moves.push((await this.#options.requestDiskMove(spec, actor, this.#deadline())).request.id);
       }
       return { diskMove: moves.at(-1), diskMoves: moves };

@@ -1,4 +1,11 @@
-import type { DiskMoveOptions, DiskMovePrediction, DiskMovePreview, MoveId, WaitReason } from "@trunkline/model";
+import type {
+  DiskMoveOptions,
+  DiskMovePrediction,
+  DiskMovePreview,
+  MoveId,
+  MoveOrigin,
+  WaitReason,
+} from "@trunkline/model";
 import type { DiskCopyProgress, JournalDiskMove, MovePage } from "@trunkline/ports";
 
 export interface DiskMoveQueueStatus {
@@ -15,6 +22,8 @@ export interface DiskMoveSpec extends DiskMoveOptions {
   readonly to: string;
   /** ID of the task that requests the disk move. */
   readonly parent?: string;
+  /** Default: `operator`. */
+  readonly origin?: MoveOrigin;
 }
 
 export interface DiskMoveView extends JournalDiskMove, DiskMoveQueueStatus {}

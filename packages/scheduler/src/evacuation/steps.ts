@@ -15,6 +15,7 @@
  * - Each VM is tried at most `limits.attemptsPerVm` times, and coming back counts as an attempt. So the evacuation ends
  *   as `done` or `stuck`.
  * - While the host is silent, the evacuation does not end, and nothing is requested.
+ * - While automation is paused, no shutdown and no disk move is requested. Migrations wait in the queue.
  */
 import { isBlocked, holdsMemory } from "@trunkline/model";
 import type {
@@ -130,8 +131,11 @@ export function nextEvacuationSteps(
   const { chosen, obstacles } = chooseTargets(entries, observer, snapshot, { current, verdictOf, lastChoices });
   const isAnyMoving = entries.some((entry) => entry.state === "moving") || current.some((move) => move.target === host);
   const mayChange = chosen.size > 0 || isAnyMoving || snapshot.hosts.some(isNotAskedYet);
+  const isHeldBack = ({ diskMoves, shutsDown }: WantedMove): boolean =>
+    snapshot.automation.paused && (diskMoves !== undefined || shutsDown === true);
   const vms = entries.map((entry): EvacuatedVm => {
     const move = chosen.get(entry.vm);
+    if (move !== undefined && isHeldBack(move)) return { ...entry, target: move.target, why: "automation is paused" };
     if (move?.shutsDown === true)
       return { ...entry, target: move.target, shutDownAt: snapshot.takenAt, why: "its guest is shutting down" };
     if (move !== undefined) return { ...entry, target: move.target };
@@ -155,7 +159,7 @@ export function nextEvacuationSteps(
   }));
   return {
     evacuation: { ...evacuation, vms, state: stateOf(vms, mayChange) },
-    request: [...request, ...observer.shuttingDown(entries)],
+    request: [...request, ...observer.shuttingDown(entries)].filter((move) => !isHeldBack(move)),
     start,
   };
 }
