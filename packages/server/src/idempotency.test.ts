@@ -47,6 +47,24 @@ it("a refused request can be repeated with its key", async () => {
   expect((await migrate("k2", otherSpec)).statusCode).toBe(202);
 });
 
+it("a reset is not repeated if its host did not answer, because the host may have reset the VM", async () => {
+  const reset = async () =>
+    await service.app.inject({
+      method: "POST",
+      url: "/api/v1/vms/vm-00001/power",
+      headers: { ...bearer(service.tokens.admin), "idempotency-key": "k1" },
+      payload: { action: "reset" },
+    });
+  const power = vi
+    .spyOn(service.controller.vms, "power")
+    .mockRejectedValueOnce(new TrunklineError("vm.busy", "vm-00001 is being migrated"))
+    .mockRejectedValueOnce(new TrunklineError("host.unreachable", "h1 does not answer"));
+  expect(problemIn(await reset())).toMatchObject({ code: "vm.busy" });
+  expect(problemIn(await reset())).toMatchObject({ code: "host.unreachable" });
+  expect((await reset()).json()).toMatchObject({ status: 409, code: "request.in-doubt" });
+  expect(power).toHaveBeenCalledTimes(2);
+});
+
 it("a dry run is not stored under its key", async () => {
   const answer = await migrate("k1", { ...spec, dryRun: true });
   expect([answer.statusCode, answer.headers["idempotency-replayed"]]).toEqual([200, undefined]);

@@ -265,6 +265,9 @@ const isExplained = (status: number): boolean => [401, 403, 409].includes(status
 
 function effectOf(request: FastifyRequest, status: number, refusal: Refusal | undefined): Effect {
   if (refusal?.isUnsettled === true) return "unknown";
+  // The host may have acted before its answer was lost, and a second reset or reboot would interrupt the guest again.
+  if (request.routeOptions.config.operation === "vms.power" && refusal?.error.code === "host.unreachable")
+    return "unknown";
   return status >= 400 || isReadOnly(request, status) ? "unchanged" : "changed";
 }
 
