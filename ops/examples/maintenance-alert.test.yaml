@@ -7,6 +7,8 @@ tests:
       # The host is in maintenance from 1:00 until the end of the test.
       - series: trunkline_hosts_by_maintenance{state="in"}
         values: 0x11 1x120
+      - series: trunkline_hosts_by_standby{phase="asleep"}
+        values: 0x132
       # The evacuation takes half an hour.
       - series: trunkline_hosts_by_maintenance{state="entering"}
         values: 0x5 1x5 0x120
@@ -34,3 +36,20 @@ tests:
           - exp_labels: { state: entering }
             exp_annotations:
               summary: "2 hosts are not empty after an hour. For the reason: trunkline host maintenance show HOST"
+  - interval: 5m
+    input_series:
+      # Two hosts are in standby all the time. A third host is in maintenance from 1:00.
+      - series: trunkline_hosts_by_maintenance{state="in"}
+        values: 2x11 3x120
+      - series: trunkline_hosts_by_standby{phase="asleep"}
+        values: 2x132
+    alert_rule_test:
+      - alertname: TrunklineMaintenanceForgotten
+        eval_time: 8h55m
+        exp_alerts: []
+      - alertname: TrunklineMaintenanceForgotten
+        eval_time: 9h
+        exp_alerts:
+          - exp_labels: { state: in }
+            exp_annotations:
+              summary: "1 hosts have been in maintenance for 8 hours. To end it: trunkline host maintenance exit HOST"

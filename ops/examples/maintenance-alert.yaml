@@ -3,7 +3,8 @@ groups:
   - name: trunkline-maintenance
     rules:
       - alert: TrunklineMaintenanceForgotten
-        expr: trunkline_hosts_by_maintenance{state="in"} > 0
+        # Hosts in standby also count as in maintenance, so they are subtracted.
+        expr: trunkline_hosts_by_maintenance{state="in"} - ignoring (state, phase) group_left trunkline_hosts_by_standby{phase="asleep"} > 0
         for: 8h
         annotations:
           summary: "{{ $value }} hosts have been in maintenance for 8 hours. To end it: trunkline host maintenance exit HOST"
