@@ -6,6 +6,7 @@
 STATE-FILE contains the number of the last printed event. After a restart of this script or of the controller, the output
 continues with the next event.
 """
+import http.client
 import json
 import os
 import sys
@@ -67,6 +68,6 @@ while True:
         if error.code < 500 and error.code != 429:
             sys.exit(f"{url} refused the request: {error}")
         print(error, file=sys.stderr)
-    except OSError as error:
+    except (OSError, http.client.HTTPException) as error:
         print(error, file=sys.stderr)
     time.sleep(5)
