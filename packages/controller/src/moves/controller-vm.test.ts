@@ -13,7 +13,10 @@ const never = new AbortController().signal;
 const hosts = ["h1", "h2"];
 
 /** @param hasPeerUri whether the hosts can reach each other's libvirt. */
-async function evacuate(hasPeerUri: boolean): Promise<{ cluster: SimulatedCluster; end: Evacuation | undefined }> {
+async function withController(
+  hasPeerUri: boolean,
+  work: (service: Service, clock: VirtualClock) => Promise<void>,
+): Promise<SimulatedCluster> {
   const clock = new VirtualClock();
   const cluster = new SimulatedCluster({
     hosts: plainHosts(hosts),
@@ -44,21 +47,28 @@ async function evacuate(hasPeerUri: boolean): Promise<{ cluster: SimulatedCluste
   });
   // The VM of the controller is paused during the switch-over, so the controller itself cannot send the last calls.
   cluster.hooks.onCall = ({ name, vm }) => (vm === own.id && name === "finish" ? "lose" : undefined);
-  let end: Evacuation | undefined;
   const play = async (): Promise<void> => {
     const service = new Service({ world, store, as: "service", observeIntervalMs: 2_000, maxMoves: 2, log: silentLog });
     await service.start();
+    await work(service, clock);
+    await service.stop(AbortSignal.abort());
+  };
+  await clock.run(play());
+  expect(cluster.violations()).toEqual([]);
+  await store.close();
+  return cluster;
+}
+
+async function evacuate(hasPeerUri: boolean): Promise<{ cluster: SimulatedCluster; end: Evacuation | undefined }> {
+  let end: Evacuation | undefined;
+  const cluster = await withController(hasPeerUri, async (service, clock) => {
     await service.hosts.enterMaintenance(hostName("h1"), "ann");
     for (let seconds = 0; seconds < 300; seconds += 1) {
       end = await service.hosts.evacuation(hostName("h1"));
       if (end?.state !== "running") break;
       await clock.sleep(1_000, never);
     }
-    await service.stop(AbortSignal.abort());
-  };
-  await clock.run(play());
-  expect(cluster.violations()).toEqual([]);
-  await store.close();
+  });
   return { cluster, end };
 }
 
@@ -75,4 +85,18 @@ it("the VM of the controller stays if the hosts cannot reach each other, and the
   expect(cluster.runningOn("control")).toEqual(["h1"]);
   expect(cluster.runningOn("web")).toEqual(["h2"]);
   expect(JSON.stringify(end?.vms)).toContain("Trunkline runs in control");
+});
+
+it("the migration of the controller's VM is cancelled at its deadline, even if post-copy is allowed", async () => {
+  const cluster = await withController(true, async (service, clock) => {
+    const options = { driver: "client", mode: "auto", handover: false, priority: 0 } as const;
+    const late = { allowPostCopy: true, deadlineMs: 5_000, maxRateBps: 1e7 };
+    const { request } = await service.moves.request(
+      { ...options, ...late, vm: "control", target: hostName("h2") },
+      "ann",
+    );
+    await clock.sleep(60_000, never);
+    expect((await service.moves.find(request.id)).state.phase).toBe("cancelled");
+  });
+  expect(cluster.runningOn("control")).toEqual(["h1"]);
 });

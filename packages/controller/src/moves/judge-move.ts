@@ -134,7 +134,8 @@ export async function judgeMove(
       ...request,
       plan: {
         ...plan,
-        ...(isPaused ? { postCopy: undefined } : {}),
+        // Post-copy needs a running guest, and the controller's own VM is migrated peer-to-peer whatever the request says.
+        ...(isPaused || request.driver === "peer-to-peer" ? { postCopy: undefined } : {}),
         tls,
         ...networkOf(world.inventory, target, facts),
       },
