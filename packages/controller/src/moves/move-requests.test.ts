@@ -52,3 +52,12 @@ it("several requests for one VM with different targets are accepted if they may 
   const hosts = ["grace", "edsger", "barbara"];
   expect(await request(hosts, true)).toEqual(hosts);
 });
+
+it("a dry run refuses a target in maintenance like the request does, even if the block is accepted", async () => {
+  const spec = { ...options, target: hostName("edsger"), accept: ["target-maintenance"] };
+  await clock.run(service.hosts.enterMaintenance(spec.target, "ann"));
+  await expect(clock.run(service.moves.request(spec, "ann"))).rejects.toMatchObject({ code: "host.in-maintenance" });
+  const { outcome, checks } = await clock.run(service.moves.preview(spec, new AbortController().signal));
+  expect(checks.filter(({ severity }) => severity === "block").map(({ rule }) => rule)).toEqual(["target-maintenance"]);
+  expect(outcome).toBe("refused");
+});

@@ -7,7 +7,8 @@ import { worstFirst } from "./checks.ts";
 
 /**
  * Checks whose blocks cannot be accepted. They prevent that a VM runs twice, that a disk is overwritten, that VMs
- * which share a disk continue with different copies, and that a VM stays paused forever.
+ * which share a disk continue with different copies, and that a VM stays paused forever. A host in maintenance
+ * or quarantine refuses every migration.
  */
 export const bindingRules: readonly string[] = [
   "vm-location",
@@ -19,6 +20,8 @@ export const bindingRules: readonly string[] = [
   "disk-place",
   "disk-encrypted",
   "controller-vm",
+  "target-maintenance",
+  "target-quarantine",
 ] satisfies readonly CheckRule[];
 
 export const canBeAccepted = (rule: string): boolean => !bindingRules.includes(rule);
