@@ -82,11 +82,13 @@ function vmLocation({ reading, vm, silence }: ManagedMoveFacts): CheckResult {
   };
 }
 
-function targetReachable({ reading, target }: ManagedMoveFacts): CheckResult {
+function targetReachable({ reading, target, silence }: ManagedMoveFacts): CheckResult {
   const about = { rule: "target-reachable", subject: target } as const;
   const product = managerProductNames[reading.product];
   const host = reading.hosts.find(({ name }) => name === target);
   const silent = host === undefined ? "it has left the cluster" : host.silent;
+  if (silent === undefined && silence !== undefined)
+    return { ...about, severity: "unknown", message: `it is unknown whether ${target} is still online: ${silence}` };
   if (silent === undefined) return { ...about, severity: "pass", message: `${product} reports ${target} as online` };
   const message = `${product} has no current data of ${target}: ${silent}`;
   return { ...about, severity: "block", message, fix: `check ${target} in ${product}, or choose another target` };

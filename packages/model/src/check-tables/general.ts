@@ -249,7 +249,7 @@ export const generalTables = {
   },
   managers: {
     "vm-location": [block("the VM is neither running nor paused, or there is no current data of its host")],
-    "target-reachable": [block("the manager cannot reach the target")],
+    "target-reachable": [block("the manager cannot reach the target"), unknown("the manager does not answer")],
     "job-in-progress": [block("the VM is locked, or somebody is migrating it")],
     "target-maintenance": [block("the target is in maintenance mode, also in that of the manager")],
     "memory-fits": [warn("the target has less free memory than the VM may use")],
