@@ -373,7 +373,7 @@ export interface Nic {
    * segment with another number.
    */
   readonly attachment?: { readonly bridge: string; readonly vlan?: number };
-  /** Name of the gateway that the NIC uses. Default: the segment's gateway, if it has only one. */
+  /** Name of the gateway that the NIC uses. Default: the segment's only gateway of each address family. */
   readonly gateway?: string;
   readonly forwarder?: string;
 }

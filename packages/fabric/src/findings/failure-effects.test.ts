@@ -54,6 +54,18 @@ describe("predicted effects of a failure", () => {
     expect(effectsOf("r1", undefined, { ports: { "r1/a": "unknown" } })).toEqual([`warn? ${lost}`]);
   });
 
+  it("include the lost gateway of each address family that a NIC may use", () => {
+    const more: FabricSpec = {
+      segments: { ...spec.segments, web: { vlan: 10, subnets: ["10.1.0.0/24", "2001:db8::/64"] } },
+      gateways: { ...spec.gateways, web6: { segment: "web", kind: "static", address: "2001:db8::1", members: ["r1"] } },
+      endpoints: { ...spec.endpoints, vm2: "h2 web 2001:db8::12", vm3: "h3 web" },
+    };
+    expect(effectsOf("r1", undefined, more)).toEqual([
+      "block 2 endpoints would lose gateway web (10.1.0.1): vm1 and vm3",
+      "block 2 endpoints would lose gateway web6 (2001:db8::1): vm2 and vm3",
+    ]);
+  });
+
   it("include lost routes and gateways if a switch of an EVPN fabric fails", () => {
     const leaf = (segment: string, address: string, vtep: string): object => ({
       kind: "switch",

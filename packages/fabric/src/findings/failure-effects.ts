@@ -14,7 +14,7 @@ import type { Path } from "../path/path.ts";
 import { isRouter, routersIn } from "../path/routers.ts";
 import type { FindingSeverity } from "./finding.ts";
 import { memberDevices } from "./members.ts";
-import { gatewayOfNic } from "./nic-gateway.ts";
+import { gatewaysOfNic } from "./nic-gateway.ts";
 import { ordered } from "./ordered.ts";
 import { peerLinkState } from "./peer-link.ts";
 import { partOf, reachBetween } from "./segment-parts.ts";
@@ -218,19 +218,19 @@ function lostGateways(
   for (const endpoint of ordered(before).endpoints) {
     if (endpoint.device === failed || endpoint.kind === "external" || cutOff.has(endpoint.name)) continue;
     for (const nic of endpoint.nics) {
-      const gateway = gatewayOfNic(before, nic);
-      if (gateway === undefined) {
-        if (isLastRouter(before, failed, nic.segment)) add(`the router of ${nic.segment}`, endpoint.name, true);
-        continue;
+      const gateways = gatewaysOfNic(before, nic);
+      if (gateways.length === 0 && isLastRouter(before, failed, nic.segment))
+        add(`the router of ${nic.segment}`, endpoint.name, true);
+      for (const gateway of gateways) {
+        const own = after.gateway(gateway.name) ?? gateway;
+        const [now, then] = [
+          gatewayChoice(before, gateway, endpoint.device, nic).kind,
+          gatewayChoice(after, own, endpoint.device, nic).kind,
+        ];
+        const hadOne = now === "known" || now === "one-of";
+        if ((hadOne && then === "unknown") || (now !== "none" && then === "none"))
+          add(`gateway ${gateway.name} (${gateway.address})`, endpoint.name, hadOne && then === "none");
       }
-      const own = after.gateway(gateway.name) ?? gateway;
-      const [now, then] = [
-        gatewayChoice(before, gateway, endpoint.device, nic).kind,
-        gatewayChoice(after, own, endpoint.device, nic).kind,
-      ];
-      const hadOne = now === "known" || now === "one-of";
-      if ((hadOne && then === "unknown") || (now !== "none" && then === "none"))
-        add(`gateway ${gateway.name} (${gateway.address})`, endpoint.name, hadOne && then === "none");
     }
   }
   return [...lost].map(([gateway, { endpoints, isCertain }]) => ({

@@ -10,7 +10,7 @@ import { bridgedPath } from "../layer-two/bridged-path.ts";
 import type { Break } from "../path/path.ts";
 import { brokenFlows } from "./broken-flows.ts";
 import type { Finding } from "./finding.ts";
-import { gatewayOfNic } from "./nic-gateway.ts";
+import { gatewaysOfNic } from "./nic-gateway.ts";
 import { areJoined } from "./segment-parts.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
 import { countText, figureText, listText } from "./words.ts";
@@ -31,7 +31,7 @@ function lackingMember(index: FabricIndex, gateway: Gateway, device: string): re
   const behind = index
     .linksOf(device)
     .flatMap(({ far }) => index.endpointsAt(far.device))
-    .filter((endpoint) => endpoint.nics.some((nic) => gatewayOfNic(index, nic) === gateway));
+    .filter((endpoint) => endpoint.nics.some((nic) => gatewaysOfNic(index, nic).includes(gateway)));
   const detour = detourText(index, gateway, device);
   return [
     {
@@ -66,10 +66,9 @@ function detourText(index: FabricIndex, gateway: Gateway, device: string): strin
 export function gatewayAtTargetMoves(index: FabricIndex, situation: MoveSituation): readonly Finding[] {
   return situation.moves.flatMap((move) => {
     const byGateway = new Map(
-      move.endpoint.nics.flatMap((nic) => {
-        const gateway = gatewayOfNic(index, nic);
-        return gateway === undefined ? [] : [[gateway.name, { gateway, nic }] as const];
-      }),
+      move.endpoint.nics.flatMap((nic) =>
+        gatewaysOfNic(index, nic).map((gateway) => [gateway.name, { gateway, nic }] as const),
+      ),
     );
     const found = [...byGateway.values()].flatMap(({ gateway, nic }): readonly Finding[] => {
       // Rule vlan-path reports segments that do not reach the target.

@@ -17,7 +17,7 @@ import type { CarryEdge } from "./carry-graph.ts";
 import { bridgeName, carryGraph, otherEnd, overlayHub } from "./carry-graph.ts";
 import type { Finding } from "./finding.ts";
 import { hiddenBypass } from "./hidden-bypass.ts";
-import { gatewayOfNic } from "./nic-gateway.ts";
+import { gatewaysOfNic } from "./nic-gateway.ts";
 import { areJoined } from "./segment-parts.ts";
 import { bothText, countText, listText } from "./words.ts";
 import { ordered } from "./ordered.ts";
@@ -167,7 +167,8 @@ function splitClusters(index: FabricIndex, { sites: [siteA, siteB] }: SitePair):
 }
 
 function withoutGateway(index: FabricIndex, { links }: SitePair, parts: Parts): readonly Consequence[] {
-  const lost = new Map<string, number>();
+  const lost = new Set<string>();
+  const endpoints = new Set<string>();
   for (const gateway of ordered(index).gateways) {
     const { segment } = gateway;
     const served = new Set(
@@ -175,25 +176,24 @@ function withoutGateway(index: FabricIndex, { links }: SitePair, parts: Parts): 
         .filter((member) => isMemberUp(member) && member.hasAddress !== "no")
         .flatMap(({ device }) => [...parts(segment, device)]),
     );
-    for (const { device, nics, kind } of index.endpointsIn(segment)) {
+    for (const { name, device, nics, kind } of index.endpointsIn(segment)) {
       if (kind === "external" || [...parts(segment, device)].some((part) => served.has(part))) continue;
-      const nic = nics.find((candidate) => gatewayOfNic(index, candidate) === gateway);
+      const nic = nics.find((candidate) => gatewaysOfNic(index, candidate).includes(gateway));
       // An endpoint loses only a gateway that described links connect it to now.
       if (nic === undefined || !gateway.members.some((member) => areJoined(index, segment, device, member.device)))
         continue;
       if (gatewayChoice(index, gateway, device, nic).kind === "none") continue;
-      lost.set(gateway.name, (lost.get(gateway.name) ?? 0) + 1);
+      lost.add(gateway.name);
+      endpoints.add(name);
     }
   }
-  const count = [...lost.values()].reduce((sum, each) => sum + each, 0);
+  const count = endpoints.size;
   if (count === 0) return [];
   return [
     {
       text: `${countText(count, "endpoint")} ${count === 1 ? "has" : "have"} no gateway`,
-      subjects: [...lost.keys()].sort(),
-      isCertain: [...lost.keys()].some(
-        (name) => hiddenBypass(index, index.gateway(name)?.segment ?? "", links) === undefined,
-      ),
+      subjects: [...lost].sort(),
+      isCertain: [...lost].some((name) => hiddenBypass(index, index.gateway(name)?.segment ?? "", links) === undefined),
     },
   ];
 }

@@ -8,7 +8,7 @@ import type { FabricIndex } from "../fabric-index.ts";
 import type { Endpoint, Gateway, HostRoutePolicy } from "../fabric.ts";
 import type { Finding } from "./finding.ts";
 import { gatewayDetour } from "./gateway-detour.ts";
-import { gatewayOfNic, gatewayText, siteText } from "./nic-gateway.ts";
+import { gatewaysOfNic, gatewayText, siteText } from "./nic-gateway.ts";
 import { countText, listText } from "./words.ts";
 import { ordered } from "./ordered.ts";
 
@@ -23,7 +23,7 @@ function egress(index: FabricIndex, gateway: Gateway): readonly Finding[] {
   const detoursBySite = new Map<string, { readonly by: Set<string>; readonly endpoints: string[] }>();
   for (const endpoint of insiders(index, gateway.segment)) {
     const site = index.siteOf(endpoint.device);
-    const nic = endpoint.nics.find((candidate) => gatewayOfNic(index, candidate) === gateway);
+    const nic = endpoint.nics.find((candidate) => gatewaysOfNic(index, candidate).includes(gateway));
     if (site === undefined || nic === undefined) continue;
     const detour = gatewayDetour(index, gateway, endpoint.device, nic);
     // Rule fhrp-election reports uncertain routers.

@@ -14,7 +14,7 @@ import { interconnectsOf } from "./announce.ts";
 import { filterChanges } from "./fhrp-half-filtered.ts";
 import type { Finding, FindingFigure } from "./finding.ts";
 import { gatewayDetour } from "./gateway-detour.ts";
-import { gatewayOfNic, gatewayText, siteText } from "./nic-gateway.ts";
+import { gatewaysOfNic, gatewayText, siteText } from "./nic-gateway.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
 import { figureText, latencyText, listText, rateText } from "./words.ts";
 import { ordered } from "./ordered.ts";
@@ -54,9 +54,11 @@ function gatewayFindings(index: FabricIndex, situation: MoveSituation, move: Jud
       return outward.flatMap(({ role, name }) => (role === "gateway" ? [name] : []));
     }),
   );
-  const nics = new Map(endpoint.nics.map((nic) => [gatewayOfNic(index, nic), nic]));
+  const nics = new Map(
+    endpoint.nics.flatMap((nic) => gatewaysOfNic(index, nic).map((gateway) => [gateway, nic] as const)),
+  );
   return [...nics].flatMap(([gateway, nic]): readonly Finding[] => {
-    if (gateway === undefined || judgedByFlows.has(gateway.name)) return [];
+    if (judgedByFlows.has(gateway.name)) return [];
     const after = gatewayDetour(index, gateway, target, nic);
     if (after === undefined) return [];
     const before = gatewayDetour(index, gateway, source, nic);
@@ -235,8 +237,8 @@ function egressRepair(
   culprit: Waypoint | undefined,
 ): Pick<Finding, "fix" | "advice"> {
   const gateway = endpoint.nics
-    .map((nic) => gatewayOfNic(index, nic))
-    .find((candidate) => candidate?.members.some(({ device }) => device === culprit?.device));
+    .flatMap((nic) => gatewaysOfNic(index, nic))
+    .find((candidate) => candidate.members.some(({ device }) => device === culprit?.device));
   if (culprit?.role !== "gateway" || gateway === undefined)
     return {
       advice:

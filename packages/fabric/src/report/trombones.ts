@@ -5,7 +5,7 @@ import type { Gateway } from "../fabric.ts";
 import { gatewayDetour } from "../findings/gateway-detour.ts";
 import type { GatewayDetour } from "../findings/gateway-detour.ts";
 import { segmentMembers } from "../findings/members.ts";
-import { gatewayOfNic } from "../findings/nic-gateway.ts";
+import { gatewaysOfNic } from "../findings/nic-gateway.ts";
 import { ordered } from "../findings/ordered.ts";
 import { areJoined } from "../findings/segment-parts.ts";
 import { bridgedPath } from "../layer-two/bridged-path.ts";
@@ -63,7 +63,7 @@ const hasMemberIn = (index: FabricIndex, { members }: Gateway, site: string): bo
 function detoursOf(index: FabricIndex, gateway: Gateway): readonly SiteDetour[] {
   const vms = index
     .endpointsIn(gateway.segment)
-    .filter(({ kind, nics }) => kind === "vm" && nics.some((nic) => gatewayOfNic(index, nic) === gateway));
+    .filter(({ kind, nics }) => kind === "vm" && nics.some((nic) => gatewaysOfNic(index, nic).includes(gateway)));
   return [...grouped(sendersOf(index, gateway), (device) => index.siteOf(device))].flatMap(([site, devices]) => {
     // The router depends on the site, not on the host, so one connected device stands for its site.
     const from =
