@@ -38,6 +38,8 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
           fix: repairText(index, reach.repair.slice(at, at + 1)),
         });
   }
+  const untestedPort =
+    isPortOpen?.known === false ? `; libvirt's migration port was not tested: ${isPortOpen.why}` : "";
   if (!reaches.known)
     results.push({
       rule,
@@ -75,7 +77,7 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
       rule,
       severity: "warn",
       subject,
-      message: `memory is sent to ${targetAddress}, because packets of ${avoided.lostBytes} bytes are lost in the faster network of ${avoided.targetAddress}`,
+      message: `memory is sent to ${targetAddress}, because packets of ${avoided.lostBytes} bytes are lost in the faster network of ${avoided.targetAddress}${untestedPort}`,
       fix: carryWhole(source, avoided.targetAddress, avoided.lostBytes),
     });
   else if (reaches.value)
@@ -83,7 +85,7 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
       rule,
       severity: "pass",
       subject,
-      message: `${source} reaches ${targetAddress}${isFound === true ? ", in the fastest network that both hosts use" : " over the migration network"}${pingFailure === undefined ? "" : `; tested by TCP, because ${pingFailure}`}`,
+      message: `${source} reaches ${targetAddress}${isFound === true ? ", in the fastest network that both hosts use" : " over the migration network"}${pingFailure === undefined ? "" : `; tested by TCP, because ${pingFailure}`}${untestedPort}`,
     });
   else if (pingFailure !== undefined)
     results.push({
