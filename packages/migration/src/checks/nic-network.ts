@@ -58,6 +58,7 @@ function sameKind(
 ): readonly CheckResult[] {
   if (now?.forward === undefined || forward === undefined || now.forward === forward) return [];
   if (reachesLan(now.forward) && reachesLan(forward)) return [];
+  if (isRouted(now.forward) && isRouted(forward)) return [];
   return [
     {
       rule: "same-network",
@@ -71,6 +72,9 @@ function sameKind(
 
 const reachesLan = (forward: NetworkForward): boolean =>
   forward === "bridge" || forward === "macvtap" || forward === "hostdev";
+
+/** `open` is `route` without libvirt's firewall rules (formatnetwork, "Connectivity"). */
+const isRouted = (forward: NetworkForward): boolean => forward === "route" || forward === "open";
 
 const forwardNames: Readonly<Record<NetworkForward, string>> = {
   isolated: "isolated",

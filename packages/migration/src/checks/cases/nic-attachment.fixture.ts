@@ -85,6 +85,13 @@ const networkCases = (): readonly CheckCase[] => [
   ["bridge-present", "the bridge of the network is missing", inNetwork(lan(), lan({ bridge: "br7" })), "block"],
   ["same-network", "bridged on the source, NAT on the target", inNetwork(lan(), nat), "block"],
   ["same-network", "a port group with another VLAN", inNetwork(lan(), lan({ portGroups: [group(20)] })), "warn"],
+  [
+    "same-network",
+    "routed on both hosts, with and without firewall rules",
+    inNetwork({ ...nat, forward: "route" }, { ...nat, forward: "open" }),
+    "silent",
+  ],
+  ["same-network", "routed on the source, NAT on the target", inNetwork({ ...nat, forward: "open" }, nat), "block"],
   ["host-bound-network", "NAT", inNetwork(nat, nat), "warn"],
   ["host-bound-network", "routed", inNetwork({ ...nat, forward: "route" }, { ...nat, forward: "route" }), "warn"],
   [
