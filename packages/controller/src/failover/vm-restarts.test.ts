@@ -49,6 +49,7 @@ const web1 = { name: "web1", host: "h1", memoryMiB: 1_024, persistent: true };
 
 interface Stage {
   readonly vms?: readonly VmSpec[];
+  readonly cephCluster?: string;
   readonly automation?: "manual" | "automatic";
   readonly worldOf?: (world: World, clock: VirtualClock) => World;
   readonly prepare?: (cluster: SimulatedCluster) => void;
@@ -57,7 +58,7 @@ interface Stage {
 /** Runs a cluster of three hosts. @returns the phases of the restarts in order. */
 async function phasesOf(
   play: (played: Played) => Promise<void>,
-  { vms = [web1], automation = "automatic", worldOf = (world) => world, prepare }: Stage = {},
+  { vms = [web1], automation = "automatic", worldOf = (world) => world, prepare, cephCluster }: Stage = {},
 ): Promise<readonly string[]> {
   const clock = new VirtualClock();
   const store = await openStore({ path: ":memory:", clock });
@@ -68,6 +69,7 @@ async function phasesOf(
       cpuThreads: 8,
       migration: { address: `10.20.0.${at + 1}`, vlan: 20 },
       power: [{ method: "ipmi", can: ["tell", "shut-down", "cut", "wake"] }],
+      ...(cephCluster === undefined ? {} : { cephCluster }),
     })),
     ...oneSwitch(hosts, 1e9),
     vms,
@@ -372,5 +374,21 @@ it("a VM that was stopped when its host failed can be started once this host is 
       expect(cluster.host("h1").definitions.size).toBe(0);
     },
     { vms: [web1, { ...web1, name: "spare", isStopped: true }] },
+  );
+});
+
+it("the start of a VM whose host is off warns if a running VM uses the same RBD image", async () => {
+  const disks = [{ target: "vda", pool: "ceph", format: "raw", sharedWith: "spare" }];
+  await phasesOf(
+    async ({ cluster, clock, service }) => {
+      cluster.turnOff("h1");
+      await clock.sleep(180_000, never);
+      const { warnings } = await service.vms.planStart(cluster.vm("spare").id, hostName("h3"), never);
+      expect(warnings).toContainEqual(expect.stringMatching(/^twin runs on h2 with rbd:ceph\/spare/));
+    },
+    {
+      vms: [web1, { ...web1, name: "spare", isStopped: true, disks }, { ...web1, name: "twin", host: "h2", disks }],
+      cephCluster: "one",
+    },
   );
 });

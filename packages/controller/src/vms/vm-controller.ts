@@ -196,7 +196,7 @@ export class VmController implements VmPlane {
   }
 
   async planStart(vm: VmId, host: HostName | undefined, signal: AbortSignal): Promise<StartPlan> {
-    const { world, snapshot, unfinished, isAsleep, startVerdicts, cluster } = this.#options;
+    const { world, store, snapshot, unfinished, isAsleep, startVerdicts, cluster } = this.#options;
     await cluster.observe(signal);
     this.#refuseManaged(vm, "its power");
     if (host !== undefined) world.hypervisor(host);
@@ -225,7 +225,9 @@ export class VmController implements VmPlane {
         tie,
       });
       if (answer.kind === "start") {
-        const start = parts && { world, snapshot: seen, vm: parts.current, host: answer.plan.host };
+        // A VM whose host is off starts from its stored definition.
+        const described = stranded === undefined ? parts?.current : (await store.definitions.find(vm))?.description;
+        const start = described && { world, snapshot: seen, vm: described, host: answer.plan.host };
         const ofDisks = start === undefined ? [] : await checkDisksOfStart(start, signal);
         const warnings = [...ofDisks, ...this.#options.failover.warningsOfStart(vm)];
         return warnings.length === 0 ? answer.plan : { ...answer.plan, warnings };
