@@ -45,20 +45,23 @@ export class AlarmList {
     const snapshot = plane.cluster.snapshot();
     const names = snapshot.hosts.map(({ name }) => name);
     const emptied = snapshot.hosts.filter(({ maintenance }) => maintenance !== "no");
-    const [moves, diskMoves, evacuations, standbys, [updates], rules, network, ofManagers] = await Promise.all([
-      plane.moves.page({ isOver: true, limit: limits.alarmMoves }),
-      plane.diskMoves.page({ limit: limits.alarmMoves }),
-      Promise.all(emptied.map(async ({ name }) => await plane.hosts.evacuation(name))),
-      Promise.all(names.map(async (name: HostName) => await plane.hosts.standby(name))),
-      plane.updates.list(1),
-      plane.rules.list(signal),
-      plane.fabric.health(),
-      plane.managers.alarms(signal),
-    ]);
+    const [unfinished, moves, diskMoves, evacuations, standbys, [updates], rules, network, ofManagers] =
+      await Promise.all([
+        plane.moves.page({ isOver: false, limit: limits.alarmMoves }),
+        plane.moves.page({ isOver: true, limit: limits.alarmMoves }),
+        plane.diskMoves.page({ limit: limits.alarmMoves }),
+        Promise.all(emptied.map(async ({ name }) => await plane.hosts.evacuation(name))),
+        Promise.all(names.map(async (name: HostName) => await plane.hosts.standby(name))),
+        plane.updates.list(1),
+        plane.rules.list(signal),
+        plane.fabric.health(),
+        plane.managers.alarms(signal),
+      ]);
     const failover = plane.failover.status();
     return findAlarms({
       snapshot,
-      moves: moves.flatMap(({ request, report, changedAt }) =>
+      // An unfinished migration has a report only while its result is unknown.
+      moves: [...unfinished, ...moves].flatMap(({ request, report, changedAt }) =>
         report === null ? [] : [{ vm: request.vm, at: changedAt, report }],
       ),
       diskMoves,
