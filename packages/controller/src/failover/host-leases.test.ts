@@ -45,3 +45,34 @@ it("a login that hangs on a host without power delays neither its proof nor the 
   expect(["h2", "h3"].map((name) => cluster.host(name).power)).toEqual(["on", "on"]);
   await store.close();
 });
+
+it("a storage outage resets no host with an unknown watchdog, and its lease is used again afterwards", async () => {
+  const clock = new VirtualClock();
+  const hosts = plainHosts(names).map((host) => ({ ...host, lease: { slowWatchdog: "wdat_wdt" } as const }));
+  const cluster = new SimulatedCluster({ hosts, ...oneSwitch(names, 1e9), vms: [], seed: 1, clock });
+  const { world } = cluster.connect("controller");
+  const store = await openStore({ path: ":memory:", clock });
+  const failover = { automation: "automatic", firstVms: [], startAfter: [], monitoredVms: [] } as const;
+  const options = { world, store, failover, observeIntervalMs: 5_000, maxMoves: 2, log: silentLog };
+  const service = new Service({ ...options, as: "service" });
+  const boots = (): readonly string[] =>
+    names.map((name) => `${cluster.host(name).power} ${cluster.host(name).bootId}`);
+  const problems = () => service.failover.status().protection?.map(({ leaseProblem }) => leaseProblem);
+  const all = (text: string) => names.map(() => expect.stringContaining(text) as string);
+  const before = boots();
+  await clock.run(
+    (async () => {
+      await service.start();
+      await clock.sleep(10_000, never);
+      for (const name of names) cluster.cutLeases(name, true);
+      await clock.sleep(240_000, never);
+      expect(boots()).toEqual(before);
+      expect(problems()).toEqual(all("its lease is released"));
+      for (const name of names) cluster.cutLeases(name, false);
+      await clock.sleep(240_000, never);
+      expect(problems()).toEqual(all("not known when its watchdog wdat_wdt"));
+      await service.stop(AbortSignal.abort());
+    })(),
+  );
+  await store.close();
+});

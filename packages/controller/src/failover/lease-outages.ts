@@ -81,10 +81,13 @@ export class LeaseOutages {
         )
       : [];
     const renewals = [...sampled, ...others].flatMap(({ lease: { host }, found }) =>
-      found?.own.problem === null ? [{ host, renewedAgoS: found.renewedAgoS }] : [],
+      found?.resetsHost === true ? [{ host, renewedAgoS: found.renewedAgoS }] : [],
     );
     const { known } = this.#options;
-    const guarded = leases.flatMap(({ host }) => known.get(host) ?? []).filter(({ problem }) => problem === null);
+    const resetting = new Set(renewals.map(({ host }) => host));
+    const guarded = leases
+      .flatMap(({ host }) => known.get(host) ?? [])
+      .filter(({ host, problem, releasedAt }) => problem === null || releasedAt !== undefined || resetting.has(host));
     const failing = new Set(leasesToRelease(guarded, renewals));
     await Promise.all([
       ...guarded.filter(({ host }) => failing.has(host)).map(async (lease) => await this.#release(lease, signal)),
@@ -122,7 +125,7 @@ export class LeaseOutages {
     const { leases, log, world } = this.#options;
     const { host, number, path, renewS, releasedAt = "" } = lease;
     if (found === undefined) return;
-    const isUsed = found?.own.problem === null;
+    const isUsed = found?.resetsHost === true;
     if (found !== null && isOverdue(lease, found.renewedAgoS)) {
       if (isUsed) await this.#change(host, async (manager) => await manager.release(signal), signal);
       return;
@@ -138,7 +141,7 @@ export class LeaseOutages {
     }
     await this.#change(host, async (manager) => await manager.use(signal), signal);
     const [after] = await this.#read([lease], signal);
-    if (after?.found?.own.problem !== null) return;
+    if (after?.found?.resetsHost !== true) return;
     await leases.keep(after.found.own);
     log.info(`${host} has its lease again`, { host });
   }

@@ -12,6 +12,8 @@ export interface LeaseReading {
   /** `waiting`: the host has booted, and takes its lease when the controller asks it to. `missing`: it was asked. */
   readonly state: "held" | "waiting" | "missing";
   readonly renewedAgoS: number;
+  /** The end of the lease fires the watchdog. Also true if the lease is no proof because the reset time is unknown. */
+  readonly resetsHost: boolean;
   /** Leases of all hosts by their numbers, as this host sees them. Empty while this host cannot renew its own lease. */
   readonly seen: ReadonlyMap<number, LeaseObservation>;
 }
@@ -41,11 +43,12 @@ export function leaseReadingOf(host: HostName, status: LeaseStatus): LeaseReadin
     acceptsReset,
     warnings: warningsOf(status, renewS),
   };
+  const resetsHost = whyNoProof(status) === null;
   // sanlock reports its own lease as LIVE even without storage, and then reports the leases of healthy hosts as DEAD.
   if (isOverdue(lease, renewedAgoS))
-    return { own: { ...lease, isOverdue: true }, state: "held", renewedAgoS, seen: new Map() };
+    return { own: { ...lease, isOverdue: true }, state: "held", renewedAgoS, resetsHost, seen: new Map() };
   const seen = new Map(status.stored.map(({ number, ...stored }) => [number, { by: host, ...stored }]));
-  return { own: lease, state: "held", renewedAgoS, seen };
+  return { own: lease, state: "held", renewedAgoS, resetsHost, seen };
 }
 
 /** Returns undefined unless the host was prepared. Its record then keeps its number from being given to another host. */
@@ -62,6 +65,7 @@ function notHeld(
     own: { host, owner, number, generation: 0, renewS, deadAfterS: 4 * renewS + watchdogFireS, problem, path },
     state: isWanted ? "missing" : "waiting",
     renewedAgoS: 0,
+    resetsHost: false,
     seen: new Map(),
   };
 }
