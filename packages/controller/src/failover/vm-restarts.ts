@@ -318,7 +318,7 @@ export class VmRestarts {
     place: RestartPlace,
     signal: AbortSignal,
   ): Promise<Omit<RestartStatus, "startsAfter">> {
-    const { world, isOff } = this.#options;
+    const { world, isOff, config } = this.#options;
     const { vm, from, target, phase } = restart;
     const last = this.#lastSeenOn(restart);
     // The result must be read before the target is queried, because the start may end during the query.
@@ -333,6 +333,7 @@ export class VmRestarts {
     const isStarting = there?.kind === "present" && there.job !== "migration-in" && isStartingUp(there);
     return {
       at: world.clock.timestamp(),
+      automation: config.automation,
       home: isOff(from) ? "off" : isHome && !isRunning(home) ? "answers" : this.#isKnown(from) ? "unknown" : "removed",
       runsOn: isRunning(there) ? target : isRunning(home) ? from : seenOn,
       startsOn: this.#startsOn(vm, phase === "starting" ? target : null),

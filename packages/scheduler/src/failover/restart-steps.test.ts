@@ -10,6 +10,7 @@ const [h1, h2, h3] = [hostName("h1"), hostName("h2"), hostName("h3")];
 const begun = beginRestart({ vm: vmNumber(1), name: "vm1", memoryMiB: 512, from: h1 }, at(0));
 
 const defaultStatus: Omit<RestartStatus, "at"> = {
+  automation: "automatic",
   home: "off",
   runsOn: null,
   startsOn: null,
@@ -52,6 +53,15 @@ describe("a VM whose host failed", () => {
     const fallen = nextRestartStep(restart, { ...defaultStatus, at: at(2), onTarget: "off" }).restart;
     expect(fallen).toMatchObject({ phase: "lost", from: h2 });
     expect(fallen).not.toHaveProperty("despiteAutostart");
+  });
+
+  it("is held while failover is off, also if its host is back", () => {
+    expect(play({ 1: { automation: "off" }, 2: { home: "answers" }, 3: { automation: "manual" } })).toEqual([
+      "held -",
+      "held -",
+      "starting h2 !",
+    ]);
+    expect(play({ 1: { automation: "off" }, 2: { runsOn: h3 } })).toEqual(["held -", "running h3"]);
   });
 
   it("is not started while it is starting up on any host", () => {

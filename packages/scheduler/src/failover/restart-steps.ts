@@ -9,14 +9,17 @@
  * INVARIANTS
  * - A VM starts only while the failed host is proven off or reports that it does not run the VM, and while no other
  *   host runs it.
+ * - No start begins while failover is off. A start that has begun is completed.
  * - A VM that is starting up does not run yet, but prevents other starts.
  * - Another target is tried only after the previous target has reported that it does not run the VM, or is proven off.
  */
-import type { HostName, RestartPhase, RestartTry, VmRestart } from "@trunkline/model";
+import { commandLine } from "@trunkline/model";
+import type { FailoverAutomation, HostName, RestartPhase, RestartTry, VmRestart } from "@trunkline/model";
 import { limits } from "../limits.ts";
 
 export interface RestartStatus {
   readonly at: string;
+  readonly automation: FailoverAutomation;
   /**
    * State of the failed host. `off`: proven. `answers`: it answers and does not run the VM. `removed`: it is not in the
    * inventory, so its state cannot be checked.
@@ -105,6 +108,7 @@ function whileLost(restart: VmRestart, status: RestartStatus): RestartStep {
   const { at, runsOn, home, place } = status;
   if (runsOn !== null) return rest(running(restart, runsOn, status));
   if (restart.phase === "given-up") return rest(restart);
+  if (status.automation === "off") return rest(inPhase(restart, "held", at, failoverOffText(restart)));
   if (status.startsOn !== null) return rest(lost(restart, at, `it is starting up on ${status.startsOn}`));
   if (status.mayRunOn !== null)
     return rest(lost(restart, at, `it may run on ${status.mayRunOn}, which does not answer`));
@@ -173,6 +177,9 @@ function givenUp(restart: VmRestart, at: string): VmRestart {
 }
 
 const cannotRun = (home: RestartStatus["home"]): boolean => home === "off" || home === "answers";
+
+const failoverOffText = ({ name }: VmRestart): string =>
+  `failover is off. Turn it on, or cancel the restart with: ${commandLine(["trunkline", "failover", "cancel", name])}`;
 
 const unprovenText = ({ from }: VmRestart, home: RestartStatus["home"]): string =>
   home === "removed"
