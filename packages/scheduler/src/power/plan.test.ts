@@ -181,6 +181,24 @@ describe("power plan", () => {
     expect(reasonOf(planned, "h3")).toBe("failed-wake");
   });
 
+  it("never wakes a host that is set to off, and wakes manual hosts last", () => {
+    const sleeping = (name: string, automation: PoweredHost["automation"]): PoweredHost =>
+      powered(name, { automation, standby: slept(name, { phase: "asleep" }) });
+    const vms = eight.map((each, index) => ({ ...each, host: hostName(index % 2 === 0 ? "h1" : "h2") }));
+    const planned = (third: PoweredHost["automation"], soonThreads: number): PowerInput =>
+      input(
+        {
+          snapshot: snapshot([host("h1", 65_536), host("h2", 65_536), asleep("h3"), asleep("h4")], vms),
+          outlook: steady(16, { soonThreads }),
+        },
+        [sleeping("h3", third), sleeping("h4", "automatic")],
+      );
+    expect(actionsOf(planned("off", 50))).toEqual(["wake h4"]);
+    expect(reasonOf(planned("off", 50), "h3")).toBe("automation");
+    expect(actionsOf(planned("manual", 30))).toEqual(["wake h4"]);
+    expect(actionsOf(planned("manual", 50))).toEqual(["wake h4", "wake h3"]);
+  });
+
   it("counts waking hosts as awake, and wakes another host if one is late or has a problem", () => {
     const waking = (name: string, change: Partial<HostStandby> = {}): PoweredHost =>
       powered(name, { standby: slept(name, { phase: "waking", since: at(-60), ...change }) });

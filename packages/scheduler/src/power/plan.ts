@@ -341,12 +341,22 @@ class Planner {
     return whyNotWoken(this.#input.hosts.get(this.#nameOf(host))) === undefined;
   }
 
-  /** Sorts hosts to wake: first those that slept least often today, then those with the most threads per watt. */
+  /**
+   * Sorts hosts to wake: first those that wake without an operator, then those that slept least often today, then those
+   * with the most threads per watt.
+   */
   #byWake(one: number, other: number): number {
+    const manual = (host: number): number =>
+      Number(this.#input.hosts.get(this.#nameOf(host))?.automation !== "automatic");
     const slept = (host: number): number => this.#input.hosts.get(this.#nameOf(host))?.standby?.slept.length ?? 0;
     const threadsPerWatt = (host: number): number =>
       (this.#cluster.hosts[host]?.threads ?? 0) / Math.max(1, this.#poweredAt(host).figures.peakWatts);
-    return slept(one) - slept(other) || threadsPerWatt(other) - threadsPerWatt(one) || one - other;
+    return (
+      manual(one) - manual(other) ||
+      slept(one) - slept(other) ||
+      threadsPerWatt(other) - threadsPerWatt(one) ||
+      one - other
+    );
   }
 
   #poweredAt(host: number): { readonly figures: PowerFigures } {

@@ -33,6 +33,7 @@ export function whyAwake(
 export function whyNotWoken(powered: PoweredHost | undefined): StandbyReason | undefined {
   if (powered === undefined || !powered.hasPowerControl)
     return { kind: "no-way", message: "the inventory has no power control that can wake it" };
+  if (powered.automation === "off") return { kind: "automation", message: "its power automation is off" };
   if (powered.standby?.staysInMaintenance === true)
     return { kind: "automation", message: "it was in maintenance when it entered standby, so it would not accept VMs" };
   const exit = powered.standby?.lastExit;
