@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
-import type { FailoverPlan } from "@trunkline/model";
+import type { FailoverPlan, HostName, Snapshot } from "@trunkline/model";
 import { hostName } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { freshSnapshot } from "../access/fresh-snapshot.ts";
@@ -62,7 +62,7 @@ async function status(options: GlobalOptions): Promise<void> {
 async function explain(name: string | undefined, options: GlobalOptions): Promise<void> {
   const plans = await withClient(options, { acts: false }, async (access) => {
     const found: FailoverPlan[] = [];
-    const hosts = name === undefined ? (await freshSnapshot(access)).hosts.map((host) => host.name) : [hostName(name)];
+    const hosts = name === undefined ? libvirtHosts(await freshSnapshot(access)) : [hostName(name)];
     // Sequential, because each request queries a host about all its VMs.
     for (const host of hosts)
       found.push(
@@ -71,8 +71,13 @@ async function explain(name: string | undefined, options: GlobalOptions): Promis
     return found;
   });
   if (options.json === true) printJson({ hosts: plans });
+  else if (plans.length === 0) printText("there are no libvirt hosts, and Trunkline restarts only their VMs");
   else printText(plans.map(failoverText).join("\n\n"));
 }
+
+/** Proxmox VE and vSphere restart the VMs of their hosts themselves. */
+const libvirtHosts = ({ hosts }: Snapshot): readonly HostName[] =>
+  hosts.flatMap(({ name, manager }) => (manager === undefined ? [name] : []));
 
 async function retry(vms: readonly string[], options: RetryOptions): Promise<void> {
   await withClient(options, { acts: true, needsService: true }, async ({ client }) => {
