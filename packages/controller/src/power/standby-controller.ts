@@ -7,7 +7,15 @@
  * - Steps of the same host never run in parallel, and each uses new observations.
  * - The host accepts no VMs until it is awake again and its network was checked.
  */
-import { askedToWake, neverSlept, nextStandbyStep, powerActor, whyServing, withPart } from "@trunkline/scheduler";
+import {
+  askedToWake,
+  cancelledStandby,
+  neverSlept,
+  nextStandbyStep,
+  powerActor,
+  whyServing,
+  withPart,
+} from "@trunkline/scheduler";
 import type { StandbyAction, StandbyStatus, StandbyStep } from "@trunkline/scheduler";
 import { TrunklineError, defined, messageOf, openStandbyTask } from "@trunkline/model";
 import type { HostName, HostStandby, PowerAutomation, Snapshot, StandbyPhase, TaskRecord } from "@trunkline/model";
@@ -150,13 +158,20 @@ export class StandbyController {
 
   /** Wakes a host or cancels its standby. Idempotent. */
   async wake(host: HostName, by: string, parent?: string): Promise<HostStandby> {
-    const before = this.known(host);
-    const seen = this.#options.snapshot().hosts.find(({ name }) => name === host);
-    const asked = { by, at: this.#options.world.clock.timestamp(), ...defined({ parent }) };
-    // A host that reboots for an update is silent, but needs no wake-up.
-    const isRebooting = before.phase === "awake" && this.#options.isOffByOrder(host);
-    const after = askedToWake(before, asked, seen?.reach.kind === "unreachable" && !isRebooting);
-    if (after !== before) await this.#put(after);
+    const { intents, maintenance, world, snapshot } = this.#options;
+    const { after, isCancelled } = await this.#runner.change(async () => {
+      const before = this.known(host);
+      const seen = snapshot().hosts.find(({ name }) => name === host);
+      const asked = { by, at: world.clock.timestamp(), ...defined({ parent }) };
+      // A host that reboots for an update is silent, but needs no wake-up.
+      const isRebooting = before.phase === "awake" && this.#options.isOffByOrder(host);
+      const next = askedToWake(before, asked, seen?.reach.kind === "unreachable" && !isRebooting);
+      const wasEmptying = before.phase === "emptying";
+      if (wasEmptying) await intents.hosts.change(host, (record) => withPart(record, "standby", next), by);
+      else if (next !== before) await this.#put(next);
+      return { after: next, isCancelled: wasEmptying };
+    });
+    if (isCancelled) await maintenance.cancelMoves(host);
     this.#drive(host);
     return after;
   }
@@ -170,15 +185,7 @@ export class StandbyController {
       const standby = this.known(host);
       if (standby.phase !== "emptying")
         throw notCancellable(task, `${host} is ${standby.phase}, and a power command cannot be taken back`);
-      const since = world.clock.timestamp();
-      const awake: HostStandby = {
-        ...standby,
-        phase: "awake",
-        since,
-        asked: null,
-        wakesNext: false,
-        why: `cancelled by ${by}`,
-      };
+      const awake = cancelledStandby(standby, { by, at: world.clock.timestamp() });
       await intents.hosts.change(host, (record) => withPart(record, "standby", awake), by);
     });
     await maintenance.cancelMoves(host);

@@ -117,6 +117,7 @@ export function askedToWake(
     case "lost":
       return waking;
     case "emptying":
+      return cancelledStandby(standby, asked);
     case "turning-off":
       return { ...standby, wakesNext: true };
     case "awake":
@@ -126,6 +127,19 @@ export function askedToWake(
       return standby;
   }
 }
+
+/** Valid only in the phase `emptying`, because an order to turn off cannot be taken back. */
+export const cancelledStandby = (
+  standby: HostStandby,
+  { by, at }: { readonly by: string; readonly at: string },
+): HostStandby => ({
+  ...standby,
+  phase: "awake",
+  since: at,
+  asked: null,
+  wakesNext: false,
+  why: `cancelled by ${by}`,
+});
 
 function whileEmptying(standby: HostStandby, status: StandbyStatus): StandbyStep {
   const { against, evacuation, running, controls } = status;
