@@ -35,7 +35,7 @@ const isAtRest = ({ phase, wakesNext, why }: HostStandby): boolean =>
   phase === "awake" ||
   phase === "lost" ||
   (phase === "asleep" && !wakesNext) ||
-  (phase === "turning-off" && why !== null);
+  ((phase === "turning-off" || phase === "checking") && why !== null);
 
 export function isAsAsked({ phase, lastExit }: HostStandby, action: "standby" | "wake" | "test-wake"): boolean {
   if (action === "standby") return phase === "asleep";

@@ -101,6 +101,14 @@ describe("alarms", () => {
     );
   });
 
+  it("name a host whose network has not returned after its wake-up", () => {
+    const checking = { ...neverSlept(hostName("kvm1"), "2026-01-02T00:00:00Z"), phase: "checking" } as const;
+    expect(alarmTexts({ standbys: [checking] })).toEqual([]);
+    expect(alarmTexts({ standbys: [{ ...checking, why: "VLAN 10 is missing" }] })).toEqual([
+      "warning host-not-waking: kvm1 accepts no VMs, because its network check fails after its wake-up",
+    ]);
+  });
+
   it("name a host whose power control is not reliable enough for failover", () => {
     const powerProblems = [{ host: hostName("kvm1"), why: "its controller belongs to another machine" }];
     expect(alarmTexts({ powerProblems })).toEqual(["warning power-control: the power control of kvm1 needs attention"]);

@@ -374,8 +374,11 @@ function definedTwice({ vm, name, host, place, isAutostarted, otherDisks, since 
 }
 
 function notWaking({ host, phase, why, since }: HostStandby): readonly Untitled[] {
-  if (phase !== "lost") return [];
-  const title = `${host} does not answer after its wake-up`;
+  if (phase !== "lost" && (phase !== "checking" || why === null)) return [];
+  const title =
+    phase === "lost"
+      ? `${host} does not answer after its wake-up`
+      : `${host} accepts no VMs, because its network check fails after its wake-up`;
   return [{ ...warning("host-not-waking", host), title, why: why ?? "reason unknown", since, host }];
 }
 

@@ -199,6 +199,15 @@ describe("power plan", () => {
     expect(actionsOf(planned("manual", 50))).toEqual(["wake h4", "wake h3"]);
   });
 
+  it("puts hosts to sleep again after the network check of a woken host has failed", () => {
+    const planned = (why: string | null): PowerInput =>
+      input({ snapshot: snapshot(four, eight.slice(0, 6)), outlook: steady(12) }, [
+        powered("h4", { standby: slept("h4", { phase: "checking", why }) }),
+      ]);
+    expect(actionsOf(planned(null))).toEqual([]);
+    expect(actionsOf(planned("VLAN 10 is missing"))).toEqual(["standby h1"]);
+  });
+
   it("counts waking hosts as awake, and wakes another host if one is late or has a problem", () => {
     const waking = (name: string, change: Partial<HostStandby> = {}): PoweredHost =>
       powered(name, { standby: slept(name, { phase: "waking", since: at(-60), ...change }) });

@@ -222,7 +222,8 @@ class Planner {
   #justWoken(): StandbyReason | undefined {
     const { hosts, settings } = this.#input;
     for (const { host, standby } of hosts.values()) {
-      if (standby?.phase === "waking" || standby?.phase === "checking")
+      // A failed network check lasts until a person repairs the network, so the plan does not wait for that host.
+      if (standby?.phase === "waking" || (standby?.phase === "checking" && standby.why === null))
         return {
           kind: "under-way",
           message: `${host} is being woken; no other host enters standby until it is ready`,
