@@ -49,6 +49,7 @@ export function healthRemarks(before: HostHealth, after: HostHealth): readonly s
     ...(isOtherMicrocode ? [`microcode ${before.microcode} is now ${after.microcode}`] : []),
     ...(features.length === 0 ? [] : [`the processor no longer has ${features.join(", ")}`]),
     ...(units.length === 0 ? [] : [`failed services: ${units.join(", ")}`]),
+    ...after.reboot.map((reason) => `it still needs a reboot: ${reason}`),
   ];
 }
 

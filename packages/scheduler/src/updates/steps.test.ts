@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { hostName, vmId } from "@trunkline/model";
 import type { HostHealth, UpdateOptions, UpdateRun, UpdatedHost } from "@trunkline/model";
 import { at } from "../evacuation/snapshot.fixture.ts";
-import { healthProblems } from "./compare.ts";
+import { healthProblems, healthRemarks } from "./compare.ts";
 import { updateDurationMs } from "./duration.ts";
 import { continuedHost, isRebootingForUpdate, nextHostUpdateStep, waitingHost } from "./host-steps.ts";
 import type { HostUpdateStep, UpdateStatus } from "./host-steps.ts";
@@ -197,6 +197,7 @@ it("a host is worse than before if it lacks a part, or still runs the old kernel
   for (const loss of losses) expect(after(loss)).toBe(1);
   const pinned = { ...health, reboot: ["kernel 1 runs, 2 is installed"] };
   expect(healthProblems(pinned, { ...health, reboot: ["kernel 1 runs, 3 is installed"] }, options)).toEqual([]);
+  expect(healthRemarks(pinned, pinned)).toEqual(["it still needs a reboot: kernel 1 runs, 2 is installed"]);
 });
 
 it.each([
