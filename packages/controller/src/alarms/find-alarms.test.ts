@@ -114,6 +114,23 @@ describe("alarms", () => {
     expect(alarmTexts({ powerProblems })).toEqual(["warning power-control: the power control of kvm1 needs attention"]);
   });
 
+  it("omit power controls while failover is off, because their last reading is outdated", () => {
+    const powerProblems = [{ host: hostName("kvm1"), why: "it does not answer" }];
+    expect(alarmTexts({ powerProblems, failover: { automation: "off" } })).toEqual([]);
+  });
+
+  it("name a VM that has waited five minutes for its restart", () => {
+    const since = "2026-01-02T00:00:00Z";
+    const restarts = [
+      { vm, name: "app1", from: hostName("kvm1"), phase: "lost", why: "no memory", since } as VmRestart,
+    ];
+    const textsAt = (takenAt: string) => alarmTexts({ restarts, snapshot: { ...snapshot, takenAt } });
+    expect(textsAt("2026-01-02T00:04:59Z")).toEqual([]);
+    expect(textsAt("2026-01-02T00:05:00Z")).toEqual([
+      "critical vm-not-restarted: app1 has not restarted since kvm1 failed",
+    ]);
+  });
+
   it("name a VM that is unreachable since its migration, while it runs on the same host", () => {
     const cutOff = [moved({ reached: false })];
     expect(alarmTexts({ moves: cutOff })).toEqual(["critical vm-cut-off: app1 is unreachable in the network"]);

@@ -29,6 +29,8 @@ const limits = {
   alarmLoadSamples: 20,
   /** A pool that is full within this time needs attention, even if it has more free space than the threshold. */
   fullSoonMs: 7 * 86_400_000,
+  /** Time that a VM may wait for its restart without an alarm. It exceeds the three minutes for a storage lock. */
+  restartWaitMs: 300_000,
 } as const;
 
 export interface FinishedReport {
@@ -76,20 +78,22 @@ export interface LoadThresholds {
 
 export function findAlarms(sources: AlarmSources): readonly Alarm[] {
   const { snapshot, evacuations, standbys, restarts, rules, findings, gaps } = sources;
+  // Power controls are not read while failover is off, so a stored problem would never end.
+  const powerProblems = sources.failover?.automation === "off" ? [] : sources.powerProblems;
   const found: readonly Untitled[] = [
     ...failedStore(sources.storeProblem),
     ...movedVms(sources),
     ...movedDisks(sources),
     ...crashedVms(snapshot),
     ...sources.storage.stopped.map(stoppedByDisk),
-    ...restarts.flatMap(notRestarted),
+    ...restarts.flatMap((restart) => notRestarted(restart, snapshot)),
     ...sources.secondDefinitions.map(definedTwice),
     ...silentHosts(sources),
     ...(sources.cutOff ?? []).map(cutOffHost),
     ...failedUpdates(sources.updates),
     ...pausedUpdates(sources.updates),
     ...standbys.flatMap(notWaking),
-    ...sources.powerProblems.map(({ host, why }) => ({
+    ...powerProblems.map(({ host, why }) => ({
       ...warning("power-control", host),
       title: `the power control of ${host} needs attention`,
       why,
@@ -348,8 +352,9 @@ const quarantinedHosts = ({ hosts }: Snapshot): readonly Untitled[] =>
         ],
   );
 
-function notRestarted({ vm, name, from, phase, why, since }: VmRestart): readonly Untitled[] {
-  if (phase !== "held" && phase !== "given-up") return [];
+function notRestarted({ vm, name, from, phase, why, since }: VmRestart, { takenAt }: Snapshot): readonly Untitled[] {
+  const isOverdue = phase === "lost" && Date.parse(takenAt) - Date.parse(since) >= limits.restartWaitMs;
+  if (phase !== "held" && phase !== "given-up" && !isOverdue) return [];
   const title = `${name} has not restarted since ${from} failed`;
   return [{ ...critical("vm-not-restarted", vm), title, why: why ?? "reason unknown", since, vm, host: from }];
 }
