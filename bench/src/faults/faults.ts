@@ -47,11 +47,11 @@ export async function injectFault(fault: Fault, context: FaultContext): Promise<
       await context.service.kill();
       return context.restartService;
     case "link down": {
-      const port = uplinkOf(lab, target);
-      await lab.linkDown(target, port);
+      const ports = uplinksOf(lab, target);
+      await Promise.all(ports.map(async (port) => await lab.linkDown(target, port)));
       return async () => {
         await pause(linkAwayMs, undefined, { signal });
-        await lab.linkUp(target, port);
+        await Promise.all(ports.map(async (port) => await lab.linkUp(target, port)));
       };
     }
     case "target disk full": {
@@ -92,12 +92,10 @@ async function makeRoom({ lab, signal }: FaultContext, host: string): Promise<vo
   for (const folder of written) await runCommand([...lab.hostCommand(host), "umount", "-l", folder], signal);
 }
 
-function uplinkOf(lab: Lab, host: string): string {
-  for (const { a, b } of lab.inventory().links) {
-    if (a.device === host) return a.port;
-    if (b.device === host) return b.port;
-  }
-  throw new TypeError(`the lab's inventory has no link for ${host}`);
+function uplinksOf(lab: Lab, host: string): readonly string[] {
+  const ends = lab.plan.cables.flatMap(({ a, b }) => [a, b].filter(({ node }) => node.name === host));
+  if (ends.length === 0) throw new TypeError(`the lab has no cable for ${host}`);
+  return ends.map(({ port }) => port);
 }
 
 const nothing = async (): Promise<void> => await Promise.resolve();

@@ -1,9 +1,9 @@
 /**
  * `faults [--only CASE] [--transport zstd]`
  *
- * Kills each participant of a migration in each of its phases, on real hosts with a running service. Checks the number
- * of running copies of the VM, the service's record of the migration, and the data of the guest. zstd needs hosts with
- * Debian 13: give `--lab` such a lab.
+ * Kills each participant of a migration in each of its phases, on lab hosts with a running service. Checks the number
+ * of running copies of the VM, the service's record of the migration, and the data of the guest. zstd runs on hosts with
+ * Debian 13.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,6 +17,7 @@ import { runCommand } from "../command.ts";
 import { ServiceProcess } from "../service-process.ts";
 import { until } from "../split-brain/command.ts";
 import { tableOf } from "../table.ts";
+import { withHosts } from "../transfer/test-bed.ts";
 import { runCase } from "./fault-case.ts";
 import type { CaseResult, CaseContext } from "./fault-case.ts";
 import { faults, phases } from "./faults.ts";
@@ -26,14 +27,16 @@ export const description = "result of a migration when a participant crashes, fo
 
 export async function run(options: BenchOptions): Promise<BenchResult> {
   const wanted = selectedCases(options);
-  return await withLab(options, async (lab) => {
+  const work = async (lab: Lab): Promise<BenchResult> => {
     const state = mkdtempSync(join(tmpdir(), "tl-faults-"));
     try {
       return await runAll(lab, state, wanted, options);
     } finally {
       rmSync(state, { recursive: true });
     }
-  });
+  };
+  const isCompressed = options.args["transport"] === "zstd";
+  return await (isCompressed ? withHosts(options, { count: 1, memoryMiB: 256 }, work) : withLab(options, work));
 }
 
 type FaultCase = readonly [Fault, Phase];
@@ -151,7 +154,8 @@ const pageOf = (cells: readonly CaseResult[]): string =>
 /** Restarts a lost VM on its existing disk. The record numbers reveal missing records. */
 async function startAgain({ lab, vm, signal }: CaseContext): Promise<void> {
   for (const { name, uri } of lab.inventory().hosts) {
-    await runCommand(["virsh", "-c", uri, "--quiet", "destroy", vm], signal).catch(() => undefined);
+    for (const command of ["destroy", "undefine"])
+      await runCommand(["virsh", "-c", uri, "--quiet", command, vm], signal).catch(() => undefined);
     await until(async () => (await lab.qemuPids(name, vm)).length === 0, `${vm} has left ${name}`, signal);
   }
   const [first] = lab.plan.hosts;

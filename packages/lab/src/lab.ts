@@ -12,7 +12,7 @@ import { clientCommandOf, createDomain, hostOf, askingClientCommand, placementOf
 import { askGuest, hangGuest, loadGuest } from "./guest/status.ts";
 import type { GuestLoad, GuestStatus } from "./guest/status.ts";
 import { storedDomainXml } from "./guest/stored-domain-xml.ts";
-import { createStored, moveStored } from "./guest/stored-guests.ts";
+import { createStored, moveStored, readStoredRecords } from "./guest/stored-guests.ts";
 import { writeInventory } from "./inventory.ts";
 import { LabError } from "./lab-error.ts";
 import { KILL_TIMEOUT_MS, MIGRATION_TIMEOUT_MS } from "./limits.ts";
@@ -156,10 +156,11 @@ export function openLab(name: string, options: LabOptions = {}): Lab {
       loadGuest(askingClientCommand(plan, vmOf(plan, vm)), vmOf(plan, vm), load, options.signal),
     hangGuest: async (vm) => hangGuest(askingClientCommand(plan, vmOf(plan, vm)), vmOf(plan, vm), options.signal),
     issueCertificate: async (host, certificate) => issueCertificate(context, hostOf(plan, host), certificate),
-    readDiskRecords: (vm, host) =>
-      readDiskRecords(
-        host === undefined ? targetOf(vmOf(plan, vm)).file : localDiskFile(hostOf(plan, host), vmOf(plan, vm)),
-      ),
+    readDiskRecords: (vmName, host) => {
+      const vm = vmOf(plan, vmName);
+      if (vm.disk === "shared") return readStoredRecords(plan, vm);
+      return readDiskRecords(host === undefined ? targetOf(vm).file : localDiskFile(hostOf(plan, host), vm));
+    },
     localDiskBytes: (vm, host) => {
       const found = statSync(localDiskFile(hostOf(plan, host), vmOf(plan, vm)), { throwIfNoEntry: false });
       return found === undefined ? undefined : found.blocks * BLOCK_BYTES;

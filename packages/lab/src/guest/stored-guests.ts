@@ -2,7 +2,8 @@
  * VMs with a shared disk and a persistent definition, created by virt-install(1). Without virt-install, the lab defines
  * them with equivalent XML, and creates the same storage pool.
  */
-import { copyFileSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { copyFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { LabContext } from "../context.ts";
 import type { GuestImage } from "../guest-image/build.ts";
@@ -13,6 +14,8 @@ import type { Emulator } from "../world/emulator.ts";
 import { ensureFolderPool } from "../world/folder-pool.ts";
 import { libvirtUri, virsh } from "../world/hypervisor.ts";
 import { inSystem, sharedFolder } from "../world/system.ts";
+import { readDiskRecords } from "./disk-records.ts";
+import type { DiskRecords } from "./disk-records.ts";
 import { guestOptions } from "./options.ts";
 import { storedDomainXml } from "./stored-domain-xml.ts";
 import { bridgeOf, diskOf, INITRAMFS, KERNEL, SHARED } from "./stored-places.ts";
@@ -48,6 +51,17 @@ export async function createStored(
 
 export async function startStored(host: HostPlan, vm: VmPlan, signal: AbortSignal | undefined): Promise<void> {
   await run(virsh(host, ["start", vm.name]), { signal });
+}
+
+/** Reads a raw copy of the image, which the VM may be using. */
+export function readStoredRecords(plan: LabPlan, vm: VmPlan): DiskRecords {
+  const [image, copy] = [join(sharedFolder(plan), basename(diskOf(vm))), join(plan.folder, `${vm.name}.raw`)];
+  try {
+    execFileSync("qemu-img", ["convert", "--force-share", "-f", "qcow2", "-O", "raw", image, copy]);
+    return readDiskRecords(copy);
+  } finally {
+    rmSync(copy, { force: true });
+  }
 }
 
 /** Migrates with virsh from outside the lab, because these hosts cannot connect to each other's libvirt. */
