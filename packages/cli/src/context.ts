@@ -51,11 +51,12 @@ function chosenLab(options: GlobalOptions): string | undefined {
   return labs.length === 1 ? labs[0] : undefined;
 }
 
+/** @throws inventory.missing if a named inventory cannot be read. */
 export async function inventoryOrNone(options: GlobalOptions): Promise<Inventory> {
   try {
     return await resolveInventory(options);
   } catch (error) {
-    if (error instanceof TrunklineError && error.code === "inventory.missing") return noHosts;
+    if (!namesHosts(options) && error instanceof TrunklineError && error.code === "inventory.missing") return noHosts;
     throw error;
   }
 }
