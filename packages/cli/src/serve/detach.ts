@@ -51,6 +51,10 @@ export async function detach(options: ServeOptions): Promise<void> {
 }
 
 export async function stop(options: ServeOptions): Promise<void> {
+  if (options.server !== undefined)
+    throw new TrunklineError("usage.invalid", "--stop cannot be combined with --server", {
+      hint: "Run the command on the controller's machine, without --server. Choose the controller with --state or --config.",
+    });
   const { folder, path } = servedJournal(options);
   const holder = announced(folder) ?? journalHolder(path);
   const pid = holder?.url === undefined ? undefined : holder.pid;
