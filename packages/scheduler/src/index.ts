@@ -42,7 +42,7 @@ export type { RestartPlace } from "./failover/place-restarts.ts";
 export * from "./failover/restart-steps.ts";
 export * from "./forecast/demand-history.ts";
 export * from "./forecast/expected-loads.ts";
-export { refuseHeld, whyHeld } from "./host/availability.ts";
+export { hasCurrentData, refuseHeld, whyHeld } from "./host/availability.ts";
 export * from "./host/network-loss.ts";
 export * from "./host/record.ts";
 export * from "./host/step.ts";

@@ -278,14 +278,16 @@ async function planOf(client: Client, name: string, request: EvacuationRequest):
 }
 
 async function showMaintenance(name: string, options: GlobalOptions): Promise<void> {
-  const shown: AnswerOf<"maintenance.show"> = await withClient(
-    options,
-    { acts: false },
-    async ({ client }) =>
-      await client.call("maintenance.show", { params: { name: hostName(name) } }, { signal: requestTimeout() }),
-  );
-  if (options.json === true) printJson(shown);
-  else printText(maintenanceText(shown));
+  await withClient(options, { acts: false }, async (access) => {
+    const shown: AnswerOf<"maintenance.show"> = await access.client.call(
+      "maintenance.show",
+      { params: { name: hostName(name) } },
+      { signal: requestTimeout() },
+    );
+    if (options.json === true) printJson(shown);
+    else
+      printText(maintenanceText(shown, shown.evacuation?.state === "done" ? await freshSnapshot(access) : undefined));
+  });
 }
 
 function addCompareCommand(host: Command): void {

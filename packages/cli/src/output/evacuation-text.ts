@@ -1,7 +1,8 @@
 import pc from "picocolors";
 import type { AnswerOf } from "@trunkline/api";
 import { countText } from "@trunkline/model";
-import type { Batch, EvacuatedVm, Evacuation, EvacuationPlan, PlannedMove } from "@trunkline/model";
+import type { Batch, EvacuatedVm, Evacuation, EvacuationPlan, PlannedMove, Snapshot } from "@trunkline/model";
+import { hasCurrentData } from "@trunkline/scheduler";
 import { batchLines, batchText, networkCheckLines, vmStateText } from "./batch-text.ts";
 import { progressText } from "./progress-bar.ts";
 import { unknownLines } from "./text.ts";
@@ -36,9 +37,23 @@ function kindText({ isOff, copiedDiskBytes, diskMoves = [], shutsDown }: Planned
   return copiedDiskBytes === undefined ? "" : `, with ${size(copiedDiskBytes)} of local disks`;
 }
 
-function evacuationText({ host, state, vms }: Evacuation): string {
+const emptyHostText = (host: string): string => `${host} is in maintenance mode: no VM runs on it`;
+
+/** Other tools can start VMs on a host after its evacuation has ended. */
+function evacuatedHostText(host: Evacuation["host"], { hosts, vms }: Snapshot): string {
+  if (!hosts.some((one) => one.name === host && hasCurrentData(one)))
+    return `${host} is in maintenance mode; it is unknown if VMs run on it, because there is no current data of the host`;
+  const active = vms.filter((vm) => vm.host === host && vm.power !== "shutoff").map(({ name }) => name);
+  if (active.length === 0) return emptyHostText(host);
+  return [
+    `${host} is in maintenance mode, but has ${countText(active.length, "active VM")}: ${active.join(", ")}`,
+    `  migrate or shut down each VM before you turn ${host} off`,
+  ].join("\n");
+}
+
+function evacuationText({ host, state, vms }: Evacuation, snapshot?: Snapshot): string {
   const headline = {
-    done: `${host} is in maintenance mode: no VM runs on it`,
+    done: snapshot === undefined ? emptyHostText(host) : evacuatedHostText(host, snapshot),
     running: `${host} is being evacuated`,
     stuck: `${host} could not be evacuated: some VMs stay, for the reasons below`,
     cancelled: `the evacuation of ${host} was cancelled`,
@@ -90,8 +105,12 @@ function awayLines({ host, away, returning }: Pick<Status, "host" | "away" | "re
   ];
 }
 
-export function maintenanceText({ host, evacuation, progress, away, returning }: Status): string {
-  const lines = [evacuation === null ? `${host} is not in maintenance` : evacuationText(evacuation)];
+/** @param snapshot is needed only if the evacuation is done. */
+export function maintenanceText(
+  { host, evacuation, progress, away, returning }: Status,
+  snapshot: Snapshot | undefined,
+): string {
+  const lines = [evacuation === null ? `${host} is not in maintenance` : evacuationText(evacuation, snapshot)];
   if (evacuation === null && returning?.state === "running") lines.push(`${host} is getting its VMs back`);
   if (progress !== null)
     lines.push(`  copied ${progressText({ ratio: progress.ratio, remainingMs: progress.remainingMs ?? undefined })}`);
