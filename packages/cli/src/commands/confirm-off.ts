@@ -61,16 +61,22 @@ async function confirmOff(host: HostName, options: ConfirmOffOptions): Promise<v
     const vms = status.vms.filter(({ from }) => from === host);
     if (options.json === true) printJson({ ...status, vms });
     else printText(vms.length === 0 ? `no VM of ${host} needs to start on another host` : restartsText(vms));
-    if (vms.some(({ phase }) => phase === "held" || phase === "given-up")) process.exitCode = exitCode.failed;
+    const isTimedOut = options.wait !== false && vms.some(isOpen);
+    if (isTimedOut)
+      note("Some restarts have not ended in time. The controller continues; follow it with: trunkline failover status");
+    if (isTimedOut || vms.some(({ phase }) => phase === "held" || phase === "given-up"))
+      process.exitCode = exitCode.failed;
   });
 }
+
+const isOpen = ({ phase }: VmRestart): boolean => phase === "lost" || phase === "starting";
 
 /** Polls until no VM of the host is lost or starting. Does not wait for VMs that fit on no other host. */
 async function follow({ client }: Access, host: HostName): Promise<FailoverStatus> {
   const untilMs = performance.now() + limits.restartTimeoutMs;
   const read = async (): Promise<FailoverStatus> =>
     await client.call("failover.status", {}, { signal: requestTimeout() });
-  const isOpen = ({ from, phase }: VmRestart): boolean => from === host && (phase === "lost" || phase === "starting");
-  const isOver = ({ vms }: FailoverStatus): boolean => !vms.some(isOpen) || performance.now() > untilMs;
+  const isOver = ({ vms }: FailoverStatus): boolean =>
+    !vms.some((vm) => vm.from === host && isOpen(vm)) || performance.now() > untilMs;
   return await followTask(client, { begin: read, read, isOver, pollMs: () => limits.standbyAskMs });
 }
