@@ -33,6 +33,7 @@ export async function fixFabric(options: FixOptions): Promise<void> {
     );
     if (options.json !== true) showPlan(lines, left, withheld);
     if (options.dryRun === true || changes.length === 0) {
+      const blocking = blockingIn(fabric);
       if (options.json === true)
         printJson({
           changes: changes.map(({ port }) => port),
@@ -40,8 +41,15 @@ export async function fixFabric(options: FixOptions): Promise<void> {
           left,
           withheld,
           applied: [],
-          blocking: blockingIn(fabric),
+          blocking,
         });
+      else if (changes.length === 0)
+        printText(
+          blocking.length === 0
+            ? "there are no critical problems to fix"
+            : `Trunkline can change no port; ${problemsLeftText(blocking.length)}`,
+        );
+      if (options.dryRun !== true && blocking.length > 0) process.exitCode = exitCode.failed;
       return;
     }
     await confirm(options, `apply ${countText(lines.length, "change")}?`);
@@ -57,14 +65,15 @@ export async function fixFabric(options: FixOptions): Promise<void> {
       printText(
         [
           `${countText(applied.length, "port")} changed and verified`,
-          blocking.length === 0
-            ? "no critical problems are left"
-            : `${countText(blocking.length, "critical problem")} left; show them with: trunkline fabric check`,
+          blocking.length === 0 ? "no critical problems are left" : problemsLeftText(blocking.length),
         ].join("; "),
       );
     if (blocking.length > 0) process.exitCode = exitCode.failed;
   });
 }
+
+const problemsLeftText = (count: number): string =>
+  `${countText(count, "critical problem")} left; show them with: trunkline fabric check`;
 
 async function fabricOf({ client }: Access): Promise<Fabric> {
   return (await client.call("fabric.show", {}, { signal: requestTimeout("long") })).fabric;
@@ -95,7 +104,6 @@ function showPlan(lines: readonly string[], left: readonly string[], withheld: r
   const show = (title: string, list: readonly string[]): void => {
     if (list.length > 0) printText([title, ...list.map((line) => `  ${line}`)].join("\n"));
   };
-  if (lines.length + left.length + withheld.length === 0) printText("there are no critical problems to fix");
   show("changes that Trunkline can apply:", lines);
   show("commands that you must enter on the devices:", left);
   show("problems without an automatic fix:", withheld);
