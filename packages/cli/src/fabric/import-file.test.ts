@@ -79,6 +79,14 @@ test("a file that is not a capture is refused, and a truncated capture is read u
   expect(errors.mock.calls.flat().join("")).toMatch(/is damaged after 1 packets/);
 });
 
+test("a capture with more packets than the limit leads to a message", async () => {
+  const errors = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  const record = captureOf(lacp).subarray(24);
+  const long = Buffer.concat([captureOf(lldpFrame), Buffer.alloc(100_000 * record.length, record)]);
+  await importFile("pcap", file("long.pcap", long), "sw1/p1", undefined);
+  expect(errors.mock.calls.flat().join("")).toMatch(/only the first 100,?000 packets are read/);
+});
+
 test("a capture that identifies no device leads to a message", async () => {
   const errors = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   await importFile("pcap", file("lacp.pcap", captureOf(lacp)), "sw1/p1", undefined);

@@ -46,12 +46,17 @@ export async function observationsIn(file: string, at: string | undefined): Prom
     throw new TrunklineError("usage.invalid", "the place where the capture was taken is missing", {
       hint: "Add --at DEVICE/PORT, with the names from the fabric document.",
     });
-  const { observations, problem, packets } = await readCaptureFile(file, { device: place.device, port: place.port });
+  const { observations, problem, packets, ended } = await readCaptureFile(file, {
+    device: place.device,
+    port: place.port,
+  });
   if (problem !== undefined && packets === 0)
     throw new TrunklineError("fabric.import", `${file} contains no readable packets: ${problem}`, {
       hint: "Use a pcap or pcapng file, such as tcpdump -w writes.",
     });
   if (problem !== undefined) note(`${file} is damaged after ${packets} packets: ${problem}`);
+  if (ended === "packets")
+    note(`${file}: only the first ${packets} packets are read; filter or split the capture to use later packets`);
   if (observations.length === 0)
     note(
       `${file}: ${countText(packets, "packet")}, but none identifies a device; LLDP, CDP, gateway hellos, ARP announcements and LISP do, LACP and spanning tree do not`,
