@@ -57,7 +57,11 @@ export async function verifyAudit(file: string | undefined, options: VerifyOptio
   const found = { ...findings, problems: [...findings.problems, ...problems] };
   if (found.problems.length > 0) process.exitCode = exitCode.failed;
   if (options.json === true) printJson({ isWhole: found.problems.length === 0, ...found });
-  else printFindings(found);
+  else {
+    printFindings(found);
+    if (findings.problems.length > 0 && typeof exported[0]?.previous === "string")
+      printText("If the file was exported with --after, join it with the earlier exports and verify the joined file.");
+  }
 }
 
 function printFindings({ entries, first, last, hash, unchained, problems }: ReturnType<ChainCheck["findings"]>): void {

@@ -54,6 +54,16 @@ it("the audit log can be exported completely or from an entry on, and the export
   expect((await run("verify", join(folder, "turned.jsonl"))).code).toBe(0);
 });
 
+it("an export that continues an earlier export can be verified together with it", async () => {
+  const [part, joined] = [join(folder, "part.jsonl"), join(folder, "joined.jsonl")];
+  const [first] = readFileSync(file, "utf8").split("\n");
+  const { text: rest } = await run("export", "--after", "1");
+  writeFileSync(part, rest);
+  expect(await run("verify", part)).toMatchObject({ code: 1, text: expect.stringContaining("exported with --after") });
+  writeFileSync(joined, `${first}\n${rest}`);
+  expect((await run("verify", joined)).code).toBe(0);
+});
+
 it("the verification detects a changed line in an export, and a log that was replaced after the export", async () => {
   const forged = join(folder, "forged.jsonl");
   writeFileSync(forged, readFileSync(file, "utf8").replace("web1 h2", "web1 h9"));
