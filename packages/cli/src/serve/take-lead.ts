@@ -119,12 +119,12 @@ function refuseOtherStore(path: string, database: ServiceConfig["store"]): void 
       "config.invalid",
       `the data of ${dirname(path)} is in the database ${former.url}, which the configuration does not mention`,
       {
-        hint: "Add the database to `store` in the configuration, or move the data back into a file with: trunkline store move file",
+        hint: "Add the database to `store` in the configuration, or move the data back into a file with: trunkline store move file --config FILE. FILE must have the database in `store`.",
       },
     );
   if (database !== undefined && former === undefined && existsSync(path))
     throw new TrunklineError("config.invalid", `the data is in the file ${path}, not in the database ${database.url}`, {
-      hint: "Move the data with: trunkline store move database. Or rename the file to start without data.",
+      hint: "Move the data with: trunkline store move database --config FILE. Or rename the file to start without data.",
     });
 }
 
