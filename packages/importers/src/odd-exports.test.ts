@@ -161,6 +161,12 @@ describe("odd rows and files", () => {
     expect([loads(found), found.notes]).toEqual([[null, 0.25], [expect.stringContaining("CPU load of a left out")]]);
   });
 
+  it.each(["other.xlsx", "RVTools_export_all.xlsm", "inner.zip"])("advises to unpack %s from a zip file", (name) => {
+    expect(read({ ...usual, "more.zip": zipSync({ [name]: strToU8("PK") }) }).notes).toEqual([
+      `more.zip/${name} is not used: workbooks and zip files inside a zip file are not read; unpack it first`,
+    ]);
+  });
+
   it("names unused files and missing columns, and skips the lock file of Excel", () => {
     const others = { "leaf1.cfg": "vlan 10", "rules.csv": "Rule,Kind / a,b", "vCPU.csv": "VM,Sockets / a,1" };
     expect(read({ ...usual, ...others, "~$export.xlsx": new Uint8Array([5, 0, 0, 0, 255]) }).notes).toEqual([

@@ -21,10 +21,16 @@ export function noteUnused({ sheets, skipped }: ReadSheets, kinds: readonly Tabl
   }
   const isOfRvtools = (file: string): boolean => rvtoolsSheetName(file.replace(/^.*[/\\]/, "")) !== undefined;
   for (const file of skipped.filter((one) => !isOfRvtools(one)))
-    notes.addOf("unused files", `${file} is not used: only CSV, JSON, .xlsx and .zip files of a folder are read`);
+    notes.addOf("unused files", `${file} is not used: ${whySkipped(file)}`);
   const others = skipped.filter(isOfRvtools);
   if (others.length > 0) notes.add(`sheets of RVTools that are not needed: ${someNames(others, others.length)}`);
 }
+
+/** Workbooks and zip files are skipped only inside a zip file. */
+const whySkipped = (file: string): string =>
+  /\.(?:xlsx|xlsm|zip)$/i.test(file)
+    ? "workbooks and zip files inside a zip file are not read; unpack it first"
+    : "only CSV, JSON, .xlsx and .zip files of a folder are read";
 
 /** Names the columns that a sheet lacks, if its name or most of its titles show which table it is meant to be. */
 function missingIn(sheet: Sheet, kinds: readonly TableKind[]): string | undefined {
