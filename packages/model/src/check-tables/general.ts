@@ -36,7 +36,7 @@ export const generalTables = {
         "`virsh domrename` while the other VM is off; `virsh edit`",
       ),
       block("the target has a VM with the same UUID that is not shut off", "find the true copy, as above"),
-      warn("the target has a stopped definition of the VM, which the migration replaces"),
+      warn("the target has a stopped definition of the VM, which the migration replaces unless the VM is transient"),
     ],
     "qemu-older": [
       block(
@@ -70,7 +70,7 @@ export const generalTables = {
         "disable the rule, or migrate the other VMs first",
       ),
       warn(
-        "the migration breaks a should rule, or you named the VM and the migration breaks `affinity` or `anti-affinity`",
+        "the migration breaks a should rule, or you named the target and the migration breaks `affinity` or `anti-affinity`",
         "the same",
       ),
     ],
@@ -130,7 +130,7 @@ export const generalTables = {
   compute: {
     "cpu-compatible": [
       block(
-        "the target lacks a CPU model or feature that the running guest has; the message names it",
+        "the target lacks a CPU feature that the running guest has; the message names it",
         "a model that both hosts offer: `virsh hypervisor-cpu-baseline` with the domain capabilities of both",
       ),
       unknown(
@@ -208,12 +208,12 @@ export const generalTables = {
   distance: {
     distance: [
       warn(
-        "the round-trip times vary strongly, and the first is at most 50 ms: load is more likely than distance, so the other rows do not apply",
+        "the round-trip times vary strongly, and the shortest is at most 50 ms: load is more likely than distance, so the other rows do not apply",
       ),
       warn("a round trip takes more than 150 ms", "a host in between, or a cold start on the target"),
       warn(
         "a disk stays behind: the VM's reads and writes may take a round trip longer",
-        "storage in the target's site, or `--copy-storage full`",
+        "storage in the target's site. `--copy-storage full` copies only disks that the hosts do not share",
       ),
       warn(
         "a disk moves too: each write takes a round trip longer until the migration is over. With libvirt before 8.0, the copy ends only if the guest writes little",

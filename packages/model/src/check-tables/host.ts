@@ -48,7 +48,7 @@ export const hostTables = {
     ],
     "numa-nodes": [
       block(
-        "the VM's memory is bound to NUMA nodes that the target lacks",
+        "the VM's memory is bound to NUMA nodes that the target lacks. Bindings by `<memnode>` are not checked",
         "`virsh numatune --config`, for the next start",
       ),
     ],
@@ -79,7 +79,7 @@ export const hostTables = {
     ],
     "listen-address": [
       block(
-        "the same for serial ports, channels and forwarded ports that use TCP or UDP",
+        "the same for serial ports, channels and forwarded ports that use TCP or UDP. Of a range, only the first and the last port are checked",
         "another address or port at the next start",
       ),
     ],
@@ -118,7 +118,7 @@ export const hostTables = {
       ),
     ],
     "block-job": [
-      block("libvirt copies or commits a disk of the VM", "wait; `virsh blockjob VM DISK --info` shows the progress"),
+      block("libvirt copies a disk of the VM, or commits its top image", "wait; `virsh blockjob VM DISK --info` shows the progress"),
     ],
     "not-checked": [
       unknown(

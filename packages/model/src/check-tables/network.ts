@@ -18,7 +18,7 @@ export const networkTables = {
       ),
     ],
     "same-network": [
-      block("only the source's bridge has an uplink", "connect the target's"),
+      block("the source's bridge has an uplink, and the target's Linux bridge has none", "connect the target's"),
       block(
         "a libvirt network is of another kind on the target: bridged, behind NAT, routed or isolated",
         "compare `virsh net-dumpxml NETWORK`",
@@ -28,7 +28,7 @@ export const networkTables = {
         "compare them",
       ),
       unknown(
-        "the VM's port on the source is in a VLAN that its definition does not name, as a hook script would set it",
+        "the VM's port on the source's Linux bridge is in a VLAN that its definition does not name, as a hook script would set it",
         "name the VLAN in the definition, or install the script on the target",
       ),
     ],
@@ -48,7 +48,7 @@ export const networkTables = {
     ],
     "bridge-mtu": [
       block(
-        "bridge, uplink or device on the target have a smaller MTU than the NIC uses on the source",
+        "bridge, uplink or device on the target have a smaller MTU than the NIC uses on the source. A libvirt network is checked only if it uses an existing bridge of the host",
         "`ip link set dev DEVICE mtu MTU`, `ovs-vsctl set interface BRIDGE mtu_request=MTU`",
       ),
     ],
@@ -56,7 +56,7 @@ export const networkTables = {
   "vlan-trunked": {
     "vlan-trunked": [
       block(
-        "a port does not carry the VLAN; the message names the port and the peers that would be cut off",
+        "a port does not carry the VLAN; the message names the port",
         "the command that adds the VLAN to the port",
       ),
       block(
@@ -100,7 +100,7 @@ export const networkTables = {
   "migration-network": {
     "migration-network": [
       block(
-        "neither ping nor a TCP connection gets through, or packets of full size are lost",
+        "neither ping nor a TCP connection gets through, or jumbo frames are lost",
         "check address, VLAN, MTU and links",
       ),
       block(
@@ -110,7 +110,7 @@ export const networkTables = {
       block("a port lacks the migration VLAN, and no packet has proven otherwise", "the command for that port"),
       warn("the same, but packets get through", "correct the description of the port"),
       warn(
-        "the target has no migration address, and the fastest common network loses packets of full size, so another one is used",
+        "the target has no migration address, and the fastest common network loses jumbo frames, so another one is used",
         "the same MTU on hosts and switches",
       ),
       warn(

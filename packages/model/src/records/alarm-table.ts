@@ -8,7 +8,7 @@ export const alarmTable = [
     severity: "critical",
     when: "the network did not reach a running VM after its last migration; a [manager's](managers.md#alarms) VM runs on a host that lacks its network or VLAN",
   },
-  { kind: "vm-crashed", severity: "critical", when: "the guest of a VM has crashed" },
+  { kind: "vm-crashed", severity: "critical", when: "the guest of a VM has crashed, and libvirt keeps the VM in the state `crashed`" },
   {
     kind: "vm-not-restarted",
     severity: "critical",
@@ -94,7 +94,7 @@ export const alarmTable = [
     when: "a host has used 95 % of its memory on average for five minutes (`alarms.hostMemoryRatio`)",
   },
   { kind: "evacuation-stuck", severity: "warning", when: "VMs cannot leave a host that enters maintenance" },
-  { kind: "update-failed", severity: "warning", when: "the update of a host failed, and the host stays empty" },
+  { kind: "update-failed", severity: "warning", when: "the update of a host has failed in the latest update run" },
   { kind: "update-paused", severity: "warning", when: "an update run waits for an operator" },
   {
     kind: "vm-at-risk",
