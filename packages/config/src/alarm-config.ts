@@ -19,7 +19,9 @@ export const alarmConfig = z
       .min(0)
       .max(86_400_000)
       .default(60_000)
-      .describe("Time before an alarm, or its end, is sent. Damage by migrations of other tools is sent at once."),
+      .describe(
+        "Time before an alarm, or its end, is sent. Damage by migrations that Proxmox VE or vSphere starts is sent at once.",
+      ),
     hostCpuRatio: ratio("CPU"),
     hostMemoryRatio: ratio("memory"),
     mail: z

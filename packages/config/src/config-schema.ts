@@ -132,7 +132,7 @@ export const configSchema = z
         threshold: z
           .literal([1, 2, 3, 4, 5])
           .default(3)
-          .describe("Migration threshold: 1 migrates only for rules, 5 for any small gain."),
+          .describe("Threshold of automatic migrations: 1 migrates only for rules, 5 for any small gain."),
         intervalMs: whole(1_000, 3_600_000, sharedLimits.balanceIntervalMs, "Time between two plans."),
         watchMs: whole(
           1_000,
@@ -140,7 +140,7 @@ export const configSchema = z
           sharedLimits.balanceWatchMs,
           "Time to observe a VM before migrating it automatically for load.",
         ),
-        maxMoves: whole(1, 500, sharedLimits.balanceMoves, "Maximum number of VMs that a plan migrates."),
+        maxMoves: whole(1, 500, sharedLimits.balanceMoves, "Maximum number of VMs that an automatic plan migrates."),
         forecastMs: whole(
           0,
           86_400_000,
@@ -189,7 +189,7 @@ export const configSchema = z
           .enum(["off", "manual", "automatic"])
           .default("off")
           .describe(
-            "`manual`: recommends which hosts to put into standby or wake. `automatic`: does it. Hosts can have their own level.",
+            "`manual`: recommends which hosts to put into standby or wake. `automatic`: does it. Unless this is `off`, hosts can have their own level.",
           ),
         lowRatio: ratio(0.05, 0.9, 0.8, "Hosts enter standby only while the awake hosts are less busy."),
         highRatio: ratio(0.1, 0.95, 0.84, "Expected load above which a host is woken."),

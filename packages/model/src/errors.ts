@@ -95,11 +95,11 @@ export const errorTable = {
   },
   "power.no-way": {
     meaning: "The host lacks the requested power control, or those needed to turn it off and wake it.",
-    hint: "Add a power control to the host in the inventory, under `power`.",
+    hint: "Add a power control on the web page of an added host, or under `power` in the inventory.",
   },
   "power.needed": {
     meaning: "The host cannot enter standby now, for example because its capacity or one of its services is needed.",
-    hint: "See the reasons with: trunkline standby plan",
+    hint: "See the reasons with: trunkline standby explain HOST",
   },
   "power.unreachable": {
     meaning: "The power control of the host does not answer, so its power state is unknown.",
@@ -118,7 +118,7 @@ export const errorTable = {
     hint: "Read the message of the power control. If it does not support the operation, configure another one in the inventory.",
   },
   "switch.silent": {
-    meaning: "The switch does not answer in time, so the state of its ports is unknown.",
+    meaning: "The switch does not answer in time or refuses the ssh login, so the state of its ports is unknown.",
     hint: "Check the address, and that the SNMP access list of the switch allows this machine.",
   },
   "switch.refused": {
@@ -143,7 +143,7 @@ export const errorTable = {
   },
   "vm.ambiguous": {
     meaning: "Several VMs have that name.",
-    hint: "Use the UUID; trunkline vm list shows it.",
+    hint: "Use the UUID; trunkline vm list --verbose shows it.",
   },
   "vm.running": {
     meaning: "The VM is already running, or its guest sleeps in the memory of a host.",
@@ -156,7 +156,7 @@ export const errorTable = {
   "vm.in-doubt": {
     meaning:
       "The VM may still run on a host that does not answer. It was not started or resumed, because it could run twice.",
-    hint: "Repair the host; or make sure that it stays off, and remove it with: trunkline host remove HOST",
+    hint: "Repair the host; or make sure that it stays off, and remove it from the inventory file or with: trunkline host remove HOST",
   },
   "vm.no-place": {
     meaning: "The VM cannot start on the chosen host, or no host can start it at the moment.",
@@ -189,7 +189,7 @@ export const errorTable = {
     hint: "Run the command again when you are ready.",
   },
   "move.unsettled": {
-    meaning: "The result of the migration or disk move is unknown until Trunkline has checked its hosts.",
+    meaning: "The result of the migration or disk move is unknown until its hosts are checked or a person decides.",
     hint: "If a host does not answer, restart its libvirtd. Then repeat the command to finish the migration.",
   },
   "move.unknown": {
@@ -211,7 +211,7 @@ export const errorTable = {
     hint: "Check the migration network between the hosts, and the QEMU log of the target in /var/log/libvirt/qemu.",
   },
   "move.too-late": {
-    meaning: "The migration or disk move has gone too far to be cancelled or changed.",
+    meaning: "The migration or disk move has ended, or has gone too far to be cancelled or changed.",
     hint: "Wait until it ends, then move the VM or the disk back.",
   },
   "move.not-waiting": {
@@ -227,7 +227,7 @@ export const errorTable = {
     hint: "List the storage pools on the host with: virsh pool-list --details",
   },
   "leftover.unknown": {
-    meaning: "No migration or disk move left a file with that ID.",
+    meaning: "There is no leftover file with that ID.",
     hint: "List the files with: trunkline disk leftovers",
   },
   "leftover.needed": {
@@ -312,7 +312,7 @@ export const errorTable = {
   },
   "pool.invalid": {
     meaning:
-      "The pool is not valid: its limit is below its reservation, it is inside itself, it still contains other pools, or there are too many pools.",
+      "The limit of a pool or VM is below its reservation, the pool is inside itself or still contains other pools, or there are too many pools.",
     hint: "trunkline help pools explains pools.",
   },
   "pool.not-admitted": {
@@ -433,7 +433,8 @@ export const errorTable = {
     hint: "Check that the login exists and has not expired, then add the manager again with the right secret.",
   },
   "manager.rights": {
-    meaning: "The login lacks a right that Trunkline needs to read the whole cluster or to migrate its VMs.",
+    meaning:
+      "The login lacks a right that Trunkline needs to read the whole cluster or to migrate its VMs, or --allow migrate was used with vCenter.",
     hint: "Give the login the role PVEAuditor on / in Proxmox VE, or Read-only on the root of vCenter, with propagation. Migrations on Proxmox VE also need VM.Migrate on /vms.",
   },
   "manager.failed": {
@@ -445,7 +446,7 @@ export const errorTable = {
     hint: "List the settings with: trunkline setting list",
   },
   "setting.fixed": {
-    meaning: "The setting is in the configuration file, or the controller reads it only when it starts.",
+    meaning: "The setting is in the configuration file, is read only when the controller starts, or does not exist.",
     hint: "Change it in the configuration file, and restart the controller.",
   },
   "config.invalid": {
@@ -495,7 +496,7 @@ export const errorTable = {
     hint: "Remove the lab with trunkline lab down, and run the demonstration again.",
   },
   "internal.defect": {
-    meaning: "Internal error in Trunkline. The operation was stopped.",
+    meaning: "Internal error in Trunkline. The operation may still have taken effect.",
     hint: "Please report this error with its message and the record of the migration.",
   },
 } as const satisfies Record<string, ErrorEntry>;

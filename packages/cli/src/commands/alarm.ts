@@ -30,7 +30,7 @@ export function addAlarmCommands(program: Command): void {
     .command("acknowledge")
     .argument("<alarm>", "ID from the list")
     .option("--comment <text>", "note for others, such as what you are doing about the alarm", "")
-    .description("stop notifications of an alarm; it stays in the list")
+    .description("stop mail and webhook notifications that an alarm is active; it stays in the list")
     .action(async (id: string, _: unknown, command: Command) => {
       const { comment, ...options } = command.optsWithGlobals<GlobalOptions & { readonly comment: string }>();
       const taken = await withClient(

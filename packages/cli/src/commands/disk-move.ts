@@ -33,7 +33,7 @@ export function addDiskMoveCommand(disk: Command): void {
     .argument("<vm>", "name or UUID")
     .argument("<disk>", "name of the disk in the guest, such as vda")
     .requiredOption("--to <place>", "storage pool of the host, its folder, or a block device")
-    .option("--format <qcow2|raw>", "format of the new image (default: as before)")
+    .option("--format <qcow2|raw>", "format of the new image (default: as before, but raw on block devices and Ceph)")
     .option("--rate <bps>", "bandwidth limit in bits per second, such as 200M or 1G")
     .option("--deadline <seconds>", "cancel the move if the copy takes longer, such as 600 or 10m")
     .option("--no-pause", "do not pause the guest for the switch (trunkline help disks)")

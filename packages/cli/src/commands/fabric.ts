@@ -198,7 +198,7 @@ interface ExportOptions extends GlobalOptions {
 function addFoundCommands(fabric: Command): void {
   fabric
     .command("discover")
-    .description("list switches that LLDP or CDP found, but that were not added")
+    .description("list switches that LLDP or CDP found, but that are not in the fabric")
     .action(async (_: unknown, command: Command) => {
       await discover(command.optsWithGlobals<GlobalOptions>());
     });

@@ -90,7 +90,7 @@ const withClaims = (command: Command): Command =>
       "--cpu-shares <low|normal|high|N>",
       "priority within the parent pool; the hosts apply it if pools.enforceCpu is on",
     )
-    .option("--cpu-reservation <threads>", "reservation; affects placement only (default: 0)")
+    .option("--cpu-reservation <threads>", "reservation; the hosts do not enforce it (default: 0)")
     .option("--cpu-limit <threads>", "limit; the hosts apply it if pools.enforceCpu is on (default: none)")
     .option("--memory-shares <low|normal|high|N>", "priority within the parent pool; only reported")
     .option("--memory-reservation <MiB>", "reservation; only checked against the capacity (default: 0)")

@@ -19,7 +19,7 @@ interface StandbyOptions extends ConfirmOptions {
 const descriptions = {
   standby: "evacuate a host and turn it off, if the other hosts have enough capacity",
   wake: "turn a host on; it accepts VMs as soon as its network works as before",
-  "test-wake": "put a host into standby and wake it; automation only uses hosts that passed this test",
+  "test-wake": "put a host into standby and wake it; automation only turns off hosts whose last wake succeeded",
 } as const;
 
 type Action = keyof typeof descriptions;

@@ -30,7 +30,7 @@ const stops = {
 export function addVmPowerCommands(vm: Command): void {
   vm.command("start")
     .argument("<vm>", "name or UUID")
-    .option("--on <host>", "host (default: the host with the most free capacity)")
+    .option("--on <host>", "host (default: the VM's host, unless another has clearly more room)")
     .option("--dry-run", "show the chosen host only")
     .description("start a VM on the best host")
     .action(async (wanted: string, _: unknown, command: Command) => {

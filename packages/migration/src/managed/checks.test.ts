@@ -12,7 +12,7 @@ function targetReachable(silence: string | undefined) {
   return checkManagedMove(facts as unknown as ManagedMoveFacts, []).find(({ rule }) => rule === "target-reachable");
 }
 
-it("it is unknown whether the target is online while the manager does not answer", () => {
+it("leaves unknown whether the target is online while the manager does not answer", () => {
   expect(targetReachable(undefined)?.severity).toBe("pass");
   expect(targetReachable("connection refused")).toMatchObject({
     severity: "unknown",

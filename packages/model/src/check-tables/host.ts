@@ -118,7 +118,10 @@ export const hostTables = {
       ),
     ],
     "block-job": [
-      block("libvirt copies a disk of the VM, or commits its top image", "wait; `virsh blockjob VM DISK --info` shows the progress"),
+      block(
+        "libvirt copies a disk of the VM, or commits its top image",
+        "wait; `virsh blockjob VM DISK --info` shows the progress",
+      ),
     ],
     "not-checked": [
       unknown(

@@ -55,10 +55,7 @@ export const networkTables = {
   },
   "vlan-trunked": {
     "vlan-trunked": [
-      block(
-        "a port does not carry the VLAN; the message names the port",
-        "the command that adds the VLAN to the port",
-      ),
+      block("a port does not carry the VLAN; the message names the port", "the command that adds the VLAN to the port"),
       block(
         "one end of an active uplink tags the VLAN and the other does not, or all uplinks are down",
         "the end that differs from the source",

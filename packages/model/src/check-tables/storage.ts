@@ -126,7 +126,7 @@ export const storageTables = {
     ],
     "disk-room": [
       block(
-        "the free room, less a reserve of 5 %, is smaller than the disk's allocated data. QEMU copies preallocated clusters, too: a qcow2 image with preallocated metadata needs its full size. So does a move to an LVM pool, or to a block device, which needs no reserve",
+        "the free room, less a reserve of 5 %, is smaller than the disk's allocated data. QEMU copies preallocated clusters, too: a running VM's qcow2 image with preallocated metadata needs its full size. So does a move to an LVM pool, or to a block device, which needs no reserve",
       ),
       warn(
         "the room does not suffice if the guest fills the disk, or if all disks of a folder or LVM pool grow to their full size",
@@ -143,6 +143,6 @@ export const storageTables = {
       ),
     ],
     "disk-encrypted": [block("the disk is encrypted, unless the whole file is copied")],
-    "job-in-progress": [block("libvirt backs up, copies or migrates the VM")],
+    "job-in-progress": [block("libvirt backs up or migrates the VM, or copies this disk")],
   },
 };

@@ -50,7 +50,7 @@ export const verificationTables = {
     ],
     snapshots: [
       warn(
-        "the target does not list some snapshots yet. Their data is unchanged, and Trunkline tries again",
+        "the VM's host does not list some snapshots yet. Their data is unchanged, and Trunkline tries again",
         "`virsh snapshot-list --tree`",
       ),
     ],

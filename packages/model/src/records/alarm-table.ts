@@ -8,7 +8,11 @@ export const alarmTable = [
     severity: "critical",
     when: "the network did not reach a running VM after its last migration; a [manager's](managers.md#alarms) VM runs on a host that lacks its network or VLAN",
   },
-  { kind: "vm-crashed", severity: "critical", when: "the guest of a VM has crashed, and libvirt keeps the VM in the state `crashed`" },
+  {
+    kind: "vm-crashed",
+    severity: "critical",
+    when: "the guest of a VM has crashed, and libvirt keeps the VM in the state `crashed`",
+  },
   {
     kind: "vm-not-restarted",
     severity: "critical",
