@@ -101,6 +101,11 @@ export class ServiceProcess {
     return answer.request.id;
   }
 
+  async endQuarantine(host: string): Promise<void> {
+    const call = { params: { name: hostName(host) }, body: { reason: null } };
+    await this.#client.call("quarantine.change", call, callOptions());
+  }
+
   async move(id: MoveId): Promise<Move> {
     return await this.#client.call("moves.show", { params: { id } }, callOptions());
   }

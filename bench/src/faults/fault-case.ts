@@ -66,6 +66,8 @@ async function attempt(context: CaseContext, fault: Fault, phase: Phase): Promis
   const { source, target } = await sourceAndTarget(context);
   await lab.loadGuest(vm, phase === "post-copy" ? loads.postCopy : loads.usual);
   const recordsBefore = (await lab.guestStatus(vm))?.recordsWritten ?? Number.NaN;
+  // The faults of earlier cases put a host into quarantine.
+  await service.endQuarantine(target);
   const transport = phase === "post-copy" ? "auto" : context.transport;
   const id = await service.request(vm, target, { ...specs[phase], transport });
   if (!(await service.reaches(id, phase))) return await missed(context, id);
