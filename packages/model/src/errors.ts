@@ -435,7 +435,7 @@ export const errorTable = {
   "manager.rights": {
     meaning:
       "The login lacks a right that Trunkline needs to read the whole cluster or to migrate its VMs, or --allow migrate was used with vCenter.",
-    hint: "Give the login the role PVEAuditor on / in Proxmox VE, or Read-only on the root of vCenter, with propagation. Migrations on Proxmox VE also need VM.Migrate on /vms.",
+    hint: "Give the login the role PVEAuditor on / in Proxmox VE, or Read-only on the root of vCenter, with propagation. Migrations on Proxmox VE also need a role with VM.Migrate on /.",
   },
   "manager.failed": {
     meaning: "The manager reported an error, a migration in its cluster failed, or its answer cannot be read.",

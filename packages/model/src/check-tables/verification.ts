@@ -69,7 +69,11 @@ export const verificationTables = {
     "evpn-new-leaf": [warn("the target's leaf does not have the VM behind one of its ports")],
     "evpn-old-leaf": [warn("another leaf does not send the VM's frames to the target's leaf")],
     "evpn-sequence": [warn("the fabric has not counted exactly one more change")],
-    "evpn-host-route": [warn("a leaf or border with routes to single VMs does not use the target's leaf")],
+    "evpn-host-route": [
+      warn(
+        "the fabric has routes to single VMs, but another leaf or border has none to this VM through the target's leaf",
+      ),
+    ],
     "evpn-frozen": [warn("the fabric takes the migration for a duplicate address, and ignores the VM")],
     "evpn-switch": [unknown("a switch did not answer")],
   },
