@@ -24,14 +24,14 @@
       register: before
       tags: [enter, exit]
 
+    # Also for a host that is in maintenance: maintenance that Trunkline started for an update can end at any time.
     - name: Start maintenance, which migrates all VMs to other hosts
       ansible.builtin.uri: { method: POST, body: { action: enter } }
       delegate_to: localhost
-      when: before.json.maintenance != "in"
-      changed_when: true
+      changed_when: before.json.maintenance != "in"
       tags: enter
 
-    - name: Wait until no VM runs on the host
+    - name: Wait until the evacuation is done
       ansible.builtin.uri:
       delegate_to: localhost
       register: emptied
@@ -41,9 +41,26 @@
       failed_when: emptied.json.maintenance != "in"
       tags: enter
 
+    # A host stays in maintenance if someone starts a VM on it after the evacuation.
+    - name: Confirm that no VM runs before the upgrade
+      ansible.builtin.command: virsh --connect qemu:///system list --name
+      become: true
+      register: active
+      changed_when: false
+      failed_when: active.rc != 0 or active.stdout | trim != ""
+      tags: upgrade
+
     - name: Upgrade packages
       ansible.builtin.apt: { update_cache: true, upgrade: dist }
       become: true
+      tags: upgrade
+
+    - name: Confirm that no VM runs before the restart
+      ansible.builtin.command: virsh --connect qemu:///system list --name
+      become: true
+      register: active
+      changed_when: false
+      failed_when: active.rc != 0 or active.stdout | trim != ""
       tags: upgrade
 
     - name: Restart the host
