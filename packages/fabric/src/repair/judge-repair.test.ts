@@ -141,3 +141,19 @@ test("of two repairs that would create a loop together, only the first one is pr
   expect(changes).toEqual([one]);
   expect(withheld).toEqual([expect.stringContaining("loop for ")]);
 });
+
+test.each([
+  ["eos", "proxy", "10.0.0.254", true],
+  ["aos-cx", "proxy", "10.0.0.254", true],
+  ["eos", "anycast", "10.0.0.254", false],
+  ["aos-cx", "anycast", "10.0.0.254", false],
+  ["eos", "proxy", "2001:db8::1", false],
+  ["nx-os", "anycast", "10.0.0.254", true],
+  ["junos", "proxy", "10.0.0.254", false],
+] as const)("%s, %s gateway %s: replaces the address of the interface: %s", (platform, kind, address, isReplaced) => {
+  const reasons = reasonsAgainst(
+    { kind: "add-gateway-address", device: "s1", gateway: "gw", address },
+    { devices: { s1: { platform } }, gateways: { gw: { segment: "red", kind, address, members: ["s1", "s2"] } } },
+  );
+  expect(reasons).toEqual(isReplaced ? [`s1: ${address} would replace the current address of the interface`] : []);
+});

@@ -7,7 +7,7 @@
 import { indexFabric, memoTable } from "../fabric-index.ts";
 import type { FabricIndex } from "../fabric-index.ts";
 import { networkVlan } from "../fabric.ts";
-import type { DeviceKind, Platform } from "../fabric.ts";
+import type { DeviceKind, GatewayKind, Platform } from "../fabric.ts";
 import { applyChanges } from "../fix/apply.ts";
 import type { ConfigChange } from "../fix/config-change.ts";
 import { isVlanChange, listed, rangeText, vlanMax, vlanMin, vlansAfter } from "../fix/vlan-sets.ts";
@@ -80,8 +80,14 @@ function isMember(index: FabricIndex, name: string, vlan: number): boolean {
  * all VLANs.
  */
 const oneFilterAPort: ReadonlySet<Platform> = new Set(["ios", "nx-os", "eos", "junos"]);
+
 /** `ip address` without `secondary` replaces the address of the VLAN interface. */
-const oneAddressAnInterface: ReadonlySet<Platform> = new Set(["ios", "nx-os"]);
+function replacesAddress(platform: Platform | undefined, kind: GatewayKind | undefined, address: string): boolean {
+  if (kind === "hsrp" || kind === "vrrp" || kind === "glbp") return false;
+  // EOS and AOS-CX have separate commands for anycast addresses, and `ipv6 address` adds an address.
+  if (platform === "eos" || platform === "aos-cx") return kind !== "anycast" && !address.includes(":");
+  return platform === "ios" || platform === "nx-os";
+}
 
 /**
  * Finds existing settings that a change would overwrite. On some platforms a setting exists only once, and its current
@@ -100,13 +106,10 @@ function overwrittenBy(index: FabricIndex, change: ConfigChange): readonly Objec
             },
           ]
         : [];
-    case "add-gateway-address": {
-      const kind = index.gateway(change.gateway)?.kind;
-      const isVirtual = kind === "hsrp" || kind === "vrrp" || kind === "glbp";
-      return platform !== undefined && oneAddressAnInterface.has(platform) && !isVirtual
+    case "add-gateway-address":
+      return replacesAddress(platform, index.gateway(change.gateway)?.kind, change.address)
         ? [{ at: device, why: `${change.address} would replace the current address of the interface` }]
         : [];
-    }
     case "undefine-vlan":
       return [{ at: device, why: `VLAN ${change.vlan} may still be needed there` }];
     case "remove-gateway-address":
