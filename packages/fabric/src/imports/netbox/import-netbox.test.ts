@@ -578,3 +578,31 @@ describe("import of invalid NetBox data", () => {
     );
   });
 });
+
+it.each([
+  ["connected", "connected", true, undefined],
+  ["planned", "connected", undefined, false],
+  ["connected", "planned", undefined, false],
+  ["connected", "connected", false, false],
+])("a link through missing panels, with cables %s and %s, reachable: %s", (first, second, isReachable, isUp) => {
+  const devices = [1, 2].map((id) => ({ id, name: `d${id}` }));
+  const { links } = importNetbox({
+    "dcim/devices": devices,
+    "dcim/interfaces": devices.map((device) => ({
+      id: device.id,
+      name: "e1",
+      device,
+      type: "1000base-t",
+      connected_endpoints: [{ id: 3 - device.id }],
+      connected_endpoints_type: "dcim.interface",
+      connected_endpoints_reachable: isReachable,
+    })),
+    "dcim/cables": [first, second].map((status, at) => ({
+      id: at + 1,
+      status,
+      a_terminations: [{ object_type: "dcim.interface", object_id: at + 1 }],
+      b_terminations: [{ object_type: "dcim.frontport", object_id: at + 1 }],
+    })),
+  }).fabric;
+  expect(links.map((link) => link.isUp)).toEqual([isUp]);
+});

@@ -43,7 +43,10 @@ export function cablingOf(netbox: NetboxExport, devices: DeviceTable, notes: Not
     const start = devices.interfaceAt(numberOf(at(port, "id")));
     if (start?.isPort !== true) continue;
     const link = follow(start, { type: "dcim.interface", id: numberOf(at(port, "id")) });
-    if (link !== undefined && !links.has(linkId(link))) links.set(linkId(link), link);
+    if (link === undefined) continue;
+    // If the path has a gap, only one of its ends may lead to a planned cable.
+    const first = links.get(linkId(link)) ?? link;
+    links.set(linkId(link), link.isUp === false ? { ...first, isUp: false } : first);
   }
   return { links: [...links.values()], unknown };
 
@@ -59,12 +62,12 @@ export function cablingOf(netbox: NetboxExport, devices: DeviceTable, notes: Not
       if (hop.far.type === "dcim.interface") {
         const end = devices.interfaceAt(hop.far.id);
         if (end?.isPort !== true)
-          return ended(start, hop.far, from, "is not an imported port", isUp && !absent.has(hop.far.id));
+          return ended(start, hop.far, from, "is not an imported port", isUp, !absent.has(hop.far.id));
         return linkOf(start, end, isUp, isLeased);
       }
       isLeased ||= hop.far.type === "circuits.circuittermination";
       const behind = behindOf(hop.far, positions);
-      if ("why" in behind) return ended(start, hop.far, from, behind.why, isUp && passives.has(hop.far.type));
+      if ("why" in behind) return ended(start, hop.far, from, behind.why, isUp, passives.has(hop.far.type));
       current = behind.next;
     }
     return ended(start, current, from, `is more than ${limits.patchedCables} cables away`, isUp);
@@ -85,19 +88,25 @@ export function cablingOf(netbox: NetboxExport, devices: DeviceTable, notes: Not
     }
   }
 
-  /** @param mayPass true if VM traffic may pass the object at the end of the cable. */
+  /**
+   * @param isUp false if one of the cables followed so far is planned.
+   * @param mayPass true if VM traffic may pass the object at the end of the cable.
+   */
   function ended(
     start: NetboxInterface,
     where: Termination,
     from: Termination,
     why: string,
-    mayPass: boolean,
+    isUp: boolean,
+    mayPass = true,
   ): Link | undefined {
     const farEnd = farEndOf(start);
-    if (farEnd !== undefined) return linkOf(start, farEnd, true, false);
+    // NetBox reports a path as reachable only if all its cables have the status `connected`.
+    const isReachable = maybeFlag(at(start.source, "connected_endpoints_reachable")) !== false;
+    if (farEnd !== undefined) return linkOf(start, farEnd, isUp && isReachable, false);
     if (where !== from && where !== breakout)
       notes.add(start.source.path, `has a cable, but ${where.type} ${where.id} ${why}; no link was added`);
-    if (mayPass && (where !== from || isPlugged(start.source))) unknown.add(start.id);
+    if (isUp && mayPass && (where !== from || isPlugged(start.source))) unknown.add(start.id);
     return undefined;
   }
 
