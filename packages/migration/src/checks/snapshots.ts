@@ -2,7 +2,7 @@
 import { commandLine, countText } from "@trunkline/model";
 import type { CheckResult, VmSnapshot } from "@trunkline/model";
 import { copiedDisks } from "./disk-copy.ts";
-import type { MoveFacts } from "./facts.ts";
+import type { MoveFacts, SnapshotFacts } from "./facts.ts";
 import { unlistedSnapshotsTravel } from "./image-contents.ts";
 
 const limits = {
@@ -43,13 +43,26 @@ function listedSnapshotsTravel(facts: MoveFacts): readonly CheckResult[] {
     return [{ ...known, severity: "block", message, fix: list }];
   }
   const lost = lostSnapshots(facts);
+  const uncompared = uncomparedFiles(facts, snapshots.value);
+  if (lost.length === 0 && uncompared.length > 0) return uncompared;
   if (lost.length === 0)
     return [{ ...known, severity: "pass", message: `${count} of the VM will be on ${target}, too` }];
-  const named = lost.slice(0, limits.named).map(({ name, why }) => `${name} (${why})`);
-  const more = lost.length > limits.named ? `, and ${lost.length - limits.named} more` : "";
-  const message = `${target} would not have the data of ${countText(lost.length, "snapshot")}: ${named.join(", ")}${more}`;
+  const named = shortList(lost.map(({ name, why }) => `${name} (${why})`));
+  const message = `${target} would not have the data of ${countText(lost.length, "snapshot")}: ${named}`;
   const fix = `put the disks and snapshot files of ${vm.name} on storage that ${target} shares, then migrate without --copy-storage; ${list}`;
-  return [{ ...known, severity: "block", message, fix }];
+  return [{ ...known, severity: "block", message, fix }, ...uncompared];
+}
+
+function uncomparedFiles({ vm, target }: MoveFacts, { files }: SnapshotFacts): readonly CheckResult[] {
+  const named = files.flatMap(({ path, isShared }) => (isShared.known ? [] : [`${path} (${isShared.why})`]));
+  if (named.length === 0) return [];
+  const message = `it is unknown whether ${target} shares the files of external snapshots: ${shortList(named)}`;
+  return [{ rule: "snapshots", subject: vm.name, severity: "unknown", message }];
+}
+
+function shortList(items: readonly string[]): string {
+  const more = items.length > limits.named ? `, and ${items.length - limits.named} more` : "";
+  return `${items.slice(0, limits.named).join(", ")}${more}`;
 }
 
 /** Snapshots that cannot be reverted on the target, with those that descend from them. */
