@@ -28,7 +28,10 @@ describe("effect of a move on rules", () => {
     ["together must 1,2", 1, "h2", "block: rule r says that vm1 must share a host with vm2 on h1"],
     ["together must 1,3", 1, "h2", "pass: no rule is broken by vm1 on h2"],
     ["on must 1 h1,h3", 1, "h2", "block: rule r says that vm1 must run on h1, h3, not on h2"],
-    ["on must 1 h3", 1, "h2", "pass: no rule is broken by vm1 on h2"],
+    ["on must 1 h3", 1, "h2", "warn: rule r says that vm1 must run on h3, not on h2; the rule stays broken"],
+    ["on must 1 h3", 1, "h3", "pass: no rule is broken by vm1 on h3"],
+    ["off must 1 h1,h2", 1, "h2", "warn: rule r says that vm1 must not run on h2; the rule stays broken"],
+    ["off must 1 h1,h2", 1, "h3", "pass: no rule is broken by vm1 on h3"],
     ["off must 1 h2", 1, "h2", "block: rule r says that vm1 must not run on h2"],
     ["off must 3 h2", 1, "h2", "pass: no rule applies to it"],
   ])("%s, vm%i to %s", (rule, number, target, expected) => {

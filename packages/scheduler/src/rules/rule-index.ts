@@ -87,7 +87,8 @@ export class RuleIndex {
   }
 
   /**
-   * Checks a move: one result for each rule that it would break, or a single pass.
+   * Checks a move: one result for each rule that it would break, or a single pass. A move from one forbidden host to
+   * another only gives a warning, because it breaks the rule no further.
    * @param isAutomatic false if a person requested the move. Then rules between VMs only give a warning.
    */
   checks(
@@ -95,13 +96,23 @@ export class RuleIndex {
     target: HostName,
     isAutomatic: boolean,
   ): readonly CheckResult[] {
-    const found = this.#broken(id, target).map((rule): CheckResult => ({
+    const broken = this.#broken(id, target);
+    const found = broken.map((rule): CheckResult => ({
       rule: placementRule,
       severity: rule.level === "must" && (isAutomatic || !isOfVmsOnly(rule)) ? "block" : "warn",
       subject: name,
       message: breakingText(rule, { id, name }, target, this.#view),
       fix: `trunkline rule disable ${rule.name}${isOfVmsOnly(rule) ? ", or move the others first" : ""}`,
     }));
+    for (const rule of this.#excluding(id, target))
+      if (!broken.includes(rule))
+        found.push({
+          rule: placementRule,
+          severity: "warn",
+          subject: name,
+          message: `${breakingText(rule, { id, name }, target, this.#view)}; the rule stays broken`,
+          fix: "choose a host that the rule allows",
+        });
     if (found.length > 0) return found;
     const message = this.#vmIndexes.has(id) ? `no rule is broken by ${name} on ${target}` : "no rule applies to it";
     return [{ rule: placementRule, severity: "pass", subject: name, message }];
@@ -161,6 +172,17 @@ export class RuleIndex {
     if (index === undefined || host === undefined) return [];
     return this.#counted.filter(
       ({ vms }, rule) => vms.some(({ id }) => id === vm) && this.#counts.moreBreaches(rule, index, host) > 0,
+    );
+  }
+
+  /** The VM's `on` and `off` rules that do not allow the target. */
+  #excluding(vm: VmId, target: HostName): readonly Rule[] {
+    if (!this.#vmIndexes.has(vm)) return [];
+    return this.#counted.filter(
+      (rule) =>
+        !isOfVmsOnly(rule) &&
+        rule.hosts.includes(target) === (rule.kind === "off") &&
+        rule.vms.some(({ id }) => id === vm),
     );
   }
 
