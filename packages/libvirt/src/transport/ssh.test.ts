@@ -1,7 +1,7 @@
 /** Tests the ssh transport with a script that replaces ssh, checks its arguments and connects to a local socket. */
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -179,4 +179,45 @@ test("URIs cannot inject shell code or ssh options", async () => {
     connect("qemu+ssh://h1/system?socket=/a'%3Btouch%20/b%20%23", { ssh: { command: join(folder, "ssh") } }),
   );
   expect(() => readFileSync(join(folder, "programs"))).toThrow("ENOENT");
+});
+
+/** Starts a program that dials ssh. The program has its own process group, like a command at a terminal. */
+async function dialingProgram(folder: string, code: string) {
+  const script = `
+    import { dialSsh } from ${JSON.stringify(new URL("ssh.ts", import.meta.url).href)};
+    import { parseLibvirtUri } from ${JSON.stringify(new URL("uri.ts", import.meta.url).href)};
+    const ssh = dialSsh(parseLibvirtUri("qemu+ssh://h1/system"), { command: ${JSON.stringify(join(folder, "ssh"))} }, false);
+    ssh.once("data", () => console.log("ready"));
+    ${code}`;
+  const program = spawn(
+    process.execPath,
+    ["--conditions=source", "--import", "tsx", "--input-type=module", "-e", script],
+    { detached: true },
+  );
+  undo.push(() => void program.kill("SIGKILL"));
+  await once(program.stdout, "data");
+  const { pid } = program;
+  if (pid === undefined) throw new Error("the program did not start");
+  return { exited: once(program, "exit"), pressCtrlC: () => process.kill(-pid, "SIGINT") };
+}
+
+test("the connection survives a Ctrl-C that the program handles", async () => {
+  const folder = remotePrograms({ ssh: "#!/bin/sh\necho hello\nexec cat\n" });
+  const { exited, pressCtrlC } = await dialingProgram(
+    folder,
+    `process.exitCode = 1;
+    process.on("SIGINT", () => ssh.once("data", () => process.exit(0)).write("echo"));`,
+  );
+  pressCtrlC();
+  expect(await exited).toEqual([0, null]);
+});
+
+test("an ssh that hangs ends when a signal kills the program", async () => {
+  const folder = remotePrograms({
+    ssh: `#!/bin/sh\ntrap 'kill $!; : > "$0.ended"; exit' INT TERM\nsleep 20 &\necho hello\nwait\n`,
+  });
+  const { exited, pressCtrlC } = await dialingProgram(folder, "");
+  pressCtrlC();
+  expect(await exited).toEqual([null, "SIGINT"]);
+  await expect.poll(() => existsSync(join(folder, "ssh.ended")), { timeout: 10_000 }).toBe(true);
 });

@@ -21,8 +21,26 @@ export function dialSsh(uri: LibvirtUri, options: SshOptions, isReadOnly: boolea
   const command = uri.command ?? options.command ?? "ssh";
   const child = spawn(command, [...(options.args ?? []), ...sshArguments(uri, isReadOnly)], {
     stdio: ["pipe", "pipe", "pipe"],
+    // Ctrl-C reaches the whole process group, but a migration needs its connections to cancel or to finish.
+    detached: true,
   });
+  endWithThisProcess(child);
   return new SshStream(child, uri.host);
+}
+
+/**
+ * An ssh that waits for a silent host does not notice the end of its input, and a signal can kill this process without
+ * running any handler. A shell therefore waits until its pipe from this process closes, and then ends ssh.
+ */
+function endWithThisProcess(child: ChildProcessWithoutNullStreams): void {
+  if (child.pid === undefined) return;
+  const watcher = spawn("/bin/sh", ["-c", `read -r line; kill ${child.pid}`], {
+    stdio: ["pipe", "ignore", "ignore"],
+    detached: true,
+  });
+  // The connection also works without the shell.
+  watcher.on("error", () => {});
+  child.once("exit", () => watcher.kill("SIGKILL"));
 }
 
 /** Login options from the URI. With BatchMode, ssh fails instead of asking for a password. */
