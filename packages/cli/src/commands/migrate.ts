@@ -100,9 +100,15 @@ function show(report: MovePreview | Started, input: MoveSpec, options: MigrateOp
   if (options.json === true) printJson({ ...report, outcome });
   else if (outcome === "ready" || input.dryRun === true) printText(previewText(report, verbose));
   else printText(reportText({ ...report, outcome }, verbose));
-  const isDone = outcome === "ready" || (outcome === "completed" && report.reached !== false);
-  process.exitCode = isDone ? exitCode.success : exitCode.failed;
+  process.exitCode = outcome === "ready" || isSuccess(report) ? exitCode.success : exitCode.failed;
 }
+
+export const isSuccess = ({
+  outcome,
+  reached,
+  evidence,
+}: Pick<MovePreview, "outcome" | "reached" | "evidence">): boolean =>
+  outcome === "completed" && reached !== false && !evidence.some(({ rule }) => rule === "split-brain");
 
 function inputOf(vm: string, options: MigrateOptions): MoveSpec {
   const target = options.to === undefined ? {} : { target: hostName(options.to) };
