@@ -37,7 +37,9 @@ const isAtRest = ({ phase, wakesNext, why }: HostStandby): boolean =>
   (phase === "asleep" && !wakesNext) ||
   ((phase === "turning-off" || phase === "checking") && why !== null);
 
-export function isAsAsked({ phase, lastExit }: HostStandby, action: "standby" | "wake" | "test-wake"): boolean {
+export function isAsAsked({ phase, since, lastExit }: HostStandby, action: "standby" | "wake" | "test-wake"): boolean {
   if (action === "standby") return phase === "asleep";
-  return phase === "awake" && (action === "wake" || lastExit?.outcome === "succeeded");
+  // A test that ends before the wake-up keeps the `lastExit` of an earlier wake-up.
+  const hasJustWoken = lastExit?.outcome === "succeeded" && Date.parse(lastExit.at) >= Date.parse(since);
+  return phase === "awake" && (action === "wake" || hasJustWoken);
 }
