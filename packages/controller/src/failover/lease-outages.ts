@@ -5,7 +5,7 @@
  * Invariant: the record of a lease says that it is released before the host is told to release it, and until the host
  * uses it again. In between, the host runs on without storage, so a dead lease proves nothing.
  */
-import { isOverdue, leasesToRelease } from "@trunkline/scheduler";
+import { isOverdue, leasesToRelease, spreadSample } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
 import type { HostLease, HostName } from "@trunkline/model";
 import type { LeaseManager, ServiceLog } from "@trunkline/ports";
@@ -19,7 +19,7 @@ const limits = {
    * renewal.
    */
   outagePollMs: 5_000,
-  /** Hosts that are asked in each round. If a third of all hosts fails, one of them is among these. */
+  /** Hosts that are asked in each round. The sample contains a host of every consecutive third of all hosts. */
   sampledHosts: 16,
   /** Minimum time that a lease counts as released, because the command to release it may arrive this late. */
   leastReleasedMs: 30_000,
@@ -44,7 +44,7 @@ export class LeaseOutages {
   readonly #joinedMs = new Map<HostName, number>();
   #polledMs = -Infinity;
   #isPolling = false;
-  #next = 0;
+  #round = 0;
 
   constructor(options: LeaseOutagesOptions) {
     this.#options = options;
@@ -71,7 +71,8 @@ export class LeaseOutages {
   async #step(leases: readonly HostLease[], signal: AbortSignal): Promise<void> {
     const released = leases.filter(({ releasedAt }) => releasedAt !== undefined);
     const held = leases.filter(({ releasedAt }) => releasedAt === undefined);
-    const sample = this.#sampleOf(held);
+    const sample = spreadSample(held, limits.sampledHosts, this.#round);
+    this.#round += 1;
     const [sampled, gone] = await Promise.all([this.#read(sample, signal), this.#read(released, signal)]);
     const isFailing = released.length > 0 || sampled.some(isLate);
     const others = isFailing
@@ -93,12 +94,6 @@ export class LeaseOutages {
       ...guarded.filter(({ host }) => failing.has(host)).map(async (lease) => await this.#release(lease, signal)),
       ...gone.map(async (reading) => await this.#takeAgain(reading, signal)),
     ]);
-  }
-
-  #sampleOf(leases: readonly HostLease[]): readonly HostLease[] {
-    const from = leases.length === 0 ? 0 : this.#next % leases.length;
-    this.#next = from + limits.sampledHosts;
-    return [...leases.slice(from), ...leases.slice(0, from)].slice(0, limits.sampledHosts);
   }
 
   async #read(leases: readonly HostLease[], signal: AbortSignal): Promise<readonly Reading[]> {

@@ -20,6 +20,18 @@ export function leasesToRelease(leases: readonly HostLease[], renewals: readonly
   return failing >= leastHosts && failing >= leases.length * leastShare ? overdue.map(({ host }) => host) : [];
 }
 
+/**
+ * Returns `size` leases at even distances, because hosts that share storage often have consecutive names. Each round
+ * shifts the sample by one lease.
+ */
+export function spreadSample<T>(leases: readonly T[], size: number, round: number): readonly T[] {
+  const count = leases.length;
+  const positions = new Set(
+    Array.from({ length: size }, (_, step) => (round + Math.floor((step * count) / size)) % count),
+  );
+  return leases.filter((_, position) => positions.has(position));
+}
+
 /** True after two intervals without a renewal. The lease is lost after four. */
 export const isOverdue = ({ renewS }: HostLease, renewedAgoS: number): boolean => renewedAgoS >= 2 * renewS;
 
