@@ -137,6 +137,16 @@ describe("a host that wakes", () => {
     expect(next(checking, status(60))).toBe("waking -");
   });
 
+  it("keeps the result of its last wake-up if its clock or its button wakes it", () => {
+    const earlier = { outcome: "succeeded", at: at(0), tookMs: 95_000, method: "ipmi", why: null } as const;
+    for (const lastExit of [null, earlier]) {
+      const checking = nextStandbyStep(inPhase("asleep", { lastExit }), status(43_200, { running: [] })).standby;
+      const done = nextStandbyStep(checking, status(43_205, { running: [], network: null }));
+      expect(brief(done)).toBe("awake release");
+      expect(done.standby.lastExit).toEqual(lastExit);
+    }
+  });
+
   it("can be woken from any phase; if it is being turned off, it is woken as soon as it is off", () => {
     const asked = { by: "ann", at: at(9) };
     expect(askedToWake(inPhase("asleep"), asked, true)).toMatchObject({ phase: "waking", asked, orders: [] });

@@ -203,7 +203,8 @@ function whileTurningOff(standby: HostStandby, status: StandbyStatus): StandbySt
 }
 
 function whileAsleep(standby: HostStandby, status: StandbyStatus): StandbyStep {
-  if (status.running !== null) return noAction(inPhase(standby, "checking", status));
+  // The host woke without an order, by its clock or its button. That neither tests nor times its power control.
+  if (status.running !== null) return noAction({ ...inPhase(standby, "checking", status), asked: null });
   if (!standby.wakesNext && status.power !== "on") return noAction(standby);
   const asked = { by: standby.asked?.by ?? "somebody at the host", at: status.at };
   return noAction({ ...inPhase(standby, "waking", status), asked, wakesNext: false });
