@@ -101,3 +101,31 @@ test("a VM whose migration an operator cancels stays until the operator retries"
   );
   await store.close();
 });
+
+test("entering maintenance again migrates a VM that another tool has started since the evacuation", async () => {
+  const clock = new VirtualClock();
+  const vms = [{ name: "spare", host: "h1", memoryMiB: 1_024, persistent: true, isStopped: true }];
+  const cluster = new SimulatedCluster({ hosts: plainHosts(names), ...oneSwitch(names, 1e9), vms, seed: 1, clock });
+  const { world } = cluster.connect("controller");
+  const store = await openStore({ path: ":memory:", clock });
+  const service = new Service({ world, store, as: "service", observeIntervalMs: 10_000, maxMoves: 4, log: silentLog });
+  const enter = async (): Promise<void> => {
+    await service.hosts.enterMaintenance(h1, "ann");
+    await clock.sleep(300_000, never);
+    expect(await service.hosts.evacuation(h1)).toMatchObject({ state: "done" });
+  };
+  await clock.run(
+    (async () => {
+      await service.start();
+      await enter();
+      expect(cluster.runningOn("spare")).toEqual([]);
+      cluster.startVm("spare", "h1");
+      await clock.sleep(30_000, never);
+      expect(cluster.runningOn("spare")).toEqual(["h1"]);
+      await enter();
+      expect(cluster.runningOn("spare")).toEqual([expect.stringMatching(/h[23]/)]);
+      await service.stop(AbortSignal.abort());
+    })(),
+  );
+  await store.close();
+});

@@ -161,7 +161,10 @@ export class MaintenanceController {
       ...(asked.movesStopped === true ? { movesStopped: true } : {}),
       ...(shutDown.length > 0 ? { shutDown } : {}),
     };
-    const { evacuation } = await this.#begin(host, (record, at) => enterMaintenance(record, actor, at, options), actor);
+    const hasActiveVms = this.#options.snapshot().vms.some((vm) => vm.host === host && vm.power !== "shutoff");
+    const enter = (record: HostRecord, at: string): HostRecord =>
+      enterMaintenance(record, actor, at, options, hasActiveVms);
+    const { evacuation } = await this.#begin(host, enter, actor);
     assert(evacuation !== undefined, "a host in maintenance has an evacuation");
     return evacuation;
   }

@@ -51,16 +51,21 @@ export function withPart<Part extends RecordPart>(
   return changed;
 }
 
-/** Starts or repeats the evacuation for an operator. A pending standby is cancelled. */
+/**
+ * Starts or repeats the evacuation for an operator. A pending standby is cancelled.
+ * @param hasActiveVms other tools can start VMs on the host after its evacuation is done.
+ */
 export function enterMaintenance(
   record: HostRecord,
   actor: string,
   at: string,
   options: EvacuationOptions = {},
+  hasActiveVms = false,
 ): HostRecord {
   const isHeld = record.holds.some(({ by, kind }) => by === "operator" && kind === "maintenance");
   const closed = isHeld ? record : withHold(record, maintenanceHold(record.host, actor, at));
-  const held = withEvacuation(closed, actor, at, options);
+  const isRefilled = hasActiveVms && record.evacuation?.state === "done";
+  const held = (isRefilled ? withNewEvacuation : withEvacuation)(closed, actor, at, options);
   const { standby } = held;
   if (standby === undefined || standby.phase === "awake") return held;
   const phase = standby.phase === "emptying" ? "awake" : standby.phase;
