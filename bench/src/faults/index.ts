@@ -3,7 +3,7 @@
  *
  * Kills each participant of a migration in each of its phases, on lab hosts with a running service. Checks the number
  * of running copies of the VM, the service's record of the migration, and the data of the guest. zstd runs on hosts with
- * Debian 13.
+ * Debian testing, or with `--release`.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

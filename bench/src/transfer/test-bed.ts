@@ -26,7 +26,7 @@ export async function withHosts<T>(
 ): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), "trunkline-transfer-"));
   const file = join(folder, "topology.yaml");
-  writeFileSync(file, JSON.stringify(topologyOf(guests.count, guests.memoryMiB, options.args["release"] ?? "trixie")));
+  writeFileSync(file, JSON.stringify(topologyOf(guests.count, guests.memoryMiB, options.args["release"] ?? "testing")));
   try {
     return await withLab(options, work, file);
   } finally {

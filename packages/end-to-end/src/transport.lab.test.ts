@@ -109,6 +109,14 @@ it("does not compress for a host with libvirt 9.0, and refuses a request to do s
   expect(predicted?.transport).toMatchObject({ kind: "plain", reason: expect.stringContaining("needs libvirt 9.4") });
 });
 
+it("compresses from QEMU 10.0 only on request, and then warns", async () => {
+  const { target } = await places();
+  const chosen = await migrate("app1", target, "--dry-run", ...rate);
+  expect(chosen.predicted?.transport?.kind).toBe("plain");
+  const { checks } = await migrate("app1", target, "--dry-run", ...zstd);
+  expect(checks).toContainEqual(expect.objectContaining({ rule: "parallel-failure", severity: "warn" }));
+});
+
 it("says what free page reporting would save, with a command that enables it", async () => {
   const { source, target } = await places();
   expect((await migrate("app1", target, "--dry-run")).freeMemory).toBeUndefined();

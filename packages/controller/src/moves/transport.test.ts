@@ -26,6 +26,7 @@ async function thereAndBack(
       memoryMiB: 16_384,
       cpuThreads: 8,
       libvirtVersion: { major: 11, minor: 3, patch: 0 },
+      hypervisorVersion: { major: 11, minor: 0, patch: 0 },
       migration: { address: `10.20.0.${at + 1}`, vlan: 20, rateBps: 1e9 },
     })),
     ...oneSwitch(hosts, 1e9),

@@ -108,8 +108,18 @@ export const versionRules: readonly VersionRule[] = [
     problem:
       "an encrypted copy over one connection can fail or crash the source's QEMU after about 32 GiB, when GnuTLS renews its keys",
     fix: ({ source }) =>
-      `use --connections 2, which is not affected, or QEMU 10.1 on ${source}, or a package of your distribution with this correction`,
+      `use QEMU 10.1 on ${source}, or a package of your distribution with this correction; or --connections 2, with which a failed migration can crash the VM`,
     source: "https://gitlab.com/qemu-project/qemu/-/issues/1937, https://gitlab.com/gnutls/gnutls/-/issues/1717",
+  },
+  {
+    rule: "parallel-failure",
+    // After a failure, libvirt turns QEMU's `multifd` capability off. If QEMU has not cleaned up yet, it aborts.
+    releases: [{ end: "source", program: "QEMU", fixedIn: release(11) }],
+    applies: ({ stream }) => stream?.isSingleConnection === false,
+    severity: "warn",
+    problem: "the VM can crash if a compressed or parallel migration fails",
+    fix: ({ source }) => `use --connections 1 without --transport, or QEMU 11.0 on ${source}`,
+    source: "qemu-devel, 20251222114822.327623-1-ppandit@redhat.com: migration: introduce MIGRATION_STATUS_FAILING",
   },
   {
     rule: "tls-disk-copy",

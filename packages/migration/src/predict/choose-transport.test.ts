@@ -36,7 +36,7 @@ const chosen = (changes: Changes = {}): ChosenTransport =>
     fromSource: [],
     idle: idle(16),
     ...changes,
-    facts: facts({ sourceHost: hostWith(11, 10), targetHost: hostWith(11, 10), stream, ...changes.facts }),
+    facts: facts({ sourceHost: hostWith(11, 11), targetHost: hostWith(11, 11), stream, ...changes.facts }),
     input: { ...guest, ...changes.input },
   });
 
@@ -78,6 +78,8 @@ describe("compression", () => {
     [{ fromSource: [moved(4096, 200, 3, 4)] }, "compression is not faster than this link"],
     [{ facts: { targetHost: hostWith(9, 10) } }, "zstd needs libvirt 9.4"],
     [{ facts: { sourceHost: hostWith(11, 7) } }, "zstd needs QEMU 8.2"],
+    [{ facts: { sourceHost: hostWith(11, 10) } }, "the VM can crash"],
+    [{ facts: { sourceHost: hostWith(11, 10) }, input: { rateBps: 25e9 } }, "the VM can crash"],
     [{ facts: { stream: { ...stream, mayPostCopy: true } } }, "post-copy needs a single connection"],
     [{ options: { compress: true } }, "XBZRLE needs a single connection"],
     [{ options: { transport: "plain" } }, "as requested"],

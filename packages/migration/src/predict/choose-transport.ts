@@ -49,10 +49,10 @@ export function chooseTransport(question: TransportQuestion): ChosenTransport {
     return plain(needed, needed > 1 ? `one TCP window is too small for the round-trip time; ${why}` : why);
   };
   if (transport === "plain") return usual("as requested");
-  const problem = problemOfParallelConnections(facts);
-  if (problem !== undefined) return usual(problem);
   const faster = withoutCompression(question) ?? withCompression(question);
-  return typeof faster === "string" ? usual(faster) : faster;
+  if (typeof faster === "string") return usual(faster);
+  const problem = problemOfParallelConnections(facts);
+  return problem === undefined ? faster : usual(problem);
 }
 
 const plain = (connections: number, reason: string): ChosenTransport => ({

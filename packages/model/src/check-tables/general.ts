@@ -171,7 +171,13 @@ export const generalTables = {
     "tls-rekey": [
       warn(
         "encrypted copy of a VM with 16 GiB or more over one connection, from QEMU before 10.1, which may crash",
-        "`--connections 2`, QEMU 10.1 on the source",
+        "QEMU 10.1 on the source; `--connections 2`, but see `parallel-failure`",
+      ),
+    ],
+    "parallel-failure": [
+      warn(
+        "zstd or several connections from QEMU before 11.0, which can crash with the VM if the migration fails",
+        "`--connections 1` without `--transport`, QEMU 11.0 on the source",
       ),
     ],
     "tls-disk-copy": [

@@ -31,6 +31,19 @@ export const versionCases = (): readonly CheckCase[] => [
   ["tls-rekey", "over several connections", encrypted(16, { isSingleConnection: false }), "silent"],
   ["tls-rekey", "from QEMU 10.1", { ...encrypted(16), ...from("11.6.0", "10.1.0") }, "silent"],
   [
+    "parallel-failure",
+    "from QEMU 10.2",
+    { ...encrypted(1, { isSingleConnection: false }), ...from("11.6.0", "10.2.0") },
+    "warn",
+  ],
+  [
+    "parallel-failure",
+    "from QEMU 11.0",
+    { ...encrypted(1, { isSingleConnection: false }), ...from("11.6.0", "11.0.0") },
+    "silent",
+  ],
+  ["parallel-failure", "over one connection", encrypted(1), "silent"],
+  [
     "tls-disk-copy",
     "with several connections",
     { ...diskCopied(), ...encrypted(1, { isSingleConnection: false }) },
