@@ -79,7 +79,7 @@ export const networkTables = {
         "add the VLAN to the switch port or LAG that the message names (from LLDP, if available)",
       ),
       block(
-        "test frames through an active cable do not arrive at the source",
+        "test frames through an active cable do not arrive at the source. If all members of a bond lose tagged frames, the test is inconclusive instead",
         "the same tagging on both ends of the cable",
       ),
       warn("only a standby member of the bond loses them", "add the VLAN to its switch port"),
