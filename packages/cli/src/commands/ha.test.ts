@@ -1,23 +1,11 @@
-import { Command } from "commander";
-import { expect, it, vi } from "vitest";
-import { addHaCommands } from "./ha.ts";
-
-const { printJson } = vi.hoisted(() => ({ printJson: vi.fn<(value: unknown) => void>() }));
-
-vi.mock("../output/print.ts", () => ({ printJson }));
-vi.mock("../access/open-client.ts", () => {
-  const hosts = [{ name: "kvm1" }, { name: "pve1", manager: { product: "proxmox" } }];
-  const call = async (operation: string, { params }: { readonly params?: { readonly name: string } }) =>
-    operation === "snapshot.show" ? { hosts } : { host: params?.name };
-  return {
-    withClient: async (_options: unknown, _needs: unknown, use: (access: unknown) => Promise<unknown>) =>
-      await use({ client: { call }, isEmbedded: false }),
-  };
-});
+import { expect, it } from "vitest";
+import { runWithController } from "../access/fake-controller.fixture.ts";
 
 it("failover explain without a name skips the hosts of Proxmox VE and vSphere", async () => {
-  const program = new Command().option("--json");
-  addHaCommands(program);
-  await program.parseAsync(["--json", "failover", "explain"], { from: "user" });
-  expect(printJson).toHaveBeenCalledWith({ hosts: [{ host: "kvm1" }] });
+  const hosts = [{ name: "kvm1" }, { name: "pve1", manager: { product: "proxmox" } }];
+  const { output } = await runWithController(["failover", "explain", "--json"], (request) => {
+    const [, host] = /hosts\/(\w+)\/failover$/.exec(request) ?? [];
+    return host === undefined ? { hosts } : { host };
+  });
+  expect(JSON.parse(output)).toEqual({ hosts: [{ host: "kvm1" }] });
 });
