@@ -2,7 +2,7 @@ import type { DiskBacking, NetworkBacking, SizedDisk, VmId } from "@trunkline/mo
 
 /**
  * `none` omits the volumes. `of` lists only those of the pools with these names or folders. `refreshed` refreshes the
- * pools first: only for requests of people, because libvirt stops a pool whose storage fails then.
+ * pools first. Use it only for a user's request, because libvirt stops a pool if its storage fails during a refresh.
  */
 export type WantedVolumes = "none" | "refreshed" | { readonly of: readonly string[] };
 

@@ -24,7 +24,7 @@ export interface ImageUse extends Pick<VmImages, "name" | "images" | "closedImag
   readonly vm?: VmId;
 }
 
-/** Returns the images in use on a host, at least those with the file name. */
+/** Returns the images in use on a host. With `fileName`, the result may omit images with other names. */
 export type AskForImages = (host: HostName, signal: AbortSignal, fileName?: string) => Promise<readonly ImageUse[]>;
 
 /** @param ask default: the images of VMs and of their stored definitions. */
@@ -92,7 +92,7 @@ async function usersElsewhere(
   const [source, target] = [world.files(host), world.files(other)];
   const users = await Promise.all(
     candidates.map(async ({ name, image }): Promise<DiskUsers> => {
-      // An RBD image or a LUN with the same name counts as the same one, whichever server it names.
+      // RBD images and LUNs are compared only by name, not by server.
       if (!path.startsWith("/") || !image.startsWith("/"))
         return { vms: image === path ? [{ name, host: other }] : [], unasked: [] };
       if (other === overwrittenOn && image === path) return { vms: [{ name, host: other }], unasked: [] };

@@ -108,7 +108,7 @@ export function withCutOff(record: HostRecord, loss: NetworkLoss, at: string): H
 }
 
 function withNewEvacuation(record: HostRecord, actor: string, at: string, options: EvacuationOptions): HostRecord {
-  // VMs that have left return after maintenance, like those of this evacuation. VMs that were shut down must start again.
+  // Keeps the VMs of the earlier evacuation, so that migrated VMs can return and VMs that were shut down start again.
   const vms = (record.evacuation?.vms ?? []).flatMap((vm): readonly EvacuatedVm[] => {
     if (vm.state === "moved" || vm.state === "moving") return [vm];
     return vm.shutDownAt === undefined ? [] : [{ ...vm, state: "waiting", attempts: 0, refusedBy: undefined }];

@@ -1,6 +1,6 @@
 import type { HostHealth, UpdateOptions } from "@trunkline/model";
 
-/** Returns what the host has lost since its update began. Empty: the host may take VMs. */
+/** Returns the problems that the host did not have before its update. Without any, the host may take VMs. */
 export function healthProblems(
   before: HostHealth,
   after: HostHealth,

@@ -44,7 +44,7 @@ export function cablingOf(netbox: NetboxExport, devices: DeviceTable, notes: Not
     if (start?.isPort !== true) continue;
     const link = follow(start, { type: "dcim.interface", id: numberOf(at(port, "id")) });
     if (link === undefined) continue;
-    // If the path has a gap, only one of its ends may lead to a planned cable.
+    // A path with a gap can show a planned cable from one end only, so either end can mark the link as down.
     const first = links.get(linkId(link)) ?? link;
     links.set(linkId(link), link.isUp === false ? { ...first, isUp: false } : first);
   }
