@@ -240,7 +240,10 @@ function lostPeers(
   segment: string,
 ): readonly Finding[] {
   const { name } = move.endpoint;
-  const needed = peersInSegment(index, situation, move, segment).filter(
+  const known = peersInSegment(index, situation, move, segment);
+  // A gateway at the target does not replace the rest of a split segment, whose VMs may be unknown partners.
+  const main = known.length === 0 && index.gatewaysIn(segment).length > 0 ? mainDevice(index, segment) : undefined;
+  const needed = (main === undefined ? known : [main]).filter(
     (peer) =>
       areJoined(index, segment, move.source, peer) &&
       !areJoined(index, segment, move.target, peer) &&
