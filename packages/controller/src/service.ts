@@ -212,6 +212,7 @@ export class Service implements ControlPlane {
       otherWork: diskQueue,
       world: settlingWorld(world, (host) => failover.isOff(host)),
       maxMoves: options.maxMoves,
+      settleBatches: async () => await this.batches.settle(),
       onReport: (report, request) => {
         if (request.manager === undefined) void failover.moved(report, request);
         options.onReport?.(report);

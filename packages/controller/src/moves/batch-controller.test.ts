@@ -52,6 +52,7 @@ class Controllers {
   writes = 0;
   /** The current controller is killed after this number of writes. */
   diesAfter = Infinity;
+  maxMoves = 100;
   store: OpenStore;
   #count = 0;
 
@@ -70,7 +71,7 @@ class Controllers {
       store: this.#counted(process),
       as: "service",
       observeIntervalMs: 10_000,
-      maxMoves: 100,
+      maxMoves: this.maxMoves,
       log: silentLog,
     });
     await service.start();
@@ -185,6 +186,27 @@ describe("a batch on simulated hosts", () => {
         expect(batch.steps[2]?.why).toContain(onFailure === "stop" ? "not started, because of vm1" : "depends on vm1");
         await service.stop(AbortSignal.abort());
       });
+  });
+
+  it("cancels a queued migration before it can take the slot of the failed one", async () => {
+    await inVirtualTime(async (controllers) => {
+      controllers.maxMoves = 1;
+      const moves = [
+        { vm: "vm1", target: hostName("h3"), after: [] },
+        { vm: "vm3", target: hostName("h2"), after: [] },
+      ];
+      let copies = 0;
+      controllers.cluster.hooks.onCall = ({ name, when }) => {
+        if (name !== "perform" || when !== "before") return undefined;
+        copies += 1;
+        return copies === 1 ? { refuse: "the copy broke" } : undefined;
+      };
+      const { service, id } = await begun(controllers, moveSpec({ moves }));
+      const { steps } = await controllers.endOf(id);
+      expect(steps.map(({ state }) => state).toSorted()).toEqual(["called-off", "failed"]);
+      expect(copies).toBe(1);
+      await service.stop(AbortSignal.abort());
+    });
   });
 
   it("is refused as a whole before it starts if one of its VMs cannot be migrated", async () => {

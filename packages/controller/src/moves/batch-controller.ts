@@ -133,6 +133,11 @@ export class BatchController implements BatchPlane {
     for (const id of this.#running.keys()) this.#runner.wake(id);
   }
 
+  /** Like `pump`, but resolves when no batch has a step that is due. */
+  async settle(): Promise<void> {
+    await Promise.all([...this.#running.keys()].map(async (id) => await this.#runner.settle(id)));
+  }
+
   async #decide(before: Batch): Promise<Decision<Batch>> {
     const { moves, world } = this.#options;
     const newId = (): MoveId => moveId(world.random.uuid());

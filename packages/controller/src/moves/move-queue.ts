@@ -64,6 +64,8 @@ export interface MoveQueueOptions {
   readonly unfinished: UnfinishedMoves;
   /** Running batches. A move of a batch waits in cases in which a single move is refused. */
   readonly batches: RunningBatches;
+  /** Resolves when the batches have cancelled the waiting moves that a failed move rules out. Never rejects. */
+  readonly settleBatches: () => Promise<void>;
   readonly policy?: AutomationPolicy;
   readonly otherWork: OtherWork;
   readonly onReport: (report: MoveReport, request: MoveRequest) => void;
@@ -396,6 +398,7 @@ export class MoveQueue {
     };
     const observer = { ...events, phase, queuesAdded, fileLeft: this.#fileLeft };
     if (remark !== undefined) observer.remark(remark);
+    let mayStopBatch = false;
     try {
       const options: ExecuteOptions = {
         ...this.#options,
@@ -433,6 +436,7 @@ export class MoveQueue {
         this.#waitAgain(waiting, { subject: request.vmName, message: report.why }, report.postponedMs);
         return;
       }
+      mayStopBatch = report.outcome !== "completed" || report.reached === false;
       this.#announceReport(report, running.request);
       if (report.outcome === "unsettled") await this.#settling.takeInterrupted(request.id, running.request);
     } catch (error) {
@@ -446,6 +450,7 @@ export class MoveQueue {
     } finally {
       // Frees the slots only after the snapshot shows the VM's new host, because the VM's next move starts there.
       if (running.hasBegun) await refreshHosts([running.request.source, running.request.target]);
+      if (mayStopBatch && batches.owns(request.id)) await this.#options.settleBatches();
       dirtyRate.forget(request.vm);
       rates.end(request.id);
       this.unfinished.running.delete(request.id);
