@@ -71,7 +71,7 @@ async function failoverPlanOf(
   signal: AbortSignal,
 ): Promise<FailoverPlan> {
   around.world.hypervisor(failure.host);
-  const verdicts = startVerdicts(around);
+  const verdicts = startVerdicts({ ...around, predictsFailure: true });
   const input: FailoverInput = { ...failure, snapshot: around.snapshot, verdictOf: verdicts.of };
   await verdicts.answer(() => failoverQuestions(input), signal);
   return planFailover(input);

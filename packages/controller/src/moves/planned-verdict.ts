@@ -48,7 +48,7 @@ import { judgeManagedMove } from "./managed/judge-managed.ts";
 type StartContext = Pick<MoveContext, "snapshot" | "alongside" | "vlanProofs" | "planView"> & {
   readonly world: World;
   readonly store: Pick<Store, "definitions" | "disks">;
-};
+} & Pick<VerdictOptions, "predictsFailure">;
 
 /** @throws vm.unknown if the VM has left its host; host.unknown. */
 async function judgeStart(
@@ -75,7 +75,7 @@ async function judgeStart(
 
 /** @returns undefined if the VM's host does not answer and no complete definition is stored. */
 async function factsOf(
-  { world, store, snapshot, alongside, vlanProofs, planView }: StartContext,
+  { world, store, snapshot, alongside, vlanProofs, planView, predictsFailure }: StartContext,
   vm: VmObservation,
   target: HostName,
   signal: AbortSignal,
@@ -89,14 +89,19 @@ async function factsOf(
     vlanProofs,
     planView,
   };
-  if (!vm.isLastSeen && isUp(snapshot, vm.host)) return await gatherFacts(world, question, signal);
+  const live = !vm.isLastSeen && isUp(snapshot, vm.host) ? await gatherFacts(world, question, signal) : undefined;
+  // Only checksums of both hosts prove a copy of a file, and a failed host computes none.
+  if (live !== undefined && !(predictsFailure === true && usesCopy(live))) return live;
   const { definitions } = store;
   const kept = await findDefinitionBackup(store, vm.id);
-  if (kept?.description === undefined) return undefined;
+  if (kept?.description === undefined) return live;
   const { description, lostInRestart } = kept;
   const disks = proveBackedUpDisks({ world, definitions }, kept, target, signal);
   return await gatherFacts(world, { ...question, kept: { description, disks, lostInRestart } }, signal);
 }
+
+const usesCopy = ({ disks }: MoveFacts): boolean =>
+  disks.some(({ layers }) => layers.some(({ found }) => found.kind === "copy"));
 
 const isUp = ({ hosts }: Snapshot, host: HostName): boolean =>
   hosts.some(({ name, reach }) => name === host && reach.kind === "up");
@@ -134,6 +139,8 @@ export interface VerdictOptions {
   readonly waits?: boolean;
   readonly copiesDisks?: boolean;
   readonly evacuation?: EvacuationMethods;
+  /** The checks predict a start after a failure of the VM's host, although this host may still answer. */
+  readonly predictsFailure?: boolean;
 }
 
 export interface EvacuationMethods {
