@@ -11,6 +11,7 @@ interface ProtectionFacts {
 
 const isOff = "failover is off, so the VMs of a failed host stay off";
 
+/** Judges only the settings and the hosts. `planVerdict` judges whether each VM of a host can restart. */
 export function protectionVerdict(facts: ProtectionFacts): Verdict {
   const { automation, snapshot, protection } = facts;
   if (snapshot.hosts.length < 2) return notChecked("a failover needs at least two libvirt hosts");
@@ -28,7 +29,7 @@ export function protectionVerdict(facts: ProtectionFacts): Verdict {
     );
   const unknown = hostsWithUnknownVms(snapshot);
   if (unknown.length > 0) return notChecked(`there is no current data of ${listText(unknown)}`);
-  return goodVerdict("VMs of a failed host restart automatically");
+  return goodVerdict("a failover starts automatically");
 }
 
 /** Returns why a user may have to confirm the failure of this host before its VMs restart. null: no reason. */
