@@ -1,4 +1,4 @@
-import { countText } from "@trunkline/model";
+import { commandLine, countText } from "@trunkline/model";
 import type {
   HostName,
   CheckResult,
@@ -196,6 +196,17 @@ function placeEvidence(state: MoveState, request: MoveRequest): readonly CheckRe
     off: `${vmName} is off, and only ${target} has its definition`,
   }[guest ?? "running"];
   const note = state.note === null ? "" : ` (${state.note})`;
+  if (state.pauseReason !== undefined)
+    return [
+      ...alarm,
+      {
+        rule: "runs-once",
+        severity: "warn",
+        subject: vmName,
+        message: `${vmName} ran before the migration, but is paused on ${target} (${state.pauseReason}). ${source} has no copy${note}`,
+        fix: `remove the cause of the pause, then run: ${commandLine(["trunkline", "vm", "resume", vmName])}`,
+      },
+    ];
   const message = (request.manager === undefined ? place : `the manager reports ${vmName} on ${target}`) + note;
   return [...alarm, { rule: "runs-once", severity: "pass", subject: vmName, message }];
 }

@@ -158,8 +158,11 @@ function fromAnnouncing(state: MoveState & { phase: "announcing" }, event: MoveE
   if (event.kind !== "verified") return stay(state);
   const known = { mayRunOnTarget: true, ranOnTarget: true, transferIsOurs: false, attempt: state.attempt };
   const verdict = verdictOn(event, known);
-  if (verdict.kind === "moved") return to({ phase: "completed", alarm: state.alarm, note: state.note });
-  return ask({ kind: "doubt" }, { ...known, alarm: state.alarm });
+  if (verdict.kind !== "moved") return ask({ kind: "doubt" }, { ...known, alarm: state.alarm });
+  const { target, guest } = event;
+  const isNewlyPaused = guest === undefined && target.kind === "present" && target.power === "paused";
+  const pause = isNewlyPaused ? { pauseReason: target.reason } : {};
+  return to({ phase: "completed", alarm: state.alarm, note: state.note, ...pause });
 }
 
 function fromReconciling(state: Reconciling, event: MoveEvent): Step {

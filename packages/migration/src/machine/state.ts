@@ -1,5 +1,13 @@
 /** States, events and effects of a move. The journal stores them as JSON, so their names must not change. */
-import type { DomainState, IdleGuest, MoveDriver, MoveFailure, VmLocation, VmPlace } from "@trunkline/model";
+import type {
+  DomainState,
+  IdleGuest,
+  MoveDriver,
+  MoveFailure,
+  PowerReason,
+  VmLocation,
+  VmPlace,
+} from "@trunkline/model";
 
 export type Cause =
   | { readonly kind: "failure"; readonly failure: MoveFailure }
@@ -38,7 +46,13 @@ export type MoveState =
       readonly note: string | null;
     }
   | Reconciling
-  | { readonly phase: "completed"; readonly alarm: string | null; readonly note: string | null }
+  | {
+      readonly phase: "completed";
+      readonly alarm: string | null;
+      readonly note: string | null;
+      /** Set if the guest ran before the move, but is paused on the target. */
+      readonly pauseReason?: PowerReason;
+    }
   | {
       readonly phase: "failed";
       readonly runsOn: VmLocation;

@@ -3,7 +3,13 @@ import { block, pass, unknown, warn } from "./row.ts";
 
 export const verificationTables = {
   verification: {
-    "runs-once": [pass("the target has the VM, and the source has no copy")],
+    "runs-once": [
+      pass("the target has the VM, and the source has no copy"),
+      warn(
+        "the VM ran before the migration, but is paused on the target, for example after a disk error",
+        "remove the cause, then `trunkline vm resume`",
+      ),
+    ],
     "split-brain": [block("both hosts have run the VM", "check the VM's file systems")],
     reached: [
       warn("the VM [cannot be reached](cli.md#is-it-reached) on the target", "the command that migrates it back"),
