@@ -86,7 +86,7 @@ function jobInProgress({ vm, host, disk }: DiskMoveFacts): Verdict {
  * Checks that no other VM uses the disk. After the move, each VM would write to its own image and miss the writes of
  * the others.
  */
-function notShared({ vm, disk, plan, users, host }: DiskMoveFacts): Verdict {
+function notShared({ disk, plan, users, host }: DiskMoveFacts): Verdict {
   const rule = "disk-shared";
   const { path } = plan.from;
   const fix = `stop the other VMs, or leave ${disk.target} where it is`;
@@ -101,7 +101,9 @@ function notShared({ vm, disk, plan, users, host }: DiskMoveFacts): Verdict {
     const others = users.vms.map((other) => `${other.name} on ${other.host}`).join(", ");
     return { rule, severity: "block", message: `${path} is also a disk of ${others}`, fix };
   }
-  if (users.unasked.length === 0) return { rule, severity: "pass", message: `only ${vm.name} uses ${path}` };
+  // The definition of a stopped linked clone may not name its backing file. The clone keeps the old image.
+  if (users.unasked.length === 0)
+    return { rule, severity: "pass", message: `no definition of another VM names ${path}` };
   const hosts = [...new Set(users.unasked.map((one) => one.host))].join(", ");
   const why = users.unasked.map((one) => `${one.host}: ${one.why}`).join("; ");
   const isUncertain = users.mayBeShared !== false || users.unasked.some((one) => one.host === host);
