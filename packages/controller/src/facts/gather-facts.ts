@@ -278,5 +278,5 @@ async function migrationNetwork(
   ]);
   if (path.targetAddress === undefined || !path.reaches.known || !path.reaches.value) return path;
   if (path.isPortOpen !== undefined) return path;
-  return { ...path, isPortOpen: await testPort(path.targetAddress, "long") };
+  return { ...path, ...(await testPort(path.targetAddress, "long")) };
 }

@@ -91,10 +91,10 @@ async function withTcpTests(
     paths.map(async (path, at) => {
       const { targetAddress, reaches } = path;
       if (targetAddress === undefined || (first > 0 && at >= first)) return path;
-      const isOpen = await testPort(targetAddress, first > 0 ? "brief" : "long");
-      if (!isOpen.known) return path;
+      const tested = await testPort(targetAddress, first > 0 ? "brief" : "long");
+      if (!tested.isPortOpen.known) return path;
       const pingFailure = reaches.known ? "ping gets no answer" : `ping failed (${reaches.why})`;
-      return { ...path, reaches: isOpen, isPortOpen: isOpen, pingFailure };
+      return { ...path, ...tested, reaches: tested.isPortOpen, pingFailure };
     }),
   );
 }

@@ -24,7 +24,16 @@ it.each([
   } as unknown as World;
   const alongside = Array.from({ length: arriving }, () => ({ target: h2 }) as MoveRequest);
   const test = await migrationPortTest(world, [h1, h2], alongside, new AbortController().signal);
-  const result = await test("192.0.2.2", "long");
+  const { isPortOpen: result } = await test("192.0.2.2", "long");
   expect(dialed).toEqual(expected.dialed);
   expect(result.known ? result.value : undefined).toBe(expected.isOpen);
+});
+
+it("reports that the ports of a target without a shell are assumed", async () => {
+  const world = {
+    system: () => undefined,
+    packets: () => ({ isPortOpen: async () => known(true) }),
+  } as unknown as World;
+  const test = await migrationPortTest(world, [h1, h2], [], new AbortController().signal);
+  expect(await test("192.0.2.2", "long")).toEqual({ isPortOpen: known(true), arePortsAssumed: true });
 });

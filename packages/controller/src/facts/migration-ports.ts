@@ -3,12 +3,14 @@
  * takes any connection for its stream and then ends, so the test must avoid the ports of other migrations.
  */
 import { known, unknown } from "@trunkline/migration";
-import type { Known } from "@trunkline/migration";
+import type { Known, MigrationNetworkFacts } from "@trunkline/migration";
 import type { HostName, MoveRequest } from "@trunkline/model";
 import { defaultMigrationPorts, noShell } from "@trunkline/ports";
-import type { World } from "@trunkline/ports";
+import type { PortRange, World } from "@trunkline/ports";
 
-export type PortTest = (address: string, timeout: "brief" | "long") => Promise<Known<boolean>>;
+type PortResult = Pick<MigrationNetworkFacts, "arePortsAssumed"> & { readonly isPortOpen: Known<boolean> };
+
+export type PortTest = (address: string, timeout: "brief" | "long") => Promise<PortResult>;
 
 /** One port for the memory, and one for the disks. */
 const portsPerMigration = 2;
@@ -24,9 +26,10 @@ export async function migrationPortTest(
   alongside: readonly MoveRequest[],
   signal: AbortSignal,
 ): Promise<PortTest> {
-  const range = (await world.system(to)?.migrationPorts(signal)) ?? known(defaultMigrationPorts);
+  const range: Known<PortRange> =
+    (await world.system(to)?.migrationPorts(signal)) ?? known({ ...defaultMigrationPorts, isAssumed: true });
   const packets = world.packets(from);
-  return async (address, timeout) => {
+  const test = async (address: string, timeout: "brief" | "long"): Promise<Known<boolean>> => {
     if (packets === undefined) return unknown(noShell);
     if (!range.known) return range;
     const { first, last } = range.value;
@@ -36,4 +39,6 @@ export async function migrationPortTest(
     if (!isOpen.known || isOpen.value || firstFree === last) return isOpen;
     return await packets.isPortOpen(address, firstFree, "brief", signal);
   };
+  const assumption = range.known && range.value.isAssumed === true ? { arePortsAssumed: true } : {};
+  return async (address, timeout) => ({ isPortOpen: await test(address, timeout), ...assumption });
 }

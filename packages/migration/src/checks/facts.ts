@@ -141,6 +141,8 @@ export interface MigrationNetworkFacts {
   readonly rateBps?: number;
   /** Whether the firewall lets connections through to the first of libvirt's migration ports. Absent: not tested. */
   readonly isPortOpen?: Known<boolean>;
+  /** True if the tested port is from libvirt's default range, because the target's qemu.conf cannot be read. */
+  readonly arePortsAssumed?: boolean;
   readonly roundTripMs?: number;
   /** Set if the round-trip times vary so much that load explains them better than distance. */
   readonly longestRoundTripMs?: number;

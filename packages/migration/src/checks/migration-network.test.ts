@@ -16,3 +16,14 @@ it("says so if ping gets through, but the migration port could not be tested", (
     `${reaches}; libvirt's migration port was not tested: nc is missing`,
   ]);
 });
+
+it("says so if the tested migration port is only assumed", () => {
+  const assumed = { ...facts().migrationNetwork, isPortOpen: known(true), arePortsAssumed: true };
+  expect(migrationNetwork(facts({ migrationNetwork: assumed }))).toMatchObject([
+    {
+      severity: "pass",
+      message:
+        "h1 reaches 10.20.0.2 over the migration network; libvirt's default migration ports are assumed, because qemu.conf on h2 cannot be read",
+    },
+  ]);
+});

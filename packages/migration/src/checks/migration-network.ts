@@ -38,8 +38,12 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
           fix: repairText(index, reach.repair.slice(at, at + 1)),
         });
   }
-  const untestedPort =
-    isPortOpen?.known === false ? `; libvirt's migration port was not tested: ${isPortOpen.why}` : "";
+  const assumedPorts =
+    facts.migrationNetwork.arePortsAssumed === true
+      ? `; libvirt's default migration ports are assumed, because qemu.conf on ${target} cannot be read`
+      : "";
+  const portRemark =
+    isPortOpen?.known === false ? `; libvirt's migration port was not tested: ${isPortOpen.why}` : assumedPorts;
   if (!reaches.known)
     results.push({
       rule,
@@ -61,7 +65,7 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
       rule,
       severity: "block",
       subject,
-      message: `${source} reaches ${targetAddress}, but a firewall blocks the TCP port on which libvirt receives the memory`,
+      message: `${source} reaches ${targetAddress}, but a firewall blocks the TCP port on which libvirt receives the memory${assumedPorts}`,
       fix: `open TCP ports 49152 to 49215 (migration_port_min and _max of /etc/libvirt/qemu.conf) on ${target}; with firewalld: firewall-cmd --permanent --add-port=49152-49215/tcp && firewall-cmd --reload`,
     });
   else if (reaches.value && lostBytes !== undefined)
@@ -77,7 +81,7 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
       rule,
       severity: "warn",
       subject,
-      message: `memory is sent to ${targetAddress}, because packets of ${avoided.lostBytes} bytes are lost in the faster network of ${avoided.targetAddress}${untestedPort}`,
+      message: `memory is sent to ${targetAddress}, because packets of ${avoided.lostBytes} bytes are lost in the faster network of ${avoided.targetAddress}${portRemark}`,
       fix: carryWhole(source, avoided.targetAddress, avoided.lostBytes),
     });
   else if (reaches.value)
@@ -85,14 +89,14 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
       rule,
       severity: "pass",
       subject,
-      message: `${source} reaches ${targetAddress}${isFound === true ? ", in the fastest network that both hosts use" : " over the migration network"}${pingFailure === undefined ? "" : `; tested by TCP, because ${pingFailure}`}${untestedPort}`,
+      message: `${source} reaches ${targetAddress}${isFound === true ? ", in the fastest network that both hosts use" : " over the migration network"}${pingFailure === undefined ? "" : `; tested by TCP, because ${pingFailure}`}${portRemark}`,
     });
   else if (pingFailure !== undefined)
     results.push({
       rule,
       severity: "block",
       subject,
-      message: `${source} does not reach ${targetAddress} over the migration network: a TCP connection to libvirt's migration port fails, and ${pingFailure}`,
+      message: `${source} does not reach ${targetAddress} over the migration network: a TCP connection to libvirt's migration port fails, and ${pingFailure}${assumedPorts}`,
       fix: `check the address, the VLAN and the links between them, and that the firewall of ${target} allows TCP ports 49152 to 49215`,
     });
   else

@@ -38,6 +38,8 @@ export interface QemuConfig {
 export interface PortRange {
   readonly first: number;
   readonly last: number;
+  /** True if the host's qemu.conf cannot be read, so that the range is libvirt's default. */
+  readonly isAssumed?: boolean;
 }
 
 /** libvirt's default (qemu.conf, migration_port_min and migration_port_max). */

@@ -1,8 +1,8 @@
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { defaultMigrationPorts, sharedLimits } from "@trunkline/ports";
-import type { OperatingSystem, QemuConfig } from "@trunkline/ports";
-import { askShell, lastLine, runsCommands, unknownOnError } from "../../shell/commands.ts";
+import type { OperatingSystem, PortRange, QemuConfig } from "@trunkline/ports";
+import { askShell, isAbsent, lastLine, runsCommands, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
 import { runAllowed } from "../../shell/privileges.ts";
 import { cockpitPortOf } from "./cockpit.ts";
@@ -14,15 +14,7 @@ export const shellSystem = (shell: HostShell): OperatingSystem => ({
   uptimeS: async (signal) => await askShell(shell, ["cat", "/proc/uptime"], signal, ({ stdout }) => secondsIn(stdout)),
   resources: async (request, signal) => await readResources(shell, request, signal),
   qemuConfig: async (signal) => await qemuConfigOf(shell, signal),
-  migrationPorts: async (signal) =>
-    await unknownOnError(async () => {
-      const command = ["grep", "-E", "^ *migration_port_m(in|ax) *=", "/etc/libvirt/qemu.conf"];
-      const { stdout } = await shell.run(command, { timeoutMs: sharedLimits.shellMs, signal });
-      return known({
-        first: Number(/_min *= *(\d+)/.exec(stdout)?.[1] ?? defaultMigrationPorts.first),
-        last: Number(/_max *= *(\d+)/.exec(stdout)?.[1] ?? defaultMigrationPorts.last),
-      });
-    }),
+  migrationPorts: async (signal) => await migrationPortsOf(shell, signal),
   userfaultfd: async (signal) => await userfaultfdOf(shell, signal),
   cockpitPort: async (signal) => await cockpitPortOf(shell, signal),
   profile: async (signal) => await readSystemProfile(shell, signal),
@@ -54,9 +46,21 @@ async function userfaultfdOf(shell: HostShell, signal: AbortSignal): ReturnType<
   return known(device.value ? "by-device" : "denied");
 }
 
+const qemuConfigCommand: readonly string[] = ["cat", "/etc/libvirt/qemu.conf"];
+
+const migrationPortsOf = async (shell: HostShell, signal: AbortSignal): Promise<Known<PortRange>> =>
+  await unknownOnError<PortRange>(async () => {
+    const { status, stdout, stderr } = await runAllowed(shell, qemuConfigCommand, signal);
+    if (status !== 0 && !isAbsent(stderr)) return known({ ...defaultMigrationPorts, isAssumed: true });
+    return known({
+      first: Number(/^ *migration_port_min *= *(\d+)/m.exec(stdout)?.[1] ?? defaultMigrationPorts.first),
+      last: Number(/^ *migration_port_max *= *(\d+)/m.exec(stdout)?.[1] ?? defaultMigrationPorts.last),
+    });
+  });
+
 const qemuConfigOf = async (shell: HostShell, signal: AbortSignal): Promise<Known<QemuConfig>> =>
   await unknownOnError(async () => {
-    const { status, stdout, stderr } = await runAllowed(shell, ["cat", "/etc/libvirt/qemu.conf"], signal);
+    const { status, stdout, stderr } = await runAllowed(shell, qemuConfigCommand, signal);
     return status === 0 ? known(readQemuConfig(stdout)) : unknown(lastLine(stderr));
   });
 
