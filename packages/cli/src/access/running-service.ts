@@ -30,18 +30,16 @@ export async function runningService(options: GlobalOptions): Promise<RunningSer
   const service = announcedService(options);
   if (service !== undefined) return service;
   const url = await holderUrl(journalPath(options));
-  return url === undefined ? undefined : connectTo(url, tokenFor(options), false);
+  return url === undefined ? undefined : connectTo(url, options, false);
 }
 
 /** Like runningService, but without reading the journal, which requires loading a database. */
 export function announcedService(options: GlobalOptions): RunningService | undefined {
   const named = options.server ?? process.env["TRUNKLINE_URL"];
-  if (named !== undefined) return connectTo(named, tokenFor(options), true);
+  if (named !== undefined) return connectTo(named, options, true);
   const service = announced(stateFolder(options));
-  return service === undefined ? undefined : connectTo(service.url, tokenFor(options), false, service.certificate);
+  return service === undefined ? undefined : connectTo(service.url, options, false, service.certificate);
 }
-
-const tokenFor = (options: GlobalOptions): string | undefined => process.env["TRUNKLINE_TOKEN"] ?? localToken(options);
 
 /**
  * Address of a running service, in a file beside its journal. Commands can read this file without loading a database.
@@ -72,25 +70,40 @@ async function holderUrl(path: string): Promise<string | undefined> {
   return (await import("./journal-holder.ts")).journalHolder(path)?.url;
 }
 
-function connectTo(
-  url: string,
-  token: string | undefined,
-  isNamed: boolean,
-  certificate?: string | null,
-): RunningService {
+function connectTo(url: string, options: GlobalOptions, isNamed: boolean, certificate?: string | null): RunningService {
   if (!/^https?:\/\//.test(url))
     throw new TrunklineError("usage.invalid", `--server ${url} is not a URL such as http://127.0.0.1:8440`);
   const direct = retryingTransport(httpTransport(url, certificate), note);
-  // The token of the state folder identifies the machine, so the user name is sent separately.
-  const transport: Transport =
-    process.env["TRUNKLINE_TOKEN"] !== undefined
-      ? direct
-      : {
-          name: direct.name,
-          send: async (request) =>
-            await direct.send({ ...request, headers: { ...request.headers, [userHeader]: userName() } }),
-        };
+  const token = process.env["TRUNKLINE_TOKEN"];
+  const transport = token === undefined ? withLocalToken(direct, options) : direct;
   return { url, isNamed, client: createBriefClient(version, { transport, token }) };
+}
+
+/**
+ * Logs in with the token of the state folder. It identifies the machine, so the user name is sent separately. A restarted
+ * controller writes a new token, so a waiting command reads the file again when its token is refused.
+ */
+function withLocalToken(transport: Transport, options: GlobalOptions): Transport {
+  let current = localToken(options);
+  return {
+    name: transport.name,
+    send: async (request) => {
+      const send = async (token: string | undefined) => {
+        const login: Record<string, string> = token === undefined ? {} : { authorization: `Bearer ${token}` };
+        return await transport.send({
+          ...request,
+          headers: { ...request.headers, ...login, [userHeader]: userName() },
+        });
+      };
+      const used = current;
+      const answer = await send(used);
+      if (answer.status !== 401) return answer;
+      current = localToken(options);
+      if (current === used) return answer;
+      await answer.text();
+      return await send(current);
+    },
+  };
 }
 
 function localToken(options: GlobalOptions): string | undefined {
