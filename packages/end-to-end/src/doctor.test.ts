@@ -34,5 +34,6 @@ it("`trunkline doctor` ends by itself if a host accepts connections but never an
     ["silent", "missing"],
     ["closed", "missing"],
   ]);
+  expect(hosts[0]?.message).toMatch(/^no answer within /);
   expect(findings.find(({ name }) => name === "node")?.state).toBe("ok");
 });

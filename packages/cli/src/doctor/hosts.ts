@@ -104,7 +104,7 @@ async function libvirtFinding(
     return {
       ...about,
       state: "missing",
-      message: messageOf(error),
+      message: messageOf(signal.aborted ? signal.reason : error),
       consequence: "no VM can be migrated to or from this host",
       fix: `test the connection with: virsh -c '${uri}' list`,
     };
