@@ -149,7 +149,9 @@ export class FailingHosts {
   async answered(vms: readonly string[], since: Stopwatch): Promise<number> {
     const seconds = await Promise.all(
       vms.map(async (vm) => {
-        await until(async () => (await this.lab.guestStatus(vm)) !== undefined);
+        await until(async () => (await this.lab.guestStatus(vm)) !== undefined).catch(async (cause: unknown) => {
+          throw new Error(`${vm} does not answer: ${JSON.stringify(await this.status())}`, { cause });
+        });
         return since.seconds;
       }),
     );
