@@ -53,7 +53,8 @@ endpoints:
   const text = findingLines(found);
   expect(found.filter(({ fix }) => fix?.includes("allowed vlan add 10") === true).length).toBeGreaterThan(1);
   expect(text.split("allowed vlan add 10")).toHaveLength(2);
-  expect(text).toContain("fix: as above");
+  const first = found.find(({ fix }) => fix?.includes("allowed vlan add 10") === true);
+  expect(text).toContain(`fix: as above for: ${first?.message}`);
 });
 
 it("the findings of a move come first, and the findings of the current network follow under a heading", () => {

@@ -41,8 +41,8 @@ export function moveFindingLines(findings: readonly ShownFinding[]): string {
 /** Omits settings that the fix of an earlier finding contains, so that they are not entered twice. */
 function fixLines({ fix, changes }: ShownFinding, earlier: readonly ShownFinding[]): readonly string[] {
   if (fix === null) return [];
-  const isRepeated = changes.length > 0 && earlier.some((other) => `\n${other.fix ?? ""}\n`.includes(`\n${fix}\n`));
-  const lines = isRepeated ? ["as above"] : fix.split("\n");
+  const first = earlier.find((other) => `\n${other.fix ?? ""}\n`.includes(`\n${fix}\n`));
+  const lines = changes.length > 0 && first !== undefined ? [`as above for: ${first.message}`] : fix.split("\n");
   return lines.map((line, at) => `       ${at === 0 ? "fix: " : "     "}${line}`);
 }
 

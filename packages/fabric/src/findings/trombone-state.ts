@@ -37,6 +37,7 @@ function egress(index: FabricIndex, gateway: Gateway): readonly Finding[] {
     .toSorted(([left], [right]) => (left < right ? -1 : 1))
     .map(([site, { by, endpoints }]): Finding => {
       const devices = [...by].sort();
+      const hasMember = gateway.members.some(({ device }) => index.siteOf(device) === site);
       return {
         rule: "trombone-egress",
         severity: "info",
@@ -45,7 +46,9 @@ function egress(index: FabricIndex, gateway: Gateway): readonly Finding[] {
         message: `${countText(endpoints.length, "endpoint")} of ${gateway.segment} in ${site} ${endpoints.length === 1 ? "uses" : "use"} a gateway in another site: ${gatewayText(gateway, listText(devices.map((device) => siteText(index, device))))}`,
         figures: [{ name: "endpoints with a gateway in another site", before: endpoints.length, unit: "count" }],
         evidence: [`endpoints: ${listText(endpoints.toSorted())}`],
-        advice: `add a member of gateway ${gateway.name} in ${site}, and keep its traffic in the site`,
+        advice: hasMember
+          ? `let a member of gateway ${gateway.name} in ${site} forward too, for example by filtering the gateway's messages between the sites`
+          : `add a member of gateway ${gateway.name} in ${site}, and keep its traffic in the site`,
       };
     });
 }

@@ -336,7 +336,7 @@ function migrationsOf(
   }
   if (wanted === undefined && chosen.size > 0)
     notes.add(
-      `vMotion is taken to use ${someNames([...chosen])}, because of the name; --vmotion chooses another port group`,
+      `Trunkline assumes that vMotion uses the port group ${someNames([...chosen])}, because of its name; --vmotion chooses another port group`,
     );
   for (const [why, names] of without)
     notes.add(
