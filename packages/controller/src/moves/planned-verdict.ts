@@ -64,8 +64,9 @@ async function judgeStart(
   const reserved = new HostReservations(snapshot, others).check(vm, target);
   const host = snapshot.hosts.find(({ name }) => name === target);
   const held = host === undefined ? undefined : whyHeld(host);
+  const hasSourceFailed = context.predictsFailure === true || !isObserved(snapshot, vm);
   return checkStart(facts, [
-    ...networkImpact(facts, nothingPredicted).checks,
+    ...networkImpact(facts, nothingPredicted, hasSourceFailed).checks,
     ...restartLosses(facts),
     ...new RuleIndex(snapshot, others).checks(vm, target, false),
     ...(reserved === undefined ? [] : [reserved]),
@@ -89,7 +90,7 @@ async function factsOf(
     vlanProofs,
     planView,
   };
-  const live = !vm.isLastSeen && isUp(snapshot, vm.host) ? await gatherFacts(world, question, signal) : undefined;
+  const live = isObserved(snapshot, vm) ? await gatherFacts(world, question, signal) : undefined;
   // Only checksums of both hosts prove a copy of a file, and a failed host computes none.
   if (live !== undefined && !(predictsFailure === true && usesCopy(live))) return live;
   const { definitions } = store;
@@ -103,8 +104,8 @@ async function factsOf(
 const usesCopy = ({ disks }: MoveFacts): boolean =>
   disks.some(({ layers }) => layers.some(({ found }) => found.kind === "copy"));
 
-const isUp = ({ hosts }: Snapshot, host: HostName): boolean =>
-  hosts.some(({ name, reach }) => name === host && reach.kind === "up");
+const isObserved = ({ hosts }: Snapshot, { isLastSeen, host }: VmObservation): boolean =>
+  !isLastSeen && hosts.some(({ name, reach }) => name === host && reach.kind === "up");
 
 const noBackup = ({ name, host }: VmObservation): CheckResult => ({
   rule: "disk-reachable",

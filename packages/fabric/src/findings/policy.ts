@@ -23,6 +23,8 @@ export interface FindingPolicy {
    * reported.
    */
   readonly movesGiveWay?: boolean;
+  /** The moves are restarts after a failure of this host, so nothing on it has to stay reachable. */
+  readonly failedHost?: string;
   /** Total rate of migrations on a link between sites that has no budget of its own. */
   readonly budgetBps?: number;
   /** Seed of the hashes that distribute large flows over equal paths. */

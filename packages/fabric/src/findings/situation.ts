@@ -42,13 +42,17 @@ export function situationOf(index: FabricIndex, moves: readonly PlannedMove[], o
     return endpoint === undefined ? [] : [{ endpoint, source: endpoint.device, target }];
   });
   const impacts = new Map<string, FlowImpact>();
+  const placement = new Map(planned.map(({ endpoint, target }) => [endpoint, target]));
+  const { failedHost } = options;
+  const isRunning = (endpoint: string): boolean =>
+    failedHost === undefined || placement.has(endpoint) || index.endpoint(endpoint)?.device !== failedHost;
   return {
     moves: judged.toSorted((left, right) => (left.endpoint.name < right.endpoint.name ? -1 : 1)),
     planned,
     unknown: moves.filter((move) => last.get(move.endpoint) === move && !isKnown(move)),
-    placement: new Map(planned.map(({ endpoint, target }) => [endpoint, target])),
+    placement,
     policy: policyOf(options),
-    flowsOf: (endpoint) => flowsOfEndpoints(index, [endpoint]),
+    flowsOf: (endpoint) => flowsOfEndpoints(index, [endpoint]).filter(({ from, to }) => isRunning(from) && isRunning(to)),
     impactOf: (flow) => {
       const known = impacts.get(flow.name);
       if (known !== undefined) return known;
@@ -78,5 +82,5 @@ export function peersInSegment(
   });
   const known = [...members, ...spoken];
   const all = known.length > 0 ? [...gateways, ...spoken] : [...memberDevices(index, segment)];
-  return [...new Set(all)].filter((device) => device !== move.target).sort();
+  return [...new Set(all)].filter((device) => device !== move.target && device !== situation.policy.failedHost).sort();
 }

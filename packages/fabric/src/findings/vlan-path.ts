@@ -233,6 +233,21 @@ function nicFindings(index: FabricIndex, situation: MoveSituation, move: JudgedM
   return [...atUplinks, ...lostPeers(index, situation, move, segment)];
 }
 
+/**
+ * Returns the devices whose peers the VM has to keep. A host may have failed because its switch ports lost their VLANs,
+ * so the switches of a host that is cut off take its place.
+ */
+function originsOf(
+  index: FabricIndex,
+  { policy }: MoveSituation,
+  { source }: JudgedMove,
+  segment: string,
+): readonly string[] {
+  if (source !== policy.failedHost) return [source];
+  const switches = index.linksOf(source).map(({ far }) => far.device);
+  return switches.some((device) => areJoined(index, segment, source, device)) ? [source] : switches;
+}
+
 function lostPeers(
   index: FabricIndex,
   situation: MoveSituation,
@@ -243,9 +258,10 @@ function lostPeers(
   const known = peersInSegment(index, situation, move, segment);
   // A gateway at the target does not replace the rest of a split segment, whose VMs may be unknown partners.
   const main = known.length === 0 && index.gatewaysIn(segment).length > 0 ? mainDevice(index, segment) : undefined;
+  const origins = originsOf(index, situation, move, segment);
   const needed = (main === undefined ? known : [main]).filter(
     (peer) =>
-      areJoined(index, segment, move.source, peer) &&
+      origins.some((origin) => areJoined(index, segment, origin, peer)) &&
       !areJoined(index, segment, move.target, peer) &&
       !isRoutedAcross(index, segment, move.target, peer),
   );

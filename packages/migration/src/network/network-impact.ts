@@ -16,12 +16,18 @@ type NetworkFacts = Pick<MoveFacts, "fabric" | "fabricProblem" | "source" | "tar
   readonly vm: { readonly name: string };
 };
 
-export function networkImpact(facts: NetworkFacts, predicted: Pick<Prediction, "bytes">): NetworkImpact {
+/** @param hasSourceFailed True for a restart of a VM whose host has failed. */
+export function networkImpact(
+  facts: NetworkFacts,
+  predicted: Pick<Prediction, "bytes">,
+  hasSourceFailed = false,
+): NetworkImpact {
   const { fabric, fabricProblem, vm, source, target } = facts;
   const index = indexFabric(fabric);
   const move = { endpoint: vm.name, target };
   const isKnown = fabric.endpoints.some((endpoint) => endpoint.name === vm.name);
-  const findings = isKnown ? checkMoves(index, [move], asMade) : [];
+  const options = hasSourceFailed ? { ...asMade, failedHost: source } : asMade;
+  const findings = isKnown ? checkMoves(index, [move], options) : [];
   const flows = fabric.flows
     .filter((flow) => flow.from === vm.name || flow.to === vm.name)
     .map((flow) => flowImpact(index, flow, [move]));
