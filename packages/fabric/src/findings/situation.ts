@@ -52,7 +52,8 @@ export function situationOf(index: FabricIndex, moves: readonly PlannedMove[], o
     unknown: moves.filter((move) => last.get(move.endpoint) === move && !isKnown(move)),
     placement,
     policy: policyOf(options),
-    flowsOf: (endpoint) => flowsOfEndpoints(index, [endpoint]).filter(({ from, to }) => isRunning(from) && isRunning(to)),
+    flowsOf: (endpoint) =>
+      flowsOfEndpoints(index, [endpoint]).filter(({ from, to }) => isRunning(from) && isRunning(to)),
     impactOf: (flow) => {
       const known = impacts.get(flow.name);
       if (known !== undefined) return known;

@@ -233,20 +233,17 @@ function nicFindings(index: FabricIndex, situation: MoveSituation, move: JudgedM
   return [...atUplinks, ...lostPeers(index, situation, move, segment)];
 }
 
-/**
- * Returns the devices whose peers the VM has to keep. A host may have failed because its switch ports lost their VLANs,
- * so the switches of a host that is cut off take its place.
- */
-function originsOf(
-  index: FabricIndex,
-  { policy }: MoveSituation,
-  { source }: JudgedMove,
-  segment: string,
-): readonly string[] {
-  if (source !== policy.failedHost) return [source];
-  const switches = index.linksOf(source).map(({ far }) => far.device);
-  return switches.some((device) => areJoined(index, segment, source, device)) ? [source] : switches;
-}
+const neighboursOf = (index: FabricIndex, device: string): readonly string[] =>
+  index.linksOf(device).map(({ far }) => far.device);
+
+const isAttached = (index: FabricIndex, segment: string, host: string): boolean =>
+  neighboursOf(index, host).some((device) => areJoined(index, segment, host, device));
+
+/** True if no link carries the segment to the source, the VM is its only known member there, and the target is attached. */
+const leavesIsolation = (index: FabricIndex, segment: string, { source, target }: JudgedMove): boolean =>
+  !isAttached(index, segment, source) &&
+  isAttached(index, segment, target) &&
+  segmentMembers(index, segment).endpoints.get(source) === 1;
 
 function lostPeers(
   index: FabricIndex,
@@ -258,7 +255,9 @@ function lostPeers(
   const known = peersInSegment(index, situation, move, segment);
   // A gateway at the target does not replace the rest of a split segment, whose VMs may be unknown partners.
   const main = known.length === 0 && index.gatewaysIn(segment).length > 0 ? mainDevice(index, segment) : undefined;
-  const origins = originsOf(index, situation, move, segment);
+  // A host may have failed because its switch ports lost their VLANs. Its VMs then need the peers of these switches.
+  const hasLostPorts = move.source === situation.policy.failedHost && !isAttached(index, segment, move.source);
+  const origins = hasLostPorts ? neighboursOf(index, move.source) : [move.source];
   const needed = (main === undefined ? known : [main]).filter(
     (peer) =>
       origins.some((origin) => areJoined(index, segment, origin, peer)) &&
@@ -268,8 +267,8 @@ function lostPeers(
   // Groups peers by broadcast domain. Frames do not pass through hosts, so hosts are in the same group only if they are
   // attached to the same devices.
   const byPart = grouped(needed, (peer) => {
-    const neighbours = peer === move.source ? [peer] : index.linksOf(peer).map(({ far }) => far.device);
-    return [partOf(index, segment, peer) ?? peer, ...new Set(neighbours.sort())].join("\u0000");
+    const neighbours = peer === move.source ? [peer] : neighboursOf(index, peer);
+    return [partOf(index, segment, peer) ?? peer, ...new Set(neighbours.toSorted())].join("\u0000");
   });
   const groups = new Map<string, { reach: Group["reach"]; peers: string[] }>();
   for (const together of byPart.values()) {
@@ -277,10 +276,10 @@ function lostPeers(
     if (reach.kind === "reached") continue;
     remembered(groups, reachKey(reach), () => ({ reach, peers: [] })).peers.push(...together);
   }
-  return [...groups.values()].map(({ reach, peers }) =>
-    reachFinding(index, segment, reach, `${name} on ${move.target} would be cut off from ${listText(peers)}`, "block", [
-      name,
-      move.target,
-    ]),
-  );
+  return [...groups.values()].map(({ reach, peers }) => {
+    // Such a move restores the VM's network. It warns, because the source may have VMs that are not known here.
+    const isRescue = peers.every((peer) => peer === move.source) && leavesIsolation(index, segment, move);
+    const consequence = `${name} on ${move.target} would be cut off from ${listText(peers)}`;
+    return reachFinding(index, segment, reach, consequence, isRescue ? "warn" : "block", [name, move.target]);
+  });
 }

@@ -1,4 +1,4 @@
-/** Checks of a restart after the VM's host has failed. */
+/** Checks of VMs that leave a host whose switch port lacks their VLAN. */
 import { expect, test } from "vitest";
 import { parseFabricDocument } from "../document/parse.ts";
 import { indexFabric } from "../fabric-index.ts";
@@ -44,4 +44,10 @@ test("a VM of a failed host that was cut off does not restart on another host th
   expect(blocksOf(document, "h3", { failedHost: "h1" })).toEqual([
     expect.stringContaining("web01 on h3 would be cut off from h2"),
   ]);
+});
+
+test("the only VM of a host that is cut off may migrate to a host that has its VLAN", () => {
+  const alone = document.replace(/.*web02.*\n/, "");
+  expect(blocksOf(alone, "h2", {})).toEqual([]);
+  expect(blocksOf(alone, "h3", {})).toEqual([expect.stringContaining("web01 on h3 would be cut off")]);
 });
