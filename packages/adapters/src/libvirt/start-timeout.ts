@@ -20,7 +20,7 @@ export const startTimeoutMs = (memoryMiB: number): number =>
 export function startError(host: HostName, doing: string, cause: unknown): TrunklineError {
   const code = remoteCodeOf(cause);
   if (code !== undefined && code !== remoteErrorCode.operationTimeout) return hostError(host, doing, cause);
-  const next = "before you try again, check on the host whether the VM runs: virsh list --all";
+  const next = `before you try again, check on ${host} whether the VM runs: virsh list --all`;
   return new TrunklineError(
     "host.unreachable",
     `${host} did not confirm the request to ${doing}, and may still be working on it; ${next} (${messageOf(cause)})`,
