@@ -41,10 +41,19 @@ test.each([
 });
 
 test("a VM of a failed host that was cut off does not restart on another host that is cut off", () => {
-  expect(blocksOf(document, "h3", { failedHost: "h1" })).toEqual([
+  expect(blocksOf(document, "h3", { failedHost: "h1" })).toContainEqual(
     expect.stringContaining("web01 on h3 would be cut off from h2"),
-  ]);
+  );
 });
+
+test.each(["[db]", "[web, db]"])(
+  "a target without the VLAN blocks if only the failed host has members (%s)",
+  (vlans) => {
+    const text = document.replace(/.*web03.*\n/, "").replace("Eth1, trunk: [db]", `Eth1, trunk: ${vlans}`);
+    expect(blocksOf(text, "h3", { failedHost: "h1" })).toEqual([expect.stringContaining("missing on sw/Eth3")]);
+    expect(blocksOf(text, "h2", { failedHost: "h1" })).toEqual([]);
+  },
+);
 
 test("the only VM of a host that is cut off may migrate to a host that has its VLAN", () => {
   const alone = document.replace(/.*web02.*\n/, "");

@@ -23,7 +23,7 @@ export interface FindingPolicy {
    * reported.
    */
   readonly movesGiveWay?: boolean;
-  /** The moves are restarts after a failure of this host, so nothing on it has to stay reachable. */
+  /** The moves are restarts after a failure of this host, so its other VMs do not run. */
   readonly failedHost?: string;
   /** Total rate of migrations on a link between sites that has no budget of its own. */
   readonly budgetBps?: number;

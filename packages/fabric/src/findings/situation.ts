@@ -83,5 +83,5 @@ export function peersInSegment(
   });
   const known = [...members, ...spoken];
   const all = known.length > 0 ? [...gateways, ...spoken] : [...memberDevices(index, segment)];
-  return [...new Set(all)].filter((device) => device !== move.target && device !== situation.policy.failedHost).sort();
+  return [...new Set(all)].filter((device) => device !== move.target).sort();
 }

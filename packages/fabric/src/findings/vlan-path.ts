@@ -257,7 +257,9 @@ function lostPeers(
   const main = known.length === 0 && index.gatewaysIn(segment).length > 0 ? mainDevice(index, segment) : undefined;
   // A host may have failed because its switch ports lost their VLANs. Its VMs then need the peers of these switches.
   const hasLostPorts = move.source === situation.policy.failedHost && !isAttached(index, segment, move.source);
-  const origins = hasLostPorts ? neighboursOf(index, move.source) : [move.source];
+  // The failed host may be the only known member, so it remains a peer unless the target is attached.
+  const isReplaced = hasLostPorts && isAttached(index, segment, move.target);
+  const origins = [...(isReplaced ? [] : [move.source]), ...(hasLostPorts ? neighboursOf(index, move.source) : [])];
   const needed = (main === undefined ? known : [main]).filter(
     (peer) =>
       origins.some((origin) => areJoined(index, segment, origin, peer)) &&
