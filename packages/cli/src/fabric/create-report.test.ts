@@ -116,6 +116,12 @@ test("no secret reaches the page, the JSON or a message", async () => {
   expect(page + stdout + stderr).not.toContain("SECRET");
 });
 
+test("a JSON document with sorted keys is read", async () => {
+  const path = write("more.json", JSON.stringify({ devices: [{ kind: "switch", name: "spare" }] }));
+  const { page } = await run({}, [path]);
+  expect(page).toContain("spare");
+});
+
 test("every file that was not used is named", async () => {
   const names = [
     write("notes.txt", "call the provider"),

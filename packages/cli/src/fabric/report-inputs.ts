@@ -97,8 +97,11 @@ const officeFile = /\.(?:docx|pptx|vsdx|od[gpt])$/i;
 const mayBeSheet = ({ name, text }: SavedFile): boolean =>
   /\.(?:[ct]sv|xls[xm]|zip)$/i.test(name) || /^(?:PK|[^\n]{0,200}[,;\t])/.test(text);
 
+/** A JSON device usually begins with its name, but tools such as `jq -S` sort the keys. */
 const looksLikeDocument = ({ name, text }: SavedFile): boolean =>
-  /\.(?:ya?ml|json)$/i.test(name) && /^(?:devices|segments):|"devices"\s*:\s*\[\s*\{\s*"name"/m.test(text);
+  /\.(?:ya?ml|json)$/i.test(name) &&
+  (/^(?:devices|segments):|"devices"\s*:\s*\[\s*\{\s*"name"/m.test(text) ||
+    (/"devices"\s*:\s*\[\s*\{/.test(text) && /"kind"\s*:\s*"(?:switch|host|router)"/.test(text)));
 
 /**
  * Replaces the errors of an invalid document. They quote its values, and the file of another tool may contain
