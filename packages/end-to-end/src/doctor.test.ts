@@ -35,5 +35,6 @@ it("`trunkline doctor` ends by itself if a host accepts connections but never an
     ["closed", "missing"],
   ]);
   expect(hosts[0]?.message).toMatch(/^no answer within /);
+  expect(hosts.map(({ fix }) => fix?.includes("is busy"))).toEqual([true, false]);
   expect(findings.find(({ name }) => name === "node")?.state).toBe("ok");
 });

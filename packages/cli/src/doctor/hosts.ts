@@ -101,12 +101,13 @@ async function libvirtFinding(
       message: `${versions}, ${countText(facts.vms.length, "VM")}`,
     };
   } catch (error) {
+    const test = `test the connection with: virsh -c '${uri}' list`;
     return {
       ...about,
       state: "missing",
       message: messageOf(signal.aborted ? signal.reason : error),
       consequence: "no VM can be migrated to or from this host",
-      fix: `test the connection with: virsh -c '${uri}' list`,
+      fix: signal.aborted ? `if the host or this machine is busy, run doctor again; otherwise, ${test}` : test,
     };
   }
 }
