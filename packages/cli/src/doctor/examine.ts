@@ -21,7 +21,7 @@ import type { GlobalOptions } from "../context.ts";
 import { limits } from "../limits.ts";
 import { areas, askAll } from "./finding.ts";
 import type { Finding } from "./finding.ts";
-import { compareUuids, compareVersions, hostQuestions } from "./hosts.ts";
+import { compareUuids, compareVersions, examineHost } from "./hosts.ts";
 import { leaseQuestions } from "./leases.ts";
 import { machineQuestions } from "./machine.ts";
 import type { Machine } from "./machine.ts";
@@ -51,24 +51,21 @@ export async function examine(
   if (world !== undefined) await attachHosts(world, added);
   const observed: HostFacts[] = [];
   try {
-    const findings = await askAll(
-      [
-        ...machineQuestions(machine),
-        ...stateQuestions(journalPath(resolved), options.server),
-        ...(world === undefined
-          ? []
-          : [
-              ...hostQuestions(world, observed),
-              ...powerQuestions(world),
-              ...leaseQuestions(world),
-              ...managerQuestions(world.managers),
-            ]),
-      ],
-      deadlineMs,
-    );
+    const answers = await Promise.all([
+      askAll([...machineQuestions(machine), ...stateQuestions(journalPath(resolved), options.server)], deadlineMs),
+      ...(world === undefined
+        ? []
+        : [
+            ...world.inventory.hosts.map(async (host) => await examineHost(world, host, observed, deadlineMs)),
+            askAll(
+              [...powerQuestions(world), ...leaseQuestions(world), ...managerQuestions(world.managers)],
+              deadlineMs,
+            ),
+          ]),
+    ]);
     const all = [
       ...configFindings,
-      ...findings,
+      ...answers.flat(),
       ...inventoryFindings,
       ...compareVersions(observed),
       ...compareUuids(observed),

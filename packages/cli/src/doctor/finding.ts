@@ -29,6 +29,8 @@ export async function askAll(questions: readonly Question[], deadlineMs: number)
   return (await Promise.all(answers)).flat();
 }
 
+export const lateText = (deadlineMs: number): string => `no answer within ${duration(deadlineMs)}`;
+
 export const healthy = (findings: readonly Finding[]): boolean =>
   findings.every(({ state, isNeeded }) => state !== "missing" || !isNeeded);
 
@@ -37,7 +39,7 @@ async function answerTo({ area, name, ask }: Question, deadlineMs: number): Prom
   const unknown = (message: string): Finding => ({ area, name, state: "unknown", message, isNeeded: false });
   const timers: NodeJS.Timeout[] = [];
   const tooLate = new Promise<readonly Finding[]>((resolve) => {
-    const late = `no answer within ${duration(deadlineMs)}`;
+    const late = lateText(deadlineMs);
     timers.push(
       setTimeout(() => {
         abortController.abort(new Error(late));

@@ -1,9 +1,10 @@
-import { known } from "@trunkline/migration";
+import { setTimeout } from "node:timers/promises";
+import { known, unknown } from "@trunkline/migration";
 import type { HostFacts } from "@trunkline/model";
 import { hostName } from "@trunkline/model";
-import type { PingAccess } from "@trunkline/ports";
+import type { HostDiagnostics, PingAccess } from "@trunkline/ports";
 import { expect, it } from "vitest";
-import { compareUuids, pingFindings } from "./hosts.ts";
+import { compareUuids, examineHost, pingFindings } from "./hosts.ts";
 
 const version = { major: 10, minor: 0, patch: 0 };
 const facts = (name: string, hostname: string, hostUuid: string): HostFacts => ({
@@ -33,4 +34,20 @@ it("a login that may not use ping is reported", async () => {
   expect(await findingsWith({ kind: "denied", why: "Operation not permitted" })).toMatchObject([
     { state: "degraded", fix: expect.stringContaining("ping_group_range") },
   ]);
+});
+
+it.each([
+  { skew: known(0), state: "ok" },
+  { skew: unknown("ssh failed"), state: "missing" },
+])("a late libvirt gets more time only if its host runs commands: $state", async ({ skew, state }) => {
+  const diagnostics: HostDiagnostics = {
+    clockSkewMs: async () => skew,
+    hasAddress: async () => known(true),
+    pingAccess: async () => known({ kind: "allowed" }),
+    rootAccess: async () => known({ kind: "root" }),
+  };
+  const slow = { facts: async (signal: AbortSignal) => await setTimeout(200, facts("kvm1", "kvm1", "a"), { signal }) };
+  const world = { diagnostics: () => diagnostics, hypervisor: () => slow };
+  const findings = await examineHost(world, { name: hostName("kvm1"), uri: "qemu+ssh://kvm1/system" }, [], 20);
+  expect(findings.filter(({ name }) => name === "kvm1")).toMatchObject([{ state }]);
 });

@@ -1,13 +1,33 @@
 import { unknown } from "@trunkline/migration";
 import { countText, isOlder, messageOf, versionText } from "@trunkline/model";
-import type { HostFacts, InventoryHost } from "@trunkline/model";
-import type { HostDiagnostics, World } from "@trunkline/ports";
+import type { HostFacts, HostName, InventoryHost } from "@trunkline/model";
+import type { HostDiagnostics, Hypervisor, World } from "@trunkline/ports";
 import { limits } from "../limits.ts";
+import { askAll, lateText } from "./finding.ts";
 import type { Finding, Question } from "./finding.ts";
 import { duration } from "../output/units.ts";
 
-export function hostQuestions(world: World, observed: HostFacts[]): readonly Question[] {
-  return world.inventory.hosts.flatMap((host): readonly Question[] => [
+/** The part of the world that the checks of a host read. */
+type Hosts = Pick<World, "diagnostics"> & {
+  readonly hypervisor: (host: HostName) => Pick<Hypervisor, "facts">;
+};
+
+/** If libvirt does not answer in time but the host runs commands, the host is probably busy, and gets more time. */
+export async function examineHost(
+  world: Hosts,
+  host: InventoryHost,
+  observed: HostFacts[],
+  deadlineMs: number,
+): Promise<readonly Finding[]> {
+  const findings = await askAll(hostQuestions(world, host, observed), deadlineMs);
+  const isLate = findings.some(({ name, message }) => name === host.name && message === lateText(deadlineMs));
+  const runsCommands = findings.some(({ name, state }) => name === `${host.name} clock` && state !== "unknown");
+  if (!isLate || !runsCommands) return findings;
+  return await askAll(hostQuestions(world, host, observed), limits.doctorBusyHostMs);
+}
+
+function hostQuestions(world: Hosts, host: InventoryHost, observed: HostFacts[]): readonly Question[] {
+  return [
     { area: "hosts", name: host.name, ask: async (signal) => [await libvirtFinding(world, host, observed, signal)] },
     {
       area: "hosts",
@@ -29,7 +49,7 @@ export function hostQuestions(world: World, observed: HostFacts[]): readonly Que
       name: `${host.name} sudo`,
       ask: async (signal) => await sudoFindings(host, world.diagnostics(host.name), signal),
     },
-  ]);
+  ];
 }
 
 /**
@@ -85,7 +105,7 @@ export function compareUuids(observed: readonly HostFacts[]): readonly Finding[]
 }
 
 async function libvirtFinding(
-  world: World,
+  world: Hosts,
   { name, uri }: InventoryHost,
   observed: HostFacts[],
   signal: AbortSignal,
@@ -93,6 +113,7 @@ async function libvirtFinding(
   const about = { area: "hosts", name, isNeeded: true } as const;
   try {
     const facts = await world.hypervisor(name).facts(signal);
+    signal.throwIfAborted();
     observed.push(facts);
     const versions = `libvirt ${versionText(facts.libvirtVersion)}, QEMU ${versionText(facts.hypervisorVersion)}`;
     return {
