@@ -9,6 +9,8 @@ import type { BalanceLoop } from "../balance/balance-loop.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
 
 const limits = {
+  /** A busy libvirt answers late now and then, for example while a VM arrives. Shorter losses do not count. */
+  shortestLossMs: 30_000,
   /** Number of connection losses within `quarantineWindowMs` that lead to a quarantine. */
   quarantineLosses: 3,
   quarantineWindowMs: 3_600_000,
@@ -29,7 +31,7 @@ export interface QuarantineControllerOptions {
 export class QuarantineController {
   readonly #options: QuarantineControllerOptions;
   /** Omits hosts that are silent because the controller's own network may have failed. */
-  readonly #silent = new Set<HostName>();
+  readonly #silentSinceMs = new Map<HostName, number>();
   readonly #lossesMs = new Map<HostName, readonly number[]>();
 
   constructor(options: QuarantineControllerOptions) {
@@ -57,16 +59,20 @@ export class QuarantineController {
   /** Judges a host only after it has returned, because other hosts may turn out to be silent as well. Never throws. */
   async heard(host: HostName, reach: HostReach): Promise<void> {
     if (!this.#options.outlivesProcess) return;
-    if (reach.kind === "unreachable") this.#lost(host);
-    else if (this.#silent.delete(host)) await this.#judge(host);
+    if (reach.kind === "unreachable") return this.#lost(host);
+    const sinceMs = this.#silentSinceMs.get(host);
+    this.#silentSinceMs.delete(host);
+    if (sinceMs !== undefined && this.#options.world.clock.nowMs() - sinceMs >= limits.shortestLossMs)
+      await this.#judge(host);
   }
 
   #lost(host: HostName): void {
     const hosts = this.#options.snapshot().hosts.filter(({ maintenance }) => maintenance === "no");
     const silent = hosts.filter(({ reach }) => reach.kind === "unreachable").length;
     // If most hosts are silent, the controller's own network has probably failed.
-    if (silent * 2 > hosts.length) this.#silent.clear();
-    else if (hosts.some(({ name }) => name === host)) this.#silent.add(host);
+    if (silent * 2 > hosts.length) this.#silentSinceMs.clear();
+    else if (hosts.some(({ name }) => name === host) && !this.#silentSinceMs.has(host))
+      this.#silentSinceMs.set(host, this.#options.world.clock.nowMs());
   }
 
   async #judge(host: HostName): Promise<void> {

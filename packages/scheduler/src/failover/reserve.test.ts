@@ -33,6 +33,9 @@ it("leaves the VMs of a quarantined host where they run", () => {
   const three = [host("h1", 8_192), host("h2", 8_192), { ...host("h3", 8_192), quarantine }];
   const { verdict } = failoverReserve(snapshot(three, ["vm1 h1 4096", "vm2 h2 4096", "vm3 h3 4096"]), 1);
   expect(verdict.state).toBe("good");
+  expect(failoverReserve(snapshot(three, ["vm1 h1 6144", "vm2 h2 6144"]), 1).warning).toMatch(
+    /; in quarantine and not counted: h3$/,
+  );
 });
 
 it("warns if the free memory is enough only in sum", () => {

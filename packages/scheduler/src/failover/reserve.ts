@@ -64,7 +64,7 @@ export function failoverReserve(current: Snapshot, failing: number, change: Rese
     if (failing === 0) return notChecked("no memory is reserved, because power.failoverHosts is 0");
     for (const failure of failures) {
       const lost = surelyFits(failure, left) ? 0 : vmsWithoutRoom(failure, snapshot, change);
-      if (lost > 0) return badVerdict(shortageText(failure, lost));
+      if (lost > 0) return badVerdict(shortageText(failure, lost, snapshot));
     }
     const unknown = hostsWithUnknownVms(current);
     if (unknown.length > 0) return notChecked(`there is no current data of ${listText(unknown)}`);
@@ -139,11 +139,15 @@ function vmsWithoutRoom(
   return planFailover({ host, snapshot: failed, arrivals, verdictOf, ranks: ranksOf?.(vms) }).lost.length;
 }
 
-function shortageText({ hosts, vms, spareMiB }: Failure, lost: number): string {
+function shortageText({ hosts, vms, spareMiB }: Failure, lost: number, snapshot: Snapshot): string {
   const fails = hosts.length === 1 ? `${hosts[0]} fails` : `${hosts.length} hosts fail`;
   const cause =
     spareMiB < 0 ? `the other hosts lack ${memoryText(-spareMiB)} of memory` : "no single host has enough free memory";
-  return `if ${fails}, ${lost} of ${countText(vms.length, "VM")} cannot restart: ${cause}`;
+  const quarantined = snapshot.hosts
+    .filter(({ name, quarantine }) => quarantine !== undefined && !hosts.includes(name))
+    .map(({ name }) => name);
+  const remark = quarantined.length === 0 ? "" : `; in quarantine and not counted: ${listText(quarantined)}`;
+  return `if ${fails}, ${lost} of ${countText(vms.length, "VM")} cannot restart: ${cause}${remark}`;
 }
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
