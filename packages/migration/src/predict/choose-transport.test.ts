@@ -148,3 +148,16 @@ describe("parallel connections", () => {
     expect(chosen({ input, facts: { stream: { ...stream, isEncrypted: true } } }).kind).toBe("parallel");
   });
 });
+
+it.each([
+  { qemu: 10, memoryMiB: 32, connections: 1 },
+  { qemu: 10, memoryMiB: 4096, connections: 3 },
+  { qemu: 11, memoryMiB: 32, connections: 3 },
+])("a small TCP window gives $connections connections for $memoryMiB MiB from QEMU $qemu", (one) => {
+  const { connections } = chosen({
+    options: { transport: "plain" },
+    facts: { sourceHost: hostWith(11, one.qemu) },
+    input: { memoryInUseBytes: one.memoryMiB * MiB, windowBps: 4e8 },
+  });
+  expect(connections).toBe(one.connections);
+});
