@@ -148,7 +148,7 @@ const ruleTitles: Readonly<Record<EventOf<"rule">["change"], string>> = {
 /** Phases without a title are short, and the next phase has one. */
 const failureTitles: Partial<Readonly<Record<EventOf<"host-failure">["phase"], string>>> = {
   suspect: "Host failure suspected",
-  fenced: "Host failed and was powered off",
+  fenced: "Host failed and is off",
   unproven: "Host failure needs confirmation",
   up: "Host recovered",
 };
