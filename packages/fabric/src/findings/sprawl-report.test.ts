@@ -40,3 +40,8 @@ test("a trunk that allows all VLANs counts only the VLANs that its switch define
   const open = { ...spec, ports: { ...spec.ports, "a/peer": "trunk all" }, devices: { a: { vlans: [10, 20, 30] } } };
   expect(reportOf(open, "a", "peer")).toMatchObject({ allowed: 3, inUse: [10], removable: 2 });
 });
+
+test("an interrupted VLAN stays on the trunks that it needs after its repair", () => {
+  const interrupted = { ...spec, ports: { ...spec.ports, "b/peer": "trunk 20" }, devices: complete };
+  expect(reportOf(interrupted, "a", "peer")).toMatchObject({ inUse: [10], proposal: { vlans: [20] } });
+});

@@ -15,6 +15,8 @@ import { bridgeName, carryGraph } from "./carry-graph.ts";
 import { edgesInUse, neededEdges } from "./needed-edges.ts";
 import { memberDevices, segmentMembers } from "./members.ts";
 import { ordered } from "./ordered.ts";
+import { areJoined, reachBetween } from "./segment-parts.ts";
+import { mainDevice } from "./vlan-path.ts";
 import { endName } from "../path/text.ts";
 import { objectionsTo } from "../repair/judge-repair.ts";
 import { isPeerLinkEnd } from "../repair/peer-links.ts";
@@ -88,6 +90,7 @@ function findNeeds(index: FabricIndex): Needs {
   for (const { name } of ordered(index).segments) {
     const inUse = edgesInUse(index, name);
     for (const { links } of inUse) mark(use, links, name);
+    mark(use, linksAcrossGaps(index, name), name);
     const bridges = (devices: Iterable<string>): readonly string[] =>
       [...devices].map((device) => bridgeName(index, device));
     const present = new Set(bridges(memberDevices(index, name)));
@@ -100,6 +103,21 @@ function findNeeds(index: FabricIndex): Needs {
   }
   keepOnPeerLinks(index, use, policy);
   return { use, policy };
+}
+
+/** An interrupted VLAN looks unused on the links that it needs after its repair. */
+function linksAcrossGaps(index: FabricIndex, segment: string): readonly string[] {
+  const main = mainDevice(index, segment);
+  if (main === undefined) return [];
+  return [...memberDevices(index, segment)].flatMap((member) => {
+    if (index.linksOf(member).length === 0 || areJoined(index, segment, member, main)) return [];
+    const reach = reachBetween(index, segment, member, main);
+    if (reach.kind !== "missing") return [];
+    const bridges = new Set(reach.path.map((device) => bridgeName(index, device)));
+    return reach.path.flatMap((device) =>
+      index.linksOf(device).flatMap(({ id, far }) => (bridges.has(bridgeName(index, far.device)) ? [id] : [])),
+    );
+  });
 }
 
 /** A VLAN that is in use at one end of a link is in use at both. */
