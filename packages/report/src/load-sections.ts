@@ -88,7 +88,7 @@ function evacuationPart({ host, alike, vms, memoryMiB, durationMs, links, leftOu
       markup`<div class="names">Same switches and at most as much memory: ${nameList(alike.map(shortName))}</div>`,
     leftOut
       .slice(0, 3)
-      .map(({ why, vms: names }) => markup`<div class="names now">Without ${nameList(names, 6)}: ${why}</div>`),
+      .map(({ why, vms: names }) => markup`<div class="names now">Not simulated: ${nameList(names, 6)} (${why})</div>`),
     table(["Link", "#Speed", "Peak load", "#Above 80 %"], rows),
     omitted(links.length - rows.length, "link with less load", "links with less load"),
   ]}</div>`;

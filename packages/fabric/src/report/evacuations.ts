@@ -111,7 +111,7 @@ function simulate(
       .slice(0, targetsTried)
       .filter((target) => nics.every((nic) => hostVerdict(index, nic, target).state !== "cut"));
     const target = usable.find((other) => memoryPath(index, host, other).kind !== "broken") ?? usable[0];
-    if (target === undefined) leftOut.push({ vm: name, why: "no other host has all their networks" });
+    if (target === undefined) leftOut.push({ vm: name, why: "no other host has the same networks" });
     else if (memoryMiB === undefined) leftOut.push({ vm: name, why: "their memory size is unknown" });
     else
       moves.push({
