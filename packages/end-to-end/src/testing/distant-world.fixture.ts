@@ -61,7 +61,9 @@ class Line {
     const end = (): void => {
       void this.call(target, "", []).catch(() => undefined);
     };
-    return distant<Transfer>(this, target, Object.assign(end, { encryption: () => ({ isEncrypted: false }) }));
+    // Methods that return no promise cannot run in the other process.
+    const known = { encryption: () => ({ isEncrypted: false }), transportProblem: () => undefined };
+    return distant<Transfer>(this, target, Object.assign(end, known));
   }
 
   #send(message: FromController): void {
