@@ -50,7 +50,7 @@ export interface EvacuationLink {
 const concurrentMoves = 4;
 /** Simulations in one report. Each takes about 50 ms in a fabric with 500 switches. */
 const hostsSimulated = 40;
-/** Targets that are tried for one VM before it counts as one that cannot move. */
+/** Maximum number of targets to try for a VM. If none fits, the simulation leaves the VM out. */
 const targetsTried = 64;
 
 export function evacuations(index: FabricIndex): Evacuations {
