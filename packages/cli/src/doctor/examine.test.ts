@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { createServer as createHttpServer } from "node:http";
 import { createServer } from "node:net";
 import type { AddressInfo, Server } from "node:net";
@@ -12,6 +12,7 @@ import { examine } from "./examine.ts";
 import type { ExamineOptions } from "./examine.ts";
 import { healthy } from "./finding.ts";
 import type { Finding } from "./finding.ts";
+import { loginFindings } from "./state.ts";
 
 let folder: string;
 let servers: Server[];
@@ -66,6 +67,15 @@ describe("the state folder", () => {
     expect((await ask({})).get("folder")).toMatchObject({ state: "degraded", fix: `chmod 700 ${state()}` });
     chmodSync(state(), 0o700);
     expect((await ask({})).get("folder")?.state).toBe("ok");
+  });
+
+  it("of another user makes the controller's login to the hosts unknown", () => {
+    const { uid } = statSync(folder);
+    expect(loginFindings(folder, uid)).toEqual([]);
+    expect(loginFindings(state(), uid + 1)).toEqual([]);
+    expect(loginFindings(folder, uid + 1)).toMatchObject([
+      { area: "hosts", state: "unknown", fix: expect.stringContaining("runuser -u trunkline") },
+    ]);
   });
 
   it("that is a file is reported as missing", async () => {

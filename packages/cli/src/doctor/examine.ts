@@ -28,7 +28,7 @@ import type { Machine } from "./machine.ts";
 import { managerQuestions } from "./managers.ts";
 import { powerQuestions } from "./power.ts";
 import { secretFindings } from "./secrets.ts";
-import { stateQuestions } from "./state.ts";
+import { loginFindings, stateQuestions } from "./state.ts";
 
 export interface ExamineOptions extends GlobalOptions {
   /** Configuration file of the service. Options override its inventory and state folder. */
@@ -63,8 +63,10 @@ export async function examine(
             ),
           ]),
     ]);
+    const hasHosts = world !== undefined && world.inventory.hosts.length > 0;
     const all = [
       ...configFindings,
+      ...(hasHosts ? loginFindings(stateFolderOf(resolved), process.getuid?.()) : []),
       ...answers.flat(),
       ...inventoryFindings,
       ...compareVersions(observed),

@@ -128,6 +128,21 @@ function ownerFindings(journal: string): readonly Finding[] {
   ];
 }
 
+/** The controller runs as the owner of the state folder, and has other ssh keys than the user `uid`. */
+export function loginFindings(folder: string, uid: number | undefined): readonly Finding[] {
+  if (!existsSync(folder) || statSync(folder).uid === uid) return [];
+  return [
+    {
+      area: "hosts",
+      name: "controller's login",
+      isNeeded: false,
+      state: "unknown",
+      message: `the hosts were tested with your ssh keys, but ${folder} belongs to another user`,
+      fix: "run doctor as that user; for the service: runuser -u trunkline -- trunkline doctor --config /etc/trunkline/trunkline.yaml",
+    },
+  ];
+}
+
 function leaseFinding(journal: string): Finding {
   const about = { area: "state", name: "lease", isNeeded: false } as const;
   const holder = journalHolder(journal);
