@@ -28,5 +28,8 @@ it.each(["lost", "starting"])("`host confirm-off` fails if a VM is still %s afte
 
 it("`host confirm-off` succeeds if the VMs run, or if it does not wait for them", async () => {
   expect((await confirmOff("starting", "--no-wait")).exitCode).toBe(0);
-  expect((await confirmOff("running")).exitCode).toBe(0);
+  expect(await confirmOff("running")).toMatchObject({
+    exitCode: 0,
+    output: expect.stringContaining("h1 is confirmed off; running again: 1 of 1 VM"),
+  });
 });

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
-import { hostName } from "@trunkline/model";
+import { countText, hostName } from "@trunkline/model";
 import type { FailoverStatus, HostName, VmRestart } from "@trunkline/model";
 import { confirm } from "../access/confirm.ts";
 import type { ConfirmOptions } from "../access/confirm.ts";
@@ -48,7 +48,8 @@ async function confirmOff(host: HostName, options: ConfirmOffOptions): Promise<v
       return;
     }
     if (options.json !== true) {
-      note(failoverText(plan));
+      // The user is about to give the proof, so the text leaves out how else the host could be proven off.
+      note(failoverText({ ...plan, protection: undefined, confirmation: null }));
       note(`If ${host} is still running, these VMs will run twice and damage their disks.`);
     }
     await confirm(options, `is ${host} off, and will it stay off?`);
@@ -60,13 +61,19 @@ async function confirmOff(host: HostName, options: ConfirmOffOptions): Promise<v
     const status = options.wait === false ? begun : await follow(access, host);
     const vms = status.vms.filter(({ from }) => from === host);
     if (options.json === true) printJson({ ...status, vms });
-    else printText(vms.length === 0 ? `no VM of ${host} needs to start on another host` : restartsText(vms));
+    else printText(resultText(host, vms));
     const isTimedOut = options.wait !== false && vms.some(isOpen);
     if (isTimedOut)
       note("Some restarts have not ended in time. The controller continues; follow it with: trunkline failover status");
     if (isTimedOut || vms.some(({ phase }) => phase === "held" || phase === "given-up"))
       process.exitCode = exitCode.failed;
   });
+}
+
+function resultText(host: HostName, vms: readonly VmRestart[]): string {
+  if (vms.length === 0) return `no VM of ${host} needs to start on another host`;
+  const running = vms.filter(({ phase }) => phase === "running").length;
+  return `${restartsText(vms)}\n${host} is confirmed off; running again: ${running} of ${countText(vms.length, "VM")}`;
 }
 
 const isOpen = ({ phase }: VmRestart): boolean => phase === "lost" || phase === "starting";
