@@ -14,7 +14,11 @@ root_folder() {
     mkdir -p "$(dirname "$kept")"
     rm -rf "$kept.new"
     timeout "$limit" unshare --mount --pid --fork --kill-child --mount-proc sh "$root/packages/lab/host/release.sh" "$1" "$kept.new" \
-      http://deb.debian.org/debian systemd-sysv >"$work/log" 2>&1 || { tail "$work/log" >&2 && exit 1; }
+      http://deb.debian.org/debian systemd-sysv >"$work/log" 2>&1 || {
+      tail "$work/log" >&2
+      echo "Debian $1 could not be installed, or it took more than $limit s" >&2
+      exit 1
+    }
     # release.sh creates this file to prevent the start of services. A system that boots must start them.
     rm "$kept.new/usr/sbin/policy-rc.d"
     mv "$kept.new" "$kept"
