@@ -177,7 +177,7 @@ describe.skipIf(process.getuid?.() !== 0 || !hasBrowser())("the first run (requi
       await page.getByRole("button", { name: "Migrate to kvm2", disabled: false }).waitFor(slowly);
       await step("migrate");
       await click("Migrate to kvm2");
-      await page.getByText("Completed", { exact: true }).waitFor(slowly);
+      await page.getByText("Completed", { exact: true }).first().waitFor(slowly);
       await step("migration");
 
       await follow("Hosts");
