@@ -40,7 +40,7 @@ const defaultHints: Readonly<Record<LibvirtErrorCode, string>> = {
   "libvirt.transport":
     "Check that the daemon is running and listening on this address, and that no firewall blocks it.",
   "libvirt.timeout":
-    "The daemon may be overloaded or stopped. Check the state, because the call may still have been executed.",
+    "The daemon may be overloaded or stopped. If you requested a change, check the state, because it may still have been made.",
   "libvirt.aborted": "The call was cancelled. Check the state, because the call may still have been executed.",
   "libvirt.closed": "Open a new connection, register events again, and read the current state.",
   "libvirt.auth": "Connect as a user with access without a password, or use ssh or TLS.",

@@ -71,16 +71,19 @@ async function add(destinations: readonly string[], options: AddOptions): Promis
     });
   else {
     for (const { kind, destination, host } of taken)
-      printText(
-        kind === "known"
-          ? `${knownAs(destination, host.name)} already added: ${host.uri}`
-          : `host ${host.name} was added: ${host.uri}, ${memory(host.figures?.memoryMiB)}`,
-      );
+      printText(kind === "known" ? `${knownAs(destination, host.name)} already added: ${host.uri}` : addedText(host));
     for (const { error } of failed) note(`${error.message}. ${error.hint}`);
     if (taken.length > 0 && options.ownHosts === true)
       note("Commands now use your own hosts. To use a lab on this machine, add --lab NAME");
   }
   if (failed.length > 0) process.exitCode = exitCode.failed;
+}
+
+function addedText({ name, uri, figures, reach }: Host): string {
+  const added = `host ${name} was added: ${uri}`;
+  if (figures !== null) return `${added}, ${memory(figures.memoryMiB)}`;
+  const why = reach.kind === "unreachable" ? `: ${reach.why}` : "";
+  return `${added}\n  its VMs could not be read yet${why}\n  check its state with: trunkline host list`;
 }
 
 const knownAs = (destination: string, name: string): string =>

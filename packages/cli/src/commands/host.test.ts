@@ -25,3 +25,23 @@ it.each([
   );
   expect(output).toBe(`h1 is in maintenance mode${rest}\n`);
 });
+
+const unread = {
+  name: "h1",
+  uri: "qemu+ssh://h1/system",
+  figures: null,
+  reach: { kind: "unreachable", since: "2026-01-01T00:00:00.000Z", why: "no answer within 5 s" },
+};
+
+it("`host add` says so if the new host could not be read", async () => {
+  const { output } = await runWithController(["host", "add", "h1"], () => unread);
+  expect(output).toContain("was added: qemu+ssh://h1/system\n  its VMs could not be read yet: no answer within 5 s\n");
+});
+
+it.each([
+  ["unknown", null],
+  ["shown with their last known state", { memoryMiB: 1024 }],
+])("`vm list` says that the VMs of an unreachable host are %s", async (text, figures) => {
+  const { output } = await runWithController(["vm", "list"], () => ({ hosts: [{ ...unread, figures }], vms: [] }));
+  expect(output).toContain(`its VMs are ${text}: no answer within 5 s`);
+});

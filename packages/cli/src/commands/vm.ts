@@ -114,6 +114,7 @@ async function list(options: GlobalOptions): Promise<void> {
     ...(await freshSnapshot(access)),
     isEmbedded: access.isEmbedded,
   }));
+  const neverRead = new Set(hosts.filter(({ figures }) => figures === null).map(({ name }) => name));
   const silent = hosts.flatMap(({ name, reach }) =>
     reach.kind === "unreachable" ? [{ host: name, why: reach.why, since: reach.since }] : [],
   );
@@ -123,10 +124,11 @@ async function list(options: GlobalOptions): Promise<void> {
   }
   printText(vmListText(vms, takenAt, options));
   if (isEmbedded && vms.length > 0 && vms.every(({ cpuUsedRatio }) => cpuUsedRatio === null)) note(noCpuUseText);
-  for (const { host, why, since } of silent)
-    note(
-      `${host} has been unreachable since ${localTime(since)}; its VMs are shown with their last known state: ${why}`,
-    );
+  for (const { host, why, since } of silent) {
+    const isKnown = !neverRead.has(host) || vms.some((vm) => vm.host === host);
+    const itsVms = isKnown ? "shown with their last known state" : "unknown";
+    note(`${host} has been unreachable since ${localTime(since)}; its VMs are ${itsVms}: ${why}`);
+  }
 }
 
 async function show(wanted: string, options: GlobalOptions): Promise<void> {

@@ -21,7 +21,8 @@ export function chooseVm(snapshot: Snapshot, wanted: string, target: HostName | 
   if (best !== undefined) return best;
   // The VM may be on an unreachable host, so the hint explains how to fix the connection.
   const hint = snapshot.hosts.flatMap(({ reach }) => (reach.kind === "unreachable" ? (reach.hint ?? []) : []))[0];
-  const message = `no host has a VM "${wanted}" (${whoWasAsked(snapshot)})`;
+  const which = snapshot.hosts.every(({ reach }) => reach.kind === "up") ? "host" : "reachable host";
+  const message = `no ${which} has a VM "${wanted}" (${whoWasAsked(snapshot)})`;
   throw new TrunklineError("vm.unknown", message, hint === undefined ? {} : { hint });
 }
 
