@@ -128,13 +128,15 @@ function ownerFindings(journal: string): readonly Finding[] {
   ];
 }
 
+export const controllerLogin = "controller's login";
+
 /** The controller runs as the owner of the state folder, and has other ssh keys than the user `uid`. */
 export function loginFindings(folder: string, uid: number | undefined): readonly Finding[] {
   if (!existsSync(folder) || statSync(folder).uid === uid) return [];
   return [
     {
       area: "hosts",
-      name: "controller's login",
+      name: controllerLogin,
       isNeeded: false,
       state: "unknown",
       message: `the hosts were tested with your ssh keys, but ${folder} belongs to another user`,
