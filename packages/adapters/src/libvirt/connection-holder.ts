@@ -46,10 +46,7 @@ export class ConnectionHolder {
 
   #startOpening(): Opening {
     const cancel = new AbortController();
-    const promise = this.#open(cancel.signal);
-    // Prevents an unhandled rejection if all callers have aborted.
-    promise.catch(() => undefined);
-    return { promise, cancel, waiting: 0 };
+    return { promise: this.#open(cancel.signal), cancel, waiting: 0 };
   }
 
   #forget(opening: Opening): void {

@@ -1,5 +1,7 @@
 /** Waits for shared work. The signal ends the wait, but not the work. */
 export async function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  // A caller that has already aborted may have started the work. Its failure must not be an unhandled rejection.
+  work.catch(() => undefined);
   signal.throwIfAborted();
   return await new Promise<T>((resolve, reject) => {
     const onAbort = (): void => {

@@ -3,6 +3,7 @@
  * promises never settle, its timers never fire, and its connections close.
  */
 import type { HostName } from "@trunkline/model";
+import { unlessAborted } from "@trunkline/ports";
 import type { Clock } from "@trunkline/ports";
 import type { Host } from "../host/host.ts";
 import { pace } from "../limits.ts";
@@ -108,7 +109,9 @@ export class ControlLine {
     this.#dialling ??= this.#life.dial(this.#host, this.#label, doing, new AbortController().signal).finally(() => {
       this.#dialling = undefined;
     });
-    const connection = await unlessAborted(this.#dialling, signal, this.#label, doing);
+    const connection = await unlessAborted(this.#dialling, signal).catch((error: unknown) => {
+      throw signal.aborted ? unreachable(this.#label, doing, "the command was cancelled") : error;
+    });
     this.#connection = connection;
     return connection;
   }
@@ -124,17 +127,4 @@ export class ControlLine {
     if (this.#connection !== undefined) this.#life.close(this.#connection);
     this.#connection = undefined;
   }
-}
-
-async function unlessAborted<T>(work: Promise<T>, signal: AbortSignal, host: HostName, doing: string): Promise<T> {
-  if (signal.aborted) throw unreachable(host, doing, "the command was cancelled");
-  return await new Promise<T>((resolve, reject) => {
-    const onAbort = (): void => {
-      reject(unreachable(host, doing, "the command was cancelled"));
-    };
-    signal.addEventListener("abort", onAbort, { once: true });
-    work.then(resolve, reject).finally(() => {
-      signal.removeEventListener("abort", onAbort);
-    });
-  });
 }
