@@ -57,7 +57,7 @@ const packages: Readonly<Record<string, Package>> = {
   store: { mayUse: ["config", "ports", ...decisions], isPure: false },
   adapters: { mayUse: ["config", "ports", "libvirt", "openflow", "ovsdb", "packets", ...decisions], isPure: false },
   controller: { mayUse: ["config", "ports", "scheduler", ...decisions], isPure: false },
-  server: { mayUse: ["controller", "config", "api", "ports", ...decisions], isPure: false },
+  server: { mayUse: ["controller", "config", "api", "libvirt", "ports", ...decisions], isPure: false },
   web: { mayUse: ["api", "ports", "scheduler", ...decisions], isPure: false },
   election: { mayUse: ["controller", "config", "store", "simulator", "ports", "model"], isPure: false },
   importers: { mayUse: ["scheduler", ...decisions], isPure: false },

@@ -37,6 +37,6 @@ export { sshLoginOptions } from "./transport/ssh.ts";
 export type { SshOptions } from "./transport/ssh.ts";
 export { UsableCertificates } from "./transport/tls.ts";
 export type { TlsOptions } from "./transport/tls.ts";
-export { parseLibvirtUri } from "./transport/uri.ts";
+export { parseLibvirtUri, uriParameters } from "./transport/uri.ts";
 export type { LibvirtUri, TransportName } from "./transport/uri.ts";
 export * from "./xml/index.ts";

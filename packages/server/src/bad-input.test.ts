@@ -105,7 +105,7 @@ describe("invalid requests that would change something", () => {
     ],
     [
       "a host with an ssh command, added by an operator",
-      { path: "/api/v1/hosts", body: '{"uri": "qemu+ssh://h/system?command=/bin/sh"}' },
+      { path: "/api/v1/hosts", body: '{"uri": "qemu+ssh://h/system?no_tty=1;command=/bin/sh"}' },
       403,
       "auth.forbidden",
       /command/,

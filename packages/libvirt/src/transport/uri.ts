@@ -121,7 +121,7 @@ function isSet(text: string, name: string, parameters: ReadonlyMap<string, strin
  * separator after the last `&`. Names are case-insensitive, and the last of several values applies
  * (src/remote/remote_driver.c).
  */
-function uriParameters(search: string): ReadonlyMap<string, string> {
+export function uriParameters(search: string): ReadonlyMap<string, string> {
   const sections = search.replace(/^\?/, "").split("&");
   const parameters = [...sections.slice(0, -1), ...(sections.at(-1) ?? "").split(";")].flatMap((section) => {
     const [, name = "", value = ""] = /^([^=]*)(?:=(.*))?$/s.exec(section) ?? [];

@@ -1,8 +1,7 @@
 import { TrunklineError } from "@trunkline/model";
 import type { Batch, HostName, HostObservation } from "@trunkline/model";
-import type { ReadInputOf } from "@trunkline/api";
 import type { HandlersOf, HandlerContext } from "../call.ts";
-import type { Caller } from "../auth/credentials.ts";
+import { requireRightsFor } from "../auth/host-rights.ts";
 
 export function clusterHandlers({
   plane,
@@ -41,7 +40,7 @@ export function clusterHandlers({
       body: await plane.hosts.updates(params.name, signal),
     }),
     "hosts.add": async ({ body, caller }) => {
-      refuseForeignPrograms(body, caller);
+      requireRightsFor(body, caller);
       return { status: 201, body: await plane.hosts.add(body, caller.actor) };
     },
     "hosts.remove": async ({ params, caller }) => {
@@ -111,17 +110,3 @@ interface Returned {
 const nothingReturned: Returned = { batch: null, notReturned: null };
 
 const byName = (one: HostObservation, other: HostObservation): number => (one.name < other.name ? -1 : 1);
-
-/**
- * Only admins may add hosts with a shell prefix or with a program in the URI, because the controller runs these
- * programs with its own rights on its own machine.
- */
-function refuseForeignPrograms(host: ReadInputOf<"hosts.add", "body">, { role, scopes }: Caller): void {
-  if (role === "admin" && scopes === undefined) return;
-  const runsPrograms =
-    host.shell !== undefined || [host.uri, host.peerUri ?? ""].some((uri) => /[?&]command=/i.test(uri));
-  if (runsPrograms)
-    throw new TrunklineError("auth.forbidden", "only an admin can add a host with a shell or a command", {
-      hint: "Omit the shell and the URI's parameter `command`, or ask an admin to add the host.",
-    });
-}

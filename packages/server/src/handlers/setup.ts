@@ -1,17 +1,22 @@
 import type { HandlersOf, HandlerContext } from "../call.ts";
+import { requireRightsFor } from "../auth/host-rights.ts";
 
 export function setupHandlers({ plane }: HandlerContext): HandlersOf<"ssh" | "power-controls"> {
   return {
-    "ssh.test": async ({ query, signal }) => ({ status: 200, body: await plane.ssh.test(query.address, signal) }),
-    "ssh.trust-host": async ({ body: { address, fingerprint }, signal, note }) => {
+    "ssh.test": async ({ query, caller, signal }) => {
+      requireRightsFor({ uri: query.address }, caller);
+      return { status: 200, body: await plane.ssh.test(query.address, signal) };
+    },
+    "ssh.trust-host": async ({ body: { address, fingerprint }, caller, signal, note }) => {
+      requireRightsFor({ uri: address }, caller);
       const login = await plane.ssh.trustHost(address, fingerprint, signal);
       note({ subject: `${address} ${fingerprint}` });
       return { status: 200, body: login };
     },
-    "ssh.create-key": async ({ body, signal }) => ({
-      status: 200,
-      body: await plane.ssh.createKey(body.address, signal),
-    }),
+    "ssh.create-key": async ({ body, caller, signal }) => {
+      requireRightsFor({ uri: body.address }, caller);
+      return { status: 200, body: await plane.ssh.createKey(body.address, signal) };
+    },
     "power-controls.list": async () => ({ status: 200, body: { items: plane.powerControls.list() } }),
     "power-controls.certificate": async ({ query, signal }) => ({
       status: 200,
