@@ -1,7 +1,7 @@
 /**
  * Before equals after. Seeded VMs with many kinds of parts are migrated, evacuated and returned, get their disk moved, or
  * lose their host. Then all files that Trunkline calls unused are deleted. Each VM must still start and have the same
- * contents, or the dry run must have refused it and named the part.
+ * contents, or the dry run must have refused it and named the part. The data of its bystanders must never change.
  *
  * TRUNKLINE_SEED=7 draws other VMs. TRUNKLINE_VMS=r3,r8v2 runs only round 3, and the second VM of round 8.
  */
@@ -14,6 +14,7 @@ import { labDown } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
 import type { CheckResult, EvacuationPlan, FailoverPlan, FailoverStatus, LeftoverStatus } from "@trunkline/model";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { createBystanders } from "./testing/bystanders.fixture.ts";
 import { cephMonitor, createVm, enterState, luksPassword, secrets } from "./testing/create-vm.fixture.ts";
 import { until } from "./testing/faults.fixture.ts";
 import { folders, isActive, reasonsToRefuse, roundsOf, titleOf } from "./testing/generated-vms.fixture.ts";
@@ -62,6 +63,7 @@ interface Trial {
   /** The contents right after the operation, unless the VM is off. */
   live?: VmContents;
   restarted?: VmContents;
+  bystanders?: { readonly read: () => Promise<string>; readonly before: string; after?: string };
   readonly failures: string[];
 }
 
@@ -123,8 +125,13 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
 
   async function migrate(trials: readonly Trial[]): Promise<void> {
     await forEach(trials, async (trial) => {
-      const words = ["migrate", trial.vm.name, "--to", "kvm2", "--copy-storage", "full", "--allow-offline"];
-      if (await tryAfterDryRun(trial, ...words)) trial.expected = `kvm2: ${libvirtStates[trial.vm.state]}`;
+      const { name: vm, targetImage, state } = trial.vm;
+      const copy = targetImage === undefined ? "full" : "incremental";
+      const to = (host: string) => ["migrate", vm, "--to", host, "--copy-storage", copy, "--allow-offline"];
+      if (await tryAfterDryRun(trial, ...to("kvm2"))) trial.expected = `kvm2: ${libvirtStates[state]}`;
+      else if (targetImage !== undefined) await command(...to("kvm2"));
+      // The VM returns into its leftover.
+      if (targetImage === "fitting" && (await tryAfterDryRun(trial, ...to("kvm1")))) trial.expected = "kvm1: running";
     });
   }
 
@@ -218,11 +225,15 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
 
   async function deleteLeftovers(): Promise<void> {
     const { leftovers } = await trunkline<{ readonly leftovers: readonly LeftoverStatus[] }>("disk", "leftovers");
-    for (const { id, why } of leftovers) if (why.length === 0) await trunkline("disk", "leftovers", "--remove", id);
+    // The deletion of a file without a reason must succeed. The others are tried, too.
+    for (const { id, why } of leftovers)
+      await (why.length === 0 ? trunkline : command)("disk", "leftovers", "--remove", id);
+    console.info(leftovers.map(({ path, why }) => `${path}: ${why.join("; ") || "unused"}`).join("\n"));
   }
 
   async function inspect(trial: Trial): Promise<void> {
     const { name: vm } = trial.vm;
+    if (trial.bystanders !== undefined) trial.bystanders.after = await trial.bystanders.read();
     trial.found = await placesOf(vm);
     const [host = "", state] = trial.found.split(": ");
     if (state !== "shut off") {
@@ -289,6 +300,8 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
         await createVm(lab, "kvm1", trial.vm);
         trial.before = await contentsOf(lab, "kvm1", trial.vm.name);
         await enterState(lab, "kvm1", trial.vm);
+        const read = await createBystanders(lab, trial.vm, operation);
+        trial.bystanders = { read, before: await read() };
       });
       await trunkline("host", "add", ...hosts);
       await trunkline("serve", "--port", "0", "--detach");
@@ -307,6 +320,7 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
       const result = `${operation} ${refusal === undefined ? "done" : "refused"}`;
       counts.set(result, (counts.get(result) ?? 0) + 1);
       expect(trial.failures).toEqual([]);
+      expect(trial.bystanders?.after).toBe(trial.bystanders?.before);
       const isNamed = reasonsToRefuse(vm, operation).some((reason) => refusal?.includes(reason));
       expect(isNamed ? undefined : refusal).toBeUndefined();
       expect(trial.found).toBe(trial.expected);

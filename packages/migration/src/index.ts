@@ -5,6 +5,7 @@ export { diskCopiesOf } from "./checks/disk-copy.ts";
 export { otherManager, otherManagerText, vmManagers } from "./checks/ownership.ts";
 export { needsSynchronousWrites } from "./checks/distance.ts";
 export * from "./checks/facts.ts";
+export { whyNeeded } from "./checks/file-needs.ts";
 export * from "./checks/known.ts";
 export { bridgeOfNic } from "./checks/nic-facts.ts";
 export type * from "./checks/nic-facts.ts";

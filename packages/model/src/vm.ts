@@ -77,6 +77,8 @@ export interface VmDescription {
   readonly guestCpu?: GuestCpu;
   readonly disks: readonly VmDisk[];
   readonly nics: readonly VmNic[];
+  /** File with the UEFI variables. Absent: the definition names none. */
+  readonly variablesPath?: string | undefined;
   readonly hostDevices: readonly string[];
   readonly hostFiles: readonly HostPath[];
   readonly firmwarePath: string | undefined;

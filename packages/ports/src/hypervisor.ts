@@ -234,8 +234,8 @@ export interface VmImages {
   readonly vm: VmId;
   readonly name: string;
   /**
-   * Disks of the running VM and of its stored definition, with their backing images. Volumes have a path if libvirt
-   * reports it.
+   * Disks of the running VM and of its stored definition, with their backing images, and the UEFI variables. Volumes
+   * have a path if libvirt reports it.
    */
   readonly images: readonly DiskBacking[];
   /**

@@ -16,11 +16,8 @@ export interface StoragePools {
    * and for VMs whose images `isStalled` rejects.
    */
   vmDisks(signal: AbortSignal, isStalled?: StallTest): Promise<readonly VmDisks[]>;
-  /**
-   * Returns the images of VMs and of their stored definitions and snapshots.
-   * @param fileNames omits descriptions that contain none of these names.
-   */
-  imageUsers(signal: AbortSignal, fileNames?: readonly string[]): Promise<readonly ImageUser[]>;
+  /** Returns the images of VMs and of their stored definitions and snapshots. */
+  imageUsers(signal: AbortSignal): Promise<readonly ImageUser[]>;
 }
 
 /** True if the storage of one of these images does not answer. */

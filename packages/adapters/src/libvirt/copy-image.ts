@@ -3,7 +3,7 @@
  * source sends one part at a time.
  */
 import { finished } from "node:stream/promises";
-import { find, parseXml, textOf } from "@trunkline/libvirt";
+import { attribute, find, parseXml, textOf } from "@trunkline/libvirt";
 import type { ProcedureResult } from "@trunkline/libvirt";
 import { TrunklineError } from "@trunkline/model";
 import { hostError } from "./errors.ts";
@@ -42,6 +42,7 @@ interface ImageState {
   readonly fileBytes: number;
   readonly changedAt: string;
   readonly hasBacking: boolean;
+  readonly isRaw: boolean;
 }
 
 async function inspectImage(
@@ -60,6 +61,7 @@ async function inspectImage(
       fileBytes: Number(textOf(find(xml, "physical"))),
       changedAt: textOf(find(xml, "target", "timestamps", "mtime")) ?? "",
       hasBacking: find(xml, "backingStore") !== undefined,
+      isRaw: attribute(find(xml, "target", "format"), "type") === "raw",
     };
   } catch (error) {
     throw hostError(host, `read the image ${path}`, error);
@@ -75,8 +77,10 @@ async function copyParts(
   signal: AbortSignal,
 ): Promise<void> {
   const zeros = Buffer.alloc(limits.partBytes);
+  // An empty image of any other format than raw may have metadata anywhere in its file.
+  const ownBytes = Math.max(limits.partBytes, to.isRaw ? 0 : to.fileBytes);
   const isNeeded = (offset: number, part: Buffer): boolean =>
-    offset < limits.partBytes || offset + part.length >= fileBytes || !part.equals(zeros.subarray(0, part.length));
+    offset < ownBytes || offset + part.length >= fileBytes || !part.equals(zeros.subarray(0, part.length));
   for (let offset = 0; offset < fileBytes; offset += limits.partBytes) {
     signal.throwIfAborted();
     const part = await read(source, volume, offset, Math.min(limits.partBytes, fileBytes - offset), signal);

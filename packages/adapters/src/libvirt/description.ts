@@ -31,6 +31,7 @@ export function describe(
     hostDevices: hostDevicesOf(domain),
     hostFiles: hostFilesOf(references),
     firmwarePath: domain.loader?.path,
+    variablesPath: domain.nvram,
     needs: needsOf(domain, references),
     ...asked,
   };

@@ -382,8 +382,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
 
   async imagesInUse(signal: AbortSignal, fileName?: string): Promise<readonly VmImages[]> {
     const doing = "list the images of its VMs";
-    const names = fileName === undefined ? undefined : [fileName];
-    return await this.#on(doing, signal, async (connection) => await imagesInUse(connection, names, signal));
+    return await this.#on(doing, signal, async (connection) => await imagesInUse(connection, fileName, signal));
   }
 
   async autostartedVms(signal: AbortSignal): Promise<ReadonlySet<VmId>> {
@@ -417,9 +416,8 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     );
   }
 
-  async imageUsers(signal: AbortSignal, fileNames?: readonly string[]): Promise<readonly ImageUser[]> {
-    const ask = async (connection: Connection): Promise<readonly ImageUser[]> =>
-      await imageUsersOf(connection, fileNames, signal);
+  async imageUsers(signal: AbortSignal): Promise<readonly ImageUser[]> {
+    const ask = async (connection: Connection): Promise<readonly ImageUser[]> => await imageUsersOf(connection, signal);
     return await this.#on("list the users of disk images", signal, ask);
   }
 

@@ -1,6 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
-import { domByUuid, listDomainsFlags, parseDomain, remoteErrorCode, xmlFlags } from "@trunkline/libvirt";
-import type { Connection, DiskSource, Dom, DomainDisk } from "@trunkline/libvirt";
+import {
+  domByUuid,
+  listDomainsFlags,
+  parseDomain,
+  parseStoragePool,
+  remoteErrorCode,
+  xmlFlags,
+} from "@trunkline/libvirt";
+import type { Connection, DiskSource, Dom, DomainDescription, DomainDisk } from "@trunkline/libvirt";
 import { vmId } from "@trunkline/model";
 import type { DiskBacking } from "@trunkline/model";
 import type { VmImages } from "@trunkline/ports";
@@ -10,11 +17,11 @@ import { sharedLimits } from "@trunkline/ports";
 
 /**
  * Reads the running and the stored definition, because their images can differ.
- * @param fileNames parse only VMs whose XML contains one of these names. Parsing is the most expensive part.
+ * @param fileName parse only VMs whose XML contains this name. Parsing is the most expensive part.
  */
 export async function imagesInUse(
   connection: Connection,
-  fileNames: readonly string[] | undefined,
+  fileName: string | undefined,
   signal: AbortSignal,
 ): Promise<readonly VmImages[]> {
   const list = async (flags: number): Promise<readonly Dom[]> =>
@@ -27,14 +34,15 @@ export async function imagesInUse(
     for (const { uuid, name, id } of waiting) {
       const asked = [0, ...(stored.has(uuid) ? [xmlFlags.inactive] : [])];
       const xml = await Promise.all(asked.map(async (flags) => await xmlOf(connection, uuid, flags, signal)));
-      const [current = [], next = []] = xml.map((one) =>
-        one !== undefined && mayName(one, fileNames) ? parseDomain(one).disks : [],
+      const [current, next] = xml.map((one) =>
+        one !== undefined && mayName(one, fileName) ? parseDomain(one) : undefined,
       );
-      const images = [...current, ...next].flatMap(sourcesOf);
-      const resolved = await Promise.all(images.map(async (image) => await resolveSource(connection, image, signal)));
-      const closedImages = await closedImagesOf(connection, next, id === stoppedId ? [] : current, signal);
-      if (resolved.length > 0)
-        found.push({ vm: vmId(uuid), name, images: resolved, ...(closedImages.length > 0 ? { closedImages } : {}) });
+      const used = await imagesOf(
+        connection,
+        id === stoppedId ? { stored: current } : { running: current, stored: next },
+        signal,
+      );
+      if (used.images.length > 0) found.push({ vm: vmId(uuid), name, ...used });
     }
   };
   await Promise.all(Array.from({ length: vmsAtOnce }, askOneByOne));
@@ -47,6 +55,37 @@ const vmsAtOnce = 2;
 /** libvirt's ID of every VM that does not run. */
 const stoppedId = -1;
 
+export async function imagesOf(
+  connection: Connection,
+  {
+    running,
+    stored,
+  }: { readonly running?: DomainDescription | undefined; readonly stored: DomainDescription | undefined },
+  signal: AbortSignal,
+): Promise<Pick<VmImages, "images" | "closedImages">> {
+  const domains = [running, stored].filter((domain) => domain !== undefined);
+  const sources = domains.flatMap(({ disks }) => disks.flatMap(sourcesOf));
+  const disks = await Promise.all(sources.map(async (source) => await locateSource(connection, source, signal)));
+  const variables = domains.flatMap(({ nvram: path }) => (path === undefined ? [] : ({ kind: "file", path } as const)));
+  const closedImages = await closedImagesOf(connection, stored?.disks ?? [], running?.disks ?? [], signal);
+  return { images: [...disks, ...variables], ...(closedImages.length > 0 ? { closedImages } : {}) };
+}
+
+/** Also finds a volume whose pool is stopped or does not list it yet. A VM needs this file at its next start. */
+async function locateSource(connection: Connection, source: DiskSource, signal: AbortSignal): Promise<DiskBacking> {
+  const image = await resolveSource(connection, source, signal);
+  if (image.kind !== "volume") return image;
+  try {
+    const { pool } = await connection.call("storagePoolLookupByName", { name: image.pool }, { signal });
+    const { xml } = await connection.call("storagePoolGetXmlDesc", { pool, flags: 0 }, { signal });
+    const { path } = parseStoragePool(xml);
+    return path === undefined ? image : { kind: "file", path: `${path}/${image.volume}` };
+  } catch (error) {
+    if (!withoutVolume.has(remoteCodeOf(error))) throw error;
+    return image;
+  }
+}
+
 async function closedImagesOf(
   connection: Connection,
   stored: readonly DomainDisk[],
@@ -55,7 +94,7 @@ async function closedImagesOf(
 ): Promise<NonNullable<VmImages["closedImages"]>> {
   const closed = stored.filter(({ source }) => !open.some((disk) => isDeepStrictEqual(disk.source, source)));
   const images = closed.map(async ({ source, format = "raw" }) => {
-    const image = format === "raw" ? undefined : await resolveSource(connection, source, signal);
+    const image = format === "raw" ? undefined : await locateSource(connection, source, signal);
     return image?.kind === "file" || image?.kind === "block" ? [{ path: image.path, format }] : [];
   });
   return (await Promise.all(images)).flat();
@@ -78,8 +117,8 @@ export async function xmlOf(
 }
 
 /** Always true for names with characters that XML escapes, because a text search cannot find them. */
-export const mayName = (xml: string, fileNames: readonly string[] | undefined): boolean =>
-  fileNames === undefined || fileNames.some((name) => /[&<>'"]/.test(name) || xml.includes(name));
+const mayName = (xml: string, fileName: string | undefined): boolean =>
+  fileName === undefined || /[&<>'"]/.test(fileName) || xml.includes(fileName);
 
 const sourcesOf = ({ source, backingChain, mirror }: DomainDisk): readonly DiskSource[] => [
   source,
@@ -99,7 +138,7 @@ export async function resolveSource(
     const { path } = await connection.call("storageVolGetPath", { volume }, { signal });
     return { kind: "file", path };
   } catch (error) {
-    // The pool is not active or has no such volume, so the image is not in use. Other errors prove nothing.
+    // The pool is not active or has no such volume. Other errors prove nothing.
     if (!withoutVolume.has(remoteCodeOf(error))) throw error;
     return backingOf(source);
   }

@@ -107,9 +107,10 @@ it("finds a VM that is paused because its disk has no room", async () => {
 });
 
 it("finds snapshots that name an image which the VM does not use any more", async () => {
-  const found = await imageUsersOf(connection, ["old.qcow2"], never);
+  const [, ...found] = await imageUsersOf(connection, never);
   expect(found.map(({ name }) => name)).toEqual(["the snapshot before of vm1"]);
   expect(found[0]?.images).toEqual([{ kind: "file", path: "/vms/old.qcow2" }]);
+  expect(found[0]?.closedImages).toEqual([{ path: "/vms/old.qcow2", format: "qcow2" }]);
 });
 
 /** Replaces the connection for one test, because the host chooses its answers when a client connects. */
@@ -215,7 +216,7 @@ it("a checkpoint does not use the image that its old definition names", async ()
         xml: `<domaincheckpoint>${domain.replace("new", "old")}</domaincheckpoint>`,
       }),
   });
-  expect(await imageUsersOf(connection, ["old.qcow2"], never)).toEqual([]);
+  expect(JSON.stringify(await imageUsersOf(connection, never))).not.toContain("old.qcow2");
 });
 
 it.each([
@@ -228,6 +229,6 @@ it.each([
     domainGetXmlDesc: () =>
       encodeAnswer("domainGetXmlDesc", { xml: domain.replace("type='qcow2'", `type='${format}'`) }),
   });
-  const [found] = await imageUsersOf(connection, undefined, never);
+  const [found] = await imageUsersOf(connection, never);
   expect(found?.closedImages).toEqual(closedImages);
 });

@@ -1,11 +1,13 @@
 import {
   domainState,
+  find,
   imagePathsIn,
   listDomainsFlags,
   numberParam,
   parseDomain,
   parseStoragePool,
   parseStorageVolume,
+  parseXml,
   pausedReason,
   remoteErrorCode,
   statsFlags,
@@ -28,7 +30,7 @@ import type {
 import { diskOf, networkBackingOf } from "./describe-disks.ts";
 import { eachOf } from "./each-of.ts";
 import { remoteCodeOf } from "./errors.ts";
-import { imagesInUse, mayName, resolveSource } from "./images-in-use.ts";
+import { imagesInUse, imagesOf, resolveSource } from "./images-in-use.ts";
 import { refreshPool } from "./refresh-pool.ts";
 
 type Pool = ProcedureResult<"connectListAllStoragePools">["pools"][number];
@@ -214,13 +216,9 @@ async function countsOf(
 }
 
 /** Ignores checkpoints. Their old definitions name images, but their bitmaps have moved on with the disks. */
-export async function imageUsersOf(
-  connection: Connection,
-  fileNames: readonly string[] | undefined,
-  signal: AbortSignal,
-): Promise<readonly ImageUser[]> {
+export async function imageUsersOf(connection: Connection, signal: AbortSignal): Promise<readonly ImageUser[]> {
   const [vms, withSnapshots] = await Promise.all([
-    imagesInUse(connection, fileNames, signal),
+    imagesInUse(connection, undefined, signal),
     domainsWith(connection, listDomainsFlags.hasSnapshot, signal),
   ]);
   const all = { needResults: 1, flags: 0 };
@@ -235,9 +233,13 @@ export async function imageUsersOf(
     }));
   });
   const described = await eachOf(listed, async ({ name, vm, read }) => {
-    const { xml } = await read();
-    const images = mayName(xml, fileNames) ? imagePathsIn(xml).map((path) => ({ kind: "file", path }) as const) : [];
-    return images.length === 0 ? [] : [{ name, vm, images }];
+    const snapshot = parseXml((await read()).xml);
+    const domain = find(snapshot, "domain");
+    const reverted = await imagesOf(connection, { stored: domain && parseDomain(domain) }, signal);
+    const named = imagePathsIn(snapshot)
+      .filter((path) => !reverted.images.some((image) => "path" in image && image.path === path))
+      .map((path) => ({ kind: "file", path }) as const);
+    return [{ name, vm, ...reverted, images: [...reverted.images, ...named] }];
   });
   return [...vms, ...described];
 }

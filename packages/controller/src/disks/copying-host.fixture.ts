@@ -35,6 +35,8 @@ export class DiskScript {
   readonly unlistedFiles = new Set<string>();
   /** The shell may look into the folders of the pools. */
   seesFolders = true;
+  /** Another program has the images open. */
+  isLocked = false;
   live: string;
   stored: string;
   isPaused = false;
@@ -94,7 +96,7 @@ export class DiskScript {
       exists: async (path) =>
         this.seesFolders ? known(this.files.has(path) || this.unlistedFiles.has(path)) : unknown("Permission denied"),
     };
-    return inner && { ...inner, asQemuUser, mappedShare: async () => known(this.mappedShare) };
+    return inner && { ...inner, asQemuUser, isLocked: async () => known(this.isLocked), mappedShare: async () => known(this.mappedShare) };
   }
 
   #processesOf(inner: HostProcesses | undefined): HostProcesses | undefined {

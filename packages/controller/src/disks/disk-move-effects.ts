@@ -1,5 +1,4 @@
-import { basename } from "node:path";
-import { unknown } from "@trunkline/migration";
+import { unknown, whyNeeded } from "@trunkline/migration";
 import type { DiskMoveEffect, DiskMoveEvent, DiskObservation, ImageName } from "@trunkline/migration";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { DiskMoveRequest, HostName, MoveFailure, Snapshot, VmId } from "@trunkline/model";
@@ -14,7 +13,7 @@ import type {
   World,
 } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
-import { nameOf as nameOfBacking } from "../facts/disk-identity.ts";
+import { readFileNeeds } from "../facts/disk-users.ts";
 import { placeOfCephImage } from "../facts/network-disks.ts";
 import { diskHostOf } from "./disk-move-plan.ts";
 import type { DiskHost } from "./disk-move-plan.ts";
@@ -192,7 +191,7 @@ export class DiskEffects {
     if (usedPath !== from.path) await this.#leave(from, usedPath, `${request.id}-old`);
     if (usedPath === to.path) return;
     if (await this.#isAbsent(to, signal)) return;
-    if (removes && (await tryRead(this.#remove(to, signal))).known) return;
+    if (removes && (await tryRead(this.#remove(to))).known) return;
     await this.#leave(to, usedPath);
   }
 
@@ -213,14 +212,13 @@ export class DiskEffects {
     return files;
   }
 
-  /** @throws host.failed if a VM uses the image. */
-  async #remove({ path, ceph }: DiskImageRef, signal: AbortSignal): Promise<void> {
-    const users = (await this.#host.imagesInUse(signal, basename(path))).filter(({ images }) =>
-      images.some((image) => nameOfBacking(image) === path),
-    );
-    if (users.length > 0) throw new TrunklineError("host.failed", `a VM uses ${path}`);
-    if (ceph === undefined) await removeImage(this.#options.world, this.#options.request.host, path, signal);
-    else await this.#files().removeCephImage(ceph, this.#options.signal);
+  /** @throws leftover.needed, host.failed, host.unreachable. */
+  async #remove({ path, ceph }: DiskImageRef): Promise<void> {
+    const { world, request, signal } = this.#options;
+    const reasons = whyNeeded(await readFileNeeds(world, { host: request.host, path, ceph }, signal));
+    if (reasons.length > 0) throw new TrunklineError("leftover.needed", reasons.join("; "));
+    if (ceph === undefined) await removeImage(world, request.host, path, this.#deadline());
+    else await this.#files().removeCephImage(ceph, signal);
   }
 
   async #leave(

@@ -1,11 +1,11 @@
-import { known, reservedBytes, unknown } from "@trunkline/migration";
-import type { DiskMoveFacts, Known } from "@trunkline/migration";
+import { known, reservedBytes, unknown, whyNeeded } from "@trunkline/migration";
+import type { ArrivingDisk, DiskMoveFacts, Known } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
 import type { DiskMovePlan, DiskRoomForecast, HostName, VmObservation, VmSnapshot } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { StoragePoolReading, World } from "@trunkline/ports";
-import { otherUsersOf } from "../facts/disk-users.ts";
-import { usableRoomFor } from "../facts/usable-room.ts";
+import { otherUsersOf, readFileNeeds } from "../facts/disk-users.ts";
+import { roomOn } from "../facts/local-disks.ts";
 import { readVmParts } from "../facts/vm-parts.ts";
 import type { VmParts } from "../facts/vm-parts.ts";
 import { tryRead } from "../concurrency/try-read.ts";
@@ -18,7 +18,10 @@ export async function gatherDiskFacts(
   vm: VmObservation,
   disk: string,
   { plan, pools, storedPath, obstacle }: DiskMoveTarget,
-  alsoDefinedOn: readonly HostName[],
+  {
+    alsoDefinedOn,
+    arriving,
+  }: { readonly alsoDefinedOn: readonly HostName[]; readonly arriving: readonly ArrivingDisk[] },
   signal: AbortSignal,
 ): Promise<DiskMoveFacts> {
   const hypervisor = world.hypervisor(vm.host);
@@ -34,7 +37,7 @@ export async function gatherDiskFacts(
     otherUsersOf(world, { id: vm.id, host: vm.host, path: plan.from.path }, signal),
     contentOf(world, vm, plan, pools, signal),
     tryRead((async () => (await hypervisor.checkpoints?.(vm.id, signal))?.length ?? 0)()),
-    tryRead(roomIn(world, vm, plan, pools, signal)),
+    tryRead(roomIn(world, vm, plan, pools, arriving, signal)),
     plan.from.ceph && (world.files(vm.host)?.cephImageUse(plan.from.ceph, signal) ?? unknown(noShell)),
   ]);
   const own = parts?.current.disks.find(({ target }) => target === disk);
@@ -82,6 +85,7 @@ async function roomIn(
   { host }: VmObservation,
   { from, to, capacityBytes, allocatedBytes }: DiskMovePlan,
   pools: readonly StoragePoolReading[],
+  arriving: readonly ArrivingDisk[],
   signal: AbortSignal,
 ): Promise<DiskRoomForecast> {
   const pool = pools.find(({ name }) => name === to.pool);
@@ -99,8 +103,10 @@ async function roomIn(
     return { neededBytes: capacityBytes, fullBytes: capacityBytes, availableBytes: size.value, promisedBytes: 0 };
   }
   // Refreshes the pool, because other programs use it as well.
-  const current = to.kind === "file" ? await usableRoomFor(world, host, to.path, signal) : undefined;
-  const freeBytes = current?.availableBytes ?? pool.availableBytes;
+  const current = to.kind === "file" ? await roomOn(world, host, to.path, signal) : undefined;
+  const freeBytes = arriving
+    .filter(({ fileSystem }) => fileSystem === current?.fileSystem)
+    .reduce((free, { bytes }) => free - bytes, current?.availableBytes ?? pool.availableBytes);
   const others = pool.volumes.filter(({ path }) => path !== from.path);
   return {
     neededBytes: to.kind === "block" ? capacityBytes : allocatedBytes,
@@ -112,7 +118,7 @@ async function roomIn(
 
 async function contentOf(
   world: World,
-  { host, id }: VmObservation,
+  { host }: VmObservation,
   { to }: DiskMovePlan,
   pools: readonly StoragePoolReading[],
   signal: AbortSignal,
@@ -125,11 +131,11 @@ async function contentOf(
     return exists.known ? known(exists.value ? "another file" : null) : exists;
   }
   if (!isExistingDevice(to, pools)) return known(null);
-  const users = await otherUsersOf(world, { id, host, path: to.path }, signal);
-  const [user] = users.vms;
+  const needs = await readFileNeeds(world, { host, path: to.path }, signal);
+  const [user] = needs.vms;
   if (user !== undefined) return known(`a disk of ${user.name} on ${user.host}`);
-  const [silent] = users.unasked;
-  if (silent !== undefined) return unknown(`${silent.host}: ${silent.why}`);
+  const reasons = whyNeeded(needs);
+  if (reasons.length > 0) return unknown(reasons.join("; "));
   // Reads the signature of a partition table, file system, volume group or encryption. An unused device has none.
   const kinds = (await world.storage(host)?.signatures(to.path, signal)) ?? unknown(noShell);
   if (!kinds.known) return kinds;

@@ -15,6 +15,7 @@ import type {
 import { networkOf } from "@trunkline/model";
 import type { Store, World } from "@trunkline/ports";
 import { identifyFiles } from "../facts/identify-files.ts";
+import { arrivingOn } from "../facts/local-disks.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { gatherDiskFacts } from "./disk-move-facts.ts";
 import { isExistingDevice, planDiskMove } from "./disk-move-plan.ts";
@@ -38,7 +39,7 @@ export type DiskMoveQuestion = Pick<DiskMoveRequest, "disk" | "to" | "format" | 
 
 export interface DiskMoveContext {
   readonly world: World;
-  readonly store: Pick<Store, "disks">;
+  readonly store: Pick<Store, "disks" | "journal">;
   readonly snapshot: Snapshot;
 }
 
@@ -52,8 +53,15 @@ export async function judgeDiskMove(
   const target = await planDiskMove(world, { ...requested, vm }, signal);
   const { plan, pools } = target;
   const alsoDefinedOn = snapshot.vms.flatMap(({ id, host }) => (id === vm.id && host !== vm.host ? [host] : []));
+  const [migrations, diskMoves] = await Promise.all([store.journal.unfinished(), store.disks.unfinishedMoves()]);
+  // Queued copies are checked at their turn, and then count this one.
+  const begun = {
+    migrations: migrations.flatMap(({ request }) => (request.plan === undefined ? [] : request)),
+    diskMoves: diskMoves.filter(({ state }) => state.phase !== "queued"),
+  };
+  const arriving = await arrivingOn(world, { host: vm.host, except: vm.id, ...begun }, signal);
   const [facts, moves, route] = await Promise.all([
-    gatherDiskFacts(world, vm, requested.disk, target, alsoDefinedOn, signal),
+    gatherDiskFacts(world, vm, requested.disk, target, { alsoDefinedOn, arriving }, signal),
     store.disks.pageMoves({ host: vm.host, isOver: true, limit: limits.history }),
     routeOf({ world, snapshot }, vm, plan, signal),
   ]);

@@ -319,6 +319,19 @@ describe("a disk move", () => {
     });
   });
 
+  it("keeps its new image as a leftover if a program has it open", async () => {
+    await inVirtualTime(async (controllers) => {
+      const { service } = await controllers.begin();
+      const { disk, store } = controllers;
+      disk.failing.set("start-copy", "the copy failed");
+      disk.isLocked = true;
+      await controllers.endOf(service, (await service.diskMoves.request(requested, "ada", never)).request.id);
+      expect([...disk.files]).toEqual([old, moved]);
+      expect(await store.disks.leftovers()).toMatchObject([{ path: moved }]);
+      await service.stop(AbortSignal.abort());
+    });
+  });
+
   it("is cancelled before the storage pool is full, and leaves no file", async () => {
     await inVirtualTime(async (controllers) => {
       const { service } = await controllers.begin();

@@ -18,7 +18,7 @@ export async function createImage(world: World, host: HostName, image: NewVolume
 }
 
 /**
- * The caller must ensure that the image is not in use.
+ * The caller must have the proof of `readFileNeeds` that nothing needs the image.
  * @throws host.failed, also if the file may still exist; host.unreachable.
  */
 export async function removeImage(world: World, host: HostName, path: string, signal: AbortSignal): Promise<void> {

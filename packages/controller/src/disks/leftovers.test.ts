@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import { describe, expect, it } from "vitest";
 import { hostName, vmId } from "@trunkline/model";
-import type { DiskLeftover, ImageObservation, Snapshot } from "@trunkline/model";
+import type { DiskLeftover, ImageObservation, ImagePlace, Snapshot } from "@trunkline/model";
 import { silentLog } from "@trunkline/ports";
 import type { ImageUser, StorageVolume, World } from "@trunkline/ports";
 import { mounted, shellOf } from "../../../adapters/src/host/files/disk-host.fixture.ts";
@@ -44,6 +44,8 @@ interface Stage {
   readonly isUnlisted?: boolean;
   readonly hasNewContent?: boolean;
   readonly image?: ImageObservation;
+  /** How the file differed when the VM left it. */
+  readonly before?: Partial<Extract<ImagePlace, { kind: "file" }>>;
   /** Snapshots inside the old image. */
   readonly snapshots?: readonly string[];
 }
@@ -111,7 +113,7 @@ async function staged(stage: Stage) {
     vmName: "web",
     replacedBy: { host: h1, path: current },
     leftAt: "2026-01-01T00:00:00Z",
-    image: stage.image ?? seen,
+    image: stage.image ?? { ...seen, place: { ...seen?.place, ...stage.before } as ImagePlace },
     bytes: 4,
   };
   if (stage.hasNewContent === true) files.set("old.qcow2", { inode: 7, content: "other disk" });
@@ -173,14 +175,14 @@ describe("a file that a disk move left behind", () => {
     ["its VM is being moved", { isMoving: true }, /web is being moved/],
     ["it was not identified", { image: { place: { kind: "unseen", why: "no shell" } } }, /could not identify/],
     ["it is a block device", { image: { place: { kind: "device", number: "8:0" } } }, /block devices/],
-  ])("is kept if %s, and the list says so", async (_, stage, reason) => {
-    const { leftovers, removed } = await staged(stage);
-    expect((await leftovers.list(never))[0]?.why.join()).toMatch(reason);
-    await expect(leftovers.remove("m1-vda", "ann", never)).rejects.toThrow(reason);
-    expect(removed).toEqual([]);
-  });
-
-  it.each<[string, Stage, RegExp]>([
+    ["it has another inode", { before: { inode: "6" } }, /changed or replaced/],
+    ["it was written since", { before: { modifiedS: 1 } }, /changed or replaced/],
+    ["other storage was mounted", { before: { mount: { type: "nfs4", source: "old:/vms" } } }, /changed or replaced/],
+    [
+      "a clone needs it in a folder without a pool",
+      { hasPool: false, users: [clone(cloned)], belowClone: old },
+      /clone on h2 uses the file$/,
+    ],
     [
       "an image is layered on it",
       { layers: [layer("/vms/top.qcow2", "old.qcow2")] },
@@ -202,8 +204,9 @@ describe("a file that a disk move left behind", () => {
       /h2 may use the file: could not read the backing files of \/vms\/clone.qcow2, a disk of clone/,
     ],
     ["a program has it open", { isOpen: true }, /has the file open/],
-  ])("is kept if %s", async (_, stage, reason) => {
+  ])("is kept if %s, and the list says so", async (_, stage, reason) => {
     const { leftovers, removed } = await staged(stage);
+    expect((await leftovers.list(never))[0]?.why.join()).toMatch(reason);
     await expect(leftovers.remove("m1-vda", "ann", never)).rejects.toThrow(reason);
     expect(removed).toEqual([]);
   });

@@ -1,7 +1,7 @@
 /**
  * Lists and deletes files that moves left behind. An operator may ask for the deletion, and so may automatic storage
  * balancing for the images of its own disk moves. Invariant: in both cases a file is deleted only if `reasonsToKeep`
- * finds no reason and no program has it open.
+ * finds no reason.
  */
 import { dirname } from "node:path";
 import { TrunklineError, remembered } from "@trunkline/model";
@@ -9,10 +9,11 @@ import type { DiskLeftover, HostName, LeftoverStatus, Snapshot, VmId } from "@tr
 import type { DiskRecords, ServiceLog, World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
 import { compareImages } from "../facts/disk-compare.ts";
+import { neededImages } from "../facts/host-images.ts";
 import { identifyFiles } from "../facts/identify-files.ts";
 import { placeOfCephImage } from "../facts/network-disks.ts";
 import { removeImage } from "./image-files.ts";
-import { askedOnce, askedWithLayers, reasonsToKeep, whyOpen } from "./reasons-to-keep.ts";
+import { reasonsToKeep } from "./reasons-to-keep.ts";
 
 export interface LeftoversOptions {
   readonly world: World;
@@ -34,7 +35,7 @@ export class Leftovers {
   async list(signal: AbortSignal): Promise<readonly LeftoverStatus[]> {
     const { world, store, snapshot } = this.#options;
     const leftovers = await store.disks.leftovers();
-    const question = { world, snapshot: snapshot(), ask: askedOnce(world, leftovers) };
+    const question = { world, snapshot: snapshot(), survey: neededImages(world) };
     const foldersOf = poolFolders(world, signal);
     const statuses = leftovers.map(async (leftover) => {
       const why = this.#whyMoving(leftover) ?? (await reasonsToKeep(question, leftover, signal));
@@ -58,11 +59,9 @@ export class Leftovers {
         await store.disks.removeLeftover(id);
         return;
       }
-      const question = { world, snapshot: snapshot(), ask: askedWithLayers(world), readsFiles: true };
-      const uncertainties = this.#whyMoving(leftover) ?? (await reasonsToKeep(question, leftover, signal));
+      const question = { world, snapshot: snapshot(), survey: neededImages(world), readsFiles: true };
+      const reasons = this.#whyMoving(leftover) ?? (await reasonsToKeep(question, leftover, signal));
       const files = world.files(host);
-      const open = uncertainties.length > 0 || ceph !== undefined ? undefined : await whyOpen(files, path, signal);
-      const reasons = open === undefined ? uncertainties : [open];
       if (reasons.length > 0)
         throw new TrunklineError("leftover.needed", `${path} on ${host} was not deleted: ${reasons.join("; ")}`, {
           details: { reasons },

@@ -7,7 +7,7 @@ import type { LeftFile } from "../state/move-observer.ts";
 
 /**
  * Stores a file that a VM does not use any more, with its identity. If the VM has returned to a file that it had left,
- * that record is removed. Doing this twice changes nothing.
+ * or leaves a file again, the earlier record is removed. Doing this twice changes nothing.
  */
 export async function noteLeftover(
   world: World,
@@ -22,7 +22,8 @@ export async function noteLeftover(
       : [{ place: await placeOfCephImage(world.files(host), ceph, signal) }];
   for (const earlier of await records.leftovers()) {
     if (earlier.vm !== vm || earlier.id === file.id) continue;
-    if (earlier.host === replacedBy.host && earlier.path === replacedBy.path) await records.removeLeftover(earlier.id);
+    if ([replacedBy, file].some((one) => earlier.host === one.host && earlier.path === one.path))
+      await records.removeLeftover(earlier.id);
     else if (earlier.replacedBy.host === host && earlier.replacedBy.path === path)
       await records.putLeftover({ ...earlier, replacedBy });
   }

@@ -2,25 +2,24 @@
  * Finds reasons to keep a file that a VM left behind. An empty list is the proof that nothing needs the file: every
  * unanswered question is a reason. Backup programs are unknown to all hosts.
  */
-import { basename, dirname } from "node:path";
-import { unknown } from "@trunkline/migration";
-import { TrunklineError, commandLine } from "@trunkline/model";
-import type { DiskLeftover, HostName, ImagePlace, Snapshot, VmDescription, VmDisk } from "@trunkline/model";
+import { unknown, whyNeeded } from "@trunkline/migration";
+import { commandLine } from "@trunkline/model";
+import type { DiskLeftover, ImagePlace, NetworkBacking, Snapshot, VmDescription, VmDisk } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { HostFiles, World } from "@trunkline/ports";
 import { compareImages } from "../facts/disk-compare.ts";
-import { isCephImage } from "../facts/network-disks.ts";
-import { whyKeepCephImage } from "./ceph-leftovers.ts";
+import { isCephImage, placeOfCephImage } from "../facts/network-disks.ts";
 import { nameOf, pathOf } from "../facts/disk-identity.ts";
 import { identifyFiles } from "../facts/identify-files.ts";
-import { otherUsersOf } from "../facts/disk-users.ts";
-import type { AskForImages, ImageUse } from "../facts/disk-users.ts";
+import { isUnchangedFile } from "../facts/disk-place.ts";
+import { readFileNeeds } from "../facts/disk-users.ts";
+import type { ImageSurvey } from "../facts/host-images.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 
 export interface LeftoverQuestion {
   readonly world: World;
   readonly snapshot: Snapshot;
-  readonly ask: AskForImages;
+  readonly survey: ImageSurvey;
   /** Compares the files of a VM that is off, which takes long. */
   readonly readsFiles?: boolean;
 }
@@ -30,22 +29,21 @@ export async function reasonsToKeep(
   leftover: DiskLeftover,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const { world, ask } = question;
+  const { world, survey } = question;
   const { host, path, ceph } = leftover;
   const changed = await (ceph === undefined
     ? whyOtherFile(world.files(host), leftover, signal)
-    : whyKeepCephImage(world.files(host), leftover, ceph, signal));
+    : whyOtherCephImage(world.files(host), leftover, ceph, signal));
   if (changed !== undefined) return [changed];
-  const [vm, users, snapshots] = await Promise.all([
+  const [vm, needs, snapshots] = await Promise.all([
     tryRead(whyNotReplaced(question, leftover, signal)),
-    otherUsersOf(world, { host, path }, signal, ask),
+    readFileNeeds(world, { host, path, ceph }, signal, survey),
     tryRead(whyOnlySnapshots(world, leftover, signal)),
   ]);
   return [
     ...(snapshots.known ? (snapshots.value === undefined ? [] : [snapshots.value]) : [snapshots.why]),
     ...(vm.known ? (vm.value === undefined ? [] : [vm.value]) : [vm.why]),
-    ...users.vms.map((user) => `${user.name} on ${user.host} uses the file`),
-    ...users.unasked.map((silent) => `${silent.host} may use the file: ${silent.why}`),
+    ...whyNeeded(needs),
   ];
 }
 
@@ -82,13 +80,24 @@ async function whyOtherFile(
   if (now.kind === "unseen") return `${host} could not identify the file: ${now.why}`;
   if (now.kind === "absent")
     return `${host} does not find the file. To remove it from the list: ${commandLine(["trunkline", "disk", "leftovers", "--remove", id])}`;
-  const isSame =
-    now.kind === "file" &&
-    now.inode === before.inode &&
-    now.bytes === before.bytes &&
-    now.modifiedS === before.modifiedS &&
-    now.mount?.source === before.mount?.source;
-  return isSame ? undefined : "the file was changed or replaced after the VM left it";
+  return isUnchangedFile(before, now) ? undefined : "the file was changed or replaced after the VM left it";
+}
+
+async function whyOtherCephImage(
+  files: HostFiles | undefined,
+  { id, host, image }: DiskLeftover,
+  ceph: NetworkBacking,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const before = image?.place;
+  if (before?.kind !== "network") return `${host} could not identify the image when the VM left it`;
+  const now = await placeOfCephImage(files, ceph, signal);
+  if (now.kind === "unseen") return `${host} could not identify the image: ${now.why}`;
+  if (now.kind === "absent")
+    return `Ceph has no such image. To remove it from the list: ${commandLine(["trunkline", "disk", "leftovers", "--remove", id])}`;
+  if (now.kind !== "network" || now.id !== before.id || now.modifiedAt !== before.modifiedAt)
+    return "the image was changed or replaced after the VM left it";
+  return undefined;
 }
 
 async function whyNotReplaced(
@@ -139,100 +148,4 @@ async function isSameContent(
     [{ host, path }, replacedBy].map(async (file) => await world.files(file.host)?.checksum(file.path, "long", signal)),
   );
   return old !== undefined && old === current;
-}
-
-/** Asks each host once for all leftovers. */
-export function askedOnce(world: World, leftovers: readonly DiskLeftover[]): AskForImages {
-  const names = [...new Set(leftovers.map(({ path }) => basename(path)))];
-  const answers = new Map<string, Promise<readonly ImageUse[]>>();
-  return async (host, signal, fileName) => {
-    const key = `${host} ${fileName === undefined ? "all" : "some"}`;
-    const asked = answers.get(key) ?? imageUsersOn(world, host, fileName === undefined ? undefined : names, signal);
-    answers.set(key, asked);
-    return await asked;
-  };
-}
-
-/**
- * Also finds images that are layered on another image, even if no VM uses them. Reads all VMs, because the definition of
- * a stopped linked clone may not name its backing file.
- */
-export const askedWithLayers =
-  (world: World): AskForImages =>
-  async (host, signal) => {
-    const [users, volumes] = await Promise.all([
-      imageUsersOn(world, host, undefined, signal),
-      volumesOn(world, host, signal),
-    ]);
-    const layers = [...volumes].flatMap(([path, below]): readonly ImageUse[] =>
-      below === undefined ? [] : [{ name: `the image ${path}`, images: [{ kind: "file", path: below }] }],
-    );
-    const complete: ImageUse[] = [];
-    for (const user of users) complete.push(await withBackingFiles(world.files(host), user, volumes, signal));
-    return [...complete, ...layers];
-  };
-
-/** The path of each volume in a host's storage pools, with the path of its backing file. */
-type Volumes = ReadonlyMap<string, string | undefined>;
-
-/** Adds the backing files that neither the definition nor the pools show. @throws host.failed. */
-async function withBackingFiles(
-  files: HostFiles | undefined,
-  user: ImageUse,
-  volumes: Volumes,
-  signal: AbortSignal,
-): Promise<ImageUse> {
-  const images = [...user.images];
-  for (const { path, format } of user.closedImages ?? []) {
-    if (isChainInPools(path, volumes)) continue;
-    const image = (await files?.readImage(path, format, signal)) ?? unknown(noShell);
-    if (image.known) images.push(...image.value.backingChain);
-    else if ((await identifyFiles(files, [path], signal))[0]?.place.kind !== "absent")
-      throw new TrunklineError(
-        "host.failed",
-        `could not read the backing files of ${path}, a disk of ${user.name}: ${image.why}`,
-      );
-  }
-  return { ...user, images };
-}
-
-function isChainInPools(path: string, volumes: Volumes, above: readonly string[] = []): boolean {
-  if (!volumes.has(path) || above.includes(path)) return false;
-  const below = volumes.get(path);
-  return below === undefined || isChainInPools(below, volumes, [...above, path]);
-}
-
-async function imageUsersOn(
-  world: World,
-  host: HostName,
-  names: readonly string[] | undefined,
-  signal: AbortSignal,
-): Promise<readonly ImageUse[]> {
-  const hypervisor = world.hypervisor(host);
-  if (hypervisor.imageUsers === undefined) throw new TypeError("the host cannot list the users of a file");
-  return await hypervisor.imageUsers(signal, names);
-}
-
-async function volumesOn(world: World, host: HostName, signal: AbortSignal): Promise<Volumes> {
-  const pools = (await world.hypervisor(host).storagePools?.(signal, "refreshed")) ?? [];
-  return new Map(
-    pools
-      .flatMap(({ volumes }) => volumes)
-      .map(({ path, backing }) => [
-        path,
-        backing === undefined || backing.startsWith("/") ? backing : `${dirname(path)}/${backing}`,
-      ]),
-  );
-}
-
-/** Returns undefined only if it is proven that no host has the file open, not even as a backing image. */
-export async function whyOpen(
-  files: HostFiles | undefined,
-  path: string,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  if (files === undefined) return noShell;
-  const isLocked = await files.isLocked(path, signal);
-  if (!isLocked.known) return `could not check whether the file is open: ${isLocked.why}`;
-  return isLocked.value ? "a program has the file open" : undefined;
 }

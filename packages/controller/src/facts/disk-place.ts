@@ -92,3 +92,12 @@ function compareDevices(there: DevicePlace, here: DevicePlace, isOneKernel: bool
     return { kind: "unknown", why: "the hosts have only some of the disk's devices in common" };
   return { kind: "different", by: `WWN ${disks} on the target, ${from.disks.join(", ")} on the source` };
 }
+
+/** True if nothing has changed or replaced a file between two observations of one host. */
+export const isUnchangedFile = (before: ImagePlace | undefined, now: ImagePlace | undefined): boolean =>
+  before?.kind === "file" &&
+  now?.kind === "file" &&
+  now.inode === before.inode &&
+  now.bytes === before.bytes &&
+  now.modifiedS === before.modifiedS &&
+  now.mount?.source === before.mount?.source;

@@ -18,7 +18,7 @@ interface Host {
   readonly shell?: DiskHost;
 }
 
-async function usersOf(hosts: Readonly<Record<string, Host>>, overwrittenOn?: string) {
+async function usersOf(hosts: Readonly<Record<string, Host>>) {
   const world = {
     inventory: { hosts: Object.keys(hosts).map((name) => ({ name })) },
     clock: { deadline: () => new AbortController().signal },
@@ -35,8 +35,7 @@ async function usersOf(hosts: Readonly<Record<string, Host>>, overwrittenOn?: st
       return shell === undefined ? undefined : filesOf(shell);
     },
   } as unknown as World;
-  const written = overwrittenOn === undefined ? {} : { overwrittenOn: hostName(overwrittenOn) };
-  return await otherUsersOf(world, { ...self, path, ...written }, new AbortController().signal);
+  return await otherUsersOf(world, { ...self, path }, new AbortController().signal);
 }
 
 const store = new Map([["quorum.raw", { inode: 7, content: "" }]]);
@@ -54,7 +53,7 @@ describe("other VMs that use a disk", () => {
 
   it("are found under another path of the same file", async () => {
     const refuses: DiskHost["refuses"] = (command) =>
-      command.includes("%d:%i %n")
+      command.some((word) => word.endsWith("%n"))
         ? { status: 0, stdout: `52:7 ${path}\n52:7 /links/q\n52:8 /vms/else.raw\n`, stderr: "" }
         : undefined;
     const images = [uses(other, "sql2", file("/links/q")), uses(other, "web1", file("/vms/else.raw"))];
@@ -69,7 +68,7 @@ describe("other VMs that use a disk", () => {
     ["a missing disk", "52:8 /links/q\n", `stat: cannot statx '${path}': No such file or directory`, []],
   ])("remain unknown after a failed stat, unless the file is missing: %s", async (_, stdout, stderr, unasked) => {
     const refuses: DiskHost["refuses"] = (command) =>
-      command.includes("%d:%i %n") ? { status: 1, stdout, stderr } : undefined;
+      command.some((word) => word.endsWith("%n")) ? { status: 1, stdout, stderr } : undefined;
     const images = [uses(other, "sql2", file("/links/q"))];
     const found = await usersOf({ h1: { images, shell: { ...on("a", "ext4", "/dev/vda1"), refuses } } });
     expect(found.unasked.map(({ host }) => host)).toEqual(unasked);
@@ -85,13 +84,6 @@ describe("other VMs that use a disk", () => {
     });
     expect(found).toMatchObject({ vms: [{ name: "sql2", host: "h3" }], mayBeShared: true });
     expect(found.unasked.map(({ host }) => host)).not.toContain("h3");
-  });
-
-  it("are found on the target if the copy would overwrite their image", async () => {
-    const images = [uses(other, "db2", file(path)), uses(self.id, "sql1", file(path))];
-    const hosts = { h1: { images: [] }, h2: { images } };
-    expect((await usersOf(hosts, "h2")).vms).toEqual([{ name: "db2", host: "h2" }]);
-    expect((await usersOf(hosts)).vms).toEqual([]);
   });
 
   it("remain unknown on hosts that do not answer", async () => {

@@ -7,7 +7,7 @@ import type {
   MoveFacts,
   StreamFacts,
 } from "@trunkline/migration";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, remembered } from "@trunkline/model";
 import type {
   HostName,
   MoveDriver,
@@ -27,6 +27,9 @@ import { hostSettings } from "./host-settings.ts";
 import { inspectDisks } from "./local-disks.ts";
 import { chooseMigrationPath, overNetwork } from "./migration-path.ts";
 import { migrationPortTest } from "./migration-ports.ts";
+import type { StoredDisks } from "./local-disks.ts";
+import { usersOfVariables } from "./disk-users.ts";
+import { namedImages } from "./host-images.ts";
 import { inspectNics } from "./inspect-nics.ts";
 import type { PlanView } from "./plan-network.ts";
 import { readFabric } from "../network/read-fabric.ts";
@@ -47,7 +50,7 @@ export interface MoveQuestion {
   readonly vm: VmSummary;
   readonly target: HostName;
   readonly driver: MoveDriver;
-  readonly copyStorage?: StorageCopy;
+  readonly copyStorage?: { readonly copy: StorageCopy; readonly records: StoredDisks };
   readonly stream?: StreamFacts;
   readonly alongside: readonly MoveRequest[];
   readonly placements: Placements;
@@ -110,6 +113,7 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
     settings,
     snapshots,
     nextStart,
+    variablesUsers,
   ] = await Promise.all([
     source === undefined ? ({ kind: "unreachable", why: silence } as const) : observeOn(source, vm.id, signal),
     observeOn(target, vm.id, signal),
@@ -129,6 +133,7 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
       ? undefined
       : inspectSnapshots(parts, [sourceFiles, targetFiles], signal),
     parts && inspectNextStart(world, parts, [sourceName, spec.target], signal),
+    variablesUsersOf(world, spec, vm, signal),
   ]);
 
   const storage =
@@ -137,7 +142,7 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
       : await inspectDisks(
           world,
           {
-            copy: spec.copyStorage,
+            ...spec.copyStorage,
             vm,
             source: sourceName,
             target: spec.target,
@@ -172,6 +177,7 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
       .map(({ vmName, memoryMiB }) => ({ vmName, memoryMiB })),
     disks,
     storage,
+    variablesUsers,
     snapshots,
     images: parts?.images,
     nextStart,
@@ -279,4 +285,16 @@ async function migrationNetwork(
   if (path.targetAddress === undefined || !path.reaches.known || !path.reaches.value) return path;
   if (path.isPortOpen !== undefined) return path;
   return { ...path, ...(await testPort(path.targetAddress, "long")) };
+}
+
+async function variablesUsersOf(
+  world: World,
+  { target: host, planView }: MoveQuestion,
+  { id, variablesPath: path }: VmDescription,
+  signal: AbortSignal,
+): Promise<MoveFacts["variablesUsers"]> {
+  if (path === undefined) return undefined;
+  const read = async () => await namedImages(world, host, signal);
+  const images = planView?.images === undefined ? read() : remembered(planView.images, host, read);
+  return await usersOfVariables(world, { id, host, path }, images, signal);
 }

@@ -1,7 +1,7 @@
 import { known } from "@trunkline/migration";
 import { hostName, vmId } from "@trunkline/model";
 import type { MoveRequest, VmDescription } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { JournalDiskMove, World } from "@trunkline/ports";
 import { expect, it } from "vitest";
 import { inspectDisks } from "./local-disks.ts";
 
@@ -44,7 +44,7 @@ const world = {
   }),
 } as unknown as World;
 
-it("the disk check includes the space that other migrations to the target still need, even if these are still being checked", async () => {
+it("the disk check includes the space that other migrations and disk moves to the target still need, even if these are still being checked", async () => {
   const move = { source: hostName("h1"), target: hostName("h2"), copyStorage: "full" } as const;
   const disk = { target: "vda", path: "/vms/db1.qcow2", capacityBytes: 900, allocatedBytes: 100 };
   const alongside = [
@@ -53,13 +53,19 @@ it("the disk check includes the space that other migrations to the target still 
     { ...move, vm: app, vmName: "elsewhere", target: hostName("h3") },
     { ...move, vm: app, vmName: "shared", copyStorage: undefined },
   ] as unknown as readonly MoveRequest[];
+  const plan = { to: { kind: "file", path: "/vms/mail.qcow2" }, allocatedBytes: 200 };
+  const diskMoves = ["h2", "h3"].map(
+    (host) => ({ request: { host, vm: app, vmName: "mail", plan } }) as JournalDiskMove,
+  );
+  const records = { leftovers: async () => [], unfinishedMoves: async () => diskMoves };
   const question = { copy: "full", vm: describe("web1"), source: move.source, target: move.target, alongside } as const;
-  const { disks, arriving } = await inspectDisks(world, question, never);
+  const { disks, arriving } = await inspectDisks(world, { ...question, records }, never);
   expect(disks).toMatchObject([
     { path: "/vms/web1.qcow2", room: { value: { fileSystem: "65024", availableBytes: 500 } } },
   ]);
   expect(arriving).toEqual([
     { vmName: "db1", path: "/vms/db1.qcow2", fileSystem: "65024", bytes: 70 },
     { vmName: "app1", path: "/vms/app1.qcow2", fileSystem: "65024", bytes: 100 },
+    { vmName: "mail", path: "/vms/mail.qcow2", fileSystem: "65024", bytes: 200 },
   ]);
 });

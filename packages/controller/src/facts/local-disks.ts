@@ -1,17 +1,22 @@
 import { dirname } from "node:path";
 import { known, unknown } from "@trunkline/migration";
 import type { ArrivingDisk, DiskRoom, LocalDisk, StorageFacts } from "@trunkline/migration";
-import type { HostName, MoveRequest, StorageCopy, VmDescription } from "@trunkline/model";
-import type { DiskSize, HostFiles, StorageRoom, World } from "@trunkline/ports";
+import type { HostName, MoveRequest, StorageCopy, VmDescription, VmDisk, VmId } from "@trunkline/model";
+import type { DiskRecords, DiskSize, HostFiles, JournalDiskMove, StorageRoom, World } from "@trunkline/ports";
 import { pathOf } from "./disk-identity.ts";
 import { readDiskSizes } from "./stalled-storage.ts";
 import { usableRoomFor } from "./usable-room.ts";
 import { otherUsersOf } from "./disk-users.ts";
+import { neededImages } from "./host-images.ts";
+import { readTargetImage } from "./target-image.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 
 type DiskBytes = Extract<LocalDisk["size"], { known: true }>["value"];
 
+export type StoredDisks = Pick<DiskRecords, "leftovers" | "unfinishedMoves">;
+
 export interface DiskQuestion {
+  readonly records: StoredDisks;
   readonly copy: StorageCopy;
   readonly vm: VmDescription;
   readonly source: HostName;
@@ -23,24 +28,28 @@ export interface DiskQuestion {
 
 export async function inspectDisks(
   world: World,
-  { copy, vm, source, target, alongside, isLive = false }: DiskQuestion,
+  { copy, vm, source, target, alongside, records, isLive = false }: DiskQuestion,
   signal: AbortSignal,
 ): Promise<StorageFacts> {
   const files = await filesOf(world.files(source), vm, signal);
   const names = files.map((file) => file.target);
-  const others = alongside.filter((move) => move.target === target && move.vm !== vm.id);
-  const [sizes, ...arriving] = await Promise.all([
-    tryRead(readDiskSizes(world, { host: source, vm, targets: names }, signal)),
-    ...others.map(async (move) => await stillToCopy(world, move, signal)),
+  const [diskMoves, leftovers] = await Promise.all([
+    records.unfinishedMoves(),
+    copy === "incremental" ? records.leftovers() : [],
   ]);
-  const overwritten = copy === "incremental" ? { overwrittenOn: target } : {};
-  const disks = files.map(async (file): Promise<LocalDisk> => {
+  const [sizes, arriving] = await Promise.all([
+    tryRead(readDiskSizes(world, { host: source, vm, targets: names }, signal)),
+    arrivingOn(world, { host: target, except: vm.id, migrations: alongside, diskMoves }, signal),
+  ]);
+  const overwritten = { vm: vm.id, source, target, isLive, leftovers, survey: neededImages(world) };
+  const disks = files.map(async ({ disk, ...file }): Promise<LocalDisk> => {
     const size = sizes.known ? sizes.value?.find((one) => one.target === file.target) : undefined;
-    const isMapped = isLive && vm.disks.some((disk) => disk.target === file.target && disk.format === "qcow2");
-    const [room, users, share] = await Promise.all([
+    const isMapped = isLive && disk.format === "qcow2";
+    const [room, users, share, existing] = await Promise.all([
       tryRead(roomOn(world, target, file.path, signal)),
-      otherUsersOf(world, { id: vm.id, host: source, path: file.path, ...overwritten }, signal),
+      otherUsersOf(world, { id: vm.id, host: source, path: file.path }, signal),
       isMapped ? world.files(source)?.mappedShare(file.path, signal) : undefined,
+      copy === "incremental" ? readTargetImage(world, { ...overwritten, disk, path: file.path }, signal) : undefined,
     ]);
     // QEMU copies all clusters that a qcow2 image maps, even if the file has holes there.
     const mappedBytes = share?.known === true ? Math.ceil(share.value * (size?.capacityBytes ?? 0)) : 0;
@@ -56,9 +65,10 @@ export async function inspectDisks(
           : known(sent(copy, { ...size, allocatedBytes: size.allocatedBytes + holeBytes })),
       room: room.known ? known(room.value ?? null) : room,
       users,
+      existing,
     };
   });
-  return { copy, disks: await Promise.all(disks), arriving: arriving.flat() };
+  return { copy, disks: await Promise.all(disks), arriving };
 }
 
 /** Returns the written disks that are files, also as volumes of a storage pool. */
@@ -66,18 +76,19 @@ async function filesOf(
   files: HostFiles | undefined,
   { disks }: VmDescription,
   signal: AbortSignal,
-): Promise<readonly { readonly target: string; readonly path: string }[]> {
-  const found = disks.map(async ({ target, device, isReadOnly, backing }) => {
+): Promise<readonly { readonly target: string; readonly path: string; readonly disk: VmDisk }[]> {
+  const found = disks.map(async (disk) => {
+    const { target, device, isReadOnly, backing } = disk;
     if (device !== "disk" || isReadOnly) return [];
-    if (backing.kind === "file") return [{ target, path: backing.path }];
+    if (backing.kind === "file") return [{ target, path: backing.path, disk }];
     const path = backing.kind === "volume" ? await pathOf(files, backing, signal) : undefined;
-    return typeof path === "string" && !path.startsWith("/dev/") ? [{ target, path }] : [];
+    return typeof path === "string" && !path.startsWith("/dev/") ? [{ target, path, disk }] : [];
   });
   return (await Promise.all(found)).flat();
 }
 
 /** Includes the file system, because several pools may share it. */
-async function roomOn(
+export async function roomOn(
   world: World,
   host: HostName,
   path: string,
@@ -92,17 +103,38 @@ async function roomOn(
     : { ...room, fileSystem: device?.known === true ? device.value : `pool ${room.pool}` };
 }
 
-/** Skips moves whose disks are unknown. They are checked later against the remaining space. */
-async function stillToCopy(world: World, move: MoveRequest, signal: AbortSignal): Promise<readonly ArrivingDisk[]> {
-  if (move.copyStorage === undefined) return [];
-  const planned = await tryRead(plannedDisks(world, move, signal));
-  if (!planned.known) return [];
-  const disks = planned.value.map(async ({ path, allocatedBytes }): Promise<readonly ArrivingDisk[]> => {
-    const room = await tryRead(roomOn(world, move.target, path, signal));
+export interface OtherCopies {
+  readonly host: HostName;
+  readonly except: VmId;
+  readonly migrations: readonly MoveRequest[];
+  readonly diskMoves: readonly JournalDiskMove[];
+}
+
+/**
+ * Returns the space on a host that the migrations and disk moves of other VMs still need. Skips copies whose disks are
+ * unknown. They are checked later against the remaining space.
+ */
+export async function arrivingOn(
+  world: World,
+  { host, except, migrations, diskMoves }: OtherCopies,
+  signal: AbortSignal,
+): Promise<readonly ArrivingDisk[]> {
+  const migrated = migrations
+    .filter(({ target, vm, copyStorage }) => target === host && vm !== except && copyStorage !== undefined)
+    .map(async (move) => {
+      const planned = await tryRead(plannedDisks(world, move, signal));
+      return planned.known ? planned.value.map((disk) => ({ ...disk, vmName: move.vmName })) : [];
+    });
+  const moved = diskMoves
+    .filter(({ request }) => request.host === host && request.vm !== except && request.plan.to.kind === "file")
+    .map(({ request: { vmName, plan } }) => ({ vmName, path: plan.to.path, allocatedBytes: plan.allocatedBytes }));
+  const copies = [...(await Promise.all(migrated)).flat(), ...moved];
+  const disks = copies.map(async ({ vmName, path, allocatedBytes }): Promise<readonly ArrivingDisk[]> => {
+    const room = await tryRead(roomOn(world, host, path, signal));
     if (!room.known || room.value === undefined) return [];
     const { fileSystem, file } = room.value;
     const bytes = Math.max(0, allocatedBytes - (file?.allocatedBytes ?? 0));
-    return [{ vmName: move.vmName, path, fileSystem, bytes }];
+    return [{ vmName, path, fileSystem, bytes }];
   });
   return (await Promise.all(disks)).flat();
 }

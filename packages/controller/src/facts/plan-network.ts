@@ -16,6 +16,7 @@ import type { FabricReading } from "../network/read-fabric.ts";
 import { readLinuxHosts } from "../network/read-hosts.ts";
 import type { HostReadings } from "../network/read-hosts.ts";
 import { tryRead } from "../concurrency/try-read.ts";
+import type { HostImages } from "./host-images.ts";
 import type { VmParts } from "./vm-parts.ts";
 
 export interface PlanView {
@@ -25,6 +26,8 @@ export interface PlanView {
   readonly described: ReadonlyMap<VmId, VmDescription>;
   /** The parts of VMs that the checks of this plan have read. */
   readonly parts?: Map<string, Promise<VmParts | undefined>>;
+  /** The images of hosts that the checks of this plan have read. */
+  readonly images?: Map<HostName, Promise<HostImages>>;
   readonly evpn: () => Promise<EvpnReading>;
 }
 
@@ -84,6 +87,7 @@ export class PlanNetwork {
       fabric,
       described: new Map(described.map(({ vm }) => [vm.id, vm])),
       parts: this.#parts,
+      images: this.#view?.images ?? new Map(),
       evpn,
     };
     return this.#view;

@@ -30,6 +30,7 @@ async function tidied(
 ) {
   const removed: string[] = [];
   const world = {
+    inventory: { hosts: [{ name: "h1" }, { name: "h2" }] },
     clock: { deadline: () => new AbortController().signal },
     hypervisor: (host: string) => ({
       domainState: async () => await Promise.resolve(domainState),
@@ -37,8 +38,10 @@ async function tidied(
         const file = { capacityBytes: fileBytes, allocatedBytes: 1 };
         return await Promise.resolve(hasPool ? { pool: "p", availableBytes: 9, hasFile: true, file } : undefined);
       },
-      imagesInUse: async () =>
-        await Promise.resolve(user === undefined ? [] : [{ vm: "2", name: "db2", images: [{ kind: "file", path }] }]),
+      imageUsers: async () => {
+        const name = host === "h1" ? "web1" : user;
+        return name === undefined ? [] : [{ name, images: [{ kind: "file", path }] }];
+      },
       removeVolume: async (file: string) => {
         removed.push(`${host} ${file}`);
         await Promise.resolve();
@@ -56,8 +59,14 @@ async function tidied(
   ];
   const request = { vm: "1", vmName: "web1", source: "h1", target: "h2", copyStorage: copy, plan: { disks } };
   const volumes = new Map(outcome === "unknown" ? [] : [[path, outcome] as const]);
-  const evidence = await cleanUpDisks(world, request as unknown as MoveRequest, { state, volumes }, undefined);
-  return { removed, severities: evidence.map(({ severity }) => severity), text: JSON.stringify(evidence) };
+  const left: string[] = [];
+  const evidence = await cleanUpDisks(
+    world,
+    request as unknown as MoveRequest,
+    { state, volumes },
+    async (file) => void left.push(`${file.host} ${file.path}`),
+  );
+  return { removed, left, severities: evidence.map(({ severity }) => severity), text: JSON.stringify(evidence) };
 }
 
 interface Stage {
@@ -88,6 +97,14 @@ describe("copied disks after a migration", () => {
 
   it("are not removed if the target refused to create them, because they existed before", async () => {
     expect(await tidied({ phase: "cancelled" }, { outcome: "refused" })).toMatchObject({ removed: [], severities: [] });
+  });
+
+  it("become leftovers if they stay, unless they may belong to somebody else", async () => {
+    const leftAfter = async (stage: Stage) => (await tidied({ phase: "cancelled" }, stage)).left;
+    expect(await leftAfter({ user: "db2" })).toEqual([`h2 ${path}`]);
+    expect(await leftAfter({ copy: "incremental" })).toEqual([`h2 ${path}`]);
+    for (const stage of [{}, { isNew: false }, { outcome: "unknown", user: "db2" }] as const)
+      expect(await leftAfter(stage)).toEqual([]);
   });
 
   it("stay on both hosts after a successful migration, and the report contains no command that removes the old disk", async () => {

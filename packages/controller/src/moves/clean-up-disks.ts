@@ -2,18 +2,23 @@
  * Handles disk files that remain after a move with copied disks.
  *
  * - The VM moved: the source's files stay until a user removes them (disks/leftovers.ts).
- * - The VM stayed: the unfinished copies on the target are removed if this move provably made them and no VM uses them.
+ * - The VM stayed: the unfinished copies on the target are removed if this move provably made them and nothing needs
+ *   them. Otherwise they become leftovers, like the images into which an incremental copy has written.
  */
-import { basename } from "node:path";
+import { whyNeeded } from "@trunkline/migration";
 import type { MoveState } from "@trunkline/migration";
 import { commandLine, messageOf } from "@trunkline/model";
 import type { CheckResult, DiskCopy, MoveRequest } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { compareImages } from "../facts/disk-compare.ts";
+import { readFileNeeds } from "../facts/disk-users.ts";
 import { filesLeftBy } from "../disks/note-leftover.ts";
 import type { VolumeOutcomes } from "./make-volumes.ts";
 import type { MoveObserver } from "../state/move-observer.ts";
-import { sharedLimits } from "@trunkline/ports";
+
+const limits = {
+  /** Timeout for asking all hosts about one file, and deleting it. */
+  removalMs: 90_000,
+} as const;
 
 export async function cleanUpDisks(
   world: World,
@@ -28,66 +33,70 @@ export async function cleanUpDisks(
   }
   // The target's file is unused only if both hosts confirmed that the VM runs on the source alone.
   const isOnSource = state.phase === "cancelled" || (state.phase === "failed" && state.runsOn === "source");
-  // An incremental copy writes to a file that existed before.
-  if (!isOnSource || request.copyStorage !== "full") return [];
+  if (!isOnSource) return [];
+  const copies = filesLeftBy({ ...request, source: request.target, target: request.source });
+  if (request.copyStorage !== "full") {
+    for (const file of copies) await fileLeft?.(file);
+    return [];
+  }
+  const results: CheckResult[] = [];
   // If the host refused to create the image, the path belongs to another file.
-  const ours = disks.filter(({ path }) => volumes.get(path) !== "refused");
-  return await Promise.all(ours.map(async (disk) => await removed(world, request, disk, volumes)));
+  for (const disk of disks.filter(({ path }) => volumes.get(path) !== "refused")) {
+    const kept = await remove(world, request, disk, volumes.get(disk.path) === "made");
+    const file = copies.find(({ path }) => path === disk.path);
+    if (kept?.isOurs === true && file !== undefined) await fileLeft?.(file);
+    results.push(resultOf(request, disk, kept));
+  }
+  return results;
 }
 
-async function removed(
+interface Kept {
+  readonly why: string;
+  /** The migration has created the file. */
+  readonly isOurs: boolean;
+}
+
+/** @returns undefined if the target has no copy any more. */
+async function remove(
   world: World,
-  request: MoveRequest,
-  disk: DiskCopy,
-  volumes: VolumeOutcomes,
-): Promise<CheckResult> {
-  const { vmName, target } = request;
-  const known = { rule: "disk-copy", subject: `${vmName}/${disk.target}` } as const;
-  const signal = world.clock.deadline(sharedLimits.questionMs);
+  { vm, target }: MoveRequest,
+  { path, capacityBytes, isNewOnTarget }: DiskCopy,
+  isMade: boolean,
+): Promise<Kept | undefined> {
+  if (isNewOnTarget !== true) return { why: "the file may have existed before the migration", isOurs: false };
+  const signal = world.clock.deadline(limits.removalMs);
   try {
-    const uncertainty = await whyKept(world, request, disk, volumes.get(disk.path) === "made", signal);
-    if (uncertainty !== undefined) throw new TypeError(uncertainty);
-    await world.hypervisor(target).removeVolume(disk.path, signal);
-    return { ...known, severity: "pass", message: `${target} has no incomplete copy of ${disk.path}` };
+    const host = world.hypervisor(target);
+    const room = await host.roomFor(path, signal);
+    if (room === undefined) return { why: `${target} has no running storage pool for the folder`, isOurs: isMade };
+    if (!room.hasFile) return undefined;
+    // The process may have died before the host confirmed the new image. The file did not exist when the move was planned.
+    if (!isMade && room.file?.capacityBytes !== capacityBytes)
+      return { why: "the size of the file differs from the disk, so the migration did not create it", isOurs: false };
+    if ((await host.domainState(vm, signal)).kind !== "absent")
+      return { why: `${target} may have a copy of the VM`, isOurs: isMade };
+    // This also finds the VM on the source, if both hosts have mounted the same storage since the checks.
+    const reasons = whyNeeded(await readFileNeeds(world, { host: target, path }, signal));
+    if (reasons.length > 0) return { why: reasons.join("; "), isOurs: isMade };
+    await host.removeVolume(path, signal);
+    return undefined;
   } catch (error) {
-    return {
-      ...known,
-      severity: "warn",
-      message: `an incomplete copy of ${disk.path} may remain on ${target} and was not removed: ${messageOf(error)}`,
-      fix: `before you remove the file, check that only ${target} has it and that no VM uses it; on both hosts: ${commandLine(["stat", "-Lc", "%i %s %y", disk.path])}`,
-    };
+    return { why: messageOf(error), isOurs: isMade };
   }
 }
 
-/** @returns the reason to keep the file; undefined if this move created it and no VM uses it. */
-async function whyKept(
-  world: World,
-  { vm, source, target }: MoveRequest,
-  { path, capacityBytes, isNewOnTarget }: DiskCopy,
-  isMade: boolean,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  if (isNewOnTarget !== true) return "the file may have existed before the migration";
-  const host = world.hypervisor(target);
-  const room = await host.roomFor(path, signal);
-  if (room === undefined) return `${target} has no running storage pool for the folder`;
-  const { file } = room;
-  // The process may have died before the host confirmed the new image. The file did not exist when the move was planned.
-  if (!isMade && file !== undefined && file.capacityBytes !== capacityBytes)
-    return "the size of the file differs from the disk, so the migration did not create it";
-  const domainState = await host.domainState(vm, signal);
-  if (domainState.kind !== "absent") return `${target} may have a copy of the VM`;
-  const users = (await host.imagesInUse(signal, basename(path))).filter(({ images }) =>
-    images.some((image) => image.kind === "file" && image.path === path),
-  );
-  if (users.length > 0) return `used on ${target} by ${users.map(({ name }) => name).join(", ")}`;
-  // If storage was mounted since, this path may be the source's own file.
-  const [there, here] = [world.files(source), world.files(target)];
-  if (there === undefined || here === undefined)
-    return "the hosts may share the file, which can only be tested with commands on both hosts";
-  const found = await compareImages([there, path], [here, path], true, signal);
-  if (found.kind === "different" || found.kind === "absent") return undefined;
-  return found.kind === "unknown" ? `${source} may use the same file: ${found.why}` : `${source} uses the same file`;
+function resultOf({ vmName, target }: MoveRequest, disk: DiskCopy, kept: Kept | undefined): CheckResult {
+  const about = { rule: "disk-copy", subject: `${vmName}/${disk.target}` } as const;
+  if (kept === undefined)
+    return { ...about, severity: "pass", message: `${target} has no incomplete copy of ${disk.path}` };
+  return {
+    ...about,
+    severity: "warn",
+    message: `an incomplete copy of ${disk.path} may remain on ${target} and was not removed: ${kept.why}`,
+    fix: kept.isOurs
+      ? "see whether anything needs the file: trunkline disk leftovers"
+      : `find out whose file it is; on both hosts: ${commandLine(["stat", "-Lc", "%i %s %y", disk.path])}`,
+  };
 }
 
 /** Prints no command to remove the file, because other VMs or backups may need it. */

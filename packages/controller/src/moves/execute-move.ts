@@ -17,7 +17,7 @@ import type { Journal, World } from "@trunkline/ports";
 import { transferAndVerify } from "./transfer-and-verify.ts";
 import type { MoveObserver } from "../state/move-observer.ts";
 import { judgeMove } from "./judge-move.ts";
-import type { AutomationPolicy, Expectation, JudgedMove } from "./judged-move.ts";
+import type { AutomationPolicy, Expectation, JudgedMove, MoveContext } from "./judged-move.ts";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
 import type { VlanProofCache } from "../facts/vlan-proof-cache.ts";
 import { reportOf } from "./report.ts";
@@ -26,7 +26,7 @@ import type { MoveEvents } from "../state/move-events.ts";
 import { refuseCutOff } from "./refuse-cut-off.ts";
 import type { RateLimiter } from "./rate-limiter.ts";
 
-export interface ExecuteOptions {
+export interface ExecuteOptions extends Pick<MoveContext, "store"> {
   readonly world: World;
   readonly journal: Journal;
   readonly snapshot: () => Snapshot;
@@ -118,6 +118,7 @@ async function judge(options: ExecuteOptions): Promise<JudgedMove | MoveReport |
     const share = shareBps === undefined ? {} : { shareBps };
     const context = {
       begins: true,
+      store: options.store,
       snapshot: snapshot(),
       alongside: options.alongside(),
       planned: options.planned(),

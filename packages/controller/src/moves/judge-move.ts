@@ -45,7 +45,7 @@ export async function judgeMove(
   const isPaused = vm.power === "paused";
   const placements = placementsOf(context.snapshot);
   const { target, driver, copyStorage } = asked;
-  const storage = copyStorage === undefined ? {} : { copyStorage };
+  const storage = copyStorage === undefined ? {} : { copyStorage: { copy: copyStorage, records: context.store.disks } };
   const seen = context.planView === undefined ? {} : { planView: context.planView };
   const { alongside, vlanProofs } = context;
   const question = {

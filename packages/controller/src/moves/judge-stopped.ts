@@ -22,7 +22,7 @@ export async function judgeStopped(
   world: World,
   asked: MoveRequest,
   vm: VmSummary,
-  { snapshot, alongside, vlanProofs, planView }: MoveContext,
+  { store, snapshot, alongside, vlanProofs, planView }: MoveContext,
   signal: AbortSignal,
 ): Promise<JudgedMove> {
   const { target, copyStorage } = asked;
@@ -34,7 +34,7 @@ export async function judgeStopped(
     planView,
     driver: "client",
     placements: placementsOf(snapshot),
-    ...(copyStorage === undefined ? {} : { copyStorage }),
+    ...(copyStorage === undefined ? {} : { copyStorage: { copy: copyStorage, records: store.disks } }),
   } as const;
   const [facts, files] = await Promise.all([
     gatherFacts(world, question, signal),

@@ -13,6 +13,7 @@ import type {
 } from "@trunkline/model";
 import type { Arrival } from "@trunkline/scheduler";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
+import type { StoredDisks } from "../facts/local-disks.ts";
 import type { PlanView } from "../facts/plan-network.ts";
 import type { VlanProofCache } from "../facts/vlan-proof-cache.ts";
 
@@ -33,6 +34,7 @@ export interface JudgedMove {
 export type Expectation = Pick<JudgedMove, "checks" | "predicted" | "network">;
 
 export interface MoveContext {
+  readonly store: { readonly disks: StoredDisks };
   readonly snapshot: Snapshot;
   readonly alongside: readonly MoveRequest[];
   readonly planned?: readonly Arrival[];

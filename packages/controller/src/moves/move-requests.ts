@@ -61,7 +61,7 @@ export class MoveRequests implements MovePlane {
     const vm = chooseVm(context.snapshot, asked.vm, asked.target);
     if (isThere(vm, asked)) return alreadyOnTarget(asked, vm);
     const judged = await (asked.manager === undefined
-      ? judgeMove(world, store.journal, asked, vm, context, signal)
+      ? judgeMove(world, store.journal, asked, vm, { ...context, store }, signal)
       : judgeManagedMove(world, store.journal, asked, context, signal));
     const report = reportOf({ ...judged, outcome: "refused", runsOn: vm.host });
     const nowMs = Date.parse(world.clock.timestamp());

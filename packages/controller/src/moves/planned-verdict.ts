@@ -21,7 +21,8 @@ import type {
 import type { Store, World } from "@trunkline/ports";
 import { checkStart, networkImpact, restartLosses } from "@trunkline/migration";
 import type { MoveFacts } from "@trunkline/migration";
-import { askedOnce, reasonsToKeep } from "../disks/reasons-to-keep.ts";
+import { neededImages } from "../facts/host-images.ts";
+import { reasonsToKeep } from "../disks/reasons-to-keep.ts";
 import { nameOf } from "../facts/disk-identity.ts";
 import { findSharedPlaces } from "../disks/shared-places.ts";
 import { judgeMove } from "./judge-move.ts";
@@ -298,7 +299,7 @@ async function withoutOldDisks(
 ): Promise<MoveVerdict> {
   if (evacuation === undefined || !isBlocked(verdict.checks)) return verdict;
   const own = (await store.disks.leftovers()).filter((file) => file.vm === vm.id && file.host === target);
-  const question = { world, snapshot, ask: askedOnce(world, own) };
+  const question = { world, snapshot, survey: neededImages(world) };
   let { checks, copiedDiskBytes } = verdict;
   for (const file of own) {
     const disk = planView.described.get(vm.id)?.disks.find(({ backing }) => nameOf(backing) === file.path);
@@ -345,7 +346,7 @@ async function judgePlanned(
   if (observed === undefined)
     throw new TrunklineError("vm.unknown", `${request.vmName} is no longer on ${request.source}`);
   const judged = await (request.manager === undefined
-    ? judgeMove(world, store.journal, request, observed, context, signal)
+    ? judgeMove(world, store.journal, request, observed, { ...context, store }, signal)
     : judgeManagedMove(world, store.journal, request, context, signal));
   const { checks, predicted, blockedForMs } = judged;
   const disks = wanted.copyStorage === undefined ? undefined : judged.request.plan?.disks;

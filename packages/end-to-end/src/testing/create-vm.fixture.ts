@@ -40,7 +40,7 @@ function withVariable(flash: Buffer): { readonly offset: number; readonly variab
   return { offset, variable: Buffer.concat([header, name, value]) };
 }
 
-const fileDisk = (target: string, file: string): string =>
+export const fileDisk = (target: string, file: string): string =>
   `<disk type="file"><driver name="qemu" type="qcow2"/><source file="${file}"/><target dev="${target}" bus="virtio"/></disk>`;
 
 function firstDisk(vm: GeneratedVm): string {

@@ -49,7 +49,31 @@ type Drawn = { readonly [Part in keyof typeof choices]: (typeof choices)[Part][n
  */
 export interface GeneratedVm extends Drawn {
   readonly name: string;
+  readonly bystander?: Bystander | undefined;
+  /** The image that the target has for an incremental copy. */
+  readonly targetImage?: keyof typeof targetImages;
 }
+
+/**
+ * Data of others that no operation may change: a stopped clone above the VM's disk or above a link to it, images at the
+ * paths to which the disk could be copied, or a stopped VM on the target with the same file for its UEFI variables.
+ */
+const bystanders = ["clone", "symbolic link", "hard link", "foreign image", "foreign variables"] as const;
+type Bystander = (typeof bystanders)[number];
+
+/** The words with which an incremental copy must be refused. false: the copy must succeed. */
+export const targetImages = {
+  fitting: false,
+  "above a link to the base": false,
+  "without a base": "backing file is missing",
+  "above another base": "backing file is",
+  raw: "format is raw",
+  larger: "size is",
+  "with data": "holds data",
+  "with written zeros": "holds data",
+  "below a clone": "uses the file",
+  "linked by a VM": "uses the file",
+} as const;
 
 export interface Round {
   readonly number: number;
@@ -89,11 +113,41 @@ export function roundsOf(seed: number): readonly Round[] {
   const random = randomOf(seed);
   const draw = (): Drawn =>
     Object.fromEntries(Object.entries(choices).map(([part, values]) => [part, values[random(values.length)]])) as Drawn;
-  return Array.from({ length: roundsPerOperation * operations.length }, (_, at) => ({
+  const rounds = Array.from({ length: roundsPerOperation * operations.length }, (_, at) => ({
     number: at + 1,
     operation: operations[at % operations.length] ?? "migration",
     vms: Array.from({ length: vmsPerRound }, (__, vm) => ({ ...possible(draw()), name: `r${at + 1}v${vm + 1}` })),
+  })).map((round) => ({
+    ...round,
+    vms: round.vms.map((vm) => {
+      const bystander = bystanders[random(bystanders.length + 2)];
+      return bystander !== undefined && canStandBy(bystander, vm, round.operation) ? { ...vm, bystander } : vm;
+    }),
   }));
+  const number = rounds.length + 1;
+  const localClone = {
+    state: "running",
+    source: "file",
+    sharing: "local",
+    image: "clone",
+    baseSharing: "shared",
+    medium: "none",
+    snapshot: "none",
+  } as const;
+  const incremental = (Object.keys(targetImages) as (keyof typeof targetImages)[]).map((targetImage, at) => ({
+    ...possible({ ...draw(), ...localClone }),
+    name: `r${number}v${at + 1}`,
+    targetImage,
+  }));
+  return [...rounds, { number, operation: "migration", vms: incremental }];
+}
+
+function canStandBy(bystander: Bystander, vm: Drawn, operation: Operation): boolean {
+  if (bystander === "foreign variables") return vm.firmware === "uefi";
+  if (vm.source === "rbd") return false;
+  if (bystander === "foreign image") return vm.sharing === "local" || operation === "disk move";
+  // The clone of a local disk is on the VM's host, so an evacuation or a failover would include it.
+  return vm.sharing === "shared" || operation === "migration" || operation === "disk move";
 }
 
 export function titleOf(vm: GeneratedVm, operation: Operation): string {
@@ -108,6 +162,8 @@ export function titleOf(vm: GeneratedVm, operation: Operation): string {
     vm.snapshot !== "none" && `${vm.snapshot} snapshot`,
     vm.hotPlug !== "none" && `hot-plugged disk (${vm.hotPlug})`,
     operation === "disk move" && `to ${vm.pool}`,
+    vm.bystander !== undefined && `bystander: ${vm.bystander}`,
+    vm.targetImage !== undefined && `target image: ${vm.targetImage}`,
   ];
   return `${vm.name}: ${parts.filter((part) => part !== false).join(", ")}`;
 }
@@ -120,7 +176,12 @@ export function reasonsToRefuse(vm: GeneratedVm, operation: Operation): readonly
   const isLocal = vm.sharing === "local";
   const hasLocalBase = vm.image === "clone" && vm.baseSharing === "local";
   const hasBacking = vm.image === "clone" || vm.snapshot === "external";
+  const ofVariables = vm.bystander === "foreign variables" && "UEFI variables";
+  const ofForeignImage = vm.bystander === "foreign image" && "another file";
   const ofMigration = [
+    ofVariables,
+    ofForeignImage,
+    vm.targetImage !== undefined && targetImages[vm.targetImage],
     vm.state === "sleeping" && "sleep",
     vm.state === "saved" && "saved",
     vm.medium === "local" && `${vm.name}-medium`,
@@ -133,6 +194,7 @@ export function reasonsToRefuse(vm: GeneratedVm, operation: Operation): readonly
     migration: ofMigration,
     evacuation: ofMigration,
     "disk move": [
+      ofForeignImage,
       vm.state === "sleeping" && "sleep",
       vm.state === "saved" && "saved",
       vm.snapshot !== "none" && "snapshot",
@@ -140,6 +202,7 @@ export function reasonsToRefuse(vm: GeneratedVm, operation: Operation): readonly
       !isActive(vm) && (vm.source === "rbd" || vm.pool === "ceph-fast") && "network image",
     ],
     failover: [
+      ofVariables,
       vm.state === "saved" && "saved",
       vm.hasTpm && "TPM",
       vm.medium === "local" && `${vm.name}-medium`,

@@ -22,6 +22,7 @@ import { definitionLocation, identityCollisions, noOtherJob, targetReachable, vm
 import { sharedFoldersOnTarget } from "./shared-folders.ts";
 import { snapshotsTravel } from "./snapshots.ts";
 import { disksReachable } from "./storage.ts";
+import { variablesNotOverwritten } from "./uefi-variables.ts";
 import { knownProblems } from "./version-checks.ts";
 import { comparedWithPackets, vlansReachTarget } from "./vlan-verdict.ts";
 
@@ -70,6 +71,7 @@ const rulesOfLaterStart: ReadonlySet<string> = new Set([
 const checkPlace = (facts: MoveFacts): readonly CheckResult[] => [
   targetReachable(facts),
   ...identityCollisions(facts),
+  ...variablesNotOverwritten(facts),
   ...notElsewhereManaged(facts),
   ...machineOffered(facts),
   memoryFits(facts),

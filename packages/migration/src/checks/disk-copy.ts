@@ -2,6 +2,7 @@ import { commandLine, countText } from "@trunkline/model";
 import type { CheckResult, DiskCopy } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 import type { DiskRoom, LocalDisk, ImageIdentity } from "./storage-facts.ts";
+import { whyNotWritable } from "./target-image.ts";
 
 export function foundOnTarget({ disks, storage }: Pick<MoveFacts, "disks" | "storage">, target: string): ImageIdentity {
   const found = disks.find((proof) => proof.target === target)?.layers[0]?.found;
@@ -25,7 +26,10 @@ export const diskCopiesOf = (facts: MoveFacts): readonly DiskCopy[] =>
     const { target, path, size } = disk;
     const { kind } = foundOnTarget(facts, target);
     // A full copy creates its file. An incremental copy needs an image that exists.
-    const mayWrite = facts.storage?.copy === "full" ? kind === "absent" : kind === "different" || kind === "copy";
+    const mayWrite =
+      facts.storage?.copy === "full"
+        ? kind === "absent"
+        : (kind === "different" || kind === "copy") && whyNotWritable(disk.existing).length === 0;
     if (!size.known || !mayWrite || whyShared(facts, disk)?.severity === "block") return [];
     const format = facts.vm.disks.find((one) => one.target === target)?.format;
     return [
@@ -62,10 +66,7 @@ function whyShared({ vm, source, target }: MoveFacts, { target: name, path, user
   const { vms, unasked, mayBeShared } = users;
   if (vms.length > 0) {
     const others = vms.map((other) => `${other.name} on ${other.host}`).join(", ");
-    return block(
-      `${path} is also a disk of ${others}: a copy would overwrite it, or give each VM a separate disk`,
-      fix,
-    );
+    return block(`${path} is also a disk of ${others}: a copy would give each VM a separate disk`, fix);
   }
   if (unasked.length === 0) return undefined;
   const message = `it is unknown whether another VM uses ${path}. ${unasked.map(({ host, why }) => `${host}: ${why}`).join("; ")}`;
@@ -150,10 +151,10 @@ export function encryptedDisksCopied(facts: MoveFacts): readonly CheckResult[] {
     }));
 }
 
-/** Blocks a full copy into a file that exists, and an incremental copy without one. */
+/** Blocks a full copy into a file that exists, and an incremental copy without a fitting image that nothing needs. */
 function placeFor(
   { target, storage }: MoveFacts,
-  { path }: LocalDisk,
+  { path, existing }: LocalDisk,
   found: ImageIdentity,
   { hasFile }: DiskRoom,
 ): Verdict | undefined {
@@ -163,12 +164,18 @@ function placeFor(
       `${target} already has another file ${path}, which the copy would overwrite`,
       `if an earlier move left this file, trunkline disk leftovers lists it, and deletes it with --remove. Otherwise find out who needs it, or choose another target; on ${target}: ${commandLine(["qemu-img", "info", "-U", path])}`,
     );
-  if (storage?.copy === "incremental" && !isThere)
+  if (storage?.copy !== "incremental") return undefined;
+  if (found.kind === "absent")
     return block(
       `${target} has no ${path}: an incremental copy needs an existing image with the same backing file`,
       "create an empty image with the same backing file there, or use --copy-storage full",
     );
-  return undefined;
+  const reasons = whyNotWritable(existing);
+  if (reasons.length === 0) return undefined;
+  return block(
+    `the copy must not write into ${path} on ${target}: ${reasons.join("; ")}`,
+    `an incremental copy needs an empty, unused image with the same format, size and backing file. If an earlier move left this file, trunkline disk leftovers lists it; on ${target}: ${commandLine(["qemu-img", "info", "-U", path])}`,
+  );
 }
 
 type Size = Extract<LocalDisk["size"], { known: true }>["value"];

@@ -15,7 +15,7 @@ import type {
 } from "@trunkline/model";
 import type { Known } from "./known.ts";
 import type { HostNetworking, VlanProof } from "./nic-facts.ts";
-import type { DiskProof, ImageIdentity, StorageFacts } from "./storage-facts.ts";
+import type { DiskProof, DiskUsers, ImageIdentity, StorageFacts } from "./storage-facts.ts";
 
 export interface MoveFacts {
   readonly vm: VmDescription;
@@ -36,6 +36,8 @@ export interface MoveFacts {
   readonly disks: readonly DiskProof[];
   /** Facts for copying disks. Set if the move copies disks that the target does not share. */
   readonly storage?: StorageFacts;
+  /** Other VMs of the target that use the file of this VM's UEFI variables. Absent if the VM has no such file. */
+  readonly variablesUsers?: DiskUsers | undefined;
   /** Absent if the VM has no snapshots. */
   readonly snapshots?: Known<SnapshotFacts>;
   /** What the images of disks record themselves, by target. Read if the VM is off, or if the move copies disks. */

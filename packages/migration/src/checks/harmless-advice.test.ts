@@ -10,7 +10,7 @@ import { migrationNetworkCases } from "./cases/migration-network.fixture.ts";
 import { nicAttachmentCases } from "./cases/nic-attachment.fixture.ts";
 import { placeCases } from "./cases/place.fixture.ts";
 import { snapshotCases } from "./cases/snapshots.fixture.ts";
-import { storageCases } from "./cases/storage.fixture.ts";
+import { storageCases, targetImage } from "./cases/storage.fixture.ts";
 import { versionCases } from "./cases/version.fixture.ts";
 import { vlanCases } from "./cases/vlan.fixture.ts";
 import { diskCopiesOf } from "./disk-copy.ts";
@@ -81,7 +81,9 @@ const storage: fc.Arbitrary<Partial<MoveFacts>> = fc
   .map(({ layers, opens, kind, device, isReadOnly, copy, room, size, users }) => {
     const path = "/vms/a disk";
     const disks: readonly LocalDisk[] =
-      kind === "file" && device === "disk" && !isReadOnly ? [{ target: "vda", path, room, size, users }] : [];
+      kind === "file" && device === "disk" && !isReadOnly
+        ? [{ target: "vda", path, room, size, users, existing: targetImage() }]
+        : [];
     return {
       vm: vm({ disks: [disk({ device, isReadOnly, backing: { kind, path } })] }),
       disks: [

@@ -56,7 +56,46 @@ export interface DiskUsers {
   readonly mayBeShared?: boolean;
 }
 
+/** Everything that needs a file or volume, on all hosts. */
+export interface FileNeeds extends DiskUsers {
+  /** Holders of QEMU's locks, and the watchers of an RBD image. */
+  readonly openedBy: Known<readonly string[]>;
+  /** Snapshots of an RBD image. Every clone of the image needs one of them. */
+  readonly cephSnapshots: readonly string[];
+}
+
+/** A range of a disk in bytes, without `end`. */
+export interface Extent {
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface ImageLayout {
+  readonly format: string;
+  readonly capacityBytes: number;
+  readonly backing: { readonly path: string; readonly format: string | undefined } | undefined;
+  /** External data file of a qcow2 image. */
+  readonly dataFile: string | undefined;
+  readonly snapshots: readonly string[];
+  /** The parts that the image itself holds, in ascending order. */
+  readonly extents: Known<readonly Extent[]>;
+}
+
+/** The existing image into which an incremental copy would write. */
+export interface TargetImage {
+  readonly needs: FileNeeds;
+  readonly source: Known<ImageLayout>;
+  readonly target: Known<ImageLayout>;
+  /** On the target, the backing files of both images are the same file, or neither image has one. */
+  readonly hasSameBacking: boolean;
+  /** The store lists the file as a leftover of this VM, and the file has not changed since. */
+  readonly isLeftover: boolean;
+  readonly isLive: boolean;
+}
+
 export interface LocalDisk {
+  /** Only for an incremental copy. */
+  readonly existing?: TargetImage | undefined;
   readonly target: string;
   readonly path: string;
   readonly users: DiskUsers;

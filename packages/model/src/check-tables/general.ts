@@ -35,6 +35,10 @@ export const generalTables = {
         "another VM on the target has the same name or MAC address",
         "`virsh domrename` while the other VM is off; `virsh edit`",
       ),
+      block(
+        "another VM on the target keeps its UEFI variables in the same file, or the target does not list its VMs",
+        "`virsh edit`",
+      ),
       block("the target has a VM with the same UUID that is not shut off", "find the true copy, as above"),
       warn("the target has a stopped definition of the VM, which the migration replaces unless the VM is transient"),
     ],

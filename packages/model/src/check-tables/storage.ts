@@ -69,7 +69,7 @@ export const storageTables = {
         "`virsh pool-define-as NAME dir --target FOLDER`, `virsh pool-start NAME`",
       ),
       block(
-        "the file system has too little room for the allocated data of all disks that go there, those of other migrations included; with `full` also for backing images",
+        "the file system has too little room for the allocated data of all disks that go there, those of other migrations and of disk moves included; with `full` also for backing images",
         "free some space",
       ),
       block(
@@ -82,6 +82,14 @@ export const storageTables = {
         "the same name and folder on both hosts",
       ),
       block("`incremental`: the target lacks the file", "create an image above the same backing file"),
+      block(
+        "`incremental`: something [needs](storage.md#before-a-file-is-overwritten-or-deleted) the target's file, or this is unknown",
+        "choose another target",
+      ),
+      block(
+        "`incremental`: the target's image has another format, size or backing file, has snapshots, or holds data that is not this VM's [leftover](disks.md#disks-that-are-copied-with-a-migration)",
+        "an empty image above the same backing file",
+      ),
       block("the size of the disk or the room of the pool could not be read", "`virsh domblkinfo`, `virsh pool-list`"),
       warn("the allocated data fits, the full size of the disk does not", "free some space"),
       warn(
@@ -126,7 +134,7 @@ export const storageTables = {
     ],
     "disk-room": [
       block(
-        "the free room, less a reserve of 5 %, is smaller than the disk's allocated data. QEMU copies preallocated clusters, too: a running VM's qcow2 image with preallocated metadata needs its full size. So does a move to an LVM pool, or to a block device, which needs no reserve",
+        "the free room, less a reserve of 5 % and the rest of other copies to this file system, is smaller than the disk's allocated data. QEMU copies preallocated clusters, too: a running VM's qcow2 image with preallocated metadata needs its full size. So does a move to an LVM pool, or to a block device, which needs no reserve",
       ),
       warn(
         "the room does not suffice if the guest fills the disk, or if all disks of a folder or LVM pool grow to their full size",

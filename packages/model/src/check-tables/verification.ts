@@ -66,7 +66,7 @@ export const verificationTables = {
     "disk-copy": [
       warn(
         "an incomplete copy of a disk may remain on the target",
-        "make sure that no VM uses the file, then remove it",
+        "`trunkline disk leftovers` lists the file if the migration created it",
       ),
     ],
     witness: [unknown("the verification itself failed")],

@@ -33,7 +33,10 @@ export const hostPortsContract: readonly HostPortsClause[] = [
       demandEqual(again, first, "the second observation of a file");
       demand(first.place.inode !== second.place.inode, "two files have different inodes");
       demandEqual(missing?.place.kind, "absent", "the place of a missing file");
-      demandEqual(valueOf(await files.aliases(one, [other, one], never)), [one], "the list of aliases");
+      const inodes = valueOf(await files.inodes([one, other, `${folder}/none`], never));
+      demandEqual([...inodes.keys()], [one, other], "the paths with an inode");
+      demandEqual(inodes.get(one)?.file?.inode, first.place.inode, "the inode of a file");
+      demand(inodes.get(one)?.id !== inodes.get(other)?.id, "two files have different IDs");
       demandEqual(await files.isSymlink(one, never), false, "the test for a symbolic link");
     },
   },
@@ -113,7 +116,8 @@ export const hostPortsContract: readonly HostPortsClause[] = [
       const filter = { senders: { kind: "one", mac: "52:54:00:00:00:01" } } as const;
       const resources = await system.resources({ facts: ["listening"], paths: [image], virtiofsds: [] }, never);
       const answers: Readonly<Record<string, Known<unknown> | undefined>> = {
-        aliases: await files.aliases(image, [image], never),
+        inodes: await files.inodes([image], never),
+        imageLayout: await files.imageLayout(image, "raw", never),
         tryOpen: await files.tryOpen(image, "raw", never),
         isLocked: await files.isLocked(image, never),
         flushDefinitions: await files.flushDefinitions(never),

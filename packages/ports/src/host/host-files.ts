@@ -1,5 +1,5 @@
 /** Identifies and tests the disk images of one host. Only the methods for markers, copies and RBD images change one. */
-import type { Known } from "@trunkline/migration";
+import type { ImageLayout, Known } from "@trunkline/migration";
 import type { ImageContents, ImageObservation } from "@trunkline/model";
 import type { DiskSize } from "../hypervisor.ts";
 import type { CephImages } from "./ceph-images.ts";
@@ -12,12 +12,19 @@ export interface MarkerReading {
   readonly inode?: string;
 }
 
+export interface Inode {
+  /** Equal for all paths of a host that lead to the same file or block device. */
+  readonly id: string;
+  /** Undefined for a block device. */
+  readonly file: { readonly inode: string; readonly bytes: number; readonly modifiedS: number } | undefined;
+}
+
 export interface HostFiles extends CephImages, ImageCopies {
   readonly asQemuUser?: QemuUserFiles;
   /** Returns one observation for each path, and follows symbolic links. Never rejects: the place is then `unseen`. */
   identify(paths: readonly string[], signal: AbortSignal): Promise<readonly ImageObservation[]>;
-  /** Returns the candidates that lead to the same inode as `path`. A missing file has no aliases. */
-  aliases(path: string, candidates: readonly string[], signal: AbortSignal): Promise<Known<readonly string[]>>;
+  /** Reads many paths at once, and follows symbolic links. Leaves out missing files. */
+  inodes(paths: readonly string[], signal: AbortSignal): Promise<Known<ReadonlyMap<string, Inode>>>;
   /** Returns undefined if the test fails. */
   isSymlink(path: string, signal: AbortSignal): Promise<boolean | undefined>;
   /**
@@ -43,6 +50,8 @@ export interface HostFiles extends CephImages, ImageCopies {
    * @param layers `top` leaves out the backing chain, and so works if a backing file is missing.
    */
   readImage(path: string, format: string, signal: AbortSignal, layers?: "top"): Promise<Known<ImageContents>>;
+  /** @param format undefined detects the format. Only for an image that no guest uses. */
+  imageLayout(path: string, format: string | undefined, signal: AbortSignal): Promise<Known<ImageLayout>>;
   /** Reads the sizes from the image instead of asking the QEMU that uses it. @param location as for `tryOpen`. */
   imageSize(location: string, format: string, signal: AbortSignal): Promise<Known<Omit<DiskSize, "target">>>;
   /**

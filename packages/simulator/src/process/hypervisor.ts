@@ -303,9 +303,9 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
     return await this.#ask({ name: "facts", doing: "list the disks of its VMs", signal }, vmDisks);
   }
 
-  async imageUsers(signal: AbortSignal, fileNames: readonly string[] = [""]): Promise<readonly ImageUser[]> {
+  async imageUsers(signal: AbortSignal): Promise<readonly ImageUser[]> {
     const question = { name: "facts", doing: "list the users of images", signal } as const;
-    return await this.#ask(question, (host) => fileNames.flatMap((name) => imagesOf(host, name)));
+    return await this.#ask(question, (host) => imagesOf(host, ""));
   }
 
   async imagesInUse(signal: AbortSignal, fileName = ""): Promise<readonly VmImages[]> {

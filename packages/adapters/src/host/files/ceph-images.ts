@@ -53,7 +53,10 @@ export function cephImages(shell: HostShell): CephImages {
     identifyCephImage: async (image, signal) =>
       await ask(image, 'ceph fsid && rbd info --format json -- "$1"', signal, identityIn),
     cephImageUse: async (image, signal) => {
-      const commands = ["snap ls", "status", "lock ls"].map((question) => `rbd ${question} --format json -- "$1"`);
+      // Without --all, Ceph hides deleted snapshots that clones still need.
+      const commands = ["snap ls --all", "status", "lock ls"].map(
+        (question) => `rbd ${question} --format json -- "$1"`,
+      );
       return await ask(image, commands.join(" && "), signal, useIn);
     },
     cephPoolSpace: async (pool, signal) =>

@@ -53,6 +53,7 @@ function answer(host: DiskHost, command: readonly string[]): ShellResult {
     case "cat":
       return succeeded(`${host.bootId}\n`);
     case "stat": {
+      if (command[3]?.endsWith("%n") === true) return statOfMany(host, command.slice(4));
       if (mount === undefined || file === undefined) return none;
       const [major = 0, minor = 0] = mount.device.split(":").map(Number);
       return succeeded(`${major * 256 + minor}:${file.inode}:${file.content.length}:81b0:0:0\n`);
@@ -80,9 +81,19 @@ function answer(host: DiskHost, command: readonly string[]): ShellResult {
       return file === undefined
         ? failed(`qemu-img: Could not open '${last}': No such file or directory`)
         : succeeded(JSON.stringify([{ filename: last, snapshots: file.snapshots?.map((name) => ({ name })) }]));
+    case "qemu-io":
     case "sleep":
       return succeeded("");
     default:
       return { status: 127, stdout: "", stderr: `${command[0] ?? ""}: not found` };
   }
+}
+
+function statOfMany(host: DiskHost, paths: readonly string[]): ShellResult {
+  const answers = paths.map((path) => ({ path, ...answer(host, ["stat", path]) }));
+  return {
+    status: Math.max(...answers.map(({ status }) => status)),
+    stdout: answers.map(({ path, stdout }) => stdout.replace("\n", ` ${path}\n`)).join(""),
+    stderr: answers.map(({ stderr }) => stderr).join("\n"),
+  };
 }

@@ -1,8 +1,19 @@
 /** Reads where a host stores images. Uses only plain words, which every login shell accepts, and changes nothing. */
+import { known, unknown } from "@trunkline/migration";
+import type { Known } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import type { DeviceIds, ImageMount, ImageObservation, ImagePlace } from "@trunkline/model";
 import { sharedLimits, unidentified } from "@trunkline/ports";
-import { bootIdCommand, isAbsent, lastLine, neverRan } from "../../shell/commands.ts";
+import type { Inode } from "@trunkline/ports";
+import {
+  bootIdCommand,
+  errorOutputOf,
+  isAbsent,
+  lastLine,
+  linesIn,
+  neverRan,
+  unknownOnError,
+} from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
 import { runAllowed } from "../../shell/privileges.ts";
 import { mountOf } from "./mounts.ts";
@@ -24,16 +35,51 @@ export async function identifyFiles(
   }
 }
 
+/** Keeps a command below 128 KiB, the limit of Linux for the single argument in which ssh passes it. */
+const pathsAtOnce = 200;
+
+const statFields = "%d:%i:%s:%f:%t:%T:%Y";
+
+export async function readInodes(
+  shell: HostShell,
+  paths: readonly string[],
+  signal: AbortSignal,
+): Promise<Known<ReadonlyMap<string, Inode>>> {
+  if (paths.some((path) => path.includes("\n"))) return unknown("the name of an image contains a line break");
+  return await unknownOnError<ReadonlyMap<string, Inode>>(async () => {
+    const inodes = new Map<string, Inode>();
+    for (let at = 0; at < paths.length; at += pathsAtOnce) {
+      const command = ["stat", "-L", "-c", `${statFields} %n`, ...paths.slice(at, at + pathsAtOnce)];
+      const answer = await runAllowed(shell, command, signal);
+      const errors = linesIn(answer.stderr).filter((line) => line.startsWith("stat: "));
+      // A missing file has no inode. Any other error leaves the question open.
+      const error = errors.find((line) => !isAbsent(line));
+      if (answer.status !== 0 && (error !== undefined || errors.length === 0 || neverRan.includes(answer.status)))
+        return unknown(error ?? errorOutputOf(answer));
+      for (const [, fields = "", path = ""] of answer.stdout.matchAll(/(\S+) ([^\n]+)/g))
+        inodes.set(path, inodeIn(fields));
+    }
+    return known(inodes);
+  });
+}
+
+function inodeIn(fields: string): Inode {
+  const [device, inode = "", bytes, mode = "", major, minor, modified] = fields.split(":");
+  return isBlockDevice(mode)
+    ? { id: `device ${major}:${minor}`, file: undefined }
+    : { id: `${device}:${inode}`, file: { inode, bytes: Number(bytes), modifiedS: Number(modified) } };
+}
+
 async function placeOf(shell: HostShell, path: string, signal: AbortSignal): Promise<ImagePlace> {
   if (!path.startsWith("/")) return { kind: "unseen", why: "this kind of storage has no path" };
-  const answer = await runAllowed(shell, ["stat", "-L", "-c", "%d:%i:%s:%f:%t:%T:%Y", path], signal);
+  const answer = await runAllowed(shell, ["stat", "-L", "-c", statFields, path], signal);
   if (isAbsent(answer.stderr) && !neverRan.includes(answer.status))
     return { kind: "absent", by: "no such file or directory" };
   const [device = "", inode = "", bytes = "", mode = "", major = "", minor = "", modified] = answer.stdout
     .trim()
     .split(":");
   if (answer.status !== 0 || minor === "") return { kind: "unseen", why: lastLine(answer.stderr) };
-  if ((Number.parseInt(mode, 16) & fileTypeBits) === blockDevice) {
+  if (isBlockDevice(mode)) {
     const number = `${Number.parseInt(major, 16)}:${Number.parseInt(minor, 16)}`;
     const ids = await idsOf(shell, path, number, signal);
     return { kind: "device", number, ids };
@@ -46,6 +92,7 @@ async function placeOf(shell: HostShell, path: string, signal: AbortSignal): Pro
 /** File type in st_mode (inode(7)). */
 const fileTypeBits = 0o17_0000;
 const blockDevice = 0o06_0000;
+const isBlockDevice = (mode: string): boolean => (Number.parseInt(mode, 16) & fileTypeBits) === blockDevice;
 
 /** Converts a device number of stat(1) to the format of mountinfo (makedev(3) of glibc). */
 export function numberOf(device: string): string {

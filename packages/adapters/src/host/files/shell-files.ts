@@ -3,22 +3,14 @@ import type { Known } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { HostFiles } from "@trunkline/ports";
-import {
-  errorOutputOf,
-  isAbsent,
-  knownOr,
-  lastLine,
-  linesIn,
-  neverRan,
-  runsCommands,
-  unknownOnError,
-} from "../../shell/commands.ts";
+import { errorOutputOf, knownOr, lastLine, neverRan, runsCommands, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
 import { isDenied, runAllowed } from "../../shell/privileges.ts";
 import { cephImages } from "./ceph-images.ts";
-import { identifyFiles } from "./identify-files.ts";
+import { identifyFiles, readInodes } from "./identify-files.ts";
 import { imageContentsIn, imageSizeIn } from "./image-contents.ts";
 import { imageCopies } from "./image-copies.ts";
+import { readImageLayout } from "./image-layout.ts";
 import { qemuUserFiles } from "./qemu-user-files.ts";
 import { shellMarkers } from "./markers.ts";
 import { storageAnswers } from "./storage-answers.ts";
@@ -49,18 +41,8 @@ export function shellFiles(shell: HostShell): HostFiles {
     ...imageCopies(shell),
     asQemuUser: qemuUserFiles(shell),
     identify: async (paths, signal) => await identifyFiles(shell, paths, signal),
-    aliases: async (path, candidates, signal) =>
-      await unknownOnError<readonly string[]>(async () => {
-        const answer = await runAllowed(shell, ["stat", "-L", "-c", "%d:%i %n", path, ...candidates], signal);
-        const errors = linesIn(answer.stderr).filter((line) => line.startsWith("stat: "));
-        // A missing file is no alias. Any other error leaves the question open.
-        const error = errors.find((line) => !isAbsent(line));
-        if (answer.status !== 0 && (error !== undefined || errors.length === 0 || neverRan.includes(answer.status)))
-          return unknown(error ?? errorOutputOf(answer));
-        const inodes = inodesIn(answer.stdout);
-        const own = inodes.get(path);
-        return known(own === undefined ? [] : candidates.filter((other) => inodes.get(other) === own));
-      }),
+    inodes: async (paths, signal) => await readInodes(shell, paths, signal),
+    imageLayout: async (path, format, signal) => await readImageLayout(shell, path, format, signal),
     isSymlink: async (path, signal) => {
       const { status } = await shell.run(["test", "-L", path], { timeoutMs: sharedLimits.shellMs, signal });
       return status === 0 || status === 1 ? status === 0 : undefined;
@@ -144,15 +126,6 @@ async function tryOpen(
     return known(`no answer within ${sharedLimits.shellMs} ms`);
   }
 }
-
-/** Parses lines such as `52:7 /vms/web 1.qcow2` into device and inode by path. */
-const inodesIn = (text: string): ReadonlyMap<string, string> =>
-  new Map(
-    text.split("\n").map((line) => {
-      const at = line.indexOf(" ");
-      return [line.slice(at + 1), line.slice(0, at)];
-    }),
-  );
 
 function mappedShareIn(text: string): number | undefined {
   const countOf = (name: string): number => Number(new RegExp(`"${name}": (\\d+)`).exec(text)?.[1] ?? Number.NaN);

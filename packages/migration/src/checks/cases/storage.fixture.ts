@@ -3,7 +3,7 @@ import type { StorageCopy } from "@trunkline/model";
 import type { MoveFacts } from "../facts.ts";
 import { disk, noNeeds, proof, vm } from "../facts.fixture.ts";
 import { known, unknown } from "../known.ts";
-import type { DiskProof, LocalDisk, ImageIdentity } from "../storage-facts.ts";
+import type { DiskProof, LocalDisk, ImageIdentity, ImageLayout, TargetImage } from "../storage-facts.ts";
 import type { CheckCase } from "./check-case.fixture.ts";
 
 export const storageCases = (): readonly CheckCase[] => [
@@ -207,6 +207,26 @@ function withOtherMigration(bytes: number, fileSystem: string): Partial<MoveFact
 }
 
 /** A file of 4 GiB that holds 1 GiB and does not exist on the target. */
+export const layout = (change: Partial<ImageLayout> = {}): TargetImage["target"] =>
+  known({
+    format: "qcow2",
+    capacityBytes: 4 * gib,
+    backing: { path: "/vms/base", format: "qcow2" },
+    dataFile: undefined,
+    snapshots: [],
+    extents: known([]),
+    ...change,
+  });
+
+export const targetImage = (): TargetImage => ({
+  needs: { ...noUsers, openedBy: known([]), cephSnapshots: [] },
+  source: layout(),
+  target: layout(),
+  hasSameBacking: true,
+  isLeftover: false,
+  isLive: true,
+});
+
 export function diskCopied(change: Partial<LocalDisk> = {}, how: StorageCopy = "full"): Partial<MoveFacts> {
   const size = known({ capacityBytes: 4 * gib, allocatedBytes: gib });
   return {
@@ -214,7 +234,7 @@ export function diskCopied(change: Partial<LocalDisk> = {}, how: StorageCopy = "
     storage: {
       copy: how,
       arriving: [],
-      disks: [{ target: "vda", path, size, room: room(), users: noUsers, ...change }],
+      disks: [{ target: "vda", path, size, room: room(), users: noUsers, existing: targetImage(), ...change }],
     },
   };
 }

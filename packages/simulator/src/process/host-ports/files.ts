@@ -2,7 +2,7 @@ import { known, unknown } from "@trunkline/migration";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { ImageContents, ImageMount, ImagePlace } from "@trunkline/model";
 import { unidentified } from "@trunkline/ports";
-import type { FirmwareFiles, HostFiles, HostStorage, ImageCopyState } from "@trunkline/ports";
+import type { FirmwareFiles, HostFiles, HostStorage, ImageCopyState, Inode } from "@trunkline/ports";
 import type { Host } from "../../host/host.ts";
 import { ImageCopy } from "../../host/image-copy.ts";
 import { folderOf, poolKind, poolNameOf, poolsOf } from "../../host/storage.ts";
@@ -23,11 +23,17 @@ export const simulatedFiles = (line: HostLine): HostFiles => ({
       return unidentified(paths, messageOf(error));
     }
   },
-  aliases: async (path, candidates, signal) =>
-    await line.ask(signal, (host) => {
-      const image = imageAt(host, path);
-      return known(image === undefined ? [] : candidates.filter((other) => imageAt(host, other) === image));
+  inodes: async (paths, signal) =>
+    await line.ask<ReadonlyMap<string, Inode>>(signal, (host) => {
+      const inodes = paths.flatMap((path) => {
+        const place = placeOf(host, path);
+        if (place.kind !== "file") return [];
+        const { device, inode, bytes, modifiedS = 0 } = place;
+        return [[path, { id: `${device}:${inode}`, file: { inode, bytes, modifiedS } }] as const];
+      });
+      return known(new Map(inodes));
     }),
+  imageLayout: async (_path, _format, signal) => await line.lacks("the clusters of images", signal),
   isSymlink: async (_path, signal) => {
     await line.reach(signal);
     return false;
