@@ -9,9 +9,7 @@ export const adapterLimits = {
   sshLoginMs: 40_000,
   /** Maximum size of a fabric document or a snapshot, enough for the largest cluster. */
   documentBytes: 256 * 1024 * 1024,
-  /**
-   * Timeout for a query to a management controller, all requests included. Slow controllers need a second per request.
-   */
+  /** Timeout for a query to a management controller. With Redfish, each request has this time. */
   powerQuestionMs: 20_000,
   /** Timeout for a power command, including the queries before it. */
   powerOrderMs: 30_000,

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, remembered } from "@trunkline/model";
 import type { HostName, Inventory, InventoryHost } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { PowerControl, World } from "@trunkline/ports";
 import { deviceSetup } from "./device-setup.ts";
 import { LibvirtHypervisor } from "./libvirt/hypervisor.ts";
 import { libvirtOf } from "./libvirt/open-libvirt.ts";
@@ -57,13 +57,19 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
   );
   const otherSwitches = inventory.switches.map((device) => new OpenVSwitch(device.name, device));
   const switches = (): readonly OpenVSwitch[] => [...hostSwitches.values(), ...otherSwitches];
+  const controls = new Map<HostName, readonly PowerControl[]>();
+  const closeControls = async (name: HostName): Promise<void> => {
+    const open = controls.get(name) ?? [];
+    controls.delete(name);
+    await Promise.all(open.map(async (control) => await control.close?.()));
+  };
   const detach = async (name: HostName): Promise<void> => {
     const [hypervisor, device] = [hypervisors.get(name), hostSwitches.get(name)];
     const uri = hypervisor?.uri;
     inventory = { ...inventory, hosts: inventory.hosts.filter((host) => host.name !== name) };
     hypervisors.delete(name);
     hostSwitches.delete(name);
-    await Promise.all([hypervisor?.close(), device?.close(), shells.close(name)]);
+    await Promise.all([hypervisor?.close(), device?.close(), shells.close(name), closeControls(name)]);
     if (uri !== undefined) await ssh.close(uri);
   };
   let indexed: { readonly inventory: Inventory; readonly byName: ReadonlyMap<HostName, InventoryHost> } | undefined;
@@ -138,6 +144,7 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
       const known = inventory.hosts.find(({ name }) => name === host.name);
       if (known !== undefined && differsOnlyInPower(known, host)) {
         inventory = { ...inventory, hosts: inventory.hosts.map((each) => (each === known ? host : each)) };
+        await closeControls(host.name);
         return;
       }
       await detach(host.name);
@@ -178,7 +185,7 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
     vantagePoints: () => vantagePointsOf(inventory.hosts, prefixOf),
     ...shellPorts(shellOf),
     software: (name) => shellSoftware(find(name), shellOf(name)),
-    power: (name) => powerControls(find(name), accounts, accessOf(name)),
+    power: (name) => remembered(controls, name, () => powerControls(find(name), accounts, accessOf(name))),
     fabricDocument: async () => await readFabricFile?.(),
     neighbours: async (name, ports, listenMs, signal) => {
       const connection = ssh.of(find(name));
@@ -197,7 +204,7 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
           await device.close();
         }),
       );
-      await Promise.all([ssh.closeAll(), shells.closeAll()]);
+      await Promise.all([ssh.closeAll(), shells.closeAll(), ...[...controls.keys()].map(closeControls)]);
     },
   };
 }

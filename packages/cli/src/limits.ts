@@ -21,6 +21,8 @@ export const limits = {
   certificateSoonMs: 14 * 86_400_000,
   /** Timeout for one check of the doctor. ssh needs 5 s to give up a connection. */
   doctorQuestionMs: 8_000,
+  /** Timeout for the check of a Redfish service: up to seven requests, of which each may take several seconds. */
+  doctorRedfishMs: 60_000,
   /** Timeout for the second attempt on a host that runs commands, but whose libvirt was late. */
   doctorBusyHostMs: 30_000,
   /** Additional time for a check to explain its timeout. */

@@ -9,9 +9,10 @@ import { serveRedfish } from "@trunkline/lab";
 import type { RedfishServer } from "@trunkline/lab";
 import { hostName } from "@trunkline/model";
 import type { RedfishAccess } from "@trunkline/model";
-import type { PowerControl } from "@trunkline/ports";
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import type { PowerControl, World } from "@trunkline/ports";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { powerContract } from "@trunkline/ports/testing";
+import { REDFISH_SESSIONS_MAX } from "../../lab/src/limits.ts";
 
 const never = new AbortController().signal;
 const uuid = "4c4c4544-0042-4510-8054-b7c04f4a3232";
@@ -24,6 +25,8 @@ const machine = { power: "on" as "on" | "off", questions: 0 };
 type Resets = NonNullable<Parameters<typeof serveRedfish>[0]["allowedResets"]>;
 const allResets: Resets = () => ["On", "GracefulShutdown", "ForceOff"];
 let allowedResets = allResets;
+let beforeAnswer: ((method: string) => void) | undefined;
+const worlds: World[] = [];
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "trunkline-redfish-"));
@@ -40,6 +43,11 @@ beforeEach(() => {
   machine.questions = 0;
 });
 
+afterEach(async () => {
+  beforeAnswer = undefined;
+  for (const world of worlds.splice(0)) await world.close();
+});
+
 async function serve(port: number): Promise<RedfishServer> {
   return await serveRedfish({
     name: host,
@@ -47,6 +55,7 @@ async function serve(port: number): Promise<RedfishServer> {
     files,
     port,
     allowedResets: (power) => allowedResets(power),
+    beforeAnswer: async (method) => beforeAnswer?.(method),
     firmware: {
       get said() {
         machine.questions += 1;
@@ -82,7 +91,9 @@ function control(change: Partial<RedfishAccess> = {}, trust = pinned()): PowerCo
     ...change,
   };
   const hosts = [{ name: host, uri: "qemu+unix:///system?socket=/nowhere", power: [access] }];
-  const [found] = realWorld({ hosts, switches: [], links: [], probes: [], services: [] }).power(host);
+  const world = realWorld({ hosts, switches: [], links: [], probes: [], services: [] });
+  worlds.push(world);
+  const [found] = world.power(host);
   if (found === undefined) throw new Error("the host has no power control");
   return found;
 }
@@ -179,4 +190,52 @@ it("a Redfish service can be reached through a command, and a silent command can
   // An unhandled error of the connection would end this process.
   await expect(through("exec sleep 60").read(AbortSignal.timeout(300))).rejects.toThrow("attempt was cancelled");
   await systemClock.sleep(200, never);
+});
+
+describe("a Redfish service with few sessions", () => {
+  function requests(onLogin?: () => void): string[] {
+    const methods: string[] = [];
+    beforeAnswer = (method) => {
+      methods.push(method);
+      if (method === "POST") onLogin?.();
+    };
+    return methods;
+  }
+  afterEach(() => {
+    machine.power = "on";
+  });
+
+  it("gets one login from all callers, one request for a reading, two for a power cut, and a logout", async () => {
+    const [methods, power] = [requests(), control()];
+    await Promise.all([power.read(never), power.read(never, "watts")]);
+    expect(methods.splice(0).filter((method) => method !== "GET")).toEqual(["POST"]);
+    await worlds[0]?.power(host)[0]?.powerOff("cut", never);
+    expect(await power.read(never)).toMatchObject({ state: "off" });
+    await worlds[0]?.close();
+    expect(methods).toEqual(["GET", "POST", "GET", "DELETE"]);
+  });
+
+  it.each(["read", "check"] as const)("loses no session if %s is aborted during the login", async (call) => {
+    const caller = new AbortController();
+    const methods = requests(() => caller.abort());
+    const power = control();
+    await power[call](caller.signal).catch(() => undefined);
+    await worlds[0]?.close();
+    expect(methods).toEqual(["GET", "POST", "DELETE"]);
+  });
+
+  it("cuts the power after it has forgotten the session", async () => {
+    const power = control();
+    await power.read(never);
+    await server.close();
+    server = await serve(server.port);
+    await power.powerOff("cut", never);
+    expect(machine.power).toBe("off");
+  });
+
+  it("cuts the power while other programs have all sessions", async () => {
+    for (let other = 0; other < REDFISH_SESSIONS_MAX; other += 1) await control().read(never);
+    await control().powerOff("cut", never);
+    expect(machine.power).toBe("off");
+  });
 });

@@ -28,7 +28,8 @@ export interface PowerControl {
    * accepted the order and its libvirt has not answered since.
    */
   readonly can: readonly PowerDuty[];
-  read(signal: AbortSignal): Promise<PowerReading>;
+  /** @param also `watts` asks for the power consumption, which may take several more requests. */
+  read(signal: AbortSignal, also?: "watts"): Promise<PowerReading>;
   /**
    * Tests this power control while the host is on, without switching anything. A result that blocks explains how to fix
    * the problem.
@@ -39,6 +40,8 @@ export interface PowerControl {
   /** @param how `cut` does not ask the operating system. Use it only for a host that is known to run no VM. */
   powerOff(how: "shut-down" | "cut", signal: AbortSignal): Promise<void>;
   powerOn(signal: AbortSignal): Promise<void>;
+  /** Ends the session that the control keeps between calls. The `World` calls this. Never rejects. */
+  close?(): Promise<void>;
 }
 
 export interface PowerReading {

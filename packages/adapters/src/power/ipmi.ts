@@ -30,8 +30,8 @@ export class IpmiControl implements PowerControl {
     this.#credentials = credentials;
   }
 
-  async read(signal: AbortSignal): Promise<PowerReading> {
-    return await readingFrom(async () => await this.#ask(signal), signal);
+  async read(signal: AbortSignal, also?: "watts"): Promise<PowerReading> {
+    return await readingFrom(async () => await this.#ask(signal, also), signal);
   }
 
   async check(signal: AbortSignal, hostUuid?: string): Promise<readonly CheckResult[]> {
@@ -53,14 +53,14 @@ export class IpmiControl implements PowerControl {
     await this.#run(["chassis", "power", word], bounded);
   }
 
-  async #ask(signal: AbortSignal): Promise<PowerReading> {
+  async #ask(signal: AbortSignal, also?: "watts"): Promise<PowerReading> {
     const bounded = AbortSignal.any([signal, systemClock.deadline(adapterLimits.powerQuestionMs)]);
     const state = await this.#state(bounded);
     // Some controllers do not support these optional queries. ipmitool 1.8.19 prints 32 digits for "dump"; 1.8.18
     // ignores this word and prints the UUID with dashes (lib/ipmi_mc.c).
     const guid = await this.#runOrNothing(["mc", "guid", "dump"], bounded);
     const watts = /Instantaneous power reading:\s+(\d+) Watts/.exec(
-      await this.#runOrNothing(["dcmi", "power", "reading"], bounded),
+      also === "watts" ? await this.#runOrNothing(["dcmi", "power", "reading"], bounded) : "",
     )?.[1];
     return withMachine({ state, ...(watts === undefined ? {} : { watts: Number(watts) }) }, guid, this.#access);
   }

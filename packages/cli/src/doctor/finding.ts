@@ -21,11 +21,13 @@ export interface Finding {
 export interface Question {
   readonly area: Area;
   readonly name: string;
+  /** Replaces the usual timeout. */
+  readonly timeoutMs?: number | undefined;
   readonly ask: (signal: AbortSignal) => Promise<readonly Finding[]>;
 }
 
 export async function askAll(questions: readonly Question[], deadlineMs: number): Promise<readonly Finding[]> {
-  const answers = questions.map(async (question) => await answerTo(question, deadlineMs));
+  const answers = questions.map(async (question) => await answerTo(question, question.timeoutMs ?? deadlineMs));
   return (await Promise.all(answers)).flat();
 }
 

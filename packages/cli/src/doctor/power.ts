@@ -1,5 +1,6 @@
 import { hostWithSameController } from "@trunkline/controller";
 import type { PowerControl, World } from "@trunkline/ports";
+import { limits } from "../limits.ts";
 import type { Finding, Question } from "./finding.ts";
 
 export function powerQuestions(world: World): readonly Question[] {
@@ -7,6 +8,7 @@ export function powerQuestions(world: World): readonly Question[] {
     world.power(name).map((control): Question => ({
       area: "hosts",
       name: `${name} ${control.method}`,
+      timeoutMs: control.method === "redfish" ? limits.doctorRedfishMs : undefined,
       ask: async (signal) => {
         const other = hostWithSameController(world.inventory.hosts, name, control.method);
         if (other !== undefined) return [sharedFinding(control, other)];

@@ -96,7 +96,14 @@ export class DiskScript {
       exists: async (path) =>
         this.seesFolders ? known(this.files.has(path) || this.unlistedFiles.has(path)) : unknown("Permission denied"),
     };
-    return inner && { ...inner, asQemuUser, isLocked: async () => known(this.isLocked), mappedShare: async () => known(this.mappedShare) };
+    return (
+      inner && {
+        ...inner,
+        asQemuUser,
+        isLocked: async () => known(this.isLocked),
+        mappedShare: async () => known(this.mappedShare),
+      }
+    );
   }
 
   #processesOf(inner: HostProcesses | undefined): HostProcesses | undefined {

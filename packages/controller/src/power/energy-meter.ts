@@ -89,7 +89,7 @@ export class EnergyMeter {
     await Promise.all(
       asked.map(async (host) => {
         const path = world.power(host.name).find(({ can }) => can.includes("tell"));
-        const { watts } = path === undefined ? {} : await path.read(signal);
+        const { watts } = path === undefined ? {} : await path.read(signal, "watts");
         if (watts !== undefined) this.#factors.set(host.name, watts / wattsOf(this.#usual, busyRatio(host)));
       }),
     );

@@ -24,7 +24,7 @@ export const powerContract: readonly PowerClause[] = [
     duty: "a host that is on is reported as on, with its power consumption or none",
     check: async ({ power, isOn }) => {
       demand(await isOn(), "the host is on");
-      const { state, why, watts } = await power.read(never);
+      const { state, why, watts } = await power.read(never, "watts");
       demandEqual([state, why], ["on", undefined], "the reading");
       demand(
         watts === undefined || (Number.isFinite(watts) && watts >= 0),

@@ -1,5 +1,4 @@
 /** Controls a host's power by Redfish, with the resource ComputerSystem and its action Reset (DMTF DSP2046). */
-import { readFileSync } from "node:fs";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { CheckResult, HostName, PowerDuty, RedfishAccess } from "@trunkline/model";
 import type { PowerControl, PowerReading } from "@trunkline/ports";
@@ -7,11 +6,10 @@ import { z } from "zod";
 import { systemClock } from "../../system/system-clock.ts";
 import type { Credentials } from "../accounts.ts";
 import { checksOfAnswer, readingFrom, withMachine } from "../reading.ts";
-import { RedfishSession } from "./session.ts";
-import { TrustedAgent } from "../../system/trusted-agent.ts";
+import { RedfishLogin, link } from "./session.ts";
+import type { RedfishSession } from "./session.ts";
 import { adapterLimits } from "../../limits.ts";
 
-const link = z.object({ "@odata.id": z.string() });
 const collectionSchema = z.object({ Members: z.array(link) });
 const systemSchema = z.object({
   Id: z.string(),
@@ -66,20 +64,34 @@ export class RedfishControl implements PowerControl {
   readonly host: HostName;
   readonly #access: RedfishAccess;
   readonly #credentials: () => Credentials;
+  readonly #login: RedfishLogin;
+  /** The path of the host's system, which is looked up once for each login. */
+  readonly #systemPaths = new WeakMap<RedfishSession["root"], string>();
 
   constructor(host: HostName, access: RedfishAccess, credentials: () => Credentials) {
     this.host = host;
     this.#access = access;
     this.#credentials = credentials;
+    this.#login = new RedfishLogin(host, access, credentials);
   }
 
-  async read(signal: AbortSignal): Promise<PowerReading> {
-    return await readingFrom(async () => await this.#ask(signal), signal);
+  async read(signal: AbortSignal, also?: "watts"): Promise<PowerReading> {
+    return await readingFrom(async () => await this.#ask(this.#login, signal, also), signal);
   }
 
+  /** Uses its own login, which tests the password. */
   async check(signal: AbortSignal, hostUuid?: string): Promise<readonly CheckResult[]> {
-    const answers = await checksOfAnswer(this.host, this.method, this.#ask(signal), hostUuid);
-    return answers[0]?.severity === "pass" ? [...answers, await this.#checkOrders(signal)] : answers;
+    const login = new RedfishLogin(this.host, this.#access, this.#credentials);
+    try {
+      const answers = await checksOfAnswer(this.host, this.method, this.#ask(login, signal), hostUuid);
+      return answers[0]?.severity === "pass" ? [...answers, await this.#checkOrders(login, signal)] : answers;
+    } finally {
+      await login.close();
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.#login.close();
   }
 
   async powerOff(how: "shut-down" | "cut", signal: AbortSignal): Promise<void> {
@@ -92,7 +104,8 @@ export class RedfishControl implements PowerControl {
 
   /** Some services reject a command if the host is already in the requested state. */
   async #order(requested: "on" | "off", duty: keyof typeof resetTypes, signal: AbortSignal): Promise<void> {
-    await this.#inSession(adapterLimits.powerOrderMs, signal, async (session) => {
+    const bounded = AbortSignal.any([signal, systemClock.deadline(adapterLimits.powerOrderMs)]);
+    await this.#login.use(bounded, async (session) => {
       const system = await this.#system(session);
       if (this.#stateOf(system) === requested) return;
       const { target, allowed } = await this.#resetsOf(session, system);
@@ -100,19 +113,19 @@ export class RedfishControl implements PowerControl {
     });
   }
 
-  async #ask(signal: AbortSignal): Promise<PowerReading> {
-    return await this.#inSession(adapterLimits.powerQuestionMs, signal, async (session) => {
+  async #ask(login: RedfishLogin, signal: AbortSignal, also?: "watts"): Promise<PowerReading> {
+    return await login.use(signal, async (session) => {
       const system = await this.#system(session);
       const state = this.#stateOf(system);
-      const watts = await wattsOf(session, system);
+      const watts = also === "watts" ? await wattsOf(session, system) : undefined;
       return withMachine({ state, watts }, system.UUID ?? undefined, this.#access);
     });
   }
 
-  async #checkOrders(signal: AbortSignal): Promise<CheckResult> {
+  async #checkOrders(login: RedfishLogin, signal: AbortSignal): Promise<CheckResult> {
     const about = { rule: "power-orders", subject: this.host } as const;
     try {
-      return await this.#inSession(adapterLimits.powerQuestionMs, signal, async (session) => {
+      return await login.use(signal, async (session) => {
         const system = await this.#system(session);
         const { allowed } = await this.#resetsOf(session, system);
         this.#resetFor("shut-down", allowed);
@@ -135,54 +148,19 @@ export class RedfishControl implements PowerControl {
     }
   }
 
-  async #inSession<T>(
-    withinMs: number,
-    signal: AbortSignal,
-    work: (session: RedfishSession) => Promise<T>,
-  ): Promise<T> {
-    const bounded = AbortSignal.any([signal, systemClock.deadline(withinMs)]);
-    const { url, fingerprint, authorityFile, via, login = "session" } = this.#access;
-    const trust = {
-      fingerprint,
-      via,
-      ...(authorityFile === undefined ? {} : { authorities: this.#readAuthorities(authorityFile) }),
-    };
-    const agent = new TrustedAgent(new URL(url), trust, bounded);
-    try {
-      const asks = { agent, host: this.host, credentials: this.#credentials(), signal: bounded };
-      const session = await RedfishSession.open(asks, login);
-      try {
-        return await work(session);
-      } finally {
-        await session.close();
-      }
-    } finally {
-      agent.destroy();
-    }
-  }
-
-  #readAuthorities(path: string): string {
-    try {
-      return readFileSync(path, "utf8");
-    } catch (cause) {
-      throw new TrunklineError(
-        "power.untrusted",
-        `the file with certificate authorities for ${this.host} cannot be read: ${messageOf(cause)}`,
-        {
-          hint: "Correct authorityFile in the inventory.",
-          cause,
-        },
-      );
-    }
-  }
-
   async #system(session: RedfishSession): Promise<System> {
+    const path = this.#systemPaths.get(session.root) ?? (await this.#findSystem(session));
+    this.#systemPaths.set(session.root, path);
+    return await session.get(path, systemSchema);
+  }
+
+  async #findSystem(session: RedfishSession): Promise<string> {
     const { Members } = await session.get(session.root.Systems["@odata.id"], collectionSchema);
     const wanted = this.#access.system;
     const paths = Members.map((member) => member["@odata.id"]);
     const found = wanted === undefined ? paths : paths.filter((path) => path.split("/").includes(wanted));
     const [path, ...others] = found;
-    if (path !== undefined && others.length === 0) return await session.get(path, systemSchema);
+    if (path !== undefined && others.length === 0) return path;
     throw new TrunklineError(
       "power.failed",
       `the Redfish service of ${this.host} has ${wanted === undefined ? "several systems" : `no system "${wanted}"`}: ${paths.join(", ") || "none"}`,

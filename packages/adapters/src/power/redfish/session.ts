@@ -1,195 +1,180 @@
 /**
- * Sends requests to a Redfish service (DMTF DSP0266), with a session login or basic authentication. Sessions are always
- * closed, because controllers support only a few.
+ * Keeps one login at a Redfish service. A management controller has only a few sessions, keeps an abandoned one for up
+ * to half an hour, and may need seconds for each request. So no caller can abort a login or a logout.
  */
-import { request } from "node:http";
-import type { IncomingMessage } from "node:http";
+import { readFileSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 import { TrunklineError, messageOf } from "@trunkline/model";
+import type { HostName, RedfishAccess } from "@trunkline/model";
+import { unlessAborted } from "@trunkline/ports";
 import { z } from "zod";
+import { adapterLimits } from "../../limits.ts";
+import { systemClock } from "../../system/system-clock.ts";
+import { TrustedAgent } from "../../system/trusted-agent.ts";
 import type { Credentials } from "../accounts.ts";
-import { without } from "../reading.ts";
-import type { TrustedAgent } from "../../system/trusted-agent.ts";
+import { ask, parse } from "./request.ts";
+import type { Asks } from "./request.ts";
 
 const limits = {
-  /** Maximum size of a reply. The system resource of a large server has about 20 KiB. */
-  redfishBytes: 1024 * 1024,
+  /** Age at which a session is replaced. Only a login shows whether the password is still valid. */
+  sessionMs: 3_600_000,
+  logoutMs: 10_000,
 } as const;
 
-const link = z.object({ "@odata.id": z.string() });
+export const link = z.object({ "@odata.id": z.string() });
 const rootSchema = z.object({ Systems: link, Links: z.object({ Sessions: link }).optional() });
+type ServiceRoot = z.output<typeof rootSchema>;
 
-export type ServiceRoot = z.output<typeof rootSchema>;
-
-interface Answer {
-  readonly status: number;
-  readonly headers: IncomingMessage["headers"];
-  readonly body: unknown;
+export interface RedfishSession {
+  readonly root: ServiceRoot;
+  get<T extends z.ZodType>(path: string, schema: T): Promise<z.output<T>>;
+  post(path: string, body: unknown): Promise<void>;
 }
 
-export class RedfishSession {
+interface Login {
   readonly root: ServiceRoot;
-  readonly #agent: TrustedAgent;
-  readonly #host: string;
-  readonly #signal: AbortSignal;
-  readonly #login: Readonly<Record<string, string>>;
-  readonly #secret: string;
-  readonly #session: string | undefined;
+  readonly credentials: Credentials;
+  readonly atMs: number;
+  readonly granted: Promise<Grant>;
+}
 
-  private constructor(parts: {
-    readonly root: ServiceRoot;
-    readonly asks: Asks;
-    readonly login: Readonly<Record<string, string>>;
-    readonly session?: string;
-  }) {
-    this.root = parts.root;
-    this.#agent = parts.asks.agent;
-    this.#host = parts.asks.host;
-    this.#signal = parts.asks.signal;
-    this.#secret = parts.asks.credentials.password;
-    this.#login = parts.login;
-    this.#session = parts.session;
+interface Grant {
+  readonly headers: Readonly<Record<string, string>>;
+  /** Path of the session. Absent with basic authentication. */
+  readonly path?: string | undefined;
+  /** Why the service opened no session, so that basic authentication is tried. */
+  readonly refusal?: TrunklineError;
+}
+
+export class RedfishLogin {
+  readonly #host: HostName;
+  readonly #access: RedfishAccess;
+  readonly #credentials: () => Credentials;
+  #login: Login | undefined;
+  #loggedOut: Promise<void> = Promise.resolve();
+
+  constructor(host: HostName, access: RedfishAccess, credentials: () => Credentials) {
+    this.#host = host;
+    this.#access = access;
+    this.#credentials = credentials;
   }
 
-  static async open(asks: Asks, login: "session" | "basic"): Promise<RedfishSession> {
-    const { credentials } = asks;
-    const exchange = async (method: string, path: string, body?: unknown): Promise<Answer> =>
-      await ask(asks, { method, path, headers: {}, body });
-    // The service root needs no login (DSP0266, 13.3.1), so the password is sent only to a Redfish service.
-    const root = parse(rootSchema, (await exchange("GET", "/redfish/v1/")).body, "its service root");
-    if (login === "basic") {
-      const pair = Buffer.from(`${credentials.user}:${credentials.password}`).toString("base64");
-      return new RedfishSession({ root, asks, login: { authorization: `Basic ${pair}` } });
-    }
-    const sessions = root.Links?.Sessions["@odata.id"] ?? "/redfish/v1/SessionService/Sessions";
-    const { headers } = await exchange("POST", sessions, {
-      UserName: credentials.user,
-      Password: credentials.password,
+  /** Repeats `work` once with a new login if the service refuses the session, which may have expired. */
+  async use<T>(signal: AbortSignal, work: (session: RedfishSession) => Promise<T>): Promise<T> {
+    const credentials = this.#credentials();
+    const kept = this.#login;
+    return await this.#connected(credentials, signal, async (asks) => {
+      if (kept !== undefined && isCurrent(kept, credentials))
+        try {
+          return await this.#run(kept, asks, work);
+        } catch (error) {
+          if (!hasCode(error, "power.refused")) throw error;
+        }
+      this.#logOut(kept);
+      // The service root needs no login (DSP0266, 13.3.1), so the password is sent only to a Redfish service.
+      const { body } = await ask(asks, { method: "GET", path: "/redfish/v1/", headers: {} });
+      const root = parse(rootSchema, body, "its service root");
+      this.#login ??= { root, credentials, atMs: systemClock.nowMs(), granted: this.#logIn(root, credentials) };
+      return await this.#run(this.#login, asks, work);
     });
-    const token = headers["x-auth-token"];
-    if (typeof token !== "string")
-      throw new TrunklineError("power.failed", `${asks.host} opened a session, but sent no token`);
-    const session = headers.location;
-    return new RedfishSession({
-      root,
-      asks,
-      login: { "x-auth-token": token },
-      ...(session === undefined ? {} : { session: pathOf(session) }),
-    });
-  }
-
-  async get<T extends z.ZodType>(path: string, schema: T): Promise<z.output<T>> {
-    return parse(schema, (await this.#ask("GET", path)).body, path);
-  }
-
-  async post(path: string, body: unknown): Promise<void> {
-    await this.#ask("POST", path, body);
   }
 
   /** Never rejects, because the service also closes idle sessions itself. */
   async close(): Promise<void> {
-    if (this.#session !== undefined) await this.#ask("DELETE", this.#session).catch(() => undefined);
+    this.#logOut(this.#login);
+    await this.#loggedOut;
   }
 
-  async #ask(method: string, path: string, body?: unknown): Promise<Answer> {
-    const asks = {
-      agent: this.#agent,
-      host: this.#host,
-      signal: this.#signal,
-      credentials: { user: "", password: this.#secret },
-    };
-    return await ask(asks, { method, path, headers: this.#login, body });
-  }
-}
-
-export interface Asks {
-  readonly agent: TrustedAgent;
-  readonly host: string;
-  readonly credentials: Credentials;
-  readonly signal: AbortSignal;
-}
-
-interface Question {
-  readonly method: string;
-  readonly path: string;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: unknown;
-}
-
-async function ask({ agent, host, credentials, signal }: Asks, question: Question): Promise<Answer> {
-  const { method, path, body } = question;
-  const content = body === undefined ? undefined : JSON.stringify(body);
-  const headers = {
-    accept: "application/json",
-    "odata-version": "4.0",
-    ...question.headers,
-    ...(content === undefined
-      ? {}
-      : { "content-type": "application/json", "content-length": String(Buffer.byteLength(content)) }),
-  };
-  let answer: Answer;
-  try {
-    answer = await new Promise<Answer>((resolve, reject) => {
-      const sent = request({ agent, method, path, headers, signal }, (response) => {
-        read(response).then(resolve, reject);
-      });
-      sent.once("error", reject);
-      sent.end(content);
+  async #run<T>(login: Login, asks: Asks, work: (session: RedfishSession) => Promise<T>): Promise<T> {
+    const { headers, refusal } = await unlessAborted(login.granted, asks.signal).catch((cause: unknown) => {
+      if (asks.signal.aborted)
+        throw new TrunklineError(
+          "power.unreachable",
+          `the Redfish service of ${this.#host} has not answered the login`,
+          { cause },
+        );
+      this.#logOut(login);
+      throw cause;
     });
-  } catch (cause) {
-    if (cause instanceof TrunklineError) throw cause;
-    throw new TrunklineError(
-      "power.unreachable",
-      `the Redfish service of ${host} does not answer: ${messageOf(cause)}`,
-      {
-        cause,
-      },
-    );
+    try {
+      return await work({
+        root: login.root,
+        get: async (path, schema) => parse(schema, (await ask(asks, { method: "GET", path, headers })).body, path),
+        post: async (path, body) => void (await ask(asks, { method: "POST", path, headers, body })),
+      });
+    } catch (error) {
+      // A service that only does not answer still has the session.
+      if (hasCode(error, "power.refused") || hasCode(error, "power.failed")) this.#logOut(login);
+      throw hasCode(error, "power.refused") ? (refusal ?? error) : error;
+    }
   }
-  if (answer.status < 300) return answer;
-  const words = without(credentials.password, wordsOf(answer.body));
-  const output = `the Redfish service of ${host} answered ${method} ${path} with HTTP status ${answer.status}${words === "" ? "" : `: ${words}`}`;
-  throw new TrunklineError([401, 403].includes(answer.status) ? "power.refused" : "power.failed", output);
-}
 
-async function read(response: IncomingMessage): Promise<Answer> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    size += chunk.length;
-    if (size > limits.redfishBytes) throw new Error("the answer is too large");
-    chunks.push(chunk);
+  async #logIn(root: ServiceRoot, credentials: Credentials): Promise<Grant> {
+    const { user, password } = credentials;
+    const basic = { headers: { authorization: `Basic ${Buffer.from(`${user}:${password}`).toString("base64")}` } };
+    if (this.#access.login === "basic") return basic;
+    await this.#loggedOut;
+    const path = root.Links?.Sessions["@odata.id"] ?? "/redfish/v1/SessionService/Sessions";
+    const question = { method: "POST", path, headers: {}, body: { UserName: user, Password: password } };
+    try {
+      const signal = systemClock.deadline(adapterLimits.powerQuestionMs);
+      const { headers } = await this.#connected(credentials, signal, async (asks) => await ask(asks, question));
+      const token = headers["x-auth-token"];
+      if (typeof token !== "string")
+        throw new TrunklineError("power.failed", `${this.#host} opened a session, but sent no token`);
+      return { headers: { "x-auth-token": token }, path: headers.location?.replace(/^https?:\/\/[^/]+/, "") };
+    } catch (error) {
+      // Other programs may have taken all sessions.
+      if (hasCode(error, "power.failed")) return { ...basic, refusal: error };
+      throw error;
+    }
   }
-  const text = Buffer.concat(chunks).toString("utf8");
-  return { status: response.statusCode ?? 0, headers: response.headers, body: text === "" ? undefined : jsonOf(text) };
-}
 
-function parse<T extends z.ZodType>(schema: T, body: unknown, what: string): z.output<T> {
-  const parsed = schema.safeParse(body);
-  if (parsed.success) return parsed.data;
-  throw new TrunklineError(
-    "power.failed",
-    `${what} does not conform to the Redfish standard: ${z.prettifyError(parsed.error)}`,
-  );
-}
+  #logOut(login: Login | undefined): void {
+    if (login === undefined || login !== this.#login) return;
+    this.#login = undefined;
+    const send = async ({ path, headers }: Grant): Promise<void> => {
+      if (path === undefined) return;
+      const signal = systemClock.deadline(limits.logoutMs);
+      await this.#connected(
+        login.credentials,
+        signal,
+        async (asks) => await ask(asks, { method: "DELETE", path, headers }),
+      );
+    };
+    this.#loggedOut = login.granted.then(send).catch(() => undefined);
+  }
 
-const errorSchema = z.object({
-  error: z.object({
-    message: z.string().optional(),
-    "@Message.ExtendedInfo": z.array(z.object({ Message: z.string() })).optional(),
-  }),
-});
+  /** Each use has its own connection, so the certificate is verified every time. */
+  async #connected<T>(credentials: Credentials, signal: AbortSignal, work: (asks: Asks) => Promise<T>): Promise<T> {
+    const { url, fingerprint, authorityFile, via } = this.#access;
+    const authorities = authorityFile === undefined ? undefined : this.#readAuthorities(authorityFile);
+    const agent = new TrustedAgent(new URL(url), { fingerprint, via, authorities }, signal);
+    try {
+      return await work({ agent, host: this.#host, credentials, signal });
+    } finally {
+      agent.destroy();
+    }
+  }
 
-function wordsOf(body: unknown): string {
-  const { data } = errorSchema.safeParse(body);
-  return data?.error["@Message.ExtendedInfo"]?.[0]?.Message ?? data?.error.message ?? "";
-}
-
-const pathOf = (location: string): string => location.replace(/^https?:\/\/[^/]+/, "");
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
+  #readAuthorities(path: string): string {
+    try {
+      return readFileSync(path, "utf8");
+    } catch (cause) {
+      throw new TrunklineError(
+        "power.untrusted",
+        `the file with certificate authorities for ${this.#host} cannot be read: ${messageOf(cause)}`,
+        {
+          hint: "Correct authorityFile in the inventory.",
+          cause,
+        },
+      );
+    }
   }
 }
+
+const isCurrent = (login: Login, credentials: Credentials): boolean =>
+  isDeepStrictEqual(login.credentials, credentials) && systemClock.nowMs() - login.atMs < limits.sessionMs;
+
+const hasCode = (error: unknown, code: TrunklineError["code"]): error is TrunklineError =>
+  error instanceof TrunklineError && error.code === code;

@@ -18,6 +18,8 @@ export type RedfishOptions = {
   readonly port?: number;
   /** Accepted ResetType values by power state. The default is the common set of manufacturers. */
   readonly allowedResets?: (power: "on" | "off") => readonly ResetType[];
+  /** The answer to a request that was carried out waits for this function. */
+  readonly beforeAnswer?: (method: string) => Promise<void>;
 };
 
 export type RedfishServer = {
@@ -49,10 +51,13 @@ const resetSchema = z.object({ ResetType: z.enum(resetTypes) });
 export async function serveRedfish(options: RedfishOptions): Promise<RedfishServer> {
   const { files } = options;
   const identity = () => ({ cert: readFileSync(files.certificate), key: readFileSync(files.key) });
-  const sessions = new Map<string, { readonly id: string; readonly user: string }>();
+  const sessions = new Map<string, Session>();
   const server = createServer(identity(), (request, response) => {
     answerTo(options, sessions, request).then(
-      (answer) => send(response, answer),
+      async (answer) => {
+        await options.beforeAnswer?.(request.method ?? "");
+        send(response, answer);
+      },
       (error: unknown) => send(response, refuse(400, "MalformedJSON", String(error))),
     );
   });
@@ -79,7 +84,8 @@ export async function serveRedfish(options: RedfishOptions): Promise<RedfishServ
   };
 }
 
-type Sessions = Map<string, { readonly id: string; readonly user: string }>;
+type Session = { readonly id: string; readonly user: string; readonly password: string };
+type Sessions = Map<string, Session>;
 
 async function answerTo(options: RedfishOptions, sessions: Sessions, request: IncomingMessage): Promise<Answer> {
   const { name, uuid, firmware, allowedResets = () => usualResets } = options;
@@ -91,6 +97,7 @@ async function answerTo(options: RedfishOptions, sessions: Sessions, request: In
   // The service root and the login need no authentication (DSP0266, 13.3.1).
   if (method === "GET" && path === paths.root) return { status: 200, body: resources.get(path) ?? {} };
   const password = textOf(options.files.password) ?? "";
+  for (const [token, session] of sessions) if (session.password !== password) sessions.delete(token);
   if (method === "POST" && path === paths.sessions) return logIn(sessions, password, await bodyOf(request));
   if (!isKnown(sessions, password, request)) return refuse(401, "NoValidSession", "There is no valid session.");
 
@@ -120,7 +127,7 @@ function logIn(sessions: Sessions, password: string, body: unknown): Answer {
   }
   if (sessions.size >= REDFISH_SESSIONS_MAX) return refuse(503, "SessionLimitExceeded", "There are too many sessions.");
   const [token, id] = [randomBytes(16).toString("hex"), randomBytes(4).toString("hex")];
-  sessions.set(token, { id, user: data.UserName });
+  sessions.set(token, { id, user: data.UserName, password });
   const [location, resource] = sessionResource(id, data.UserName);
   return { status: 201, body: resource, headers: { "X-Auth-Token": token, Location: location } };
 }
