@@ -26,9 +26,14 @@ export async function evpnMoves(
   const names = switches.map(({ name }) => name);
   const leaves = (host: string, vlan: number): string => leavesOf(index, host, vlan, names).toSorted().join(" ");
   // Moves between hosts of one leaf do not count. Without described cables, every move may count.
-  const moving = vm.nics.filter(({ vlans }) =>
-    vlans.some((vlan) => leaves(source, vlan) === "" || leaves(source, vlan) !== leaves(target, vlan)),
-  );
+  const changesLeaf = (vlan: number): boolean =>
+    leaves(source, vlan) === "" || leaves(source, vlan) !== leaves(target, vlan);
+  const moving = vm.nics.filter(({ mac, vlans }) => {
+    // The fabric has the VLAN of a NIC without a tag. If not, the switches are asked for the address anyway.
+    const placed = index.endpoint(vm.name)?.nics.filter((nic) => nic.mac === mac) ?? [];
+    const all = [...vlans, ...placed.flatMap(({ segment }) => index.vlanOf(segment, source) ?? [])];
+    return all.length === 0 || all.some(changesLeaf);
+  });
   if (switches.length === 0 || moving.length === 0) return { checks: [] };
   const macs = moving.map(({ mac }) => mac);
   const { tables, silent } = await read(macs);

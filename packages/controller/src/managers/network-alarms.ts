@@ -1,5 +1,5 @@
 /** Finds the VMs of a manager's cluster that are cut off, or would be on another host. Pure. */
-import { hostVerdict, indexFabric, managedNicChecks, withManagedCluster } from "@trunkline/fabric";
+import { indexFabric, managedNicChecks, withManagedCluster } from "@trunkline/fabric";
 import type { Fabric, FabricIndex } from "@trunkline/fabric";
 import { checkManagedNetwork } from "@trunkline/migration";
 import { countText, grouped } from "@trunkline/model";
@@ -137,7 +137,8 @@ function riskAlarms(index: FabricIndex, reading: ManagerReading, vms: readonly M
     const keptAway = new Set(forbidding.flatMap((rule) => rule.vms));
     const found = kinds.flatMap((alike) => {
       const members = alike.filter((vm) => vm.host !== host && !keptAway.has(vm.id));
-      const problems = members[0] === undefined ? [] : problemsOn(index, reading, members[0], host);
+      const problems =
+        members[0] === undefined ? [] : managedNicChecks(index, reading, members[0], host).filter(isBlock);
       return problems.length === 0 ? [] : [{ members, problems }];
     });
     if (found.length === 0) return [];
@@ -146,15 +147,6 @@ function riskAlarms(index: FabricIndex, reading: ManagerReading, vms: readonly M
     const title = `${names.slice(0, limits.named).join(", ")}${more} would be cut off on ${host}`;
     const why = whyOf(found.flatMap(({ problems }) => problems));
     return [{ id: `vm-at-risk:${host}`, kind: "vm-at-risk", severity: "warning", title, why, since: null, host }];
-  });
-}
-
-function problemsOn(index: FabricIndex, reading: ManagerReading, vm: ManagedVm, host: HostName): readonly Problem[] {
-  const atUplinks = managedNicChecks(index, reading, vm, host).filter(isBlock);
-  if (atUplinks.length > 0) return atUplinks;
-  return (index.endpoint(vm.name)?.nics ?? []).flatMap((nic) => {
-    const { state, why = "" } = hostVerdict(index, nic, host);
-    return state === "cut" && hostVerdict(index, nic, vm.host).state !== "cut" ? [{ message: why }] : [];
   });
 }
 

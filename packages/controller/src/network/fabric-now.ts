@@ -5,7 +5,7 @@
  * sites and gateways. Without a document, the inventory's hosts, switches and links form the fabric.
  */
 import { defined, grouped } from "@trunkline/model";
-import { emptyFabric, endName, indexFabric, linkId, withManagedCluster } from "@trunkline/fabric";
+import { emptyFabric, endName, indexFabric, isSamePortVlans, linkId, withManagedCluster } from "@trunkline/fabric";
 import type { Device, Endpoint, Fabric, FabricDevice, Link, Nic, Port, Segment } from "@trunkline/fabric";
 import type { Inventory, LinkOrigin, MigrationEndpoint, Snapshot, VmDescription } from "@trunkline/model";
 import { withAssumedPorts } from "./assumed-ports.ts";
@@ -110,9 +110,12 @@ function devicesOf(document: Fabric, inventory: Inventory, reading: FabricReadin
       ...(seen.bridge === undefined ? {} : { bridge: seen.bridge }),
       ...(seen.ovsdb === undefined ? {} : { ovsdb: seen.ovsdb }),
     };
-    return reading.silent.has(device.name)
-      ? { ...base, ports: portsOf(device, seen, "document") }
-      : { ...base, ports: portsOf(device, seen, "switch") };
+    const ports = portsOf(device, seen, reading.silent.has(device.name) ? "document" : "switch");
+    const earlier = [
+      ...(reading.silent.has(device.name) ? seen.ports : []),
+      ...(reading.earlierPorts?.get(device.name) ?? []),
+    ];
+    return { ...base, ports: withEarlier(ports, earlier) };
   });
 }
 
@@ -129,10 +132,26 @@ function withHosts(
   const switched = new Set(reading.devices.map(({ name }) => name));
   return devices.map((device) => {
     const read = switched.has(device.name) ? undefined : hosts.get(device.name);
-    if (read?.links.known !== true) return device;
-    const host = { links: read.links.value, networks: read.networks.known ? read.networks.value : [] };
-    return withLinuxHost(device, host, new Set(ends.get(device.name)?.map(({ port }) => port)));
+    const hostLinks = read?.earlierLinks ?? (read?.links.known === true ? read.links.value : undefined);
+    if (read === undefined || hostLinks === undefined) return device;
+    const host = { links: hostLinks, networks: read.networks.known ? read.networks.value : [] };
+    const merged = withLinuxHost(device, host, new Set(ends.get(device.name)?.map(({ port }) => port)));
+    return read.earlierLinks === undefined ? merged : { ...merged, ports: merged.ports.map(assumed) };
   });
+}
+
+const assumed = (port: Port): Port => ({ ...port, knowledge: "assumed" });
+
+/** An earlier reading of a port takes precedence over a document that contradicts it. */
+function withEarlier(ports: readonly Port[], earlier: readonly Port[]): readonly Port[] {
+  if (earlier.length === 0) return ports;
+  const merged = new Map(ports.map((port) => [port.name, port]));
+  for (const port of earlier.filter(({ vlans }) => vlans.kind !== "unknown")) {
+    const known = merged.get(port.name);
+    if (known === undefined || !isSamePortVlans(known.vlans, port.vlans))
+      merged.set(port.name, assumed({ ...port, ...known, vlans: port.vlans }));
+  }
+  return [...merged.values()];
 }
 
 /** @param precedence source that takes precedence. The last answer of a silent switch is only an assumption. */
@@ -140,8 +159,7 @@ function portsOf(device: Device, seen: FabricDevice, precedence: "document" | "s
   const documented = new Map(device.ports.map((port) => [port.name, port]));
   const observed = seen.ports.map((port): Port => {
     const known = documented.get(port.name);
-    if (precedence === "document")
-      return known ?? (port.vlans.kind === "unknown" ? port : { ...port, knowledge: "assumed" });
+    if (precedence === "document") return known ?? (port.vlans.kind === "unknown" ? port : assumed(port));
     // Routed ports have no VLAN in the switch's list.
     if (port.vlans.kind === "unknown" && known !== undefined) return { ...port, ...defined(known) };
     return { ...known, ...defined(port), knowledge: "observed" };

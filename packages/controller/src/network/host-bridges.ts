@@ -7,9 +7,12 @@ import { cardsBelow, subinterfacesOf } from "../discovery/link-stack.ts";
 import type { FabricReading } from "./read-fabric.ts";
 import { noShell, uplinksAmong } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
+import { recordLinks } from "./last-readings.ts";
 
 export interface NetworkingReading extends HostNetworking {
   readonly links: Known<readonly HostLink[]>;
+  /** `links`, completed from an earlier reading. Undefined if that reading adds nothing. */
+  readonly earlierLinks?: readonly HostLink[] | undefined;
 }
 
 /** Hosts are asked while the switches are still being read. */
@@ -42,7 +45,13 @@ async function readNetworking(
     reader === undefined ? unknown(noShell) : tryRead(reader.links(signal)),
     switchedBridges(reading, host, reader, signal),
   ]);
-  return { ...bridgesOf(host, switched, links, world.inventory.links), networks, devices: devicesOf(links), links };
+  return {
+    ...bridgesOf(host, switched, links, world.inventory.links),
+    networks,
+    devices: devicesOf(links),
+    links,
+    earlierLinks: recordLinks(world, host, links),
+  };
 }
 
 async function switchedBridges(

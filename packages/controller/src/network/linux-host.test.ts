@@ -161,3 +161,23 @@ describe("the fabric of hosts with Linux bridges", () => {
     expect(await networkProblem(after, host, before, signal)).toMatch(/^VLAN 110 reached kvm2/);
   });
 });
+
+it.each([
+  ["sw/lag2", "sw"],
+  ["sw/lag2", "link"],
+  ["kvm2/bond0", "link"],
+  ["kvm2/bond0", "vlan"],
+] as const)("a gap at %s holds while %s fails, until a newer reading disproves it", async (port, failing) => {
+  const world = worldOf({});
+  const verdictsWith = async (setup: Setup) =>
+    checkMoves(indexFabric(await fabricOf(setup, Object.assign(world, worldOf(setup)))), [
+      { endpoint: "web1", target: "kvm2" },
+    ])
+      .filter(({ rule }) => rule === "vlan-path")
+      .map(({ severity, certainty }) => (certainty === "yes" ? severity : "unknown"));
+  const vlans = { [port]: having(10, "tagged") };
+  expect(await verdictsWith({ vlans })).toEqual(["block"]);
+  expect(await verdictsWith({ vlans, failing })).toEqual(["block"]);
+  expect(await verdictsWith({})).toEqual([]);
+  expect(new Set(await verdictsWith({ failing }))).toEqual(new Set(["unknown"]));
+});

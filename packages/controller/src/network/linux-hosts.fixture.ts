@@ -28,6 +28,8 @@ export interface Setup {
   /** Replaces or adds network devices of kvm2. */
   readonly devices?: readonly LinkJson[];
   readonly hasSwitch?: boolean;
+  /** Gives no answer: the switch, `ip link` or `bridge vlan`. */
+  readonly failing?: "sw" | "link" | "vlan";
   readonly macs?: readonly LearnedMac[];
 }
 
@@ -85,12 +87,14 @@ function shellOf(host: string, setup: Setup): HostShell {
   }));
   const run = async (command: readonly string[]) => {
     const answer = command.includes("link") ? links : command.includes("vlan") ? vlans : undefined;
+    if (setup.failing !== undefined && command.includes(setup.failing))
+      return { status: 1, stdout: "", stderr: "failed" };
     return { status: answer === undefined ? 127 : 0, stdout: JSON.stringify(answer ?? ""), stderr: "" };
   };
   return { run };
 }
 
-function switchOf({ vlans: changed, macs = [] }: Setup): SwitchStatus {
+function switchOf({ vlans: changed, macs = [], failing }: Setup): SwitchStatus {
   const usual = [1, 2].flatMap((n): readonly (readonly [string, PortForms])[] => [
     [`lag${n}`, { 10: "tagged", 110: "tagged", 200: "tagged" }],
     [`swp${n}2`, { 120: "tagged" }],
@@ -123,7 +127,11 @@ function switchOf({ vlans: changed, macs = [] }: Setup): SwitchStatus {
     neighbours: cables.map(({ n, port }) => ({ localPort: port, chassis: "", system: `kvm${n}`, port: "" })),
   };
   const heard = cables.map(({ card }) => ({ ports: [`eth${card}`] }));
-  return { name: "sw", state: "answers", answer: { chassis: [], reading, heard } } as unknown as SwitchStatus;
+  return {
+    name: "sw",
+    state: failing === "sw" ? "silent" : "answers",
+    answer: { chassis: [], reading, heard },
+  } as unknown as SwitchStatus;
 }
 
 export function worldOf(setup: Setup): World {
@@ -142,8 +150,8 @@ const vm = (name: string, bridgeName: string, ...vlans: readonly number[]): VmDe
 };
 
 /** All VMs run on kvm1. */
-export async function fabricOf(setup: Setup): Promise<Fabric> {
-  const [world, { signal }] = [worldOf(setup), new AbortController()];
+export async function fabricOf(setup: Setup, world = worldOf(setup)): Promise<Fabric> {
+  const { signal } = new AbortController();
   const reading = await readFabric(world, signal);
   return fabricNow({
     document: undefined,

@@ -1,6 +1,6 @@
 /** Checks if a host has all its VLANs again after standby or an update: on its own uplinks, and on the switches. */
-import { indexFabric, listed, tagSent, vlanReach } from "@trunkline/fabric";
-import type { Fabric, SegmentReach } from "@trunkline/fabric";
+import { indexFabric, listed, nicState, tagSent } from "@trunkline/fabric";
+import type { Fabric } from "@trunkline/fabric";
 import type { HostHealth, HostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import type { StartedReading } from "./host-bridges.ts";
@@ -18,23 +18,24 @@ export async function vlansOf(world: World, host: HostName, signal: AbortSignal)
 }
 
 export function reachedVlans(fabric: Fabric, world: World, host: HostName): readonly number[] {
-  const places = placesOf(fabric, world, host);
   const own = ownVlans(fabric, host) ?? new Set();
-  const vlans = [...new Set([...places.keys(), ...own])].sort((one, other) => one - other);
-  return vlans.filter((vlan) => {
-    const reach = reachOf(fabric, vlan, host, places);
-    return reach === "reached" || (reach !== "missing" && own.has(vlan));
-  });
+  return statesOf(fabric, world, host, [...vlansOfOthers(fabric, world, host), ...own])
+    .filter(({ vlan, state }) => state === "connected" || (state !== "cut-off" && own.has(vlan)))
+    .map(({ vlan }) => vlan);
 }
 
-function reachOf(
-  fabric: Fabric,
-  vlan: number,
-  host: HostName,
-  places: ReadonlyMap<number, string>,
-): SegmentReach["kind"] {
-  const other = places.get(vlan);
-  return other === undefined ? "unknown" : vlanReach(indexFabric(fabric), vlan, host, other).kind;
+/** Judges the VLANs that other hosts use first, because the number of searches is limited. */
+function statesOf(fabric: Fabric, world: World, host: HostName, vlans: readonly number[]) {
+  const judged = new Set([...new Set([...vlansOfOthers(fabric, world, host), ...vlans])].slice(0, limits.vlansChecked));
+  const stateOf = (vlan: number) => {
+    if (!judged.has(vlan)) return "unknown";
+    const { state, doubts } = nicState(indexFabric(fabric), { nic: {}, vlan }, host);
+    if (state !== "unknown") return state;
+    // Only the switch ports show the VLANs of a host that cannot be read.
+    if (doubts.every(({ kind }) => kind === "assumed")) return "connected";
+    return doubts.some((doubt) => doubt.kind === "path" && doubt.reach.kind === "disconnected") ? "no-path" : state;
+  };
+  return listed(vlans).map((vlan) => ({ vlan, state: stateOf(vlan) }));
 }
 
 function ownVlans(fabric: Fabric, host: HostName): ReadonlySet<number> | undefined {
@@ -78,13 +79,13 @@ export function missingVlans(
   host: HostName,
   vlans: readonly number[],
 ): readonly number[] {
-  const places = placesOf(fabric, world, host);
   const own = ownVlans(fabric, host);
-  return vlans.filter((vlan) => {
-    const reach = reachOf(fabric, vlan, host, places);
-    if (reach === "reached" || reach === "missing") return reach === "missing";
-    return own === undefined ? reach === "disconnected" : !own.has(vlan);
-  });
+  return statesOf(fabric, world, host, vlans)
+    .filter(({ vlan, state }) => {
+      if (state === "connected" || state === "cut-off") return state === "cut-off";
+      return own === undefined ? state === "no-path" : !own.has(vlan);
+    })
+    .map(({ vlan }) => vlan);
 }
 
 /** Ignores the fabric document, which may be older than the host's standby. */
@@ -98,12 +99,12 @@ export async function fabricAround(
   return fabricNow({ inventory: world.inventory, document: undefined, reading, hosts, placements: new Map() });
 }
 
-/** Returns one other host for each VLAN, with a VM or a migration interface in it. */
-function placesOf({ devices, links }: Fabric, { inventory }: World, host: HostName): ReadonlyMap<number, string> {
+/** Returns the VLANs in which other hosts have a VM or a migration interface. */
+function vlansOfOthers({ devices, links }: Fabric, { inventory }: World, host: HostName): ReadonlySet<number> {
   const uplinks = new Set(links.flatMap(({ a, b }) => [a, b]).map(({ device, port }) => `${device} ${port}`));
-  const places = new Map<number, string>();
+  const used = new Set<number>();
   const add = (vlan: number, device: string): void => {
-    if (device !== host && !places.has(vlan) && places.size < limits.vlansChecked) places.set(vlan, device);
+    if (device !== host && used.size < limits.vlansChecked) used.add(vlan);
   };
   for (const { name, migration } of inventory.hosts) if (migration?.vlan !== undefined) add(migration.vlan, name);
   const hosts = new Set<string>(inventory.hosts.map(({ name }) => name));
@@ -115,5 +116,5 @@ function placesOf({ devices, links }: Fabric, { inventory }: World, host: HostNa
       else if (vlans.kind === "trunk" && vlans.trunks !== "all") for (const vlan of vlans.trunks) add(vlan, name);
     }
   }
-  return places;
+  return used;
 }

@@ -7,6 +7,7 @@ import type { SwitchBridge, VirtualSwitch, World } from "@trunkline/ports";
 import { foundLinks, physicalDevice } from "./physical-fabric.ts";
 import type { PhysicalDevice } from "./physical-fabric.ts";
 import { controllerLimits } from "../limits.ts";
+import { recordPorts } from "./last-readings.ts";
 
 export interface FabricReading {
   readonly devices: readonly FabricDevice[];
@@ -14,6 +15,8 @@ export interface FabricReading {
   readonly bridges: ReadonlyMap<string, readonly SwitchBridge[]>;
   readonly silent: ReadonlyMap<string, string>;
   readonly physical: ReadonlyMap<string, PhysicalDevice>;
+  /** Earlier readings of the ports that could not be read now, by device. */
+  readonly earlierPorts?: ReadonlyMap<string, readonly FabricPort[]>;
   /** The last readings of Proxmox VE and vCenter. */
   readonly managed?: readonly ManagerReading[];
 }
@@ -75,7 +78,8 @@ export async function readFabric(
       name,
       network.uplinks.map((uplink) => uplink.name),
     );
-  return { devices: everything, found: foundLinks(statuses, known), bridges, silent, physical, managed };
+  const earlierPorts = new Map(everything.map((device) => [device.name, recordPorts(world, device)]));
+  return { devices: everything, earlierPorts, found: foundLinks(statuses, known), bridges, silent, physical, managed };
 }
 
 /** Omits switches that are also an Open vSwitch of the inventory, which provides more data. */

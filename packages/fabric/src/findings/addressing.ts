@@ -10,7 +10,7 @@ import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { Finding } from "./finding.ts";
 import { ordered } from "./ordered.ts";
-import { listText } from "./words.ts";
+import { listText } from "../words.ts";
 
 export function addressing(index: FabricIndex): readonly Finding[] {
   return [...outsideSubnets(index), ...unreachableNextHops(index), ...overlaps(index)];

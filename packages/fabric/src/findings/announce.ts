@@ -9,7 +9,7 @@ import { linkId } from "../migration-path.ts";
 import { carryingLinks } from "./carry-graph.ts";
 import type { Finding } from "./finding.ts";
 import type { MoveSituation } from "./situation.ts";
-import { listText } from "./words.ts";
+import { listText } from "../words.ts";
 import { ordered } from "./ordered.ts";
 
 export function announceState(index: FabricIndex): readonly Finding[] {

@@ -15,7 +15,7 @@ import { pathsOf } from "../load/paths.ts";
 import type { PlannedMove, Path } from "../path/path.ts";
 import type { Finding } from "./finding.ts";
 import type { MoveSituation } from "./situation.ts";
-import { listText, rateText } from "./words.ts";
+import { listText, rateText } from "../words.ts";
 
 export interface BatchStep {
   readonly endpoint?: string;

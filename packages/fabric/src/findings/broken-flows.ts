@@ -6,7 +6,7 @@ import type { Break, Path } from "../path/path.ts";
 import type { Finding, FindingRule } from "./finding.ts";
 import { reachBetween, repairOfReach } from "./segment-parts.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
-import { listText } from "./words.ts";
+import { listText } from "../words.ts";
 
 interface BrokenGroup {
   readonly path: Extract<Path, { readonly kind: "broken" }>;

@@ -7,7 +7,7 @@ import type { Flow } from "../fabric.ts";
 import type { Finding } from "./finding.ts";
 import { situationOf } from "./situation.ts";
 import type { MoveSituation } from "./situation.ts";
-import { rateText } from "./words.ts";
+import { rateText } from "../words.ts";
 import type { PlannedMove } from "../path/path.ts";
 import { gatewayAtTargetMoves } from "./gateway-at-target.ts";
 import { moveLimits } from "./move-limits.ts";

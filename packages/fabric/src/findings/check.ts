@@ -41,7 +41,7 @@ import { trunkSymmetry } from "./trunk-symmetry.ts";
 import { undefinedVlanState } from "./undefined-vlan.ts";
 import { vlanPathMoves, vlanPathState } from "./vlan-path.ts";
 import { vlanSprawl } from "./vlan-sprawl.ts";
-import { listText } from "./words.ts";
+import { listText } from "../words.ts";
 import { describeChange } from "../fix/describe.ts";
 import { limits } from "../limits.ts";
 import { objectionsTo } from "../repair/judge-repair.ts";

@@ -11,7 +11,7 @@ import { carries } from "../ports.ts";
 import type { Finding } from "./finding.ts";
 import { ordered } from "./ordered.ts";
 import { gapSubject, gapText, gapsKey, partOf, reachBetween } from "./segment-parts.ts";
-import { listText } from "./words.ts";
+import { listText } from "../words.ts";
 
 /** A switch with trunks at which hosts may be. */
 interface EdgeSwitch {

@@ -9,7 +9,7 @@ import { virtualMac } from "../gateway/virtual-mac.ts";
 import { segmentTopology } from "../layer-two/segment-topology.ts";
 import type { Finding } from "./finding.ts";
 
-import { listText } from "./words.ts";
+import { listText } from "../words.ts";
 import { ordered } from "./ordered.ts";
 import { endName } from "../path/text.ts";
 

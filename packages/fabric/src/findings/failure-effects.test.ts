@@ -85,6 +85,14 @@ describe("predicted effects of a failure", () => {
       failureEffects(indexFabric(buildFabric(fabric)), { device }).map(({ kind, message }) => `${kind}: ${message}`);
     expect(without("sp1")).toEqual(["route-lost: 1 endpoint would lose its route to vm1 in east: vm2"]);
     expect(without("leaf2")).toEqual(["gateway-lost: 1 endpoint would lose the router of west: vm2"]);
+    const withUnrouted = {
+      ...fabric,
+      segments: { ...fabric.segments, lab: 13 },
+      endpoints: { ...fabric.endpoints, aaa: "h1 lab" },
+    };
+    expect(effectsOf("sp1", undefined, { ...withUnrouted, ports: {}, gateways: {}, flows: {} })).toEqual([
+      "block 1 endpoint would lose its route to vm1 in east: vm2",
+    ]);
   });
 
   it("include only the VMs of a failed host", () => {

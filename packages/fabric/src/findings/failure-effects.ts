@@ -13,12 +13,12 @@ import { flowPaths } from "../path/flow-path.ts";
 import type { Path } from "../path/path.ts";
 import { isRouter, routersIn } from "../path/routers.ts";
 import type { FindingSeverity } from "./finding.ts";
-import { memberDevices } from "./members.ts";
+import { memberDevices } from "../layer-two/members.ts";
 import { gatewaysOfNic } from "./nic-gateway.ts";
 import { ordered } from "./ordered.ts";
 import { peerLinkState } from "./peer-link.ts";
 import { partOf, reachBetween } from "./segment-parts.ts";
-import { countText, listText } from "./words.ts";
+import { countText, listText } from "../words.ts";
 
 export interface Failure {
   readonly device: string;
@@ -310,22 +310,27 @@ function lostRoutes(
       const flow = { name: "route", from: from.name, to: other.name, rateBps: 0 };
       return arrives(before, flow) && !arrives(after, flow);
     });
-  const [first] = all;
-  const lost = lostFrom(first);
-  if (first === undefined || lost.length === 0) return [];
-  const others = lostFrom(lost[0]);
-  const [rest, main] = others.length < lost.length ? [others, lost[0]] : [lost, first];
-  const names = rest.flatMap((place) => place.map(({ name }) => name));
-  const segment = main?.[0]?.nics[0]?.segment ?? "";
-  return [
-    {
+  const effects: FailureEffect[] = [];
+  const reported = new Set<readonly Endpoint[]>();
+  // A segment without a gateway has no route to lose, so the search starts once from each segment.
+  for (const [first] of grouped(all, ([endpoint]) => endpoint?.nics[0]?.segment).values()) {
+    if (first === undefined || reported.has(first)) continue;
+    const lost = lostFrom(first).filter((place) => !reported.has(place));
+    if (lost.length === 0) continue;
+    const others = lostFrom(lost[0]).filter((place) => !reported.has(place));
+    const [rest, main] = others.length < lost.length ? [others, lost[0]] : [lost, first];
+    for (const place of rest) reported.add(place);
+    const names = rest.flatMap((place) => place.map(({ name }) => name));
+    const segment = main?.[0]?.nics[0]?.segment ?? "";
+    effects.push({
       kind: "route-lost",
       severity: "block",
       certainty: "yes",
       subjects: [...names, segment],
       message: `${countText(names.length, "endpoint")} would lose ${names.length === 1 ? "its" : "their"} route to ${main?.[0]?.name ?? ""} in ${segment}: ${listText(names)}`,
-    },
-  ];
+    });
+  }
+  return effects;
 }
 
 function arrives(index: FabricIndex, flow: Flow): boolean {

@@ -9,7 +9,7 @@ import { frameReach } from "../gateway/frame-reach.ts";
 import { priorityOf } from "../gateway/priority.ts";
 import type { Finding } from "./finding.ts";
 import { groupText } from "./nic-gateway.ts";
-import { bothText, listText } from "./words.ts";
+import { bothText, listText } from "../words.ts";
 import { ordered } from "./ordered.ts";
 
 export function fhrpElection(index: FabricIndex): readonly Finding[] {

@@ -11,7 +11,7 @@ import { gatewayBarriers } from "../gateway/barriers.ts";
 import { electGateway } from "../gateway/election.ts";
 import type { Finding } from "./finding.ts";
 import { groupText, macText } from "./nic-gateway.ts";
-import { listText } from "./words.ts";
+import { listText } from "../words.ts";
 import { endsOf, ordered } from "./ordered.ts";
 
 export function fhrpHalfFiltered(index: FabricIndex): readonly Finding[] {

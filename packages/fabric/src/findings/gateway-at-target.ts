@@ -13,7 +13,7 @@ import type { Finding } from "./finding.ts";
 import { gatewaysOfNic } from "./nic-gateway.ts";
 import { areJoined } from "./segment-parts.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
-import { countText, figureText, listText } from "./words.ts";
+import { countText, figureText, listText } from "../words.ts";
 import { ordered } from "./ordered.ts";
 
 export function gatewayAtTargetState(index: FabricIndex): readonly Finding[] {

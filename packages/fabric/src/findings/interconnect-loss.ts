@@ -19,7 +19,7 @@ import type { Finding } from "./finding.ts";
 import { hiddenBypass } from "./hidden-bypass.ts";
 import { gatewaysOfNic } from "./nic-gateway.ts";
 import { areJoined } from "./segment-parts.ts";
-import { bothText, countText, listText } from "./words.ts";
+import { bothText, countText, listText } from "../words.ts";
 import { ordered } from "./ordered.ts";
 
 interface SitePair {

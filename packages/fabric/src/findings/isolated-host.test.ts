@@ -35,8 +35,9 @@ const blocksOf = (text: string, target: string, options: FindingOptions): readon
 test.each([
   ["without flows", document],
   ["with a flow to a VM of the same host", `${document}flows: [{ name: sync, from: web01, to: web02, rate: 1M }]\n`],
-])("a VM has to reach its old host only while that host runs, %s", (_, text) => {
-  expect(blocksOf(text, "h2", {})).toEqual([expect.stringContaining("web01 on h2 would be cut off from h1")]);
+])("VMs may leave a host that is cut off one by one, %s", (_, text) => {
+  expect(blocksOf(text, "h2", {})).toEqual([]);
+  expect(blocksOf(text, "h3", {})).toEqual([expect.stringContaining("web01 on h3 would be cut off")]);
   expect(blocksOf(text, "h2", { failedHost: "h1" })).toEqual([]);
 });
 
@@ -55,8 +56,8 @@ test.each(["[db]", "[web, db]"])(
   },
 );
 
-test("the only VM of a host that is cut off may migrate to a host that has its VLAN", () => {
+test("the only VM of a host that is cut off has nothing to lose", () => {
   const alone = document.replace(/.*web02.*\n/, "");
   expect(blocksOf(alone, "h2", {})).toEqual([]);
-  expect(blocksOf(alone, "h3", {})).toEqual([expect.stringContaining("web01 on h3 would be cut off")]);
+  expect(blocksOf(alone, "h3", {})).toEqual([]);
 });

@@ -14,7 +14,7 @@ import { isSamePortVlans } from "../ports.ts";
 import type { PortVlans } from "../ports.ts";
 import type { Finding } from "./finding.ts";
 import { ordered } from "./ordered.ts";
-import { listText } from "./words.ts";
+import { listText } from "../words.ts";
 
 interface Member extends Port {
   readonly device: string;

@@ -11,7 +11,7 @@ import { carryingLinks } from "./carry-graph.ts";
 import type { Finding } from "./finding.ts";
 import { endsOf, ordered } from "./ordered.ts";
 import { defaultPolicy } from "./policy.ts";
-import { figureText } from "./words.ts";
+import { figureText } from "../words.ts";
 
 export function linkErrors(index: FabricIndex): readonly Finding[] {
   const isUsed = usedByMoves(index);

@@ -10,7 +10,7 @@ import { pathsOf } from "../load/paths.ts";
 import type { Paths } from "../load/paths.ts";
 import type { Finding } from "./finding.ts";
 import type { MoveSituation } from "./situation.ts";
-import { figureText, listText, ratioText, rateText } from "./words.ts";
+import { figureText, listText, ratioText, rateText } from "../words.ts";
 
 export function moveBandwidth(index: FabricIndex, situation: MoveSituation): readonly Finding[] {
   const { planned, policy } = situation;

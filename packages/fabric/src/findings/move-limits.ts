@@ -8,7 +8,7 @@ import { memoryPath } from "../path/memory-path.ts";
 import type { Crossing, Path } from "../path/path.ts";
 import type { Finding } from "./finding.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
-import { countText, figureText, latencyText, listText } from "./words.ts";
+import { countText, figureText, latencyText, listText } from "../words.ts";
 
 export function moveLimits(index: FabricIndex, situation: MoveSituation): readonly Finding[] {
   return [...tooFar(index, situation), ...tooNarrow(index, situation)];

@@ -11,7 +11,7 @@ import { isProvenBreak } from "./broken-flows.ts";
 import type { Finding } from "./finding.ts";
 
 import type { MoveSituation } from "./situation.ts";
-import { countText, listText } from "./words.ts";
+import { countText, listText } from "../words.ts";
 import { ordered } from "./ordered.ts";
 import { endName } from "../path/text.ts";
 

@@ -17,7 +17,7 @@ import type { Finding } from "./finding.ts";
 import { areJoined } from "./segment-parts.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
 import { peersInSegment } from "./situation.ts";
-import { listText } from "./words.ts";
+import { listText } from "../words.ts";
 import { endsOf, ordered } from "./ordered.ts";
 import { endName } from "../path/text.ts";
 

@@ -10,7 +10,7 @@ import { disjointSets } from "../layer-two/cycles.ts";
 import type { CarryEdge, CarryGraph } from "./carry-graph.ts";
 import { bridgeName, carryGraph, incidence, otherEnd } from "./carry-graph.ts";
 import { separators } from "./graph-walk.ts";
-import { memberDevices } from "./members.ts";
+import { memberDevices } from "../layer-two/members.ts";
 
 const neededTables = memoTable<readonly CarryEdge[]>("links that members of a segment need");
 

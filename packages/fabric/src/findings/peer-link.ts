@@ -18,10 +18,10 @@ import { domainOfSegment } from "../layer-two/vlan-domain.ts";
 import { linkId } from "../migration-path.ts";
 import { endName } from "../path/text.ts";
 import type { Finding } from "./finding.ts";
-import { memberDevices, segmentMembers } from "./members.ts";
+import { memberDevices, segmentMembers } from "../layer-two/members.ts";
 import { endsOf, ordered } from "./ordered.ts";
 import { gapSubject, reachBetween } from "./segment-parts.ts";
-import { listText } from "./words.ts";
+import { listText } from "../words.ts";
 
 export function peerLinkState(index: FabricIndex): readonly Finding[] {
   return bridgeTable(index)

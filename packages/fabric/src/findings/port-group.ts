@@ -8,7 +8,7 @@ import type { NamedNetwork } from "../fabric.ts";
 import { exitPasses, nicExits } from "../layer-two/nic-exits.ts";
 import type { Finding } from "./finding.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
-import { listText } from "./words.ts";
+import { listText } from "../words.ts";
 import { ordered } from "./ordered.ts";
 
 export function portGroupState(index: FabricIndex): readonly Finding[] {

@@ -2,14 +2,15 @@
 import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { Gap, SegmentReach } from "../layer-two/segment-reach.ts";
-import { segmentReach } from "../layer-two/segment-reach.ts";
+import { cachedReach } from "../layer-two/segment-reach.ts";
 import { segmentTopology } from "../layer-two/segment-topology.ts";
 import { carries } from "../ports.ts";
 import { endName } from "../path/text.ts";
 import { isPeerLinkEnd } from "../repair/peer-links.ts";
 import { objectionText } from "../repair/objection.ts";
 import type { Finding } from "./finding.ts";
-import { listText } from "./words.ts";
+import { listText } from "../words.ts";
+import { domainOfSegment } from "../layer-two/vlan-domain.ts";
 
 const partTables = memoTable<ReadonlyMap<string, number>>("broadcast domains by device");
 
@@ -32,10 +33,8 @@ export function areJoined(index: FabricIndex, segment: string, left: string, rig
   return part !== undefined && part === partOf(index, segment, right);
 }
 
-const reaches = memoTable<SegmentReach>("reach between parts of a segment");
-
 export function reachBetween(index: FabricIndex, segment: string, from: string, to: string): SegmentReach {
-  return index.remember(reaches, [segment, from, to].join("\u0000"), () => segmentReach(index, segment, from, to));
+  return cachedReach(index, domainOfSegment(index, segment), from, to);
 }
 
 /** Offers a fix only if all ports on the path are known. Otherwise the fix could be incomplete or unnecessary. */
@@ -58,7 +57,7 @@ export function gapText(index: FabricIndex, gap: Gap): string {
   if (gap.kind === "native")
     return `${endName(gap.port)} does not carry VLAN ${gap.vlan} untagged, but ${far === undefined ? "its other end" : endName(far)} does`;
   if (index.port(gap.port)?.isRouted === true)
-    return `${endName(gap.port)} is a routed port and does not carry VLAN ${gap.vlan}`;
+    return `${endName(gap.port)} is a routed port and does not bridge VLAN ${gap.vlan}`;
   if (isPeerLinkEnd(index, gap.port)) {
     const link = index.linksOf(gap.port.device).find(({ near }) => near.port === gap.port.port)?.id;
     const effect = index.device(gap.port.device)?.platform === "nx-os" ? ", so NX-OS suspends it on all vPC ports" : "";

@@ -8,7 +8,7 @@ import type { Finding } from "./finding.ts";
 import { hiddenBypass } from "./hidden-bypass.ts";
 import type { MoveSituation } from "./situation.ts";
 import { soleLinksOf, solePaths } from "./sole-paths.ts";
-import { countText, listText } from "./words.ts";
+import { countText, listText } from "../words.ts";
 import { ordered } from "./ordered.ts";
 
 interface SoleLink {

@@ -8,7 +8,7 @@ import type { Endpoint, Flow } from "../fabric.ts";
 import { flowsOfEndpoints } from "../load/flow-loads.ts";
 import { flowImpact } from "../path/flow-impact.ts";
 import type { FlowImpact, PlannedMove } from "../path/path.ts";
-import { memberDevices } from "./members.ts";
+import { memberDevices } from "../layer-two/members.ts";
 import type { FindingOptions, FindingPolicy } from "./policy.ts";
 import { policyOf } from "./policy.ts";
 import { areJoined } from "./segment-parts.ts";

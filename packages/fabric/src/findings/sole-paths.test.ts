@@ -7,7 +7,7 @@ import type { Fabric } from "../fabric.ts";
 import { segmentReach } from "../layer-two/segment-reach.ts";
 import { linkId } from "../migration-path.ts";
 import { drawnNetwork } from "./drawn-networks.fixture.ts";
-import { memberDevices } from "./members.ts";
+import { memberDevices } from "../layer-two/members.ts";
 import { soleLinksOf, solePaths } from "./sole-paths.ts";
 
 /** Lists for each link the pairs of member devices that are disconnected if the link fails. */

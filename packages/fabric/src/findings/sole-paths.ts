@@ -11,7 +11,7 @@ import type { CarryEdge, CarryGraph } from "./carry-graph.ts";
 import { bridgeName, carryGraph, otherEnd, soleEdges } from "./carry-graph.ts";
 import type { Visit } from "./graph-walk.ts";
 import { walks } from "./graph-walk.ts";
-import { segmentMembers } from "./members.ts";
+import { segmentMembers } from "../layer-two/members.ts";
 
 /** By linkId(): the devices that are cut off if the link fails. */
 export type SolePaths = ReadonlyMap<string, readonly string[]>;

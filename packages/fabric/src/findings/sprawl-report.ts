@@ -13,10 +13,11 @@ import type { ConfigChange } from "../fix/config-change.ts";
 import type { FabricEnd, PortVlans } from "../ports.ts";
 import { bridgeName, carryGraph } from "./carry-graph.ts";
 import { edgesInUse, neededEdges } from "./needed-edges.ts";
-import { memberDevices, segmentMembers } from "./members.ts";
+import { memberDevices, segmentMembers } from "../layer-two/members.ts";
 import { ordered } from "./ordered.ts";
 import { areJoined, reachBetween } from "./segment-parts.ts";
-import { mainDevice } from "./vlan-path.ts";
+import { vlanParts } from "../connection/vlan-parts.ts";
+import { domainOfSegment } from "../layer-two/vlan-domain.ts";
 import { endName } from "../path/text.ts";
 import { objectionsTo } from "../repair/judge-repair.ts";
 import { isPeerLinkEnd } from "../repair/peer-links.ts";
@@ -107,7 +108,7 @@ function findNeeds(index: FabricIndex): Needs {
 
 /** An interrupted VLAN looks unused on the links that it needs after its repair. */
 function linksAcrossGaps(index: FabricIndex, segment: string): readonly string[] {
-  const main = mainDevice(index, segment);
+  const main = vlanParts(index, domainOfSegment(index, segment)).main?.anchor;
   if (main === undefined) return [];
   return [...memberDevices(index, segment)].flatMap((member) => {
     if (index.linksOf(member).length === 0 || areJoined(index, segment, member, main)) return [];

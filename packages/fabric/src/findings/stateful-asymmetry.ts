@@ -13,7 +13,7 @@ import { flowPaths } from "../path/flow-path.ts";
 import { knows } from "../path/services.ts";
 import type { Finding } from "./finding.ts";
 import type { MoveSituation } from "./situation.ts";
-import { countText, listText, rateText } from "./words.ts";
+import { countText, listText, rateText } from "../words.ts";
 import { ordered } from "./ordered.ts";
 
 interface Loss {

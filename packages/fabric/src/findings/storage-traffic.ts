@@ -5,7 +5,7 @@
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Finding } from "./finding.ts";
 import type { MoveSituation } from "./situation.ts";
-import { latencyText, listText, rateText } from "./words.ts";
+import { latencyText, listText, rateText } from "../words.ts";
 
 export function storageTraffic(index: FabricIndex, situation: MoveSituation): readonly Finding[] {
   return situation.moves.flatMap(({ endpoint, source, target }): readonly Finding[] => {

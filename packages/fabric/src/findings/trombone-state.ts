@@ -9,7 +9,7 @@ import type { Endpoint, Gateway, HostRoutePolicy } from "../fabric.ts";
 import type { Finding } from "./finding.ts";
 import { gatewayDetour } from "./gateway-detour.ts";
 import { gatewaysOfNic, gatewayText, siteText } from "./nic-gateway.ts";
-import { countText, listText } from "./words.ts";
+import { countText, listText } from "../words.ts";
 import { ordered } from "./ordered.ts";
 
 export function tromboneState(index: FabricIndex): readonly Finding[] {

@@ -16,7 +16,7 @@ import type { Finding, FindingFigure } from "./finding.ts";
 import { gatewayDetour } from "./gateway-detour.ts";
 import { gatewaysOfNic, gatewayText, siteText } from "./nic-gateway.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
-import { figureText, latencyText, listText, rateText } from "./words.ts";
+import { figureText, latencyText, listText, rateText } from "../words.ts";
 import { ordered } from "./ordered.ts";
 
 interface Detour {

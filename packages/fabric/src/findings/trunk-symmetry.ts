@@ -16,11 +16,11 @@ import { linkId } from "../migration-path.ts";
 import { carries, pvidOf, untaggedVlan } from "../ports.ts";
 import type { FabricEnd, PortVlans } from "../ports.ts";
 import type { Finding } from "./finding.ts";
-import { memberDevices } from "./members.ts";
+import { memberDevices } from "../layer-two/members.ts";
 import { partOf } from "./segment-parts.ts";
 import { ordered } from "./ordered.ts";
 import { endName } from "../path/text.ts";
-import { listText } from "./words.ts";
+import { listText } from "../words.ts";
 
 export function trunkSymmetry(index: FabricIndex): readonly Finding[] {
   return [...listFindings(index), ...untaggedFaults(index)];

@@ -8,7 +8,7 @@ import type { Device } from "../fabric.ts";
 import { rangeText } from "../fix/vlan-sets.ts";
 import type { Finding } from "./finding.ts";
 import { ordered } from "./ordered.ts";
-import { listText } from "./words.ts";
+import { listText } from "../words.ts";
 
 /**
  * Maximum length of a trunk's list that counts as asking for its VLANs. A longer list is a range such as 2-4094, which

@@ -5,7 +5,7 @@ import type { FabricIndex } from "../fabric-index.ts";
 import { endName } from "../path/text.ts";
 import { checkFabric } from "./check.ts";
 import type { Finding } from "./finding.ts";
-import { countText, listText } from "./words.ts";
+import { countText, listText } from "../words.ts";
 
 export const isCriticalFinding = ({ severity, certainty }: Finding): boolean =>
   severity === "block" && certainty === "yes";

@@ -1,7 +1,7 @@
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Finding, FindingFigure } from "./finding.ts";
 import { sprawlReport } from "./sprawl-report.ts";
-import { countText } from "./words.ts";
+import { countText } from "../words.ts";
 
 export function vlanSprawl(index: FabricIndex): readonly Finding[] {
   const report = sprawlReport(index);

@@ -4,7 +4,7 @@
  * in a separate line, or before a shell command.
  */
 import type { Fabric, Platform } from "../fabric.ts";
-import { listText } from "../findings/words.ts";
+import { listText } from "../words.ts";
 import type { FabricEnd } from "../ports.ts";
 import { aosCxLines } from "./aos-cx.ts";
 import type { ConfigChange } from "./config-change.ts";

@@ -55,6 +55,19 @@ export function lagMembers(index: FabricIndex, link: string): readonly string[] 
   return bridgeTable(index).bundleOf(link)?.links ?? [link];
 }
 
+const routedTables = memoTable<ReadonlyMap<string, readonly FabricEnd[]>>("routed ports of switches by link");
+
+/** Returns the routed ports of switches at the ends of a bundle. A VLAN ends there: it reaches only the switch itself. */
+export function routedEnds(index: FabricIndex, [first = ""]: Bundle["links"]): readonly FabricEnd[] {
+  const isRouted = (end: FabricEnd): boolean => index.port(end)?.isRouted === true && forwards(index, end.device);
+  const table = index.remember(
+    routedTables,
+    "",
+    () => new Map(index.fabric.links.map((link) => [linkId(link), [link.a, link.b].filter(isRouted)])),
+  );
+  return table.get(first) ?? [];
+}
+
 function makeTable(index: FabricIndex): BridgeTable {
   const byDevice = bridgesByDevice(index);
   const outer = new Map<Bridge, BundleView[]>();

@@ -10,7 +10,7 @@
 import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { Device, Link, Platform, Tri } from "../fabric.ts";
-import { listText } from "../findings/words.ts";
+import { listText } from "../words.ts";
 import { platformOf } from "../fix/target.ts";
 import type { Bridge, Bundle, BundleView } from "./bridges.ts";
 import { bridgeTable } from "./bridges.ts";

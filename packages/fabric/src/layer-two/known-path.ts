@@ -2,7 +2,7 @@
 import type { FabricIndex } from "../fabric-index.ts";
 import type { FabricEnd } from "../ports.ts";
 import type { Bridge } from "./bridges.ts";
-import { bridgeTable } from "./bridges.ts";
+import { bridgeTable, routedEnds } from "./bridges.ts";
 import { isIdleStandby } from "./host-networks.ts";
 import type { Step } from "./layer.ts";
 import { stepBack, stepsFrom } from "./layer.ts";
@@ -54,13 +54,20 @@ function routesOf(trip: Trip, first: Access, lasts: readonly Access[]): Routes {
   const doubts = [...first.doubts];
   for (const last of first.isArrived ? [first] : lasts) {
     const hops = joined(trip.index, first, last);
-    const stretches = hops === undefined ? undefined : stretchesOf(trip, hops);
+    const stretches = hops === undefined || passesRoutedPort(trip, hops) ? undefined : stretchesOf(trip, hops);
     if (hops !== undefined && stretches !== undefined) paths.push({ hops, stretches });
     else doubts.push(`frames sent through ${uplinkOf(first)} do not reach ${uplinkOf(last)}`);
     doubts.push(...last.doubts);
   }
   return { paths, doubts };
 }
+
+const passesRoutedPort = ({ index, from, to }: Trip, hops: readonly Hop[]): boolean =>
+  hops.some(
+    (hop) =>
+      hop.kind === "bundle" &&
+      routedEnds(index, hop.step.view.bundle.links).some(({ device }) => device !== from && device !== to),
+  );
 
 const uplinkOf = ({ step, core }: Access): string => step?.view.bundle.id ?? core.bridge.name;
 

@@ -11,7 +11,10 @@ import { assignedUplinks, isLinkUsable } from "./host-networks.ts";
 import type { Uplink } from "./host-networks.ts";
 import { acceptedAt } from "./passage.ts";
 
-export type NicPlace = Pick<Nic, "network" | "attachment">;
+export interface NicPlace extends Pick<Nic, "network" | "attachment"> {
+  /** A tag that the guest sets itself. A bridge without VLAN filtering passes it on. */
+  readonly guestTag?: number;
+}
 
 export interface NicExit extends Uplink {
   readonly link: LinkView | undefined;
@@ -55,8 +58,10 @@ export function nicExits(
   const isUnassigned = ({ name, bridge: own, vlans }: Port): boolean =>
     links.has(name) &&
     (network?.bridge === undefined || own === undefined) &&
-    (network?.vlan === networkVlan.untagged || (vlan !== undefined && carries(vlans, vlan) === "yes"));
-  const uplinks = assigned ?? device.ports.filter(isUnassigned).map((port) => ({ port, isStandby: false }));
+    (network?.vlan === networkVlan.untagged || (vlan !== undefined && carries(vlans, vlan) !== "no"));
+  const uplinks = (assigned ?? device.ports.filter(isUnassigned).map((port) => ({ port, isStandby: false }))).toSorted(
+    (left, right) => (left.port.name < right.port.name ? -1 : 1),
+  );
   const isUp = ({ port }: Uplink): boolean => {
     const link = links.get(port.name);
     return port.isEnabled !== false && (link === undefined || isLinkUsable(link));
@@ -69,7 +74,9 @@ export function nicExits(
       port,
       isStandby: isStandby && hasActive,
       link: links.get(port.name),
-      ...tagsAt(port, network, inner),
+      ...(nic.guestTag !== undefined && network?.vlan === networkVlan.untagged
+        ? tagsAt(port, { ...network, vlan: networkVlan.all }, nic.guestTag)
+        : tagsAt(port, network, nic.guestTag ?? inner)),
     })),
     down: uplinks.filter((uplink) => !isUp(uplink)).map(({ port }) => port),
   };
@@ -102,20 +109,26 @@ function tagsAt(
   return { ownVlan, sends: tagSent(vlans, ownVlan), accepts };
 }
 
-/** Returns the switch port at the other end of the uplink, if its VLANs are known and not merely assumed. */
+/** Returns the switch port at the other end of the uplink, unless its VLANs are unknown. */
 export function switchPortOf({ link }: NicExit): Port | undefined {
-  const port = link?.farPort;
-  return port === undefined || port.vlans.kind === "unknown" || port.knowledge === "assumed" ? undefined : port;
+  return link?.farPort?.vlans.kind === "unknown" ? undefined : link?.farPort;
 }
 
+export const isOwnEndUnread = ({ ownVlan, port }: NicExit): boolean =>
+  ownVlan !== undefined && port.vlans.kind === "unknown";
+
+/** A gap at one end is enough. Assumed VLANs, such as the last reading of a silent device, keep a gap but prove no passage. */
 export function exitPasses(index: FabricIndex, exit: NicExit, vlan: number): "yes" | "no" | "unknown" {
   const { port, link, sends, accepts } = exit;
-  if (exit.ownVlan !== undefined && (port.vlans.kind === "unknown" || port.knowledge === "assumed")) return "unknown";
-  if (sends === undefined || accepts.length === 0) return "no";
   const far = switchPortOf(exit);
+  if (isOwnEndUnread(exit)) return far !== undefined && carries(far.vlans, vlan) === "no" ? "no" : "unknown";
+  if (sends === undefined || accepts.length === 0) return "no";
   if (far === undefined || link === undefined) return "unknown";
   const isSent = acceptedAt(index, link.far.device, far, vlan).includes(sends);
-  return isSent && accepts.some((tag) => tag === tagSent(far.vlans, vlan)) ? "yes" : "no";
+  if (!isSent || !accepts.some((tag) => tag === tagSent(far.vlans, vlan))) return "no";
+  return far.knowledge === "assumed" || (exit.ownVlan !== undefined && port.knowledge === "assumed")
+    ? "unknown"
+    : "yes";
 }
 
 /**

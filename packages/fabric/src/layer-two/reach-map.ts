@@ -7,7 +7,7 @@ import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { FabricEnd } from "../ports.ts";
 import type { Bridge, BundleView } from "./bridges.ts";
-import { bridgeTable } from "./bridges.ts";
+import { bridgeTable, routedEnds } from "./bridges.ts";
 import { bundlePassage, isJoinedByOverlay } from "./bundle-passage.ts";
 import { forwardingTrees } from "./forwarding-trees.ts";
 import { isIdleStandby } from "./host-networks.ts";
@@ -72,13 +72,18 @@ function overBundles(
   return bridgeTable(index)
     .bundlesOf(bridge)
     .filter(({ far, nearDevices }) => isSame(nearDevices, place.devices) && isPassable(far, ends))
-    .flatMap((view) => movesBy(index, place, view));
+    .flatMap((view) => movesBy(index, place, view, ends));
 }
 
 const isPassable = (bridge: Bridge, ends: readonly string[]): boolean =>
   bridge.isForwarding || ends.some((device) => bridge.devices.includes(device));
 
-function movesBy(index: FabricIndex, before: ReachPlace, view: BundleView): readonly ReachMove[] {
+function movesBy(
+  index: FabricIndex,
+  before: ReachPlace,
+  view: BundleView,
+  ends: readonly string[],
+): readonly ReachMove[] {
   const { domain } = before;
   const trees = forwardingTrees(index, domain);
   if (trees.blocked.has(view.bundle) && !trees.perVlan.has(view.bundle)) return [];
@@ -86,7 +91,10 @@ function movesBy(index: FabricIndex, before: ReachPlace, view: BundleView): read
   if (found === undefined) return [];
   const to = placeAt(domain, view.far, view.farDevices);
   const doubts = mayBeCutOff(index, domain, view) ? (trees.doubtful.get(view.bundle)?.doubts ?? []) : [];
-  const gaps = [...found.gaps, ...databaseGaps(index, to, before)];
+  const routed = routedEnds(index, view.bundle.links)
+    .filter(({ device }) => !ends.includes(device))
+    .map((port): Gap => ({ kind: "port", port, vlan: domain.vlanAt(port.device) ?? 0 }));
+  const gaps = [...found.gaps, ...routed, ...databaseGaps(index, to, before)];
   const isStandby = isIdleStandby(index, domain, view);
   return [{ to, links: view.bundle.links, gaps, unread: found.unread, assumed: found.assumed, doubts, isStandby }];
 }

@@ -77,15 +77,19 @@ export function segmentReach(
 const vlanReaches = memoTable<SegmentReach>("reach of VLANs");
 
 /** Like segmentReach() for a VLAN number at `from`, even if no segment is described. Cached. */
-export function vlanReach(
+export function vlanReach(index: FabricIndex, vlan: number, from: string, to: string): SegmentReach {
+  return cachedReach(index, domainAt(index, vlan, from), from, to);
+}
+
+export function cachedReach(
   index: FabricIndex,
-  vlan: number,
+  domain: VlanDomain,
   from: string,
   to: string,
   firstLink?: string,
 ): SegmentReach {
-  return index.remember(vlanReaches, [vlan, from, to, firstLink].join("\u0000"), () =>
-    domainReach(index, domainAt(index, vlan, from), from, to, firstLink === undefined ? {} : { firstLink }),
+  return index.remember(vlanReaches, [domain.key, from, to, firstLink].join("\u0000"), () =>
+    domainReach(index, domain, from, to, firstLink === undefined ? {} : { firstLink }),
   );
 }
 
@@ -101,8 +105,10 @@ function domainReach(
     return { kind: "disconnected", why: whyNoVlan(index, domain, deviceWithoutVlan) };
   const sure = options.firstLink === undefined ? sureReach(index, domain.segment, from, to) : undefined;
   const reach = sure ?? cheapestReach(index, domain, from, to, options);
+  // Unknown cables at other ports of the first device are no way around a gap behind the first link.
+  const start = index.linkFrom(options.firstLink ?? "", from)?.far.device ?? from;
   const hidden =
-    reach.kind === "missing" || reach.kind === "disconnected" ? hiddenLink(index, domain, from, to) : undefined;
+    reach.kind === "missing" || reach.kind === "disconnected" ? hiddenLink(index, domain, start, to) : undefined;
   return hidden === undefined ? reach : { kind: "unknown", path: [from, to], unread: hidden.ports, why: hidden.why };
 }
 

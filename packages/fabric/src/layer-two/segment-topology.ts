@@ -8,7 +8,7 @@ import { memoTable } from "../fabric-index.ts";
 import type { Tri } from "../fabric.ts";
 import type { FabricEnd } from "../ports.ts";
 import type { Bridge, Bundle, BundleView } from "./bridges.ts";
-import { bridgeTable } from "./bridges.ts";
+import { bridgeTable, routedEnds } from "./bridges.ts";
 import { bundleJoint, passesBundle } from "./bundle-passage.ts";
 import { disjointSets } from "./cycles.ts";
 import { forwardingTrees } from "./forwarding-trees.ts";
@@ -72,7 +72,11 @@ export interface SegmentTopology {
 const topologies = memoTable<SegmentTopology>("segment topologies");
 
 export function segmentTopology(index: FabricIndex, segment: string): SegmentTopology {
-  return index.remember(topologies, segment, () => makeTopology(index, domainOfSegment(index, segment)));
+  return domainTopology(index, domainOfSegment(index, segment));
+}
+
+export function domainTopology(index: FabricIndex, domain: VlanDomain): SegmentTopology {
+  return index.remember(topologies, domain, () => makeTopology(index, domain));
 }
 
 function makeTopology(index: FabricIndex, domain: VlanDomain): SegmentTopology {
@@ -180,7 +184,7 @@ function rootsOf(index: FabricIndex, domain: VlanDomain, edges: readonly Topolog
   return [...roots].toSorted();
 }
 
-function componentsOf(
+export function componentsOf(
   index: FabricIndex,
   edges: readonly TopologyEdge[],
   others: readonly string[],
@@ -189,12 +193,18 @@ function componentsOf(
   const sets = disjointSets<string>();
   const members = new Set(others);
   const attached = new Set<string>();
-  for (const { a, b, carries } of edges) {
+  const routed = new Map(
+    edges.flatMap((edge) => (routedEnds(index, edge.links).length > 0 ? [[edge, routedEnds(index, edge.links)]] : [])),
+  );
+  for (const edge of [...edges.filter((one) => !routed.has(one)), ...routed.keys()]) {
+    const { a, b, carries } = edge;
     const devices = [...a, ...b];
     for (const device of devices) members.add(device);
     if (carries !== "yes") continue;
-    // A host with two uplinks does not connect them, so it is only in the domain of the first.
-    const joining = devices.filter((device) => bridgeOf(device)?.isForwarding === true || !attached.has(device));
+    // A host with two uplinks does not connect them, so it is only in the domain of the first. Nor does a routed port.
+    const forwards = (device: string): boolean =>
+      bridgeOf(device)?.isForwarding === true && routed.get(edge)?.some((end) => end.device === device) !== true;
+    const joining = devices.filter((device) => forwards(device) || !attached.has(device));
     for (const device of devices) attached.add(device);
     const [first, ...others] = joining;
     if (first !== undefined) for (const device of others) sets.join(first, device);

@@ -1,6 +1,6 @@
 /**
- * Checks whether each NIC of a managed VM works on a host: the network exists there, and both ends of each uplink's
- * cable carry the VLAN. Every connected NIC gets a result, so a NIC that is not understood never passes silently.
+ * Checks whether each NIC of a managed VM works on a host: the network exists there, and `judgeNic` finds
+ * no fault. Every connected NIC gets a result, so a NIC that is not understood never passes silently.
  */
 import { defined, managerProductNames, remembered, shellWord } from "@trunkline/model";
 import type {
@@ -16,8 +16,8 @@ import type {
 import { memoTable } from "../fabric-index.ts";
 import type { FabricIndex } from "../fabric-index.ts";
 import { networkVlan } from "../fabric.ts";
-import { judgeUplinks } from "../findings/uplink-faults.ts";
-import { isIsolated } from "../findings/vlan-uplinks.ts";
+import { judgeNic } from "../connection/judge-nic.ts";
+import { doubtText, faultText } from "../findings/nic-texts.ts";
 import type { NicPlace } from "../layer-two/nic-exits.ts";
 import { repairText } from "../repair/repair-text.ts";
 import { hasUplinks, isInternal, networkNamed, nicKey, vlansOfNic } from "./nic-places.ts";
@@ -134,22 +134,30 @@ function vlanResults(question: Question, network: ManagedNetwork, nic: NicPlace,
   const wanted = (segment && index.vlanOf(segment.name, target.name)) ?? vlan;
   const changed = isTag(network.vlan) && network.vlan !== wanted ? changedTag(question, before, network) : undefined;
   if (changed !== undefined) return [changed];
-  const verdict = judgeUplinks(index, { host: target.name, nic, vlan: wanted, ...(isMove && { model: source.name }) });
-  if (verdict === undefined) return [withoutUplink(question, before, subject)];
-  const isNoWorse = isMove && isIsolated(judgeUplinks(index, { host: source.name, nic, vlan }));
-  const faults = verdict.faults.map(({ subject: port, problem, isStandby, repair, advice }): NicResult => {
+  const verdict = judgeNic(index, { nic, vlan: segment?.name ?? vlan, source: source.name, target: target.name });
+  if (!hasUplinks(network) && verdict.after.uplinks === undefined) return [withoutUplink(question, before, subject)];
+  const faults = verdict.faults.map((fault): NicResult => {
+    const { subject: port, problem, isStandby, repair, advice } = faultText(index, fault);
+    const effect = isMove || isStandby ? fault.effect : "cuts-off";
     const state = isMove || isStandby ? "would be" : "is";
-    const when = isStandby ? " when the standby uplink takes over" : isNoWorse ? `, as on ${source.name}` : "";
+    const remark = {
+      "cuts-off": "",
+      standby: " when the standby uplink takes over",
+      "no-worse": `, as on ${source.name}`,
+      rescue: " only from machines that are cut off themselves",
+      renumbered: ` from VLAN ${vlan}, and be in the VLAN of its tag`,
+    }[effect];
     return {
       rule,
-      severity: isStandby || isNoWorse ? "warn" : "block",
+      severity: effect === "cuts-off" ? "block" : "warn",
       subject: port,
-      message: (vm) => `${problem}; ${vm} ${state} cut off on ${target.name}${when}`,
+      message: (vm) => `${problem}; ${vm} ${state} cut off on ${target.name}${remark}`,
       ...defined({ fix: repair.length > 0 ? repairText(index, repair) : advice }),
     };
   });
-  if (verdict.faults.some(({ isStandby }) => !isStandby)) return faults;
-  if (verdict.unknown.length === 0 && verdict.open.some(({ isStandby }) => !isStandby)) {
+  if (verdict.after.faults.some(({ isStandby }) => !isStandby)) return faults;
+  const { doubts } = verdict;
+  if (doubts.length === 0) {
     const message = (): string =>
       `the uplinks of ${network.name} on ${target.name} and their switch ports carry VLAN ${wanted}`;
     return [{ rule, severity: "pass", subject, message }, ...faults];
@@ -159,16 +167,13 @@ function vlanResults(question: Question, network: ManagedNetwork, nic: NicPlace,
       `all active uplinks of ${network.name} on ${target.name} receive frames of VLAN ${wanted}`;
     return [{ rule: "vlan-heard", severity: "pass", subject, message }, ...faults];
   }
-  const undecided = { subject, why: `the uplinks of ${subject} cannot be judged`, advice: undefined };
-  const uncertainties = (verdict.unknown.length > 0 ? verdict.unknown : [undecided]).map(
-    ({ subject: port, why, advice }): NicResult => ({
-      rule,
-      severity: "unknown",
-      subject: port,
-      message: (vm) => `it is unknown whether VLAN ${wanted} reaches ${vm} on ${target.name}: ${why}`,
-      ...defined({ fix: advice }),
-    }),
-  );
+  const uncertainties = doubts.map(doubtText).map(({ subject: port = subject, why, advice }): NicResult => ({
+    rule,
+    severity: "unknown",
+    subject: port,
+    message: (vm) => `it is unknown whether VLAN ${wanted} reaches ${vm} on ${target.name}: ${why}`,
+    ...defined({ fix: advice }),
+  }));
   return [...uncertainties, ...faults];
 }
 

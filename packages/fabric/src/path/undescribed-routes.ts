@@ -6,7 +6,7 @@ import { remembered } from "@trunkline/model";
 import type { FabricIndex, LinkView } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { DeviceKind } from "../fabric.ts";
-import { listText } from "../findings/words.ts";
+import { listText } from "../words.ts";
 import { bridgeTable } from "../layer-two/bridges.ts";
 import { underlayPartOf } from "../layer-two/overlay.ts";
 import type { Destination } from "./destination.ts";

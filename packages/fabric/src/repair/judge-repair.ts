@@ -19,7 +19,7 @@ import { lostPaths } from "./kept-paths.ts";
 import type { Objection } from "./objection.ts";
 import { isPeerLinkEnd } from "./peer-links.ts";
 import { platformOf } from "../fix/target.ts";
-import { segmentMembers } from "../findings/members.ts";
+import { segmentMembers } from "../layer-two/members.ts";
 
 /**
  * Whether it is proven that a VLAN is not needed on a port. A VLAN without known members proves this only if the

@@ -10,7 +10,7 @@ import { memoTable } from "../fabric-index.ts";
 import type { Endpoint } from "../fabric.ts";
 import { gatewayChoice } from "../gateway/choice.ts";
 import type { Finding } from "../findings/finding.ts";
-import { memberDevices } from "../findings/members.ts";
+import { memberDevices } from "../layer-two/members.ts";
 import { segmentMtuFindings } from "../findings/mtu-path.ts";
 import { areJoined, partOf } from "../findings/segment-parts.ts";
 import { segmentTopology } from "../layer-two/segment-topology.ts";

@@ -1,7 +1,7 @@
 /** Lists the parts of a network that a report could not check, each with the file that would settle it. */
 import type { FabricIndex } from "../fabric-index.ts";
 import { ordered } from "../findings/ordered.ts";
-import { countText } from "../findings/words.ts";
+import { countText } from "../words.ts";
 import { unknownCablesOf } from "../layer-two/hidden-links.ts";
 import { linkId } from "../migration-path.ts";
 import { endName } from "../path/text.ts";

@@ -4,7 +4,7 @@ import type { FabricIndex } from "../fabric-index.ts";
 import type { Gateway } from "../fabric.ts";
 import { gatewayDetour } from "../findings/gateway-detour.ts";
 import type { GatewayDetour } from "../findings/gateway-detour.ts";
-import { segmentMembers } from "../findings/members.ts";
+import { segmentMembers } from "../layer-two/members.ts";
 import { gatewaysOfNic } from "../findings/nic-gateway.ts";
 import { ordered } from "../findings/ordered.ts";
 import { areJoined } from "../findings/segment-parts.ts";

@@ -79,11 +79,12 @@ function clusterMatrix(index: FabricIndex, { name, hosts }: Cluster, problemAbou
     const segment = index.device(host)?.migration?.segment;
     if (segment !== undefined) entryOf({ segment }).isMigration = true;
   }
+  const examples = new Map(vms.flatMap(({ nics }) => nics.map((nic) => [networkKey(nic), nic] as const)));
   const rows = [...networks.values()]
     .map((network): MatrixRow => {
       const cells = hosts.map((host): MatrixCell => {
         if (network.vms === 0 && index.device(host)?.migration?.segment !== network.segment) return { state: "absent" };
-        const { state, why, subject } = hostVerdict(index, network, host);
+        const { state, why, subject } = hostVerdict(index, examples.get(networkKey(network)) ?? network, host);
         return state === "ok" ? { state } : { state, why, problem: problemAbout(subject, network.segment) };
       });
       return { vlan: index.segment(network.segment)?.vlan ?? 0, ...network, cells };

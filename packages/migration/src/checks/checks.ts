@@ -141,9 +141,8 @@ function atStart({ vm, target, disks }: MoveFacts, check: CheckResult): CheckRes
 }
 
 function withOthers(facts: MoveFacts, results: CheckResult[], others: readonly CheckResult[]): readonly CheckResult[] {
-  const additional = others.filter((finding) => !isReported(results, finding));
-  results.push(...additional.flatMap((one) => (one.rule === "vlan-path" ? comparedWithPackets(facts, one) : [one])));
-  return worstFirst(results);
+  const compared = others.flatMap((one) => (one.rule === "vlan-path" ? comparedWithPackets(facts, one) : [one]));
+  return worstFirst([...results, ...compared.filter((finding) => !isReported(results, finding))]);
 }
 
 export const worstFirst = (results: readonly CheckResult[]): readonly CheckResult[] =>
@@ -154,7 +153,10 @@ export const worstFirst = (results: readonly CheckResult[]): readonly CheckResul
  * description.
  */
 function isReported(results: readonly CheckResult[], { rule, severity, subject }: CheckResult): boolean {
-  if (rule === "vlan-path") return results.some((one) => one.severity !== "pass" && one.subject === subject);
+  if (rule === "vlan-path")
+    return results.some(
+      (one) => one.subject === subject && (severity === "block" ? one.severity === "block" : one.severity !== "pass"),
+    );
   if (rule !== "move-network") return false;
   const tried = results.filter((one) => one.rule === "migration-network");
   if (severity === "unknown") return tried.some((one) => one.severity !== "unknown");

@@ -87,7 +87,7 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
   else if (reaches.value)
     results.push({
       rule,
-      severity: "pass",
+      severity: isPortOpen?.known === false ? "unknown" : "pass",
       subject,
       message: `${source} reaches ${targetAddress}${isFound === true ? ", in the fastest network that both hosts use" : " over the migration network"}${pingFailure === undefined ? "" : `; tested by TCP, because ${pingFailure}`}${portRemark}`,
     });

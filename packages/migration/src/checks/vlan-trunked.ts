@@ -1,188 +1,131 @@
-import {
-  gapSubject,
-  gapText,
-  indexFabric,
-  isCutOff,
-  isRoutedAcross,
-  judgeUplinks,
-  repairText,
-  vlanReach,
-} from "@trunkline/fabric";
-import type { ConfigChange, FabricEnd, FabricIndex, Gap } from "@trunkline/fabric";
+/** Rule vlan-trunked: puts the verdict of `judgeNic` about each VLAN of the VM into words. */
+import { endName, gapSubject, gapText, indexFabric, isRoutedAcross, judgeNic, repairText } from "@trunkline/fabric";
+import type { FabricEnd, FabricIndex, Gap, NicDoubt, NicPlace, NicVerdict } from "@trunkline/fabric";
 import type { CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
-import { uplinkResults, vlansOfNic } from "./vlan-uplinks.ts";
-import type { NicVlan } from "./vlan-uplinks.ts";
+import { droppedUntagged, vlansOfNic } from "./vlan-uplinks.ts";
 
-/**
- * Checks each VLAN of the VM on the target's uplinks, and from there to every device that a peer in this VLAN is
- * connected to.
- */
+const rule = "vlan-trunked";
+
+interface Question extends Pick<MoveFacts, "vm" | "source" | "target"> {
+  readonly index: FabricIndex;
+  readonly nic: NicPlace;
+  readonly vlan: number;
+}
+
 export function vlansTrunked(facts: MoveFacts): readonly CheckResult[] {
-  const nics = facts.vm.nics.flatMap((nic) => vlansOfNic(facts, nic));
-  const results = nics
+  const { vm, source, target } = facts;
+  const index = indexFabric(facts.fabric);
+  const results = vm.nics
+    .flatMap((nic) => vlansOfNic(facts, nic))
     .toSorted((left, right) => (left.vlan ?? 0) - (right.vlan ?? 0))
-    .flatMap((nic) => {
-      const own = uplinkResults(facts, nic);
-      const { vlan, uplinks } = nic;
-      if (vlan === undefined || isCutOff(uplinks) || uplinks?.open.length === 0) return own;
-      const beyond = vlanTrunked(facts, { ...nic, vlan });
-      const isOpen = own.every(({ severity }) => severity !== "unknown");
-      return [...own, ...beyond.filter(({ severity }) => isOpen || severity !== "pass")];
-    });
+    .flatMap(({ place, vlan }) =>
+      vlan === undefined
+        ? droppedUntagged(index, facts, place)
+        : vlanResults({ index, vm, source, target, nic: place, vlan }),
+    );
   return [...new Map(results.map((result) => [result.message, result])).values()];
 }
 
-interface Lack {
-  readonly gap: Gap;
-  readonly repair: readonly ConfigChange[];
-  readonly cutOff: readonly string[];
-  /**
-   * True if the VM reaches at least one of the `cutOff` peers from its current host. Otherwise, the move makes nothing
-   * worse.
-   */
-  readonly isLost: boolean;
-  /** True if only paths through a standby uplink have the gap. */
-  readonly isStandby: boolean;
-}
-
-function vlanTrunked(
-  facts: MoveFacts,
-  { vlan, place, uplinks }: NicVlan & { readonly vlan: number },
-): readonly CheckResult[] {
-  const rule = "vlan-trunked";
-  const { fabric, target, vm } = facts;
-  const index = indexFabric(fabric);
-  const all = [
-    ...new Set([...peersOf(facts, vlan), ...(uplinks === undefined ? [] : switchesToday(facts, place, vlan))]),
-  ].sort();
-  const peers = all.filter(
-    (peer) => !index.segmentsOfVlan(vlan, target).some(({ name }) => isRoutedAcross(index, name, target, peer)),
-  );
-  if (!fabric.devices.some((device) => device.name === target))
+export function vlanResults(question: Question): readonly CheckResult[] {
+  const { index, target, vlan } = question;
+  const subject = `VLAN ${vlan}`;
+  if (index.device(target) === undefined) {
+    const message = `the virtual switch of ${target} is not described, so it is unknown where VLAN ${vlan} leads`;
     return [
-      {
-        rule,
-        severity: "unknown",
-        subject: `VLAN ${vlan}`,
-        message: `the virtual switch of ${target} is not described, so it is unknown where VLAN ${vlan} leads`,
-        fix: "add virtualSwitch and links of the host to the inventory",
-      },
+      { rule, severity: "unknown", subject, message, fix: "add virtualSwitch and links of the host to the inventory" },
     ];
-  if (peers.length === 0 && all.length > 0)
-    return [
-      {
-        rule,
-        severity: "unknown",
-        subject: `VLAN ${vlan}`,
-        message: `LISP sends packets for ${vm.name} to the site of ${target}, but no member of VLAN ${vlan} is known there, not even a router`,
-      },
-    ];
-  if (peers.length === 0)
-    return [
-      {
-        rule,
-        severity: "unknown",
-        subject: `VLAN ${vlan}`,
-        message: `the switches that could be read know no other member of VLAN ${vlan} than ${vm.name}`,
-      },
-    ];
-
-  const gaps = new Map<string, Lack>();
-  const unread = new Map<string, FabricEnd>();
-  const cutOff: { readonly peer: string; readonly why: string }[] = [];
-  const isReachedToday = (peer: string): boolean => vlanReach(index, vlan, facts.source, peer).kind !== "missing";
-  // Unless the host has a single way out, each uplink of the NIC is followed separately.
-  const hasChoice = new Set(index.linksOf(target).map(({ near, nearPort }) => nearPort?.lag ?? near.port)).size > 1;
-  const starts = uplinks === undefined || (!hasChoice && uplinks.open.length === 1) ? [undefined] : uplinks.open;
-  for (const { peer, start } of peers.flatMap((one) => starts.map((first) => ({ peer: one, start: first })))) {
-    const reach = vlanReach(index, vlan, target, peer, start?.link.id);
-    const isIdle = start?.isStandby === true;
-    if (isIdle && reach.kind !== "missing") continue;
-    if (reach.kind === "disconnected") cutOff.push({ peer, why: reach.why });
-    if (reach.kind === "missing")
-      for (const [at, gap] of reach.gaps.entries()) {
-        const subject = gapSubject(gap);
-        const { cutOff: behind = [], isLost = false, isStandby = true } = gaps.get(subject) ?? {};
-        const repair = reach.repair.slice(at, at + 1);
-        gaps.set(subject, {
-          gap,
-          repair,
-          cutOff: [...new Set([...behind, peer])],
-          isLost: isLost || isReachedToday(peer),
-          isStandby: isStandby && isIdle,
-        });
-      }
-    // An assumed VLAN proves no more than a port that could not be read.
-    if (reach.kind === "reached") for (const end of reach.assumed) unread.set(`${end.device}/${end.port}`, end);
-    if (!isIdle && (reach.kind === "missing" || reach.kind === "unknown"))
-      for (const end of reach.unread) unread.set(`${end.device}/${end.port}`, end);
   }
-  const results: CheckResult[] = [...gaps].map(([subject, { gap, repair, cutOff: behind, isLost, isStandby }]) => ({
-    rule,
-    severity: isLost && !isStandby ? "block" : "warn",
-    subject,
-    message: `${lackText(index, gap)}: on ${target}, ${vm.name} would not reach its peers at ${behind.join(", ")}${isStandby ? " through the standby uplink" : ""}${isLost ? "" : `, which it does not reach on ${facts.source} today either`}`,
-    fix: repairText(index, repair),
-  }));
-  for (const [subject, end] of unread)
-    results.push({
-      rule,
-      severity: "unknown",
-      subject,
-      message: `the VLANs of port ${end.port} of ${end.device} are unknown, so it is unknown whether it carries VLAN ${vlan}`,
-    });
-  for (const { peer, why } of cutOff)
-    results.push({
-      rule,
-      severity: "unknown",
-      subject: `${target} to ${peer}`,
-      message: `VLAN ${vlan} has members at ${peer}, but ${why}`,
-      fix: "add the missing links to the inventory",
-    });
-  if (results.length === 0)
-    results.push({
-      rule,
-      severity: "pass",
-      subject: `VLAN ${vlan}`,
-      message: `VLAN ${vlan} is allowed on every port from ${target} to its members at ${peers.join(", ")}`,
-    });
-  return results;
+  const { after, faults, doubts, peers } = judgeNic(index, question);
+  const results = [
+    ...faults.flatMap((fault) => faultResults(question, fault)),
+    ...doubts.flatMap((doubt) => doubtResults(question, doubt)),
+  ];
+  if (doubts.length > 0 || faults.some(({ isStandby }) => !isStandby)) return results;
+  const reached = peers.length > 0 ? peers : new Set(after.uplinks?.open.map(({ link }) => link.far.device));
+  const message = `VLAN ${vlan} is allowed on every port from ${target} to its members at ${[...reached].join(", ")}`;
+  return [...results, { rule, severity: "pass", subject, message }];
 }
+
+function faultResults(question: Question, fault: NicVerdict["faults"][number]): readonly CheckResult[] {
+  const { index, vm, source, target, nic, vlan } = question;
+  const { effect } = fault;
+  const severity = effect === "cuts-off" ? "block" : "warn";
+  if (fault.kind === "path") {
+    const { gaps, repair, unread } = fault.reach;
+    const remark = {
+      "cuts-off": "",
+      renumbered: "",
+      standby: " through the standby uplink",
+      "no-worse": `, which it does not reach on ${source} today either`,
+      rescue: `, which are cut off from the rest of VLAN ${vlan}`,
+    }[effect];
+    const results = gaps.map((gap, at): CheckResult => ({
+      rule,
+      severity,
+      subject: gapSubject(gap),
+      message: `${lackText(index, gap)}: on ${target}, ${vm.name} would not reach its peers at ${fault.peer}${remark}`,
+      fix: repairText(index, repair.slice(at, at + 1)),
+    }));
+    return [...results, ...(fault.isStandby ? [] : unread.map((port) => unreadPort(port, vlan)))];
+  }
+  const { subject, problem, repair, advice } = fault;
+  if (effect === "renumbered") {
+    const message = `${vm.name} has the tag ${nic.attachment?.vlan ?? 0}, but the switch port of ${source} puts it into VLAN ${vlan}; on ${target} it would be in the VLAN of its tag`;
+    return [
+      {
+        rule,
+        severity,
+        subject,
+        message,
+        fix: `compare the native VLANs on the uplink of ${source} and on its switch port`,
+      },
+    ];
+  }
+  const consequence = effect === "standby" ? "lose its network when the standby uplink takes over" : "be cut off";
+  const today = effect === "no-worse" && source !== target ? `; it is cut off on ${source} today too` : "";
+  const message = `${problem}: on ${target}, ${vm.name} would ${consequence}${today}`;
+  return [{ rule, severity, subject, message, fix: repair.length > 0 ? repairText(index, repair) : advice }];
+}
+
+function doubtResults({ index, vm, source, target, vlan }: Question, doubt: NicDoubt): readonly CheckResult[] {
+  const base = { rule, severity: "unknown" } as const;
+  switch (doubt.kind) {
+    case "uplink":
+      return [
+        {
+          ...base,
+          subject: doubt.subject,
+          message: `${doubt.why}, so it is unknown whether it carries VLAN ${vlan}`,
+          fix: doubt.advice,
+        },
+      ];
+    case "assumed":
+      return [unreadPort(doubt.port, vlan)];
+    case "path": {
+      const { reach, peer } = doubt;
+      if (reach.kind === "unknown" && reach.unread.length > 0)
+        return reach.unread.map((port) => unreadPort(port, vlan));
+      const message = `VLAN ${vlan} has members at ${peer}, but ${reach.why}`;
+      return [{ ...base, subject: `${target} to ${peer}`, message, fix: "add the missing links to the inventory" }];
+    }
+    case "no-member": {
+      const message = index.segmentsOfVlan(vlan, target).some(({ name }) => isRoutedAcross(index, name, source, target))
+        ? `LISP sends packets for ${vm.name} to the site of ${target}, but no member of VLAN ${vlan} is known there, not even a router`
+        : `the switches that could be read know no other member of VLAN ${vlan} than ${vm.name}`;
+      return [{ ...base, subject: `VLAN ${vlan}`, message }];
+    }
+  }
+}
+
+const unreadPort = (end: FabricEnd, vlan: number): CheckResult => ({
+  rule,
+  severity: "unknown",
+  subject: endName(end),
+  message: `the VLANs of port ${end.port} of ${end.device} are unknown, so it is unknown whether it carries VLAN ${vlan}`,
+});
 
 export const lackText = (index: FabricIndex, gap: Gap): string =>
-  gap.kind === "port"
+  gap.kind === "port" && index.port(gap.port)?.isRouted !== true
     ? `port ${gap.port.port} of switch ${gap.port.device} does not carry VLAN ${gap.vlan}`
     : gapText(index, gap);
-
-/**
- * Returns the switches through which the NIC reaches its VLAN today. For a NIC that is cut off today, returns the
- * switches that both hosts share.
- */
-function switchesToday({ fabric, source, target }: MoveFacts, nic: NicVlan["place"], vlan: number): readonly string[] {
-  const index = indexFabric(fabric);
-  const switchesOf = (host: string): readonly string[] =>
-    (judgeUplinks(index, { host, nic, vlan })?.open ?? []).flatMap(({ link, isStandby }) =>
-      isStandby ? [] : [link.far.device],
-    );
-  const today = switchesOf(source).filter((device) => device !== target);
-  if (today.length > 0) return today;
-  const cabled = new Set(index.linksOf(source).map(({ far }) => far.device));
-  return switchesOf(target).filter((device) => cabled.has(device) || device === source);
-}
-
-function peersOf(facts: MoveFacts, vlan: number): readonly string[] {
-  const own = new Set(facts.vm.nics.flatMap((nic) => (nic.port === undefined ? [] : [nic.port])));
-  return facts.fabric.devices
-    .filter((device) => device.name !== facts.target)
-    .filter((device) =>
-      device.ports.some(
-        (port) =>
-          port.vlans.kind === "access" &&
-          port.vlans.tag === vlan &&
-          !(device.name === facts.source && own.has(port.name)),
-      ),
-    )
-    .map((device) => device.name)
-    .sort();
-}

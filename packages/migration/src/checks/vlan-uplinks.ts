@@ -1,14 +1,5 @@
-/** Rule vlan-trunked for the target's own uplinks and the switch ports behind them. */
-import {
-  indexFabric,
-  isCutOff,
-  isIsolated,
-  judgeUplinks,
-  nicExits,
-  reachesOwnTag,
-  repairText,
-  vlanOnSwitches,
-} from "@trunkline/fabric";
+/** Finds the VLANs of a NIC on the switches. */
+import { indexFabric, judgeUplinks, nicExits, vlanOnSwitches } from "@trunkline/fabric";
 import type { FabricIndex, Nic, UplinkVerdict } from "@trunkline/fabric";
 import { shellWord } from "@trunkline/model";
 import type { CheckResult, VmNic } from "@trunkline/model";
@@ -44,41 +35,8 @@ export function vlansOfNic({ fabric, source, target, sourceNetworking }: MoveFac
   });
 }
 
-export function uplinkResults(facts: MoveFacts, { place, vlan, uplinks }: NicVlan): readonly CheckResult[] {
-  const { vm, source, target } = facts;
-  const index = indexFabric(facts.fabric);
-  const rule = "vlan-trunked";
-  if (vlan === undefined) return droppedUntagged(index, facts, place);
-  if (uplinks === undefined) return [];
-  const isRenumbered = isCutOff(uplinks) && reachesOwnTag(index, place, target);
-  const isNoWorse = isIsolated(judgeUplinks(index, { host: source, nic: place, vlan }));
-  const faults = uplinks.faults.map(({ subject, problem, isStandby, repair, advice }): CheckResult => {
-    const fix = repair.length > 0 ? repairText(index, repair) : advice;
-    if (isRenumbered)
-      return {
-        rule,
-        severity: "warn",
-        subject,
-        message: `${vm.name} has the tag ${place.attachment?.vlan ?? 0}, but the switch port of ${source} puts it into VLAN ${vlan}; on ${target} it would be in the VLAN of its tag`,
-        fix: `compare the native VLANs on the uplink of ${source} and on its switch port`,
-      };
-    const consequence = isStandby ? "lose its network when the standby uplink takes over" : "be cut off";
-    const message = `${problem}: on ${target}, ${vm.name} would ${consequence}${isNoWorse && source !== target ? `; it is cut off on ${source} today too` : ""}`;
-    return { rule, severity: isStandby || isNoWorse ? "warn" : "block", subject, message, fix };
-  });
-  if (isCutOff(uplinks)) return faults;
-  const uncertainties = uplinks.unknown.map(({ subject, why, advice }): CheckResult => ({
-    rule,
-    severity: "unknown",
-    subject,
-    message: `${why}, so it is unknown whether it carries VLAN ${vlan}`,
-    fix: advice,
-  }));
-  return [...faults, ...uncertainties];
-}
-
 /** A VLAN-aware bridge may drop the frames of an untagged NIC, whatever VLAN the switches would put them in. */
-function droppedUntagged(
+export function droppedUntagged(
   index: FabricIndex,
   { vm, source, target }: MoveFacts,
   place: NicVlan["place"],

@@ -61,7 +61,8 @@ export const networkTables = {
         "the end that differs from the source",
       ),
       warn("the VLAN is missing only behind a standby uplink", "the command for that port"),
-      warn("one of these faults, but the VM is cut off from these peers on the source too", "the same"),
+      warn("one of these faults, but the VM is cut off on the source too, and loses no peer", "the same"),
+      warn("the VM moves into the main part of its VLAN, and loses only peers that are cut off", "the same"),
       warn(
         "the ports contradict the packets of `vlan-heard`, so a description may be wrong",
         "`trunkline fabric diff`",
@@ -114,6 +115,7 @@ export const networkTables = {
         "the target has no migration address and no common network was found, so the memory goes to its host name",
         "`migration.address` in the [inventory](inventory.md#hosts)",
       ),
+      unknown("ping gets through, but libvirt's port could not be tested", "the message names the reason"),
       unknown("neither test was possible", "on the source: `ping -c 3 ADDRESS`"),
       unknown("only TCP gets through, so an MTU above 1500 bytes could not be tested", "allow ping"),
     ],

@@ -13,6 +13,12 @@ export const migrationNetworkCases = (): readonly CheckCase[] => [
     { migrationNetwork: { ...net, isPortOpen: known(false) } },
     "block",
   ],
+  [
+    "migration-network",
+    "the port was not tested",
+    { migrationNetwork: { ...net, isPortOpen: unknown("no nc") } },
+    "unknown",
+  ],
   ["migration-network", "the port is open", { migrationNetwork: { ...net, isPortOpen: known(true) } }, "pass"],
   ["migration-network", "only TCP gets through", { migrationNetwork: { ...net, ...byTcp(true) } }, "pass"],
   ["migration-network", "neither ping nor TCP get through", { migrationNetwork: { ...net, ...byTcp(false) } }, "block"],

@@ -24,7 +24,7 @@ export const simulatedNetwork = (line: HostLine): NetworkReader => ({
 });
 
 export function simulatedPackets(line: HostLine): HostPackets {
-  const reaches = async ({ to }: PingRoute, signal: AbortSignal): Promise<Known<boolean>> =>
+  const reaches = async ({ to }: Pick<PingRoute, "to">, signal: AbortSignal): Promise<Known<boolean>> =>
     await line.ask(signal, ({ name, spec, shared }) => {
       const other = line.hosts().find((candidate) => candidate.spec.migration?.address === to);
       return known(other?.power === "on" && shared.network.reaches(name, other.name, spec.migration?.vlan ?? 0));
@@ -33,7 +33,8 @@ export function simulatedPackets(line: HostLine): HostPackets {
     ping: async (route, _count, signal) => ({ reaches: await reaches(route, signal) }),
     isAlive: reaches,
     dropsSilently: async (_route, _mtu, signal) => await line.lacks("limit on the size of packets", signal),
-    isPortOpen: async (_address, _port, _patience, signal) => await line.lacks("TCP ports", signal),
+    // Simulated hosts have no firewall.
+    isPortOpen: async (to, _port, _patience, signal) => await reaches({ to }, signal),
     captureFrame: async (_request, signal) => {
       const answer = await line.lacks("packet capture", signal);
       signal.throwIfAborted();

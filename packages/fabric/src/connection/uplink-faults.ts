@@ -8,10 +8,10 @@ import { memoTable } from "../fabric-index.ts";
 import type { Port } from "../fabric.ts";
 import type { ConfigChange } from "../fix/config-change.ts";
 import { bridgeTable } from "../layer-two/bridges.ts";
-import { exitPasses, nicExits, switchPortOf } from "../layer-two/nic-exits.ts";
+import { exitPasses, isOwnEndUnread, nicExits, switchPortOf } from "../layer-two/nic-exits.ts";
 import type { NicExit, NicExits, NicPlace } from "../layer-two/nic-exits.ts";
 import { carries, pvidOf, tagSent } from "../ports.ts";
-import { listText } from "./words.ts";
+import { listText } from "../words.ts";
 
 export interface UplinkFault {
   /** `DEVICE/PORT`, or `DEVICE/GROUP` for a link group, which is where VLANs are set. */
@@ -26,7 +26,12 @@ export interface UplinkFault {
 export interface UplinkVerdict {
   readonly faults: readonly UplinkFault[];
   /** Active uplinks that cannot be judged, because a port was not read or no link is known. */
-  readonly unknown: readonly { readonly subject: string; readonly why: string; readonly advice: string }[];
+  readonly unknown: readonly {
+    readonly subject: string;
+    readonly why: string;
+    readonly advice: string;
+    readonly link?: LinkView;
+  }[];
   /** One link of each group that carries the VLAN in both directions. */
   readonly open: readonly { readonly link: LinkView; readonly isStandby: boolean }[];
 }
@@ -45,7 +50,9 @@ const verdicts = memoTable<UplinkVerdict | undefined>("uplinks of NICs");
 /** @returns undefined if the host can be treated as one switch, so that the reach of the segment answers the question. */
 export function judgeUplinks(index: FabricIndex, question: UplinkQuestion): UplinkVerdict | undefined {
   const { host, nic, vlan, model } = question;
-  const key = [host, nic.network, nic.attachment?.bridge, nic.attachment?.vlan, vlan, model].join("\u0000");
+  const key = [host, nic.network, nic.attachment?.bridge, nic.attachment?.vlan, nic.guestTag, vlan, model].join(
+    "\u0000",
+  );
   return index.remember(verdicts, key, () => {
     const found = nicExits(index, host, nic, vlan);
     if (found === undefined) return undefined;
@@ -73,6 +80,9 @@ export function judgeUplinks(index: FabricIndex, question: UplinkQuestion): Upli
     };
   });
 }
+
+export const isCutOff = (verdict: UplinkVerdict | undefined): boolean =>
+  verdict?.faults.some(({ isStandby }) => !isStandby) === true;
 
 function relevantExits(
   index: FabricIndex,
@@ -131,10 +141,15 @@ function unknownAt(host: string, exit: NicExit): UplinkVerdict["unknown"][number
     return { subject: own, why: `the switch port behind ${own} is unknown`, advice };
   }
   const subject =
-    switchPortOf(exit) === undefined
+    switchPortOf(exit) === undefined || link.farPort?.knowledge === "assumed"
       ? `${link.far.device}/${link.farPort === undefined ? link.far.port : interfaceOf(link.farPort)}`
       : own;
-  return { subject, why: `the VLANs of ${subject} are unknown`, advice: `read or describe the VLANs of ${subject}` };
+  return {
+    subject,
+    link,
+    why: `the VLANs of ${subject} are unknown`,
+    advice: `read or describe the VLANs of ${subject}`,
+  };
 }
 
 interface Place {
@@ -152,7 +167,7 @@ function faultsAt(place: Place, exit: NicExit, usualTag: number | undefined): re
   const tags = [exit.sends, farTag].filter((tag) => tag !== undefined);
   const fallback = exit.ownVlan === undefined && exit.sends === 0 ? 0 : vlan;
   const wanted = tags.length === 1 && tags[0] === vlan ? vlan : (usualTag ?? fallback);
-  const isHostRight = exit.sends === wanted && exit.accepts.includes(wanted);
+  const isHostRight = isOwnEndUnread(exit) || (exit.sends === wanted && exit.accepts.includes(wanted));
   const isSwitchRight = far === undefined || (farTag === wanted && (wanted !== 0 || pvidOf(far.vlans) === vlan));
   const faults = [
     ...(isHostRight ? [] : [hostFault(place, exit, wanted)]),

@@ -1,0 +1,157 @@
+/**
+ * Decides whether a NIC is connected on a host: each of its active uplinks must carry its VLAN and lead to the main part
+ * of the VLAN. One proven gap cuts the NIC off, whatever else is unknown.
+ */
+import { isRoutedAcross } from "../across-sites.ts";
+import type { FabricIndex, LinkView } from "../fabric-index.ts";
+import { networkVlan } from "../fabric.ts";
+import type { NicPlace } from "../layer-two/nic-exits.ts";
+import { cachedReach } from "../layer-two/segment-reach.ts";
+import type { SegmentReach } from "../layer-two/segment-reach.ts";
+import { domainAt, domainOfSegment } from "../layer-two/vlan-domain.ts";
+import type { VlanDomain } from "../layer-two/vlan-domain.ts";
+import type { FabricEnd } from "../ports.ts";
+import { judgeUplinks } from "./uplink-faults.ts";
+import type { UplinkFault, UplinkVerdict } from "./uplink-faults.ts";
+import { vlanParts } from "./vlan-parts.ts";
+import { isForeignUplink } from "../layer-two/host-networks.ts";
+
+export interface NicInVlan {
+  /** Without a network or bridge, the NIC may use any uplink of its host. */
+  readonly nic: NicPlace;
+  /** The name of a segment, or a VLAN number on the switches. */
+  readonly vlan: string | number;
+}
+
+type Reach<Kind> = Extract<SegmentReach, { readonly kind: Kind }>;
+
+export type NicFault =
+  | ({ readonly kind: "uplink" | "site" } & UplinkFault)
+  | { readonly kind: "path"; readonly reach: Reach<"missing">; readonly peer: string; readonly isStandby: boolean };
+
+export type NicDoubt =
+  | ({ readonly kind: "uplink" } & UplinkVerdict["unknown"][number])
+  | { readonly kind: "path"; readonly reach: Reach<"unknown" | "disconnected">; readonly peer: string }
+  | { readonly kind: "assumed"; readonly port: FabricEnd }
+  | { readonly kind: "no-member" };
+
+export interface NicEvidence {
+  readonly faults: readonly NicFault[];
+  readonly doubts: readonly NicDoubt[];
+  /** True if all active uplinks have a fault. Otherwise some of the NIC's traffic may arrive. */
+  readonly isApart: boolean;
+}
+
+export interface NicState extends NicEvidence {
+  readonly state: "connected" | "cut-off" | "unknown";
+  readonly host: string;
+  /** A device in the main part of the VLAN. */
+  readonly main: string | undefined;
+  /** Undefined if the host's uplinks are not assigned to the NIC's bridge. */
+  readonly uplinks: UplinkVerdict | undefined;
+  /** The host lacks the NIC's port group, or has it in another VLAN. Rule port-group reports this. */
+  readonly portGroupProblem: string | undefined;
+}
+
+export const isActive = ({ isStandby }: { readonly isStandby: boolean }): boolean => !isStandby;
+
+export const domainOf = (index: FabricIndex, vlan: NicInVlan["vlan"], host: string): VlanDomain =>
+  typeof vlan === "string" ? domainOfSegment(index, vlan) : domainAt(index, vlan, host);
+
+/** @param model the host on which the NIC is today. Its settings show which end of a cable is wrong. */
+export function nicState(index: FabricIndex, { nic, vlan }: NicInVlan, host: string, model?: string): NicState {
+  const domain = domainOf(index, vlan, host);
+  const number = domain.vlanAt(host);
+  const uplinks = number === undefined ? undefined : judgeUplinks(index, { host, nic, vlan: number, model });
+  const main = vlanParts(index, domain, host).main?.anchor;
+  const isAbsent = number === undefined && index.device(host) !== undefined;
+  const { faults, doubts, isApart } = isAbsent
+    ? absence(index, domain, host)
+    : evidenceOf(index, domain, { host, uplinks }, main);
+  const portGroupProblem = portGroupProblemOf(index, nic, host, number);
+  const isCutOff = portGroupProblem !== undefined || faults.some(isActive);
+  const state = isCutOff ? "cut-off" : doubts.length > 0 ? "unknown" : "connected";
+  return { state, host, main, uplinks, portGroupProblem, faults, doubts, isApart };
+}
+
+type Start = Pick<NicState, "host" | "uplinks">;
+
+function evidenceOf(index: FabricIndex, domain: VlanDomain, start: Start, main: string | undefined): NicEvidence {
+  const { host, uplinks } = start;
+  const { isAttached, hasGateway } = vlanParts(index, domain, host).possiblePart(host);
+  const isAlone = main === undefined || (main === host && !isAttached && !hasGateway);
+  const beyond: NicEvidence = isAlone
+    ? {
+        faults: [],
+        doubts: uplinks === undefined ? [{ kind: "no-member" }] : [],
+        isApart: exitsOf(start).every((exit) => exit.isStandby),
+      }
+    : pathsTo(index, domain, start, main);
+  if (uplinks !== undefined)
+    return {
+      faults: [...uplinks.faults.map((fault) => ({ kind: "uplink" as const, ...fault })), ...beyond.faults],
+      doubts: [...uplinks.unknown.map((doubt) => ({ kind: "uplink" as const, ...doubt })), ...beyond.doubts],
+      isApart: beyond.isApart && uplinks.unknown.every(({ link }) => link !== undefined),
+    };
+  if (isAlone || isAttached || beyond.doubts.length === 0) return beyond;
+  // The way to the main part is unknown, but a gap at the host's own cables is proof enough.
+  const own = index.linksOf(host).map(({ far }) => pathsTo(index, domain, start, far.device));
+  return own.find(({ isApart }) => isApart) ?? beyond;
+}
+
+/** Returns the uplinks that may carry the NIC's frames to a known device. An exit without a link stands for any uplink. */
+export function exitsOf({ uplinks }: Start): readonly { readonly link?: LinkView; readonly isStandby: boolean }[] {
+  if (uplinks === undefined) return [{ isStandby: false }];
+  return [
+    ...uplinks.open,
+    ...uplinks.unknown.flatMap(({ link }) => (link === undefined ? [] : [{ link, isStandby: false }])),
+  ];
+}
+
+/** Follows each uplink to the peer. The host chooses among its uplinks, so one working path is not enough. */
+export function pathsTo(index: FabricIndex, domain: VlanDomain, start: Start, peer: string): NicEvidence {
+  const { host, uplinks } = start;
+  const { certainPart, isPlain } = vlanParts(index, domain, host);
+  const [faults, doubts]: [NicFault[], NicDoubt[]] = [[], []];
+  if (isRoutedAcross(index, domain.segment ?? "", host, peer)) return { faults, doubts, isApart: false };
+  const exits = exitsOf(start);
+  for (const { link, isStandby } of exits) {
+    if (isPlain && certainPart(link?.far.device ?? host) === certainPart(peer)) continue;
+    // The host's own networks do not show the VLANs that a guest tags itself.
+    const reach =
+      link !== undefined && isForeignUplink(index, link, domain.vlanAt(host) ?? 0)
+        ? cachedReach(index, domain, link.far.device, peer)
+        : cachedReach(index, domain, host, peer, link?.id);
+    if (reach.kind === "missing") faults.push({ kind: "path", reach, peer, isStandby });
+    else if (isStandby || uplinks?.unknown.some((doubt) => doubt.link === link) === true) continue;
+    else if (reach.kind !== "reached") doubts.push({ kind: "path", reach, peer });
+    else
+      for (const port of reach.assumed)
+        if (port.device !== peer || index.device(peer)?.kind === "switch") doubts.push({ kind: "assumed", port });
+  }
+  return { faults, doubts, isApart: faults.filter(isActive).length === exits.filter(isActive).length };
+}
+
+function absence(index: FabricIndex, { name }: VlanDomain, host: string): NicEvidence {
+  const problem = `${name} does not exist in ${index.siteOf(host) ?? "the site"}, the site of ${host}`;
+  const advice = `extend ${name} to that site, or choose a target in one of its sites`;
+  return {
+    faults: [{ kind: "site", subject: host, problem, advice, repair: [], isStandby: false }],
+    doubts: [],
+    isApart: true,
+  };
+}
+
+function portGroupProblemOf(
+  index: FabricIndex,
+  { network }: NicPlace,
+  host: string,
+  vlan: number | undefined,
+): string | undefined {
+  const networks = index.device(host)?.networks;
+  if (network === undefined || networks === undefined) return undefined;
+  const own = networks.find(({ name }) => name === network);
+  if (own === undefined) return `the host has no port group "${network}"`;
+  const isTagged = own.vlan !== networkVlan.untagged && own.vlan !== networkVlan.all;
+  return isTagged && own.vlan !== vlan ? `port group "${network}" is VLAN ${own.vlan} on the host` : undefined;
+}
