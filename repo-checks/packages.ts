@@ -71,7 +71,7 @@ const packages: Readonly<Record<string, Package>> = {
 
 /** The tests of these packages are one TypeScript project. A test may use every one of them, their fixtures, and the simulator. */
 const testedTogether: ReadonlySet<string> = new Set(["ports", "config", "store", "adapters", "controller", "server"]);
-const forTests = [...testedTogether, "simulator", "api", "scheduler"];
+const forTests = [...testedTogether, "simulator", "api", "scheduler", "report"];
 
 const scope = "@trunkline/";
 

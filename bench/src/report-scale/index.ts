@@ -9,7 +9,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { FabricReport } from "@trunkline/fabric";
+import type { FabricReport } from "@trunkline/report";
 import { atMost } from "../bench-result.ts";
 import type { BenchOptions, BenchResult } from "../bench-result.ts";
 import { runCommand } from "../command.ts";

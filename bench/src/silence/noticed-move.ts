@@ -1,8 +1,7 @@
 /** Measures one migration like migration-overhead, and additionally counts lost pings of a client. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { Lab } from "@trunkline/lab";
-import type { MoveWatch } from "../migration-overhead/measured-move.ts";
-import type { MeasuredMove } from "../migration-overhead/measured-move.ts";
+import type { MeasuredMove, MoveWatch } from "../migration-overhead/measured-move.ts";
 import type { Mover } from "../migration-overhead/movers.ts";
 import { watchPings } from "./ping-watch.ts";
 

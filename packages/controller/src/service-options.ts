@@ -1,16 +1,15 @@
 import type { MoveReport, UpdatedHost } from "@trunkline/model";
-import type { Store, World } from "@trunkline/ports";
-import type { Collector, CollectorLimits } from "./hosts/collector.ts";
-import type { BalanceSettings } from "./balance/balance-loop.ts";
-import type { FailoverConfig } from "./failover/failover-options.ts";
-import type { PoolSettings } from "./rules/cpu-enforcer.ts";
-import type { StorageSettings } from "./disks/storage-plans.ts";
-import type { PowerConfig } from "./power/power-plan.ts";
-import type { UpdateConfig } from "./updates/update-config.ts";
-import type { ServiceLog } from "@trunkline/ports";
-import type { RetentionSettings } from "./tasks/retention.ts";
+import type { ServiceLog, Store, World } from "@trunkline/ports";
 import type { AlarmSending } from "./alarms/alarm-watch.ts";
 import type { LoadThresholds, StoreProblem } from "./alarms/find-alarms.ts";
+import type { BalanceSettings } from "./balance/balance-loop.ts";
+import type { StorageSettings } from "./disks/storage-plans.ts";
+import type { FailoverConfig } from "./failover/failover-options.ts";
+import type { Collector, CollectorLimits } from "./hosts/collector.ts";
+import type { PowerConfig } from "./power/power-plan.ts";
+import type { PoolSettings } from "./rules/cpu-enforcer.ts";
+import type { RetentionSettings } from "./tasks/retention.ts";
+import type { UpdateConfig } from "./updates/update-config.ts";
 
 export interface ServiceOptions {
   readonly world: World;

@@ -14,22 +14,21 @@
  * - `budget`: a host had more simultaneous moves than its budget.
  */
 import { Service } from "@trunkline/controller";
-import { silentLog } from "@trunkline/ports";
 import type { BatchSpec } from "@trunkline/controller";
-import type { OpenStore } from "@trunkline/store";
-import { TrunklineError, hostName, messageOf, moveId } from "@trunkline/model";
-import type { IdleGuest, MoveOptions, MoveId, VmId } from "@trunkline/model";
+import { hostName, messageOf, moveId, TrunklineError } from "@trunkline/model";
+import type { IdleGuest, MoveId, MoveOptions, VmId } from "@trunkline/model";
+import { silentLog, storeWith } from "@trunkline/ports";
 import type { Journal, Store } from "@trunkline/ports";
-import { storeWith } from "@trunkline/ports";
-import { SeededRandom, SimulatedCluster, VirtualClock, scenario, storeOfProcess } from "@trunkline/simulator";
+import { scenario, SeededRandom, SimulatedCluster, storeOfProcess, VirtualClock } from "@trunkline/simulator";
 import type { Call, CallFault, CallName, ClusterSpec, SimulatedProcess } from "@trunkline/simulator";
-import { limits } from "./limits.ts";
+import type { OpenStore } from "@trunkline/store";
 import { drawBatch, drawEvacuation, drawIdle, withSpecialVms } from "./crash-batch.ts";
 import type { DrawnEvacuation } from "./crash-batch.ts";
-import { RunLog } from "./run-log.ts";
-import type { CrashRun } from "./run-log.ts";
 import { drawKillPoint } from "./kill-points.ts";
 import type { KillPoint, KillPointWatch } from "./kill-points.ts";
+import { limits } from "./limits.ts";
+import { RunLog } from "./run-log.ts";
+import type { CrashRun } from "./run-log.ts";
 
 /** Replaces the random scenario with one move between two hosts, one additional fault and these kill points. */
 export interface FixedCase {

@@ -12,21 +12,20 @@
  * - `unsettled`: at the end a host is still recorded as failed.
  * - `forgotten`: a VM waits for its start, but the data about the VM is gone.
  */
-import { Service, nothingKnown } from "@trunkline/controller";
-import { silentLog } from "@trunkline/ports";
-import type { OpenStore } from "@trunkline/store";
-import { TrunklineError, hostName, messageOf } from "@trunkline/model";
+import { nothingKnown, Service } from "@trunkline/controller";
+import { hostName, messageOf, TrunklineError } from "@trunkline/model";
 import type { HostFailure, VmRestart } from "@trunkline/model";
-import { storeWith } from "@trunkline/ports";
+import { silentLog, storeWith } from "@trunkline/ports";
 import type { Store } from "@trunkline/ports";
-import { SeededRandom, SimulatedCluster, changesIn, storeOfProcess, VirtualClock } from "@trunkline/simulator";
+import { changesIn, SeededRandom, SimulatedCluster, storeOfProcess, VirtualClock } from "@trunkline/simulator";
 import type { LeaseSpec, SimulatedProcess } from "@trunkline/simulator";
-import { limits } from "./limits.ts";
+import type { OpenStore } from "@trunkline/store";
 import { drawFailoverScenario, withCephClusters } from "./failover-scenario.ts";
 import type { FailoverFault, FailoverScenario } from "./failover-scenario.ts";
+import type { KillPoint } from "./kill-points.ts";
+import { limits } from "./limits.ts";
 import { RunLog } from "./run-log.ts";
 import type { CrashRun } from "./run-log.ts";
-import type { KillPoint } from "./kill-points.ts";
 import { withOwn } from "./with-own.ts";
 
 export interface FailoverOverrides {

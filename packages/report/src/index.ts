@@ -1,3 +1,12 @@
 export { countsText, pageStart, reportPage } from "./page.ts";
 export { counted, placeText } from "./parts.ts";
 export { verdictOf } from "./verdict.ts";
+export { fabricReport } from "./data/report.ts";
+export type { FabricReport } from "./data/report.ts";
+export type { Evacuation, EvacuationLink } from "./data/evacuations.ts";
+export type { OpenQuestion } from "./data/open-questions.ts";
+export type { Problem } from "./data/problems.ts";
+export type { InputFile, ReportSources, SourcePlace } from "./data/sources.ts";
+export type { TopologyLine, TopologyNode } from "./data/topology.ts";
+export type { Trombone } from "./data/trombones.ts";
+export type { ClusterMatrix, MatrixCell, MatrixRow, VlanMatrix } from "./data/vlan-matrix.ts";

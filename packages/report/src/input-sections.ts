@@ -1,6 +1,8 @@
 /** The sections about the limits of the report: open questions, and the files that were read. */
-import type { FabricReport, InputFile, OpenQuestion } from "@trunkline/fabric";
 import { grouped } from "@trunkline/model";
+import type { OpenQuestion } from "./data/open-questions.ts";
+import type { FabricReport } from "./data/report.ts";
+import type { InputFile } from "./data/sources.ts";
 import { markup } from "./markup.ts";
 import type { Content, Markup } from "./markup.ts";
 import { capitalised, counted, empty, nameList, omitted, placeList, section, shown, table } from "./parts.ts";

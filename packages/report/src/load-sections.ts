@@ -1,6 +1,7 @@
 /** The sections about link load during evacuations, and about VLAN sprawl. */
-import type { Evacuation, EvacuationLink, FabricReport } from "@trunkline/fabric";
 import { grouped } from "@trunkline/model";
+import type { Evacuation, EvacuationLink } from "./data/evacuations.ts";
+import type { FabricReport } from "./data/report.ts";
 import { markup } from "./markup.ts";
 import type { Content, Markup } from "./markup.ts";
 import {
@@ -12,8 +13,8 @@ import {
   omitted,
   placeList,
   section,
-  shortName,
   shortened,
+  shortName,
   shown,
   speedText,
   table,

@@ -1,7 +1,8 @@
 /** The matrices of VLANs and hosts or switches, and the VMs that some hosts would cut off. */
 import { rangeText } from "@trunkline/fabric";
-import type { ClusterMatrix, FabricReport, MatrixCell, MatrixRow, VlanMatrix } from "@trunkline/fabric";
 import { grouped } from "@trunkline/model";
+import type { FabricReport } from "./data/report.ts";
+import type { ClusterMatrix, MatrixCell, MatrixRow, VlanMatrix } from "./data/vlan-matrix.ts";
 import { joined, markup } from "./markup.ts";
 import type { Content, Markup } from "./markup.ts";
 import {
@@ -12,8 +13,8 @@ import {
   omitted,
   problemLink,
   section,
-  shortName,
   shortened,
+  shortName,
   shown,
   table,
 } from "./parts.ts";

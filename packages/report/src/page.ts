@@ -1,5 +1,5 @@
 /** The report as one HTML page without scripts or external resources. */
-import type { FabricReport } from "@trunkline/fabric";
+import type { FabricReport } from "./data/report.ts";
 import { filesSection, uncheckedSection } from "./input-sections.ts";
 import { evacuationSection, sprawlSection } from "./load-sections.ts";
 import { markup } from "./markup.ts";

@@ -1,5 +1,7 @@
 /** Small parts that several sections of the report page use. */
-import type { FabricReport, Problem, SourcePlace } from "@trunkline/fabric";
+import type { Problem } from "./data/problems.ts";
+import type { FabricReport } from "./data/report.ts";
+import type { SourcePlace } from "./data/sources.ts";
 import { joined, markup } from "./markup.ts";
 import type { Content, Markup } from "./markup.ts";
 

@@ -1,5 +1,7 @@
-import type { FabricReport, FindingRule, Problem } from "@trunkline/fabric";
+import type { FindingRule } from "@trunkline/fabric";
 import { grouped } from "@trunkline/model";
+import type { Problem } from "./data/problems.ts";
+import type { FabricReport } from "./data/report.ts";
 import { markup } from "./markup.ts";
 import type { Content, Markup } from "./markup.ts";
 import { capitalised, empty, omitted, placeList, section, shown, table, toneOf } from "./parts.ts";

@@ -1,9 +1,10 @@
 /** Draws the topology: sites side by side, each with its rows of switches above its hosts. */
-import type { FabricReport, TopologyLine, TopologyNode } from "@trunkline/fabric";
 import { grouped } from "@trunkline/model";
+import type { FabricReport } from "./data/report.ts";
+import type { TopologyLine, TopologyNode } from "./data/topology.ts";
 import { markup } from "./markup.ts";
 import type { Content, Markup } from "./markup.ts";
-import { counted, empty, section, shortName, shortened, toneOf } from "./parts.ts";
+import { counted, empty, section, shortened, shortName, toneOf } from "./parts.ts";
 
 const size = { width: 168, height: 62, across: 20, down: 64, frame: 18, title: 30, sites: 96, page: 1240 } as const;
 

@@ -1,8 +1,9 @@
 import { rangeText } from "@trunkline/fabric";
-import type { FabricReport, Trombone } from "@trunkline/fabric";
+import type { FabricReport } from "./data/report.ts";
+import type { Trombone } from "./data/trombones.ts";
 import { markup } from "./markup.ts";
 import type { Content, Markup } from "./markup.ts";
-import { counted, empty, nameList, omitted, placeList, section, shortName, shortened, speedText } from "./parts.ts";
+import { counted, empty, nameList, omitted, placeList, section, shortened, shortName, speedText } from "./parts.ts";
 
 const trombonesShown = 8;
 

@@ -1,4 +1,4 @@
-import type { FabricReport } from "@trunkline/fabric";
+import type { FabricReport } from "./data/report.ts";
 import { counted, toneOf } from "./parts.ts";
 import type { Tone } from "./parts.ts";
 

@@ -1,18 +1,17 @@
 /** Input and output of request handlers, derived from the table of operations. */
 import type { Readable } from "node:stream";
-import type { FastifyReply } from "fastify";
 import type { OperationId, Operations, ReadInputOf, ReplyOf } from "@trunkline/api";
-import type { ConfigValue } from "@trunkline/config";
-import type { AlarmMail, LiveConfig } from "@trunkline/config";
+import type { AlarmMail, ConfigValue, LiveConfig } from "@trunkline/config";
 import type { ControlPlane } from "@trunkline/controller";
-import type { Clock, Random, Store, LoginProvider, ClaimRules } from "@trunkline/ports";
-import type { EventHub } from "./events/event-hub.ts";
-import type { HttpLimits } from "./limits.ts";
-import type { Consoles } from "./consoles.ts";
-import type { PolicyTrials } from "./policy-trials.ts";
-import type { SocketAnswer } from "./sockets.ts";
+import type { ClaimRules, Clock, LoginProvider, Random, Store } from "@trunkline/ports";
+import type { FastifyReply } from "fastify";
 import type { ActionNote } from "./audit-trail.ts";
 import type { Caller } from "./auth/credentials.ts";
+import type { Consoles } from "./consoles.ts";
+import type { EventHub } from "./events/event-hub.ts";
+import type { HttpLimits } from "./limits.ts";
+import type { PolicyTrials } from "./policy-trials.ts";
+import type { SocketAnswer } from "./sockets.ts";
 
 export interface ProviderAccess {
   readonly provider: LoginProvider;

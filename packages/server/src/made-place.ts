@@ -1,5 +1,4 @@
-import type { OperationId, Operations } from "@trunkline/api";
-import type { Settled } from "@trunkline/api";
+import type { OperationId, Operations, Settled } from "@trunkline/api";
 import type { z } from "zod";
 
 type Made<Id extends OperationId, Status extends 201 | 202> = Operations[Id]["answers"] extends {

@@ -1,21 +1,20 @@
 /** The real server with a store in memory and the real controller of a simulated cluster. */
 import { Writable } from "node:stream";
-import type { FastifyInstance, LightMyRequestResponse } from "fastify";
+import { systemClock, systemRandom } from "@trunkline/adapters";
 import { problemSchema, problemType } from "@trunkline/api";
 import type { Problem } from "@trunkline/api";
+import { createLogger } from "@trunkline/config";
 import type { Role } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
-import { expect } from "vitest";
-import { systemClock } from "@trunkline/adapters";
-import { systemRandom } from "@trunkline/adapters";
-import { createLogger } from "@trunkline/config";
-import { openStore } from "@trunkline/store";
 import type { VmSpec } from "@trunkline/simulator";
+import { openStore } from "@trunkline/store";
+import type { FastifyInstance, LightMyRequestResponse } from "fastify";
+import { expect } from "vitest";
 import { addToken } from "./auth/credentials.ts";
 import { startController } from "./controller.fixture.ts";
 import type { SimulatedController } from "./controller.fixture.ts";
-import { buildServer } from "./server.ts";
 import type { ServerOptions } from "./server-options.ts";
+import { buildServer } from "./server.ts";
 
 export interface ServiceFixture extends AsyncDisposable, Omit<SimulatedController, "stop"> {
   readonly app: FastifyInstance;

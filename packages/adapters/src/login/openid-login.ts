@@ -1,6 +1,5 @@
-import type { Clock, LoginProvider } from "@trunkline/ports";
 import type { ServiceConfig } from "@trunkline/config";
-import type { ClaimRules } from "@trunkline/ports";
+import type { ClaimRules, Clock, LoginProvider } from "@trunkline/ports";
 import { OpenIdProvider } from "./openid-provider.ts";
 
 export const openIdLogin = (

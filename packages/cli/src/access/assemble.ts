@@ -5,15 +5,14 @@
 import { fileURLToPath } from "node:url";
 import { liveAlarmSenders, openIdLogin } from "@trunkline/adapters";
 import { configInForce, serviceLogOf } from "@trunkline/config";
-import { measuredJournal, measuredWorld, Service, ServiceMetrics } from "@trunkline/controller";
-import { buildServer } from "@trunkline/server";
 import type { LiveConfig, Logger, ServiceConfig } from "@trunkline/config";
+import { measuredJournal, measuredWorld, Service, ServiceMetrics } from "@trunkline/controller";
 import type { Collector, ServiceOptions } from "@trunkline/controller";
-import type { ServiceLog } from "@trunkline/ports";
-import type { HttpLimits, Readiness, ServerOptions } from "@trunkline/server";
 import type { MoveReport } from "@trunkline/model";
-import type { Store, World } from "@trunkline/ports";
 import { storeWith } from "@trunkline/ports";
+import type { ServiceLog, Store, World } from "@trunkline/ports";
+import { buildServer } from "@trunkline/server";
+import type { HttpLimits, Readiness, ServerOptions } from "@trunkline/server";
 import { pagesFolder } from "@trunkline/web";
 import { version } from "../version.ts";
 

@@ -2,17 +2,16 @@
  * Runs a controller inside the command's process, without a socket. The controller settles moves that a dead process
  * left, polls the cluster once and starts no automatic actions.
  */
+import { realWorld, systemClock, systemRandom } from "@trunkline/adapters";
 import { createClient } from "@trunkline/api";
 import type { Client } from "@trunkline/api";
-import { realWorld, systemClock, systemRandom } from "@trunkline/adapters";
 import { createLogger, readConfig } from "@trunkline/config";
-import { silentLog } from "@trunkline/ports";
-import { injectTransport, mintCredential } from "@trunkline/server";
-import type { ServiceLog } from "@trunkline/ports";
 import { noHosts } from "@trunkline/model";
 import type { Inventory } from "@trunkline/model";
-import type { Store } from "@trunkline/ports";
-import { inventoryOrNone, namesHosts, namesState, resolveInventory, stateFolder, hasManagerFile } from "../context.ts";
+import { silentLog } from "@trunkline/ports";
+import type { ServiceLog, Store } from "@trunkline/ports";
+import { injectTransport, mintCredential } from "@trunkline/server";
+import { hasManagerFile, inventoryOrNone, namesHosts, namesState, resolveInventory, stateFolder } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { note } from "../output/print.ts";
 import { reportText } from "../output/text.ts";

@@ -1,11 +1,10 @@
-import type { Command } from "commander";
-import { TrunklineError, vmsNamed } from "@trunkline/model";
+import { hostName, TrunklineError, vmsNamed } from "@trunkline/model";
 import type { StartPlan, VmId, VmPowerAction, VmPowerResult } from "@trunkline/model";
-import { hostName } from "@trunkline/model";
-import { requestTimeout } from "../access/request-timeout.ts";
+import type { Command } from "commander";
 import { freshSnapshot } from "../access/fresh-snapshot.ts";
 import { withClient } from "../access/open-client.ts";
 import type { Access } from "../access/open-client.ts";
+import { requestTimeout } from "../access/request-timeout.ts";
 import type { GlobalOptions } from "../context.ts";
 import { printJson, printText } from "../output/print.ts";
 

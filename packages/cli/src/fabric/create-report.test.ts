@@ -2,8 +2,8 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { FabricReport } from "@trunkline/report";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { FabricReport } from "@trunkline/fabric";
 import { createReport } from "./create-report.ts";
 import type { ReportOptions } from "./create-report.ts";
 

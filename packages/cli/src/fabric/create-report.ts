@@ -1,8 +1,7 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { fabricReport } from "@trunkline/fabric";
-import type { FabricReport } from "@trunkline/fabric";
 import { TrunklineError } from "@trunkline/model";
-import { counted, countsText, pageStart, placeText, reportPage, verdictOf } from "@trunkline/report";
+import { counted, countsText, fabricReport, pageStart, placeText, reportPage, verdictOf } from "@trunkline/report";
+import type { FabricReport } from "@trunkline/report";
 import type { GlobalOptions } from "../context.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { readInputs } from "./report-inputs.ts";

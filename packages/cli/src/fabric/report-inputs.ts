@@ -8,9 +8,10 @@ import {
   openTrunksCsv,
   parseFabricDocument,
 } from "@trunkline/fabric";
-import type { ConfigImport, Fabric, ImportResult, InputFile, ReportSources, SavedFile } from "@trunkline/fabric";
-import { TrunklineError } from "@trunkline/model";
+import type { ConfigImport, Fabric, ImportResult, SavedFile } from "@trunkline/fabric";
 import { importRvtools, isRvtoolsFile } from "@trunkline/importers";
+import { TrunklineError } from "@trunkline/model";
+import type { InputFile, ReportSources } from "@trunkline/report";
 import { readSavedFiles } from "./config-files.ts";
 import { recordingsIn, withRecordings } from "./report-recordings.ts";
 

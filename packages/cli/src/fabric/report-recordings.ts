@@ -1,8 +1,9 @@
 /** Makes the recordings of `trunkline manager record` part of a report's fabric. */
 import { withManagedCluster } from "@trunkline/fabric";
-import type { Fabric, ImportResult, PortHint, ReportSources, SavedFile } from "@trunkline/fabric";
+import type { Fabric, ImportResult, PortHint, SavedFile } from "@trunkline/fabric";
 import { TrunklineError } from "@trunkline/model";
 import type { ManagerReading } from "@trunkline/model";
+import type { ReportSources } from "@trunkline/report";
 
 /** Returns the readings by the names of their files. @throws fabric.import if a recording is damaged. */
 export async function recordingsIn(files: readonly SavedFile[]): Promise<ReadonlyMap<string, ManagerReading>> {

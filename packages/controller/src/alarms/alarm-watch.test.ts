@@ -3,12 +3,11 @@ import { createServer } from "node:http";
 import { createServer as createMailServer } from "node:net";
 import type { AddressInfo, Server } from "node:net";
 import { networkInterfaces } from "node:os";
-import { afterEach, expect, it } from "vitest";
+import { alarmSenders, systemClock } from "@trunkline/adapters";
 import type { Alarm } from "@trunkline/model";
-import { alarmSenders } from "@trunkline/adapters";
-import { systemClock } from "@trunkline/adapters";
-import { parseConfig } from "../../../config/src/read-config.ts";
 import { openStore } from "@trunkline/store";
+import { afterEach, expect, it } from "vitest";
+import { parseConfig } from "../../../config/src/read-config.ts";
 import { AlarmWatch } from "./alarm-watch.ts";
 
 const undo: (() => unknown)[] = [];

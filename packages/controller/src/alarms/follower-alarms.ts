@@ -3,12 +3,11 @@
  * there is no store.
  */
 import type { AlarmRecord } from "@trunkline/model";
-import type { Clock, Intents } from "@trunkline/ports";
-import { storeAlarms } from "./find-alarms.ts";
-import type { StoreProblem } from "./find-alarms.ts";
-import type { ServiceLog } from "@trunkline/ports";
+import type { Clock, Intents, ServiceLog } from "@trunkline/ports";
 import { AlarmWatch } from "./alarm-watch.ts";
 import type { AlarmSending } from "./alarm-watch.ts";
+import { storeAlarms } from "./find-alarms.ts";
+import type { StoreProblem } from "./find-alarms.ts";
 
 export interface FollowerAlarms {
   stop(): Promise<void>;

@@ -1,13 +1,12 @@
 /** Load balancing of a simulated cluster in virtual time. It starts useful migrations, and then no others. */
+import type { Batch } from "@trunkline/model";
+import { silentLog } from "@trunkline/ports";
+import type { ServiceLog, Store, World } from "@trunkline/ports";
+import { demoCluster, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
+import { openStore } from "@trunkline/store";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Service } from "../index.ts";
-import { silentLog } from "@trunkline/ports";
-import { openStore } from "@trunkline/store";
 import type { BalanceSettings } from "../index.ts";
-import type { ServiceLog } from "@trunkline/ports";
-import type { Batch } from "@trunkline/model";
-import type { Store, World } from "@trunkline/ports";
-import { SimulatedCluster, VirtualClock, demoCluster } from "@trunkline/simulator";
 
 const minuteMs = 60_000;
 const maxBatches = 100;

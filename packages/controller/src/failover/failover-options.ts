@@ -1,13 +1,12 @@
 import type { FailoverAutomation, HostName, Snapshot } from "@trunkline/model";
-import type { Store, World } from "@trunkline/ports";
-import type { RestartRules } from "./restart-order.ts";
-import type { CurrentIntents } from "../state/current-intents.ts";
-import type { MoveEvents } from "../state/move-events.ts";
+import type { ServiceLog, Store, World } from "@trunkline/ports";
+import type { SecondDefinitions } from "../definitions/second-definitions.ts";
 import type { MoveQueue } from "../moves/move-queue.ts";
 import type { Verdicts } from "../moves/planned-verdict.ts";
-import type { SecondDefinitions } from "../definitions/second-definitions.ts";
-import type { ServiceLog } from "@trunkline/ports";
+import type { CurrentIntents } from "../state/current-intents.ts";
+import type { MoveEvents } from "../state/move-events.ts";
 import type { TaskLog } from "../state/task-log.ts";
+import type { RestartRules } from "./restart-order.ts";
 
 export interface FailoverConfig extends RestartRules {
   readonly automation: FailoverAutomation;

@@ -1,11 +1,10 @@
 import { hostName } from "@trunkline/model";
 import type { HostReach } from "@trunkline/model";
+import { Deadlines, Slots } from "@trunkline/ports";
 import type { HostSurvey, Hypervisor } from "@trunkline/ports";
+import { VirtualClock } from "@trunkline/simulator";
 import { expect, it } from "vitest";
 import { scriptedWorld } from "../moves/scripted-world.fixture.ts";
-import { VirtualClock } from "@trunkline/simulator";
-import { Deadlines } from "@trunkline/ports";
-import { Slots } from "@trunkline/ports";
 import { HostObserver } from "./host-observer.ts";
 
 const survey: HostSurvey = {

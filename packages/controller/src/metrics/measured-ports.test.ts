@@ -1,10 +1,9 @@
-import { describe, expect, it } from "vitest";
-import { TrunklineError, hostName, moveId, vmId } from "@trunkline/model";
+import { realWorld, systemClock } from "@trunkline/adapters";
+import { hostName, moveId, TrunklineError, vmId } from "@trunkline/model";
 import type { MoveRequest } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
-import { realWorld } from "@trunkline/adapters";
-import { systemClock } from "@trunkline/adapters";
 import { openStore } from "@trunkline/store";
+import { describe, expect, it } from "vitest";
 import { measuredJournal, measuredWorld } from "./measured-ports.ts";
 
 /** A clock that advances by 250 ms whenever it is read. */

@@ -6,26 +6,25 @@
  * - The record contains a move's ID before the move is requested. A move that is missing in the journal is requested again.
  * - A cancellation is in the record before it is answered.
  */
-import { batchQuestions, cancelledBatch, nextBatchTransition, planBatch } from "@trunkline/scheduler";
-import type { BatchMove, BatchRequest, PlacedSpec } from "@trunkline/scheduler";
-import { TrunklineError, batchId, moveId, taskId, taskOfBatch } from "@trunkline/model";
+import { batchId, moveId, taskId, taskOfBatch, TrunklineError } from "@trunkline/model";
 import type { Batch, BatchId, BatchPlan, MoveId, MoveOrigin, Snapshot } from "@trunkline/model";
 import { refuseReadOnly } from "@trunkline/ports";
-import type { Store, World } from "@trunkline/ports";
-import { batchOf, placedRequests } from "./batch-request.ts";
+import type { ServiceLog, Store, World } from "@trunkline/ports";
+import { batchQuestions, cancelledBatch, nextBatchTransition, planBatch } from "@trunkline/scheduler";
+import type { BatchMove, BatchRequest, PlacedSpec } from "@trunkline/scheduler";
 import type { ClusterView } from "../hosts/cluster-view.ts";
 import type { BatchPlane, BatchSpec } from "../plane/control-plane.ts";
-import type { MoveQueue } from "./move-queue.ts";
+import type { RunningBatches } from "../state/running-batches.ts";
+import type { TaskLog } from "../state/task-log.ts";
+import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
+import { TaskRunner } from "../tasks/runner.ts";
+import type { Decision } from "../tasks/runner.ts";
+import { batchOf, placedRequests } from "./batch-request.ts";
 import { endOf } from "./move-end.ts";
+import type { MoveQueue } from "./move-queue.ts";
 import { moveRequest } from "./move-request.ts";
 import { planMoves } from "./plan-moves.ts";
 import type { VerdictOptions } from "./planned-verdict.ts";
-import type { RunningBatches } from "../state/running-batches.ts";
-import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
-import type { ServiceLog } from "@trunkline/ports";
-import type { TaskLog } from "../state/task-log.ts";
-import { TaskRunner } from "../tasks/runner.ts";
-import type { Decision } from "../tasks/runner.ts";
 
 export interface BatchControllerOptions {
   readonly world: World;

@@ -1,15 +1,16 @@
 /** Asks everything that judges "cut off" about the same generated networks. `./test long verdict` draws 5,000. */
-import { checkFabric, checkMoves, fabricReport, indexFabric, managedNicChecks } from "@trunkline/fabric";
+import { checkFabric, checkMoves, indexFabric, managedNicChecks } from "@trunkline/fabric";
 import { checkMove } from "@trunkline/migration";
 import { facts, nic, vm } from "@trunkline/migration/testing";
 import { hostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import fc from "fast-check";
+import { fabricReport } from "@trunkline/report";
 import { expect, test } from "vitest";
 import { networkAlarms } from "../managers/network-alarms.ts";
 import { describeCluster, drawCluster, flooded, portsOf } from "./drawn-cluster.fixture.ts";
 import type { DrawnCluster } from "./drawn-cluster.fixture.ts";
 import { missingVlans } from "./network-problem.ts";
+import fc from "fast-check";
 
 const options = { numRuns: Number(process.env["TRUNKLINE_NETWORKS"] ?? 150), unbiased: true, endOnFailure: true };
 const timeout = 1_500_000;

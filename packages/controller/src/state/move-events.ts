@@ -1,11 +1,10 @@
 /** Writes the events of moves to the event log. Errors are logged and never end a move. */
 import { messageOf } from "@trunkline/model";
 import type { ClusterEvent, MoveId, MoveReport, MoveRequest } from "@trunkline/model";
-import type { DiskCopyProgress, EventLog, TransferProgress, World } from "@trunkline/ports";
+import type { DiskCopyProgress, EventLog, ServiceLog, TransferProgress, World } from "@trunkline/ports";
 import { Signal } from "../concurrency/signal.ts";
-import type { MoveObserver } from "./move-observer.ts";
 import { observedWorld } from "../metrics/measured-ports.ts";
-import type { ServiceLog } from "@trunkline/ports";
+import type { MoveObserver } from "./move-observer.ts";
 
 export interface MoveProgress {
   readonly move: MoveId;

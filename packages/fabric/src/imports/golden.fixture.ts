@@ -2,11 +2,11 @@
 import { parseFabricDocument } from "../document/parse.ts";
 import { writeFabricDocument } from "../document/write.ts";
 import type { Fabric } from "../fabric.ts";
-import { ordered } from "./import-result.ts";
+import { sortedFabric } from "./import-result.ts";
 
 /** Writes the fabric as a document and parses the document, which checks all rules for fabrics. */
 export function throughDocument(fabric: Fabric): Fabric {
-  return ordered(parseFabricDocument(writeFabricDocument(fabric), "fabric.yaml"));
+  return sortedFabric(parseFabricDocument(writeFabricDocument(fabric), "fabric.yaml"));
 }
 
 /** Reverses every list and mapping, which must not change the result of an import. */

@@ -35,7 +35,7 @@ export function importError(path: string, what: string, hint?: string): Trunklin
   return new TrunklineError("fabric.import", message, { details: { path }, hint });
 }
 
-export function ordered(fabric: Fabric): Fabric {
+export function sortedFabric(fabric: Fabric): Fabric {
   return {
     sites: byName(fabric.sites),
     segments: byName(fabric.segments),

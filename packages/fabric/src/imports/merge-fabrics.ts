@@ -5,7 +5,7 @@
  */
 import type { Device, Endpoint, Fabric, Gateway, Link, Nic, Port } from "../fabric.ts";
 import { linkId } from "../migration-path.ts";
-import { noteList, ordered } from "./import-result.ts";
+import { noteList, sortedFabric } from "./import-result.ts";
 import type { ImportResult } from "./import-result.ts";
 import { withNamesOf } from "./matched-names.ts";
 import { sanitizeFabric } from "./sound/sanitize-fabric.ts";
@@ -44,7 +44,7 @@ export function mergeFabrics(base: Fabric, other: Fabric): ImportResult {
   };
   // Two valid fabrics may conflict after the merge, for example if a VLAN has two names.
   const preferred = new Set(base.segments.map(({ name }) => name));
-  return { fabric: ordered(sanitizeFabric(withKnownCables(fabric), notes, preferred)), notes: notes.sorted() };
+  return { fabric: sortedFabric(sanitizeFabric(withKnownCables(fabric), notes, preferred)), notes: notes.sorted() };
 }
 
 const withoutUnread = ({ devices }: Fabric): readonly Device[] =>

@@ -6,7 +6,7 @@ import { remembered, grouped } from "@trunkline/model";
 import { emptyFabric } from "../fabric.ts";
 import type { Device, DeviceKind, Fabric, Link, Port, Segment, Gateway, GatewayMember } from "../fabric.ts";
 import { rangeText } from "../fix/vlan-sets.ts";
-import { noteList, ordered, sortedBy } from "../imports/import-result.ts";
+import { noteList, sortedFabric, sortedBy } from "../imports/import-result.ts";
 import type { ImportResult, NoteList } from "../imports/import-result.ts";
 import { sanitizeFabric } from "../imports/sound/sanitize-fabric.ts";
 import { linkId } from "../migration-path.ts";
@@ -52,7 +52,7 @@ export function fabricOf(seen: readonly Observation[], document: Fabric = emptyF
       `${macs.size} MAC addresses were found, but not the names of their machines: add the machines to the document`,
     );
   const fabric = { ...drafted, segments, gateways, devices: [...drafted.devices, ...routers] };
-  return { fabric: ordered(sanitizeFabric(fabric, notes)), notes: notes.sorted() };
+  return { fabric: sortedFabric(sanitizeFabric(fabric, notes)), notes: notes.sorted() };
 }
 
 interface Draft extends Omit<Device, "ports"> {

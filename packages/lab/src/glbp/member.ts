@@ -9,21 +9,27 @@
  * The gateway answers ARP requests for the group's address and assigns a forwarder to each host. Linux hosts later
  * refresh the entry with unicast requests, which their forwarder answers.
  */
+import type { GlbpHello } from "@trunkline/packets";
 import { dueMs as gatewayDueMs, initialGroup, step as stepGateway } from "../hsrp/state-machine.ts";
-import type { Group, GroupSettings, Event as GatewayEvent } from "../hsrp/state-machine.ts";
+import type { Event as GatewayEvent, Group, GroupSettings } from "../hsrp/state-machine.ts";
 import {
-  dueMs as forwardersDueMs,
+  acceptForwarder,
   assignForwarder,
   assignOwnForwarder,
-  processHello,
+  dueMs as forwardersDueMs,
+  isHandedOut,
   ownForwarder,
-  acceptForwarder,
+  processHello,
   tick,
 } from "./forwarders.ts";
-import type { Given as Assignment, ForwarderSettings, Forwarders, Speaker, AdvertisedForwarder } from "./forwarders.ts";
-import type { GlbpHello } from "@trunkline/packets";
-import { isHandedOut } from "./forwarders.ts";
-import type { Forwarder } from "./forwarders.ts";
+import type {
+  AdvertisedForwarder,
+  Forwarder,
+  Forwarders,
+  ForwarderSettings,
+  Given as Assignment,
+  Speaker,
+} from "./forwarders.ts";
 
 /**
  * Selects the forwarder for a host that asks for the gateway's address (Cisco, "Configuring GLBP": load balancing).

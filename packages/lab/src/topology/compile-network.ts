@@ -3,13 +3,21 @@ import { UNDERLAY_PREFIX } from "./check-link.ts";
 import { hasTunnels, isRoutedPort } from "./compile-evpn.ts";
 import { withPrefixLength } from "./ipv4.ts";
 import { inIpv6WithPrefix, ipv6Name } from "./ipv6.ts";
-import type { Attachment, BridgePlan, CableEnd, CablePlan, FilterKind, FilterPlan, PortPlan } from "./lab-plan.ts";
-import type { UnderlayPlan } from "./lab-plan.ts";
+import type {
+  Attachment,
+  BridgePlan,
+  CableEnd,
+  CablePlan,
+  FilterKind,
+  FilterPlan,
+  PortPlan,
+  UnderlayPlan,
+} from "./lab-plan.ts";
 import { internalPortName, known } from "./lookup.ts";
 import type { Lookup } from "./lookup.ts";
-import { VLAN_ROLES } from "./schema.ts";
 import { interconnectSchema } from "./routing-schema.ts";
 import type { FiltersSpec, InterfaceSpec } from "./routing-schema.ts";
+import { VLAN_ROLES } from "./schema.ts";
 import type { HostSpec, LinkEndSpec, LinkSpec } from "./schema.ts";
 
 /** Each tunnel's underlay is a /30 of TEST-NET-1 (RFC 5737). */

@@ -5,7 +5,7 @@
 import { defined, grouped } from "@trunkline/model";
 import { emptyFabric } from "../../fabric.ts";
 import { limits } from "../../limits.ts";
-import { importError, noteList, ordered, sortedBy } from "../import-result.ts";
+import { importError, noteList, sortedFabric, sortedBy } from "../import-result.ts";
 import type { NoteList } from "../import-result.ts";
 import { withKnownCables } from "../merge-fabrics.ts";
 import { deviceName } from "../sound/clean-names.ts";
@@ -102,7 +102,7 @@ export function importConfigs(files: readonly SavedFile[]): ConfigImport {
   const uses = fileUses(contents, switches, facts);
   for (const { name, why } of uses) if (why !== undefined) notes.add(name, `is not used: ${why}`);
   return {
-    fabric: ordered(sanitizeFabric(fabric, notes)),
+    fabric: sortedFabric(sanitizeFabric(fabric, notes)),
     notes: notes.sorted(),
     places: new Map(places),
     portHints: portHints(switches, cabling, facts),

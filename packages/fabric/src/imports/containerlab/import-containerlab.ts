@@ -4,7 +4,7 @@
  */
 import { emptyFabric } from "../../fabric.ts";
 import type { Device, Link, Port } from "../../fabric.ts";
-import { importError, noteList, ordered } from "../import-result.ts";
+import { importError, noteList, sortedFabric } from "../import-result.ts";
 import { sanitizeFabric } from "../sound/sanitize-fabric.ts";
 import type { ImportResult, NoteList } from "../import-result.ts";
 import { at, entriesOf, isAbsent, itemsOf, maybeText, sourceOf } from "../source.ts";
@@ -41,7 +41,7 @@ export function importContainerlab(data: unknown): ImportResult {
     })),
     links,
   };
-  return { fabric: ordered(sanitizeFabric(fabric, notes)), notes: notes.sorted() };
+  return { fabric: sortedFabric(sanitizeFabric(fabric, notes)), notes: notes.sorted() };
 
   function addPort(end: LabEnd, link: LabLink): void {
     if (!devices.has(end.node)) {

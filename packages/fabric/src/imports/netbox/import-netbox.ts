@@ -8,7 +8,7 @@
 import { append } from "@trunkline/model";
 import { emptyFabric } from "../../fabric.ts";
 import type { Link } from "../../fabric.ts";
-import { importError, noteList, ordered } from "../import-result.ts";
+import { importError, noteList, sortedFabric } from "../import-result.ts";
 import type { ImportResult } from "../import-result.ts";
 import { sanitizeFabric } from "../sound/sanitize-fabric.ts";
 import { withUnread } from "../sound/unread.ts";
@@ -72,7 +72,7 @@ export function importNetbox(data: unknown): ImportResult {
     endpoints,
     clusters: clustersOf(netbox, devices),
   };
-  return { fabric: ordered(sanitizeFabric(fabric, notes)), notes: notes.sorted() };
+  return { fabric: sortedFabric(sanitizeFabric(fabric, notes)), notes: notes.sorted() };
 }
 
 function addressTable(netbox: NetboxExport): ReadonlyMap<string, readonly string[]> {

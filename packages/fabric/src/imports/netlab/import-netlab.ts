@@ -3,7 +3,7 @@
  * learn at run time.
  */
 import { emptyFabric } from "../../fabric.ts";
-import { noteList, ordered } from "../import-result.ts";
+import { noteList, sortedFabric } from "../import-result.ts";
 import { sanitizeFabric } from "../sound/sanitize-fabric.ts";
 import type { ImportResult } from "../import-result.ts";
 import { sourceOf } from "../source.ts";
@@ -36,5 +36,5 @@ export function importNetlab(data: unknown): ImportResult {
     gateways: gateways.gateways,
     endpoints: hosts.flatMap((node) => endpointOf(node, cabling, segments, gateways.find) ?? []),
   };
-  return { fabric: ordered(sanitizeFabric(fabric, notes)), notes: notes.sorted() };
+  return { fabric: sortedFabric(sanitizeFabric(fabric, notes)), notes: notes.sorted() };
 }

@@ -4,12 +4,12 @@ import { arbitraryFabric } from "../../document/arbitrary-fabric.fixture.ts";
 import { emptyFabric } from "../../fabric.ts";
 import type { Device, Fabric, Gateway, Port, Segment } from "../../fabric.ts";
 import { throughDocument } from "../golden.fixture.ts";
-import { noteList, ordered } from "../import-result.ts";
+import { noteList, sortedFabric } from "../import-result.ts";
 import { sanitizeFabric } from "./sanitize-fabric.ts";
 
 function cleaned(parts: Partial<Fabric>): { readonly fabric: Fabric; readonly notes: readonly string[] } {
   const notes = noteList();
-  const fabric = ordered(sanitizeFabric({ ...emptyFabric, ...parts }, notes));
+  const fabric = sortedFabric(sanitizeFabric({ ...emptyFabric, ...parts }, notes));
   expect(throughDocument(fabric)).toEqual(fabric);
   return { fabric, notes: notes.sorted().map(({ path, message }) => `${path}: ${message}`) };
 }
@@ -46,7 +46,7 @@ describe("sanitizeFabric", () => {
     fc.assert(
       fc.property(arbitraryFabric, (fabric) => {
         const notes = noteList();
-        expect(ordered(sanitizeFabric(fabric, notes))).toEqual(ordered(fabric));
+        expect(sortedFabric(sanitizeFabric(fabric, notes))).toEqual(sortedFabric(fabric));
         expect(notes.sorted()).toEqual([]);
       }),
       { numRuns: 50 },

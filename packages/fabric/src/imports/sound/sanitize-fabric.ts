@@ -3,7 +3,7 @@
  * as possible and adds a note. Valid fabrics stay unchanged.
  */
 import type { Fabric } from "../../fabric.ts";
-import { noteList, ordered } from "../import-result.ts";
+import { noteList, sortedFabric } from "../import-result.ts";
 import type { ImportResult, NoteList } from "../import-result.ts";
 import { withAddressesInPlace } from "./addresses-in-place.ts";
 import { withCleanNames } from "./clean-names.ts";
@@ -18,5 +18,5 @@ export function sanitizeFabric(fabric: Fabric, notes: NoteList, preferred: Reado
 
 export function sanitizedImport(fabric: Fabric): ImportResult {
   const notes = noteList();
-  return { fabric: ordered(sanitizeFabric(fabric, notes)), notes: notes.sorted() };
+  return { fabric: sortedFabric(sanitizeFabric(fabric, notes)), notes: notes.sorted() };
 }

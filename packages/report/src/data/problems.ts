@@ -1,10 +1,6 @@
 /** Turns findings into the numbered problems of a report, with their places in the files and their commands. */
-import type { FabricIndex } from "../fabric-index.ts";
-import { checkFabric } from "../findings/check.ts";
-import type { Finding } from "../findings/finding.ts";
-import type { ConfigChange } from "../fix/config-change.ts";
-import { renderChanges } from "../fix/render.ts";
-import { endName } from "../path/text.ts";
+import { checkFabric, endName, renderChanges } from "@trunkline/fabric";
+import type { ConfigChange, FabricIndex, Finding } from "@trunkline/fabric";
 import type { ReportSources, SourcePlace } from "./sources.ts";
 
 export interface Problem extends Pick<

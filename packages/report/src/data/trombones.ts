@@ -1,14 +1,7 @@
 /** Finds the sites from which a VLAN reaches its gateway only in another site, with the VMs that are or could be there. */
+import { areJoined, bridgedPath, gatewayDetour, gatewaysOfNic, ordered, segmentMembers } from "@trunkline/fabric";
+import type { FabricIndex, Gateway, GatewayDetour } from "@trunkline/fabric";
 import { grouped } from "@trunkline/model";
-import type { FabricIndex } from "../fabric-index.ts";
-import type { Gateway } from "../fabric.ts";
-import { gatewayDetour } from "../findings/gateway-detour.ts";
-import type { GatewayDetour } from "../findings/gateway-detour.ts";
-import { segmentMembers } from "../layer-two/members.ts";
-import { gatewaysOfNic } from "../findings/nic-gateway.ts";
-import { ordered } from "../findings/ordered.ts";
-import { areJoined } from "../findings/segment-parts.ts";
-import { bridgedPath } from "../layer-two/bridged-path.ts";
 import { naturally } from "./natural-order.ts";
 import type { ReportSources, SourcePlace } from "./sources.ts";
 

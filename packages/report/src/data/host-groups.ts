@@ -1,5 +1,4 @@
-import type { FabricIndex } from "../fabric-index.ts";
-import type { Cluster, Endpoint } from "../fabric.ts";
+import type { Cluster, Endpoint, FabricIndex } from "@trunkline/fabric";
 import { naturally } from "./natural-order.ts";
 
 /** Returns the clusters in order. Hosts outside of all clusters follow as a group with an empty name. */

@@ -3,8 +3,8 @@
  * The JSON output is this value, and the HTML page only presents it. The report names files and lines, but never
  * contains the text of a configuration.
  */
-import { indexFabric } from "../fabric-index.ts";
-import type { Fabric } from "../fabric.ts";
+import { indexFabric, rangeText, sprawlReport, unknownCablesOf } from "@trunkline/fabric";
+import type { Fabric, FabricIndex, ImportNote } from "@trunkline/fabric";
 import { evacuations } from "./evacuations.ts";
 import type { Evacuations } from "./evacuations.ts";
 import { openQuestions } from "./open-questions.ts";
@@ -18,11 +18,6 @@ import { trombonesOf } from "./trombones.ts";
 import type { Trombone } from "./trombones.ts";
 import { bridgedSegments, clusterMatrices, switchMatrix } from "./vlan-matrix.ts";
 import type { ClusterMatrix, VlanMatrix } from "./vlan-matrix.ts";
-import { unknownCablesOf } from "../layer-two/hidden-links.ts";
-import { rangeText } from "../fix/vlan-sets.ts";
-import { sprawlReport } from "../findings/sprawl-report.ts";
-import type { FabricIndex } from "../fabric-index.ts";
-import type { ImportNote } from "../imports/import-result.ts";
 
 export interface FabricReport {
   readonly counts: Readonly<Record<"sites" | "switches" | "hosts" | "vms" | "vlans" | "links", number>>;

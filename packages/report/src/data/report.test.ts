@@ -1,6 +1,6 @@
+import type { Fabric } from "@trunkline/fabric";
+import { buildFabric } from "@trunkline/fabric/testing";
 import { expect, test } from "vitest";
-import { buildFabric } from "../fabric.fixture.ts";
-import type { Fabric } from "../fabric.ts";
 import { fabricReport } from "./report.ts";
 
 const sources = { files: [], notes: [], places: new Map(), rows: new Map() };

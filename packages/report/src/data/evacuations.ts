@@ -2,14 +2,9 @@
  * Simulates the evacuation of hosts. The VMs go in turn to the other hosts of their cluster, several at a time, and
  * each sends its memory once. Of hosts with the same cluster, switches and link speeds, only the fullest is simulated.
  */
+import { bridgeName, endName, loadOverTime, memoryPath } from "@trunkline/fabric";
+import type { Endpoint, FabricIndex, TimedMove } from "@trunkline/fabric";
 import { grouped } from "@trunkline/model";
-import type { FabricIndex } from "../fabric-index.ts";
-import type { Endpoint } from "../fabric.ts";
-import { bridgeName } from "../findings/carry-graph.ts";
-import { loadOverTime } from "../load/timeline.ts";
-import type { TimedMove } from "../load/timeline.ts";
-import { memoryPath } from "../path/memory-path.ts";
-import { endName } from "../path/text.ts";
 import { hostGroups, vmsOn } from "./host-groups.ts";
 import { hostVerdict } from "./host-verdict.ts";
 

@@ -1,9 +1,6 @@
 /** Puts the state of a NIC on a host into the words of a cell of the matrix. */
-import { isActive, nicState } from "../connection/nic-state.ts";
-import type { FabricIndex } from "../fabric-index.ts";
-import { memoTable } from "../fabric-index.ts";
-import type { Nic } from "../fabric.ts";
-import { doubtText, faultText } from "../findings/nic-texts.ts";
+import { doubtText, faultText, isActive, memoTable, nicState } from "@trunkline/fabric";
+import type { FabricIndex, Nic } from "@trunkline/fabric";
 
 export interface HostVerdict {
   /** "standby": the NIC works until its host fails over to a standby uplink. */

@@ -1,6 +1,5 @@
 /** The files behind a report, and the lines in which they describe devices, ports and gateways. */
-import type { DevicePlaces } from "../imports/config/config-import.ts";
-import type { ImportNote } from "../imports/import-result.ts";
+import type { DevicePlaces, ImportNote } from "@trunkline/fabric";
 
 export interface ReportSources {
   readonly files: readonly InputFile[];

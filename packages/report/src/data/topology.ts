@@ -2,10 +2,9 @@
  * Reduces a fabric to a graph that fits on a page. An MLAG pair is one node, and so are the hosts of one cluster on the
  * same switches. Each site has rows, with hosts at the bottom. If a row is too wide, nodes with the same uplinks merge.
  */
+import { bridgeTable, unknownCablesOf } from "@trunkline/fabric";
+import type { FabricIndex } from "@trunkline/fabric";
 import { grouped, remembered } from "@trunkline/model";
-import type { FabricIndex } from "../fabric-index.ts";
-import { bridgeTable } from "../layer-two/bridges.ts";
-import { unknownCablesOf } from "../layer-two/hidden-links.ts";
 import { hostGroups, vmsOn } from "./host-groups.ts";
 import { naturally } from "./natural-order.ts";
 import type { Problem } from "./problems.ts";

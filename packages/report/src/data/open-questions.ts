@@ -1,10 +1,7 @@
 /** Lists the parts of a network that a report could not check, each with the file that would settle it. */
-import type { FabricIndex } from "../fabric-index.ts";
-import { ordered } from "../findings/ordered.ts";
-import { countText } from "../words.ts";
-import { unknownCablesOf } from "../layer-two/hidden-links.ts";
-import { linkId } from "../migration-path.ts";
-import { endName } from "../path/text.ts";
+import { endName, linkId, ordered, unknownCablesOf } from "@trunkline/fabric";
+import type { FabricIndex } from "@trunkline/fabric";
+import { countText } from "@trunkline/model";
 import type { ReportSources, SourcePlace } from "./sources.ts";
 
 export interface OpenQuestion {

@@ -1,9 +1,7 @@
 /** Matrices of VLANs and hosts or switches. Devices with equal results share a column, which keeps large clusters readable. */
+import { undefinedVlans, untaggedVlan } from "@trunkline/fabric";
+import type { Cluster, Device, Endpoint, FabricIndex, Nic, Segment } from "@trunkline/fabric";
 import { append, grouped, remembered } from "@trunkline/model";
-import type { FabricIndex } from "../fabric-index.ts";
-import type { Cluster, Device, Endpoint, Nic, Segment } from "../fabric.ts";
-import { undefinedVlans } from "../findings/undefined-vlan.ts";
-import { untaggedVlan } from "../ports.ts";
 import { hostGroups, vmsOn } from "./host-groups.ts";
 import { hostVerdict } from "./host-verdict.ts";
 import type { HostVerdict } from "./host-verdict.ts";
