@@ -62,7 +62,7 @@ const packages: Readonly<Record<string, Package>> = {
   election: { mayUse: ["controller", "config", "store", "simulator", "ports", "model"], isPure: false },
   importers: { mayUse: ["scheduler", ...decisions], isPure: false },
   planning: { mayUse: ["importers", "config", "scheduler", ...decisions], isPure: false },
-  report: { mayUse: ["fabric", "model"], isPure: false },
+  report: { mayUse: ["importers", "fabric", "model"], isPure: false },
   "crash-runs": { mayUse: simulationsUse, isPure: false },
   scenarios: { mayUse: ["crash-runs", "adapters", "api", ...simulationsUse], isPure: false },
   cli: { mayUse: commandsUse, isPure: false },

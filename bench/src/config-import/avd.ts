@@ -1,8 +1,9 @@
 /** Compares an import with the structured data from which Arista AVD generated the configurations. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { carries, readImportInput } from "@trunkline/fabric";
+import { carries } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
+import { readImportInput } from "@trunkline/importers";
 
 interface AvdInterface {
   readonly name: string;

@@ -1,9 +1,10 @@
 /** Imports public configurations one by one, and counts crashes and unknown ports. */
-import { existsSync, readFileSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { importConfigs, parseFabricDocument, writeFabricDocument } from "@trunkline/fabric";
-import type { SavedFile } from "@trunkline/fabric";
-import { TrunklineError, grouped, messageOf } from "@trunkline/model";
+import { parseFabricDocument, writeFabricDocument } from "@trunkline/fabric";
+import { importConfigs } from "@trunkline/importers";
+import type { SavedFile } from "@trunkline/importers";
+import { grouped, messageOf, TrunklineError } from "@trunkline/model";
 import { atMost } from "../bench-result.ts";
 import type { BenchResult } from "../bench-result.ts";
 import { compareWithAvd } from "./avd.ts";

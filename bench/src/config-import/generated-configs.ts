@@ -1,4 +1,4 @@
-import type { SavedFile } from "@trunkline/fabric";
+import type { SavedFile } from "@trunkline/importers";
 
 const numbers = (count: number): readonly number[] => Array.from({ length: count }, (_, at) => at + 1);
 

@@ -4,7 +4,8 @@
  * `--designs FOLDER` removes each needed VLAN from each trunk of the network in each subfolder; with `--quick`
  * one VLAN.
  */
-import { importConfigs, writeFabricDocument } from "@trunkline/fabric";
+import { writeFabricDocument } from "@trunkline/fabric";
+import { importConfigs } from "@trunkline/importers";
 import { atMost } from "../bench-result.ts";
 import type { BenchOptions, BenchResult } from "../bench-result.ts";
 import { corpusResult } from "./corpus.ts";

@@ -6,8 +6,10 @@
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { carries, checkFabric, importConfigs, indexFabric, renderChange } from "@trunkline/fabric";
-import type { ConfigImport, Device, Endpoint, Fabric, FabricEnd, Link, Port } from "@trunkline/fabric";
+import { carries, checkFabric, indexFabric, renderChange } from "@trunkline/fabric";
+import type { Device, Endpoint, Fabric, FabricEnd, Link, Port } from "@trunkline/fabric";
+import { importConfigs } from "@trunkline/importers";
+import type { ConfigImport } from "@trunkline/importers";
 import { grouped } from "@trunkline/model";
 import { atMost } from "../bench-result.ts";
 import type { BenchResult } from "../bench-result.ts";

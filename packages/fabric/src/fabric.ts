@@ -154,6 +154,11 @@ export interface PortHints {
   readonly macs?: readonly string[];
 }
 
+export interface PortHint extends PortHints {
+  readonly device: string;
+  readonly port: string;
+}
+
 export interface SpanningTree {
   /** "rstp" has one tree for all VLANs, "rpvst" one per VLAN, "mst" one per instance. */
   readonly mode: "off" | "rstp" | "rpvst" | "mst";

@@ -28,12 +28,6 @@ export const limits = {
   documentYamlCharacters: 8 * 1024 * 1024,
   /** Size of a fabric document in JSON: ten times a fabric with 1,000 hosts, 20,000 endpoints and 100,000 flows. */
   documentJsonCharacters: 128 * 1024 * 1024,
-  /** Size of an imported YAML file. Reading it takes a few seconds. The largest public topology has 300 KB. */
-  importYamlCharacters: 2 * 1024 * 1024,
-  /** Interfaces in one switch configuration: a large chassis with an SVI for each VLAN has a quarter of this. */
-  configInterfaces: 20_000,
-  /** Interfaces in all configurations of one import: 2,000 switches with 100 each. */
-  importedInterfaces: 200_000,
   /** Larger documents that begin with a brace are parsed as JSON, which is fast but gives no line numbers. */
   documentLocatedCharacters: 256 * 1024,
   /** Problems of a document that are listed. Further problems are only counted. */
@@ -52,8 +46,6 @@ export const limits = {
   hashOutcomes: 1_024,
   /** Hash seeds for a 95th percentile: ten of them lie above it. */
   hashSeeds: 200,
-  /** Cables between two interfaces that are joined by patch panels. Two racks and a meet-me room need about six. */
-  patchedCables: 32,
   /** Routers on a path: the initial time to live of hosts (RFC 1700, IP time to live parameter). */
   routedHops: 64,
   /** VLANs that a guest tags itself and that are checked one by one. A longer list does not say which ones it uses. */

@@ -2,6 +2,14 @@ export const limits = {
   /** Files for planning. An RVTools export of 10,000 VMs has 20 MiB, and 150 MiB when it is unpacked. */
   importBytes: 128 * 1024 ** 2,
   unpackedBytes: 1024 ** 3,
+  /** Size of an imported YAML file. Reading it takes a few seconds. The largest public topology has 300 KB. */
+  importYamlCharacters: 2 * 1024 * 1024,
+  /** Interfaces in one switch configuration: a large chassis with an SVI for each VLAN has a quarter of this. */
+  configInterfaces: 20_000,
+  /** Interfaces in all configurations of one import: 2,000 switches with 100 each. */
+  importedInterfaces: 200_000,
+  /** Cables between two interfaces that are joined by patch panels. Two racks and a meet-me room need about six. */
+  patchedCables: 32,
   /** Maximum number of files in an archive. RVTools writes 27. */
   importFiles: 10_000,
   /** Maximum memory for the columns that are read from all files. */

@@ -1,15 +1,16 @@
-import type { Command } from "commander";
 import { diffFabric, mergeFabrics, withPortHints, writeFabricDocument } from "@trunkline/fabric";
-import type { ConfigImport, Difference, Fabric, ImportResult, Observation } from "@trunkline/fabric";
+import type { Difference, Fabric, ImportResult, Observation } from "@trunkline/fabric";
+import type { ConfigImport } from "@trunkline/importers";
 import { TrunklineError } from "@trunkline/model";
-import { requestTimeout } from "../access/request-timeout.ts";
+import type { Command } from "commander";
 import { withClient } from "../access/open-client.ts";
+import { requestTimeout } from "../access/request-timeout.ts";
 import type { GlobalOptions } from "../context.ts";
 import { importConfigFiles, printOpenTrunks } from "../fabric/import-configs.ts";
 import { importFile, observationsIn } from "../fabric/import-file.ts";
 import { readFabricFile } from "../fabric/open-fabric.ts";
-import { writeDocument } from "../fabric/write-document.ts";
 import type { FabricOptions } from "../fabric/open-fabric.ts";
+import { writeDocument } from "../fabric/write-document.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 
 interface DiffOptions extends FabricOptions {

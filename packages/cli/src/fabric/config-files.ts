@@ -1,9 +1,9 @@
 /** Reads the files and folders of an import of switch configurations. */
 import { isUtf8 } from "node:buffer";
-import { readFileSync, readdirSync, realpathSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { SavedFile } from "@trunkline/fabric";
-import { TrunklineError, messageOf } from "@trunkline/model";
+import type { SavedFile } from "@trunkline/importers";
+import { messageOf, TrunklineError } from "@trunkline/model";
 
 export interface SavedFiles {
   readonly files: readonly SavedFile[];

@@ -1,7 +1,8 @@
 /** The parts of `fabric import config` that other formats do not have. */
-import { importConfigs, openTrunksCsv } from "@trunkline/fabric";
-import type { ConfigImport, Fabric, OpenTrunk } from "@trunkline/fabric";
-import { TrunklineError, countText } from "@trunkline/model";
+import type { Fabric } from "@trunkline/fabric";
+import { importConfigs, openTrunksCsv } from "@trunkline/importers";
+import type { ConfigImport, OpenTrunk } from "@trunkline/importers";
+import { countText, TrunklineError } from "@trunkline/model";
 import { note } from "../output/print.ts";
 import { readSavedFiles } from "./config-files.ts";
 

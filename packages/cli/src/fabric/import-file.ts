@@ -1,14 +1,14 @@
 import { lldpcliNeighbors, readCaptureFile } from "@trunkline/adapters";
+import { fabricOf } from "@trunkline/fabric";
+import type { Fabric, ImportResult, Observation } from "@trunkline/fabric";
 import {
-  fabricOf,
   importContainerlab,
   importNetbox,
   importNetlab,
   readImportInput,
   withVariableDefaults,
-} from "@trunkline/fabric";
-import type { Fabric, ImportResult, Observation } from "@trunkline/fabric";
-import { TrunklineError, countText } from "@trunkline/model";
+} from "@trunkline/importers";
+import { countText, TrunklineError } from "@trunkline/model";
 import { note } from "../output/print.ts";
 import { readText } from "./open-fabric.ts";
 

@@ -1,15 +1,9 @@
 /** Sorts the files of a report by their content, and combines them into one fabric. Fabric documents take precedence. */
 import { basename, resolve } from "node:path";
-import {
-  emptyFabric,
-  endName,
-  importConfigs,
-  mergeFabrics,
-  openTrunksCsv,
-  parseFabricDocument,
-} from "@trunkline/fabric";
-import type { ConfigImport, Fabric, ImportResult, SavedFile } from "@trunkline/fabric";
-import { importRvtools, isRvtoolsFile } from "@trunkline/importers";
+import { emptyFabric, endName, mergeFabrics, parseFabricDocument } from "@trunkline/fabric";
+import type { Fabric, ImportResult } from "@trunkline/fabric";
+import { importConfigs, importRvtools, isRvtoolsFile, openTrunksCsv } from "@trunkline/importers";
+import type { ConfigImport, SavedFile } from "@trunkline/importers";
 import { TrunklineError } from "@trunkline/model";
 import type { InputFile, ReportSources } from "@trunkline/report";
 import { readSavedFiles } from "./config-files.ts";

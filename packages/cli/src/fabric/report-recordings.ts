@@ -1,6 +1,7 @@
 /** Makes the recordings of `trunkline manager record` part of a report's fabric. */
 import { withManagedCluster } from "@trunkline/fabric";
-import type { Fabric, ImportResult, PortHint, SavedFile } from "@trunkline/fabric";
+import type { Fabric, ImportResult, PortHint } from "@trunkline/fabric";
+import type { SavedFile } from "@trunkline/importers";
 import { TrunklineError } from "@trunkline/model";
 import type { ManagerReading } from "@trunkline/model";
 import type { ReportSources } from "@trunkline/report";

@@ -2,10 +2,9 @@
  * Keeps the evidence about the other end of a port in the document, so that a later import of hosts can find their
  * cables.
  */
-import type { Fabric, PortHints } from "../fabric.ts";
+import type { Fabric, PortHint, PortHints } from "../fabric.ts";
 import { limits } from "../limits.ts";
 import { endName } from "../path/text.ts";
-import type { PortHint } from "./config/config-import.ts";
 
 /** Ports with a link need no hints, and lose those that they have. */
 export function withPortHints(fabric: Fabric, hints: readonly PortHint[]): Fabric {

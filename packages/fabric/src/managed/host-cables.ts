@@ -4,9 +4,8 @@
  */
 import { defined } from "@trunkline/model";
 import type { ManagedHost, ManagedNeighbour } from "@trunkline/model";
-import type { Device, Fabric, Link, Port } from "../fabric.ts";
+import type { Device, Fabric, Link, Port, PortHint } from "../fabric.ts";
 import { macText } from "../imports/addresses.ts";
-import type { PortHint } from "../imports/config/config-import.ts";
 import { deviceName } from "../imports/sound/clean-names.ts";
 import { linkId } from "../migration-path.ts";
 import { deviceNamed, portNamed } from "../names.ts";

@@ -1,5 +1,6 @@
 /** The files behind a report, and the lines in which they describe devices, ports and gateways. */
-import type { DevicePlaces, ImportNote } from "@trunkline/fabric";
+import type { ImportNote } from "@trunkline/fabric";
+import type { DevicePlaces } from "@trunkline/importers";
 
 export interface ReportSources {
   readonly files: readonly InputFile[];

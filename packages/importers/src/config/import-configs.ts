@@ -1,0 +1,192 @@
+/**
+ * Imports saved switch configurations, with the neighbour tables, MAC tables and CSV files that lie beside them. The
+ * readers turn each configuration into a `SwitchConfig`. network/ then finds cables, pairs, sites, segments and gateways.
+ */
+import {
+  deviceName,
+  emptyFabric,
+  importError,
+  noteList,
+  sanitizeFabric,
+  sharedVlanLists,
+  sortedBy,
+  sortedFabric,
+  withKnownCables,
+} from "@trunkline/fabric";
+import type { NoteList, PortHint } from "@trunkline/fabric";
+import { defined, grouped } from "@trunkline/model";
+import { limits } from "../limits.ts";
+import type { ConfigImport, DevicePlaces, FileUse, SavedFile } from "./config-import.ts";
+import { Cabling } from "./network/cabling.ts";
+import { deviceOf } from "./network/devices.ts";
+import { gatewaysOf } from "./network/gateways.ts";
+import { cableLink, otvLinks } from "./network/links.ts";
+import { domainName, lagNames, peerLinkOf, peersOf } from "./network/pairs.ts";
+import { savedFacts } from "./network/saved-facts.ts";
+import type { SavedFacts } from "./network/saved-facts.ts";
+import { segmentTable } from "./network/segments.ts";
+import { sitesOf } from "./network/sites.ts";
+import { switchNames, switchOf } from "./network/switches.ts";
+import type { Switch } from "./network/switches.ts";
+import { overlayOf } from "./network/vxlan.ts";
+import { readFile } from "./read-files.ts";
+import type { FileContent } from "./read-files.ts";
+import type { SwitchConfig } from "./switch-config.ts";
+
+/** @throws fabric.import if no file contains a configuration, or if there are too many interfaces. */
+export function importConfigs(files: readonly SavedFile[]): ConfigImport {
+  const notes = noteList();
+  const contents = readFiles(files);
+  const switches = switchesOf(contents, notes);
+  const names = switchNames(switches);
+  const facts = savedFacts(contents, names, notes);
+  const cabling = new Cabling(switches, names, notes);
+  cabling.addStated(facts.neighbours);
+  cabling.addDescribedPorts();
+  cabling.addPointToPoint();
+  cabling.addNamedSwitches();
+  const peers = peersOf(switches, cabling, notes);
+  for (const [one, peer] of peers) cabling.connectInOrder(peerLinkOf(one), peerLinkOf(peer), "peer-link", false);
+  const sites = sitesOf(switches, facts.sites, peers, cabling, notes);
+  const { segments, attachments, unplaced } = segmentTable(switches, peers, sites, cabling, notes);
+  const gateways = gatewaysOf(attachments);
+
+  const vlans = new Map(segments.map(({ name, vlan }) => [name, vlan]));
+  const elected = gateways.flatMap(({ gateway }) =>
+    gateway.group === undefined ? [] : [{ gateway, vlan: vlans.get(gateway.segment) ?? 0 }],
+  );
+  const otv = otvLinks(switches, sites, elected);
+  const links = [...cabling.cables.map((cable) => cableLink(cable, sites, elected)), ...otv.links];
+
+  const context = {
+    cabling,
+    lags: lagNames(switches, peers),
+    listOf: sharedVlanLists(),
+    notes,
+    overlay: overlayOf(switches, segments, cabling),
+  };
+  const [attached, loose] = [grouped(attachments, ({ owner }) => owner), grouped(unplaced, ({ owner }) => owner)];
+  const built = switches.map((owner) => ({
+    owner,
+    ...deviceOf(
+      owner,
+      {
+        site: sites.get(owner),
+        mlag: domainName(owner, peers),
+        attachments: attached.get(owner) ?? [],
+        unplaced: (loose.get(owner) ?? []).map(({ config }) => config.name),
+      },
+      context,
+    ),
+  }));
+  const fabric = withKnownCables({
+    ...emptyFabric,
+    sites: [...new Set(sites.values())].map((name) => ({ name })),
+    segments,
+    devices: [...built.map(({ device }) => device), ...otv.overlays],
+    links,
+    gateways: gateways.map(({ gateway }) => gateway),
+  });
+
+  const gatewayLines = grouped(
+    gateways.flatMap(({ gateway, lines }) => lines.map((one) => ({ ...one, gateway }))),
+    ({ owner }) => owner,
+  );
+  const places = built.map(({ owner, ports }): readonly [string, DevicePlaces] => {
+    const { file, line, vlans: defined } = owner.config;
+    return [
+      owner.name,
+      {
+        device: { file, line },
+        vlans: new Map([...defined].map(([vlan, setting]) => [vlan, { file, line: setting.line }])),
+        ports,
+        gateways: new Map(gatewayLines.get(owner)?.map((one) => [one.gateway.name, { file, line: one.line }])),
+      },
+    ];
+  });
+  const uses = fileUses(contents, switches, facts);
+  for (const { name, why } of uses) if (why !== undefined) notes.add(name, `is not used: ${why}`);
+  return {
+    fabric: sortedFabric(sanitizeFabric(fabric, notes)),
+    notes: notes.sorted(),
+    places: new Map(places),
+    portHints: portHints(switches, cabling, facts),
+    openTrunks: built.flatMap(({ openTrunks }) => openTrunks),
+    files: uses,
+  };
+}
+
+function readFiles(files: readonly SavedFile[]): readonly FileContent[] {
+  let interfaces = 0;
+  const contents = sortedBy(files, ({ name }) => name).map((file) => {
+    const content = readFile(file);
+    for (const config of content.configs) interfaces += config.interfaces.size;
+    if (interfaces > limits.importedInterfaces)
+      throw importError("", `has more than ${limits.importedInterfaces} interfaces`, "Import the network in parts.");
+    return content;
+  });
+  if (contents.some(({ configs }) => configs.length > 0)) return contents;
+  const foreign = contents.find(({ unsupported }) => unsupported !== undefined);
+  throw importError(
+    foreign?.name ?? (files.length === 1 ? (files[0]?.name ?? "") : ""),
+    foreign === undefined
+      ? "contains no switch configuration"
+      : `is a configuration of ${foreign.unsupported}, which is not supported`,
+    "Use the running configurations of Cisco IOS or NX-OS, Arista EOS, Aruba AOS-CX, Junos or Cumulus Linux.",
+  );
+}
+
+/** Of several configurations with one host name the last file counts, because dated backups sort by age. */
+function switchesOf(contents: readonly FileContent[], notes: NoteList): readonly Switch[] {
+  const byName = new Map<string, SwitchConfig>();
+  const isSaved = ({ file }: SwitchConfig): boolean => /startup|\.(?:bak|old|orig)$|~$/i.test(file);
+  for (const config of contents.flatMap(({ configs }) => configs)) {
+    config.name = deviceName(config.name);
+    const other = byName.get(config.name.toLowerCase());
+    const isWorse =
+      other !== undefined &&
+      ((isSaved(config) && !isSaved(other)) || (config.interfaces.size === 0 && other.interfaces.size > 0));
+    if (!isWorse) byName.set(config.name.toLowerCase(), config);
+  }
+  const configs = sortedBy([...byName.values()], ({ name }) => name);
+  for (const { name, file, remarks } of configs)
+    for (const { line, message } of remarks) notes.add(`${file}:${line}`, `${name} ${message}`);
+  return configs.map(switchOf);
+}
+
+function fileUses(
+  contents: readonly FileContent[],
+  switches: readonly Switch[],
+  facts: SavedFacts,
+): readonly FileUse[] {
+  const files = new Map(switches.map(({ name, config }) => [name.toLowerCase(), config.file]));
+  return contents.map(({ name, configs, unsupported }): FileUse => {
+    const used = configs.find((config) => files.get(config.name.toLowerCase()) === name);
+    if (used !== undefined) return { name, kind: "configuration", device: used.name };
+    const [replaced] = configs;
+    const why =
+      replaced !== undefined
+        ? `${files.get(replaced.name.toLowerCase())} is also a configuration of ${replaced.name}`
+        : unsupported !== undefined
+          ? `it is a configuration of ${unsupported}, which is not supported`
+          : "it is not a configuration, a neighbour table, a MAC table or a CSV of cables or sites";
+    return facts.uses.get(name) ?? { name, kind: "unused", why };
+  });
+}
+
+function portHints(switches: readonly Switch[], cabling: Cabling, facts: SavedFacts): readonly PortHint[] {
+  return switches.flatMap(({ name, ports }) =>
+    ports.flatMap((port) => {
+      const macs = facts.macs.get(port);
+      const evidence = defined({
+        description: port.own.description,
+        lagDescription: port.logical === port.own ? undefined : port.logical.description,
+        neighbour: cabling.neighbours.get(port),
+        macs: macs === undefined ? undefined : [...new Set(macs)],
+      });
+      return cabling.farEnd(port) !== undefined || Object.keys(evidence).length === 0
+        ? []
+        : [{ device: name, port: port.name, ...evidence }];
+    }),
+  );
+}

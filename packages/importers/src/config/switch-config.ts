@@ -1,0 +1,217 @@
+/**
+ * The settings of one switch, independent of its platform. A reader fills them from the lines that it knows and applies
+ * the defaults of its platform. No other text of a configuration is kept, so passwords and keys cannot leave the reader.
+ */
+import { importError, parseAddress } from "@trunkline/fabric";
+import type { Platform, SpanningTree, VlanBits } from "@trunkline/fabric";
+import { remembered } from "@trunkline/model";
+import { limits } from "../limits.ts";
+
+export interface SwitchConfig {
+  readonly platform: Platform;
+  readonly file: string;
+  /** The host name. Empty if the configuration has none. */
+  name: string;
+  line: number;
+  location?: string;
+  readonly vlans: Map<number, VlanConfig>;
+  /** False if the switch may have VLANs that the configuration does not show. */
+  showsAllVlans: boolean;
+  readonly interfaces: Map<string, InterfaceConfig>;
+  /** False if the device does not forward between its VLANs. */
+  isRouting: boolean;
+  pair?: PairConfig;
+  spanningTree?: SpanningTree;
+  vtep?: { address?: string; hasRoutedVni?: boolean };
+  anycastMac?: string;
+  otvSite?: string;
+  readonly routes: { readonly prefix: string; readonly via: string; readonly vrf?: string }[];
+  readonly routingProtocols: Set<string>;
+  readonly filters: FilterConfig;
+  readonly remarks: { readonly line: number; readonly message: string }[];
+}
+
+export interface VlanConfig {
+  readonly line: number;
+  name?: string;
+  vni?: number;
+}
+
+/** One half of a vPC, MLAG, VSX or MC-LAG pair. */
+export interface PairConfig {
+  /** The value that both switches share, such as the vPC domain. */
+  domain?: string;
+  ownAddress?: string;
+  peerAddress?: string;
+  hasPeerGateway?: boolean;
+}
+
+/** "internal" ports join the parts of one switch, or mirror traffic. They are not imported. */
+export type InterfaceRole = "port" | "lag" | "svi" | "subinterface" | "loopback" | "management" | "otv" | "internal";
+
+export type ConfiguredVlans =
+  | { readonly kind: "access"; readonly tag: number; readonly voice?: number }
+  /** The trunk carries its native VLAN only if `allowed` contains it. */
+  | { readonly kind: "trunk"; readonly allowed: VlanBits; readonly native?: number; readonly isNativeTagged?: boolean }
+  | { readonly kind: "routed" }
+  | { readonly kind: "unknown"; readonly why: string };
+
+export interface InterfaceConfig {
+  readonly name: string;
+  readonly line: number;
+  role: InterfaceRole;
+  /** The name in commands, if it differs. */
+  commandName?: string;
+  description?: string;
+  isShutDown?: boolean;
+  vlans: ConfiguredVlans;
+  /** Missing if the VLANs are the default of the platform. */
+  vlansLine?: number;
+  /** The port becomes a trunk if its neighbour asks for it (DTP). */
+  isNegotiated?: boolean;
+  /** Spanning tree expects no switch at the port. */
+  isEdge?: boolean;
+  mtu?: number;
+  mtuLine?: number;
+  speedBps?: number;
+  /** The link group of a port, the port of a subinterface, or the join interface of an overlay. */
+  parent?: string;
+  /** Identifies a link group on both switches of a pair: the vPC or MLAG number. */
+  pairId?: string;
+  /** Identifies a link group on all switches of an EVPN Ethernet segment. */
+  ethernetSegment?: string;
+  isPeerLink?: boolean;
+  /** The VLAN of an SVI, or the tag of a subinterface. */
+  vlan?: number;
+  vrf?: string;
+  /** IPv4 addresses with prefix length. The primary address is first. */
+  readonly addresses: string[];
+  readonly gateways: GatewayConfig[];
+  /** Names of the access lists for incoming frames. */
+  accessLists?: { ip?: string; mac?: string };
+  /** OTV: the value that all edge devices of an overlay share. */
+  overlayId?: string;
+}
+
+export interface GatewayConfig {
+  readonly kind: "hsrp" | "vrrp" | "glbp" | "anycast";
+  readonly line: number;
+  readonly group?: number;
+  /** May have a prefix length. */
+  address?: string;
+  mac?: string;
+  priority?: number;
+  preempts?: boolean;
+  weight?: number;
+  helloMs?: number;
+  holdMs?: number;
+  isShutDown?: boolean;
+}
+
+export interface FilterConfig {
+  /** The words of each rule, by kind and name: `ip HELLOS`, `mac VMACS`, `arp VMACS`. */
+  readonly lists: Map<string, (readonly string[])[]>;
+  readonly maps: Map<string, { readonly lists: readonly string[]; readonly drops: boolean }[]>;
+  readonly applied: { readonly kind: "map" | "arp"; readonly name: string; readonly vlans: VlanBits }[];
+}
+
+export function emptyConfig(platform: Platform, file: string, line: number): SwitchConfig {
+  return {
+    platform,
+    file,
+    name: "",
+    line,
+    vlans: new Map(),
+    showsAllVlans: true,
+    interfaces: new Map(),
+    isRouting: true,
+    routes: [],
+    routingProtocols: new Set(),
+    filters: { lists: new Map(), maps: new Map(), applied: [] },
+    remarks: [],
+  };
+}
+
+/** Returns the interface, and adds it if it is new. */
+export function interfaceOf(config: SwitchConfig, name: string, role: InterfaceRole, line: number): InterfaceConfig {
+  refuseManyInterfaces(config.interfaces.size, config.file);
+  return remembered(config.interfaces, name, () => ({
+    name,
+    line,
+    role,
+    vlans: { kind: "routed" },
+    addresses: [],
+    gateways: [],
+  }));
+}
+
+export function refuseManyInterfaces(count: number, file: string): void {
+  if (count > limits.configInterfaces)
+    throw importError(file, `has more than ${limits.configInterfaces} interfaces`, "Check its interface ranges.");
+}
+
+export const vlanOf = (config: SwitchConfig, vlan: number, line: number): VlanConfig =>
+  remembered(config.vlans, vlan, () => ({ line }));
+
+export function gatewayOf(
+  { gateways }: InterfaceConfig,
+  kind: GatewayConfig["kind"],
+  group: number,
+  line: number,
+): GatewayConfig {
+  const known = gateways.find((gateway) => gateway.kind === kind && gateway.group === group);
+  if (known !== undefined) return known;
+  const added = { kind, group, line };
+  gateways.push(added);
+  return added;
+}
+
+/** @param subject fixed words that describe the line. The line itself may contain a secret. */
+export function markUnread(port: InterfaceConfig, subject: string, line: number): void {
+  if (port.vlans.kind === "unknown") return;
+  port.vlans = { kind: "unknown", why: `its configuration has ${subject} that Trunkline does not understand` };
+  port.vlansLine = line;
+}
+
+/** Descriptions are printed, so everything from a word that announces a secret is removed. */
+export function descriptionOf(text: string): string | undefined {
+  const [harmless = ""] = text
+    .slice(0, descriptionCharacters)
+    .replace(/^"(.*)"$/, "$1")
+    .split(/(?<![a-z])(?:pass(?:word|wd|phrase)?|pwd?|secret|community|psk|token|key|login|credentials?)(?![a-z])/i);
+  return harmless.trim() === "" ? undefined : harmless.trim();
+}
+
+/** Cisco and Arista allow at most 254 characters. */
+const descriptionCharacters = 256;
+
+export const isIpv4 = (text: string | undefined): text is string =>
+  text !== undefined && parseAddress(text)?.version === 4;
+
+/** Reads `10.0.0.1/24` or `10.0.0.1 255.255.255.0`. Returns undefined for IPv6 and other texts. */
+export function prefixedAddress(text = "", mask?: string): string | undefined {
+  const [address, length] = text.split("/");
+  if (!isIpv4(address)) return undefined;
+  if (length !== undefined) return /^\d\d?$/.test(length) && Number(length) <= 32 ? text : undefined;
+  if (!isIpv4(mask)) return undefined;
+  const bits = mask
+    .split(".")
+    .map((octet) => Number(octet).toString(2).padStart(8, "0"))
+    .join("");
+  return /^1*0*$/.test(bits) ? `${address}/${bits.replaceAll("0", "").length}` : undefined;
+}
+
+export const wholeNumber = (text: string | undefined): number | undefined =>
+  text !== undefined && /^\d{1,9}$/.test(text) ? Number(text) : undefined;
+
+/** Reads `10000` (Mbit/s), `100m`, `25G` and `40gfull`. */
+export function speedOf(text = ""): number | undefined {
+  const [, amount, unit] = /^(\d+(?:\.\d+)?)(g?)/i.exec(text) ?? [];
+  return amount === undefined || Number(amount) === 0 ? undefined : Number(amount) * (unit === "" ? 1e6 : 1e9);
+}
+
+/** Returns `prefix` with each number from `first` to `last`, or nothing for a range that no switch has. */
+export function numbered(prefix: string, first: number, last: number): readonly string[] {
+  const length = last - first + 1;
+  return length > 4096 ? [] : Array.from({ length }, (_, at) => `${prefix}${first + at}`);
+}
