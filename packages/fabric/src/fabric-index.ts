@@ -12,7 +12,7 @@ import type { IpAddress } from "./address/ip.ts";
 import { parseAddress, parsePrefix, prefixKey, prefixOf } from "./address/ip.ts";
 import type { Cluster, Device, Endpoint, Fabric, Flow, Gateway, Link, Port, Segment, Service, Site } from "./fabric.ts";
 import { linkId } from "./migration-path.ts";
-import type { PlannedMove } from "./path/path.ts";
+import type { PlannedMove } from "./traffic-path.ts";
 import type { FabricEnd } from "./ports.ts";
 
 /** A link as seen by the device at one end. Capacity and latency apply to the direction from `near` to `far`. */

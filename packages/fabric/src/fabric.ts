@@ -113,6 +113,11 @@ export type Platform =
   | "proxmox"
   | "esxi";
 
+/** Returns the platform of the device. A database address implies Open vSwitch. */
+export function platformOf(device: Device | undefined): Platform | undefined {
+  return device?.platform ?? (device?.ovsdb === undefined ? undefined : "open-vswitch");
+}
+
 export interface Port {
   readonly name: string;
   readonly vlans: PortVlans;

@@ -17,9 +17,9 @@ export { judgeNic } from "./connection/judge-nic.ts";
 export type { NicVerdict } from "./connection/judge-nic.ts";
 export { isActive, nicState } from "./connection/nic-state.ts";
 export type { NicDoubt } from "./connection/nic-state.ts";
-export { areJoined, gapSubject, gapText } from "./findings/segment-parts.ts";
+export { gapSubject, gapText } from "./findings/gaps.ts";
 export * from "./fix/apply.ts";
-export * from "./fix/config-change.ts";
+export * from "./config-change.ts";
 export * from "./fix/describe.ts";
 export { mergedByPort, portRepairs } from "./fix/port-repairs.ts";
 export * from "./fix/render.ts";
@@ -27,7 +27,16 @@ export * from "./gateway/barriers.ts";
 export * from "./gateway/choice.ts";
 export * from "./gateway/election.ts";
 export * from "./gateway/virtual-mac.ts";
-export { allVlans, bitsOf, hasVlan, parseVlan, parseVlans, sharedVlanLists, vlanRange, vlansIn } from "./vlan-bits.ts";
+export {
+  allVlans,
+  bitsOf,
+  hasVlan,
+  parseVlan,
+  parseVlans,
+  sharedVlanLists,
+  vlanRange,
+  vlansIn,
+} from "./imports/vlan-bits.ts";
 export type { ImportNote, ImportResult, NoteList } from "./imports/import-result.ts";
 export { sanitizedImport, sanitizeFabric } from "./imports/sound/sanitize-fabric.ts";
 export { bareAddress, isInSubnet, isSameAddress, isVlan, macText, networkOf } from "./imports/addresses.ts";
@@ -57,12 +66,11 @@ export * from "./path/flow-impact.ts";
 export * from "./path/flow-path.ts";
 export * from "./path/memory-path.ts";
 export * from "./path/path-text.ts";
-export { endName } from "./path/text.ts";
-export * from "./path/path.ts";
+export * from "./traffic-path.ts";
 export * from "./ports.ts";
 export { hostsApart } from "./vlan-islands.ts";
-export { repairText } from "./repair/repair-text.ts";
-export { repairsTogether } from "./repair/repairs-together.ts";
+export { repairText } from "./findings/repair/repair-text.ts";
+export { repairsTogether } from "./findings/repair/repairs-together.ts";
 export { fitToSchema, writtenSchema } from "./document/fit-to-schema.ts";
 export type { SchemaNode } from "./document/fit-to-schema.ts";
 export { nearestOf } from "./document/nearest.ts";
@@ -84,4 +92,5 @@ export { importError, noteList, sortedBy, sortedFabric } from "./imports/import-
 export { disjointSets } from "./layer-two/cycles.ts";
 export { withUnread } from "./imports/sound/unread.ts";
 export { parseAddress, parsePrefix, prefixContains } from "./address/ip.ts";
-export type { VlanBits } from "./vlan-bits.ts";
+export type { VlanBits } from "./imports/vlan-bits.ts";
+export { areJoined } from "./layer-two/segment-parts.ts";

@@ -9,7 +9,7 @@
 import { assert, remembered } from "@trunkline/model";
 import type { Network, NetworkLink } from "@trunkline/model";
 import { limits } from "./limits.ts";
-import { endName } from "./path/text.ts";
+import { endName } from "./ports.ts";
 
 export type MigrationPath =
   | {

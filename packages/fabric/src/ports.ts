@@ -35,6 +35,8 @@ export interface FabricEnd {
   readonly port: string;
 }
 
+export const endName = ({ device, port }: FabricEnd): string => `${device}/${port}`;
+
 export type Carries = "yes" | "no" | "unknown";
 
 export function carries(vlans: PortVlans, vlan: number): Carries {

@@ -6,7 +6,7 @@ import { grouped } from "@trunkline/model";
 import type { FabricIndex, LinkView } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { Port } from "../fabric.ts";
-import type { ConfigChange } from "../fix/config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { bridgeTable } from "../layer-two/bridges.ts";
 import { exitPasses, isOwnEndUnread, nicExits, switchPortOf } from "../layer-two/nic-exits.ts";
 import type { NicExit, NicExits, NicPlace } from "../layer-two/nic-exits.ts";

@@ -4,7 +4,7 @@
  */
 import type { FabricIndex, LinkView } from "../fabric-index.ts";
 import { bridgeTable } from "../layer-two/bridges.ts";
-import { endName } from "../path/text.ts";
+import { endName } from "../ports.ts";
 import type { Finding } from "./finding.ts";
 
 export function withAssumedLinks(index: FabricIndex, finding: Finding): Finding {

@@ -12,7 +12,7 @@ import { flowLoads, flowsOfEndpoints } from "../load/flow-loads.ts";
 import { linkTable } from "../load/link-table.ts";
 import type { LinkDirection } from "../load/link-table.ts";
 import { pathsOf } from "../load/paths.ts";
-import type { PlannedMove, Path } from "../path/path.ts";
+import type { PlannedMove, Path } from "../traffic-path.ts";
 import type { Finding } from "./finding.ts";
 import type { MoveSituation } from "./situation.ts";
 import { listText, rateText } from "../words.ts";

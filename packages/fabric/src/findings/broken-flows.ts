@@ -2,9 +2,9 @@
 import { remembered } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Flow } from "../fabric.ts";
-import type { Break, Path } from "../path/path.ts";
+import type { Break, Path } from "../traffic-path.ts";
 import type { Finding, FindingRule } from "./finding.ts";
-import { reachBetween, repairOfReach } from "./segment-parts.ts";
+import { reachBetween, repairOfReach } from "./gaps.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
 import { listText } from "../words.ts";
 

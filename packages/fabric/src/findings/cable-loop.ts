@@ -1,6 +1,6 @@
 /** Rule cable-loop: a cable connects two ports of one device. Paths never use such a link. */
 import type { FabricIndex } from "../fabric-index.ts";
-import { endName } from "../path/text.ts";
+import { endName } from "../ports.ts";
 import type { Finding } from "./finding.ts";
 import { endsOf, ordered } from "./ordered.ts";
 

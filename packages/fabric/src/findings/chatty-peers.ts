@@ -8,7 +8,7 @@ import type { Finding } from "./finding.ts";
 import { situationOf } from "./situation.ts";
 import type { MoveSituation } from "./situation.ts";
 import { rateText } from "../words.ts";
-import type { PlannedMove } from "../path/path.ts";
+import type { PlannedMove } from "../traffic-path.ts";
 import { gatewayAtTargetMoves } from "./gateway-at-target.ts";
 import { moveLimits } from "./move-limits.ts";
 import { moveNetworkMoves } from "./move-network.ts";

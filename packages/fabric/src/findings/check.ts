@@ -5,7 +5,7 @@
  */
 import { memoTable } from "../fabric-index.ts";
 import type { FabricIndex } from "../fabric-index.ts";
-import type { PlannedMove } from "../path/path.ts";
+import type { PlannedMove } from "../traffic-path.ts";
 import { addressing } from "./addressing.ts";
 import { announceMoves, announceState } from "./announce.ts";
 import { withAssumedLinks } from "./assumed-links.ts";
@@ -44,8 +44,8 @@ import { vlanSprawl } from "./vlan-sprawl.ts";
 import { listText } from "../words.ts";
 import { describeChange } from "../fix/describe.ts";
 import { limits } from "../limits.ts";
-import { objectionsTo } from "../repair/judge-repair.ts";
-import { objectionText } from "../repair/objection.ts";
+import { objectionsTo } from "./repair/judge-repair.ts";
+import { objectionText } from "./repair/objection.ts";
 
 type StateRule = (index: FabricIndex) => readonly Finding[];
 type MoveRule = (index: FabricIndex, situation: MoveSituation) => readonly Finding[];

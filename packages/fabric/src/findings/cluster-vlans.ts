@@ -6,12 +6,13 @@ import { grouped, remembered } from "@trunkline/model";
 import { indexFabric } from "../fabric-index.ts";
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Device, Port } from "../fabric.ts";
+import { partOf } from "../layer-two/segment-parts.ts";
 import { limits } from "../limits.ts";
 import { carries } from "../ports.ts";
+import { listText } from "../words.ts";
 import type { Finding } from "./finding.ts";
 import { ordered } from "./ordered.ts";
-import { gapSubject, gapText, gapsKey, partOf, reachBetween } from "./segment-parts.ts";
-import { listText } from "../words.ts";
+import { gapsKey, gapSubject, gapText, reachBetween } from "./gaps.ts";
 
 /** A switch with trunks at which hosts may be. */
 interface EdgeSwitch {

@@ -7,11 +7,10 @@ import { parseInterfaceAddress, prefixKey, prefixOf } from "../address/ip.ts";
 import type { FabricIndex } from "../fabric-index.ts";
 import { virtualMac } from "../gateway/virtual-mac.ts";
 import { segmentTopology } from "../layer-two/segment-topology.ts";
-import type { Finding } from "./finding.ts";
-
+import { endName } from "../ports.ts";
 import { listText } from "../words.ts";
+import type { Finding } from "./finding.ts";
 import { ordered } from "./ordered.ts";
-import { endName } from "../path/text.ts";
 
 export function duplicates(index: FabricIndex): readonly Finding[] {
   return [...addresses(index), ...memberAddresses(index), ...macs(index), ...numbers(index)];

@@ -4,21 +4,22 @@
  */
 import { grouped } from "@trunkline/model";
 import { isRoutedAcross } from "../across-sites.ts";
-import type { FabricIndex } from "../fabric-index.ts";
 import { indexFabric } from "../fabric-index.ts";
+import type { FabricIndex } from "../fabric-index.ts";
 import type { Device, Endpoint, Fabric, Flow, Port, Tri } from "../fabric.ts";
 import { gatewayChoice } from "../gateway/choice.ts";
+import { memberDevices } from "../layer-two/members.ts";
+import { partOf } from "../layer-two/segment-parts.ts";
 import { segmentTopology } from "../layer-two/segment-topology.ts";
 import { flowPaths } from "../path/flow-path.ts";
-import type { Path } from "../path/path.ts";
+import type { Path } from "../traffic-path.ts";
 import { isRouter, routersIn } from "../path/routers.ts";
+import { countText, listText } from "../words.ts";
 import type { FindingSeverity } from "./finding.ts";
-import { memberDevices } from "../layer-two/members.ts";
 import { gatewaysOfNic } from "./nic-gateway.ts";
 import { ordered } from "./ordered.ts";
 import { peerLinkState } from "./peer-link.ts";
-import { partOf, reachBetween } from "./segment-parts.ts";
-import { countText, listText } from "../words.ts";
+import { reachBetween } from "./gaps.ts";
 
 export interface Failure {
   readonly device: string;

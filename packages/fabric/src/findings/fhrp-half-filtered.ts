@@ -5,7 +5,7 @@
  */
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Gateway } from "../fabric.ts";
-import type { ConfigChange, GatewayFilterPart } from "../fix/config-change.ts";
+import type { ConfigChange, GatewayFilterPart } from "../config-change.ts";
 import type { GatewayBarrier } from "../gateway/barriers.ts";
 import { gatewayBarriers } from "../gateway/barriers.ts";
 import { electGateway } from "../gateway/election.ts";

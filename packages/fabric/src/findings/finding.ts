@@ -3,7 +3,7 @@
  * effect. Fixes are data, and fix/ writes them as commands for each device.
  */
 import type { Tri } from "../fabric.ts";
-import type { ConfigChange } from "../fix/config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 
 export type FindingSeverity = "block" | "warn" | "info";
 

@@ -10,7 +10,7 @@ import { indexFabric } from "../fabric-index.ts";
 import type { Fabric } from "../fabric.ts";
 import { describeChange } from "../fix/describe.ts";
 import { linkId } from "../migration-path.ts";
-import type { PlannedMove } from "../path/path.ts";
+import type { PlannedMove } from "../traffic-path.ts";
 import { checkAll } from "./check.ts";
 import type { Finding, FindingRule } from "./finding.ts";
 import { ruleNumbers } from "./order.ts";

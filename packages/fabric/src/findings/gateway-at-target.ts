@@ -4,17 +4,17 @@
  */
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Gateway } from "../fabric.ts";
-import type { ConfigChange } from "../fix/config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { gatewayChoice } from "../gateway/choice.ts";
 import { bridgedPath } from "../layer-two/bridged-path.ts";
-import type { Break } from "../path/path.ts";
+import { areJoined } from "../layer-two/segment-parts.ts";
+import type { Break } from "../traffic-path.ts";
+import { countText, figureText, listText } from "../words.ts";
 import { brokenFlows } from "./broken-flows.ts";
 import type { Finding } from "./finding.ts";
 import { gatewaysOfNic } from "./nic-gateway.ts";
-import { areJoined } from "./segment-parts.ts";
-import type { JudgedMove, MoveSituation } from "./situation.ts";
-import { countText, figureText, listText } from "../words.ts";
 import { ordered } from "./ordered.ts";
+import type { JudgedMove, MoveSituation } from "./situation.ts";
 
 export function gatewayAtTargetState(index: FabricIndex): readonly Finding[] {
   return ordered(index).gateways.flatMap((gateway) => {

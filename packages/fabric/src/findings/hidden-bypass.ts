@@ -1,10 +1,9 @@
 /** Checks whether unknown cables may be a second path beside described links. */
-import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
+import type { FabricIndex } from "../fabric-index.ts";
 import { bridgeTable } from "../layer-two/bridges.ts";
 import { unknownCablesOf } from "../layer-two/hidden-links.ts";
-import { endName } from "../path/text.ts";
-import { carries } from "../ports.ts";
+import { carries, endName } from "../ports.ts";
 import type { FabricEnd } from "../ports.ts";
 import { carryingLinks } from "./carry-graph.ts";
 

@@ -11,15 +11,15 @@ import { activesIn, electGateway, isMemberUp } from "../gateway/election.ts";
 import { bridgeTable } from "../layer-two/bridges.ts";
 import { disjointSets } from "../layer-two/cycles.ts";
 import type { DisjointSets } from "../layer-two/cycles.ts";
+import { areJoined } from "../layer-two/segment-parts.ts";
 import { limits } from "../limits.ts";
 import { linkId } from "../migration-path.ts";
-import type { CarryEdge } from "./carry-graph.ts";
+import { bothText, countText, listText } from "../words.ts";
 import { bridgeName, carryGraph, otherEnd, overlayHub } from "./carry-graph.ts";
+import type { CarryEdge } from "./carry-graph.ts";
 import type { Finding } from "./finding.ts";
 import { hiddenBypass } from "./hidden-bypass.ts";
 import { gatewaysOfNic } from "./nic-gateway.ts";
-import { areJoined } from "./segment-parts.ts";
-import { bothText, countText, listText } from "../words.ts";
 import { ordered } from "./ordered.ts";
 
 interface SitePair {

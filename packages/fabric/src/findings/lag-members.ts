@@ -6,15 +6,14 @@
 import { append } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Port } from "../fabric.ts";
-import type { ConfigChange } from "../fix/config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { rangeText } from "../fix/vlan-sets.ts";
-import { nativeText } from "../observed/vlan-text.ts";
-import { endName } from "../path/text.ts";
-import { isSamePortVlans } from "../ports.ts";
+import { nativeText } from "../fix/vlan-text.ts";
+import { endName, isSamePortVlans } from "../ports.ts";
 import type { PortVlans } from "../ports.ts";
+import { listText } from "../words.ts";
 import type { Finding } from "./finding.ts";
 import { ordered } from "./ordered.ts";
-import { listText } from "../words.ts";
 
 interface Member extends Port {
   readonly device: string;

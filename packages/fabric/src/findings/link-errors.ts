@@ -6,12 +6,12 @@
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Link } from "../fabric.ts";
 import { linkId } from "../migration-path.ts";
-import { endName } from "../path/text.ts";
+import { endName } from "../ports.ts";
+import { figureText } from "../words.ts";
 import { carryingLinks } from "./carry-graph.ts";
 import type { Finding } from "./finding.ts";
 import { endsOf, ordered } from "./ordered.ts";
 import { defaultPolicy } from "./policy.ts";
-import { figureText } from "../words.ts";
 
 export function linkErrors(index: FabricIndex): readonly Finding[] {
   const isUsed = usedByMoves(index);

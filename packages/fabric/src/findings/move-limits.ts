@@ -5,7 +5,7 @@
 import { remembered } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import { memoryPath } from "../path/memory-path.ts";
-import type { Crossing, Path } from "../path/path.ts";
+import type { Crossing, Path } from "../traffic-path.ts";
 import type { Finding } from "./finding.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
 import { countText, figureText, latencyText, listText } from "../words.ts";

@@ -2,18 +2,16 @@
  * Rule move-network: the migration network must connect the hosts, carry no other traffic, and not displace traffic on
  * shared links. A memory stream is usually the largest flow.
  */
-import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
+import type { FabricIndex } from "../fabric-index.ts";
 import type { Device } from "../fabric.ts";
-import { carries } from "../ports.ts";
 import { memoryPath } from "../path/memory-path.ts";
+import { carries, endName } from "../ports.ts";
+import { countText, listText } from "../words.ts";
 import { isProvenBreak } from "./broken-flows.ts";
 import type { Finding } from "./finding.ts";
-
-import type { MoveSituation } from "./situation.ts";
-import { countText, listText } from "../words.ts";
 import { ordered } from "./ordered.ts";
-import { endName } from "../path/text.ts";
+import type { MoveSituation } from "./situation.ts";
 
 export function moveNetworkState(index: FabricIndex): readonly Finding[] {
   return [...withoutMigrationInterface(index), ...notDedicated(index), ...sharedUplinks(index)];

@@ -3,23 +3,23 @@
  * reduce the usable size by their overhead. Packets that must not be fragmented are dropped silently.
  */
 import type { FabricIndex } from "../fabric-index.ts";
-import type { ConfigChange } from "../fix/config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { bridgedPath } from "../layer-two/bridged-path.ts";
 import { overlayTable, underlayPath, vxlanOverheadBytes } from "../layer-two/overlay.ts";
+import { areJoined } from "../layer-two/segment-parts.ts";
 import { domainOfSegment } from "../layer-two/vlan-domain.ts";
 import { limits } from "../limits.ts";
 import { memoryPath } from "../path/memory-path.ts";
+import type { Crossing } from "../traffic-path.ts";
 import { interfaceSegments, isSymmetricVtep } from "../path/routers.ts";
-import type { Crossing } from "../path/path.ts";
+import { endName } from "../ports.ts";
 import type { FabricEnd } from "../ports.ts";
-import { edgesInUse } from "./needed-edges.ts";
-import type { Finding } from "./finding.ts";
-import { areJoined } from "./segment-parts.ts";
-import type { JudgedMove, MoveSituation } from "./situation.ts";
-import { peersInSegment } from "./situation.ts";
 import { listText } from "../words.ts";
+import type { Finding } from "./finding.ts";
+import { edgesInUse } from "./needed-edges.ts";
 import { endsOf, ordered } from "./ordered.ts";
-import { endName } from "../path/text.ts";
+import { peersInSegment } from "./situation.ts";
+import type { JudgedMove, MoveSituation } from "./situation.ts";
 
 /** A port with a too small MTU, and the overhead that its link adds to each packet. */
 interface Narrow {

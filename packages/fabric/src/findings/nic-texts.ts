@@ -2,8 +2,8 @@
 import type { NicDoubt, NicFault } from "../connection/nic-state.ts";
 import type { UplinkFault } from "../connection/uplink-faults.ts";
 import type { FabricIndex } from "../fabric-index.ts";
-import { endName } from "../path/text.ts";
-import { gapSubject, gapsText, repairOfReach } from "./segment-parts.ts";
+import { endName } from "../ports.ts";
+import { gapsText, gapSubject, repairOfReach } from "./gaps.ts";
 
 export function faultText(index: FabricIndex, fault: NicFault): UplinkFault {
   if (fault.kind !== "path") return fault;

@@ -2,19 +2,19 @@
  * Finds faults of single links that affect a move: different native VLANs, unequal members of a link group, lost
  * frames. Reports those on the migration path and on the VM's new path from the target host.
  */
-import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
-import { lagMembers } from "../layer-two/bridges.ts";
+import type { FabricIndex } from "../fabric-index.ts";
 import { bridgedPath } from "../layer-two/bridged-path.ts";
+import { lagMembers } from "../layer-two/bridges.ts";
 import { memoryPath } from "../path/memory-path.ts";
-import type { Path } from "../path/path.ts";
+import type { Path } from "../traffic-path.ts";
+import { endName } from "../ports.ts";
 import type { Finding } from "./finding.ts";
 import { lagMembersState } from "./lag-members.ts";
 import { linkErrors } from "./link-errors.ts";
 import { endsOf } from "./ordered.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
 import { untaggedFaults } from "./trunk-symmetry.ts";
-import { endName } from "../path/text.ts";
 
 const faultTable = memoTable<readonly Finding[]>("faults of single links");
 

@@ -1,9 +1,9 @@
-import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
+import type { FabricIndex } from "../fabric-index.ts";
 import type { Fabric, Link } from "../fabric.ts";
 import { linkId } from "../migration-path.ts";
+import { endName } from "../ports.ts";
 import type { FabricEnd } from "../ports.ts";
-import { endName } from "../path/text.ts";
 
 const orderedFabrics = memoTable<Fabric>("fabric in order");
 

@@ -12,16 +12,16 @@ import { rangeText } from "../fix/vlan-sets.ts";
 import { bridgeTable } from "../layer-two/bridges.ts";
 import type { Bridge, BundleView } from "../layer-two/bridges.ts";
 import { membersPassage, peerLinkGaps } from "../layer-two/bundle-passage.ts";
-import type { Gap } from "../layer-two/segment-reach.ts";
+import { memberDevices, segmentMembers } from "../layer-two/members.ts";
 import { changeFor } from "../layer-two/segment-reach.ts";
+import type { Gap } from "../layer-two/segment-reach.ts";
 import { domainOfSegment } from "../layer-two/vlan-domain.ts";
 import { linkId } from "../migration-path.ts";
-import { endName } from "../path/text.ts";
-import type { Finding } from "./finding.ts";
-import { memberDevices, segmentMembers } from "../layer-two/members.ts";
-import { endsOf, ordered } from "./ordered.ts";
-import { gapSubject, reachBetween } from "./segment-parts.ts";
+import { endName } from "../ports.ts";
 import { listText } from "../words.ts";
+import type { Finding } from "./finding.ts";
+import { endsOf, ordered } from "./ordered.ts";
+import { gapSubject, reachBetween } from "./gaps.ts";
 
 export function peerLinkState(index: FabricIndex): readonly Finding[] {
   return bridgeTable(index)

@@ -5,13 +5,13 @@
  */
 import type { FabricIndex, Placement } from "../fabric-index.ts";
 import type { Endpoint, Flow } from "../fabric.ts";
+import { memberDevices } from "../layer-two/members.ts";
+import { areJoined } from "../layer-two/segment-parts.ts";
 import { flowsOfEndpoints } from "../load/flow-loads.ts";
 import { flowImpact } from "../path/flow-impact.ts";
-import type { FlowImpact, PlannedMove } from "../path/path.ts";
-import { memberDevices } from "../layer-two/members.ts";
-import type { FindingOptions, FindingPolicy } from "./policy.ts";
+import type { FlowImpact, PlannedMove } from "../traffic-path.ts";
 import { policyOf } from "./policy.ts";
-import { areJoined } from "./segment-parts.ts";
+import type { FindingOptions, FindingPolicy } from "./policy.ts";
 
 export interface JudgedMove {
   readonly endpoint: Endpoint;

@@ -6,21 +6,22 @@
  * if all devices behind the port are described completely. Nothing is removed from peer links.
  */
 import { remembered } from "@trunkline/model";
-import type { FabricIndex } from "../fabric-index.ts";
+import { vlanParts } from "../connection/vlan-parts.ts";
 import { memoTable } from "../fabric-index.ts";
+import type { FabricIndex } from "../fabric-index.ts";
 import type { Device, Port } from "../fabric.ts";
-import type { ConfigChange } from "../fix/config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
+import { memberDevices, segmentMembers } from "../layer-two/members.ts";
+import { areJoined } from "../layer-two/segment-parts.ts";
+import { domainOfSegment } from "../layer-two/vlan-domain.ts";
+import { endName } from "../ports.ts";
 import type { FabricEnd, PortVlans } from "../ports.ts";
+import { objectionsTo } from "./repair/judge-repair.ts";
+import { isPeerLinkEnd } from "./repair/peer-links.ts";
 import { bridgeName, carryGraph } from "./carry-graph.ts";
 import { edgesInUse, neededEdges } from "./needed-edges.ts";
-import { memberDevices, segmentMembers } from "../layer-two/members.ts";
 import { ordered } from "./ordered.ts";
-import { areJoined, reachBetween } from "./segment-parts.ts";
-import { vlanParts } from "../connection/vlan-parts.ts";
-import { domainOfSegment } from "../layer-two/vlan-domain.ts";
-import { endName } from "../path/text.ts";
-import { objectionsTo } from "../repair/judge-repair.ts";
-import { isPeerLinkEnd } from "../repair/peer-links.ts";
+import { reachBetween } from "./gaps.ts";
 
 export interface SprawlReport {
   /** Trunks with a known VLAN list, sorted by device and port. */

@@ -8,7 +8,7 @@ import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
 import type { Flow } from "../fabric.ts";
 import { equivalentFlow } from "../load/equivalent-flows.ts";
-import type { Break, FlowPath, Path } from "../path/path.ts";
+import type { Break, FlowPath, Path } from "../traffic-path.ts";
 import { flowPaths } from "../path/flow-path.ts";
 import { knows } from "../path/services.ts";
 import type { Finding } from "./finding.ts";

@@ -9,7 +9,7 @@ import type { FabricIndex } from "../fabric-index.ts";
 import type { Flow, Gateway } from "../fabric.ts";
 import { frameReach } from "../gateway/frame-reach.ts";
 import { linkId } from "../migration-path.ts";
-import type { Path, Waypoint } from "../path/path.ts";
+import type { Path, Waypoint } from "../traffic-path.ts";
 import { interconnectsOf } from "./announce.ts";
 import { filterChanges } from "./fhrp-half-filtered.ts";
 import type { Finding, FindingFigure } from "./finding.ts";

@@ -6,21 +6,20 @@
 import { append } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Link } from "../fabric.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { describeChange } from "../fix/describe.ts";
-import type { ConfigChange } from "../fix/config-change.ts";
 import { rangeText } from "../fix/vlan-sets.ts";
 import { lagMembers } from "../layer-two/bridges.ts";
 import { takesAnyNative } from "../layer-two/host-networks.ts";
+import { memberDevices } from "../layer-two/members.ts";
+import { partOf } from "../layer-two/segment-parts.ts";
 import { limits } from "../limits.ts";
 import { linkId } from "../migration-path.ts";
-import { carries, pvidOf, untaggedVlan } from "../ports.ts";
+import { carries, endName, pvidOf, untaggedVlan } from "../ports.ts";
 import type { FabricEnd, PortVlans } from "../ports.ts";
-import type { Finding } from "./finding.ts";
-import { memberDevices } from "../layer-two/members.ts";
-import { partOf } from "./segment-parts.ts";
-import { ordered } from "./ordered.ts";
-import { endName } from "../path/text.ts";
 import { listText } from "../words.ts";
+import type { Finding } from "./finding.ts";
+import { ordered } from "./ordered.ts";
 
 export function trunkSymmetry(index: FabricIndex): readonly Finding[] {
   return [...listFindings(index), ...untaggedFaults(index)];

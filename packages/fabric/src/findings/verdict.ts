@@ -2,10 +2,10 @@
 import { badVerdict, goodVerdict, notChecked } from "@trunkline/model";
 import type { Verdict } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
-import { endName } from "../path/text.ts";
+import { endName } from "../ports.ts";
+import { countText, listText } from "../words.ts";
 import { checkFabric } from "./check.ts";
 import type { Finding } from "./finding.ts";
-import { countText, listText } from "../words.ts";
 
 export const isCriticalFinding = ({ severity, certainty }: Finding): boolean =>
   severity === "block" && certainty === "yes";

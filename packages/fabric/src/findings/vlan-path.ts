@@ -5,13 +5,13 @@ import { isActive, nicState } from "../connection/nic-state.ts";
 import type { NicDoubt, NicFault } from "../connection/nic-state.ts";
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Nic } from "../fabric.ts";
-import { endName } from "../path/text.ts";
+import { endName } from "../ports.ts";
 import { listText } from "../words.ts";
 import { brokenFlows } from "./broken-flows.ts";
 import type { Finding } from "./finding.ts";
 import { doubtText, faultText } from "./nic-texts.ts";
 import { ordered } from "./ordered.ts";
-import { gapSubject, gapsKey } from "./segment-parts.ts";
+import { gapsKey, gapSubject } from "./gaps.ts";
 import type { MoveSituation } from "./situation.ts";
 
 /** A NIC on a host, with the endpoints that have such a NIC there. Without endpoints, a VM may migrate there. */

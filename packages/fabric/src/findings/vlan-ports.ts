@@ -5,12 +5,11 @@ import { bridgeTable } from "../layer-two/bridges.ts";
 import { forwardingTrees } from "../layer-two/forwarding-trees.ts";
 import { isForeignUplink } from "../layer-two/host-networks.ts";
 import { lacksVlan, passage } from "../layer-two/passage.ts";
-import type { VlanDomain } from "../layer-two/vlan-domain.ts";
 import { domainAt, domainOfSegment } from "../layer-two/vlan-domain.ts";
-import { endName } from "../path/text.ts";
-import { carries, tagSent, untaggedVlan } from "../ports.ts";
+import type { VlanDomain } from "../layer-two/vlan-domain.ts";
+import { carries, endName, tagSent, untaggedVlan } from "../ports.ts";
 import { ordered } from "./ordered.ts";
-import { gapText } from "./segment-parts.ts";
+import { gapText } from "./gaps.ts";
 
 export interface VlanPort {
   readonly device: string;

@@ -5,7 +5,7 @@
  */
 import type { Device, Fabric, Gateway, Link, LinkFilters, Port } from "../fabric.ts";
 import type { FabricEnd } from "../ports.ts";
-import type { ConfigChange } from "./config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { vlansAfter } from "./vlan-sets.ts";
 
 export function applyChange(fabric: Fabric, change: ConfigChange): Fabric {

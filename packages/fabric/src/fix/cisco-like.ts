@@ -1,6 +1,6 @@
 /** Commands that Cisco IOS, NX-OS and Arista EOS have in common. Each system supplies the others as a `Dialect`. */
 import type { Fabric } from "../fabric.ts";
-import type { ConfigChange } from "./config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { gatewayFilterOf } from "./gateway-frames.ts";
 import type { GatewayFilter } from "./gateway-frames.ts";
 import { interfaceBlock, switchportLines, vlanDatabaseLines } from "./switchport.ts";

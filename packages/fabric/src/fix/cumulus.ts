@@ -5,7 +5,7 @@
 import type { Fabric } from "../fabric.ts";
 import { isSamePortVlans } from "../ports.ts";
 import type { FabricEnd } from "../ports.ts";
-import type { ConfigChange } from "./config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { describeChange } from "./describe.ts";
 import { gatewayAddressOf, portOf, vlanPortOf } from "./target.ts";
 import type { Dialect, GatewayAddress } from "./target.ts";

@@ -1,7 +1,7 @@
-import { endName } from "../path/text.ts";
+import { nativeText } from "./vlan-text.ts";
+import { endName } from "../ports.ts";
 import type { PortVlans } from "../ports.ts";
-import type { ConfigChange } from "./config-change.ts";
-import { nativeText } from "../observed/vlan-text.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { rangeText } from "./vlan-sets.ts";
 
 export const describeChange = (change: ConfigChange): string =>

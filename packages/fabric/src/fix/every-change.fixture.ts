@@ -1,7 +1,7 @@
 /** A fabric and changes of every kind, for the golden files of all platforms. */
 import { buildFabric, fabricEnd, portVlans } from "../fabric.fixture.ts";
 import type { Fabric, Gateway } from "../fabric.ts";
-import type { ConfigChange, GatewayFilterPart } from "./config-change.ts";
+import type { ConfigChange, GatewayFilterPart } from "../config-change.ts";
 
 export const everyFabric: Fabric = buildFabric({
   segments: {

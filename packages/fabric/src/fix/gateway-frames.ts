@@ -1,6 +1,6 @@
 /** Describes the frames of gateway protocols for filters. */
 import type { Fabric, Gateway } from "../fabric.ts";
-import type { ConfigChange, GatewayFilterPart } from "./config-change.ts";
+import type { ConfigChange, GatewayFilterPart } from "../config-change.ts";
 import { gatewayAddressOf, isHsrpVersion2, portOf, vlanPortOf } from "./target.ts";
 import { untaggedVlan } from "../ports.ts";
 

@@ -6,7 +6,7 @@
 import type { Fabric } from "../fabric.ts";
 import { untaggedVlan } from "../ports.ts";
 import type { PortVlans } from "../ports.ts";
-import type { ConfigChange } from "./config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { gatewayFilterOf, missingParts } from "./gateway-frames.ts";
 import { filterName } from "./switchport.ts";
 import { gatewayAddressOf, vlanPortOf } from "./target.ts";

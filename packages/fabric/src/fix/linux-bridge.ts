@@ -7,7 +7,7 @@ import { shellWord } from "@trunkline/model";
 import type { Fabric } from "../fabric.ts";
 import { pvidOf, untaggedVlan } from "../ports.ts";
 import type { PortVlans } from "../ports.ts";
-import type { ConfigChange } from "./config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { gatewayFilterOf, missingParts } from "./gateway-frames.ts";
 import { filterName } from "./switchport.ts";
 import { deviceOf, gatewayAddressOf, vlanPortOf } from "./target.ts";

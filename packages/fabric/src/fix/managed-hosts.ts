@@ -5,7 +5,7 @@
  */
 import { shellWord } from "@trunkline/model";
 import type { Fabric } from "../fabric.ts";
-import type { ConfigChange } from "./config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { describeChange } from "./describe.ts";
 import { portOf, vlanPortOf } from "./target.ts";
 import { listed, rangesOf, vlansAfter } from "./vlan-sets.ts";

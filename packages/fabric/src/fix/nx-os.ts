@@ -5,7 +5,7 @@
  */
 import type { Fabric } from "../fabric.ts";
 import { ciscoLikeLines, macListLines, macRules } from "./cisco-like.ts";
-import type { ConfigChange } from "./config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { missingParts } from "./gateway-frames.ts";
 import type { GatewayFilter } from "./gateway-frames.ts";
 import { dotted, filterName, interfaceBlock } from "./switchport.ts";

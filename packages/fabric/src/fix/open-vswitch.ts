@@ -6,7 +6,7 @@
 import { shellWord } from "@trunkline/model";
 import type { Fabric } from "../fabric.ts";
 import type { PortVlans } from "../ports.ts";
-import type { ConfigChange } from "./config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { gatewayFilterOf, missingParts } from "./gateway-frames.ts";
 import { deviceOf, gatewayAddressOf, vlanPortOf } from "./target.ts";
 import { rangeText, vlansAfter } from "./vlan-sets.ts";

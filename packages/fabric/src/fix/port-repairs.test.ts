@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { buildFabric } from "../fabric.fixture.ts";
-import type { ConfigChange } from "./config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { mergedByPort, portRepairs } from "./port-repairs.ts";
 
 const before = { kind: "trunk", trunks: [10] } as const;

@@ -4,7 +4,7 @@
  */
 import type { Fabric } from "../fabric.ts";
 import type { PortVlans } from "../ports.ts";
-import type { ConfigChange } from "./config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { isVlanChange, vlansAfter } from "./vlan-sets.ts";
 
 export interface PortRepair {

@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it, test } from "vitest";
 import { buildFabric, fabricEnd, portVlans } from "../fabric.fixture.ts";
 import type { Platform } from "../fabric.ts";
-import type { ConfigChange } from "./config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { describeChange } from "./describe.ts";
 import { everyChange, everyFabric } from "./every-change.fixture.ts";
 import { renderChange, renderChanges } from "./render.ts";

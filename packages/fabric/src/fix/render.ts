@@ -3,11 +3,12 @@
  * platform give no lines. Devices with an unknown platform get a sentence instead. The output always names the device:
  * in a separate line, or before a shell command.
  */
+import { platformOf } from "../fabric.ts";
 import type { Fabric, Platform } from "../fabric.ts";
-import { listText } from "../words.ts";
 import type { FabricEnd } from "../ports.ts";
+import { listText } from "../words.ts";
 import { aosCxLines } from "./aos-cx.ts";
-import type { ConfigChange } from "./config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { ncluLines, nvueLines } from "./cumulus.ts";
 import { describeChange, settingText } from "./describe.ts";
 import { eosLines } from "./eos.ts";
@@ -18,7 +19,7 @@ import { linuxBridgeLines } from "./linux-bridge.ts";
 import { esxiLines, proxmoxLines } from "./managed-hosts.ts";
 import { nxosLines } from "./nx-os.ts";
 import { openVswitchLines } from "./open-vswitch.ts";
-import { deviceOf, platformOf, portOf } from "./target.ts";
+import { deviceOf, portOf } from "./target.ts";
 import type { Dialect } from "./target.ts";
 
 const dialects: Readonly<Record<Platform, Dialect>> = {

@@ -1,6 +1,6 @@
 import type { Fabric } from "../fabric.ts";
 import type { PortVlans } from "../ports.ts";
-import type { ConfigChange } from "./config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { vlanPortOf } from "./target.ts";
 import { passing, rangeChunks, vlansAfter } from "./vlan-sets.ts";
 import type { VlanChange } from "./vlan-sets.ts";

@@ -1,7 +1,7 @@
-import type { Device, Fabric, Gateway, Platform, Port, Segment } from "../fabric.ts";
+import type { ConfigChange } from "../config-change.ts";
+import type { Device, Fabric, Gateway, Port, Segment } from "../fabric.ts";
 import { virtualMac } from "../gateway/virtual-mac.ts";
 import type { FabricEnd } from "../ports.ts";
-import type { ConfigChange } from "./config-change.ts";
 
 export type Dialect = (fabric: Fabric, change: ConfigChange) => readonly string[];
 
@@ -21,11 +21,6 @@ export function vlanPortOf(fabric: Fabric, end: FabricEnd): string {
   const prefix = `${end.device}:`;
   if (group === undefined) return end.port;
   return group.startsWith(prefix) ? group.slice(prefix.length) : group;
-}
-
-/** Returns the platform of the device. A database address implies Open vSwitch. */
-export function platformOf(device: Device | undefined): Platform | undefined {
-  return device?.platform ?? (device?.ovsdb === undefined ? undefined : "open-vswitch");
 }
 
 export interface GatewayAddress {

@@ -1,6 +1,6 @@
 import { limits } from "../limits.ts";
 import type { PortVlans } from "../ports.ts";
-import type { ConfigChange } from "./config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 
 /** IEEE 802.1Q-2018, 9.6: 0 means no VLAN, 4095 is reserved. */
 export const vlanMin = 1;

@@ -1,8 +1,8 @@
 /** Finds gateway members that no described link reaches, but that an unknown cable or peer link may reach. */
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Gateway } from "../fabric.ts";
-import { partOf, areJoined } from "../findings/segment-parts.ts";
 import { hiddenLink } from "../layer-two/hidden-links.ts";
+import { areJoined, partOf } from "../layer-two/segment-parts.ts";
 import { domainOfSegment } from "../layer-two/vlan-domain.ts";
 
 /** Returns the reason why `from` may reach one of the members, or undefined if the described links decide. */

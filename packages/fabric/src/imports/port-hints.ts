@@ -4,7 +4,7 @@
  */
 import type { Fabric, PortHint, PortHints } from "../fabric.ts";
 import { limits } from "../limits.ts";
-import { endName } from "../path/text.ts";
+import { endName } from "../ports.ts";
 
 /** Ports with a link need no hints, and lose those that they have. */
 export function withPortHints(fabric: Fabric, hints: readonly PortHint[]): Fabric {

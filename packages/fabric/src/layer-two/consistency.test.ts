@@ -9,7 +9,7 @@ import { indexFabric } from "../fabric-index.ts";
 import type { Fabric, SpanningTree } from "../fabric.ts";
 import type { FabricSpec } from "../fabric.fixture.ts";
 import { buildFabric, portVlans } from "../fabric.fixture.ts";
-import type { Crossing } from "../path/path.ts";
+import type { Crossing } from "../traffic-path.ts";
 import { bridgedPath } from "./bridged-path.ts";
 import { segmentReach } from "./segment-reach.ts";
 import { segmentTopology } from "./segment-topology.ts";

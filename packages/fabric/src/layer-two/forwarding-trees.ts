@@ -7,17 +7,17 @@
  * links, so it may block the only link with the VLAN. `isPerVlan` distinguishes the two cases. Ports that their device
  * reports as blocked always count as blocked. Results are uncertain only for links on a cycle.
  */
-import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
+import type { FabricIndex } from "../fabric-index.ts";
+import { platformOf } from "../fabric.ts";
 import type { Device, Link, Platform, Tri } from "../fabric.ts";
 import { listText } from "../words.ts";
-import { platformOf } from "../fix/target.ts";
-import type { Bridge, Bundle, BundleView } from "./bridges.ts";
 import { bridgeTable } from "./bridges.ts";
-import { cyclicGroups, disjointSets } from "./cycles.ts";
+import type { Bridge, Bundle, BundleView } from "./bridges.ts";
 import { passesBundle } from "./bundle-passage.ts";
-import type { CostMethod, SpanningTreeOutcome, TreeBridge } from "./spanning-tree.ts";
+import { cyclicGroups, disjointSets } from "./cycles.ts";
 import { defaultBridgePriority, pathCost, spanningTree } from "./spanning-tree.ts";
+import type { CostMethod, SpanningTreeOutcome, TreeBridge } from "./spanning-tree.ts";
 import { bundlesOfVlan } from "./vlan-bundles.ts";
 import type { VlanDomain } from "./vlan-domain.ts";
 

@@ -4,17 +4,16 @@
  * path" would be a guess.
  */
 import { assert } from "@trunkline/model";
-import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
+import type { FabricIndex } from "../fabric-index.ts";
 import { limits } from "../limits.ts";
-import { endName } from "../path/text.ts";
-import { carries } from "../ports.ts";
+import { carries, endName } from "../ports.ts";
 import type { FabricEnd } from "../ports.ts";
 import { bridgeTable } from "./bridges.ts";
 import type { Bridge } from "./bridges.ts";
 import { lacksVlan } from "./passage.ts";
-import type { ReachPlace } from "./reach-map.ts";
 import { databaseGaps, movesFrom, placeAt } from "./reach-map.ts";
+import type { ReachPlace } from "./reach-map.ts";
 import type { VlanDomain } from "./vlan-domain.ts";
 
 export interface HiddenLink {

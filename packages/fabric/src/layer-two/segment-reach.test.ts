@@ -5,7 +5,7 @@ import type { Fabric } from "../fabric.ts";
 import type { FabricSpec } from "../fabric.fixture.ts";
 import { buildFabric, fabricEnd, portVlans } from "../fabric.fixture.ts";
 import { applyChanges } from "../fix/apply.ts";
-import type { ConfigChange } from "../fix/config-change.ts";
+import type { ConfigChange } from "../config-change.ts";
 import type { PortVlans } from "../ports.ts";
 import type { Gap, ReachOptions, SegmentReach } from "./segment-reach.ts";
 import { segmentReach } from "./segment-reach.ts";

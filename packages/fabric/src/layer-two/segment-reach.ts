@@ -12,12 +12,12 @@
  * link to reach devices attached to the other. Equal results are sorted by number of links, then by name.
  */
 import { assert } from "@trunkline/model";
-import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
-import type { ConfigChange } from "../fix/config-change.ts";
+import type { FabricIndex } from "../fabric-index.ts";
+import type { ConfigChange } from "../config-change.ts";
 import { limits } from "../limits.ts";
+import { endName } from "../ports.ts";
 import type { FabricEnd } from "../ports.ts";
-import { endName } from "../path/text.ts";
 import { bridgeTable } from "./bridges.ts";
 import { passesBundle } from "./bundle-passage.ts";
 import { forwardingTrees } from "./forwarding-trees.ts";
@@ -25,10 +25,10 @@ import { heapOf } from "./heap.ts";
 import { hiddenLink } from "./hidden-links.ts";
 import { knownPath } from "./known-path.ts";
 import type { Gap } from "./passage.ts";
-import type { ReachMove, ReachPlace } from "./reach-map.ts";
 import { databaseGaps, movesFrom, placeAt } from "./reach-map.ts";
-import type { VlanDomain } from "./vlan-domain.ts";
+import type { ReachMove, ReachPlace } from "./reach-map.ts";
 import { domainAt, domainOfSegment } from "./vlan-domain.ts";
+import type { VlanDomain } from "./vlan-domain.ts";
 
 export type { Gap } from "./passage.ts";
 

@@ -5,7 +5,7 @@ import { assert } from "@trunkline/model";
 import type { FabricIndex, LinkView } from "../fabric-index.ts";
 import type { Tri } from "../fabric.ts";
 import { limits } from "../limits.ts";
-import type { Crossing, Known } from "../path/path.ts";
+import type { Crossing, Known } from "../traffic-path.ts";
 import type { FabricEnd } from "../ports.ts";
 import type { BundleView } from "./bridges.ts";
 import { bridgeTable } from "./bridges.ts";

@@ -5,8 +5,8 @@ import { emptyFabric } from "../fabric.ts";
 import type { Device, Fabric, Link } from "../fabric.ts";
 import type { PortVlans } from "../ports.ts";
 import { carries } from "../ports.ts";
-import { gapSubject } from "../findings/segment-parts.ts";
-import { repairText } from "../repair/repair-text.ts";
+import { gapSubject } from "../findings/gaps.ts";
+import { repairText } from "../findings/repair/repair-text.ts";
 import type { SegmentReach } from "./segment-reach.ts";
 import { vlanReach } from "./segment-reach.ts";
 

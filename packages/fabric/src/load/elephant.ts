@@ -2,7 +2,7 @@
  * Finds the possible paths of a migration stream. A stream is a TCP connection: it is never split, so it uses a single
  * link at each step, and its speed is limited by this link.
  */
-import type { Crossing, Leg, Path } from "../path/path.ts";
+import type { Crossing, Leg, Path } from "../traffic-path.ts";
 import { limits } from "../limits.ts";
 import type { LinkTable } from "./link-table.ts";
 import { mixed, nameHash, pickByHash } from "./path-hash.ts";

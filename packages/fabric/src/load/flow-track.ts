@@ -1,5 +1,5 @@
 /** Path of a flow as numbers: link directions and their shares. */
-import type { Path } from "../path/path.ts";
+import type { Path } from "../traffic-path.ts";
 import type { LinkTable } from "./link-table.ts";
 
 export interface FlowTrack {

@@ -12,7 +12,7 @@
  */
 import type { Flow } from "../fabric.ts";
 import type { FabricIndex, Placement } from "../fabric-index.ts";
-import type { Known } from "../path/path.ts";
+import type { Known } from "../traffic-path.ts";
 import { flowLoads, flowsInOrder, flowsOfEndpoints, inOrder, loadAt, loadChange, tracksInOrder } from "./flow-loads.ts";
 import type { FlowLoads, LoadChange, UncountedFlow } from "./flow-loads.ts";
 import { sharedTracks } from "./flow-tracks.ts";

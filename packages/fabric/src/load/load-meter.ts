@@ -1,5 +1,5 @@
 /** Records the load of each direction over time: its peak, and the time above a threshold. */
-import type { Known } from "../path/path.ts";
+import type { Known } from "../traffic-path.ts";
 import { loadAt } from "./flow-loads.ts";
 import type { LoadSums } from "./flow-loads.ts";
 import type { LinkTable } from "./link-table.ts";

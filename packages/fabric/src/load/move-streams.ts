@@ -4,7 +4,7 @@
  */
 import { attachedTo } from "../fabric-index.ts";
 import type { FabricIndex, Placement } from "../fabric-index.ts";
-import type { Known, PlannedMove, Path } from "../path/path.ts";
+import type { Known, PlannedMove, Path } from "../traffic-path.ts";
 import { streamChoices } from "./elephant.ts";
 import type { StreamChoices } from "./elephant.ts";
 import { linkTable } from "./link-table.ts";

@@ -3,7 +3,7 @@ import type { Flow } from "../fabric.ts";
 import type { FabricIndex, Placement } from "../fabric-index.ts";
 import { flowPaths } from "../path/flow-path.ts";
 import { memoryPath } from "../path/memory-path.ts";
-import type { FlowPath, Path } from "../path/path.ts";
+import type { FlowPath, Path } from "../traffic-path.ts";
 
 export interface Paths {
   readonly flowPaths: (flow: Flow, placement?: Placement) => Pick<FlowPath, "forward" | "reverse">;

@@ -4,7 +4,7 @@
  */
 import { attachedTo } from "../fabric-index.ts";
 import type { FabricIndex, LinkView } from "../fabric-index.ts";
-import type { Crossing, Known, Path } from "../path/path.ts";
+import type { Crossing, Known, Path } from "../traffic-path.ts";
 import type { Paths } from "./paths.ts";
 
 export function shortestPaths(index: FabricIndex): Paths {

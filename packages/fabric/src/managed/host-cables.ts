@@ -9,7 +9,7 @@ import { macText } from "../imports/addresses.ts";
 import { deviceName } from "../imports/sound/clean-names.ts";
 import { linkId } from "../migration-path.ts";
 import { deviceNamed, portNamed } from "../names.ts";
-import { endName } from "../path/text.ts";
+import { endName } from "../ports.ts";
 import type { FabricEnd } from "../ports.ts";
 
 /** Returns the fabric with the hosts' cables, and with the switches and ports that only the hosts know. */

@@ -19,7 +19,7 @@ import { networkVlan } from "../fabric.ts";
 import { judgeNic } from "../connection/judge-nic.ts";
 import { doubtText, faultText } from "../findings/nic-texts.ts";
 import type { NicPlace } from "../layer-two/nic-exits.ts";
-import { repairText } from "../repair/repair-text.ts";
+import { repairText } from "../findings/repair/repair-text.ts";
 import { hasUplinks, isInternal, networkNamed, nicKey, vlansOfNic } from "./nic-places.ts";
 
 interface Question {

@@ -15,7 +15,7 @@ import type { Observation, PortSeen } from "./observation.ts";
 import { passing, rangeText } from "../fix/vlan-sets.ts";
 import { pvidOf } from "../ports.ts";
 import type { PortVlans } from "../ports.ts";
-import { vlansText } from "./vlan-text.ts";
+import { vlansText } from "../fix/vlan-text.ts";
 
 /**
  * @returns Differences in the order of `differenceKinds`, then by subject, independent of the order of the

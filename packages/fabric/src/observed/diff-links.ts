@@ -15,7 +15,7 @@ import { endText, latestBy } from "./lookup.ts";
 import type { Lookup } from "./lookup.ts";
 import { deviceNamed, portNamed } from "../names.ts";
 import type { NeighborSeen, VtpDomainSeen } from "./observation.ts";
-import { vlansText } from "./vlan-text.ts";
+import { vlansText } from "../fix/vlan-text.ts";
 
 interface Identified {
   readonly neighbor: NeighborSeen;

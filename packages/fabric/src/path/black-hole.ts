@@ -12,7 +12,7 @@ import type { Flow, Link } from "../fabric.ts";
 import { policyOf } from "./destination.ts";
 import { flowEnds } from "./flow-ends.ts";
 import { flowPathIn } from "./flow-path.ts";
-import type { Crossing, FlowImpact, FlowPath, Path } from "./path.ts";
+import type { Crossing, FlowImpact, FlowPath, Path } from "../traffic-path.ts";
 
 type BlackHole = FlowImpact["blackHole"];
 

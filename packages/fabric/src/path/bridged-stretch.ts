@@ -1,9 +1,9 @@
-import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
+import type { FabricIndex } from "../fabric-index.ts";
 import { bridgedPath } from "../layer-two/bridged-path.ts";
 import type { SegmentReach } from "../layer-two/segment-reach.ts";
-import { endName } from "./text.ts";
-import type { Path } from "./path.ts";
+import { endName } from "../ports.ts";
+import type { Path } from "../traffic-path.ts";
 
 const stretches = memoTable<Path>("bridged stretches");
 

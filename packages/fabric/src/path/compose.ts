@@ -4,7 +4,7 @@
  * A partial path does not contain its start device. A broken path keeps the hops before the break, so that its location
  * is visible.
  */
-import type { Known, Leg, Path, Waypoint } from "./path.ts";
+import type { Known, Leg, Path, Waypoint } from "../traffic-path.ts";
 
 export type KnownPath = Extract<Path, { kind: "known" }>;
 

@@ -22,7 +22,7 @@ import { faceAfter, plainFace, stretchTo } from "./routers.ts";
 import type { BoxReach, Owners, Stage } from "./services.ts";
 import { throughStage } from "./services.ts";
 import { split, splitEqually } from "./split.ts";
-import type { Path } from "./path.ts";
+import type { Path } from "../traffic-path.ts";
 
 export function direction(
   index: FabricIndex,

@@ -5,7 +5,7 @@ import { indexFabric } from "../fabric-index.ts";
 import { flowImpact } from "./flow-impact.ts";
 import { flowPath } from "./flow-path.ts";
 import { dciUs, isolated, twoSites } from "./two-sites.fixture.ts";
-import type { FlowPath, Path } from "./path.ts";
+import type { FlowPath, Path } from "../traffic-path.ts";
 
 function between(design: Parameters<typeof twoSites>[0], web: string, db: string): FlowPath {
   const index = indexFabric(twoSites(design));

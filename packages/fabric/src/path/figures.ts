@@ -1,6 +1,6 @@
 import type { Tri } from "../fabric.ts";
 import { scaled, sum } from "./compose.ts";
-import type { Known, Path, Waypoint } from "./path.ts";
+import type { Known, Path, Waypoint } from "../traffic-path.ts";
 
 /**
  * Number of crossings between sites. Returns the mean for a path with alternatives. A broken path counts up to the

@@ -12,7 +12,7 @@ import type { FlowEnd } from "./flow-ends.ts";
 import { hashedStretches } from "./hashed-stretch.ts";
 import { isRouter, routersIn } from "./routers.ts";
 import { unreadRouter } from "./undescribed-routes.ts";
-import type { Break, Path } from "./path.ts";
+import type { Break, Path } from "../traffic-path.ts";
 import { unreadGateway } from "./unread-routes.ts";
 
 export type FirstRouters =

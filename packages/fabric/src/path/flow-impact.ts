@@ -9,7 +9,7 @@ import { blackHoleOf } from "./black-hole.ts";
 import { sum } from "./compose.ts";
 import { latencyOf } from "./figures.ts";
 import { flowPath } from "./flow-path.ts";
-import type { Break, FlowImpact, FlowPath, Known, PlannedMove, Path } from "./path.ts";
+import type { Break, FlowImpact, FlowPath, Known, PlannedMove, Path } from "../traffic-path.ts";
 
 interface LatestImpacts {
   moves: string;

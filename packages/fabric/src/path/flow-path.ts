@@ -15,7 +15,7 @@ import { flowEnds } from "./flow-ends.ts";
 import { sessionBoxes, throughKnownBoxes } from "./inline-services.ts";
 import type { Owners, Stage } from "./services.ts";
 import { ownersOn, stagesOf } from "./services.ts";
-import type { FlowPath, Path } from "./path.ts";
+import type { FlowPath, Path } from "../traffic-path.ts";
 
 interface Session {
   readonly owners: Owners;

@@ -7,7 +7,7 @@ import { memoTable } from "../fabric-index.ts";
 import { summed } from "../layer-two/stretches.ts";
 import { bridged } from "./bridged-stretch.ts";
 import type { WayPart } from "./compose.ts";
-import type { Crossing } from "./path.ts";
+import type { Crossing } from "../traffic-path.ts";
 
 export interface HashedPart extends WayPart {
   readonly device: string;

@@ -6,7 +6,7 @@ import type { Device, Fabric, HostRoutePolicy, Interconnect } from "../fabric.ts
 import { flowImpact } from "./flow-impact.ts";
 import { flowPathIn } from "./flow-path.ts";
 import { isolated, twoSites } from "./two-sites.fixture.ts";
-import type { FlowImpact, Path } from "./path.ts";
+import type { FlowImpact, Path } from "../traffic-path.ts";
 
 const devices = (path: Path): string =>
   path.kind === "known" || path.kind === "broken" ? path.waypoints.map(({ device }) => device).join(" ") : path.kind;

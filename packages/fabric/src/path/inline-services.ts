@@ -10,7 +10,7 @@ import { memoTable } from "../fabric-index.ts";
 import type { Service } from "../fabric.ts";
 import { uncertainty, knows, stateLost } from "./services.ts";
 import type { Stage } from "./services.ts";
-import type { Path, Waypoint } from "./path.ts";
+import type { Path, Waypoint } from "../traffic-path.ts";
 
 /** Services that saw the first packet of the session. Undefined if unknown. */
 export interface SessionBoxes {

@@ -3,7 +3,7 @@ import { buildFabric } from "../fabric.fixture.ts";
 import { indexFabric } from "../fabric-index.ts";
 import type { FabricSpec } from "../fabric.fixture.ts";
 import { memoryPath } from "./memory-path.ts";
-import type { Path } from "./path.ts";
+import type { Path } from "../traffic-path.ts";
 
 /** Two racks. The migration interface of h1 is in segment `left`, that of h2 in `right`. s1 routes between segments. */
 const racks = (left: string, right: string, parts: Partial<FabricSpec> = {}): FabricSpec => ({

@@ -9,7 +9,7 @@ import { direction } from "./direction.ts";
 import { endpointDestination } from "./destination.ts";
 import type { FlowEnd } from "./flow-ends.ts";
 import { senderKeyOf } from "./flow-ends.ts";
-import type { Path } from "./path.ts";
+import type { Path } from "../traffic-path.ts";
 
 export function memoryPath(index: FabricIndex, sourceHost: string, targetHost: string): Path {
   if (sourceHost === targetHost) return { kind: "unknown", why: `source and target are both ${sourceHost}` };

@@ -18,7 +18,7 @@ import { owner } from "./next-hop-owner.ts";
 import type { Face, Neighbour, RoutingPlane } from "./routers.ts";
 import { distancesTo, faceKey, interfaceSegments, isRouter, mayEnter, neighboursOf } from "./routers.ts";
 import type { Step } from "./step.ts";
-import type { Break } from "./path.ts";
+import type { Break } from "../traffic-path.ts";
 import { undescribedRoute } from "./undescribed-routes.ts";
 import { unreadRoute } from "./unread-routes.ts";
 

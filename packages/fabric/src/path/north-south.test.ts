@@ -9,7 +9,7 @@ import { flowImpact } from "./flow-impact.ts";
 import { flowPath } from "./flow-path.ts";
 import type { Design } from "./two-sites.fixture.ts";
 import { dciUs, isolated, twoSites } from "./two-sites.fixture.ts";
-import type { FlowImpact, FlowPath, Path } from "./path.ts";
+import type { FlowImpact, FlowPath, Path } from "../traffic-path.ts";
 
 const toDc2 = [{ endpoint: "web", target: "h3" }];
 

@@ -8,7 +8,7 @@ import { electGateway } from "../gateway/election.ts";
 import { flowImpact } from "./flow-impact.ts";
 import type { Design } from "./two-sites.fixture.ts";
 import { twoSites } from "./two-sites.fixture.ts";
-import type { PlannedMove, Path } from "./path.ts";
+import type { PlannedMove, Path } from "../traffic-path.ts";
 
 const tri = fc.constantFrom<Tri>("yes", "no", "unknown");
 const filters = fc.record<LinkFilters>({ hello: tri, virtualMac: tri, gatewayArp: tri });

@@ -1,4 +1,4 @@
-import type { Crossing, Leg, Path, Waypoint } from "./path.ts";
+import type { Crossing, Leg, Path, Waypoint } from "../traffic-path.ts";
 import { layersOf } from "./split.ts";
 
 /** Formats a path as lines. Indented lines describe the links between two devices. */

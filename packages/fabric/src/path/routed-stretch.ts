@@ -12,7 +12,7 @@ import { nextStep } from "./next-hop.ts";
 import type { Face, Neighbour } from "./routers.ts";
 import { faceKey, stretchTo } from "./routers.ts";
 import { splitEqually } from "./split.ts";
-import type { Break, Path } from "./path.ts";
+import type { Break, Path } from "../traffic-path.ts";
 
 const stretches = memoTable<Map<string, Path>>("routed stretches");
 

@@ -17,7 +17,7 @@ import { isMemberUp } from "../gateway/election.ts";
 import { underlayPartOf, underlayPath, vxlanOverheadBytes } from "../layer-two/overlay.ts";
 import { bridged } from "./bridged-stretch.ts";
 import type { KnownPath } from "./compose.ts";
-import type { Path } from "./path.ts";
+import type { Path } from "../traffic-path.ts";
 import { summed } from "../layer-two/stretches.ts";
 
 /**

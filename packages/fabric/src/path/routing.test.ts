@@ -6,7 +6,7 @@ import { indexFabric } from "../fabric-index.ts";
 import type { DiscardRoute, Route } from "../fabric.ts";
 import { limits } from "../limits.ts";
 import { flowPath } from "./flow-path.ts";
-import type { FlowPath, Path } from "./path.ts";
+import type { FlowPath, Path } from "../traffic-path.ts";
 
 function pathOf(spec: FabricSpec, name = "f"): FlowPath {
   const index = indexFabric(buildFabric(spec));

@@ -5,7 +5,7 @@ import type { Fabric, Flow, Service } from "../fabric.ts";
 import { flowImpact } from "./flow-impact.ts";
 import { flowPath } from "./flow-path.ts";
 import { isolated, twoSites } from "./two-sites.fixture.ts";
-import type { FlowPath, Path } from "./path.ts";
+import type { FlowPath, Path } from "../traffic-path.ts";
 
 const named = (flowPath: Path): string =>
   flowPath.kind === "known" || flowPath.kind === "broken"

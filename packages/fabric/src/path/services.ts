@@ -12,7 +12,7 @@ import { andThen, at } from "./compose.ts";
 import { latencyOf, siteCrossingsOf } from "./figures.ts";
 import type { Face } from "./routers.ts";
 import { faceAfter } from "./routers.ts";
-import type { Path, Waypoint } from "./path.ts";
+import type { Path, Waypoint } from "../traffic-path.ts";
 
 export interface Stage {
   readonly name: string;

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { KnownPath } from "./compose.ts";
 import { andThen, at, inRow } from "./compose.ts";
 import { split, splitEqually } from "./split.ts";
-import type { Path } from "./path.ts";
+import type { Path } from "../traffic-path.ts";
 
 /** Creates the path `a b c` with a link of 10 µs between neighbours. */
 function chain(text: string, mtu?: number): KnownPath {

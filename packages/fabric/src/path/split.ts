@@ -4,7 +4,7 @@
  */
 import type { KnownPath, WayPart } from "./compose.ts";
 import { alternatives, scaled, smallest, sum } from "./compose.ts";
-import type { Known, Leg, Path, Waypoint } from "./path.ts";
+import type { Known, Leg, Path, Waypoint } from "../traffic-path.ts";
 
 export function split(parts: readonly WayPart[], why: string): Path {
   const [first] = parts;

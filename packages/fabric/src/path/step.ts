@@ -1,5 +1,5 @@
 import type { Neighbour } from "./routers.ts";
-import type { Break } from "./path.ts";
+import type { Break } from "../traffic-path.ts";
 
 export type Step =
   | { readonly kind: "arrived" }

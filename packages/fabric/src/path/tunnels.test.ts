@@ -5,7 +5,7 @@ import { buildFabric } from "../fabric.fixture.ts";
 import { indexFabric } from "../fabric-index.ts";
 import type { Device } from "../fabric.ts";
 import { flowPath } from "./flow-path.ts";
-import type { FlowPath } from "./path.ts";
+import type { FlowPath } from "../traffic-path.ts";
 
 /** Two leaves and two spines. l1 has the red segment and l2 the blue one. If `everywhere` is true, both have both. */
 function pathOf(irb: "asymmetric" | "symmetric", everywhere: boolean, vrf?: string): FlowPath {

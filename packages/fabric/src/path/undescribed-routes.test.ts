@@ -3,7 +3,7 @@ import type { FabricSpec } from "../fabric.fixture.ts";
 import { buildFabric } from "../fabric.fixture.ts";
 import { indexFabric } from "../fabric-index.ts";
 import { flowPath } from "./flow-path.ts";
-import type { Path } from "./path.ts";
+import type { Path } from "../traffic-path.ts";
 
 /** Two routers with one host each, and a switch between them. The addresses between the routers are not described. */
 const spec: FabricSpec = {

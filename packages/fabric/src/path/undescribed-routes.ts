@@ -3,16 +3,16 @@
  * VXLAN tunnel endpoints with an unknown routing mode. "No route" is certain only if there are no such routes.
  */
 import { remembered } from "@trunkline/model";
-import type { FabricIndex, LinkView } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
+import type { FabricIndex, LinkView } from "../fabric-index.ts";
 import type { DeviceKind } from "../fabric.ts";
-import { listText } from "../words.ts";
 import { bridgeTable } from "../layer-two/bridges.ts";
 import { underlayPartOf } from "../layer-two/overlay.ts";
+import { endName } from "../ports.ts";
+import { listText } from "../words.ts";
 import type { Destination } from "./destination.ts";
-import type { Face } from "./routers.ts";
 import { faceOf, interfaceSegments, mayEnter, neighboursOf, plainFace, routersIn } from "./routers.ts";
-import { endName } from "./text.ts";
+import type { Face } from "./routers.ts";
 
 export function undescribedRoute(index: FabricIndex, face: Face, destination: Destination): string | undefined {
   const { device, segment } = destination;

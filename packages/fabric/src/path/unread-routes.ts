@@ -3,12 +3,12 @@
  * undescribed addresses or routes (`Device.unread`), or cables to undescribed devices.
  */
 import { append } from "@trunkline/model";
-import type { FabricIndex } from "../fabric-index.ts";
 import { memoTable } from "../fabric-index.ts";
+import type { FabricIndex } from "../fabric-index.ts";
 import { disjointSets } from "../layer-two/cycles.ts";
 import { unknownCables, unknownCablesOf } from "../layer-two/hidden-links.ts";
 import { domainOfSegment } from "../layer-two/vlan-domain.ts";
-import { endName } from "./text.ts";
+import { endName } from "../ports.ts";
 
 interface Island {
   readonly unread: readonly string[];

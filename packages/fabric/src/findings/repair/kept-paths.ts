@@ -5,18 +5,18 @@
  * keep their gateway. For pairs of endpoints: both directions still arrive, over any routers. Small fabrics are checked
  * for all pairs, large fabrics for a sample.
  */
-import type { FabricIndex } from "../fabric-index.ts";
-import { memoTable } from "../fabric-index.ts";
-import type { Endpoint } from "../fabric.ts";
-import { gatewayChoice } from "../gateway/choice.ts";
-import type { Finding } from "../findings/finding.ts";
-import { memberDevices } from "../layer-two/members.ts";
-import { segmentMtuFindings } from "../findings/mtu-path.ts";
-import { areJoined, partOf } from "../findings/segment-parts.ts";
-import { segmentTopology } from "../layer-two/segment-topology.ts";
-import { limits } from "../limits.ts";
-import { flowPaths } from "../path/flow-path.ts";
-import type { Path } from "../path/path.ts";
+import { memoTable } from "../../fabric-index.ts";
+import type { FabricIndex } from "../../fabric-index.ts";
+import type { Endpoint } from "../../fabric.ts";
+import type { Finding } from "../finding.ts";
+import { segmentMtuFindings } from "../mtu-path.ts";
+import { gatewayChoice } from "../../gateway/choice.ts";
+import { memberDevices } from "../../layer-two/members.ts";
+import { areJoined, partOf } from "../../layer-two/segment-parts.ts";
+import { segmentTopology } from "../../layer-two/segment-topology.ts";
+import { limits } from "../../limits.ts";
+import { flowPaths } from "../../path/flow-path.ts";
+import type { Path } from "../../traffic-path.ts";
 import type { Objection } from "./objection.ts";
 
 export function lostPaths(before: FabricIndex, after: FabricIndex, touched: readonly string[]): readonly Objection[] {

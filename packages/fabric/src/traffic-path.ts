@@ -6,7 +6,7 @@
  *
  * The `share` of a crossing is its part of the flow: 1 on a single path, 1/n if n equal paths share the traffic.
  */
-import type { Tri } from "../fabric.ts";
+import type { Tri } from "./fabric.ts";
 
 export interface Crossing {
   readonly link: string;

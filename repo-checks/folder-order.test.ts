@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { backwardImportsOf } from "./controller-folders.ts";
+import { backwardImportsOf } from "./folder-order.ts";
 import { isTypeScript, readFiles } from "./repository.ts";
 
 const root = "packages/controller/src";
@@ -21,8 +21,13 @@ test("reports the import of a later folder or of the wiring, also for a type", (
 
 test("reports a folder without a place in the order", () => {
   expect(found("attic/box.ts", "")).toEqual([
-    `${root}/attic/box.ts: the folder attic has no place in repo-checks/controller-folders.ts`,
+    `${root}/attic/box.ts: the folder attic has no place in repo-checks/folder-order.ts`,
   ]);
+});
+
+test("the folders of fabric have their own order", () => {
+  const text = `import "../findings/check.ts"; import "../ports.ts";`;
+  expect(backwardImportsOf({ path: "packages/fabric/src/path/step.ts", text })).toHaveLength(1);
 });
 
 test("tests and fixtures may import every folder", () => {
@@ -30,8 +35,8 @@ test("tests and fixtures may import every folder", () => {
     expect(found(path, `import "../service.ts";`)).toEqual([]);
 });
 
-test("no import between the controller's folders points backwards", () => {
-  const sources = readFiles((path) => path.startsWith(`${root}/`) && isTypeScript(path));
+test.each(["controller", "fabric"])("no import between the folders of %s points backwards", (name) => {
+  const sources = readFiles((path) => path.startsWith(`packages/${name}/src/`) && isTypeScript(path));
   expect(sources.length).toBeGreaterThan(0);
   expect(sources.flatMap(backwardImportsOf)).toEqual([]);
 });

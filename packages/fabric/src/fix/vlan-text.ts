@@ -1,4 +1,4 @@
-import { rangeText } from "../fix/vlan-sets.ts";
+import { rangeText } from "./vlan-sets.ts";
 import type { PortVlans } from "../ports.ts";
 
 export function vlansText(vlans: PortVlans): string {

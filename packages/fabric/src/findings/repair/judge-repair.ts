@@ -4,22 +4,20 @@
  * A repair is printed only if it is based on known settings, removes no VLAN that may be needed, and keeps all working
  * paths. Unknown does not count as no: if safety cannot be proven, the result names the place to check.
  */
-import { indexFabric, memoTable } from "../fabric-index.ts";
-import type { FabricIndex } from "../fabric-index.ts";
-import { networkVlan } from "../fabric.ts";
-import type { DeviceKind, GatewayKind, Platform } from "../fabric.ts";
-import { applyChanges } from "../fix/apply.ts";
-import type { ConfigChange } from "../fix/config-change.ts";
-import { isVlanChange, listed, rangeText, vlanMax, vlanMin, vlansAfter } from "../fix/vlan-sets.ts";
-import type { VlanChange } from "../fix/vlan-sets.ts";
-import { endName } from "../path/text.ts";
-import { carries, isSamePortVlans, untaggedVlan } from "../ports.ts";
-import type { FabricEnd, PortVlans } from "../ports.ts";
+import { indexFabric, memoTable } from "../../fabric-index.ts";
+import type { FabricIndex } from "../../fabric-index.ts";
+import { networkVlan, platformOf } from "../../fabric.ts";
+import type { DeviceKind, GatewayKind, Platform } from "../../fabric.ts";
+import { applyChanges } from "../../fix/apply.ts";
+import type { ConfigChange } from "../../config-change.ts";
+import { isVlanChange, listed, rangeText, vlanMax, vlanMin, vlansAfter } from "../../fix/vlan-sets.ts";
+import type { VlanChange } from "../../fix/vlan-sets.ts";
+import { segmentMembers } from "../../layer-two/members.ts";
+import { carries, endName, isSamePortVlans, untaggedVlan } from "../../ports.ts";
+import type { FabricEnd, PortVlans } from "../../ports.ts";
 import { lostPaths } from "./kept-paths.ts";
 import type { Objection } from "./objection.ts";
 import { isPeerLinkEnd } from "./peer-links.ts";
-import { platformOf } from "../fix/target.ts";
-import { segmentMembers } from "../layer-two/members.ts";
 
 /**
  * Whether it is proven that a VLAN is not needed on a port. A VLAN without known members proves this only if the

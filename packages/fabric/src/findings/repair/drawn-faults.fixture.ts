@@ -4,9 +4,9 @@
  * settings, and devices with complete and incomplete descriptions.
  */
 import fc from "fast-check";
-import { buildFabric } from "../fabric.fixture.ts";
-import type { Device, Fabric, Platform, Port } from "../fabric.ts";
-import type { PortVlans } from "../ports.ts";
+import { buildFabric } from "../../fabric.fixture.ts";
+import type { Device, Fabric, Platform, Port } from "../../fabric.ts";
+import type { PortVlans } from "../../ports.ts";
 
 const vlans = { red: 10, green: 20, blue: 30 } as const;
 const names = ["red", "green", "blue"] as const;

@@ -1,7 +1,7 @@
 /** Sets of VLANs as bits, because trunks with thousands of VLANs are common and a network has thousands of trunks. */
 import { remembered } from "@trunkline/model";
-import { vlanMax, vlanMin } from "./fix/vlan-sets.ts";
-import { isVlan } from "./imports/addresses.ts";
+import { vlanMax, vlanMin } from "../fix/vlan-sets.ts";
+import { isVlan } from "./addresses.ts";
 
 export type VlanBits = bigint;
 

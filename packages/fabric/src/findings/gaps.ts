@@ -1,37 +1,13 @@
-/** Finds the broadcast domain of a device, and describes the gaps between two domains. */
+/** Finds and describes the gaps between two parts of a segment. */
 import type { FabricIndex } from "../fabric-index.ts";
-import { memoTable } from "../fabric-index.ts";
-import type { Gap, SegmentReach } from "../layer-two/segment-reach.ts";
 import { cachedReach } from "../layer-two/segment-reach.ts";
-import { segmentTopology } from "../layer-two/segment-topology.ts";
-import { carries } from "../ports.ts";
-import { endName } from "../path/text.ts";
-import { isPeerLinkEnd } from "../repair/peer-links.ts";
-import { objectionText } from "../repair/objection.ts";
-import type { Finding } from "./finding.ts";
-import { listText } from "../words.ts";
+import type { Gap, SegmentReach } from "../layer-two/segment-reach.ts";
 import { domainOfSegment } from "../layer-two/vlan-domain.ts";
-
-const partTables = memoTable<ReadonlyMap<string, number>>("broadcast domains by device");
-
-/** Returns the number of the device's broadcast domain, or undefined if no link carries the segment to the device. */
-export function partOf(index: FabricIndex, segment: string, device: string): number | undefined {
-  return index
-    .remember(partTables, segment, () => {
-      const table = new Map<string, number>();
-      segmentTopology(index, segment).components.forEach((devices, number) => {
-        for (const each of devices) table.set(each, number);
-      });
-      return table;
-    })
-    .get(device);
-}
-
-export function areJoined(index: FabricIndex, segment: string, left: string, right: string): boolean {
-  if (left === right) return true;
-  const part = partOf(index, segment, left);
-  return part !== undefined && part === partOf(index, segment, right);
-}
+import { carries, endName } from "../ports.ts";
+import { listText } from "../words.ts";
+import type { Finding } from "./finding.ts";
+import { objectionText } from "./repair/objection.ts";
+import { isPeerLinkEnd } from "./repair/peer-links.ts";
 
 export function reachBetween(index: FabricIndex, segment: string, from: string, to: string): SegmentReach {
   return cachedReach(index, domainOfSegment(index, segment), from, to);

@@ -1,6 +1,6 @@
 /** Combines repairs. Repairs that are safe alone can still create a loop together. */
-import type { FabricIndex } from "../fabric-index.ts";
-import type { ConfigChange } from "../fix/config-change.ts";
+import type { FabricIndex } from "../../fabric-index.ts";
+import type { ConfigChange } from "../../config-change.ts";
 import { objectionsTo } from "./judge-repair.ts";
 import { objectionText } from "./objection.ts";
 

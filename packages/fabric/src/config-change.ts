@@ -2,7 +2,7 @@
  * A configuration change independent of the vendor. fix/ writes it as commands. Changes for Open vSwitch can also be
  * applied, verified and undone. Each change includes the previous setting for its undo.
  */
-import type { FabricEnd, PortVlans } from "../ports.ts";
+import type { FabricEnd, PortVlans } from "./ports.ts";
 
 export type ConfigChange =
   /** Allows a VLAN on a port and removes none. An access port becomes a trunk with its VLAN untagged. */

@@ -1,5 +1,5 @@
 import { grouped } from "@trunkline/model";
-import { listText } from "../words.ts";
+import { listText } from "../../words.ts";
 export interface Objection {
   readonly at: string;
   readonly why: string;

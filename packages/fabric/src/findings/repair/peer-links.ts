@@ -1,5 +1,5 @@
-import type { FabricIndex } from "../fabric-index.ts";
-import type { FabricEnd } from "../ports.ts";
+import type { FabricIndex } from "../../fabric-index.ts";
+import type { FabricEnd } from "../../ports.ts";
 
 export function isPeerLinkEnd(index: FabricIndex, end: FabricEnd): boolean {
   const domain = index.device(end.device)?.mlag;

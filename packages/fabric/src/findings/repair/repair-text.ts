@@ -1,6 +1,6 @@
-import type { FabricIndex } from "../fabric-index.ts";
-import type { ConfigChange } from "../fix/config-change.ts";
-import { renderChanges } from "../fix/render.ts";
+import type { FabricIndex } from "../../fabric-index.ts";
+import type { ConfigChange } from "../../config-change.ts";
+import { renderChanges } from "../../fix/render.ts";
 import { objectionsTo } from "./judge-repair.ts";
 import { objectionText } from "./objection.ts";
 

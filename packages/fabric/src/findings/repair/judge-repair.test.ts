@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { buildFabric, fabricEnd, portVlans } from "../fabric.fixture.ts";
-import type { FabricSpec } from "../fabric.fixture.ts";
-import { indexFabric } from "../fabric-index.ts";
-import type { ConfigChange } from "../fix/config-change.ts";
+import { buildFabric, fabricEnd, portVlans } from "../../fabric.fixture.ts";
+import type { FabricSpec } from "../../fabric.fixture.ts";
+import { indexFabric } from "../../fabric-index.ts";
+import type { ConfigChange } from "../../config-change.ts";
 import { objectionsTo } from "./judge-repair.ts";
 import { repairsTogether } from "./repairs-together.ts";
 
