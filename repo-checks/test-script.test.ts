@@ -139,7 +139,7 @@ test("runs long tests only on request", () => {
 });
 
 const longList = readFileSync(join(repositoryRoot, "repo-checks/long-tests.list"), "utf8").split("\n");
-const longFiles = longList.flatMap((line) => /^(?:testing )?(\S+\.test\.ts)/.exec(line)?.[1] ?? []);
+const longFiles = longList.flatMap((line) => /^(?:testing |networks )?(\S+\.test\.ts)/.exec(line)?.[1] ?? []);
 
 test("lists the long parts without installing anything, and runs only the named ones", () => {
   const { exitCode, stdout } = runTest("long", "--list");
