@@ -82,6 +82,7 @@ export class ShareClock {
           performPeerToPeer: async (until) => await transfer.performPeerToPeer(until),
           encryption: () => transfer.encryption(),
           unwind: async (until) => await transfer.unwind(until),
+          dropTarget: async () => await transfer.dropTarget(),
           resumeSource: async (until) => await transfer.resumeSource(until),
           releaseSource: async (until) => await transfer.releaseSource(until),
           close: async () => await transfer.close(),

@@ -90,6 +90,7 @@ export const statusOfCode: Readonly<Record<ErrorCode, number>> = {
   "move.unknown": 404,
   "move.deadline": 409,
   "move.endless": 409,
+  "move.storage-lost": 409,
   "move.stalled": 409,
   "move.too-late": 409,
   "move.not-waiting": 409,

@@ -6,6 +6,7 @@
  * To kill the command between two calls, a test stops the command (SIGSTOP) as soon as libvirt reports that the guest was
  * suspended or resumed. Running calls then complete, and the test kills the command.
  */
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -160,9 +161,42 @@ describe.skipIf(!isRoot)("a migration with a fault", () => {
     await command.says(copyIsUnderWay);
     for (const pid of await lab.qemuPids(target, vm)) process.kill(pid, "SIGSTOP");
     const ended = await command.ended;
+    expect(ended.stderr).toContain(`${target} receives no more data`);
+    console.info(reportIn(ended).measured?.phases);
     const failure = { code: "move.stalled" };
     expect(ended).toMatchObject({ exitCode: 1, json: { outcome: "cancelled", runsOn: source, failure } });
     await expectRunsOnceOn(lab, source, vm);
+  });
+
+  test("the target's QEMU hangs during the last pass, and the guest continues on the source", async () => {
+    // With this limit, the last pass has more data than the buffers of the connection hold.
+    const command = migrate("--rate", "100M", "--mode", "precopy", "--max-downtime", "5s");
+    await command.says(copyIsUnderWay);
+    const pids = await lab.qemuPids(target, vm);
+    const trap = await setTrap(lab, source, "suspended", () => pids.forEach((pid) => process.kill(pid, "SIGSTOP")));
+    const ended = await command.ended;
+    await trap.disarm();
+    console.info(reportIn(ended).measured?.phases);
+    expect(ended.json).toMatchObject({ outcome: "cancelled", runsOn: source, failure: { code: "move.stalled" } });
+    await expectRunsOnceOn(lab, source, vm);
+  });
+
+  test.each(["for good", "for a while"])("the target loses its storage %s during the copy", async (howLong) => {
+    const database = lab.plan.bridges.find(({ node }) => node.name === "sw1")?.databaseSocket;
+    const allow = (vlans: string): void =>
+      void execFileSync("ovs-vsctl", [`--db=unix:${database}`, "set", "port", `p-${target}`, `trunks=${vlans}`]);
+    const command = migrate("--rate", "100M", "--mode", "precopy", "--max-downtime", "2s");
+    await command.says(copyIsUnderWay);
+    allow("5,10,20");
+    try {
+      await (howLong === "for good" ? command.ended : command.says(/round (?:[4-9]|\d\d)/));
+      expect(await stateOn(lab, source, vm)).toMatch(/^running/);
+    } finally {
+      allow("5,10,20,30");
+    }
+    const { outcome, failure } = reportIn(await command.ended);
+    expect(failure?.code ?? outcome).toBe(howLong === "for good" ? "move.storage-lost" : "completed");
+    await expectRunsOnceOn(lab, howLong === "for good" ? source : target, vm);
   });
 
   test("row 4: the target's libvirtd is killed during the copy", async () => {

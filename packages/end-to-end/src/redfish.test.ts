@@ -5,14 +5,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { realWorld, systemClock } from "@trunkline/adapters";
-import { serveRedfish } from "@trunkline/lab";
+import { REDFISH_SESSIONS_MAX, serveRedfish } from "@trunkline/lab";
 import type { RedfishServer } from "@trunkline/lab";
 import { hostName } from "@trunkline/model";
 import type { RedfishAccess } from "@trunkline/model";
 import type { PowerControl, World } from "@trunkline/ports";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { powerContract } from "@trunkline/ports/testing";
-import { REDFISH_SESSIONS_MAX } from "../../lab/src/limits.ts";
 
 const never = new AbortController().signal;
 const uuid = "4c4c4544-0042-4510-8054-b7c04f4a3232";

@@ -37,3 +37,4 @@ export type { VlanCounter } from "./world/vlan-counters.ts";
 export type { SanSession } from "./world/tgt-show.ts";
 export type { LabLeases } from "./world/leases.ts";
 export { ensureCompleteRoot } from "./world/releases.ts";
+export { REDFISH_SESSIONS_MAX } from "./limits.ts";

@@ -205,6 +205,11 @@ export const errorTable = {
       "The migration was cancelled, because the guest changes its memory faster than it is copied. The VM still runs on its source host.",
     hint: "Use --mode auto, which slows the guest down, or a higher --rate; or migrate the VM when it is less busy.",
   },
+  "move.storage-lost": {
+    meaning:
+      "The migration was cancelled, because the target could no longer read the VM's disks. The VM still runs on its source host.",
+    hint: "Check the storage network and the mounts of the target.",
+  },
   "move.stalled": {
     meaning:
       "The migration was cancelled, because no data was copied for two minutes. The VM still runs on its source host.",

@@ -346,6 +346,8 @@ export interface Transfer {
   /** Why the memory travels without the requested `transport`. Missing or undefined: it is used. */
   transportProblem?(): string | undefined;
   unwind(signal: AbortSignal): Promise<void>;
+  /** Closes the connection to the target, whose libvirt then kills the waiting QEMU. Only before `finish`. Never rejects. */
+  dropTarget(): Promise<void>;
   /** Resumes or removes the source's paused VM. Uses the transfer's own connection if it still holds the job. */
   resumeSource(signal: AbortSignal): Promise<void>;
   releaseSource(signal: AbortSignal): Promise<void>;

@@ -295,6 +295,10 @@ class LibvirtTransfer implements Transfer {
     await this.#resetThrottleTrigger(signal);
   }
 
+  async dropTarget(): Promise<void> {
+    await this.#target.connection.close();
+  }
+
   async #cancelTransfer(signal: AbortSignal): Promise<void> {
     const reached = this.#reached;
     if (reached !== "begun" && reached !== "prepared" && reached !== "performed") return;

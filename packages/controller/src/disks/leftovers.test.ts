@@ -1,13 +1,13 @@
 import { basename } from "node:path";
 import { describe, expect, it } from "vitest";
+import { known, unknown } from "@trunkline/migration";
 import { hostName, vmId } from "@trunkline/model";
 import type { DiskLeftover, ImageObservation, ImagePlace, Snapshot } from "@trunkline/model";
 import { silentLog } from "@trunkline/ports";
-import type { ImageUser, StorageVolume, World } from "@trunkline/ports";
+import type { HostFiles, ImageUser, StorageVolume, World } from "@trunkline/ports";
 import { mounted, shellOf } from "../../../adapters/src/host/files/disk-host.fixture.ts";
 import type { Store } from "../../../adapters/src/host/files/disk-host.fixture.ts";
 import { shellFiles } from "../../../adapters/src/host/files/shell-files.ts";
-import { shellPorts } from "../../../adapters/src/host/shell-ports.ts";
 import { Leftovers } from "./leftovers.ts";
 
 const never = new AbortController().signal;
@@ -35,6 +35,8 @@ interface Stage {
   readonly layers?: readonly StorageVolume[];
   /** The backing file that qemu-img reports for /vms/clone.qcow2. `unreadable`: qemu-img fails. */
   readonly belowClone?: string;
+  readonly files?: Partial<HostFiles>;
+  readonly record?: Partial<DiskLeftover>;
   readonly isOpen?: boolean;
   readonly isMoving?: boolean;
   readonly hasPool?: boolean;
@@ -81,7 +83,7 @@ async function staged(stage: Stage) {
   const world = {
     inventory: { hosts: [{ name: h1 }, { name: h2 }] },
     clock: { deadline: () => never },
-    ...shellPorts(shell),
+    files: (host: string) => ({ ...shellFiles(shell(host)), ...stage.files }),
     hypervisor: (host: string) => ({
       describeVm: async () => disks(uses),
       storedDefinition: async () => ({ description: disks(defined) }),
@@ -115,6 +117,7 @@ async function staged(stage: Stage) {
     leftAt: "2026-01-01T00:00:00Z",
     image: stage.image ?? { ...seen, place: { ...seen?.place, ...stage.before } as ImagePlace },
     bytes: 4,
+    ...stage.record,
   };
   if (stage.hasNewContent === true) files.set("old.qcow2", { inode: 7, content: "other disk" });
   const records = new Map([[left.id, left]]);
@@ -164,6 +167,17 @@ describe("a file that a disk move left behind", () => {
 
   it.each<[string, Stage, RegExp]>([
     ["its VM is off", { power: "shutoff" }, /web is not running/],
+    [
+      "its VM is off, and its new disk differs",
+      { power: "shutoff", files: { checksum: async (path) => path } },
+      /not running/,
+    ],
+    ["its snapshots cannot be read", { files: { readImage: async () => unknown("denied") } }, /may contain snapshots/],
+    [
+      "its VM has moved on to a disk that cannot be compared",
+      { uses: "/else/a", record: { replacedBy: { host: h2, path: "/else/a" } } },
+      /may differ/,
+    ],
     ["its VM uses the old file again", { uses: old }, /web does not use its new disk/],
     ["the next start would use the old file", { defined: old }, /stored definition of web/],
     ["another VM uses it on another host", { users: [user("db2", old)] }, /db2 on h2 uses the file/],
@@ -220,4 +234,23 @@ it("a file that no longer exists is removed from the list, unless its storage po
   const stopped = await staged({ hasPool: false });
   stopped.files.delete("old.qcow2");
   await expect(stopped.leftovers.remove("m1-vda", "ada", never)).rejects.toThrow("does not find the file");
+});
+
+it.each([
+  [{}, []],
+  [{ imageId: "2" }, ["the image was changed or replaced after the VM left it"]],
+  [{ modifiedAt: "Tuesday" }, ["the image was changed or replaced after the VM left it"]],
+])("an RBD image with the change %j has the reasons %j", async (change, why) => {
+  const { leftovers } = await staged({
+    image: { place: { kind: "network", id: "image vms/old with ID 1 in the Ceph cluster a", modifiedAt: "Monday" } },
+    record: {
+      path: "rbd:vms/old",
+      ceph: { kind: "network", protocol: "rbd", name: "vms/old", hosts: [], hasSecret: false },
+    },
+    files: {
+      identifyCephImage: async () => known({ fsid: "a", imageId: "1", modifiedAt: "Monday", ...change }),
+      cephImageUse: async () => known({ snapshots: [], watchers: [], hasStaleLock: false }),
+    },
+  });
+  expect(await leftovers.list(never)).toMatchObject([{ why }]);
 });

@@ -69,3 +69,24 @@ export function iscsiUriOf({ protocol, name, hosts: [host] }: NetworkBacking): s
   const portal = host.port === undefined ? host.name : `${host.name}:${host.port}`;
   return `iscsi://${portal}/${name.includes("/") ? name : `${name}/0`}`;
 }
+
+/** QEMU tries the servers of a Gluster volume in turn, which only its JSON syntax can express. */
+export function glusterUriOf({ protocol, name, hosts }: NetworkBacking): string | undefined {
+  if (protocol !== "gluster" || hosts.length === 0) return undefined;
+  const [volume, ...path] = name.split("/");
+  const server = hosts.map(({ name: host, port = glusterPort }) =>
+    host.startsWith("/") ? { type: "unix", path: host } : { type: "inet", host, port: String(port) },
+  );
+  return `json:${JSON.stringify({ file: { driver: "gluster", volume, path: path.join("/"), server } })}`;
+}
+
+/** Names only the server, without the export. */
+export function nbdUriOf(backing: DiskBacking): string | undefined {
+  const [server] = backing.kind === "network" && backing.protocol === "nbd" ? backing.hosts : [];
+  if (server === undefined) return undefined;
+  const { name, port = nbdPort } = server;
+  return name.startsWith("/") ? `nbd+unix:${name}` : `nbd://${name.includes(":") ? `[${name}]` : name}:${port}`;
+}
+
+const glusterPort = 24_007;
+const nbdPort = 10_809;

@@ -1,9 +1,9 @@
 import { known, unknown } from "@trunkline/migration";
 import { hostName, vmId } from "@trunkline/model";
 import type { DiskBacking, VmDisk } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { HostFiles, World } from "@trunkline/ports";
 import { expect, it } from "vitest";
-import { readDiskSizes } from "./stalled-storage.ts";
+import { readDiskSizes, storageAnswers, storageOf } from "./stalled-storage.ts";
 
 const never = new AbortController().signal;
 const file: DiskBacking = { kind: "file", path: "/nfs/web.qcow2" };
@@ -48,4 +48,15 @@ it("asks QEMU only if the storage of all disks has answered", async () => {
   expect(await capacityOf([file, rbd], unreadable)).toBe(inQemu);
   const stalled = { ...unreadable, openCephImage: async () => known({ kind: "silent", why: "" }) };
   await expect(capacityOf([file, rbd], stalled)).rejects.toThrow("no answer");
+});
+
+it.each([
+  ["nbd", "fd00::9", "nbd://[fd00::9]:10809"],
+  ["nbd", "/run/disk.sock", "nbd+unix:/run/disk.sock"],
+  ["gluster", "nas", '"volume":"vms","path":"web","server":[{"type":"inet","host":"nas","port":"24007"}]'],
+])("tests the storage of a disk with the protocol %s at %s", async (protocol, name, location) => {
+  const disk = { ...rbd, protocol, hosts: [{ name }] };
+  const files: Partial<HostFiles> = { storageAnswers: async (asked) => known(!asked.includes(location)) };
+  expect(storageOf(disk)).toContain(name);
+  expect(await storageAnswers(files as HostFiles, disk, never)).toEqual(known(false));
 });

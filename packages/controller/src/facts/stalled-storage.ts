@@ -10,7 +10,7 @@ import { noShell } from "@trunkline/ports";
 import type { DiskSize, HostFiles, StallTest, World } from "@trunkline/ports";
 import { nameOf } from "./disk-identity.ts";
 import { folderOf } from "./identify-files.ts";
-import { iscsiUriOf, iscsiUriOfVolume, isCephImage } from "./network-disks.ts";
+import { glusterUriOf, iscsiUriOf, iscsiUriOfVolume, isCephImage, nbdUriOf } from "./network-disks.ts";
 
 /** Names the storage of an image. One test stands for all images with the same name. Undefined: it cannot be tested. */
 export function storageOf(backing: DiskBacking): string | undefined {
@@ -25,6 +25,9 @@ export function storageOf(backing: DiskBacking): string | undefined {
       const [name] = backing.name.split("/");
       const servers = backing.hosts.length === 0 ? "" : ` at ${backing.hosts.map((host) => host.name).join(", ")}`;
       if (backing.protocol === "iscsi") return `the iSCSI target ${name}${servers}`;
+      if (backing.protocol === "gluster") return `the Gluster volume ${name}${servers}`;
+      const nbd = nbdUriOf(backing);
+      if (nbd !== undefined) return `the server ${nbd}`;
       return backing.protocol === "rbd" ? `the Ceph pool ${name}${servers}` : undefined;
     }
     case "empty":
@@ -36,14 +39,17 @@ export async function storageAnswers(
   files: HostFiles | undefined,
   backing: DiskBacking,
   signal: AbortSignal,
+  how?: "without error",
 ): Promise<Known<boolean>> {
   if (files === undefined) return unknown(noShell);
   if (isCephImage(backing)) {
     const access = await files.openCephImage(backing, signal);
     return access.known ? known(access.value.kind !== "silent") : access;
   }
-  const location = await locationOf(files, backing, signal);
-  return location === undefined ? unknown("the disk cannot be tested") : await files.storageAnswers(location, signal);
+  const location = nbdUriOf(backing) ?? (await locationOf(files, backing, signal));
+  return location === undefined
+    ? unknown("the disk cannot be tested")
+    : await files.storageAnswers(location, signal, how);
 }
 
 /** Tests each storage of the host at most once. */
@@ -116,12 +122,12 @@ async function sizeOf(
     : { target, capacityBytes, allocatedBytes: capacityBytes, belowBytes: 0 };
 }
 
-/** Returns a path or an iSCSI URI. An NBD server may serve only one client, so a test could wait for it in vain. */
+/** Returns a path or URI that qemu-img can open. An NBD server may serve only one client. */
 async function locationOf(files: HostFiles, backing: DiskBacking, signal: AbortSignal): Promise<string | undefined> {
   if (backing.kind === "empty") return undefined;
-  if (backing.kind === "network") return iscsiUriOf(backing);
+  if (backing.kind === "network") return iscsiUriOf(backing) ?? glusterUriOf(backing);
   if (backing.kind !== "volume") return backing.path;
   const path = await files.volumePath(backing.pool, backing.volume, signal);
   if (!path.known || path.value === null) return undefined;
-  return path.value.startsWith("/") ? path.value : iscsiUriOfVolume(path.value);
+  return /^(?:\/|gluster:)/.test(path.value) ? path.value : iscsiUriOfVolume(path.value);
 }

@@ -4,6 +4,7 @@ import type { CheckResult, MigrationEndpoint, MoveFailure, MoveRequest } from "@
 import type { Hypervisor, Journal, Transfer, TransferOptions, World } from "@trunkline/ports";
 import { rateBoundOf } from "./plan-transfer.ts";
 import type { VerificationResult, Verification } from "./verify/verification.ts";
+import { tryRead } from "../concurrency/try-read.ts";
 import { copyUefiVariables } from "../definitions/vm-files.ts";
 import { makeVolumes } from "./make-volumes.ts";
 import { takeOffSnapshots } from "./carried-descriptions.ts";
@@ -12,6 +13,11 @@ import { carryDefinition } from "./stored-definition.ts";
 import type { DefinitionBefore } from "./stored-definition.ts";
 import { withOutage } from "./target-outage.ts";
 import { sharedLimits } from "@trunkline/ports";
+
+const limits = {
+  /** Interval between attempts to abort a copy while the source refuses or does not answer. */
+  abortAgainMs: 5_000,
+} as const;
 
 export class EffectRunner {
   readonly #world: World;
@@ -22,6 +28,7 @@ export class EffectRunner {
   readonly #target: Hypervisor;
   readonly #before: DefinitionBefore | undefined;
   #transfer: Transfer | undefined;
+  #hasPerformEnded = false;
   #verifying: Promise<VerificationResult | undefined> | undefined;
   verified: VerificationResult | undefined;
   readonly volumes = new Map<string, "made" | "refused">();
@@ -91,7 +98,10 @@ export class EffectRunner {
         return await this.#settle(async () => await this.#recover(signal));
       case "abort":
         // The result of Perform shows whether the abort came in time.
-        if (!this.#isOff) await this.#source.abort(this.#request.vm, signal).catch(() => undefined);
+        if (!this.#isOff) await this.#abort(signal);
+        return undefined;
+      case "drop-target":
+        await Promise.all([this.#abort(signal), this.#transfer?.dropTarget()]);
         return undefined;
       case "unwind":
         await this.#transfer?.unwind(signal);
@@ -148,6 +158,14 @@ export class EffectRunner {
   get #openedTransfer(): Transfer {
     assert(this.#transfer !== undefined, "every phase after begin has the transfer that begin opened");
     return this.#transfer;
+  }
+
+  /** Perform has no timeout, so a lost abort would leave the migration without a result. */
+  async #abort(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted && !this.#hasPerformEnded) {
+      if ((await tryRead(this.#source.abort(this.#request.vm, signal))).known) return;
+      await this.#world.clock.sleep(limits.abortAgainMs, signal).catch(() => undefined);
+    }
   }
 
   async #createFiles(signal: AbortSignal): Promise<void> {
@@ -263,6 +281,8 @@ export class EffectRunner {
       return done;
     } catch (error) {
       return { kind: "call-failed", call, failure: failureOf(error) };
+    } finally {
+      this.#hasPerformEnded ||= call === "perform";
     }
   }
 

@@ -70,12 +70,13 @@ export async function executeMove(options: ExecuteOptions): Promise<MoveReport |
   await journal.amend(judged.request.id, judged.request);
   options.onBegin(judged);
   const { refined } = judged;
-  if (refined === undefined) return await transferAndVerify(world, journal, judged, observer, cancel);
+  const signals = { cancel, leave: options.signal };
+  if (refined === undefined) return await transferAndVerify(world, journal, judged, observer, signals);
   const published = refined.then(async (expected) => {
     await options.moveEvents.publish(checkedEvent(judged.request, expected));
     return expected;
   });
-  return await transferAndVerify(world, journal, { ...judged, refined: published }, observer, cancel);
+  return await transferAndVerify(world, journal, { ...judged, refined: published }, observer, signals);
 }
 
 export const checkedEvent = (

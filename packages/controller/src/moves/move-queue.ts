@@ -47,6 +47,10 @@ const limits = {
   waitingMoves: 10_000,
   /** Retry delay for a move that had not begun when the store failed. */
   storeRetryMs: 5_000,
+  /** Time for cancelled moves to end when the controller stops. It fits into `TimeoutStopSec` of the systemd unit. */
+  stopMs: 20_000,
+  /** Time for the remaining moves to close their connections. */
+  leaveMs: 5_000,
 } as const;
 
 export interface MoveQueueOptions {
@@ -94,6 +98,7 @@ export class MoveQueue {
       ...options,
       journal: options.store.journal,
       fileLeft: this.#fileLeft,
+      leave: this.#abortController.signal,
     });
     this.#left = new LeftDescriptions({ ...options, journal: options.store.journal });
     setMaxListeners(controllerLimits.concurrentQuestions, this.#abortController.signal);
@@ -299,13 +304,15 @@ export class MoveQueue {
     await Promise.race([Promise.all(this.#underWay), isOut]);
   }
 
-  /** Cancels moves where possible and waits for the others, so that no move is left half done. */
+  /** Cancels moves where possible. A move that does not end in time stays in the journal, and the next start settles it. */
   async stop(): Promise<void> {
     this.#admits = false;
     for (const move of [...this.unfinished.running.values(), ...this.unfinished.interrupted.values()])
       move.cancel.abort();
-    await Promise.all(this.#underWay);
-    this.#abortController.abort();
+    const { clock } = this.#options.world;
+    await this.drain(clock.deadline(limits.stopMs));
+    this.#abortController.abort(new Error("the controller stops, and finds out the result at its next start"));
+    await this.drain(clock.deadline(limits.leaveMs));
   }
 
   #settle(): void {

@@ -143,6 +143,10 @@ const autoCancelFailure: Readonly<Record<AutoCancelReason, (request: MoveRequest
     message:
       "the guest changes its memory as fast as it is sent, so the migration was cancelled. The VM stays on its host",
   }),
+  storage: ({ target }) => ({
+    code: "move.storage-lost",
+    message: `${target} lost the storage of the VM's disks, so the migration was cancelled. The VM stays on its host`,
+  }),
   stalled: ({ target }) => ({
     code: "move.stalled",
     message: `${target} received no more data, so the migration was cancelled. The VM stays on its host`,

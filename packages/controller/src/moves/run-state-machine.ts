@@ -6,9 +6,9 @@
  * - Events are handled one at a time. Effects run beside the loop and end with an event, so a copy can be cancelled.
  */
 import { setMaxListeners } from "node:events";
-import { CopyCurve, CopyTracer, initialState, isAtRest, isCancellable, step } from "@trunkline/migration";
+import { CopyCurve, CopyTracer, canGiveUp, initialState, isAtRest, isCancellable, step } from "@trunkline/migration";
 import type { MoveEvent, MovePhase, MoveState } from "@trunkline/migration";
-import type { CopyPoint, CopyTrace, MoveRequest, TransferFigures } from "@trunkline/model";
+import type { CopyPoint, CopyTrace, MoveRequest, TransferFigures, VmDisk } from "@trunkline/model";
 import type { FrameHandover, HypervisorEvent, Journal, World } from "@trunkline/ports";
 import type { VerificationResult, Verification } from "./verify/verification.ts";
 import { EffectRunner } from "./effects.ts";
@@ -17,6 +17,7 @@ import type { MoveObserver } from "../state/move-observer.ts";
 import { sendToBothInTime, steerCopy } from "./steer-copy.ts";
 import type { CopyWatch } from "./steer-copy.ts";
 import type { DefinitionBefore } from "./stored-definition.ts";
+import { TargetStorage } from "./target-storage.ts";
 import { controllerLimits } from "../limits.ts";
 
 /** Event queue for one reader. After `fail`, every `take` rejects. */
@@ -47,8 +48,8 @@ class Mailbox<T> {
   }
 }
 
-/** Why Trunkline cancelled the move: its deadline passed, its copy did not converge, or the target received no more data. */
-export type AutoCancelReason = "deadline" | "endless" | "stalled";
+/** Why Trunkline cancelled the move: its deadline passed, its copy did not converge, or the target received no more data or lost its storage. */
+export type AutoCancelReason = "deadline" | "endless" | "stalled" | "storage";
 
 export interface MoveRun {
   readonly state: MoveState;
@@ -79,6 +80,10 @@ export interface RunOptions {
   readonly observer: MoveObserver;
   /** Aborting requests a cancellation. The result still arrives when the move is over. */
   readonly cancel: AbortSignal;
+  /** Aborting makes the run reject at once. The move is then settled from the journal, as after a crash. */
+  readonly leave?: AbortSignal;
+  /** The VM's disks, whose storage the target must keep during the copy. */
+  readonly disks?: readonly VmDisk[];
   readonly resumeFrom?: MoveState;
 }
 
@@ -109,14 +114,28 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
     mailbox.put({ kind: "cancel-requested" });
   };
   options.cancel.addEventListener("abort", onCancel, { once: true });
+  const onLeave = (): void => mailbox.fail(options.leave?.reason);
+  options.leave?.addEventListener("abort", onLeave, { once: true });
+  const storage = new TargetStorage(world, request, options.disks ?? []);
 
   const askForPostCopy = (): void => {
     mailbox.put({ kind: "post-copy-requested" });
   };
   const autoCancel: { for?: MoveRun["autoCancelReason"] } = {};
   const endCopy = (why: AutoCancelReason): void => {
-    // No post-copy over a dead connection: the guest would wait forever for its memory pages.
-    if (request.plan?.postCopy === "at-deadline" && state.phase === "copying" && why !== "stalled") {
+    const hasTargetFailed = why === "stalled" || why === "storage";
+    if (hasTargetFailed && canGiveUp(state)) {
+      autoCancel.for ??= why;
+      mailbox.put({ kind: "target-given-up" });
+      return;
+    }
+    // No post-copy to a failed target: the guest would wait forever for its memory pages or its disk.
+    if (
+      request.plan?.postCopy === "at-deadline" &&
+      state.phase === "copying" &&
+      !hasTargetFailed &&
+      !storage.isInDoubt
+    ) {
       void sendFramesToBoth().then(askForPostCopy);
       return;
     }
@@ -136,6 +155,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
   let isPolling = false;
   mailbox.put(options.resumeFrom === undefined ? { kind: "start" } : { kind: "restarted" });
   if (options.cancel.aborted) onCancel();
+  if (options.leave?.aborted === true) onLeave();
   try {
     // Runs at least once: an unsettled move counts as at rest, and `restarted` makes it ask both hosts again.
     do {
@@ -149,10 +169,17 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
         state = next.state;
         await journal.append(request.id, event, state);
         observer.phase(state.phase, state);
+        if (event.kind === "target-given-up")
+          observer.remark(
+            `${request.target} ${autoCancel.for === "storage" ? "cannot read the VM's disks" : "receives no more data"}, so the migration is being cancelled`,
+          );
       }
       for (const effect of next.effects)
         void effects.run(effect, abortController.signal).then(
-          (result) => {
+          async (result) => {
+            // The downtime limit cannot hold back a guest that writes no memory.
+            if (result?.kind === "performed" && canGiveUp(state) && storage.isInDoubt && (await storage.isLost()))
+              endCopy("storage");
             if (result !== undefined) mailbox.put(result);
           },
           (error: unknown) => {
@@ -161,7 +188,9 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
         );
       if (state.phase === "copying" && !isPolling && request.guest !== "off") {
         isPolling = true;
-        poller = steerCopy({ ...options, askForPostCopy, endCopy }, seen, abortController.signal);
+        storage.watch(() => endCopy("storage"), abortController.signal).catch((error: unknown) => mailbox.fail(error));
+        const mustWait = (): boolean => storage.isInDoubt;
+        poller = steerCopy({ ...options, askForPostCopy, endCopy, mustWait }, seen, abortController.signal);
       }
     } while (!isAtRest(state));
     timeline.leave();
@@ -186,11 +215,13 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
   } catch (error) {
     // The journal failed, or this is a defect: cancels the transfer if possible. If the target was told to run, it keeps the VM, the source stays paused, and
     // both hosts are asked later.
-    if (!mayBeInPostCopy(state)) await effects.run({ kind: "unwind" }, abortController.signal);
+    if (!mayBeInPostCopy(state) && options.leave?.aborted !== true)
+      await effects.run({ kind: "unwind" }, abortController.signal);
     throw error;
   } finally {
     abortController.abort();
     options.cancel.removeEventListener("abort", onCancel);
+    options.leave?.removeEventListener("abort", onLeave);
     stopWatching();
     await Promise.all([effects.close(), poller]);
   }

@@ -101,6 +101,10 @@ export function scriptedWorld(script: Script = {}): ScriptedWorld {
       target = { kind: "absent" };
       source = running("migration-canceled");
     },
+    dropTarget: async () => {
+      call("drop-target");
+      target = { kind: "absent" };
+    },
     resumeSource: async () => {
       call("resume-source");
       source = running("unpaused");

@@ -14,8 +14,9 @@ import type { MoveEvents } from "../state/move-events.ts";
 import { runManagedMove } from "./managed/run-managed.ts";
 
 const limits = {
-  /** Delay before both hosts are asked again. It doubles because each attempt writes about sixty records. When a host reconnects, its moves are due at once. */
+  /** Delay before both hosts are asked again. When a host reconnects, its moves are due at once. */
   settleAgainMs: 15_000,
+  /** While the answers stay the same, the delay between full attempts doubles, because each writes about sixty records. */
   settleAgainDoublings: 6,
 } as const;
 
@@ -27,10 +28,13 @@ export interface SettleControllerOptions {
   readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
   readonly onReport: (report: MoveReport, request: MoveRequest) => void;
   readonly fileLeft: MoveObserver["fileLeft"];
+  readonly leave: AbortSignal;
 }
 
 export class SettleController {
   readonly #options: SettleControllerOptions;
+  /** The answers of both hosts before the last attempt, and when the next one is due if they stay the same. */
+  readonly #attempts = new WeakMap<InterruptedMove, { readonly answers: string | undefined; readonly dueMs: number }>();
 
   constructor(options: SettleControllerOptions) {
     this.#options = options;
@@ -57,7 +61,10 @@ export class SettleController {
 
   hostCameBack(host: HostName): void {
     for (const move of this.#options.unfinished.interrupted.values())
-      if (move.request.source === host || move.request.target === host) move.againAtMs = 0;
+      if (move.request.source === host || move.request.target === host) {
+        move.againAtMs = 0;
+        this.#attempts.delete(move);
+      }
   }
 
   begin(): readonly Promise<void>[] {
@@ -72,26 +79,26 @@ export class SettleController {
   }
 
   async #settle(move: InterruptedMove): Promise<void> {
-    const { unfinished, moveEvents, refreshHosts } = this.#options;
+    const { unfinished, moveEvents, refreshHosts, world } = this.#options;
     const { request } = move;
     try {
+      if (!(await this.#beginsAttempt(move))) return;
       const isSettled = await this.#ask(move);
       await refreshHosts([request.source, request.target]);
       if (isSettled) unfinished.interrupted.delete(request.id);
-      else this.#askAgainLater(move);
     } catch (error) {
-      this.#askAgainLater(move);
       moveEvents.warn(
         `could not find out the result of the migration of ${request.vmName}: ${messageOf(error)}`,
         request,
       );
     } finally {
+      move.againAtMs = world.clock.nowMs() + limits.settleAgainMs;
       move.isBeingSettled = false;
     }
   }
 
   async #ask(move: InterruptedMove): Promise<boolean> {
-    const { world, journal, moveEvents, onReport, fileLeft } = this.#options;
+    const { world, journal, moveEvents, onReport, fileLeft, leave } = this.#options;
     const { request, predicted } = move;
     // The journal may be newer than the state in memory.
     const state = (await journal.findMove(request.id))?.state ?? move.state;
@@ -101,9 +108,9 @@ export class SettleController {
       `the migration ${request.id} of ${request.vmName} was interrupted in the phase ${state.phase}; checking ${request.manager === undefined ? "both hosts" : "its task"}`,
     );
     const cancel = move.cancel.signal;
-    const run = { world, journal, observer, cancel, request, checks: [], predicted };
+    const run = { world, journal, observer, cancel, leave, request, checks: [], predicted };
     const report = await (request.manager === undefined
-      ? settleInterrupted(world, journal, { request, state, predicted }, observer, cancel)
+      ? settleInterrupted(world, journal, { request, state, predicted }, observer, { cancel, leave })
       : runManagedMove(run, state, { kind: "restarted" }));
     move.state = (await journal.findMove(request.id))?.state ?? state;
     moveEvents.report(report, request);
@@ -111,9 +118,23 @@ export class SettleController {
     return report.outcome !== "unsettled";
   }
 
-  #askAgainLater(move: InterruptedMove): void {
+  async #beginsAttempt(move: InterruptedMove): Promise<boolean> {
+    const last = this.#attempts.get(move);
+    const answers = last === undefined ? undefined : await this.#answersOf(move.request);
+    const nowMs = this.#options.world.clock.nowMs();
+    if (last !== undefined && answers === last.answers && nowMs < last.dueMs) return false;
     const pauseMs = limits.settleAgainMs * 2 ** Math.min(move.tries, limits.settleAgainDoublings);
     move.tries += 1;
-    move.againAtMs = this.#options.world.clock.nowMs() + pauseMs;
+    this.#attempts.set(move, { answers, dueMs: nowMs + pauseMs });
+    return true;
+  }
+
+  async #answersOf({ vm, source, target, manager }: MoveRequest): Promise<string | undefined> {
+    if (manager !== undefined) return undefined;
+    const { world, leave } = this.#options;
+    const states = await Promise.all(
+      [source, target].map(async (host) => await world.hypervisor(host).domainState(vm, leave)),
+    );
+    return JSON.stringify(states.map((state) => (state.kind === "unreachable" ? state.kind : state)));
   }
 }

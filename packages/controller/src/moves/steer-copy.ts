@@ -39,6 +39,8 @@ export interface SteeredCopy {
   readonly handover: FrameHandover | undefined;
   readonly observer: MoveObserver;
   readonly askForPostCopy: () => void;
+  /** While this is true, the guest must stay on the source. */
+  readonly mustWait?: () => boolean;
   readonly endCopy: (why: "endless" | "stalled") => void;
 }
 
@@ -51,6 +53,8 @@ export async function steerCopy(copy: SteeredCopy, watch: CopyWatch, signal: Abo
   const source = world.hypervisor(request.source);
   const steer = new Steering(source, copy, watch.nearEnd);
   const stall = new StallWatch();
+  // A peer-to-peer migration reports no progress until the target has started QEMU.
+  let last = request.driver === "client" ? { atMs: world.clock.nowMs(), elapsedMs: 0, sentBytes: 0 } : undefined;
   while (!signal.aborted) {
     const roundBegan = new AbortController();
     watch.observe = () => {
@@ -62,10 +66,13 @@ export async function steerCopy(copy: SteeredCopy, watch: CopyWatch, signal: Abo
       watch.tracer.observe(progress);
       watch.curve.observe(progress);
       observer.progress(progress);
-      await steer.observe(progress, bounded);
+      await (copy.mustWait?.() === true ? steer.hold(bounded) : steer.observe(progress, bounded));
       if (isEndless(progress, watch.tracer.firstRoundBytes)) copy.endCopy("endless");
-      if (stall.observe({ elapsedMs: progress.elapsedMs, sentBytes: sentBytes(progress) })) copy.endCopy("stalled");
+      last = { atMs: world.clock.nowMs(), elapsedMs: progress.elapsedMs, sentBytes: sentBytes(progress) };
     }
+    // A source whose last pass is blocked answers no query, so its silence counts as a stall too.
+    if (last !== undefined && stall.observe({ ...last, elapsedMs: last.elapsedMs + world.clock.nowMs() - last.atMs }))
+      copy.endCopy("stalled");
     try {
       await world.clock.sleep(steer.takePauseMs(), AbortSignal.any([signal, roundBegan.signal]));
     } catch {
@@ -130,6 +137,10 @@ class Steering {
     if (this.#isHeld) this.#pauseMs = Math.min(limits.progressMs, Math.max(limits.shortestPauseMs, Math.ceil(leftMs)));
     if (isTime) this.#askForPostCopy?.();
     await this.#apply(this.#isHeld ? heldDowntimeMs : this.#limitMs, signal);
+  }
+
+  async hold(signal: AbortSignal): Promise<void> {
+    await this.#apply(heldDowntimeMs, signal);
   }
 
   /** Time until the next poll. It is shorter than usual if the last poll expects the end of the hold. */

@@ -9,6 +9,7 @@ import { startMeter } from "./verify/link-meter.ts";
 import { startVerification } from "./verify/verification.ts";
 import type { Verification } from "./verify/verification.ts";
 import { runStateMachine } from "./run-state-machine.ts";
+import type { RunOptions } from "./run-state-machine.ts";
 import type { MoveObserver } from "../state/move-observer.ts";
 import { restoreCarried } from "./carried-descriptions.ts";
 import { noteDefinition } from "./stored-definition.ts";
@@ -28,7 +29,7 @@ export async function transferAndVerify(
   journal: Journal,
   judged: JudgedMove,
   observer: MoveObserver,
-  cancel: AbortSignal,
+  signals: Pick<RunOptions, "cancel" | "leave">,
 ): Promise<MoveReport> {
   const { facts } = judged;
   const { snapshotCount, hasCheckpoints } = facts.vm;
@@ -56,7 +57,17 @@ export async function transferAndVerify(
         followedBy(started, async () => await Promise.all([removeHandover(), readArrival()])),
       );
   try {
-    const run = await runStateMachine({ world, journal, request, verification, before, handover, observer, cancel });
+    const run = await runStateMachine({
+      world,
+      journal,
+      request,
+      verification,
+      before,
+      handover,
+      observer,
+      disks: facts.vm.disks,
+      ...signals,
+    });
     const [handedOver, figures, links, arrived, disks, descriptions] = await Promise.all([
       typeof opened === "string" ? opened : removeHandover(),
       run.figures ?? figuresFromTarget(world, request, run.state),
@@ -109,13 +120,13 @@ export async function settleInterrupted(
   journal: Journal,
   { request, state, predicted }: { request: MoveRequest; state: MoveState; predicted: JudgedMove["predicted"] | null },
   observer: MoveObserver,
-  cancel: AbortSignal,
+  signals: Pick<RunOptions, "cancel" | "leave">,
 ): Promise<MoveReport> {
   // Removes the hand-over first, because the source's copy may be resumed and then needs its frames.
   await world.clearHandover(request.source, request.target, request.id);
   await world.removeQueues(request.source, request.id);
   const none = { verification: undefined, handover: undefined };
-  const run = await runStateMachine({ world, journal, request, ...none, observer, cancel, resumeFrom: state });
+  const run = await runStateMachine({ world, journal, request, ...none, observer, ...signals, resumeFrom: state });
   // `measured` is null because these times do not belong to the move itself.
   const after = [
     ...(await cleanUpDisks(world, request, run, observer.fileLeft)),

@@ -36,6 +36,7 @@ const anyEvent: fc.Arbitrary<MoveEvent> = fc.oneof(
       "unwound" as const,
       "cancel-requested" as const,
       "post-copy-requested" as const,
+      "target-given-up" as const,
       "restarted" as const,
       "already-there" as const,
     ),

@@ -36,6 +36,13 @@ export const isAtRest = (state: MoveState): boolean =>
 export const isCancellable = (state: MoveState): boolean =>
   state.phase === "queued" || state.phase === "preparing" || state.phase === "copying";
 
+/** True while the target cannot run the guest without Trunkline's call to Finish, so also during the last pass. */
+export const canGiveUp = (state: MoveState): boolean =>
+  (state.phase === "copying" || (state.phase === "switching" && state.step === "last-pass")) &&
+  state.driver === "client" &&
+  state.postCopy !== true &&
+  state.isGivenUp !== true;
+
 export function step(state: MoveState, event: MoveEvent): Step {
   if (isOver(state)) return stay(state);
   if (event.kind === "restarted") return afterRestart(state);
@@ -98,6 +105,8 @@ function fromCopying(state: MoveState & { phase: "copying" }, event: MoveEvent):
       if (state.cancelRequested) return stay(state);
       // An abort is safe even after the switch to post-copy, because libvirt then refuses it.
       return to({ ...state, cancelRequested: true }, { kind: "abort" });
+    case "target-given-up":
+      return giveUp(state);
     case "post-copy-requested":
       if (state.postCopy === true || state.cancelRequested || state.driver !== "client") return stay(state);
       return to({ ...state, postCopy: true }, { kind: "start-post-copy" });
@@ -121,8 +130,11 @@ function fromSwitching(state: Switching, event: MoveEvent): Step {
       // The target is not told to run before Finish, so this event belongs to another migration of the VM.
       if (state.driver === "client" && state.step === "last-pass") return stay(state);
       return state.ranOnTarget ? stay(state) : to({ ...state, ranOnTarget: true });
+    case "target-given-up":
+      return giveUp(state);
     case "performed":
       if (state.step !== "last-pass") return stay(state);
+      if (state.isGivenUp === true) return unwind({ kind: "cancel" });
       if (state.driver === "peer-to-peer") return announce({ attempt: 0, alarm: null, note: tooLateNote(state) });
       return to(
         { ...state, phase: state.postCopy === true ? "post-copy" : "switching", step: "finish" },
@@ -140,6 +152,9 @@ function fromSwitching(state: Switching, event: MoveEvent): Step {
       return stay(state);
   }
 }
+
+const giveUp = (state: (MoveState & { phase: "copying" }) | Switching): Step =>
+  canGiveUp(state) ? to({ ...state, cancelRequested: true, isGivenUp: true }, { kind: "drop-target" }) : stay(state);
 
 function afterFailedSwitch(state: Switching, failure: MoveFailure): Step {
   const isBeforeFinish = state.step === "last-pass";
@@ -270,6 +285,7 @@ const lastPass = (state: MoveState & { phase: "copying" }): Switching => ({
   step: "last-pass",
   cancelRequested: state.cancelRequested,
   ranOnTarget: false,
+  ...(state.isGivenUp === true ? { isGivenUp: true } : {}),
   ...(state.postCopy === true ? { postCopy: true } : {}),
 });
 

@@ -112,6 +112,9 @@ class Run {
         return this.performPeerToPeer();
       case "abort":
         return this.hosts.abort();
+      case "drop-target":
+        if (this.hosts.isInPostCopy || this.finishWasSent) this.fail("a target that may run the VM was given up");
+        return this.hosts.finishCancelled();
       case "unwind":
         if (this.hosts.isInPostCopy) this.fail("a post-copy that had begun was cancelled");
         if (this.draws.next(oneIn.failedCall) !== 1) this.hosts.finishCancelled();
@@ -173,6 +176,7 @@ class Run {
     if (this.draws.next(oneIn.failedCall) === 1) return this.feed(failed("perform"));
     const isDone = this.hosts.isInPostCopy || this.hosts.perform();
     this.deliver();
+    if (this.draws.next(oneIn.failedCall) === 1) this.feed({ kind: "target-given-up" });
     if (this.draws.next(oneIn.crash) === 1) return this.crash();
     this.randomFault();
     if (this.state.phase !== "copying" && this.state.phase !== "switching") return;

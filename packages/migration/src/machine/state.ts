@@ -30,6 +30,8 @@ export type MoveState =
       readonly phase: "copying";
       readonly driver: MoveDriver;
       readonly cancelRequested: boolean;
+      /** The target will not be told to run the VM, even if the copy ends. */
+      readonly isGivenUp?: true;
       /** Absent: post-copy was not requested. */
       readonly postCopy?: boolean;
       readonly start?: ManagedStart;
@@ -73,6 +75,7 @@ export interface Switching {
   readonly driver: MoveDriver;
   readonly step: "last-pass" | "finish" | "confirm";
   readonly cancelRequested: boolean;
+  readonly isGivenUp?: true;
   readonly ranOnTarget: boolean;
   readonly postCopy?: boolean;
 }
@@ -155,6 +158,8 @@ export type MoveEvent =
   | ({ readonly kind: "verified" } & HostAnswers)
   | { readonly kind: "cancel-requested" }
   | { readonly kind: "post-copy-requested" }
+  /** The target takes no more data, or has lost its storage. */
+  | { readonly kind: "target-given-up" }
   | { readonly kind: "already-there" }
   | { readonly kind: "refused"; readonly failure: MoveFailure }
   | { readonly kind: "restarted" }
@@ -171,6 +176,8 @@ export type MoveEffect =
   | { readonly kind: "confirm" }
   /** Aborts libvirt's domain job, so that Perform fails. */
   | { readonly kind: "abort" }
+  /** Aborts the job, and makes the target end its waiting copy, even if that QEMU hangs. */
+  | { readonly kind: "drop-target" }
   /** `performed` reports success. After an error, post-copy may have begun anyway. */
   | { readonly kind: "start-post-copy" }
   /** Cancels a transfer that is not copying: Finish and Confirm, both with `cancelled`. */

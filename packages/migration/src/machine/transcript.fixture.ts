@@ -77,6 +77,7 @@ function parseEvent(words: readonly string[]): MoveEvent {
     case "unwound":
     case "cancel-requested":
     case "post-copy-requested":
+    case "target-given-up":
     case "restarted":
       return { kind };
     case "sighted":

@@ -56,10 +56,11 @@ export interface HostFiles extends CephImages, ImageCopies {
   imageSize(location: string, format: string, signal: AbortSignal): Promise<Known<Omit<DiskSize, "target">>>;
   /**
    * Reads from the storage of an image past the host's cache, in a process of its own.
-   * @param location a path, or a URI `iscsi://…`.
-   * @returns false if the storage does not answer within 10 s. An error counts as an answer.
+   * @param location as for `tryOpen`, or `nbd://HOST:PORT` or `nbd+unix:SOCKET`. For NBD, the
+   * existing connections are examined instead.
+   * @returns false if the storage does not answer within 10 s. An I/O error counts as an answer, unless `how` is given.
    */
-  storageAnswers(location: string, signal: AbortSignal): Promise<Known<boolean>>;
+  storageAnswers(location: string, signal: AbortSignal, how?: "without error"): Promise<Known<boolean>>;
   /** True if QEMU on any host has the file open, also as a backing image. */
   isLocked(path: string, signal: AbortSignal): Promise<Known<boolean>>;
   /** Returns the share of the disk that a qcow2 image maps, with or without data: 0 to 1. */

@@ -240,6 +240,10 @@ class SimulatedTransfer implements Transfer {
     this.#reached = "over";
   }
 
+  async dropTarget(): Promise<void> {
+    this.#life.close(this.#target);
+  }
+
   async resumeSource(signal: AbortSignal): Promise<void> {
     if (this.#holdsJob) {
       await this.#confirmed("confirm-cancelled", "resume the VM", signal);

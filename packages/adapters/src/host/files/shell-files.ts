@@ -78,7 +78,7 @@ export function shellFiles(shell: HostShell): HostFiles {
       const command = ["qemu-img", "info", "-U", "--backing-chain", "--output=json", "-f", format, location];
       return await ask(command, signal, ({ stdout }) => imageSizeIn(stdout));
     },
-    storageAnswers: async (location, signal) => await storageAnswers(shell, location, signal),
+    storageAnswers: async (...question) => await storageAnswers(shell, ...question),
     // Opens the file for writing, and writes nothing. QEMU then takes its locks, which fails while any host has them.
     isLocked: async (path, signal) =>
       await ask(["qemu-io", "-f", "raw", "-c", "quit", path], signal, ({ status, stderr }) => {

@@ -13,15 +13,27 @@ const limits = {
   shellMs: 4_000,
 } as const;
 
-export async function storageAnswers(shell: HostShell, location: string, signal: AbortSignal): Promise<Known<boolean>> {
+export async function storageAnswers(
+  shell: HostShell,
+  location: string,
+  signal: AbortSignal,
+  how?: "without error",
+): Promise<Known<boolean>> {
   return await unknownOnError(async () => {
-    const command = ["sh", "-c", location.startsWith("/") ? pathScript : iscsiScript, "storage-test", location];
+    const command = ["sh", "-c", scriptFor(location), "storage-test", location];
     const answer = await runAllowed(shell, command, signal, limits.answerS * 1_000 + limits.shellMs);
-    const result = answer.stdout.trim();
-    return knownOr(result === "answers" || result === "silent" ? result === "answers" : undefined, answer);
+    const results: Readonly<Record<string, boolean>> = { answers: true, fails: how === undefined, silent: false };
+    return knownOr(results[answer.stdout.trim()], answer);
   });
 }
 
+function scriptFor(location: string): string {
+  if (location.startsWith("/")) return pathScript;
+  if (location.startsWith("nbd+unix:")) return nbdSocketScript;
+  return location.startsWith("nbd:") ? nbdScript : uriScript;
+}
+
+const readErrors = "Input/output error|Stale file handle|not connected|No such device|Host is down";
 const readWords = "of=/dev/null bs=4096 count=1 iflag=direct";
 
 /**
@@ -30,12 +42,32 @@ const readWords = "of=/dev/null bs=4096 count=1 iflag=direct";
  */
 const pathScript = [
   `timeout 2 ps -eo etimes=,args= 2>/dev/null | grep -E "^ *[0-9]{2,} dd " | grep -qF " dd if=$1 ${readWords}" && { echo silent; exit; };`,
-  `timeout -s KILL ${limits.answerS} sh -c "stat -fL \\"\\$0\\"; test -r \\"\\$0\\" || exit 3; exec dd if=\\"\\$0\\" ${readWords}" "$1" >/dev/null 2>&1;`,
-  'case $? in 0|1) echo answers;; 124|137) echo silent;; 3) echo "$1: Permission denied, or no such file" >&2; exit 1;; *) exit 127;; esac',
+  `timeout -s KILL ${limits.answerS} sh -c "{ stat -fL \\"\\$0\\"; dd if=\\"\\$0\\" ${readWords}; } 2>&1 | grep -qE \\"${readErrors}\\" && exit 4; test -r \\"\\$0\\" || exit 3" "$1" >/dev/null 2>&1;`,
+  'case $? in 0) echo answers;; 4) echo fails;; 124|137) echo silent;; 3) echo "$1: Permission denied, or no such file" >&2; exit 1;; *) exit 127;; esac',
 ].join(" ");
 
 /** QEMU waits for a target that refuses connections, too. A refused login is an answer. */
-const iscsiScript = [
+const uriScript = [
   `error=$(timeout -s KILL ${limits.answerS} qemu-img info -U -f raw "$1" 2>&1 >/dev/null);`,
-  'case "$?:$error" in 124:*|137:*|*"socket error"*|*reconnect*) echo silent;; 0:*|*"log in"*) echo answers;; *) echo "$error" >&2; exit 1;; esac',
+  'case "$?:$error" in 124:*|137:*|*"socket error"*|*reconnect*) echo silent;; *LOGICAL_UNIT_NOT*) echo fails;; 0:*|*"log in"*) echo answers;; *) echo "$error" >&2; exit 1;; esac',
+].join(" ");
+
+/**
+ * An NBD server may serve only one client, so a second one could wait in vain. Every request gets a reply, so the server
+ * is silent if the host has sent data since its last reply (ss(8): lastsnd, lastrcv and lastack, in milliseconds). If the
+ * request followed that reply within one clock tick, only its delayed acknowledgement shows the order.
+ */
+const nbdScript = [
+  'sockets=$(ss -HOtni state established dst "${1#nbd://}") || exit; [ -n "$sockets" ] || { echo fails; exit; };',
+  'echo "$sockets" | { while read -r _ queued fields; do sent=0 received=0 acked=0;',
+  "for field in $fields; do case $field in lastsnd:*) sent=${field#*:};; lastrcv:*) received=${field#*:};; lastack:*) acked=${field#*:};; esac; done;",
+  `[ $((received >= ${limits.answerS * 1_000} && (queued > 0 || sent < received || (received - acked > 20 && received - acked < 900)))) = 0 ] || { echo silent; exit; };`,
+  "done; echo answers; }",
+].join(" ");
+
+/** The server of a Unix socket is silent if the same requests stay in its receive queue. */
+const nbdSocketScript = [
+  `for second in $(seq ${limits.answerS}); do sockets=$(ss -Hxn state established src "\${1#nbd+unix:}") || exit;`,
+  'waiting=$(echo "$sockets" | grep -E "^[a-z_]+ +[1-9]") && [ "${before:-$waiting}" = "$waiting" ] || { echo answers; exit; };',
+  "before=$waiting; sleep 1; done; echo silent",
 ].join(" ");

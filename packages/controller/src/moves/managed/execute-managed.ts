@@ -44,7 +44,7 @@ export async function executeManagedMove(options: ExecuteManagedOptions): Promis
     // The fixes are commands for libvirt.
     return learning?.evidence.map((check) => ({ ...check, fix: undefined })) ?? [];
   };
-  const run = { ...judged, world, journal, observer, cancel, verify };
+  const run = { ...judged, world, journal, observer, cancel, leave: options.signal, verify };
   return await runManagedMove(run, initialState("manager"), { kind: "marked", mark });
 }
 

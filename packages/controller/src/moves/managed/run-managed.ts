@@ -24,6 +24,8 @@ export interface ManagedRun {
   readonly observer: MoveObserver;
   /** Aborting requests a cancellation. The result still arrives when the move is over. */
   readonly cancel: AbortSignal;
+  /** Aborting makes the run reject. The manager continues, and the next controller follows its task. */
+  readonly leave?: AbortSignal;
   readonly request: MoveRequest;
   readonly checks: readonly CheckResult[];
   readonly predicted: Prediction | null;
@@ -64,6 +66,7 @@ export async function runManagedMove(run: ManagedRun, from: MoveState, first: Ma
     }
     state = step.state;
     event = undefined;
+    if (step.effects.length > 0) run.leave?.throwIfAborted();
     for (const effect of step.effects) event = await effects.run(effect);
   }
   const moveMs = Math.round(world.clock.nowMs() - startedMs);

@@ -26,6 +26,7 @@ const eventTexts: Readonly<Record<MoveEvent["kind"], string>> = {
   settled: "Leftovers removed",
   verified: "Both hosts and the network checked",
   "cancel-requested": "Cancellation requested",
+  "target-given-up": "Target given up",
   "post-copy-requested": "Post-copy requested",
   "already-there": "VM was already on the target",
   refused: "Refused by a check",

@@ -1,0 +1,82 @@
+/** Reads images and NBD servers that the tools of QEMU create on this machine. */
+import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { linkSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { known } from "@trunkline/migration";
+import { hostName } from "@trunkline/model";
+import { afterAll, beforeEach, expect, it } from "vitest";
+import { commandShell } from "../../system/command-shell.ts";
+import { shellFiles } from "./shell-files.ts";
+
+const never = new AbortController().signal;
+const files = shellFiles(commandShell(hostName("h1"), []));
+const folder = mkdtempSync(join(tmpdir(), "trunkline-images-"));
+const tools = ["qemu-img", "qemu-io", "qemu-nbd", "ss"];
+const hasTools = tools.every((program) => spawnSync(program, ["--version"]).status === 0);
+
+beforeEach(({ skip }) => skip(!hasTools, `needs ${tools.join(", ")}`));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+it("symbolic and hard links have the inode of their file", async () => {
+  const paths = [join(folder, "a file"), join(folder, "symbolic"), join(folder, "hard")] as const;
+  writeFileSync(paths[0], "");
+  symlinkSync(paths[0], paths[1]);
+  linkSync(paths[0], paths[2]);
+  const inodes = await files.inodes(paths, never);
+  const ids = inodes.known ? [...inodes.value.values()].map(({ id }) => id) : [];
+  expect([ids.length, new Set(ids).size]).toEqual([3, 1]);
+  expect(await files.storageAnswers(paths[0], never, "without error")).toEqual(known(true));
+});
+
+it.each([
+  ["raw", [], 0, 1_048_576],
+  ["qcow2", ["-o", "preallocation=metadata"], 0, expect.any(Number) as number],
+  ["qcow2", ["-F", "raw", "-b", "base"], 65_536, 131_072],
+])("a new %s image with the options %j is empty until it is written", async (format, options, start, end) => {
+  const path = join(folder, "image");
+  writeFileSync(join(folder, "base"), "data");
+  execFileSync("qemu-img", ["create", "-f", format, ...options, path, "1M"]);
+  expect(await files.imageLayout(path, undefined, never)).toMatchObject({ value: { format, extents: known([]) } });
+  execFileSync("qemu-io", ["-f", format, "-c", "write 64k 512", path]);
+  const extents = known(expect.arrayContaining([{ start, end }]));
+  expect(await files.imageLayout(path, format, never)).toMatchObject({ value: { extents } });
+});
+
+async function freePort(): Promise<number> {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), "close");
+  return port;
+}
+
+it.concurrent.for(["tcp", "unix"])(
+  "an NBD server for one client on %s is silent only while a request waits",
+  async (kind, { expect, onTestFinished }) => {
+    const serve = async (name: string) => {
+      const [port, socket] = [await freePort(), join(folder, `${name}.sock`)];
+      const address = kind === "tcp" ? ["-b", "127.0.0.1", "-p", String(port)] : ["-k", socket];
+      const server = spawn("qemu-nbd", ["-t", "-f", "raw", ...address, "null-co://"]);
+      onTestFinished(() => void server.kill("SIGKILL"));
+      const uri = kind === "tcp" ? `nbd://127.0.0.1:${port}` : `nbd+unix://?socket=${socket}`;
+      await expect.poll(() => spawnSync("qemu-img", ["info", "-f", "raw", uri]).status).toBe(0);
+      const client = spawn("qemu-io", ["-f", "raw", uri]);
+      onTestFinished(() => void client.kill("SIGKILL"));
+      await once(client.stdout, "data");
+      const answers = async () => await files.storageAnswers(kind === "tcp" ? uri : `nbd+unix:${socket}`, never);
+      return { server, client, answers };
+    };
+    const [idle, stalled] = [await serve("idle"), await serve("stalled")];
+    expect(await stalled.answers()).toEqual(known(true));
+    stalled.server.kill("SIGSTOP");
+    stalled.client.stdin.write("read 0 512\n");
+    await expect.poll(stalled.answers, { interval: 1_000 }).toEqual(known(false));
+    expect(await idle.answers()).toEqual(known(true));
+    stalled.server.kill("SIGCONT");
+    await expect.poll(stalled.answers).toEqual(known(true));
+  },
+);
