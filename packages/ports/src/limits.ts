@@ -28,9 +28,11 @@ export const sharedLimits = {
   /** Timeout of a command on a host, such as qemu-img info. */
   shellMs: 10_000,
   /**
-   * Maximum output of a command on a host. The longest output is the list of a host's network devices, with 2 KiB per
-   * VM.
+   * Maximum output of a command on a host. The longest output is the list of a host's network devices: about 16 MiB
+   * with a bridge and a port for each of 4,094 VLANs.
    */
+  hostOutputBytes: 32 * 1024 * 1024,
+  /** Maximum output of other programs, such as ipmitool. */
   shellOutputBytes: 1024 * 1024,
   /**
    * Defaults of the configuration: interval between balance checks, time for which a load is observed, and migrations

@@ -14,8 +14,8 @@ function pingingPoint(host: HostName | null, prefix: readonly string[]): Vantage
   const answerOf = async (command: readonly string[], signal: AbortSignal): Promise<unknown> => {
     try {
       const { stdout } = await shell.run(command, { timeoutMs: sharedLimits.shellMs, signal });
-      // Some releases of iproute2 print nothing if there are no entries.
-      return JSON.parse(stdout.trim() === "" ? "[]" : stdout);
+      // The login may print text first. Some releases of iproute2 print nothing if there are no entries.
+      return JSON.parse(/\[\s*\{.*\]/s.exec(stdout)?.[0] ?? "[]");
     } catch {
       return [];
     }

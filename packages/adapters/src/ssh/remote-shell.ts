@@ -13,6 +13,8 @@ import { sharedLimits } from "@trunkline/ports";
 
 const limits = {
   sshStderrCharacters: 4_096,
+  /** Longer than the line that ends an output, which may arrive in pieces. */
+  endLineCharacters: 64,
 } as const;
 
 export class RemoteShell {
@@ -28,8 +30,9 @@ export class RemoteShell {
   #reading: Reading | undefined;
 
   constructor(program: string, words: readonly string[]) {
-    // Single quotes work in all login shells.
-    this.#child = spawn(program, [...words, `sh -c 'echo ${this.#mark}; echo ${this.#mark} >&2; exec sh'`], {
+    // Single quotes work in all login shells. The empty lines end output of the login that lacks a line break.
+    const greeting = `echo; echo ${this.#mark}; echo >&2; echo ${this.#mark} >&2`;
+    this.#child = spawn(program, [...words, `sh -c '${greeting}; exec sh'`], {
       stdio: ["pipe", "pipe", "pipe"],
     });
     const { stdin, stdout, stderr } = this.#child;
@@ -113,33 +116,52 @@ export class RemoteShell {
 const refusedChannel = /channel \d+: open failed: .*\r\n?/g;
 
 class Reading {
-  /** Matches a whole line, because a process list can contain the mark too. Messages of ssh itself may follow it. */
-  readonly #end: RegExp;
-  readonly #texts = { stdout: "", stderr: "" };
+  readonly #outputs: Readonly<Record<"stdout" | "stderr", Output>>;
   readonly #resolve: (result: ShellResult) => void;
   readonly fail: (error: Error) => void;
-  #isTooLong = false;
 
   constructor(mark: string, resolve: (result: ShellResult) => void, reject: (error: Error) => void) {
-    this.#end = new RegExp(`(?:^|\\n)${mark} ?(\\d*)\\n`);
+    // Matches a whole line, because a process list can contain the mark too. Messages of ssh itself may follow it.
+    const end = new RegExp(`\\n${mark} ?(\\d*)\\n`);
+    this.#outputs = { stdout: new Output(end), stderr: new Output(end) };
     this.#resolve = resolve;
     this.fail = reject;
   }
 
   take(stream: "stdout" | "stderr", text: string): void {
-    const whole = this.#texts[stream] + text;
-    this.#isTooLong ||= whole.length > sharedLimits.shellOutputBytes;
-    this.#texts[stream] = whole.slice(-sharedLimits.shellOutputBytes);
-    const [stdout, stderr] = [this.#endOf("stdout"), this.#endOf("stderr")];
-    if (stdout === undefined || stderr === undefined) return;
-    if (this.#isTooLong) this.fail(new Error(`the output has more than ${sharedLimits.shellOutputBytes} bytes`));
+    this.#outputs[stream].take(text);
+    const { stdout, stderr } = this.#outputs;
+    if (stdout.status === undefined || stderr.status === undefined) return;
+    if (stdout.isTooLong || stderr.isTooLong)
+      this.fail(new Error(`the output has more than ${sharedLimits.hostOutputBytes} bytes`));
     else
       this.#resolve({ status: stdout.status, stdout: stdout.text, stderr: stderr.text.replaceAll(refusedChannel, "") });
   }
+}
 
-  #endOf(stream: "stdout" | "stderr"): { readonly text: string; readonly status: number } | undefined {
-    const text = this.#texts[stream];
-    const end = this.#end.exec(text);
-    return end === null ? undefined : { text: text.slice(0, end.index), status: Number(end[1]) };
+/** Collects one stream up to its end line. Searches only new text, because outputs can have many megabytes. */
+class Output {
+  text = "";
+  /** Set when the end line has arrived. */
+  status: number | undefined;
+  readonly #end: RegExp;
+  #tail = "";
+
+  constructor(end: RegExp) {
+    this.#end = end;
+  }
+
+  get isTooLong(): boolean {
+    return this.text.length > sharedLimits.hostOutputBytes;
+  }
+
+  take(text: string): void {
+    if (this.status !== undefined) return;
+    const recent = this.#tail + text;
+    const end = this.#end.exec(recent);
+    const length = end?.index ?? Math.max(0, recent.length - limits.endLineCharacters);
+    if (!this.isTooLong) this.text += recent.slice(0, length);
+    this.#tail = recent.slice(length);
+    if (end !== null) this.status = Number(end[1]);
   }
 }

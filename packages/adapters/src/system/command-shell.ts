@@ -14,7 +14,7 @@ export function commandShell(host: string, prefix: readonly string[]): HostShell
         const options = {
           timeout: timeoutMs,
           signal,
-          maxBuffer: sharedLimits.shellOutputBytes,
+          maxBuffer: sharedLimits.hostOutputBytes,
           encoding: "utf8" as const,
         };
         const { stdin, stdout: output } = execFile(program, args, options, (error, stdout, stderr) => {

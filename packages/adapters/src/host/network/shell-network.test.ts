@@ -10,7 +10,7 @@ describe("openVSwitchBridges", () => {
   const never = new AbortController().signal;
 
   it("lists bridges with their devices", async () => {
-    const shell = answering({ "list-br": { stdout: "br0\n" }, "list-ifaces br0": { stdout: "eno1\nvnet0\n" } });
+    const shell = answering({ "list-br": { stdout: "br0\n" }, "list-ifaces br0": { stdout: "eno1\\nvnet0\n" } });
     expect(await shellNetwork(shell).openVSwitchBridges(never)).toMatchObject({
       value: [{ name: "br0", interfaces: ["eno1", "vnet0"] }],
     });

@@ -11,10 +11,6 @@ import { readHostNetwork } from "./host-network.ts";
 import { jsonList } from "./json-list.ts";
 import { listLinks, listPortVlans, parseLinks, parsePortVlans, withPortVlans } from "./links.ts";
 
-const limits = {
-  switchedBridges: 16,
-} as const;
-
 export const shellNetwork = (shell: HostShell): NetworkReader => ({
   links: async (signal) => await readLinks(shell, signal),
   configuration: async (signal) => await readHostNetwork(shell, signal),
@@ -63,15 +59,18 @@ async function listSwitched(shell: HostShell, signal: AbortSignal): Promise<Know
     // Without ovs-vsctl there is no Open vSwitch.
     if (status === notFound && stderr.includes("ovs-vsctl")) return known([]);
     if (status !== 0) return unknown(errorOutputOf({ status, stderr }));
-    const names = linesIn(stdout).slice(0, limits.switchedBridges);
+    const names = linesIn(stdout);
+    if (names.length === 0) return known([]);
+    // With `--oneline`, each command prints one line, in which `\n` separates the names.
+    const listed = await ask("--oneline", ...names.flatMap((name) => ["--", "list-ifaces", name]));
+    if (listed.status !== 0) return unknown(errorOutputOf(listed));
+    const lines = listed.stdout.split("\n");
+    const vlans = { kind: "unknown", why: "the switch's database could not be read" } as const;
     return known(
-      await Promise.all(
-        names.map(async (name): Promise<SwitchBridge> => {
-          const interfaces = linesIn((await ask("list-ifaces", name)).stdout);
-          const vlans = { kind: "unknown", why: "the switch's database could not be read" } as const;
-          return { name, interfaces, ports: interfaces.map((port) => ({ name: port, vlans })) };
-        }),
-      ),
+      names.map((name, at): SwitchBridge => {
+        const interfaces = linesIn((lines[at] ?? "").replaceAll("\\n", "\n"));
+        return { name, interfaces, ports: interfaces.map((port) => ({ name: port, vlans })) };
+      }),
     );
   } catch (error) {
     return unknown(messageOf(error));
