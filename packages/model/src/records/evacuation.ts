@@ -49,6 +49,7 @@ const evacuatedVm = z.object({
     .array(hostNameText)
     .optional()
     .describe("Hosts whose checks refused the VM. This evacuation does not try them again."),
+  countedMove: z.string().optional().describe("ID of the last migration that used up an attempt."),
   reached: z
     .literal(false)
     .optional()

@@ -114,6 +114,15 @@ describe("a running evacuation", () => {
     expect(step.evacuation.vms).toMatchObject([{ reached: false }]);
   });
 
+  it.each(["refused", "failed"] as const)("counts a move once that was %s before any step saw it", (outcome) => {
+    const { evacuation } = nextEvacuationSteps(begun, oneVm, []);
+    const requested = { ...evacuation, vms: evacuation.vms.map((entry) => ({ ...entry, move: moveId("m1") })) };
+    const moves = [move("m1 vm1 h2", ended(outcome, 10, "no"))];
+    const step = nextEvacuationSteps(requested, oneVm, moves);
+    expect(stateText(step)).toEqual(["running", "vm1 waiting h3, 1: no"]);
+    expect(nextEvacuationSteps(step.evacuation, oneVm, moves)).toEqual(step);
+  });
+
   it("is done when the last running VM has left", () => {
     const step = nextEvacuationSteps(moving(oneVm, "m1 vm1 h2"), movedAway, [move("m1 vm1 h2", ended("completed"))]);
     expect(stateText(step)).toEqual(["done", "vm1 moved h2, 0"]);

@@ -323,8 +323,12 @@ class Observer {
 
   /** Records the end of the VM's move: it has left the host, or used up an attempt. */
   #withEnd(entry: EvacuatedVm): EvacuatedVm {
-    if (entry.state !== "moving") return entry;
-    const end = entry.move === null ? null : (this.#byId.get(entry.move)?.end ?? null);
+    const move = entry.move === null ? undefined : this.#byId.get(entry.move);
+    const end = move?.end ?? null;
+    // A move can be refused or fail before any step has seen it.
+    const hasFailed = end?.outcome === "refused" || end?.outcome === "failed";
+    const isUncounted = entry.state === "waiting" && hasFailed && entry.move !== entry.countedMove;
+    if (entry.state !== "moving" && !isUncounted) return entry;
     // If the network does not reach the VM, the entry says so, because a person has to fix that.
     if (end?.outcome === "completed") {
       const { reached: _, ...moved } = { ...entry, state: "moved", why: end.why } as const;
@@ -344,9 +348,10 @@ class Observer {
     const attempts = entry.attempts + 1;
     const why =
       end === null ? "its last migration has no record" : (end.why ?? `its last migration was ${end.outcome}`);
-    const refused = end?.outcome === "refused" && entry.target !== null ? [entry.target] : [];
+    const refused = end?.outcome === "refused" && move !== undefined ? [move.target] : [];
     const refusedBy = [...new Set([...(entry.refusedBy ?? []), ...refused])];
-    return { ...entry, state: "waiting", attempts, why, ...(refusedBy.length === 0 ? {} : { refusedBy }) };
+    const counted = hasFailed ? { countedMove: move?.id } : {};
+    return { ...entry, ...counted, state: "waiting", attempts, why, ...(refusedBy.length === 0 ? {} : { refusedBy }) };
   }
 
   #isOutdated(entry: EvacuatedVm, vm: VmObservation): boolean {
