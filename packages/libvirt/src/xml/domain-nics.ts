@@ -27,6 +27,8 @@ export interface DomainNic {
    */
   readonly teaming?: string;
   readonly target?: string;
+  /** `down`: the guest sees a NIC without a cable. */
+  readonly linkState?: string;
 }
 
 export function readNics(devices: XmlElement | undefined): readonly DomainNic[] {
@@ -54,6 +56,7 @@ export function readNics(devices: XmlElement | undefined): readonly DomainNic[] 
       ...present("model", attribute(find(nic, "model"), "type")),
       ...present("mtu", integerOf(attribute(find(nic, "mtu"), "size"), "The MTU of an <interface>")),
       ...present("teaming", attribute(find(nic, "teaming"), "type")),
+      ...present("linkState", attribute(find(nic, "link"), "state")),
       ...present("target", attribute(find(nic, "target"), "dev")),
     };
   });

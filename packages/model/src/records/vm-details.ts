@@ -64,6 +64,7 @@ const nic = z.object({
     .describe(
       "A passed-through card that QEMU unplugs before a migration, while a second NIC takes over (`<teaming>`).",
     ),
+  isLinkDown: z.boolean().optional().describe("The link of the NIC is set to down, so the NIC carries no traffic."),
   vlans: z.array(z.number()).describe("VLANs of the NIC. Empty: untagged."),
   isTrunk: z.boolean(),
   mtu: z.number().optional(),
