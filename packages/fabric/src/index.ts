@@ -21,6 +21,7 @@ export { gapSubject, gapText } from "./findings/gaps.ts";
 export * from "./fix/apply.ts";
 export * from "./config-change.ts";
 export * from "./fix/describe.ts";
+export { lastingMtu, untilNextBoot } from "./fix/linux-bridge.ts";
 export { mergedByPort, portRepairs } from "./fix/port-repairs.ts";
 export * from "./fix/render.ts";
 export * from "./gateway/barriers.ts";

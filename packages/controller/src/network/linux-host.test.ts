@@ -58,13 +58,17 @@ describe("a move between hosts with Linux bridges", () => {
 
   it.each([true, false])("names the host's bond if the bridge lacks the VLAN; switch known: %s", async (hasSwitch) => {
     expect(await moved("web1", { hasSwitch, vlans: { "kvm2/bond0": { 1: "native" } } })).toEqual([
-      { verdict: "block", at: "kvm2/bond0", fix: "on kvm2: bridge vlan add dev bond0 vid 110" },
+      {
+        verdict: "block",
+        at: "kvm2/bond0",
+        fix: expect.stringMatching(/^on kvm2: bridge vlan add dev bond0 vid 110; : /),
+      },
     ]);
   });
 
   it("names the switch's LAG once, not its members", async () => {
     expect(await moved("web1", { vlans: { "sw/lag2": { 10: "tagged" } } })).toEqual([
-      { verdict: "block", at: "sw/lag2", fix: "on sw: bridge vlan add dev lag2 vid 110" },
+      { verdict: "block", at: "sw/lag2", fix: expect.stringMatching(/^on sw: bridge vlan add dev lag2 vid 110; : /) },
     ]);
   });
 

@@ -13,7 +13,32 @@ import { filterName } from "./switchport.ts";
 import { deviceOf, gatewayAddressOf, vlanPortOf } from "./target.ts";
 import { listed, rangesOf, vlansAfter } from "./vlan-sets.ts";
 
+/**
+ * Returns the remark for commands of `ip` and `bridge`. It is the shell's empty command, because a comment would hide
+ * the commands that follow it in the same line.
+ */
+export const untilNextBoot = (settings: string): string =>
+  `: 'temporary, until the next boot. To keep it: ${settings}'`;
+
+export const lastingMtu = (mtu: number): string =>
+  untilNextBoot(`ethernet.mtu ${mtu} (NetworkManager), mtu: ${mtu} (netplan) or mtu ${mtu} (ifupdown)`);
+
 export function linuxBridgeLines(fabric: Fabric, change: ConfigChange): readonly string[] {
+  const lines = commandsFor(fabric, change);
+  return lines.every((line) => line.startsWith("#")) ? lines : [...lines, lastingForm(change)];
+}
+
+function lastingForm(change: ConfigChange): string {
+  if (change.kind === "set-mtu") return lastingMtu(change.mtu ?? 1500);
+  if (change.kind === "filter-gateway") return untilNextBoot("the same change in nftables.conf");
+  if (!("port" in change)) return untilNextBoot("the same change in the network configuration");
+  const what = change.kind === "allow-vlan" ? `add ${change.vlan} to` : "the same change in";
+  return untilNextBoot(
+    `${what} bridge-port.vlans (NetworkManager), [BridgeVLAN] (systemd-networkd) or bridge-vids (ifupdown2)`,
+  );
+}
+
+function commandsFor(fabric: Fabric, change: ConfigChange): readonly string[] {
   switch (change.kind) {
     case "allow-vlan":
     case "remove-vlans":

@@ -1,4 +1,4 @@
-import { isCutOff } from "@trunkline/fabric";
+import { isCutOff, lastingMtu, untilNextBoot } from "@trunkline/fabric";
 import { shellWord } from "@trunkline/model";
 import type { CheckResult, VmNic } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
@@ -216,7 +216,7 @@ function addBridge(facts: MoveFacts, name: string, make: BridgeMake): string {
   const { target, targetNetworking } = facts;
   const word = shellWord(name);
   if (make === "linux")
-    return `on ${target}: ip link add name ${word} type bridge && ip link set dev ${word} up; then connect its uplink, and add both to the network configuration of the host`;
+    return `on ${target}: ip link add name ${word} type bridge && ip link set dev ${word} up; then connect its uplink, and add both to the network configuration of the host, or they last only until the next boot`;
   // The new bridge uses the datapath of its neighbours, because the default (the kernel) may be missing.
   const datapath = targetNetworking.bridges.find(({ datapathType }) => datapathType !== undefined)?.datapathType;
   const likeThem = datapath === undefined ? "" : ` -- set bridge ${word} datapath_type=${shellWord(datapath)}`;
@@ -233,7 +233,7 @@ function showBridgeCommand(facts: MoveFacts, name: string, make: BridgeMake | un
 function connectBridge(target: string, { name, make }: HostBridge): string {
   const word = shellWord(name);
   return make === "linux"
-    ? `on ${target}, add the device that leads to the network to ${name}: ip link set dev DEVICE master ${word}; first move any IP address of DEVICE to ${name}`
+    ? `on ${target}, add the device that leads to the network to ${name}: ip link set dev DEVICE master ${word}; first move any IP address of DEVICE to ${name}; ${untilNextBoot("make DEVICE a port of the bridge in NetworkManager, netplan or ifupdown")}`
     : `on ${target}, add the device that leads to the network: ovs-vsctl add-port ${word} DEVICE; first move any IP address of DEVICE to ${name}`;
 }
 
@@ -253,7 +253,8 @@ function widenBridge(target: string, { name, make, mtu, uplinks = [] }: HostBrid
         ? `ip link set dev ${shellWord(name)} mtu ${need}`
         : `ovs-vsctl set interface ${shellWord(name)} mtu_request=${need}`,
     );
-  return `on ${target}: ${steps.join(" && ")}${narrow.length === 0 ? "" : "; the connected switch port needs the same MTU"}`;
+  const remark = make === "linux" || narrow.length > 0 ? `; ${lastingMtu(need)}` : "";
+  return `on ${target}: ${steps.join(" && ")}${remark}${narrow.length === 0 ? "" : "; the connected switch port needs the same MTU"}`;
 }
 
 function ovsVsctl({ fabric, target }: MoveFacts): string {

@@ -1,3 +1,4 @@
+import { lastingMtu, untilNextBoot } from "@trunkline/fabric";
 import { shellWord } from "@trunkline/model";
 import type { CheckResult, VmNic } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
@@ -54,7 +55,7 @@ function macvtapAttachment(facts: MoveFacts, { mac, device, mtu }: VmNic): reado
     severity: isEnough ? "pass" : "block",
     subject,
     message: `${device} on ${target} has an MTU of ${found.mtu} bytes, ${isEnough ? "and" : "but"} ${vm.name} sends packets up to ${need} bytes`,
-    ...(isEnough ? {} : { fix: `on ${target}: ip link set dev ${word} mtu ${need}` }),
+    ...(isEnough ? {} : { fix: `on ${target}: ip link set dev ${word} mtu ${need}; ${lastingMtu(need)}` }),
   });
   return results;
 }
@@ -65,7 +66,7 @@ function addDevice({ source, target, sourceNetworking }: MoveFacts, device: stri
   const vlan = devices.known ? devices.value.find(({ name }) => name === device)?.vlan : undefined;
   const word = shellWord(device);
   if (vlan !== undefined)
-    return `on ${target}, with the network card CARD that leads to the same switches: ip link add link CARD name ${word} type vlan id ${vlan} && ip link set dev ${word} up`;
+    return `on ${target}, with the network card CARD that leads to the same switches: ip link add link CARD name ${word} type vlan id ${vlan} && ip link set dev ${word} up; ${untilNextBoot(`a connection of type vlan (NetworkManager), or an entry in vlans (netplan), with id ${vlan}`)}`;
   return `with the VM off, connect it to a libvirt network with forward mode bridge that names the network card of each host: ${device} on ${source}, another name on ${target}`;
 }
 

@@ -81,7 +81,11 @@ it("passes if the host and its switch ports carry the VLAN, although no other me
 
 it("blocks with the command for the target's bond, also without a switch", () => {
   expect(vlansTrunked(moveOf({}, { "h2/bond0": trunk() }, false))).toMatchObject([
-    { severity: "block", subject: "h2/bond0", fix: "on h2: bridge vlan add dev bond0 vid 10" },
+    {
+      severity: "block",
+      subject: "h2/bond0",
+      fix: expect.stringMatching(/^on h2: bridge vlan add dev bond0 vid 10; .*next boot.*add 10 to bridge-port.vlans/),
+    },
   ]);
   expect(verdicts(moveOf({}, {}, false))).toEqual(["unknown h2/bond0"]);
 });

@@ -28,3 +28,9 @@ it("several commands for one device are copied together, those of other devices 
     { where: "on rack-b", command: "interface Ethernet1\nswitchport trunk allowed vlan add 40" },
   ]);
 });
+
+it("the remark that a command is temporary stays with this command", () => {
+  expect(commandsIn("on ada: ip link set dev br0 mtu 9000; : 'temporary, until the next boot'")).toEqual([
+    { where: "on ada", command: "ip link set dev br0 mtu 9000\n: 'temporary, until the next boot'" },
+  ]);
+});

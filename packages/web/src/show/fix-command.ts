@@ -1,5 +1,5 @@
 const programs =
-  "trunkline|virsh|findmnt|ip|ping|ss|lsblk|qemu-img|ls|mkdir|mkfifo|stat|df|grep|bridge|ovs-vsctl|ovs-ofctl|vtysh|nmcli|netplan|firewall-cmd|sysctl|ssh|sudo";
+  "trunkline|virsh|findmnt|ip|ping|ss|lsblk|qemu-img|ls|mkdir|mkfifo|stat|df|grep|bridge|ovs-vsctl|ovs-ofctl|vtysh|nmcli|netplan|firewall-cmd|iptables|ip6tables|nft|sysctl|ssh|sudo";
 const shellLine = new RegExp(`^(?:(on [^:;,]+): )?((?:${programs}|/\\S+/\\S+) .+)$`, "s");
 /** Comment before the commands of a physical switch. */
 const switchLine = /^[!#] (on \S+)$/;
@@ -19,6 +19,7 @@ export function commandsIn(fix: string): readonly FixCommand[] {
     const [, where = last?.isSwitch === false ? last.where : "", command = ""] = shellLine.exec(line) ?? [];
     if (device !== undefined) found.push({ where: device, isSwitch: true, lines: [] });
     else if (last?.isSwitch === true && command === "") last.lines.push(line);
+    else if (last !== undefined && line.startsWith(": '")) last.lines.push(line);
     else if (command === "" || /, | \(|… | (?:of|shows|with) /.test(command)) return [];
     else if (last?.where === where && !last.isSwitch) last.lines.push(command);
     else found.push({ where, isSwitch: false, lines: [command] });
