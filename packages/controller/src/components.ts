@@ -18,6 +18,7 @@ import type { ManagedClusters } from "./managers/managed-clusters.ts";
 import type { CutOffHosts } from "./maintenance/cut-off-hosts.ts";
 import type { MaintenanceController } from "./maintenance/maintenance-controller.ts";
 import type { BatchController } from "./moves/batch-controller.ts";
+import type { CutOffVms } from "./moves/cut-off-vms.ts";
 import type { MoveQueue } from "./moves/move-queue.ts";
 import type { RateLimiter } from "./moves/rate-limiter.ts";
 import type { NetworkLoop } from "./network/network-loop.ts";
@@ -56,6 +57,7 @@ export interface Parts {
   readonly bulk: BulkTasks;
   readonly balance: BalanceLoop;
   readonly cutOff: CutOffHosts;
+  readonly cutOffVms: CutOffVms;
   readonly power: PowerLoop;
   readonly updates: UpdateController;
   readonly vms: VmController;
@@ -151,6 +153,11 @@ export function componentsOf(parts: Parts, options: ServiceOptions): readonly Co
       startsIn: "command",
       start: async () => await bulk.load(),
       stop: async () => await bulk.stop(),
+    },
+    {
+      name: "tests of VMs that a migration has cut off",
+      startsIn: "service",
+      start: async (stopped) => await parts.cutOffVms.start(stopped),
     },
     {
       name: "admission of requests and queued migrations",

@@ -45,6 +45,7 @@ import { QuarantineController } from "./maintenance/quarantine-controller.ts";
 import { VmReturns } from "./maintenance/vm-returns.ts";
 import { controllerLimits } from "./limits.ts";
 import { BatchController } from "./moves/batch-controller.ts";
+import { CutOffVms } from "./moves/cut-off-vms.ts";
 import { MoveEvents } from "./state/move-events.ts";
 import { MoveQueue } from "./moves/move-queue.ts";
 import { MoveRequests } from "./moves/move-requests.ts";
@@ -206,6 +207,7 @@ export class Service implements ControlPlane {
       disksChange: async (host, vm, why) => await this.vms.disksChange(host, vm, why),
       readDefinition: async (host, vm, signal) => await this.vms.readDefinition(host, vm, signal),
     });
+    const cutOffVms = new CutOffVms(shared);
     const queue = new MoveQueue({
       ...shared,
       ...withManaged,
@@ -215,6 +217,7 @@ export class Service implements ControlPlane {
       settleBatches: async () => await this.batches.settle(),
       onReport: (report, request) => {
         if (request.manager === undefined) void failover.moved(report, request);
+        cutOffVms.note(report, request);
         options.onReport?.(report);
       },
     });
@@ -360,6 +363,7 @@ export class Service implements ControlPlane {
       failover,
       balance,
       cutOff,
+      cutOffVms,
       vms,
       storage,
       alarms,

@@ -6,9 +6,13 @@ export { otherManager, otherManagerText, vmManagers } from "./checks/ownership.t
 export { needsSynchronousWrites } from "./checks/distance.ts";
 export * from "./checks/facts.ts";
 export { whyNeeded } from "./checks/file-needs.ts";
+export { heldBlocks, heldRules, isConclusive, rulesInDoubt } from "./checks/held-blocks.ts";
+export type { EarlierChecks } from "./checks/held-blocks.ts";
 export * from "./checks/known.ts";
-export { bridgeOfNic } from "./checks/nic-facts.ts";
+export { withConnectedNics } from "./checks/nic-attachment.ts";
+export { bridgeOfNic, pathMtuOf, standardMtu } from "./checks/nic-facts.ts";
 export type * from "./checks/nic-facts.ts";
+export type * from "./firewall/rules.ts";
 export { attachmentsOf, nicUplinks } from "./checks/nic-uplinks.ts";
 export type * from "./checks/nic-uplinks.ts";
 export * from "./checks/storage-facts.ts";

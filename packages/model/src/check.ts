@@ -5,9 +5,12 @@ export const isBlocked = (checks: readonly CheckResult[]): boolean =>
   checks.some((check) => check.severity === "block");
 
 const networkRules: ReadonlySet<string> = new Set([
+  "bridge-firewall",
   "bridge-mtu",
   "bridge-present",
+  "frame-size",
   "gateway-at-target",
+  "guest-vlan",
   "mtu-path",
   "network-filter",
   "network-present",

@@ -86,7 +86,8 @@ export const errorTable = {
     hint: "Choose another host, or end the quarantine with: trunkline host quarantine exit HOST",
   },
   "host.cuts-off": {
-    meaning: "The last VM that migrated to the host was unreachable there, so automation avoids the host for an hour.",
+    meaning:
+      "The last VM that migrated to the host was unreachable there, so automation avoids the host for an hour, or until this VM answers.",
     hint: "Fix the network of the host, then migrate a VM to it manually: trunkline migrate VM --to HOST",
   },
   "host.not-awake": {

@@ -6,9 +6,21 @@ export interface HostEquipment {
   readonly numaNodes?: readonly HostNumaNode[];
   readonly secrets?: readonly HostSecret[];
   readonly networkFilters?: readonly string[];
+  /** The filters of the VM's NICs, and all filters that these include. */
+  readonly usedFilters?: readonly NetworkFilter[];
   /** libvirt's active security drivers, such as `apparmor`. */
   readonly securityModels?: readonly string[];
   readonly unanswered?: Readonly<Partial<Record<"secrets" | "networkFilters", string>>>;
+}
+
+export interface NetworkFilter {
+  readonly name: string;
+  /** The definition without its UUID and comments, for comparisons. */
+  readonly rules: string;
+  readonly includes: readonly string[];
+  /** Whether a rule accepts or drops by the state of a connection. */
+  readonly acceptsConnections: boolean;
+  readonly dropsConnections: boolean;
 }
 
 export interface HostNumaNode {

@@ -29,6 +29,8 @@ export interface SwitchBridge {
    * the same type.
    */
   readonly datapathType?: string;
+  /** `stp_enable`: classic spanning tree, which has no edge ports. */
+  readonly runsSpanningTree?: boolean;
   readonly ports: readonly FabricPort[];
   /** Network devices of the host behind all ports. A bond has several, with names that differ from the port. */
   readonly interfaces?: readonly string[];

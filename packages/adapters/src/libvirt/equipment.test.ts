@@ -32,3 +32,33 @@ it("lists secrets even if libvirt has no driver for network filters", async () =
   expect(equipment).not.toHaveProperty("networkFilters");
   expect(Object.keys(equipment.unanswered ?? {})).toEqual(["networkFilters"]);
 });
+
+it("reads the filters that a filter includes, and ignores their UUIDs and comments", async () => {
+  const read = async (remark: string, port: number) => {
+    const filters = ["clean", "inner", "unused"].map((name) => ({ name, uuid }));
+    const rules = [
+      "<filterref filter='inner'/>",
+      `<rule action='accept'><tcp dstportstart='${port}' comment='${remark}'/></rule>`,
+    ];
+    const other = new SmallLibvirt("h3", []);
+    other.changes = {
+      connectListAllSecrets: () => ({ refuse: remoteErrorCode.noSupport }),
+      connectListAllNwfilters: () => encodeAnswer("connectListAllNwfilters", { filters, ret: filters.length }),
+      nwfilterGetXmlDesc: () =>
+        encodeAnswer("nwfilterGetXmlDesc", { xml: `<filter><uuid>${remark}</uuid>${rules.shift()}</filter>` }),
+    };
+    await other.start();
+    const connection = await connect(other.host.uri);
+    const { usedFilters } = await equipmentFor(connection, vm, new AbortController().signal);
+    await connection.close();
+    await other.remove();
+    return usedFilters;
+  };
+  const found = await read("a", 22);
+  expect(found).toMatchObject([
+    { name: "clean", acceptsConnections: false },
+    { name: "inner", acceptsConnections: true },
+  ]);
+  expect(await read("b", 22)).toEqual(found);
+  expect(await read("a", 23)).not.toEqual(found);
+});

@@ -7,6 +7,7 @@ import type { Connection, NumaCell } from "@trunkline/libvirt";
 import { messageOf } from "@trunkline/model";
 import type { HostEquipment, HostNumaNode, VmDescription } from "@trunkline/model";
 import { remoteCodeOf } from "./errors.ts";
+import { readFilters } from "./network-filters.ts";
 
 export async function equipmentFor(
   connection: Connection,
@@ -15,13 +16,13 @@ export async function equipmentFor(
 ): Promise<HostEquipment> {
   const { needs } = vm;
   const isTied = (needs?.hostCpus.length ?? 0) > 0 || (needs?.hostNumaNodes.length ?? 0) > 0;
-  const hasFilters = needs?.references?.some(({ kind }) => kind === "network-filter") === true;
+  const filterNames = needs?.references?.flatMap(({ kind, value }) => (kind === "network-filter" ? [value] : [])) ?? [];
   const nothing: Partial<HostEquipment> = {};
   const [tpmBackends, topology, secrets, filters, security] = await Promise.all([
     needs?.tpmBackend === undefined ? [] : tpmBackendsFor(connection, vm, signal),
     isTied || needs?.hugePageKiB !== undefined ? topologyOf(connection, signal) : {},
     needs === undefined || needs.secrets.length === 0 ? nothing : orWhy("secrets", secretsOf(connection, signal)),
-    hasFilters ? orWhy("networkFilters", filtersOf(connection, signal)) : nothing,
+    filterNames.length > 0 ? orWhy("networkFilters", readFilters(connection, filterNames, signal)) : nothing,
     needs?.securityLabels === undefined ? nothing : securityModelsOf(connection, signal),
   ]);
   const unanswered = { ...secrets.unanswered, ...filters.unanswered };
@@ -102,8 +103,3 @@ async function secretsOf(connection: Connection, signal: AbortSignal): Promise<P
 
 /** Order of virSecretUsageType (libvirt-secret.h). */
 const secretTypes: readonly (string | undefined)[] = [undefined, "volume", "ceph", "iscsi", "tls", "vtpm"];
-
-async function filtersOf(connection: Connection, signal: AbortSignal): Promise<Pick<HostEquipment, "networkFilters">> {
-  const { filters } = await connection.call("connectListAllNwfilters", { needResults: 1, flags: 0 }, { signal });
-  return { networkFilters: filters.map(({ name }) => name) };
-}

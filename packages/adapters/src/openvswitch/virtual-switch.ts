@@ -39,6 +39,7 @@ export class OpenVSwitch implements VirtualSwitch {
           name: bridge.name,
           mtu: own,
           ...(bridge.datapathType === "" ? {} : { datapathType: bridge.datapathType }),
+          ...(bridge.stpEnable && { runsSpanningTree: true }),
           ports: bridge.ports.filter((port) => port.name !== bridge.name).map(portOf),
           interfaces: bridge.ports.flatMap((port) => port.interfaces.map(({ name }) => name)),
         };

@@ -136,6 +136,8 @@ describe("alarms", () => {
     expect(alarmTexts({ moves: cutOff })).toEqual(["critical vm-cut-off: app1 is unreachable in the network"]);
     const back = { ...snapshot, vms: [{ ...running, host: hostName("kvm1") }] };
     expect(alarmTexts({ moves: cutOff, snapshot: back })).toEqual([]);
+    const refused = moved({ outcome: "refused", reached: undefined });
+    expect(alarmTexts({ moves: [refused, ...cutOff] })).toEqual(alarmTexts({ moves: cutOff }));
     // The newest migration is the first in the list.
     expect(alarmTexts({ moves: [moved({ reached: true }), ...cutOff] })).toEqual([]);
   });

@@ -22,6 +22,7 @@ import type {
   VmRestart,
 } from "@trunkline/model";
 
+import { hasCutOff } from "../moves/cut-off-vms.ts";
 import type { StoppedByDisk } from "../plane/storage-plane.ts";
 
 const limits = {
@@ -164,14 +165,20 @@ const rank = ({ severity }: Alarm): number => (severity === "critical" ? 0 : 1);
 /** Only the newest migration of each VM counts. */
 function movedVms({ snapshot, moves }: AlarmSources): readonly Untitled[] {
   const newest = new Map<VmId, FinishedReport>();
-  for (const move of moves) if (!newest.has(move.vm)) newest.set(move.vm, move);
+  const verified = new Map<VmId, FinishedReport>();
+  for (const move of moves) {
+    if (!newest.has(move.vm)) newest.set(move.vm, move);
+    if (!verified.has(move.vm) && move.report.reached !== undefined) verified.set(move.vm, move);
+  }
+  // A later migration that was refused or failed has not reconnected the VM.
+  const cutOff = [...verified.values()].filter(({ report }) => hasCutOff(report));
   const places = new Set(
     snapshot.vms.filter(({ power }) => power === "running").map(({ id, host }) => `${id} ${host}`),
   );
-  return [...newest.values()].flatMap(({ vm, at, report }): readonly Untitled[] => {
+  return [...new Set([...newest.values(), ...cutOff])].flatMap(({ vm, at, report }): readonly Untitled[] => {
     const about = { since: at, vm, move: report.moveId };
     const { source, target, outcome, failure } = report;
-    if (report.reached === false && places.has(`${vm} ${target}`)) {
+    if (hasCutOff(report) && places.has(`${vm} ${target}`)) {
       const title = `${report.vm} is unreachable in the network`;
       return [
         { ...critical("vm-cut-off", vm), title, why: `since its migration from ${source} to ${target}`, ...about },

@@ -4,9 +4,13 @@ import type { HostName, VmDescription } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { networkingOf } from "../network/host-bridges.ts";
 import type { NetworkingReading, StartedReading } from "../network/host-bridges.ts";
+import { readBridgePaths, readSourceFilters } from "./bridge-paths.ts";
 import type { VlanProofCache } from "./vlan-proof-cache.ts";
 
-export type NicFacts = Pick<MoveFacts, "sourceNetworking" | "targetNetworking" | "vlanProofs">;
+export type NicFacts = Pick<
+  MoveFacts,
+  "sourceNetworking" | "targetNetworking" | "vlanProofs" | "guestTraffic" | "bridgePaths" | "sourceFilters"
+>;
 
 export interface NicQuestion {
   readonly vm: VmDescription | Promise<VmDescription>;
@@ -16,6 +20,7 @@ export interface NicQuestion {
   readonly vlanProofs?: VlanProofCache;
   /** Plans use recent results. Migrations always send packets. */
   readonly isPlanned?: boolean;
+  /** Tests only whether the broadcasts of the VM arrive. */
   readonly isOneWay?: boolean;
   readonly sourceIsSilent?: string;
 }
@@ -30,9 +35,24 @@ export async function inspectNics(world: World, question: NicQuestion, signal: A
   const asked = { ...question, ...both, vm: await question.vm };
   const { vlanProofs: proofCache, isPlanned } = question;
   if (proofCache === undefined) return { ...both, vlanProofs: [] };
-  if (sourceIsSilent !== undefined) return { ...both, vlanProofs: proofCache.provenAt(asked) };
+  if (sourceIsSilent !== undefined)
+    return {
+      ...both,
+      vlanProofs: proofCache.provenAt(asked),
+      bridgePaths: await readBridgePaths(world, asked, signal),
+    };
   const proofs = isPlanned === true ? proofCache.recall(asked, signal) : proofCache.prove(asked, signal);
-  return { ...both, vlanProofs: await proofs };
+  if (question.isOneWay === true) return { ...both, vlanProofs: await proofs };
+  // A reading of its own, so that a witness that answers too late does not count as unread in the rest of a plan.
+  const ofWitness = async (host: HostName, inTime: AbortSignal): Promise<NetworkingReading> =>
+    await networkingOf(world, host, { ...(await reading) }, inTime);
+  const [vlanProofs, guestTraffic, bridgePaths, sourceFilters] = await Promise.all([
+    proofs,
+    proofCache.guestTraffic.run({ ...asked, networkingOf: ofWitness }, signal),
+    readBridgePaths(world, asked, signal),
+    readSourceFilters(world, source, asked.vm, signal),
+  ]);
+  return { ...both, vlanProofs, guestTraffic, bridgePaths, sourceFilters };
 }
 
 const unreadNetworking = (why: string): NetworkingReading => ({

@@ -1,10 +1,14 @@
 /**
  * Caches test results that show which VM networks reach which host. Migrations always send packets. Plans, comparisons and restarts send packets only for
- * networks without a recent result.
+ * networks without a recent result. A gap stays until a later test disproves it.
  */
-import type { VlanProof } from "@trunkline/migration";
+import { isConclusive } from "@trunkline/migration";
+import type { EarlierChecks, VlanProof } from "@trunkline/migration";
+import type { VmNic } from "@trunkline/model";
+import { GuestTrafficTests } from "./guest-traffic.ts";
+import { RecentMap } from "./recent-map.ts";
 import type { ProofWorld } from "./vlan-proof-capture.ts";
-import { forwardingUplinks, placeOf } from "./vlan-proof-place.ts";
+import { forwardingUplinks, isConnected, placeOf } from "./vlan-proof-place.ts";
 import type { TriedNic, UplinkPlace } from "./vlan-proof-place.ts";
 import { nicsToTry, tryNics } from "./vlan-proof.ts";
 import type { ProofQuestion } from "./vlan-proof.ts";
@@ -18,7 +22,6 @@ const limits = {
   vlanAtStartMs: 60 * 60_000,
   /** Number of VMs tested in a network before an inconclusive result is accepted. */
   vlanSpeakers: 3,
-  vlanProofsCached: 10_000,
 } as const;
 
 interface Remembered {
@@ -29,18 +32,23 @@ interface Remembered {
 }
 
 export class VlanProofCache {
+  readonly guestTraffic: GuestTrafficTests;
+  /** The latest blocks about the network, by VM and target. */
+  readonly blocks = new RecentMap<EarlierChecks>();
   readonly #world: ProofWorld;
-  readonly #remembered = new Map<string, Remembered>();
+  readonly #gaps = new RecentMap<Remembered>();
+  readonly #remembered = new RecentMap<Remembered>();
   readonly #underWay = new Map<string, Promise<unknown>>();
 
   constructor(world: ProofWorld) {
     this.#world = world;
+    this.guestTraffic = new GuestTrafficTests(world);
   }
 
-  /** Ignores cached results. */
+  /** Always sends packets. */
   async prove(question: ProofQuestion, signal: AbortSignal): Promise<readonly VlanProof[]> {
     const { tried, settled } = nicsToTry(question);
-    return [...settled, ...(await this.#try(question, tried, signal))];
+    return this.#withGaps(question, [...settled, ...(await this.#try(question, tried, signal))]);
   }
 
   /** Uses recent results of any VM in the same network. Tests one VM at a time until there is a result. */
@@ -56,7 +64,7 @@ export class VlanProofCache {
       }
       const fresh = new Map((await this.#try(question, open, signal)).map((proof) => [proof.mac, proof]));
       const proofs = tried.flatMap((one) => fresh.get(one.nic.mac) ?? this.#recentProof(question, one) ?? []);
-      return [...settled, ...proofs];
+      return this.#withGaps(question, [...settled, ...proofs]);
     }
   }
 
@@ -68,10 +76,10 @@ export class VlanProofCache {
   provenAt({ vm, target, targetNetworking }: ProofQuestion): readonly VlanProof[] {
     return vm.nics.flatMap((nic) => {
       const there = placeOf(nic, target, targetNetworking);
-      if (there?.known !== true) return [];
-      const ending = placeText(target, there.value);
-      const found = [...this.#remembered]
-        .filter(([network, one]) => network.endsWith(ending) && this.#isProof(one))
+      if (nic.isLinkDown === true) return [];
+      const endings = [attachmentText(target, nic), ...(there?.known === true ? [placeText(target, there.value)] : [])];
+      const found = [...this.#remembered, ...this.#gaps]
+        .filter(([network, one]) => endings.some((ending) => network.endsWith(ending)) && this.#isProof(one))
         .toSorted(([, one], [, other]) => other.atMs - one.atMs);
       return found.slice(0, 1).map(([, { proof }]) => ({ ...proof, mac: nic.mac }));
     });
@@ -93,6 +101,7 @@ export class VlanProofCache {
     try {
       const proofs = await work;
       for (const [at, proof] of proofs.entries()) this.#remember(networks[at] ?? "", proof, question.vm.name);
+      for (const proof of proofs) this.#noteGap(question, proof);
       return proofs;
     } finally {
       for (const network of networks) if (this.#underWay.get(network) === work) this.#underWay.delete(network);
@@ -103,11 +112,31 @@ export class VlanProofCache {
     const before = this.#remembered.get(network);
     const silentVms = isConclusive(proof) ? 0 : (before?.silentVms ?? 0) + 1;
     const atMs = this.#world.clock.nowMs();
-    // Moves the entry to the end, because a full cache drops its first entry.
-    this.#remembered.delete(network);
     this.#remembered.set(network, { proof: { ...proof, speaker }, atMs, silentVms });
-    const [oldest] = this.#remembered.keys();
-    if (this.#remembered.size > limits.vlanProofsCached && oldest !== undefined) this.#remembered.delete(oldest);
+  }
+
+  #noteGap({ vm, source, target }: ProofQuestion, proof: VlanProof): void {
+    const nic = vm.nics.find(({ mac }) => mac === proof.mac);
+    if (nic === undefined) return;
+    const { clock } = this.#world;
+    const key = source + attachmentText(target, nic);
+    const gap = this.#gaps.get(key);
+    const held = { ...proof, speaker: vm.name, heldSince: clock.timestamp() };
+    if (isGap(proof)) this.#gaps.set(key, { proof: held, atMs: clock.nowMs(), silentVms: 0 });
+    else if (gap !== undefined && disproves(proof, gap.proof)) this.#gaps.delete(key);
+  }
+
+  /** Replaces results that prove nothing with the gap that an earlier test has found. */
+  #withGaps(
+    { vm, source, target, targetNetworking }: ProofQuestion,
+    proofs: readonly VlanProof[],
+  ): readonly VlanProof[] {
+    return vm.nics.filter(isConnected).flatMap((nic) => {
+      const proof = proofs.find(({ mac }) => mac === nic.mac);
+      const gap = this.#gaps.get(source + attachmentText(target, nic));
+      const isOpen = proof === undefined ? Object.keys(targetNetworking.unread).length > 0 : !isGap(proof);
+      return gap !== undefined && isOpen ? { ...gap.proof, mac: nic.mac } : (proof ?? []);
+    });
   }
 
   #recentProof(question: ProofQuestion, one: TriedNic): VlanProof | undefined {
@@ -122,9 +151,19 @@ export class VlanProofCache {
   }
 }
 
-/** A missing broadcast proves a problem only if it left the source. */
-export const isConclusive = ({ isHeard, hasLeft, strayVlan }: VlanProof): boolean =>
-  isHeard.known && (isHeard.value || strayVlan !== undefined || (hasLeft?.known === true && hasLeft.value));
+const losesReturn = ({ returns = [] }: VlanProof): boolean =>
+  returns.some(({ isStandby, hasArrived }) => !isStandby && hasArrived.known && !hasArrived.value);
+
+const isGap = (proof: VlanProof): boolean =>
+  isConclusive(proof) && ((proof.isHeard.known && !proof.isHeard.value) || losesReturn(proof));
+
+/** A frame that arrives at the target says nothing about a gap in the other direction. */
+const disproves = (proof: VlanProof, gap: VlanProof): boolean =>
+  isConclusive(proof) && (!losesReturn(gap) || (proof.returns ?? []).every(({ hasArrived }) => hasArrived.known));
+
+/** Uses only the VM's definition, so that a gap is also found while the target cannot be read. */
+const attachmentText = (target: string, { network, portGroup, bridge, device, vlans }: VmNic): string =>
+  ` to ${target} ${JSON.stringify([network ?? bridge ?? device, portGroup, vlans])}`;
 
 const networkOf = ({ source, target }: ProofQuestion, { here, there }: TriedNic): string =>
   `${here === undefined ? source : placeText(source, here)}${placeText(target, there)}`;

@@ -1,6 +1,7 @@
-import type { HostBridge, Known, NicUplink } from "@trunkline/migration";
+import type { HostBridge, HostNetworking, Known, NicUplink } from "@trunkline/migration";
 import { bridgeOfNic, known, nicUplinks, unknown } from "@trunkline/migration";
 import type { HostName, VirtualNetwork, VmNic } from "@trunkline/model";
+import type { HostLink } from "@trunkline/ports";
 import type { NetworkingReading } from "../network/host-bridges.ts";
 
 /** One VLAN of a NIC on one uplink of its bridge. */
@@ -49,6 +50,52 @@ export function placeOf(nic: VmNic, host: HostName, networking: NetworkingReadin
 /** Returns the uplinks through which the bridge forwards the NIC's frames in both directions. */
 export const forwardingUplinks = ({ uplinks }: UplinkPlace): readonly UplinkVlan[] =>
   uplinks.filter(({ sends, accepts }) => sends !== undefined && accepts.length > 0);
+
+/** True if the NIC's VM runs and its link is up. */
+export const isConnected = ({ port, isLinkDown }: VmNic): boolean => port !== undefined && isLinkDown !== true;
+
+/** A NIC at its bridge or device on one host. */
+export interface NicEnd {
+  readonly host: HostName;
+  readonly nic: VmNic;
+  readonly networking: NetworkingReading;
+  readonly place: UplinkPlace;
+}
+
+/** @returns undefined if the NIC's network ends at the host, or if the host's list of devices lacks the bridge. */
+export function endOf(nic: VmNic, host: HostName, networking: HostNetworking | NetworkingReading): NicEnd | undefined {
+  if (!("links" in networking)) return undefined;
+  const place = placeOf(nic, host, networking);
+  if (place?.known !== true || linkOf(networking, place.value.name) === undefined) return undefined;
+  return { host, nic, networking, place: place.value };
+}
+
+export const linkOf = ({ links }: Pick<NetworkingReading, "links">, name: string | undefined): HostLink | undefined =>
+  links.known ? links.value.find((link) => link.name === name) : undefined;
+
+/** True if the NIC's port lets frames with this tag of the guest into the bridge. */
+export const admitsTag = ({ nic, place }: NicEnd, tag: number): boolean =>
+  place.uplinks.some(({ vlan }) => vlan === undefined || (nic.isTrunk && vlan === tag));
+
+/** Returns the working uplinks that forward the frames which the guest sends with this tag (0: none). */
+export function uplinksFor(end: NicEnd, tag: number): readonly UplinkVlan[] {
+  return forwardingUplinks(tag === 0 ? end.place : taggedPlace(end, tag)).filter(({ port }) => {
+    const link = linkOf(end.networking, port);
+    return link?.isUp !== false && link?.isBlocked !== true;
+  });
+}
+
+function taggedPlace({ host, nic, networking, place }: NicEnd, tag: number): UplinkPlace {
+  const tagged = placeOf({ ...nic, vlans: [tag], portGroup: undefined }, host, networking);
+  const ports = bridgeOfNic(nic, networking)?.uplinks;
+  const uplinks = (tagged?.known === true ? tagged.value.uplinks : []).map((uplink) => {
+    if (uplink.vlan !== undefined) return uplink;
+    // A bridge without VLAN filtering passes the tag on, unless a VLAN device takes these frames first.
+    const isTaken = ports?.find(({ name }) => name === uplink.port)?.subinterfaces?.includes(tag) === true;
+    return { ...uplink, sends: tag, accepts: isTaken ? [] : [tag] };
+  });
+  return { ...place, uplinks };
+}
 
 export const portsOf = (uplinks: readonly UplinkVlan[]): readonly string[] => [
   ...new Set(uplinks.map(({ port }) => port)),

@@ -12,6 +12,7 @@ import { isBond } from "../discovery/link-stack.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { captureWhileSent } from "./vlan-proof-capture.ts";
 import type { ProofWorld, UplinkFrame } from "./vlan-proof-capture.ts";
+import { linkOf } from "./vlan-proof-place.ts";
 import type { UplinkPlace, UplinkVlan } from "./vlan-proof-place.ts";
 
 const limits = {
@@ -59,7 +60,7 @@ export async function testReturn(
   const first = await send(signal);
   if (!first.known) return all(unknown(`${target} could not send a test frame: ${first.why}`));
   const done = new AbortController();
-  const sending = tryRead(repeat(world, send, AbortSignal.any([signal, done.signal])));
+  const sending = tryRead(sendRepeatedly(world, send, AbortSignal.any([signal, done.signal])));
   try {
     const frames = await Promise.all(
       senders.map(async (sender): Promise<ReturnFrame> => {
@@ -78,7 +79,7 @@ export async function testReturn(
   }
 }
 
-async function repeat(
+export async function sendRepeatedly(
   { clock }: ProofWorld,
   send: (until: AbortSignal) => Promise<unknown>,
   until: AbortSignal,
@@ -90,14 +91,12 @@ async function repeat(
 }
 
 /** A bond chooses one member for each frame, so its members send directly, with the tag that a VLAN device would add. */
-function sendersOf(
+export function sendersOf(
   { port, cables, sends = 0, outerVlan }: UplinkVlan,
-  { links }: Pick<NetworkingReading, "links">,
+  networking: Pick<NetworkingReading, "links">,
 ): readonly Sender[] {
-  const linkNamed = (name: string | undefined) =>
-    links.known ? links.value.find((link) => link.name === name) : undefined;
-  const link = linkNamed(port);
-  const bond = link?.kind === "vlan" && link.hasServiceTags !== true ? linkNamed(link.lower) : link;
+  const link = linkOf(networking, port);
+  const bond = link?.kind === "vlan" && link.hasServiceTags !== true ? linkOf(networking, link.lower) : link;
   const members = cables.filter(({ isUp }) => isUp);
   const inner = sends === 0 ? [] : [sends];
   if (bond === undefined || !isBond(bond) || members.length < 2)
@@ -107,7 +106,7 @@ function sendersOf(
 }
 
 /** A locally administered address that only this device uses, so that no switch learns a wrong port for another address. */
-function macOf(host: HostName, { device, tags }: Sender): string {
+export function macOf(host: string, { device, tags }: Pick<Sender, "device" | "tags">): string {
   const hash = createHash("sha256").update(`${host} ${device} ${tags.join()}`).digest("hex");
   return `02${hash.slice(0, 10).replaceAll(/../g, ":$&")}`;
 }

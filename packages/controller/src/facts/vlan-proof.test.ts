@@ -167,6 +167,7 @@ describe("a test with packets", () => {
     expect(await prove(network, { kind: "network", network: "default" })).toEqual([]);
     expect(await prove(network, { kind: "user" })).toEqual([]);
     expect(await prove(network, { port: undefined })).toEqual([]);
+    expect(await prove(network, { isLinkDown: true })).toEqual([]);
     expect(network.announcements).toBe(0);
   });
 
@@ -231,6 +232,28 @@ describe("stored results of packet tests", () => {
     expect(await isHeard()).toEqual(known(false));
     await finished(clock.sleep(61_000, never));
     expect(await isHeard()).toEqual(known(true));
+  });
+
+  it.each(["prove", "recall"] as const)("keep a gap until a test disproves it (%s)", async (method) => {
+    const network = new VlanNetwork(broken, clock);
+    const proofCache = new VlanProofCache(network.world);
+    const isHeard = async (wiring: Wiring, change: Partial<ProofQuestion> = {}): Promise<unknown> => {
+      network.wiring = wiring;
+      await finished(clock.sleep(3_600_000, never));
+      return (await finished(proofCache[method]({ ...questionOf(network), ...change }, never)))[0]?.isHeard;
+    };
+    const why = "the output is too long";
+    const targetNetworking = {
+      ...network.networking(target),
+      bridges: [],
+      unread: { linux: why },
+      links: unknown(why),
+    };
+    expect(await isHeard(broken)).toEqual(known(false));
+    expect(await isHeard(broken, { targetNetworking })).toEqual(known(false));
+    expect(await isHeard({ ...broken, delayMs: 30_000 })).toEqual(known(false));
+    expect(await isHeard(working)).toEqual(known(true));
+    expect(await isHeard(working, { targetNetworking })).toBeUndefined();
   });
 
   it("are not used after the tags of the target's uplink have changed", async () => {

@@ -20,7 +20,7 @@ import type { Arrival, MoveToDiagnose } from "./vlan-proof-diagnosis.ts";
 import { captureAtUplink } from "./vlan-proof-capture.ts";
 import type { ProofWorld, UplinkFrame } from "./vlan-proof-capture.ts";
 import { switchPortOf } from "./vlan-proof-neighbour.ts";
-import { activeCablesOf, forwardingUplinks, placeOf, portsOf } from "./vlan-proof-place.ts";
+import { activeCablesOf, forwardingUplinks, isConnected, placeOf, portsOf } from "./vlan-proof-place.ts";
 import type { TriedNic, UplinkPlace, UplinkVlan } from "./vlan-proof-place.ts";
 import { testReturn } from "./vlan-proof-return.ts";
 
@@ -47,7 +47,7 @@ export interface NicsToTry {
 export function nicsToTry({ vm, source, target, sourceNetworking, targetNetworking }: ProofQuestion): NicsToTry {
   const settled: VlanProof[] = [];
   const tried: TriedNic[] = [];
-  for (const nic of vm.nics.filter(({ port }) => port !== undefined)) {
+  for (const nic of vm.nics.filter(isConnected)) {
     const there = placeOf(nic, target, targetNetworking);
     const here = placeOf(nic, source, sourceNetworking);
     if (there === undefined) continue;

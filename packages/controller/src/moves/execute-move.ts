@@ -108,7 +108,7 @@ async function judge(options: ExecuteOptions): Promise<JudgedMove | MoveReport |
   let judged: JudgedMove;
   try {
     refuseUnavailableTarget(snapshot(), request);
-    await refuseCutOff(journal, world.clock, request);
+    if (request.asked.origin !== "operator") await refuseCutOff(world, journal, request.target, options.signal);
     vm = await find(options);
     if (isThere(vm, request)) {
       // After a crash, the next process writes the report from the stored request.

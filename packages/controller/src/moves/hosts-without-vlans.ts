@@ -28,7 +28,9 @@ export class HostsWithoutVlans {
   }
 
   #ofVlans({ nics }: Pick<VmDescription, "nics">, fabric: Fabric): ReadonlySet<HostName> {
-    const vlans = [...new Set(nics.flatMap((nic) => nic.vlans))].toSorted((one, other) => one - other);
+    const vlans = [...new Set(nics.flatMap((nic) => (nic.isLinkDown === true ? [] : nic.vlans)))].toSorted(
+      (one, other) => one - other,
+    );
     const key = vlans.join(" ");
     const known = this.#known.get(key);
     if (known !== undefined) return known;

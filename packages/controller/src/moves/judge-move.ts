@@ -20,6 +20,7 @@ import { readEvpnTables } from "../network/evpn-tables.ts";
 import { placementsOf } from "../network/fabric-now.ts";
 import { gatherFacts } from "../facts/gather-facts.ts";
 import { checkPausedFiles } from "./check-vm-files.ts";
+import { holdBlocks } from "./hold-blocks.ts";
 import { judgeStopped } from "./judge-stopped.ts";
 import type { JudgedMove, LinkUser, MoveContext } from "./judged-move.ts";
 import { planTransfer, postCopyPolicyOf } from "./plan-transfer.ts";
@@ -81,7 +82,10 @@ export async function judgeMove(
   // A blocked move does not wait for the dirty rate, which takes seconds.
   const accepted = (found: readonly CheckResult[]): readonly CheckResult[] =>
     acceptBlocks(found, asked.accept, asked.asked.by);
-  const isRefused = accepted(checkMove(facts, [])).some(({ severity }) => severity === "block");
+  const ofFacts = checkMove(facts, []);
+  const memory = { clock: world.clock, journal, blocks: vlanProofs.blocks };
+  const earlier = await holdBlocks(memory, facts, ofFacts, context.begins === true ? asked.accept : []);
+  const isRefused = accepted([...ofFacts, ...earlier]).some(({ severity }) => severity === "block");
   const cpuRatio = context.snapshot.vms.find(({ id }) => id === vm.id)?.cpuUsedRatio ?? null;
   const guest = {
     facts,
@@ -118,6 +122,7 @@ export async function judgeMove(
     accepted(
       checkMove({ ...facts, stream }, [
         convergence,
+        ...earlier,
         ...checks,
         ...files,
         ...kept,

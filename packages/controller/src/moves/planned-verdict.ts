@@ -35,6 +35,7 @@ import type { PlanView } from "../facts/plan-network.ts";
 import { HostsWithoutVlans } from "./hosts-without-vlans.ts";
 import { moveRequest } from "./move-request.ts";
 import type { RateLimiter } from "./rate-limiter.ts";
+import { refuseCutOff } from "./refuse-cut-off.ts";
 import { proveBackedUpDisks } from "../facts/backed-up-disks.ts";
 import { gatherFacts } from "../facts/gather-facts.ts";
 import type { MoveQuestion } from "../facts/gather-facts.ts";
@@ -230,7 +231,11 @@ export function moveVerdicts(
   origin: MoveOrigin,
   known?: KnownVerdicts,
 ): Verdicts {
+  const bans = new Map<HostName, Promise<void>>();
   const judge: Judge = async ({ vm, target }, planView, signal) => {
+    if (origin !== "operator" && !bans.has(target))
+      bans.set(target, refuseCutOff(context.world, context.store.journal, target, signal));
+    await bans.get(target);
     const ask = async (how: MoveOptions): Promise<MoveVerdict> =>
       await judgePlanned({ ...context, planView }, origin, { ...how, vm: vm.id, target }, signal);
     const plain = await ask(options);

@@ -1,29 +1,50 @@
 import { TrunklineError } from "@trunkline/model";
-import type { MoveRequest } from "@trunkline/model";
-import type { Clock, Journal } from "@trunkline/ports";
+import type { HostName, MoveId } from "@trunkline/model";
+import type { JournalMove, World } from "@trunkline/ports";
+import { hasCutOff, isStillCutOff } from "./cut-off-vms.ts";
+import type { CorrectedJournal } from "./cut-off-vms.ts";
 
 const limits = {
-  /** Time during which automation avoids a host after a VM was unreachable there, and number of the host's moves that are searched. */
+  /** Time during which automation avoids a host after a VM was unreachable there. */
   cutOffMs: 3_600_000,
-  cutOffMoves: 20,
+  /** Moves that are read at a time. Usually the first one has the answer. */
+  pageMoves: 20,
 } as const;
 
 /**
- * Keeps automation from moving VMs to a host where the last migrated VM cannot be reached. Users may still try. The first reachable VM ends the restriction.
+ * Keeps automation from moving VMs to a host where the last migrated VM cannot be reached. Users may still try. The
+ * restriction ends when this VM answers, or another one is reachable there.
  * @throws host.cuts-off.
  */
 export async function refuseCutOff(
-  journal: Pick<Journal, "pageMoves">,
-  clock: Pick<Clock, "timestamp">,
-  { target, asked }: Pick<MoveRequest, "target" | "asked">,
+  world: World,
+  journal: CorrectedJournal,
+  target: HostName,
+  signal: AbortSignal,
 ): Promise<void> {
-  if (asked.origin === "operator") return;
-  const moves = await journal.pageMoves({ host: target, isOver: true, limit: limits.cutOffMoves });
-  const last = moves.find(({ request, report }) => request.target === target && typeof report?.reached === "boolean");
-  if (last?.report?.reached !== false) return;
-  if (Date.parse(clock.timestamp()) - Date.parse(last.changedAt) >= limits.cutOffMs) return;
+  const last = await lastVerified(journal, target, Date.parse(world.clock.timestamp()) - limits.cutOffMs);
+  if (last === undefined || !hasCutOff(last.report)) return;
+  // Without a running controller, nothing else asks the VM again.
+  if (!(await isStillCutOff(world, journal, last.request, last.report, signal))) return;
   const { vmName } = last.request;
   throw new TrunklineError("host.cuts-off", `${vmName} was migrated to ${target} but is unreachable there`, {
     details: { host: target, vm: vmName },
   });
+}
+
+/** Reads back to `sinceMs`, however many refusals and other moves have followed. */
+async function lastVerified(
+  journal: CorrectedJournal,
+  host: HostName,
+  sinceMs: number,
+): Promise<JournalMove | undefined> {
+  let after: MoveId | undefined;
+  do {
+    const page = await journal.pageMoves({ host, isOver: true, limit: limits.pageMoves, after });
+    const recent = page.filter(({ changedAt }) => Date.parse(changedAt) > sinceMs);
+    const last = recent.find(({ request, report }) => request.target === host && typeof report?.reached === "boolean");
+    if (last !== undefined || recent.length === 0) return last;
+    after = page[limits.pageMoves - 1]?.request.id;
+  } while (after !== undefined);
+  return undefined;
 }

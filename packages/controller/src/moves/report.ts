@@ -104,10 +104,13 @@ function reachOf(
   state: MoveState,
   request: MoveRequest,
   verified: VerificationResult | undefined,
-): { readonly field: Pick<MoveReport, "reached">; readonly evidence: readonly CheckResult[] } {
+): { readonly field: Pick<MoveReport, "reached" | "unreached">; readonly evidence: readonly CheckResult[] } {
   if (state.phase !== "completed" || request.guest !== undefined)
     return { field: {}, evidence: verified?.evidence ?? [] };
-  if (verified !== undefined) return { field: { reached: verified.reached }, evidence: verified.evidence };
+  if (verified !== undefined) {
+    const { reached, unreached, evidence } = verified;
+    return { field: { reached, ...(unreached && { unreached }) }, evidence };
+  }
   const { reached, check } = judgeReach(
     request,
     [],

@@ -189,6 +189,8 @@ export class PlacementTracker {
     const at = this.#options.world.clock.timestamp();
     await this.#write(vm, (places) => {
       const [latest, ...earlier] = places;
+      // A migration is reported again if its VM becomes reachable later.
+      if (place.move !== undefined && places.some(({ move }) => move === place.move)) return places;
       const isSame =
         latest?.host === place.host &&
         Date.parse(at) - Date.parse(latest.at) < limits.sameStartMs &&

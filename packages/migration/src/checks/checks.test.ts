@@ -7,6 +7,7 @@ import type { CheckResult, Severity } from "@trunkline/model";
 import type { CheckCase } from "./cases/check-case.fixture.ts";
 import { computeCases } from "./cases/compute.fixture.ts";
 import { distanceCases } from "./cases/distance.fixture.ts";
+import { guestPathCases } from "./cases/guest-path.fixture.ts";
 import { hostEquipmentCases } from "./cases/host-equipment.fixture.ts";
 import { hostNeedsCases } from "./cases/host-needs.fixture.ts";
 import { migrationNetworkCases } from "./cases/migration-network.fixture.ts";
@@ -34,6 +35,7 @@ const cases: readonly CheckCase[] = [
   ...hostEquipmentCases(),
   ...nicAttachmentCases(),
   ...vlanCases(),
+  ...guestPathCases(),
   ...migrationNetworkCases(),
 ];
 

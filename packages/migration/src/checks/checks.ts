@@ -3,11 +3,13 @@
  * `vm start` use the same checks.
  */
 import type { CheckResult, Severity } from "@trunkline/model";
+import { bridgesForward } from "./bridge-path.ts";
 import { cpuCompatible, machineOffered, memoryFits, openEndedCpuModes } from "./compute.ts";
 import { controllerVm } from "./controller-vm.ts";
 import { disksCopied, disksNotShared, encryptedDisksCopied } from "./disk-copy.ts";
 import { distance } from "./distance.ts";
 import type { MoveFacts } from "./facts.ts";
+import { guestTrafficPasses } from "./guest-traffic.ts";
 import { equipmentOnTarget } from "./host-equipment.ts";
 import { hostBoundParts } from "./host-needs.ts";
 import { hostPathsOnTarget } from "./host-paths.ts";
@@ -15,7 +17,7 @@ import { backingFilesTravel } from "./image-contents.ts";
 import { listenersOpen } from "./listening.ts";
 import { migrationNetwork } from "./migration-network.ts";
 import { nextStartPossible } from "./next-start.ts";
-import { nicsAttachable } from "./nic-attachment.ts";
+import { nicsAttachable, withConnectedNics } from "./nic-attachment.ts";
 import { notChecked } from "./not-checked.ts";
 import { notElsewhereManaged } from "./ownership.ts";
 import { definitionLocation, identityCollisions, noOtherJob, targetReachable, vmLocation } from "./placement.ts";
@@ -82,7 +84,9 @@ const checkPlace = (facts: MoveFacts): readonly CheckResult[] => [
   ...equipmentOnTarget(facts),
   ...sharedFoldersOnTarget(facts),
   ...nicsAttachable(facts),
-  ...vlansReachTarget(facts),
+  ...vlansReachTarget({ ...facts, vm: withConnectedNics(facts.vm) }),
+  ...guestTrafficPasses(facts),
+  ...bridgesForward(facts),
 ];
 
 const checkTransfer = (facts: MoveFacts): readonly CheckResult[] => [
@@ -100,6 +104,8 @@ const checkTransfer = (facts: MoveFacts): readonly CheckResult[] => [
 
 const rulesOfTransfers: ReadonlySet<string> = new Set([
   "block-job",
+  "connection-tracking",
+  "spanning-tree",
   "not-migratable",
   "virtiofs",
   "shared-memory",

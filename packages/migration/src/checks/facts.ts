@@ -10,11 +10,12 @@ import type {
   HostPath,
   ImageContents,
   MoveDriver,
+  NetworkFilter,
   VmDescription,
   VmSnapshot,
 } from "@trunkline/model";
 import type { Known } from "./known.ts";
-import type { HostNetworking, VlanProof } from "./nic-facts.ts";
+import type { BridgePath, GuestTraffic, HostNetworking, VlanProof } from "./nic-facts.ts";
 import type { DiskProof, DiskUsers, ImageIdentity, StorageFacts } from "./storage-facts.ts";
 
 export interface MoveFacts {
@@ -69,6 +70,10 @@ export interface MoveFacts {
   /** Absent: the settings were not read. */
   readonly settings?: HostSettings;
   readonly vlanProofs: readonly VlanProof[];
+  readonly guestTraffic?: readonly GuestTraffic[];
+  readonly bridgePaths?: readonly BridgePath[];
+  /** Absent if the VM has no network filters, or if the source does not answer. */
+  readonly sourceFilters?: Known<readonly NetworkFilter[]> | undefined;
 }
 
 /** `vm` contains only the things that the running VM does not use. */

@@ -5,6 +5,7 @@
 import { shellWord } from "@trunkline/model";
 import type { CheckResult, HostEquipment, HostSecret, VmNeeds, VmReferenceKind, VmSecret } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
+import { sameFilters } from "./network-filters.ts";
 
 export function equipmentOnTarget(facts: MoveFacts): readonly CheckResult[] {
   const { needs } = facts.vm;
@@ -153,9 +154,12 @@ const secretTypes: readonly string[] = ["volume", "ceph", "iscsi", "tls", "vtpm"
 
 const secretText = ({ type, uuid, usage }: VmSecret): string => `${type} ${uuid ?? usage ?? ""}`.trim();
 
-function filtersOnTarget({ target }: MoveFacts, needs: VmNeeds, equipment: HostEquipment): Verdict {
-  const filters = valuesOf(needs, "network-filter");
-  const { networkFilters, unanswered } = equipment;
+function filtersOnTarget(facts: MoveFacts, needs: VmNeeds, equipment: HostEquipment): Verdict {
+  const { target } = facts;
+  const { networkFilters, usedFilters = [], unanswered } = equipment;
+  const filters = [
+    ...new Set([...valuesOf(needs, "network-filter"), ...usedFilters.flatMap(({ includes }) => includes)]),
+  ];
   if (networkFilters === undefined)
     return {
       severity: "unknown",
@@ -164,7 +168,12 @@ function filtersOnTarget({ target }: MoveFacts, needs: VmNeeds, equipment: HostE
     };
   const missing = filters.filter((name) => !networkFilters.includes(name));
   if (missing.length === 0)
-    return { severity: "pass", message: `libvirt on ${target} has the network filters ${filters.join(", ")}` };
+    return (
+      sameFilters(facts) ?? {
+        severity: "pass",
+        message: `libvirt on ${target} has the network filters ${filters.join(", ")}`,
+      }
+    );
   const [first = ""] = missing;
   return {
     severity: "block",

@@ -1,5 +1,6 @@
 import type { PortVlans } from "@trunkline/fabric";
 import type { VirtualNetwork } from "@trunkline/model";
+import type { AddressFamily, BridgeFirewall } from "../firewall/rules.ts";
 import type { Known } from "./known.ts";
 
 export interface VlanProof {
@@ -28,6 +29,48 @@ export interface VlanProof {
   readonly hearsOthers?: { readonly source: Known<boolean>; readonly target: Known<boolean> };
   readonly speaker?: string;
   readonly switchPort?: string;
+  /** Time of the test, if it is an earlier one that found a gap and the newest test proved nothing. */
+  readonly heldSince?: string;
+}
+
+/** What a guest was seen to send through a NIC, and whether such frames pass between source and target. */
+export interface GuestTraffic {
+  readonly mac: string;
+  /** The VLANs that the guest tags itself. */
+  readonly vlans: Known<readonly GuestVlan[]>;
+  readonly families: readonly AddressFamily[];
+  /** Frames of the NIC's MTU. Absent: not tested. */
+  readonly fullSize?: (FrameTest & { readonly bytes: number }) | undefined;
+}
+
+export interface GuestVlan extends FrameTest {
+  readonly vlan: number;
+  /** The MAC addresses from which the guest sends in this VLAN. */
+  readonly senders: readonly string[];
+  /**
+   * Set if the target itself drops the VLAN, at the bridge's uplink or at the NIC's port. `hook`: at the port, and the
+   * port on the source has the VLAN although the VM's definition does not name it.
+   */
+  readonly droppedAt?: "uplink" | "port" | "hook" | undefined;
+}
+
+export interface FrameTest {
+  readonly arrives: Known<boolean>;
+  /** For lost frames: true if such frames pass between the source and another machine, so that the VM has something to lose. */
+  readonly worksOnSource?: boolean;
+}
+
+/** What the target's bridge does with the frames of a NIC, besides forwarding them. */
+export interface BridgePath {
+  readonly mac: string;
+  /** Time for which spanning tree keeps a new port from forwarding. */
+  readonly portDelayMs?: number | undefined;
+  /** Absent for Open vSwitch, which bypasses the firewall. */
+  readonly targetFirewall?: Known<BridgeFirewall> | undefined;
+  /** Absent if the VM does not run on the source, or if the target drops nothing. */
+  readonly sourceFirewall?: Known<BridgeFirewall> | undefined;
+  /** The families in which the guest has addresses. IPv4 if no address is known. */
+  readonly families: readonly AddressFamily[];
 }
 
 /** A test frame that the target sent through one device to the source. */
@@ -78,6 +121,8 @@ export interface HostCable {
   /** A member of a bond that carries no traffic while another member works. */
   readonly isStandby: boolean;
 }
+
+export const standardMtu = 1500;
 
 export function pathMtuOf({ mtu, uplinks = [] }: HostBridge): number | undefined {
   const sizes = [mtu, ...uplinks.map((uplink) => uplink.mtu)].filter((size) => size !== undefined);

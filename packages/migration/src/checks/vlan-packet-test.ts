@@ -5,14 +5,22 @@
 import { indexFabric } from "@trunkline/fabric";
 import type { CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
+import { heldText } from "./held-blocks.ts";
 import type { VlanProof } from "./nic-facts.ts";
 
 type Verdict = Pick<CheckResult, "severity" | "message" | "fix">;
 
 export function vlanPacketTest(facts: MoveFacts, proof: VlanProof): CheckResult {
   const about = { rule: "vlan-heard", subject: `${facts.vm.name}/${proof.mac}` };
-  const { isHeard } = proof;
-  if (isHeard.known) return { ...about, ...(isHeard.value ? afterArrival(facts, proof) : afterSilence(facts, proof)) };
+  const { isHeard, heldSince } = proof;
+  if (isHeard.known) {
+    const verdict = isHeard.value ? afterArrival(facts, proof) : afterSilence(facts, proof);
+    return {
+      ...about,
+      ...verdict,
+      message: heldSince === undefined ? verdict.message : heldText(verdict.message, heldSince),
+    };
+  }
   const message = `it could not be tested whether ${networkText(proof)} reaches ${facts.target}: ${isHeard.why}`;
   return { ...about, severity: "unknown", message };
 }
@@ -121,7 +129,7 @@ const networkText = ({ vlan, bridge }: VlanProof): string =>
   vlan === undefined ? `the network of ${bridge}` : `VLAN ${vlan} of ${bridge}`;
 
 /** Names the switch port of the target's cables. For members of a LAG it names the LAG, where VLANs are configured. */
-function switchPortText(
+export function switchPortText(
   { fabric, target }: MoveFacts,
   { uplink = "the uplink", cables = [], switchPort }: Pick<VlanProof, "uplink" | "cables" | "switchPort">,
 ): string {

@@ -66,6 +66,7 @@ export const hostTables = {
         "the target's libvirt lacks the network filter of a NIC",
         "`virsh nwfilter-dumpxml`, then `virsh nwfilter-define` on the target",
       ),
+      warn("the filter, or a filter that it includes, has other rules on the target", "the same"),
     ],
     "console-address": [
       block(

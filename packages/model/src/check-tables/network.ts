@@ -95,6 +95,55 @@ export const networkTables = {
       ),
     ],
   },
+  "guest-traffic": {
+    "guest-vlan": [
+      block(
+        "test frames in a VLAN that the guest tags are lost between the hosts, although the guest receives frames in this VLAN or a third host receives the test frames",
+        "add the VLAN to the target's switch port",
+      ),
+      block("the target's bridge, its uplink or a switch port that was read drops the VLAN", "add the VLAN there"),
+      warn("test frames are lost, but the source may lack the VLAN too", "compare the switch ports"),
+      warn("the VM's port on the source has the VLAN only from a hook script", "name the VLAN in the definition"),
+      unknown("a host could not listen or send", "`tcpdump`, and root or sudo"),
+    ],
+    "frame-size": [
+      block(
+        "frames of the MTU in the NIC's definition are lost between the hosts, but reach a third host",
+        "raise the MTU of the target's switch port",
+      ),
+      warn(
+        "they are lost, but the guest may use a smaller MTU, or the fault may be at the source",
+        "compare the switch ports",
+      ),
+      unknown("an MTU above 1500 bytes could not be tested", "check the switch port"),
+    ],
+  },
+  "bridge-path": {
+    "bridge-firewall": [
+      block(
+        "the target's firewall drops all connections of an address family that the guest uses, and the source's does not. Docker's `FORWARD DROP` is the usual cause",
+        "`iptables -I FORWARD -i BRIDGE -o BRIDGE -j ACCEPT`, or the same for `nft`",
+      ),
+      warn(
+        "the same, but the guest is not known to use the family, a hook script or network filter may add rules, or the VM does not run",
+        "the same",
+      ),
+      warn("the target drops some packets that the source passes", "compare the rules"),
+      unknown("bridged packets pass the IP firewall, and its rules cannot be read", "root or sudo"),
+    ],
+    "connection-tracking": [
+      warn(
+        "the target's firewall or a network filter passes packets only in connections that it knows, so open connections may hang",
+        "conntrackd, or rules without states",
+      ),
+    ],
+    "spanning-tree": [
+      warn(
+        "the target's bridge runs spanning tree, so the VM's port forwards only after twice the forward delay: by default 30 s",
+        "turn it off if the bridge has only one uplink",
+      ),
+    ],
+  },
   "migration-network": {
     "migration-network": [
       block(

@@ -30,6 +30,12 @@ export const verificationTables = {
     "switch-learned": [
       warn("a switch has not learned the VM's new port within 3 s", "`announce_self` in QEMU's monitor"),
     ],
+    "guest-addresses": [
+      warn(
+        "the target could not announce [further MAC addresses or VLANs](checks-network.md#what-the-guest-sends) of the guest",
+        "send a packet from each address",
+      ),
+    ],
     "announced-again": [
       warn(
         "the VM did not answer as before, or a switch had not learned its port, within 3 s, so the target was asked to announce it again",

@@ -117,6 +117,14 @@ export type IdleGuest = z.output<typeof idleGuestSchema>;
 const outcome = z.enum(["completed", "failed", "cancelled", "refused", "unsettled"]);
 export type Outcome = z.output<typeof outcome>;
 
+const unreached = z.object({
+  nic: z.string().describe("MAC address."),
+  test: z.enum(["ping", "session", "broadcast", "vlan"]),
+  addresses: z.array(z.string()).optional().describe("For `ping`: an answer at one of these addresses is enough."),
+  vlan: z.number().optional().describe("For `vlan`: a VLAN that the guest tags itself."),
+});
+export interface Unreached extends RecordOf<typeof unreached> {}
+
 export const moveReportSchema = record("MoveReport", {
   moveId: moveIdText,
   vm: z.string(),
@@ -125,6 +133,12 @@ export const moveReportSchema = record("MoveReport", {
   choice: targetChoiceSchema.optional(),
   guest: idleGuestSchema.optional(),
   runsOn: hostNameText.nullable().describe("null: unknown, or the VM is off."),
+  unreached: z
+    .array(unreached)
+    .optional()
+    .describe(
+      "The tests that made `reached` false. The controller repeats them, and corrects `reached` when they pass.",
+    ),
   reached: z
     .boolean()
     .nullable()

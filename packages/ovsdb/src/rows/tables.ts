@@ -20,6 +20,8 @@ export interface BridgeRow {
   readonly uuid: string;
   readonly name: string;
   readonly datapathType: string;
+  /** Present if the bridge runs spanning tree (IEEE 802.1D). */
+  readonly stpEnable?: true;
   readonly ports: readonly string[];
   readonly externalIds: Readonly<Record<string, string>>;
 }
@@ -72,7 +74,7 @@ export interface QueueRow {
 
 export const columnsOf = {
   Open_vSwitch: ["_uuid", "bridges", "next_cfg", "cur_cfg", "ovs_version", "external_ids"],
-  Bridge: ["_uuid", "name", "datapath_type", "ports", "external_ids"],
+  Bridge: ["_uuid", "name", "datapath_type", "stp_enable", "ports", "external_ids"],
   Port: ["_uuid", "name", "interfaces", "vlan_mode", "tag", "trunks", "qos", "external_ids"],
   Interface: [
     "_uuid",
@@ -110,6 +112,7 @@ export function readBridgeRow(row: Row): BridgeRow {
     uuid: read.uuid("_uuid"),
     name: read.text("name"),
     datapathType: read.text("datapath_type"),
+    ...(row["stp_enable"] === true && { stpEnable: true }),
     ports: read.uuids("ports"),
     externalIds: read.textMap("external_ids"),
   };

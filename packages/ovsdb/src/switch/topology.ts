@@ -24,6 +24,8 @@ export interface SwitchBridge {
   readonly uuid: string;
   readonly name: string;
   readonly datapathType: string;
+  /** Present if the bridge runs spanning tree (IEEE 802.1D). */
+  readonly stpEnable?: true;
   readonly ports: readonly SwitchPort[];
   readonly externalIds: Readonly<Record<string, string>>;
 }

@@ -20,6 +20,10 @@ export interface HostLink {
   readonly portVlans?: PortVlans;
   /** A member of a bond that carries no traffic while another member works. */
   readonly isStandby?: true;
+  /** A port of a bridge that spanning tree blocks. */
+  readonly isBlocked?: true;
+  /** Of a bridge that runs the kernel's spanning tree: the time until a new port forwards. */
+  readonly portDelayMs?: number;
   /** The device uses service tags (IEEE 802.1ad) instead of ordinary VLAN tags. */
   readonly hasServiceTags?: true;
 }

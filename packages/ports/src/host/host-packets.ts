@@ -1,5 +1,5 @@
 /** Tests networks from one host: sends and captures packets. Configures nothing, and each test ends by itself. */
-import type { Known } from "@trunkline/migration";
+import type { AddressFamily, HostBridge, Known } from "@trunkline/migration";
 
 export interface PingRoute {
   /** An address of this host. Undefined: the routing table decides. */
@@ -43,6 +43,33 @@ export interface TestFrame {
   readonly mac: string;
   /** Outermost first. */
   readonly tags: readonly number[];
+  /** Pads the frame to a packet of this size, which is counted like an MTU. */
+  readonly bytes?: number | undefined;
+}
+
+export interface CountRequest extends Pick<CaptureRequest, "direction" | "seconds"> {
+  readonly device: string;
+  /** Absent: frames of all senders. */
+  readonly senders?: readonly string[];
+  /** Ends the capture early. */
+  readonly maxFrames?: number | undefined;
+}
+
+export interface FrameCount {
+  readonly mac: string;
+  /** The outermost tag; 0: none. */
+  readonly tag: number;
+  /** Absent for other protocols, and for link-local IPv6, which guests send even if they do not use IPv6. */
+  readonly family?: AddressFamily | undefined;
+  readonly frames: number;
+  /** Size of the largest packet, counted like an MTU. */
+  readonly bytes: number;
+}
+
+export interface GuestAddress {
+  readonly mac: string;
+  /** The guest's tag; 0: none. */
+  readonly tag: number;
 }
 
 export interface HostPackets {
@@ -62,6 +89,15 @@ export interface HostPackets {
    * be captured. Rejects if the caller aborts.
    */
   captureFrame(request: CaptureRequest, signal: AbortSignal): Promise<Known<CapturedFrame | undefined>>;
+  /** Counts frames by sender, tag and family. Never rejects. */
+  countFrames(request: CountRequest, signal: AbortSignal): Promise<Known<readonly FrameCount[]>>;
+  /** Makes a bridge learn addresses at the port of a VM, as if the guest had sent from them. The entries age as usual. */
+  teachBridge(
+    bridge: Pick<HostBridge, "name" | "make" | "defaultVlan">,
+    port: string,
+    addresses: readonly GuestAddress[],
+    signal: AbortSignal,
+  ): Promise<Known<true>>;
   /** Broadcasts reverse ARP requests (RFC 903), like QEMU's announcement of a VM. They change no ARP cache. */
   sendReverseArp(frames: readonly TestFrame[], signal: AbortSignal): Promise<Known<true>>;
   /** Makes the owner of an IPv4 address answer. Probes have no sender address (RFC 5227), so they change no ARP cache. */

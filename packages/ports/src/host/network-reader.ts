@@ -1,5 +1,5 @@
 /** Reads the network configuration and the counters of one host. Sends no packets and changes nothing. */
-import type { Known } from "@trunkline/migration";
+import type { BridgeFirewall, Known } from "@trunkline/migration";
 import type { HostNetwork, PhysicalPortCounters } from "@trunkline/model";
 import type { SwitchBridge } from "../virtual-switch.ts";
 import type { HostLink } from "./host-link.ts";
@@ -23,6 +23,9 @@ export interface NetworkReader {
   macAddress(device: string, signal: AbortSignal): Promise<Known<string>>;
   /** Reads the MAC table of a Linux bridge, without static entries and the host's own addresses. Needs no root. */
   macTable(bridge: string, signal: AbortSignal): Promise<Known<readonly LearnedAddress[]>>;
+  openVSwitchMacTable(bridge: string, signal: AbortSignal): Promise<Known<readonly LearnedAddress[]>>;
+  /** Needs root. Without it, the answer is unknown if bridged packets pass the IP firewall, and otherwise has no rules. */
+  bridgeFirewall(signal: AbortSignal): Promise<Known<BridgeFirewall>>;
   counters(signal: AbortSignal): Promise<readonly PhysicalPortCounters[]>;
   maxTcpWindowBytes(side: "sender" | "receiver", signal: AbortSignal): Promise<Known<number>>;
 }

@@ -1,13 +1,13 @@
 /**
- * Captures one frame at a host's uplink with tcpdump. `timeout` on the host ends the capture even if the connection breaks. Promiscuous mode stays off (-p),
+ * Captures frames on a host with tcpdump. `timeout` on the host ends the capture even if the connection breaks. Promiscuous mode stays off (-p),
  * because broadcasts arrive anyway.
  */
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
-import type { CapturedFrame, CaptureRequest, FrameFilter } from "@trunkline/ports";
-import { errorOutputOf } from "../../shell/commands.ts";
+import type { CapturedFrame, CaptureRequest, CountRequest, FrameCount, FrameFilter } from "@trunkline/ports";
+import { errorOutputOf, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
 import { runNetworkTool } from "../../shell/privileges.ts";
 
@@ -86,6 +86,50 @@ async function captureOn(
   }
 }
 
+export async function countFrames(
+  shell: HostShell,
+  { device, direction, seconds, senders = [], maxFrames }: CountRequest,
+  signal: AbortSignal,
+): Promise<Known<readonly FrameCount[]>> {
+  const limit = maxFrames === undefined ? [] : ["-c", String(maxFrames)];
+  const listen = ["tcpdump", "--immediate-mode", "-pneqt", "-s", "96", ...limit, "-Q", direction, "-i", device];
+  const longestS = seconds + limits.captureStartS;
+  const counting = `summary=$1; shift; { ${script}; } | awk "$summary"`;
+  const words = [summary, String(seconds), String(longestS), ...listen, ...fromAny(senders)];
+  return await unknownOnError(async () => {
+    const options = { timeoutMs: longestS * 1000 + sharedLimits.shellMs, signal };
+    const { status, stdout, stderr } = await runNetworkTool(
+      shell,
+      ["sh", "-c", counting, "trunkline-count", ...words],
+      options,
+    );
+    if (status !== 0 || !stderr.includes("listening on")) return unknown(whyNot(status, stderr));
+    return known(
+      [...stdout.matchAll(/^([\da-f:]{17}) (\d+) (\w+) (\d+) (\d+)$/gm)].map(
+        ([, mac = "", tag, family, frames, bytes]): FrameCount => ({
+          mac,
+          tag: Number(tag),
+          family: family === "ipv4" || family === "ipv6" ? family : undefined,
+          frames: Number(frames),
+          bytes: Number(bytes),
+        }),
+      ),
+    );
+  });
+}
+
+/**
+ * Sums up on the host, because a busy guest sends millions of lines such as "MAC > MAC, 802.1Q, length 46: vlan 40,
+ * p 0, ethertype ARP, …". The length includes 14 bytes of header, and 4 of the tag.
+ */
+const summary = [
+  "match($0, /, length [0-9]+: /) { bytes = substr($0, RSTART + 9, RLENGTH - 11) - 14; tag = 0;",
+  'split(substr($0, RSTART + RLENGTH), rest, /[ ,]/); if (rest[1] == "vlan") { tag = rest[2]; bytes -= 4 }',
+  'family = /IPv4|(,|type) ARP/ ? "ipv4" : /IPv6.* ([23]...|f[cd]..):[^ ]* >/ ? "ipv6" : "other";',
+  'key = $1 " " tag " " family; frames[key]++; if (bytes > largest[key]) largest[key] = bytes }',
+  "END { for (key in frames) print key, frames[key], largest[key] + 0 }",
+].join(" ");
+
 /**
  * Starts the time limit when tcpdump reports that it listens, so that a slow start does not look like a silent network.
  * `cat` ends early if tcpdump has captured its frame.
@@ -137,5 +181,7 @@ const notTheSwitch =
 function fromMembers(macs: readonly string[], tags: readonly number[]): readonly string[] {
   const [tag = 0, ...others] = tags;
   const vlan = others.length > 0 ? [] : tag === 0 ? ["and", "not", "vlan"] : ["and", "vlan", String(tag)];
-  return [...macs.flatMap((mac, at) => [...(at === 0 ? [] : ["or"]), "ether", "src", mac]), ...vlan];
+  return [...fromAny(macs), ...vlan];
 }
+
+const fromAny = (macs: readonly string[]): readonly string[] => macs.flatMap((mac) => ["or", ...fromMac(mac)]).slice(1);

@@ -26,6 +26,8 @@ const linkSchema = z.object({
           vlan_protocol: z.unknown(),
           vlan_filtering: z.unknown(),
           vlan_default_pvid: z.unknown(),
+          stp_state: z.unknown(),
+          forward_delay: z.unknown(),
         })
         .partial()
         .optional(),
@@ -56,6 +58,10 @@ function linkOf({ ifname, mtu, address, flags, master, link, linkinfo }: z.infer
     ...defined({
       defaultVlan: isVlanAware ? defaultVlan : undefined,
       isStandby: linkinfo?.info_slave_data?.state === "BACKUP" ? (true as const) : undefined,
+      isBlocked: linkinfo?.info_slave_data?.state === "blocking" ? (true as const) : undefined,
+      // A port listens and then learns, each for the forward delay. `ip` prints it in hundredths of a second.
+      portDelayMs:
+        data?.stp_state === 1 && typeof data.forward_delay === "number" ? 2 * data.forward_delay * 10 : undefined,
       hasServiceTags: protocol === "802.1ad" ? (true as const) : undefined,
     }),
   };

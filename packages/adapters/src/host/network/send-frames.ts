@@ -1,9 +1,9 @@
 /** Sends Ethernet frames through a raw socket, with programs that every host has. */
 import { known, unknown } from "@trunkline/migration";
-import type { Known } from "@trunkline/migration";
+import type { HostBridge, Known } from "@trunkline/migration";
 import { sharedLimits } from "@trunkline/ports";
-import type { TestFrame } from "@trunkline/ports";
-import { errorOutputOf, unknownOnError } from "../../shell/commands.ts";
+import type { GuestAddress, TestFrame } from "@trunkline/ports";
+import { errorOutputOf, inSystemPath, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
 import { runNetworkTool } from "../../shell/privileges.ts";
 
@@ -12,23 +12,49 @@ export async function sendReverseArp(
   frames: readonly TestFrame[],
   signal: AbortSignal,
 ): Promise<Known<true>> {
-  const pairs = frames.flatMap(({ device, mac, tags }) => [device, frameOf(mac, tags)]);
-  const command = ["sh", "-c", script, "trunkline-send", perl, python, ...pairs];
+  const pairs = frames.flatMap(({ device, mac, tags, bytes }) => [device, frameOf(mac, tags, bytes)]);
+  return await run(shell, ["sh", "-c", script, "trunkline-send", perl, python, ...pairs], signal);
+}
+
+export async function teachBridge(
+  shell: HostShell,
+  { name, make, defaultVlan }: Pick<HostBridge, "name" | "make" | "defaultVlan">,
+  port: string,
+  addresses: readonly GuestAddress[],
+  signal: AbortSignal,
+): Promise<Known<true>> {
+  if (make === "openvswitch") {
+    const frames = addresses.map(({ mac, tag }) => frameOf(mac, tag === 0 ? [] : [tag]));
+    return await run(shell, ["ovs-ofctl", "packet-out", name, port, "table", ...frames], signal);
+  }
+  const lines = addresses.map(
+    ({ mac, tag }) =>
+      `fdb replace ${mac} dev ${port} master dynamic${tag === 0 || defaultVlan === undefined ? "" : ` vlan ${tag}`}\n`,
+  );
+  return await run(shell, inSystemPath(["bridge", "-force", "-batch", "-"]), signal, lines.join(""));
+}
+
+async function run(
+  shell: HostShell,
+  command: readonly string[],
+  signal: AbortSignal,
+  input?: string,
+): Promise<Known<true>> {
   return await unknownOnError<true>(async () => {
-    const answer = await runNetworkTool(shell, command, { timeoutMs: sharedLimits.questionMs, signal });
+    const answer = await runNetworkTool(shell, command, { timeoutMs: sharedLimits.questionMs, signal, input });
     return answer.status === 0 ? known(true) : unknown(errorOutputOf(answer));
   });
 }
 
 /** Returns a reverse ARP request (RFC 903) in hexadecimal digits. */
-function frameOf(mac: string, tags: readonly number[]): string {
+function frameOf(mac: string, tags: readonly number[], bytes = shortestPacketBytes): string {
   const sender = mac.replaceAll(":", "");
   const tagged = tags.map((tag) => `8100${tag.toString(16).padStart(4, "0")}`).join("");
   const request = `0001080006040003${sender}00000000${sender}00000000`;
-  return `ffffffffffff${sender}${tagged}8035${request}`.padEnd(2 * shortestFrameBytes + tagged.length, "0");
+  return `ffffffffffff${sender}${tagged}8035${request.padEnd(2 * bytes, "0")}`;
 }
 
-const shortestFrameBytes = 60;
+const shortestPacketBytes = 46;
 
 /**
  * Sends frames with perl, or else with Python. Debian and SUSE always have perl, and Red Hat has Python. Both programs

@@ -10,7 +10,10 @@ describe("openVSwitchBridges", () => {
   const never = new AbortController().signal;
 
   it("lists bridges with their devices", async () => {
-    const shell = answering({ "list-br": { stdout: "br0\n" }, "list-ifaces br0": { stdout: "eno1\\nvnet0\n" } });
+    const shell = answering({
+      "list-br": { stdout: "br0\n" },
+      "--oneline -- list-ifaces br0 -- get bridge br0 stp_enable": { stdout: "eno1\\nvnet0\nfalse\n" },
+    });
     expect(await shellNetwork(shell).openVSwitchBridges(never)).toMatchObject({
       value: [{ name: "br0", interfaces: ["eno1", "vnet0"] }],
     });

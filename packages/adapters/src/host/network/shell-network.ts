@@ -5,8 +5,18 @@ import type { PhysicalPortCounters } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { HostLink, LearnedAddress, NetworkReader, SwitchBridge } from "@trunkline/ports";
 import { z } from "zod";
-import { askShell, errorOutputOf, inSystemPath, lastLine, linesIn, notFound } from "../../shell/commands.ts";
+import {
+  askShell,
+  errorOutputOf,
+  inSystemPath,
+  lastLine,
+  linesIn,
+  notFound,
+  unknownOnError,
+} from "../../shell/commands.ts";
 import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
+import { runNetworkTool } from "../../shell/privileges.ts";
+import { readFirewall } from "./firewall/read-firewall.ts";
 import { readHostNetwork } from "./host-network.ts";
 import { jsonList } from "./json-list.ts";
 import { listLinks, listPortVlans, parseLinks, parsePortVlans, withPortVlans } from "./links.ts";
@@ -20,6 +30,8 @@ export const shellNetwork = (shell: HostShell): NetworkReader => ({
       status === 0 && macShape.test(stdout.trim()) ? stdout.trim() : undefined,
     ),
   macTable: async (bridge, signal) => await readMacTable(shell, bridge, signal),
+  openVSwitchMacTable: async (bridge, signal) => await readSwitchedMacs(shell, bridge, signal),
+  bridgeFirewall: async (signal) => await readFirewall(shell, signal),
   counters: async (signal) => {
     const { stdout } = await shell.run(["cat", "/proc/net/dev"], { timeoutMs: sharedLimits.shellMs, signal });
     return parseDeviceCounters(stdout);
@@ -62,14 +74,22 @@ async function listSwitched(shell: HostShell, signal: AbortSignal): Promise<Know
     const names = linesIn(stdout);
     if (names.length === 0) return known([]);
     // With `--oneline`, each command prints one line, in which `\n` separates the names.
-    const listed = await ask("--oneline", ...names.flatMap((name) => ["--", "list-ifaces", name]));
+    const listed = await ask(
+      "--oneline",
+      ...names.flatMap((name) => ["--", "list-ifaces", name, "--", "get", "bridge", name, "stp_enable"]),
+    );
     if (listed.status !== 0) return unknown(errorOutputOf(listed));
     const lines = listed.stdout.split("\n");
     const vlans = { kind: "unknown", why: "the switch's database could not be read" } as const;
     return known(
       names.map((name, at): SwitchBridge => {
-        const interfaces = linesIn((lines[at] ?? "").replaceAll("\\n", "\n"));
-        return { name, interfaces, ports: interfaces.map((port) => ({ name: port, vlans })) };
+        const interfaces = linesIn((lines[2 * at] ?? "").replaceAll("\\n", "\n"));
+        return {
+          name,
+          interfaces,
+          runsSpanningTree: lines[2 * at + 1] === "true",
+          ports: interfaces.map((port) => ({ name: port, vlans })),
+        };
       }),
     );
   } catch (error) {
@@ -91,6 +111,32 @@ async function readMacTable(
   } catch (error) {
     return unknown(messageOf(error));
   }
+}
+
+/** The table names ports by their numbers, which `ovs-ofctl show` explains. */
+async function readSwitchedMacs(
+  shell: HostShell,
+  bridge: string,
+  signal: AbortSignal,
+): Promise<Known<readonly LearnedAddress[]>> {
+  const command = ["sh", "-c", 'ovs-ofctl show "$0" && ovs-appctl fdb/show "$0"', bridge];
+  return await unknownOnError(async () => {
+    const answer = await runNetworkTool(shell, command, { timeoutMs: sharedLimits.shellMs, signal });
+    if (answer.status !== 0) return unknown(errorOutputOf(answer));
+    const names = new Map(
+      [...answer.stdout.matchAll(/^ (\d+)\((.+)\): addr/gm)].map(([, number, name]) => [number, name]),
+    );
+    return known(
+      [...answer.stdout.matchAll(/^ *(\d+) +(\d+) +([\da-f:]{17}) +(\d+)$/gm)].map(
+        ([, number, vlan, mac = "", age]) => ({
+          mac,
+          port: names.get(number) ?? "",
+          vlan: Number(vlan),
+          ageS: Number(age),
+        }),
+      ),
+    );
+  });
 }
 
 const entrySchema = z.object({

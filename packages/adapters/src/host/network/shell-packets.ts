@@ -3,9 +3,9 @@ import type { HostPackets } from "@trunkline/ports";
 import { inSystemPath } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
 import { runNetworkTool } from "../../shell/privileges.ts";
-import { captureFrame } from "./capture-frame.ts";
+import { captureFrame, countFrames } from "./capture-frame.ts";
 import { shellPing } from "./ping.ts";
-import { sendReverseArp } from "./send-frames.ts";
+import { sendReverseArp, teachBridge } from "./send-frames.ts";
 import { isPortOpen } from "./tcp-port.ts";
 
 export const shellPackets = (shell: HostShell): HostPackets => ({
@@ -13,6 +13,8 @@ export const shellPackets = (shell: HostShell): HostPackets => ({
   isPortOpen: async (address, port, timeout, signal) =>
     await isPortOpen(shell, address, port, signal, timeout === "brief"),
   captureFrame: async (request, signal) => await captureFrame(shell, request, signal),
+  countFrames: async (request, signal) => await countFrames(shell, request, signal),
+  teachBridge: async (...words) => await teachBridge(shell, ...words),
   sendReverseArp: async (frames, signal) => await sendReverseArp(shell, frames, signal),
   // `arping -D` of iputils sends ARP probes.
   sendArpProbes: async (device, address, signal) => {

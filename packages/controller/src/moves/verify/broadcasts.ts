@@ -3,18 +3,19 @@
  * test from before the move in the opposite direction. It can show that the VM is cut off, but never that the VM is reachable.
  */
 import type { MoveRequest } from "@trunkline/model";
-import type { MoveFacts } from "@trunkline/migration";
+import { isConclusive } from "@trunkline/migration";
+import type { VlanProof } from "@trunkline/migration";
 import type { World } from "@trunkline/ports";
 import { inspectNics } from "../../facts/inspect-nics.ts";
 import { readFabric } from "../../network/read-fabric.ts";
-import { VlanProofCache, isConclusive } from "../../facts/vlan-proof-cache.ts";
+import { VlanProofCache } from "../../facts/vlan-proof-cache.ts";
 import type { Broadcast } from "./reach.ts";
 
 /** Never rejects. */
 export async function broadcastsReceived(
   world: World,
   { vm, source, target }: MoveRequest,
-  { vlanProofs }: Pick<MoveFacts, "vlanProofs">,
+  { vlanProofs }: { readonly vlanProofs: readonly Pick<VlanProof, "mac" | "isHeard">[] },
   signal: AbortSignal,
 ): Promise<readonly Broadcast[]> {
   const carried = new Set(vlanProofs.flatMap(({ mac, isHeard }) => (isHeard.known && isHeard.value ? [mac] : [])));

@@ -19,16 +19,20 @@ interface Place {
   readonly host: string | null;
   /** Whether the VM answers before the guest resumes on the target, afterwards, and after another announcement. */
   readonly hasAnswer: readonly [boolean, boolean, boolean];
+  /** An address that never answers after the guest has resumed. */
+  readonly loses?: string;
+  /** Age of the last answer when the guest resumes. */
+  readonly silentMs?: number;
 }
 
 /** Verifies a VM that answers these observers. @returns the result, the pings, and the number of running pings. */
-async function verify(places: readonly Place[]) {
+async function verify(places: readonly Place[], addresses = ["10.0.30.60"]) {
   const pings: string[] = [];
   let phase: 0 | 1 | 2 = 0;
   let left = 0;
-  const point = ({ host, hasAnswer }: Place): VantagePoint => ({
+  const point = ({ host, hasAnswer, loses, silentMs = 0 }: Place): VantagePoint => ({
     host: host === null ? null : hostName(host),
-    neighbours: async () => [{ mac, address: "10.0.30.60" }],
+    neighbours: async () => addresses.map((address) => ({ mac, address })),
     ask: (address): AddressWatch => {
       pings.push(`${host ?? "controller"} ${address}`);
       left += 1;
@@ -37,9 +41,9 @@ async function verify(places: readonly Place[]) {
         figures: () => ({
           answers: hasAnswer[0] ? 3 : 0,
           silenceMs: 40,
-          lastAnswerAt: hasAnswer[0] ? "2026-12-21T05:00:03Z" : null,
+          lastAnswerAt: hasAnswer[0] ? new Date(Date.parse(hosts.clock.timestamp()) - silentMs).toISOString() : null,
         }),
-        nextAnswer: async () => hasAnswer[phase],
+        nextAnswer: async () => hasAnswer[phase] && address !== loses,
         stop: async () => {
           if (!isStopped) left -= 1;
           isStopped = true;
@@ -62,9 +66,9 @@ async function verify(places: readonly Place[]) {
   await new Promise((resolve) => setTimeout(resolve, 5));
   verification.guestResumed();
   phase = 1;
-  const { reached, evidence } = await verification.result(never);
+  const { reached, unreached, evidence } = await verification.result(never);
   await verification.stop();
-  return { reached, rules: evidence.map(({ rule }) => rule), pings, left };
+  return { reached, unreached, message: evidence[0]?.message, rules: evidence.map(({ rule }) => rule), pings, left };
 }
 
 const [always, never, lost, late] = [
@@ -80,8 +84,7 @@ it("a migrated VM is pinged from hosts and from the controller, and all pings ar
     { host: "h1", hasAnswer: always },
   ]);
   expect([reached, rules, left]).toEqual([true, ["reached"], 0]);
-  // A host that reaches the VM at its link-local address does not ping another address.
-  expect(pings).toEqual(["h1 fe80::5054:ff:fe81:6d98%br-vm", "controller 10.0.30.60"]);
+  expect(pings).toEqual(["h1 fe80::5054:ff:fe81:6d98%br-vm", "h1 10.0.30.60", "controller 10.0.30.60"]);
 });
 
 it.each([
@@ -104,8 +107,20 @@ it.each([
     null,
     false,
   ],
+  ["fell silent long before the switch-over", [{ host: "h3", hasAnswer: lost, silentMs: 60_000 }], null, true],
   ["cannot be observed", [], null, false],
 ] as const)("the verification judges a migrated VM that %s", async (_what, places, expected, isAnnounced) => {
   const { reached, rules, left } = await verify(places);
   expect([reached, rules.includes("announced-again"), left]).toEqual([expected, isAnnounced, 0]);
+});
+
+const inThreeNetworks = ["10.0.30.60", "10.0.40.60", "2001:db8::60"];
+
+it.each(inThreeNetworks)("answers in other address families and VLANs do not hide the loss of %s", async (loses) => {
+  expect(await verify([{ host: "h3", hasAnswer: always }], inThreeNetworks)).toMatchObject({ reached: true });
+  expect(await verify([{ host: "h3", hasAnswer: always, loses }], inThreeNetworks)).toMatchObject({
+    reached: false,
+    unreached: [{ nic: mac, test: "ping", addresses: [loses] }],
+    message: expect.stringContaining(`at ${loses}`),
+  });
 });

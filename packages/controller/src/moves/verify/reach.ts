@@ -2,8 +2,9 @@
  * Decides whether a migrated VM can be reached, from its answers before and after the guest resumed on the target. If the VM was silent before or could not be
  * monitored, the result is unknown, not negative.
  */
-import { commandLine } from "@trunkline/model";
-import type { CheckResult, MoveRequest } from "@trunkline/model";
+import { commandLine, grouped } from "@trunkline/model";
+import type { CheckResult, MoveRequest, Unreached } from "@trunkline/model";
+import { subnetOf } from "../../facts/ip-addresses.ts";
 
 export interface Reception {
   readonly by: string;
@@ -11,7 +12,11 @@ export interface Reception {
   readonly from: "source" | "target" | "elsewhere";
   /** MAC address. */
   readonly nic: string;
+  /** The address that was pinged. Absent for the session of a probe. */
+  readonly address?: string;
   readonly answeredBefore: boolean;
+  /** True if the answers ended long before the switch-over, for example because the guest reboots. */
+  readonly fellSilentEarlier?: boolean;
   readonly answeredAfter: boolean;
   /** Longest outage, including one that had not ended when monitoring stopped; null if not measured. */
   readonly silenceMs: number | null;
@@ -29,28 +34,60 @@ export interface Broadcast {
 export interface Reach {
   readonly reached: boolean | null;
   readonly check: CheckResult;
+  readonly unreached?: readonly Unreached[];
 }
+
+/** A VLAN that the guest tags itself, and that does not pass between the target and the source. */
+export interface LostVlan {
+  /** MAC address. */
+  readonly nic: string;
+  readonly vlan: number;
+  /** False if the VLAN may have been missing at the source. */
+  readonly workedBefore: boolean;
+}
+
+/** Groups by NIC and subnet, because an answer in one address family or VLAN says nothing about the others. */
+export const byNetwork = <Point extends Pick<Reception, "nic" | "address">>(
+  points: readonly Point[],
+): readonly (readonly Point[])[] => [
+  ...grouped(points, ({ nic, address = "" }) => `${nic} ${subnetOf(address)}`).values(),
+];
 
 type Moved = Pick<MoveRequest, "vmName" | "source" | "target" | "copyStorage" | "plan">;
 
 export function judgeReach(move: Moved, received: readonly Reception[], missing: string): Reach {
   const known = { rule: "reached", subject: move.vmName } as const;
   const nics = [...new Set(received.map(({ nic }) => nic))].map((nic) => received.filter((one) => one.nic === nic));
-  const lost = nics.filter((nic) => isReached(nic) === false);
+  const networks = byNetwork(received);
+  const lost = networks.filter((network) => isReached(network) === false);
   if (lost.length > 0) {
     const missed = lost.flat().filter(({ from, answeredBefore }) => from !== "target" && answeredBefore);
-    const which = nics.length === 1 ? "" : ` on its NIC ${lost.map(([first]) => first?.nic).join(", ")}`;
-    const message = `${move.vmName} runs on ${move.target}, but is unreachable from ${namesOf(missed)}${which}${sinceText(missed)}`;
-    return { reached: false, check: { ...known, severity: "warn", message, fix: wayBack(move) } };
+    const which = nics.length === 1 ? "" : ` on its NIC ${[...new Set(missed.map(({ nic }) => nic))].join(", ")}`;
+    const message = `${move.vmName} runs on ${move.target}, but is unreachable from ${namesOf(missed)}${atText(missed)}${which}${sinceText(missed)}`;
+    return {
+      reached: false,
+      unreached: lost.map(unreachedOf),
+      check: { ...known, severity: "warn", message, fix: wayBack(move) },
+    };
   }
   const reaching = received.filter(({ from, answeredAfter }) => from !== "target" && answeredAfter);
+  // These networks have stopped answering, but perhaps not because of the move.
+  const silenced = networks
+    .filter((network) => isReached(network) === null)
+    .flat()
+    .filter(({ from, answeredBefore }) => from !== "target" && answeredBefore);
+  const doubtful = silenced.filter(({ nic }) => reaching.some((one) => one.nic === nic));
+  if (doubtful.length > 0) {
+    const message = `${move.vmName} answers${atText(reaching)}, but no longer${atText(doubtful)}: ${whyUnknown(move, doubtful, missing)}`;
+    return { reached: null, check: { ...known, severity: "unknown", message } };
+  }
   if (reaching.length > 0) {
     const silences = reaching.flatMap(({ silenceMs }) => silenceMs ?? []);
     const silence =
       silences.length === 0 ? "" : `; longest outage during the migration ${Math.round(Math.min(...silences))} ms`;
     const open = nics.filter((nic) => isReached(nic) === null).map(([first]) => first?.nic);
     const untested = open.length === 0 ? "" : `; its NIC ${open.join(", ")} could not be checked`;
-    const message = `${move.vmName} is reachable from ${namesOf(reaching)}${silence}${untested}`;
+    const message = `${move.vmName} is reachable from ${namesOf(reaching)}${atText(reaching)}${silence}${untested}`;
     return { reached: true, check: { ...known, severity: "pass", message } };
   }
   const message = `could not check whether ${move.vmName} is reachable on ${move.target}: ${whyUnknown(move, received, missing)}`;
@@ -65,11 +102,41 @@ export function judgeBroadcasts(move: Moved, broadcasts: readonly Broadcast[]): 
   if (lost.length > 0) {
     const which = broadcasts.length === 1 ? "" : ` on its NIC ${lost.join(", ")}`;
     const message = `${vmName} runs on ${target}, but is cut off${which}: its broadcasts do not arrive at ${source}`;
-    return { reached: false, check: { ...about, severity: "warn", message, fix: wayBack(move) } };
+    const unreached = lost.map((nic): Unreached => ({ nic, test: "broadcast" }));
+    return { reached: false, unreached, check: { ...about, severity: "warn", message, fix: wayBack(move) } };
   }
   const message = `only one direction is verified: broadcasts of ${vmName} on ${target} arrive at ${source}, but no answer of the VM shows that packets reach it`;
   const fix = `ping ${vmName} from another machine in its network`;
   return { reached: null, check: { ...about, severity: "unknown", message, fix } };
+}
+
+/** Adds the VLANs that the guest tags itself, in which no host may have an address to ping from. */
+export function withLostVlans(move: Moved, reach: Reach, lost: readonly LostVlan[]): Reach {
+  if (lost.length === 0) return reach;
+  const proven = lost.filter(({ workedBefore }) => workedBefore);
+  const message = `${reach.check.message}; frames that it tags with VLAN ${lost.map(({ vlan }) => vlan).join(", ")} do not pass between ${move.target} and ${move.source}`;
+  const check = { ...reach.check, message, fix: wayBack(move) };
+  if (proven.length === 0 && reach.reached !== false)
+    return { reached: null, check: { ...check, severity: "unknown" } };
+  const unreached = [
+    ...(reach.unreached ?? []),
+    ...proven.map(({ nic, vlan }): Unreached => ({ nic, test: "vlan", vlan })),
+  ];
+  return { reached: false, unreached, check: { ...check, severity: "warn" } };
+}
+
+function unreachedOf(network: readonly Reception[]): Unreached {
+  const [nic, addresses] = [network[0]?.nic ?? "", addressesOf(network)];
+  return addresses.length === 0 ? { nic, test: "session" } : { nic, test: "ping", addresses };
+}
+
+const addressesOf = (received: readonly Reception[]): readonly string[] => [
+  ...new Set(received.flatMap(({ address }) => address ?? [])),
+];
+
+function atText(received: readonly Reception[]): string {
+  const addresses = addressesOf(received).map((address) => address.replace(/%.*/, ""));
+  return addresses.length === 0 ? "" : ` at ${addresses.join(", ")}`;
 }
 
 /**
@@ -79,7 +146,9 @@ export function judgeBroadcasts(move: Moved, broadcasts: readonly Broadcast[]): 
 function isReached(received: readonly Reception[]): boolean | null {
   const outside = received.filter(({ from }) => from !== "target");
   if (outside.some(({ answeredAfter }) => answeredAfter)) return true;
-  const wasHeard = outside.some(({ answeredBefore }) => answeredBefore);
+  const wasHeard = outside.some(
+    ({ answeredBefore, fellSilentEarlier }) => answeredBefore && fellSilentEarlier !== true,
+  );
   const wasCarried = received.some(({ from, answeredBefore }) => from !== "source" && answeredBefore);
   return wasHeard && wasCarried ? false : null;
 }
@@ -88,6 +157,8 @@ function whyUnknown({ source }: Moved, received: readonly Reception[], missing: 
   if (received.length === 0) return missing;
   const before = received.filter(({ answeredBefore }) => answeredBefore);
   if (before.length === 0) return `the VM was unreachable from ${namesOf(received)} before the migration, too`;
+  if (before.every(({ fellSilentEarlier }) => fellSilentEarlier === true))
+    return `the VM has been silent${sinceText(before)}, long before the switch-over, as during a reboot`;
   return before.every(({ from }) => from === "source")
     ? `before the migration, the VM was reachable only from its host ${source}, and now it is not`
     : `only ${namesOf(before)} could monitor the VM`;

@@ -1,20 +1,26 @@
+import { withConnectedNics } from "@trunkline/migration";
 import { hostName, messageOf } from "@trunkline/model";
-import type { CheckResult, ClientFigures, MoveRequest } from "@trunkline/model";
+import type { CheckResult, ClientFigures, MoveRequest, Unreached } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import type { JudgedMove } from "../judged-move.ts";
 import { broadcastsReceived } from "./broadcasts.ts";
 import { openSession } from "./client-session.ts";
 import { watchEvpn } from "./evpn-watch.ts";
+import { followAddresses } from "./guest-addresses.ts";
+import { lostVlans } from "./guest-vlans.ts";
 import { watchLearning } from "./mac-learning.ts";
 import type { Learning } from "./mac-learning.ts";
 import { NetworkWatch } from "./network-watch.ts";
-import { judgeBroadcasts, judgeReach } from "./reach.ts";
+import { judgeBroadcasts, judgeReach, withLostVlans } from "./reach.ts";
+import type { Reach, Reception } from "./reach.ts";
 
 const limits = {
   /** Timeout for an answer after the move. The target then announces the VM again. */
   reachMs: 3_000,
   /** Timeout for VMs that did not answer before the move. */
   unheardMs: 1_000,
+  /** A silence that began this long before the predicted pause of the guest was not caused by the switch-over. */
+  earlierSilenceMs: 5_000,
 } as const;
 
 export interface VerificationResult {
@@ -22,6 +28,7 @@ export interface VerificationResult {
   readonly switchLearnedMs: number | undefined;
   /** True if the VM answered after the move. Null: unknown. */
   readonly reached: boolean | null;
+  readonly unreached?: readonly Unreached[] | undefined;
   readonly evidence: readonly CheckResult[];
 }
 
@@ -35,7 +42,7 @@ export interface Verification {
 
 export async function startVerification(
   world: World,
-  { request, facts }: Pick<JudgedMove, "request" | "facts">,
+  { request, facts, predicted }: Pick<JudgedMove, "request" | "facts"> & Partial<Pick<JudgedMove, "predicted">>,
   signal: AbortSignal,
 ): Promise<Verification> {
   const [opened, evpn] = await Promise.all([
@@ -46,10 +53,21 @@ export async function startVerification(
   const remarks = opened === undefined || "end" in opened ? [] : [opened];
   const listener = session ?? new NetworkWatch(world, request, facts.vm);
   const learn = async (until: AbortSignal): Promise<Learning> =>
-    await watchLearning(world, facts.fabric, facts.vm, request.target, until);
+    await watchLearning(world, facts.fabric, withConnectedNics(facts.vm), request.target, until);
   const stopped = new AbortController();
   let learning: Promise<Learning> | undefined;
   let following: Promise<readonly CheckResult[]> | undefined;
+  const resumed = new AbortController();
+  const nics = followAddresses(world, request, facts, AbortSignal.any([resumed.signal, stopped.signal]));
+  const announce = async (): Promise<readonly CheckResult[]> =>
+    (await Promise.all(nics.map(async (nic) => await nic.announce(request, stopped.signal)))).flat();
+  let switchOver: { readonly earliestMs: number; readonly announced: Promise<readonly CheckResult[]> } | undefined;
+  const noteSwitchOver = (): NonNullable<typeof switchOver> => {
+    listener.guestResumed();
+    resumed.abort();
+    const earliestMs = Date.parse(world.clock.timestamp()) - (predicted?.downtimeMs ?? 0) - limits.earlierSilenceMs;
+    return (switchOver ??= { earliestMs, announced: announce() });
+  };
 
   return {
     watchClosely: () => {
@@ -57,14 +75,14 @@ export async function startVerification(
     },
     guestResumed: () => {
       if (learning !== undefined) return;
-      listener.guestResumed();
+      noteSwitchOver();
       learning = learn(AbortSignal.any([signal, stopped.signal]));
       learning.catch(() => undefined);
       following = evpn?.follow(AbortSignal.any([signal, stopped.signal]));
       following?.catch(() => undefined);
     },
     result: async (askSignal) => {
-      listener.guestResumed();
+      const { earliestMs, announced } = noteSwitchOver();
       const answer = listener.isAnswered(listener.wasHeard ? limits.reachMs : limits.unheardMs);
       const [first, isAnswered] = await Promise.all([learning ?? learn(askSignal), answer]);
       const isMissed = !isAnswered && listener.wasHeard;
@@ -80,15 +98,23 @@ export async function startVerification(
       }
       const followed = (await (following ?? evpn?.follow(askSignal))) ?? [];
       const { heard, client, evidence } = await listener.end();
-      const missing = "no host or client could monitor the VM";
-      const seen = judgeReach(request, heard, missing);
-      const broadcasts = seen.reached === null ? await broadcastsReceived(world, request, facts, askSignal) : [];
-      const { reached, check } = broadcasts.length === 0 ? seen : judgeBroadcasts(request, broadcasts);
+      const received = heard.map((one) => ({
+        ...one,
+        fellSilentEarlier: one.lastAnswerAt !== null && Date.parse(one.lastAnswerAt) < earliestMs,
+      }));
+      const further = await announced;
+      const seen = await reachOf(world, { request, facts }, received, askSignal);
+      const { reached, unreached, check } = withLostVlans(
+        request,
+        seen,
+        await lostVlans(world, facts, nics, askSignal),
+      );
       return {
         client,
         switchLearnedMs: learned.learnedMs,
         reached,
-        evidence: [check, ...remarks, ...evidence, ...learned.evidence, ...followed],
+        unreached,
+        evidence: [check, ...remarks, ...evidence, ...further, ...learned.evidence, ...followed],
       };
     },
     stop: async () => {
@@ -96,6 +122,22 @@ export async function startVerification(
       await listener.end();
     },
   };
+}
+
+/** Uses the VM's broadcasts if it answers nobody. */
+async function reachOf(
+  world: World,
+  { request, facts }: Pick<JudgedMove, "request" | "facts">,
+  received: readonly Reception[],
+  signal: AbortSignal,
+): Promise<Reach> {
+  const seen = judgeReach(request, received, "no host or client could monitor the VM");
+  const answers = received.some(({ from, answeredAfter }) => from !== "target" && answeredAfter);
+  if (seen.reached !== null || answers) return seen;
+  const broadcasts = await broadcastsReceived(world, request, facts, signal);
+  if (broadcasts.length === 0) return seen;
+  const heard = judgeBroadcasts(request, broadcasts);
+  return heard.reached === null && received.some(({ fellSilentEarlier }) => fellSilentEarlier === true) ? seen : heard;
 }
 
 /** Repeats QEMU's announcement (RARP) from the target, in case the first one was lost or the path was not ready. */

@@ -72,6 +72,7 @@ export const inventoryProcedures = {
   storageVolDownload: remote(209, volumePart, nothing),
   storageVolResize: remote(260, struct({ volume: storageVolume, capacityBytes: uhyper, flags: uint }), nothing),
 
+  nwfilterGetXmlDesc: remote(177, struct({ filter: networkFilter, flags: uint }), xmlOnly),
   connectListAllNwfilters: remote(286, listing, struct({ filters: list(networkFilter), ret: uint })),
   connectListAllSecrets: remote(287, listing, struct({ secrets: list(secret), ret: uint })),
 

@@ -16,6 +16,9 @@ export const simulatedNetwork = (line: HostLine): NetworkReader => ({
   openVSwitchBridges: async (signal) => await line.lacks("bridges besides those of their virtual switch", signal),
   macAddress: async (_device, signal) => await line.lacks("MAC addresses", signal),
   macTable: async (_bridge, signal) => await line.lacks("Linux bridges", signal),
+  openVSwitchMacTable: async (_bridge, signal) =>
+    await line.lacks("bridges besides those of their virtual switch", signal),
+  bridgeFirewall: async (signal) => await line.lacks("firewall", signal),
   counters: async (signal) => {
     await line.reach(signal);
     return [];
@@ -40,6 +43,8 @@ export function simulatedPackets(line: HostLine): HostPackets {
       signal.throwIfAborted();
       return answer;
     },
+    countFrames: async (_request, signal) => await line.lacks("packet capture", signal),
+    teachBridge: async (_bridge, _port, _addresses, signal) => await line.lacks("raw sockets", signal),
     sendReverseArp: async (_frames, signal) => await line.lacks("raw sockets", signal),
     sendArpProbes: async (_device, _address, signal) => {
       await line.reach(signal);

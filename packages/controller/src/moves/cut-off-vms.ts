@@ -1,0 +1,86 @@
+/** Decides whether a migration has cut its VM off, and asks such VMs again until they answer. */
+import { messageOf } from "@trunkline/model";
+import type { MoveReport, MoveRequest, Snapshot, VmId } from "@trunkline/model";
+import { sharedLimits } from "@trunkline/ports";
+import type { Journal, ServiceLog, World } from "@trunkline/ports";
+import { tryRead } from "../concurrency/try-read.ts";
+import { askAgain } from "./verify/ask-again.ts";
+
+const limits = {
+  /** The pause between two tests grows from the first to the longest. */
+  firstPauseMs: 5_000,
+  longestPauseMs: 60_000,
+  pauseGrowth: 1.2,
+  /** Time limit of one test. */
+  askMs: 60_000,
+} as const;
+
+/** The alarm, the ban of the target and the plans all follow this answer. */
+export const hasCutOff = (report: MoveReport | null): report is MoveReport & { readonly reached: false } =>
+  report?.reached === false;
+
+export type CorrectedJournal = Pick<Journal, "pageMoves" | "addReport" | "readOnly">;
+
+/** Asks the VM again. If it answers, corrects the report, which ends the alarm and the ban. */
+export async function isStillCutOff(
+  world: World,
+  journal: CorrectedJournal,
+  request: MoveRequest,
+  report: MoveReport,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const corrected = await tryRead(
+    askAgain(world, request, report, AbortSignal.any([signal, world.clock.deadline(limits.askMs)])),
+  );
+  if (!corrected.known || corrected.value === undefined || signal.aborted) return true;
+  if (!journal.readOnly) await journal.addReport(request.id, corrected.value);
+  return false;
+}
+
+export interface CutOffVmsOptions {
+  readonly world: World;
+  readonly store: { readonly journal: CorrectedJournal };
+  readonly snapshot: () => Pick<Snapshot, "vms">;
+  readonly log: Pick<ServiceLog, "warn">;
+}
+
+export class CutOffVms {
+  readonly #options: CutOffVmsOptions;
+  readonly #watched = new Map<VmId, MoveReport>();
+  #stopped: AbortSignal | undefined;
+
+  constructor(options: CutOffVmsOptions) {
+    this.#options = options;
+  }
+
+  async start(stopped: AbortSignal): Promise<void> {
+    this.#stopped = stopped;
+    const moves = await this.#options.store.journal.pageMoves({ isOver: true, limit: sharedLimits.journalRows });
+    for (const { request, report } of moves.toReversed()) if (report !== null) this.note(report, request);
+  }
+
+  note(report: MoveReport, request: MoveRequest): void {
+    if (report.reached === undefined || this.#stopped === undefined) return;
+    this.#watched.delete(request.vm);
+    if (!hasCutOff(report)) return;
+    this.#watched.set(request.vm, report);
+    void tryRead(this.#watch(request, report, this.#stopped));
+  }
+
+  async #watch(request: MoveRequest, report: MoveReport, stopped: AbortSignal): Promise<void> {
+    const { world, store, snapshot, log } = this.#options;
+    for (let round = 0; !stopped.aborted; round += 1) {
+      await world.clock.sleep(
+        Math.min(limits.longestPauseMs, limits.firstPauseMs * limits.pauseGrowth ** round),
+        stopped,
+      );
+      if (this.#watched.get(request.vm) !== report) return;
+      if (!snapshot().vms.some(({ id, host }) => id === request.vm && host === request.target)) continue;
+      try {
+        if (!(await isStillCutOff(world, store.journal, request, report, stopped))) return;
+      } catch (error) {
+        log.warn(`could not store that ${request.vmName} is reachable again: ${messageOf(error)}`);
+      }
+    }
+  }
+}

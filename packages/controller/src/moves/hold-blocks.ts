@@ -1,0 +1,48 @@
+/** Remembers the blocks about a target's network, so that a lost shell does not turn them into `unknown`. */
+import { heldBlocks, heldRules, rulesInDoubt } from "@trunkline/migration";
+import type { EarlierChecks, MoveFacts } from "@trunkline/migration";
+import type { CheckResult } from "@trunkline/model";
+import type { Clock, Journal } from "@trunkline/ports";
+
+const limits = {
+  /** Number of the VM's migrations that are searched for the last one to the same target. */
+  earlierMoves: 20,
+} as const;
+
+export interface BlockMemory {
+  readonly clock: Pick<Clock, "timestamp">;
+  /** Has the refused migrations of earlier processes. */
+  readonly journal: Pick<Journal, "pageMoves">;
+  /** Also has the results of dry runs and plans. */
+  readonly blocks: Map<string, EarlierChecks>;
+}
+
+/**
+ * @param accepted the checks whose blocks a person has accepted for a migration that starts.
+ * @returns the earlier blocks that join the current checks.
+ */
+export async function holdBlocks(
+  { clock, journal, blocks }: BlockMemory,
+  facts: MoveFacts,
+  current: readonly CheckResult[],
+  accepted: readonly string[] = [],
+): Promise<readonly CheckResult[]> {
+  const key = `${facts.vm.id} ${facts.target}`;
+  const earlier =
+    rulesInDoubt(facts).length === 0 ? undefined : (blocks.get(key) ?? (await lastChecks(journal, facts)));
+  const held = earlier === undefined ? [] : heldBlocks(facts, current, earlier);
+  const checks = [...current, ...held].filter(
+    ({ rule, severity }) => severity === "block" && heldRules.includes(rule) && !accepted.includes(rule),
+  );
+  blocks.set(key, { at: clock.timestamp(), checks });
+  return held;
+}
+
+async function lastChecks(
+  journal: BlockMemory["journal"],
+  { vm, target }: MoveFacts,
+): Promise<EarlierChecks | undefined> {
+  for (const { report, changedAt } of await journal.pageMoves({ vm: vm.id, isOver: true, limit: limits.earlierMoves }))
+    if (report?.target === target && report.checks.length > 0) return { at: changedAt, checks: report.checks };
+  return undefined;
+}

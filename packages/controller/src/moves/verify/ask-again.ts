@@ -1,0 +1,109 @@
+/** Repeats the tests that found a migrated VM to be cut off. */
+import { emptyFabric } from "@trunkline/fabric";
+import { known } from "@trunkline/migration";
+import type { CheckResult, MoveReport, MoveRequest, Unreached, VmDescription } from "@trunkline/model";
+import type { World } from "@trunkline/ports";
+import { hasArrived, testBothWays } from "../../facts/frame-test.ts";
+import { endOf } from "../../facts/vlan-proof-place.ts";
+import { networkingOf } from "../../network/host-bridges.ts";
+import { readFabric } from "../../network/read-fabric.ts";
+import { broadcastsReceived } from "./broadcasts.ts";
+import { openSession } from "./client-session.ts";
+import { pointsFor } from "./network-watch.ts";
+
+const limits = {
+  /** Time for a login, the resolution of the address and an answer. */
+  answerMs: 4_000,
+} as const;
+
+/** @returns the corrected report if the VM still runs on its target, and all tests pass now. */
+export async function askAgain(
+  world: World,
+  request: MoveRequest,
+  report: MoveReport,
+  signal: AbortSignal,
+): Promise<MoveReport | undefined> {
+  const { unreached = [], ...rest } = report;
+  const target = world.hypervisor(request.target);
+  // Answers of a VM that has left say nothing about the target.
+  const runsThere = async (): Promise<boolean> => {
+    const state = await target.domainState(request.vm, signal);
+    return state.kind === "present" && state.power === "running";
+  };
+  const vm = unreached.length > 0 && (await runsThere()) ? await target.describeVm(request.vm, signal) : undefined;
+  if (vm === undefined) return undefined;
+  for (const one of unreached) if (!(await passes(world, request, vm, one, signal))) return undefined;
+  if (!(await runsThere())) return undefined;
+  const about = { rule: "reached", subject: vm.name };
+  const since = `since ${world.clock.timestamp().replace(/\.\d+Z$/, "Z")}`;
+  const isOneWay = unreached.some(({ test }) => test === "broadcast");
+  const check: CheckResult = isOneWay
+    ? {
+        ...about,
+        severity: "unknown",
+        message: `broadcasts of ${vm.name} arrive at ${request.source} ${since}, which proves one direction`,
+      }
+    : { ...about, severity: "pass", message: `${vm.name} is reachable again ${since}` };
+  const evidence = report.evidence.map((old) =>
+    old.rule === "reached" ? { ...check, message: `${check.message}. The first result was: ${old.message}` } : old,
+  );
+  return { ...rest, reached: isOneWay ? null : true, evidence };
+}
+
+async function passes(
+  world: World,
+  request: MoveRequest,
+  vm: VmDescription,
+  unreached: Unreached,
+  signal: AbortSignal,
+): Promise<boolean> {
+  switch (unreached.test) {
+    case "ping":
+      return await answersPing(world, request, unreached);
+    case "session":
+      return await answersSession(world, vm, signal);
+    case "broadcast": {
+      const before = { vlanProofs: [{ mac: unreached.nic, isHeard: known(true) }] };
+      return (await broadcastsReceived(world, request, before, signal)).some((one) => one.hasArrived);
+    }
+    case "vlan":
+      return await carriesVlan(world, request, vm, unreached, signal);
+  }
+}
+
+async function answersPing(world: World, request: MoveRequest, { nic, addresses = [] }: Unreached): Promise<boolean> {
+  const watches = pointsFor(world, request)
+    .filter(({ host }) => host !== request.target)
+    .flatMap((point) => addresses.map((address) => point.ask(address, nic)));
+  const answers = await Promise.all(watches.map(async (watch) => await watch.nextAnswer(limits.answerMs)));
+  await Promise.all(watches.map(async (watch) => await watch.stop()));
+  return answers.includes(true);
+}
+
+async function answersSession(world: World, vm: VmDescription, signal: AbortSignal): Promise<boolean> {
+  const session = await openSession(world, { vm, fabric: emptyFabric }, signal);
+  if (session === undefined || !("end" in session)) return false;
+  const isAnswered = await session.isAnswered(limits.answerMs);
+  await session.end();
+  return isAnswered;
+}
+
+async function carriesVlan(
+  world: World,
+  { source, target }: MoveRequest,
+  { nics }: VmDescription,
+  { nic: mac, vlan = 0 }: Unreached,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const nic = nics.find((one) => one.mac === mac);
+  if (nic === undefined) return false;
+  const reading = readFabric(world, signal);
+  const [from, to] = await Promise.all(
+    [source, target].map(async (host) => endOf(nic, host, await networkingOf(world, host, reading, signal))),
+  );
+  return (
+    from !== undefined &&
+    to !== undefined &&
+    (await testBothWays(world, [from, to], [{ tag: vlan }], signal)).every(hasArrived)
+  );
+}

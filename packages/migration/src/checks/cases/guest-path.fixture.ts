@@ -1,0 +1,100 @@
+import type { NetworkFilter, VmNic } from "@trunkline/model";
+import type { FirewallRule } from "../../firewall/rules.ts";
+import type { MoveFacts } from "../facts.ts";
+import { fabric, networking, nic, noNeeds, vm } from "../facts.fixture.ts";
+import { known, unknown } from "../known.ts";
+import type { BridgePath, FrameTest, GuestVlan, HostUplink } from "../nic-facts.ts";
+import type { CheckCase } from "./check-case.fixture.ts";
+
+type Change = Partial<MoveFacts>;
+
+const { mac } = nic();
+const bridged = (uplinks: readonly HostUplink[] = [{ name: "uplink" }]) =>
+  networking({ bridges: [{ name: "br0", make: "linux", mtu: 1500, uplinks }] });
+const onLinux = (change: Partial<VmNic> = {}): Change => ({
+  vm: vm({ nics: [nic({ vlans: [], ...change })] }),
+  sourceNetworking: bridged(),
+  targetNetworking: bridged(),
+});
+
+const tagging = (change: Partial<GuestVlan> = {}): Change => ({
+  ...onLinux(),
+  guestTraffic: [{ mac, families: [], vlans: known([{ vlan: 10, senders: [mac], arrives: known(true), ...change }]) }],
+});
+const sized = (bytes: number, test: FrameTest, mtu?: number): Change => ({
+  ...onLinux({ mtu }),
+  guestTraffic: [{ mac, families: [], vlans: known([]), fullSize: { bytes, ...test } }],
+});
+const lost = { arrives: known(false), worksOnSource: true };
+const untested = { arrives: unknown("no tcpdump") };
+
+const firewall = (policy: "accept" | "drop", ...rules: readonly FirewallRule[]) =>
+  known({
+    chains: [{ program: "iptables", family: "ip", table: "filter", name: "FORWARD", hook: "forward", policy, rules }],
+    calledBy: { ipv4: ["*"], ipv6: ["*"] },
+    seesVlans: false,
+    seesVlanDevices: false,
+    adoptsConnections: true,
+  });
+const acceptsPort = (["inPort", "outPort"] as const).map((field): FirewallRule => ({
+  matches: [{ field, values: ["vnet0"], isNegated: false, text: "" }],
+  action: { kind: "accept" },
+}));
+const path = (change: Partial<BridgePath>): Change => ({
+  ...onLinux(),
+  bridgePaths: [{ mac, families: ["ipv4"], ...change }],
+});
+const dropping = (change: Partial<BridgePath> = {}): Change =>
+  path({ targetFirewall: firewall("drop"), sourceFirewall: firewall("accept"), ...change });
+
+function filtered(change: Partial<NetworkFilter> = {}): Change {
+  const filter = { name: "web", rules: "a", includes: [], acceptsConnections: false, dropsConnections: true };
+  return {
+    vm: vm({
+      needs: { ...noNeeds, references: [{ kind: "network-filter", value: "web", place: "filterref", owner: mac }] },
+    }),
+    sourceFilters: known([filter]),
+    equipment: known({ tpmBackends: [], networkFilters: ["web"], usedFilters: [{ ...filter, ...change }] }),
+  };
+}
+
+const withoutVlan10 = { fabric: fabric({ "sw1/p2": { kind: "trunk", trunks: [20] } }) };
+
+export const guestPathCases = (): readonly CheckCase[] => [
+  ["guest-vlan", "test frames arrive", tagging(), "pass"],
+  ["guest-vlan", "test frames are lost", tagging(lost), "block"],
+  ["guest-vlan", "the source may lack the VLAN too", tagging({ arrives: known(false) }), "warn"],
+  ["guest-vlan", "the target's bridge filters VLANs", tagging({ droppedAt: "port" }), "block"],
+  ["guest-vlan", "a VLAN device takes the frames", tagging({ droppedAt: "uplink" }), "block"],
+  ["guest-vlan", "a hook script adds the VLAN", tagging({ droppedAt: "hook" }), "warn"],
+  ["guest-vlan", "untested, and the switch port lacks the VLAN", { ...tagging(untested), ...withoutVlan10 }, "block"],
+  ["frame-size", "standard frames arrive", sized(1500, { arrives: known(true) }), "silent"],
+  ["frame-size", "jumbo frames arrive", sized(9000, { arrives: known(true) }), "pass"],
+  ["frame-size", "jumbo frames are untested", sized(9000, untested), "unknown"],
+  ["frame-size", "frames of the NIC's MTU are lost", sized(9000, lost, 9000), "block"],
+  ["frame-size", "frames of the bridge's MTU are lost", sized(9000, lost), "warn"],
+  ["bridge-firewall", "only the target drops", dropping(), "block"],
+  ["bridge-firewall", "the source's rules are unknown", dropping({ sourceFirewall: unknown("no sudo") }), "block"],
+  ["bridge-firewall", "the source has failed", dropping({ sourceFirewall: undefined }), "warn"],
+  ["bridge-firewall", "the guest has only IPv6", dropping({ families: ["ipv6"] }), "warn"],
+  ["bridge-firewall", "a hook opens the port", dropping({ sourceFirewall: firewall("drop", ...acceptsPort) }), "warn"],
+  [
+    "bridge-firewall",
+    "the target opens the port of another VM",
+    dropping({ targetFirewall: firewall("drop", ...acceptsPort) }),
+    "block",
+  ],
+  ["bridge-firewall", "both hosts drop", dropping({ sourceFirewall: firewall("drop") }), "silent"],
+  ["bridge-firewall", "the target's rules are unknown", path({ targetFirewall: unknown("no sudo") }), "unknown"],
+  ["spanning-tree", "on", path({ portDelayMs: 30_000 }), "warn"],
+  ["spanning-tree", "off", path({}), "silent"],
+  ["network-filter", "the same rules", filtered(), "pass"],
+  ["network-filter", "other rules", filtered({ rules: "b" }), "warn"],
+  ["network-filter", "an included filter is missing", filtered({ includes: ["base"] }), "block"],
+  ["connection-tracking", "a filter accepts some connections", filtered({ acceptsConnections: true }), "warn"],
+  ["connection-tracking", "a filter only drops", filtered(), "silent"],
+  ["same-network", "no uplink, link up", { ...onLinux(), targetNetworking: bridged([]) }, "block"],
+  ["same-network", "no uplink, link down", { ...onLinux({ isLinkDown: true }), targetNetworking: bridged([]) }, "warn"],
+  ["bridge-present", "no bridge, link down", onLinux({ isLinkDown: true, bridge: "br9" }), "block"],
+  ["vlan-trunked", "no VLAN, link down", { vm: vm({ nics: [nic({ isLinkDown: true })] }), ...withoutVlan10 }, "silent"],
+];
