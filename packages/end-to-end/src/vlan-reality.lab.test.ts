@@ -20,6 +20,8 @@ import {
   activate,
   configurationsOf,
   designOf,
+  firewallChange,
+  shouldPassFirewall,
   shouldWork,
   switchChange,
   targetChange,
@@ -33,7 +35,8 @@ const chosen = process.env["TRUNKLINE_CONFIGURATIONS"]?.split(",").map(Number);
 const configurations = configurationsOf(seed).filter(({ number }) => chosen?.includes(number) ?? true);
 
 const parked = (nic: CompleteNic): CompleteNic => ({ ...nic, bridge: "parking", isTagged: false });
-const isAboutNics = ({ rule }: CheckResult): boolean => /^(?:vlan|bridge|nic|uplink|same-network)/.test(rule);
+const isAboutNics = ({ rule }: CheckResult): boolean =>
+  /^(?:vlan|bridge|nic|uplink|same-network|frame-size)/.test(rule);
 
 type Verdict = CheckResult["severity"];
 
@@ -100,7 +103,10 @@ describe.runIf(process.getuid?.() === 0)(`the VLAN check, seed ${seed}`, { timeo
 
   async function tryTwin(given: Configuration, nic: CompleteNic): Promise<readonly [boolean, boolean]> {
     const answers = async (port: Configuration["port"]): Promise<boolean> =>
-      await hosts.answers(addressOf(twin, nic), shouldWork(given.design, given.host, port));
+      await hosts.answers(
+        addressOf(twin, nic),
+        shouldWork(given.design, given.host, port) && shouldPassFirewall(given),
+      );
     await hosts.lab.on("kvm2", `${plug(nic)}virsh resume twin`);
     try {
       const works = await answers(given.port);
@@ -116,7 +122,7 @@ describe.runIf(process.getuid?.() === 0)(`the VLAN check, seed ${seed}`, { timeo
     const tcpdump = tcpdumpChange(given)[step];
     await Promise.all([
       hosts.lab.on("sw", switchChange(given)[step]),
-      hosts.lab.on("kvm2", tcpdump + targetChange(given, nic.bridge)[step]),
+      hosts.lab.on("kvm2", tcpdump + firewallChange(given)[step] + targetChange(given, nic.bridge)[step]),
       hosts.lab.on("kvm1", `${tcpdump}virsh ${step === "apply" ? "resume" : "suspend"} ${designOf(given).vm}`),
     ]);
   }

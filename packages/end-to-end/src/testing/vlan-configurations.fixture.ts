@@ -47,6 +47,8 @@ export interface Configuration extends Conditions {
   /** Native VLAN of a switch port on which the VM's VLAN is not native. */
   readonly otherNative: number | undefined;
   readonly hasController: boolean;
+  /** The target has the policy `FORWARD DROP`, and passes these bridged packets to iptables. */
+  readonly firewall?: "untagged packets" | "all packets";
 }
 
 export const designOf = ({ design }: Pick<Configuration, "design">) => designs[design];
@@ -59,7 +61,7 @@ export function shouldWork(design: DesignName, host: Mode, port: Mode): boolean 
 
 /**
  * Returns 32 configurations for each of the two kinds of bridge: all 16 pairs of modes, a working pair under each of the
- * 8 conditions, and 8 with a bond member that differs.
+ * 8 conditions, and 8 with a bond member that differs. Then 6 with a firewall follow.
  */
 export function configurationsOf(seed: number): readonly Configuration[] {
   const random = randomOf(seed);
@@ -94,7 +96,7 @@ export function configurationsOf(seed: number): readonly Configuration[] {
     ];
   });
   // A switch that was added stays, so the configurations without it come first.
-  return shuffled(drawn)
+  const ofVlans = shuffled(drawn)
     .toSorted((one, other) => Number(one.isSwitchReadable) - Number(other.isSwitchReadable))
     .map((configuration, at) => ({
       ...configuration,
@@ -103,6 +105,18 @@ export function configurationsOf(seed: number): readonly Configuration[] {
       otherNative: pick([undefined, 1, 999]),
       hasController: pick(both),
     }));
+  const healthy = ofVlans.filter(
+    (one) => one.isSwitchReadable && one.standbyPort === one.port && shouldWork(one.design, one.host, one.port),
+  );
+  const withFirewall = (["untagged packets", "all packets"] as const).flatMap((firewall) => {
+    const [aware, plain] = [
+      pick(healthy.filter((one) => designOf(one).isAware)),
+      pick(healthy.filter((one) => !designOf(one).isAware)),
+    ];
+    const inMode = (mode: Mode) => ({ ...aware, host: mode, port: mode, standbyPort: mode });
+    return [inMode("tagged"), inMode("native"), plain].map((one) => ({ ...one, firewall }));
+  });
+  return [...ofVlans, ...withFirewall.map((one, at) => ({ ...one, number: ofVlans.length + at + 1 }))];
 }
 
 export function titleOf(given: Configuration): string {
@@ -110,6 +124,7 @@ export function titleOf(given: Configuration): string {
     `${given.number}: ${given.design}, host ${given.host}, switch ${given.port}`,
     ...(given.standbyPort === given.port ? [] : [`standby ${given.standbyPort}`]),
     ...(given.otherNative === undefined ? [] : [`other native VLAN ${given.otherNative}`]),
+    ...(given.firewall === undefined ? [] : [`firewall for ${given.firewall}`]),
     ...(given.hasTcpdump ? ["tcpdump"] : []),
     ...(given.hasSecondPort ? ["second port"] : []),
     ...(given.isSwitchReadable ? ["readable switch"] : []),
@@ -193,3 +208,16 @@ export const tcpdumpChange = ({ hasTcpdump }: Configuration): Change =>
   hasTcpdump
     ? { apply: "", undo: "" }
     : { apply: "mv /usr/bin/tcpdump /usr/lib/tcpdump\n", undo: "mv /usr/lib/tcpdump /usr/bin/tcpdump\n" };
+
+export const firewallChange = ({ firewall }: Configuration): Change =>
+  firewall === undefined
+    ? { apply: "", undo: "" }
+    : {
+        apply: `modprobe br_netfilter; iptables -P FORWARD DROP
+sysctl -q net.bridge.bridge-nf-filter-vlan-tagged=${Number(firewall === "all packets")}\n`,
+        undo: "iptables -P FORWARD ACCEPT\n",
+      };
+
+/** Like `shouldWork`, this only chooses how long a ping waits. */
+export const shouldPassFirewall = (given: Configuration): boolean =>
+  given.firewall === undefined || (given.firewall === "untagged packets" && designOf(given).isAware);
