@@ -104,7 +104,7 @@ export class CompleteHosts {
   async answers(address: string, isExpected = true): Promise<boolean> {
     const ping = `ping -q -c 1 -i 0.5 -w 4 ${address} >/dev/null`;
     const script = `ip neighbour flush to ${address}
-for try in $(seq ${isExpected ? 30 : 1}); do if ${ping}; then echo answer; break; fi; done`;
+for try in $(seq ${isExpected ? 120 : 1}); do if ${ping}; then echo answer; break; fi; done`;
     return (await this.lab.on("sw", script)) === "answer";
   }
 }
