@@ -193,6 +193,9 @@ export interface DeviceInterface {
   /** Address with prefix length: 10.1.10.2/24. */
   readonly address: string;
   readonly mac?: string;
+  /** For an adapter of a host, such as a VMkernel adapter: its network on the host, and its MTU. */
+  readonly network?: string;
+  readonly mtu?: number;
 }
 
 export interface Route {

@@ -15,3 +15,6 @@ export { withVariableDefaults } from "./containerlab/variables.ts";
 export { importNetbox } from "./netbox/import-netbox.ts";
 export { importNetlab } from "./netlab/import-netlab.ts";
 export { readImportInput } from "./read-input.ts";
+export { prefixedAddress } from "./config/switch-config.ts";
+export type { InterfaceConfig, PortGuard, SwitchConfig } from "./config/switch-config.ts";
+export type { Teaming } from "./rvtools/host-settings.ts";

@@ -7,12 +7,23 @@ import { markup } from "./markup.ts";
 import type { Content, Markup } from "./markup.ts";
 import { capitalised, counted, empty, nameList, omitted, placeList, section, shown, table } from "./parts.ts";
 
+const neverChecked = [
+  "The running state: faulty cables, ports that a switch has closed, and changes since the files were saved.",
+  "Firewall rules, access lists for other traffic than that of gateways, 802.1X, IP source guard and storm control.",
+  "Routes that routers learn, multicast, and IPv6 gateways in configurations.",
+  "NSX, ACI, Network I/O Control, and the order of the uplinks of a standard switch.",
+  "Whether CPUs, datastores and licences allow a migration.",
+];
+
 export function uncheckedSection({ unchecked }: FabricReport): Markup {
   return section(
     "unchecked",
     "What could not be checked",
     "Problems may hide in these places. Add the named file to the input, and create the report again.",
-    unchecked.length === 0 ? empty("The input leaves no question open.") : unchecked.map(question),
+    [
+      unchecked.length === 0 ? empty("The input leaves no question open.") : unchecked.map(question),
+      markup`<h3>Never checked</h3><ul>${neverChecked.map((text) => markup`<li>${text}</li>`)}</ul>`,
+    ],
   );
 }
 
@@ -30,7 +41,7 @@ function question({ what, settledBy, items, template }: OpenQuestion): Markup {
     items.length > 0 && markup`<dt>Which</dt><dd>${details}</dd>`,
     markup`<dt>Add</dt><dd>${capitalised(settledBy)}.</dd>`,
     lines.length > 1 &&
-      markup`<dt>CSV</dt><dd><pre>${lines.slice(0, shown.names).join("\n")}</pre>${lines.length > shown.names && markup`<details><summary>and ${counted(lines.length - shown.names, "more line")}</summary><pre>${lines.slice(shown.names).join("\n")}</pre></details>`}</dd>`,
+      markup`<dt class="screen">CSV</dt><dd class="screen"><pre>${lines.slice(0, shown.names).join("\n")}</pre>${lines.length > shown.names && markup`<details><summary>and ${counted(lines.length - shown.names, "more line")}</summary><pre>${lines.slice(shown.names).join("\n")}</pre></details>`}</dd>`,
   ]}</dl></article>\n`;
 }
 

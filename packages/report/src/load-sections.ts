@@ -24,7 +24,9 @@ const evacuationsShown = 6;
 const linksShown = 8;
 const sprawlRowsShown = 12;
 
-export function evacuationSection({ evacuations: { simulated, concurrentMoves, hostsLeftOut } }: FabricReport): Markup {
+export function evacuationSection({
+  evacuations: { simulated, concurrentMoves, hostsLeftOut, extenders },
+}: FabricReport): Markup {
   const known = simulated
     .filter(({ durationMs }) => durationMs !== null)
     .sort((a, b) => (b.durationMs ?? 0) - (a.durationMs ?? 0));
@@ -56,6 +58,20 @@ export function evacuationSection({ evacuations: { simulated, concurrentMoves, h
             .map(({ host, alike, leftOut }) => [nameList([host, ...alike].map(shortName), 6), leftOut[0]?.why]),
         )}`,
       omitted(unknown.length - shown.rows, "more group of hosts", "more groups of hosts"),
+      extenders.length > 0 &&
+        markup`<h3>Fabric extenders and chassis</h3>${table(
+          ["Extender", "Uplinks", "#Their speed", "Hosts that share them", "#Their ports"],
+          extenders
+            .slice(0, shown.rows)
+            .map(({ device, number, uplinks, capacityBps, hosts, hostCapacityBps }) => [
+              `${number} at ${device}`,
+              `${uplinks.length}: ${uplinks.join(", ")}`,
+              capacityBps === null ? "unknown" : speedText(capacityBps),
+              nameList(hosts.map(shortName), 4),
+              hostCapacityBps === 0 ? "unknown" : speedText(hostCapacityBps),
+            ]),
+        )}`,
+      omitted(extenders.length - shown.rows, "more extender"),
       hostsLeftOut > 0 &&
         markup`<p class="omitted">Not simulated: ${counted(hostsLeftOut, "host")} whose VMs have less memory.</p>`,
     ],
@@ -92,7 +108,37 @@ function evacuationPart({ host, alike, vms, memoryMiB, durationMs, links, leftOu
       .map(({ why, vms: names }) => markup`<div class="names now">Not simulated: ${nameList(names, 6)} (${why})</div>`),
     table(["Link", "#Speed", "Peak load", "#Above 80 %"], rows),
     omitted(links.length - rows.length, "link with less load", "links with less load"),
+    [
+      ...grouped(
+        links.filter(({ qos, advisedLimitBps }) => qos.policy !== undefined || advisedLimitBps !== undefined),
+        qosText,
+      ),
+    ]
+      .slice(0, linksShown)
+      .map(
+        ([text, own]) =>
+          markup`<div class="names"><b>QoS at ${nameList(
+            own.map(({ from }) => endText(from)),
+            2,
+          )}:</b> ${text}</div>`,
+      ),
   ]}</div>`;
+}
+
+function qosText({ qos: { state, policy, limitBps = 0 }, advisedLimitBps, capacityBps }: EvacuationLink): string {
+  const fact = {
+    limited: `${policy} limits migrations to ${speedText(limitBps)}.`,
+    queues: `${policy} shares the link among classes. It protects other traffic only if migrations have a class of their own.`,
+    dedicated: "the link carries only migrations.",
+    none: "no policy protects other traffic.",
+    unknown:
+      policy === undefined
+        ? "the input does not show whether other traffic is protected."
+        : `it is unknown whether ${policy} limits migrations.`,
+  }[state];
+  if (advisedLimitBps === undefined || capacityBps === null) return fact;
+  if (advisedLimitBps === 0) return `${fact} The other traffic fills the link already.`;
+  return `${fact} A limit of ${speedText(advisedLimitBps)} for migrations, or a share of ${Math.round((100 * advisedLimitBps) / capacityBps)} %, would leave ${speedText(capacityBps - advisedLimitBps)} for the rest.`;
 }
 
 export function sprawlSection({ sprawl, unchecked }: FabricReport): Markup {
@@ -112,7 +158,7 @@ export function sprawlSection({ sprawl, unchecked }: FabricReport): Markup {
   return section(
     "sprawl",
     "VLAN sprawl",
-    `These trunks carry VLANs that no known VM, gateway or access port needs there. Each of them spreads broadcasts and loops. ${caution}`,
+    `These trunks carry VLANs that no known VM, host, port group, switch or access port uses. Each of them spreads broadcasts and loops. ${caution}`,
     rows.length === 0
       ? empty("No trunk with a known cable carries an unused VLAN.")
       : [

@@ -31,6 +31,7 @@ const signs: Readonly<Record<MatrixCell["state"], string>> = {
 /** Columns of one table that fit on a printed page, and tables of one matrix. */
 const columnsInTable = 16;
 const tablesOfMatrix = 3;
+const healthyRowsOfLongTable = 8;
 /** Clusters with a matrix on the page. */
 const matricesShown = 20;
 
@@ -136,8 +137,8 @@ function matrixTable(report: FabricReport, { columns, rows }: VlanMatrix): Conte
     ).values(),
   ];
   const isBad = ([row]: readonly MatrixRow[]): number => Number(row?.cells.some(isFaulty));
-  const lines =
-    alike.length <= 2 * shown.rows ? alike : alike.sort((a, b) => isBad(b) - isBad(a)).slice(0, 2 * shown.rows);
+  const most = Math.min(2 * shown.rows, alike.filter(isBad).length + healthyRowsOfLongTable);
+  const lines = alike.length <= shown.rows ? alike : alike.sort((a, b) => isBad(b) - isBad(a)).slice(0, most);
   const hasVms = rows.some(({ vms }) => vms > 0);
   const titles = columns.map(
     ([first = "", ...others]) => `${shortened(shortName(first), 22)}${others.length > 0 ? ` +${others.length}` : ""}`,

@@ -72,10 +72,10 @@ function header(report: FabricReport, created: string): Markup {
     ),
     tile(
       "trombones",
-      counts.sites < 2 ? undefined : trombones.length,
+      counts.sites < 2 && trombones.length === 0 && isOpen ? undefined : trombones.length,
       "warn",
-      "trombone between sites",
-      "trombones between sites",
+      "detour to a gateway",
+      "detours to a gateway",
     ),
     tile("unchecked", unchecked.length, "unknown", "gap in the input", "gaps in the input"),
   ]}</div>

@@ -1,4 +1,3 @@
-import type { FindingRule } from "@trunkline/fabric";
 import { grouped } from "@trunkline/model";
 import type { Problem } from "./data/problems.ts";
 import type { FabricReport } from "./data/report.ts";
@@ -7,7 +6,7 @@ import type { Content, Markup } from "./markup.ts";
 import { capitalised, empty, omitted, placeList, section, shown, table, toneOf } from "./parts.ts";
 import type { Tone } from "./parts.ts";
 
-const titles: Readonly<Partial<Record<FindingRule, string>>> = {
+const titles: Readonly<Partial<Record<Problem["rule"], string>>> = {
   "vlan-path": "A VLAN is interrupted",
   "port-group": "Port groups differ between hosts",
   "trunk-symmetry": "The two ends of a trunk differ",
@@ -27,6 +26,12 @@ const titles: Readonly<Partial<Record<FindingRule, string>>> = {
   "stateful-asymmetry": "A firewall sees only one direction",
   "interconnect-loss": "If the sites lose each other",
   "move-network": "The migration network needs attention",
+  teaming: "Teaming does not fit the switch ports",
+  "port-guard": "A guard stops traffic",
+  channel: "A port-channel cannot form",
+  "port-mode": "The settings of a port do not apply",
+  "gateway-settings": "A gateway is set up wrongly",
+  "vlan-filter": "A filter drops a whole VLAN",
   announce: "Migrated VMs are not announced",
 };
 
@@ -37,24 +42,28 @@ const toneNames: Readonly<Record<Tone, string>> = {
   unknown: "Uncertain",
 };
 
-/** Lines of commands in one problem. */
-const commandsShown = 40;
+/** With more problems than this, the uncertain ones are rows of a table. */
+const cardsWithDoubts = 8;
 
 export function problemsSection({ problems }: FabricReport): Markup {
-  const serious = problems.filter(({ severity }) => severity !== "info");
+  const isCrowded = problems.filter(({ severity }) => severity !== "info").length > cardsWithDoubts;
+  const isSerious = ({ severity, certainty }: Problem): boolean =>
+    severity !== "info" && (certainty === "yes" || !isCrowded);
+  const serious = problems.filter(isSerious);
   const cards = firstOfEachRule(serious).slice(0, shown.problems);
-  const minor = problems.filter(({ severity }) => severity === "info");
+  const minor = problems.filter((problem) => !isSerious(problem));
   const rows = firstOfEachRule(minor, 5).slice(0, shown.rows);
   return section(
     "problems",
     "What would break",
-    "Critical problems cut traffic now. Warnings cut it after a migration or a failure, or for some connections. Commands appear only if they cannot break a known path.",
+    "Critical problems cut traffic now. Warnings cut it after a migration or a failure, or for some connections. Commands appear only if, applied to the input together, they remove their problem and break no known path.",
     [
       cards.length === 0
         ? empty("No critical problem and no warning in the part that could be checked.")
         : cards.map(card),
       omitted(serious.length - cards.length, "more problem"),
-      rows.length > 0 && markup`<h3>Notes</h3>${table(["No.", "Kind", "Finding"], rows.map(minorRow))}`,
+      rows.length > 0 &&
+        markup`<h3>${isCrowded ? "Doubts and notes" : "Notes"}</h3>${table(["No.", "Kind", "Finding"], rows.map(minorRow))}`,
       omitted(minor.length - rows.length, "more finding"),
     ],
   );
@@ -70,14 +79,20 @@ function firstOfEachRule(problems: readonly Problem[], count: number = shown.pro
 function card(problem: Problem): Markup {
   const { number, rule, message, places, commands, advice, evidence } = problem;
   // Findings of other rules only repeat the cause in other words.
-  const related = problem.related
-    .filter((other) => other.rule === rule)
-    .map((other) => other.message.split("; ").at(-1) ?? "");
+  const related = [
+    ...new Set(
+      problem.related
+        .filter(
+          (other) =>
+            ["vlan-path", "port-guard"].includes(other.rule) || (other.rule === "fhrp-election" && other.rule !== rule),
+        )
+        .map((other) => other.message.split("; ").at(-1) ?? ""),
+    ),
+  ];
   const tone = toneOf(problem);
   const entry = (term: string, content: Content): Markup => markup`<dt>${term}</dt><dd>${content}</dd>`;
   const fix = [
-    commands.length > 0 && markup`<pre>${commands.slice(0, commandsShown).join("\n")}</pre>`,
-    omitted(commands.length - commandsShown, "more line"),
+    commands.length > 0 && markup`<pre>${commands.join("\n")}</pre>`,
     advice !== undefined && markup`<div>${sentence(advice, problem)}</div>`,
   ];
   return markup`<article class="problem ${tone}" id="problem-${number}">
@@ -89,7 +104,7 @@ function card(problem: Problem): Markup {
     (commands.length > 0 || advice !== undefined) && entry("Fix", fix),
     related.length > 0 &&
       entry(
-        "Also fixes",
+        "Same cause",
         related.slice(0, 3).map((other) => markup`<div class="quiet">${sentence(other, problem)}</div>`),
       ),
   ]}</dl></article>\n`;
@@ -109,6 +124,6 @@ function minorRow(problem: Problem): readonly Content[] {
   return [
     markup`<span class="ref ${tone}" id="problem-${number}">${number}</span>`,
     markup`<span class="tag ${tone}">${toneNames[tone]}</span>`,
-    markup`${sentence(message, problem)} ${advice !== undefined && markup`<span class="quiet">${sentence(advice, problem)}</span>`} ${placeList(places.slice(0, 2))}${commands.length > 0 && markup`<pre>${commands.slice(0, commandsShown).join("\n")}</pre>`}`,
+    markup`${sentence(message, problem)} ${advice !== undefined && markup`<span class="quiet">${sentence(advice, problem)}</span>`} ${placeList(places.slice(0, 2))}${commands.length > 0 && markup`<pre>${commands.join("\n")}</pre>`}`,
   ];
 }

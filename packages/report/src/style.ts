@@ -98,7 +98,7 @@ svg .arrow { fill: #c9730a; }
 @media print {
   html { font-size: 9pt; }
   body { max-width: none; padding: 0; }
-  nav { display: none; }
+  nav, .screen { display: none; }
   section { overflow: visible; }
   h2 { margin-top: 1.8rem; }
   figure svg { max-height: 210mm; }

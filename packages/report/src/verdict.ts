@@ -1,6 +1,7 @@
 import type { FabricReport } from "./data/report.ts";
 import { counted, toneOf } from "./parts.ts";
 import type { Tone } from "./parts.ts";
+import { skippedFiles } from "./data/sources.ts";
 
 export interface Verdict {
   readonly tone: Tone | "ok";
@@ -9,48 +10,71 @@ export interface Verdict {
   readonly warnings: number;
   /** VMs that at least one host of their cluster would cut off. */
   readonly restrictedVms: number;
+  readonly skippedFiles: number;
+  /** The values of `--fail-on` for which the run fails. */
+  readonly fails: Readonly<Record<"block" | "warn" | "never", boolean>>;
 }
 
-/** A report with open questions is never "ok". */
-export function verdictOf({ problems, clusters, unchecked, trombones }: FabricReport): Verdict {
-  const count = (tone: Tone): number => problems.filter((problem) => toneOf(problem) === tone).length;
-  const figures = {
-    critical: count("block"),
-    warnings: count("warn"),
+export function verdictOf(report: FabricReport): Verdict {
+  const { problems, clusters, files } = report;
+  const [critical = 0, warnings = 0] = ["block", "warn"].map(
+    (tone) => problems.filter((problem) => toneOf(problem) === tone).length,
+  );
+  const skipped = skippedFiles(files);
+  const [tone, headline] = headlineOf(report, critical, warnings);
+  return {
+    tone,
+    headline:
+      skipped.length === 0 ? headline : `${headline} ${counted(skipped.length, "file was", "files were")} skipped.`,
+    critical,
+    warnings,
     restrictedVms: clusters.flatMap(({ cutOff }) => cutOff).reduce((sum, { vms }) => sum + vms.length, 0),
+    skippedFiles: skipped.length,
+    fails: {
+      block: critical > 0 || skipped.some(({ content }) => content !== "unrelated"),
+      warn: critical + warnings + skipped.length > 0,
+      never: false,
+    },
   };
-  const { critical, warnings } = figures;
-  const more = warnings === 0 ? "" : `, and ${counted(warnings, "warning needs", "warnings need")} attention`;
+}
+
+/** Gaps in the input that cannot hide a broken VLAN. */
+const minorGaps: ReadonlySet<string> = new Set(["traffic", "link-speeds", "sites", "routes"]);
+
+/** A report with open questions is never "ok". */
+function headlineOf(
+  { problems, clusters, unchecked, trombones }: FabricReport,
+  critical: number,
+  warnings: number,
+): readonly [Verdict["tone"], string] {
+  const attention = `${counted(warnings, "warning needs", "warnings need")} attention`;
   if (critical > 0)
-    return {
-      ...figures,
-      tone: "block",
-      headline: `${counted(critical, "critical problem cuts", "critical problems cut")} traffic${more}.`,
-    };
-  if (warnings > 0)
-    return {
-      ...figures,
-      tone: "warn",
-      headline: `No critical problem was found, but ${counted(warnings, "warning needs", "warnings need")} attention.`,
-    };
+    return [
+      "block",
+      `${counted(critical, "critical problem cuts", "critical problems cut")} traffic${warnings === 0 ? "" : `, and ${attention}`}.`,
+    ];
+  if (warnings > 0) return ["warn", `No critical problem was found, but ${attention}.`];
   const possible = problems.filter(({ severity, certainty }) => severity !== "info" && certainty !== "yes").length;
   if (possible > 0)
-    return {
-      ...figures,
-      tone: "warn",
-      headline: `No certain problem was found, but ${counted(possible, "possible problem needs", "possible problems need")} a check.`,
-    };
-  if (trombones.some(({ doubt }) => doubt === undefined))
-    return {
-      ...figures,
-      tone: "warn",
-      headline: "No critical problem was found, but traffic takes a detour through another site.",
-    };
-  if (unchecked.length > 0 || count("unknown") > 0)
-    return {
-      ...figures,
-      tone: "unknown",
-      headline: "No problem was found, but parts of the network could not be checked.",
-    };
-  return { ...figures, tone: "ok", headline: "No problem was found." };
+    return [
+      "warn",
+      `No certain problem was found, but ${counted(possible, "possible problem needs", "possible problems need")} a check.`,
+    ];
+  const detour = trombones.find(({ doubt }) => doubt === undefined);
+  if (detour !== undefined)
+    return [
+      "warn",
+      `No critical problem was found, but traffic takes a detour ${detour.isWithinSite === true ? "to its gateway" : "through another site"}.`,
+    ];
+  const hasOpenCell = clusters.some(({ rows }) =>
+    rows.some(({ cells }) => cells.some(({ state }) => state !== "ok" && state !== "absent")),
+  );
+  if (hasOpenCell || unchecked.some(({ kind }) => !minorGaps.has(kind)))
+    return ["unknown", "No problem was found, but parts of the network could not be checked."];
+  if (unchecked.length > 0 || problems.some((problem) => toneOf(problem) === "unknown"))
+    return [
+      "unknown",
+      "No problem was found: every host reaches its VLANs. Link loads and routing are known only in part.",
+    ];
+  return ["ok", "No problem was found."];
 }

@@ -22,13 +22,13 @@ export async function createReport(paths: readonly string[], options: ReportOpti
   const { fabric, sources } = await readInputs(paths, options);
   for (const { name, kind, why } of sources.files) if (kind === "unused") note(`${name} was not used: ${why}`);
   const report = fabricReport(fabric, sources);
-  const { headline, critical, warnings, restrictedVms } = verdictOf(report);
+  const { headline, critical, warnings, restrictedVms, skippedFiles, fails } = verdictOf(report);
   if (out !== undefined) writeFileSync(out, reportPage(report, new Date()));
-  if (options.json === true) printJson({ summary: { headline, critical, warnings, restrictedVms }, ...report });
+  if (options.json === true)
+    printJson({ summary: { headline, critical, warnings, restrictedVms, skippedFiles }, ...report });
   else printText(summaryText(report, headline));
   note(out === undefined ? "add --out report.html for the whole report" : `the report was written to ${out}`);
-  const failures = { block: critical, warn: critical + warnings, never: 0 }[failOn];
-  process.exitCode = failures > 0 ? exitCode.failed : exitCode.success;
+  process.exitCode = fails[failOn] ? exitCode.failed : exitCode.success;
 }
 
 /** A nightly job replaces its last report. Other files are safe from a mistyped --out. */
@@ -56,8 +56,8 @@ function summaryText(report: FabricReport, headline: string): string {
     ...trombones
       .slice(0, problemsPrinted)
       .map(
-        ({ vlans, site, routerSite, doubt }) =>
-          `trombone: ${site} reaches the gateway of ${counted(vlans.length, "VLAN")} in ${routerSite}${doubt === undefined ? "" : " (not certain)"}`,
+        ({ vlans, site, routerSite, doubt, isWithinSite, crossing, routers }) =>
+          `trombone: ${isWithinSite ? crossing?.from : site} reaches the gateway of ${counted(vlans.length, "VLAN")} ${isWithinSite ? `on ${routers.join(", ")}` : `in ${routerSite}`}${doubt === undefined ? "" : " (not certain)"}`,
       ),
     ...unchecked.map(({ what }) => `not checked: ${what}`),
   ].join("\n");

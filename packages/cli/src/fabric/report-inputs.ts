@@ -75,6 +75,8 @@ export async function readInputs(
       ),
       places: configs?.places ?? new Map(),
       unknownNetworks,
+      switches: configs,
+      teaming: exported?.teaming,
       rows: exported?.origins ?? new Map(),
       cableTemplate: openTrunks.length === 0 ? undefined : openTrunksCsv(openTrunks),
     },
@@ -83,7 +85,12 @@ export async function readInputs(
 
 type Recorder = (files: readonly InputFile[]) => void;
 
-const unused = (name: string, why: string): InputFile => ({ name, kind: "unused", why });
+const unused = (name: string, why: string): InputFile => ({
+  name,
+  kind: "unused",
+  why,
+  ...((officeFile.test(name) || /\.(?:pdf|png|jpe?g|gif|svg|md|html?)$/i.test(name)) && { content: "unrelated" }),
+});
 
 /** Office documents. They are zip archives like a workbook, and often lie beside the configurations. */
 const officeFile = /\.(?:docx|pptx|vsdx|od[gpt])$/i;
@@ -153,7 +160,7 @@ function exportIn(
     record(
       sheets.map((name): InputFile => {
         const [why] = exported.notes.flatMap(({ message }) => whyUnused(name, message) ?? []);
-        return why === undefined ? { name, kind: "rvtools" } : unused(name, why);
+        return why === undefined ? { name, kind: "rvtools" } : { ...unused(name, why), content: "unrelated" };
       }),
     );
     return exported;

@@ -87,7 +87,9 @@ function presentParts({ before }: Context, partOf: (device: string) => VlanPart)
 /** @param losesPart the target does not reach a part that the NIC is in today. */
 function effectOfCut(context: Context, losesPart: boolean): FaultEffect {
   const { index, domain, move, before, after } = context;
-  const isCutAtHost = after.faults.some((fault) => fault.kind !== "path" && isActive(fault));
+  const isCutAtHost = after.faults.some(
+    (fault) => (fault.kind === "uplink" || fault.kind === "site") && isActive(fault),
+  );
   if (isCutAtHost && reachesOwnTag(index, move)) return "renumbered";
   if (!before.isApart) return "cuts-off";
   const { possiblePart, members } = vlanParts(index, domain, move.target);

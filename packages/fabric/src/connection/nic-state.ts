@@ -15,23 +15,32 @@ import { judgeUplinks } from "./uplink-faults.ts";
 import type { UplinkFault, UplinkVerdict } from "./uplink-faults.ts";
 import { vlanParts } from "./vlan-parts.ts";
 import { isForeignUplink } from "../layer-two/host-networks.ts";
+import { shutPorts } from "./shut-ports.ts";
 
 export interface NicInVlan {
   /** Without a network or bridge, the NIC may use any uplink of its host. */
   readonly nic: NicPlace;
   /** The name of a segment, or a VLAN number on the switches. */
   readonly vlan: string | number;
+  /** The device that the NIC must reach. Default: one in the main part of the VLAN. */
+  readonly peer?: string | undefined;
 }
 
 type Reach<Kind> = Extract<SegmentReach, { readonly kind: Kind }>;
 
 export type NicFault =
-  | ({ readonly kind: "uplink" | "site" } & UplinkFault)
+  | ({ readonly kind: "uplink" | "site" | "shut" } & UplinkFault)
   | { readonly kind: "path"; readonly reach: Reach<"missing">; readonly peer: string; readonly isStandby: boolean };
 
 export type NicDoubt =
   | ({ readonly kind: "uplink" } & UplinkVerdict["unknown"][number])
-  | { readonly kind: "path"; readonly reach: Reach<"unknown" | "disconnected">; readonly peer: string }
+  | {
+      readonly kind: "path";
+      readonly reach: Reach<"unknown" | "disconnected">;
+      readonly peer: string;
+      /** The fault that cuts the NIC off, unless an undescribed link leads around it. */
+      readonly suspect?: NicFault | undefined;
+    }
   | { readonly kind: "assumed"; readonly port: FabricEnd }
   | { readonly kind: "no-member" };
 
@@ -59,11 +68,11 @@ export const domainOf = (index: FabricIndex, vlan: NicInVlan["vlan"], host: stri
   typeof vlan === "string" ? domainOfSegment(index, vlan) : domainAt(index, vlan, host);
 
 /** @param model the host on which the NIC is today. Its settings show which end of a cable is wrong. */
-export function nicState(index: FabricIndex, { nic, vlan }: NicInVlan, host: string, model?: string): NicState {
+export function nicState(index: FabricIndex, { nic, vlan, peer }: NicInVlan, host: string, model?: string): NicState {
   const domain = domainOf(index, vlan, host);
   const number = domain.vlanAt(host);
   const uplinks = number === undefined ? undefined : judgeUplinks(index, { host, nic, vlan: number, model });
-  const main = vlanParts(index, domain, host).main?.anchor;
+  const main = peer ?? vlanParts(index, domain, host).main?.anchor;
   const isAbsent = number === undefined && index.device(host) !== undefined;
   const { faults, doubts, isApart } = isAbsent
     ? absence(index, domain, host)
@@ -122,10 +131,20 @@ export function pathsTo(index: FabricIndex, domain: VlanDomain, start: Start, pe
       link !== undefined && isForeignUplink(index, link, domain.vlanAt(host) ?? 0)
         ? cachedReach(index, domain, link.far.device, peer)
         : cachedReach(index, domain, host, peer, link?.id);
-    if (reach.kind === "missing") faults.push({ kind: "path", reach, peer, isStandby });
+    const faultOf = (found: SegmentReach | undefined): NicFault | undefined => {
+      if (found?.kind === "missing") return { kind: "path", reach: found, peer, isStandby };
+      const shut =
+        found?.kind === "disconnected"
+          ? shutPorts(index, domain.vlanAt(host) ?? 0, link?.far.device ?? host, peer)
+          : undefined;
+      return shut && { kind: "shut", ...shut, isStandby };
+    };
+    const fault = faultOf(reach);
+    if (fault !== undefined) faults.push(fault);
     else if (isStandby || uplinks?.unknown.some((doubt) => doubt.link === link) === true) continue;
-    else if (reach.kind !== "reached") doubts.push({ kind: "path", reach, peer });
-    else
+    else if (reach.kind === "unknown") doubts.push({ kind: "path", reach, peer, suspect: faultOf(reach.described) });
+    else if (reach.kind === "disconnected") doubts.push({ kind: "path", reach, peer });
+    else if (reach.kind === "reached")
       for (const port of reach.assumed)
         if (port.device !== peer || index.device(peer)?.kind === "switch") doubts.push({ kind: "assumed", port });
   }

@@ -113,7 +113,13 @@ export const device = entry("device", {
   ports: list("ports", port).optional(),
   interfaces: list(
     "interfaces",
-    entry("interface", { segment: name, address: addressWithPrefix, mac: mac.optional() }),
+    entry("interface", {
+      segment: name,
+      address: addressWithPrefix,
+      mac: mac.optional(),
+      network: name.optional(),
+      mtu: mtu.optional(),
+    }),
   ).optional(),
   routes: list(
     "routes",

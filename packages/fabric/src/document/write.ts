@@ -150,7 +150,9 @@ function documentDevice(device: Device): PlainMap {
     mlag,
     spanningTree: device.spanningTree && documentSpanningTree(device.spanningTree),
     ports: unlessEmpty(device.ports.map(documentPort)),
-    interfaces: device.interfaces?.map(({ segment, address, mac }) => defined({ segment, address, mac })),
+    interfaces: device.interfaces?.map(({ segment, address, mac, network, mtu }) =>
+      defined({ segment, address, mac, network, mtu }),
+    ),
     routes: device.routes?.map(({ prefix, via, metric }) => defined({ prefix, via, metric })),
     discards: device.discards?.map(({ prefix, vrf }) => defined({ prefix, vrf })),
     vtep: vtep && defined({ address: vtep.address, irb: vtep.irb, vlans: vtep.vlans && contracted(vtep.vlans) }),

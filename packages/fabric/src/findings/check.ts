@@ -5,7 +5,10 @@
  */
 import { memoTable } from "../fabric-index.ts";
 import type { FabricIndex } from "../fabric-index.ts";
+import { describeChange } from "../fix/describe.ts";
+import { limits } from "../limits.ts";
 import type { PlannedMove } from "../traffic-path.ts";
+import { listText } from "../words.ts";
 import { addressing } from "./addressing.ts";
 import { announceMoves, announceState } from "./announce.ts";
 import { withAssumedLinks } from "./assumed-links.ts";
@@ -19,17 +22,19 @@ import { fhrpHalfFiltered } from "./fhrp-half-filtered.ts";
 import type { Finding } from "./finding.ts";
 import { gatewayAtTargetMoves, gatewayAtTargetState } from "./gateway-at-target.ts";
 import { interconnectLoss } from "./interconnect-loss.ts";
+import { lagMembersState } from "./lag-members.ts";
+import { linkErrors } from "./link-errors.ts";
 import { moveBandwidth } from "./move-bandwidth.ts";
 import { moveLimits } from "./move-limits.ts";
 import { moveNetworkMoves, moveNetworkState } from "./move-network.ts";
+import { mtuPathMoves, mtuPathState, segmentMtuFindings } from "./mtu-path.ts";
 import { onThePath } from "./on-the-path.ts";
-import { mtuPathMoves, mtuPathState } from "./mtu-path.ts";
-import { lagMembersState } from "./lag-members.ts";
-import { linkErrors } from "./link-errors.ts";
 import { inOrder } from "./order.ts";
-import type { FindingOptions } from "./policy.ts";
 import { peerLinkState } from "./peer-link.ts";
+import type { FindingOptions } from "./policy.ts";
 import { portGroupMoves, portGroupState } from "./port-group.ts";
+import { objectionsTo } from "./repair/judge-repair.ts";
+import { objectionText } from "./repair/objection.ts";
 import { singlePointMoves, singlePointState } from "./single-point.ts";
 import { situationOf } from "./situation.ts";
 import type { MoveSituation } from "./situation.ts";
@@ -41,11 +46,6 @@ import { trunkSymmetry } from "./trunk-symmetry.ts";
 import { undefinedVlanState } from "./undefined-vlan.ts";
 import { vlanPathMoves, vlanPathState } from "./vlan-path.ts";
 import { vlanSprawl } from "./vlan-sprawl.ts";
-import { listText } from "../words.ts";
-import { describeChange } from "../fix/describe.ts";
-import { limits } from "../limits.ts";
-import { objectionsTo } from "./repair/judge-repair.ts";
-import { objectionText } from "./repair/objection.ts";
 
 type StateRule = (index: FabricIndex) => readonly Finding[];
 type MoveRule = (index: FabricIndex, situation: MoveSituation) => readonly Finding[];
@@ -104,6 +104,13 @@ export function checkFabric(index: FabricIndex): readonly Finding[] {
     ),
   );
 }
+
+/** Runs only the rules that give commands for VLANs and MTUs, to see whether a repair has worked. Proves no fixes. */
+export const checkRepaired = (index: FabricIndex, segments: ReadonlySet<string>): readonly Finding[] => [
+  ...vlanPathState(index, segments),
+  ...[...segments].flatMap((segment) => segmentMtuFindings(index, segment)),
+  ...[trunkSymmetry, undefinedVlanState, lagMembersState, peerLinkState].flatMap((rule) => rule(index)),
+];
 
 /** Returns what gets worse because of the moves, and what obstructs them. A batch is checked in its order. */
 export function checkMoves(

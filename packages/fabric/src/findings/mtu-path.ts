@@ -20,6 +20,7 @@ import { edgesInUse } from "./needed-edges.ts";
 import { endsOf, ordered } from "./ordered.ts";
 import { peersInSegment } from "./situation.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
+import { bridgeTable } from "../layer-two/bridges.ts";
 
 /** A port with a too small MTU, and the overhead that its link adds to each packet. */
 interface Narrow {
@@ -142,10 +143,19 @@ function narrowFinding(
     fix: ports.map(({ end, mtu, overheadBytes }): ConfigChange => ({
       kind: "set-mtu",
       port: end,
-      mtu: need + overheadBytes,
+      mtu: Math.max(need + overheadBytes, ...mtusOfGroup(index, end)),
       before: mtu,
     })),
   };
+}
+
+/** All members of a link group need the same MTU, also on the other switch of a pair. */
+function mtusOfGroup(index: FabricIndex, end: FabricEnd): readonly number[] {
+  const lag = index.port(end)?.lag;
+  const devices = lag === undefined ? [] : (bridgeTable(index).bridgeOf(end.device)?.devices ?? []);
+  return devices
+    .flatMap((device) => index.device(device)?.ports ?? [])
+    .flatMap((port) => (port.lag === lag ? (port.mtu ?? []) : []));
 }
 
 export function mtuPathMoves(index: FabricIndex, situation: MoveSituation): readonly Finding[] {

@@ -13,7 +13,10 @@ export function faultText(index: FabricIndex, fault: NicFault): UplinkFault {
   return { subject, problem: gapsText(index, reach.gaps), isStandby, repair: fix, advice };
 }
 
-export function doubtText(doubt: NicDoubt): {
+export function doubtText(
+  index: FabricIndex,
+  doubt: NicDoubt,
+): {
   readonly subject?: string;
   readonly why: string;
   readonly advice?: string;
@@ -22,6 +25,10 @@ export function doubtText(doubt: NicDoubt): {
     case "uplink":
       return doubt;
     case "path":
+      if (doubt.suspect !== undefined) {
+        const { subject, problem } = faultText(index, doubt.suspect);
+        return { subject, why: `${problem}, but ${doubt.reach.why}` };
+      }
       return {
         subject: doubt.reach.kind === "unknown" ? doubt.reach.unread.map(endName)[0] : undefined,
         why: doubt.reach.why,

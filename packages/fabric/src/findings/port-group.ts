@@ -52,7 +52,14 @@ function labelFindings(
   const differing = having.filter(({ host, network }) => !isSameVlan(index, first.host, first.network, host, network));
   const [other] = differing;
   const findings: Finding[] = [];
-  if (other !== undefined)
+  if (
+    other !== undefined &&
+    !isRoutedByDesign(
+      index,
+      label,
+      having.map(({ host }) => host),
+    )
+  )
     findings.push({
       rule: "port-group",
       severity: "warn",
@@ -73,6 +80,16 @@ function labelFindings(
       advice: `create it on ${listText(lacking)}`,
     });
   return findings;
+}
+
+/** Adapters of hosts never migrate, so each rack may have its own routed VLAN and subnet for them. */
+function isRoutedByDesign(index: FabricIndex, label: string, hosts: readonly string[]): boolean {
+  return hosts.every((host) => {
+    const adapter = index.device(host)?.interfaces?.find(({ network }) => network === label);
+    const hasVms = index.endpointsAt(host).some(({ nics }) => nics.some(({ network }) => network === label));
+    if (adapter === undefined || hasVms || index.gatewaysIn(adapter.segment).length === 0) return false;
+    return index.segmentsOfAddress(adapter.address.split("/")[0] ?? "").some(({ name }) => name === adapter.segment);
+  });
 }
 
 /** Compares the VLANs of two hosts. A segment may have different VLAN numbers in different sites. */

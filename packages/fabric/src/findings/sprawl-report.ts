@@ -111,10 +111,14 @@ function findNeeds(index: FabricIndex): Needs {
 function linksAcrossGaps(index: FabricIndex, segment: string): readonly string[] {
   const main = vlanParts(index, domainOfSegment(index, segment)).main?.anchor;
   if (main === undefined) return [];
+  // One path for each part is enough, because the links within a part are in use.
+  const joined = [main];
   return [...memberDevices(index, segment)].flatMap((member) => {
-    if (index.linksOf(member).length === 0 || areJoined(index, segment, member, main)) return [];
+    if (index.linksOf(member).length === 0 || joined.some((other) => areJoined(index, segment, member, other)))
+      return [];
     const reach = reachBetween(index, segment, member, main);
     if (reach.kind !== "missing") return [];
+    joined.push(member);
     const bridges = new Set(reach.path.map((device) => bridgeName(index, device)));
     return reach.path.flatMap((device) =>
       index.linksOf(device).flatMap(({ id, far }) => (bridges.has(bridgeName(index, far.device)) ? [id] : [])),

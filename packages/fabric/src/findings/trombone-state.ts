@@ -47,7 +47,7 @@ function egress(index: FabricIndex, gateway: Gateway): readonly Finding[] {
         figures: [{ name: "endpoints with a gateway in another site", before: endpoints.length, unit: "count" }],
         evidence: [`endpoints: ${listText(endpoints.toSorted())}`],
         advice: hasMember
-          ? `let a member of gateway ${gateway.name} in ${site} forward too, for example by filtering the gateway's messages between the sites`
+          ? `let a member of gateway ${gateway.name} in ${site} forward too, best as an anycast gateway; filters between the sites also work, but an incomplete one cuts VMs off`
           : `add a member of gateway ${gateway.name} in ${site}, and keep its traffic in the site`,
       };
     });

@@ -13,10 +13,14 @@ import { doubtText, faultText } from "./nic-texts.ts";
 import { ordered } from "./ordered.ts";
 import { gapsKey, gapSubject } from "./gaps.ts";
 import type { MoveSituation } from "./situation.ts";
+import { hostAdapters } from "../connection/host-adapters.ts";
+import { describeChange } from "../fix/describe.ts";
 
 /** A NIC on a host, with the endpoints that have such a NIC there. Without endpoints, a VM may migrate there. */
 interface Place {
-  readonly nic: Nic;
+  readonly nic: Omit<Nic, "addresses">;
+  /** Set for an adapter of the host itself. */
+  readonly peer?: string | undefined;
   readonly host: string;
   readonly names: string[];
 }
@@ -24,20 +28,22 @@ interface Place {
 const nicKey = ({ segment, network, attachment }: Nic): string =>
   [segment, network, attachment?.bridge, attachment?.vlan].join("\n");
 
-export function vlanPathState(index: FabricIndex): readonly Finding[] {
+/** @param only the segments to judge. Default: all. */
+export function vlanPathState(index: FabricIndex, only?: ReadonlySet<string>): readonly Finding[] {
   const causes = new Map<
     string,
     { readonly places: Place[]; readonly finding: (places: readonly Place[]) => Finding }
   >();
   for (const place of placesOf(index)) {
-    const { nic, host, names } = place;
+    const { nic, host, names, peer } = place;
     const { segment } = nic;
+    if (only?.has(segment) === false) continue;
     const add = (key: string, finding: (places: readonly Place[]) => Finding): void => {
       remembered(causes, [segment, names.length > 0, key].join("\n"), () => ({ places: [], finding })).places.push(
         place,
       );
     };
-    const own = nicState(index, { nic, vlan: segment }, host);
+    const own = nicState(index, { nic, vlan: segment, peer }, host);
     // Without the port group, it is still of interest whether the VLAN reaches the host.
     const { faults, doubts, main } =
       own.portGroupProblem === undefined || names.length > 0 ? own : nicState(index, { nic: {}, vlan: segment }, host);
@@ -54,8 +60,10 @@ export function vlanPathState(index: FabricIndex): readonly Finding[] {
       );
     const doubt = doubts.find(({ kind }) => kind === "path" || (kind === "uplink" && main !== host));
     if (doubt === undefined || faults.some(isActive)) continue;
+    // Unknown cables of hosts are reported for their VMs already.
+    if (peer !== undefined && (doubt.kind !== "path" || doubt.suspect === undefined)) continue;
     // Devices whose cables are all unknown share one finding. An import can have thousands of them.
-    add(index.linksOf(host).length === 0 ? "no links" : doubtText(doubt).why, (places) =>
+    add(index.linksOf(host).length === 0 ? "no links" : doubtText(index, doubt).why, (places) =>
       doubtFinding(index, doubt, consequenceOf(places), segment, hostsOf(places)),
     );
   }
@@ -78,7 +86,15 @@ function placesOf(index: FabricIndex): readonly Place[] {
     for (const [key, nic] of new Map(vms.flatMap(({ nics }) => nics.map((one) => [nicKey(one), one] as const))))
       for (const host of hosts) placeOf(host, key, nic);
   }
-  return [...byHost.keys()].sort().flatMap((host) => [...(byHost.get(host)?.values() ?? [])]);
+  const adapters = clusters
+    .flatMap(({ hosts }) => hostAdapters(index, hosts.toSorted()))
+    .map(({ host, peer, isMigration, ...nic }) => ({
+      nic,
+      host,
+      peer,
+      names: [isMigration ? "the migration adapter" : `the adapter in ${nic.network ?? nic.segment}`],
+    }));
+  return [...[...byHost.keys()].sort().flatMap((host) => [...(byHost.get(host)?.values() ?? [])]), ...adapters];
 }
 
 const hostsOf = (places: readonly Place[]): readonly string[] => [...new Set(places.map(({ host }) => host))];
@@ -159,7 +175,7 @@ function faultFinding(
     severity,
     certainty: "yes",
     subjects: [...new Set([...causes, ...affected])],
-    message: `${texts.map(({ problem }) => problem).join(", ")}; ${consequence}${path === undefined ? "" : ` from ${path.peer}`}${when}`,
+    message: `${[...new Set(texts.map(({ problem }) => problem))].join(", ")}; ${consequence}${path === undefined ? "" : ` from ${path.peer}`}${when}`,
     evidence: faults.slice(0, 1).flatMap((fault) => evidenceOf(index, fault, affected[0] ?? "")),
     ...(fix.length > 0 && { fix }),
     ...(advice !== undefined && { advice }),
@@ -174,6 +190,7 @@ function evidenceOf(index: FabricIndex, fault: NicFault, segment: string): reado
     ];
   if (fault.kind === "site")
     return [`${segment} is in ${index.segment(segment)?.sites?.join(", ") ?? "no site that is described"}`];
+  if (fault.kind === "shut") return ["no other described link carries the VLAN"];
   return [fault.isStandby ? "the uplink is on standby" : "the host may use any active uplink for the VM's frames"];
 }
 
@@ -184,11 +201,24 @@ function doubtFinding(
   segment: string,
   affected: readonly string[],
 ): Finding {
-  const { subject = segment, why, advice } = doubtText(doubt);
+  const { subject = segment, why, advice } = doubtText(index, doubt);
   const base = { rule: "vlan-path", severity: "warn", certainty: "unknown", evidence: [why] } as const;
   if (doubt.kind !== "path")
     return { ...base, subjects: [subject, segment, ...affected], message: `${why}; perhaps ${consequence}`, advice };
-  const { reach, peer } = doubt;
+  const { reach, peer, suspect } = doubt;
+  if (suspect !== undefined) {
+    const { fix = [], ...finding } = faultFinding(index, [suspect], "warn", `probably ${consequence}`, [
+      segment,
+      ...affected,
+    ]);
+    const change = finding.advice ?? listText(fix.map(describeChange));
+    return {
+      ...finding,
+      ...base,
+      evidence: [`another path may exist: ${why}`],
+      advice: `unless another path carries the VLAN: ${change}`,
+    };
+  }
   if (reach.kind === "disconnected")
     return {
       ...base,
@@ -198,7 +228,9 @@ function doubtFinding(
     };
   const ports = reach.unread.map(endName);
   const isCableUnknown = reach.unread.every((end) => index.port(end)?.hasUnknownCable === true);
-  const carrier = isCableUnknown ? `the devices connected to ${listText(ports)} carry` : `${listText(ports)} carries`;
+  const carrier = isCableUnknown
+    ? `the devices connected to ${listText(ports)} carry`
+    : `${listText(ports)} ${ports.length === 1 ? "carries" : "carry"}`;
   return {
     ...base,
     subjects: [...ports, segment, ...affected],

@@ -48,6 +48,8 @@ export type SegmentReach =
       readonly path: readonly string[];
       readonly unread: readonly FabricEnd[];
       readonly why: string;
+      /** The result for the described links, if only an undescribed link may connect the devices. */
+      readonly described?: SegmentReach;
     }
   | { readonly kind: "disconnected"; readonly why: string };
 
@@ -109,7 +111,9 @@ function domainReach(
   const start = index.linkFrom(options.firstLink ?? "", from)?.far.device ?? from;
   const hidden =
     reach.kind === "missing" || reach.kind === "disconnected" ? hiddenLink(index, domain, start, to) : undefined;
-  return hidden === undefined ? reach : { kind: "unknown", path: [from, to], unread: hidden.ports, why: hidden.why };
+  return hidden === undefined
+    ? reach
+    : { kind: "unknown", path: [from, to], unread: hidden.ports, why: hidden.why, described: reach };
 }
 
 function whyNoVlan(index: FabricIndex, { name, segment }: VlanDomain, device: string): string {

@@ -36,6 +36,8 @@ export interface TimelineRequest {
   /** Utilisation above which time is recorded. Default 0.8. */
   readonly threshold?: number;
   readonly seed?: number;
+  /** The rate that all moves together may have on a link, for example because of a policer. Default: no limit. */
+  readonly limitBps?: (link: string, from: string) => number;
 }
 
 export interface LoadTimeline {
@@ -190,7 +192,12 @@ class Simulation {
   }
 
   #shareOut(): void {
-    const rooms = moveBandwidths(this.#index, this.#loads);
+    const unlimited = moveBandwidths(this.#index, this.#loads);
+    const rooms: typeof unlimited = (direction) => {
+      const [room, { link = "", from = "" } = {}] = [unlimited(direction), this.#table.directions[direction]];
+      const limitBps = this.#request.limitBps?.(link, from) ?? Infinity;
+      return limitBps < room.bps ? { ...room, bps: limitBps } : room;
+    };
     const streams = this.#running.flatMap((one) => one.streams);
     const rates = new Map(streamRates(this.#table, rooms, streams).map(({ bps }, at) => [streams[at], bps]));
     const uncertainties = uncertainStreams(this.#table, rooms, streams);

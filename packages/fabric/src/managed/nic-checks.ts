@@ -167,13 +167,15 @@ function vlanResults(question: Question, network: ManagedNetwork, nic: NicPlace,
       `all active uplinks of ${network.name} on ${target.name} receive frames of VLAN ${wanted}`;
     return [{ rule: "vlan-heard", severity: "pass", subject, message }, ...faults];
   }
-  const uncertainties = doubts.map(doubtText).map(({ subject: port = subject, why, advice }): NicResult => ({
-    rule,
-    severity: "unknown",
-    subject: port,
-    message: (vm) => `it is unknown whether VLAN ${wanted} reaches ${vm} on ${target.name}: ${why}`,
-    ...defined({ fix: advice }),
-  }));
+  const uncertainties = doubts
+    .map((doubt) => doubtText(index, doubt))
+    .map(({ subject: port = subject, why, advice }): NicResult => ({
+      rule,
+      severity: "unknown",
+      subject: port,
+      message: (vm) => `it is unknown whether VLAN ${wanted} reaches ${vm} on ${target.name}: ${why}`,
+      ...defined({ fix: advice }),
+    }));
   return [...uncertainties, ...faults];
 }
 

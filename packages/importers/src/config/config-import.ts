@@ -1,5 +1,6 @@
 /** Input and result of an import of saved switch configurations. */
-import type { ImportResult, PortHint } from "@trunkline/fabric";
+import type { Device, ImportResult, PortHint } from "@trunkline/fabric";
+import type { SwitchConfig } from "./switch-config.ts";
 
 export interface SavedFile {
   /** The path as messages show it. */
@@ -19,6 +20,12 @@ export interface ConfigImport extends ImportResult {
   readonly portHints: readonly PortHint[];
   readonly openTrunks: readonly OpenTrunk[];
   readonly files: readonly FileUse[];
+  /** The settings of each switch, including those that a fabric does not have. */
+  readonly configs: ReadonlyMap<string, SwitchConfig>;
+  /** The sites come from SNMP locations, which may as well name two rooms. */
+  readonly areSitesGuessed: boolean;
+  /** Reads one switch alone, as it is after the commands were entered. */
+  readonly readAgain: (device: string, commands: readonly string[]) => Device | undefined;
 }
 
 export interface DevicePlaces {
@@ -51,4 +58,6 @@ export interface FileUse {
   readonly device?: string;
   /** The reason why an unused file was not read. */
   readonly why?: string;
+  /** An unused file has an older version of a used one, or nothing that looks like network data. Default: data is missing. */
+  readonly content?: "replaced" | "unrelated";
 }

@@ -13,7 +13,7 @@ import {
   sortedFabric,
   withKnownCables,
 } from "@trunkline/fabric";
-import type { NoteList, PortHint } from "@trunkline/fabric";
+import type { Device, NoteList, PortHint } from "@trunkline/fabric";
 import { defined, grouped } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import type { ConfigImport, DevicePlaces, FileUse, SavedFile } from "./config-import.ts";
@@ -25,9 +25,10 @@ import { domainName, lagNames, peerLinkOf, peersOf } from "./network/pairs.ts";
 import { savedFacts } from "./network/saved-facts.ts";
 import type { SavedFacts } from "./network/saved-facts.ts";
 import { segmentTable } from "./network/segments.ts";
-import { sitesOf } from "./network/sites.ts";
+import { areFromLocations, sitesOf } from "./network/sites.ts";
 import { switchNames, switchOf } from "./network/switches.ts";
 import type { Switch } from "./network/switches.ts";
+import { unreadSwitches } from "./network/unread-switches.ts";
 import { overlayOf } from "./network/vxlan.ts";
 import { readFile } from "./read-files.ts";
 import type { FileContent } from "./read-files.ts";
@@ -35,8 +36,34 @@ import type { SwitchConfig } from "./switch-config.ts";
 
 /** @throws fabric.import if no file contains a configuration, or if there are too many interfaces. */
 export function importConfigs(files: readonly SavedFile[]): ConfigImport {
+  const imported = importContents(readFiles(files));
+  const readAgain = (device: string, commands: readonly string[]): Device | undefined => {
+    const config = imported.configs.get(device);
+    const file = files.find(({ name }) => name === config?.file);
+    if (config === undefined || file === undefined) return undefined;
+    return importContents([readFile(file, withMembers(config, commands))]).fabric.devices.find(
+      ({ name }) => name === device,
+    );
+  };
+  return { ...imported, readAgain };
+}
+
+/** IOS and NX-OS copy a setting of a port-channel into the configuration of its members. */
+function withMembers({ interfaces }: SwitchConfig, commands: readonly string[]): readonly string[] {
+  return commands
+    .join("\n")
+    .split(/\n(?! )/)
+    .flatMap((block) => {
+      const [head = "", ...settings] = block.split("\n");
+      const members = [...interfaces.values()].filter(
+        ({ role, parent, vlansLine }) => role === "port" && vlansLine !== undefined && head === `interface ${parent}`,
+      );
+      return [head, ...members.map(({ name }) => `interface ${name}`)].flatMap((line) => [line, ...settings]);
+    });
+}
+
+function importContents(contents: readonly FileContent[]): Omit<ConfigImport, "readAgain"> {
   const notes = noteList();
-  const contents = readFiles(files);
   const switches = switchesOf(contents, notes);
   const names = switchNames(switches);
   const facts = savedFacts(contents, names, notes);
@@ -56,7 +83,8 @@ export function importConfigs(files: readonly SavedFile[]): ConfigImport {
     gateway.group === undefined ? [] : [{ gateway, vlan: vlans.get(gateway.segment) ?? 0 }],
   );
   const otv = otvLinks(switches, sites, elected);
-  const links = [...cabling.cables.map((cable) => cableLink(cable, sites, elected)), ...otv.links];
+  const unread = unreadSwitches(contents, switches, cabling, sites);
+  const links = [...cabling.cables.map((cable) => cableLink(cable, sites, elected)), ...otv.links, ...unread.links];
 
   const context = {
     cabling,
@@ -83,7 +111,7 @@ export function importConfigs(files: readonly SavedFile[]): ConfigImport {
     ...emptyFabric,
     sites: [...new Set(sites.values())].map((name) => ({ name })),
     segments,
-    devices: [...built.map(({ device }) => device), ...otv.overlays],
+    devices: [...built.map(({ device }) => device), ...otv.overlays, ...unread.devices],
     links,
     gateways: gateways.map(({ gateway }) => gateway),
   });
@@ -113,6 +141,8 @@ export function importConfigs(files: readonly SavedFile[]): ConfigImport {
     portHints: portHints(switches, cabling, facts),
     openTrunks: built.flatMap(({ openTrunks }) => openTrunks),
     files: uses,
+    configs: new Map(switches.map(({ name, config }) => [name, config])),
+    areSitesGuessed: areFromLocations(sites, facts.sites),
   };
 }
 
@@ -132,7 +162,7 @@ function readFiles(files: readonly SavedFile[]): readonly FileContent[] {
     foreign === undefined
       ? "contains no switch configuration"
       : `is a configuration of ${foreign.unsupported}, which is not supported`,
-    "Use the running configurations of Cisco IOS or NX-OS, Arista EOS, Aruba AOS-CX, Junos or Cumulus Linux.",
+    "Use the running configurations of Cisco IOS or NX-OS, Arista EOS, Aruba AOS-CX, Dell OS10, Junos or Cumulus Linux.",
   );
 }
 
@@ -160,7 +190,7 @@ function fileUses(
   facts: SavedFacts,
 ): readonly FileUse[] {
   const files = new Map(switches.map(({ name, config }) => [name.toLowerCase(), config.file]));
-  return contents.map(({ name, configs, unsupported }): FileUse => {
+  return contents.map(({ name, configs, unsupported, unsupportedName }): FileUse => {
     const used = configs.find((config) => files.get(config.name.toLowerCase()) === name);
     if (used !== undefined) return { name, kind: "configuration", device: used.name };
     const [replaced] = configs;
@@ -170,7 +200,10 @@ function fileUses(
         : unsupported !== undefined
           ? `it is a configuration of ${unsupported}, which is not supported`
           : "it is not a configuration, a neighbour table, a MAC table or a CSV of cables or sites";
-    return facts.uses.get(name) ?? { name, kind: "unused", why };
+    if (unsupportedName !== undefined) return { name, kind: "unused", why, device: deviceName(unsupportedName) };
+    return (
+      facts.uses.get(name) ?? { name, kind: "unused", why, content: replaced === undefined ? "unrelated" : "replaced" }
+    );
   });
 }
 

@@ -142,7 +142,7 @@ describe("NX-OS", () => {
       },
       "no system default switchport",
       "system default switchport shutdown",
-      "port-profile type ethernet esx\n  switchport mode trunk\n  switchport trunk allowed vlan 10",
+      "port-profile type ethernet esx\n  state enabled\n  switchport mode trunk\n  switchport trunk allowed vlan 10",
     );
     expect(portTexts(onlyDevice(text))).toEqual({
       "Ethernet1/1": "trunk 10",
@@ -342,7 +342,7 @@ nv set interface vlan10 ip vrr mac-address 00:00:5e:00:01:01`,
 });
 
 test("a similar system is refused by name, because its lines have other meanings", () => {
-  expect(() =>
-    imported({ sw1: "hostname sw1\nvlt-domain 1\ninterface ethernet1/1/1\n switchport access vlan 1" }),
-  ).toThrow("Dell OS10");
+  expect(() => imported({ sw1: "hostname sw1\nvlt domain 1\ninterface TenGigabitEthernet 1/1\n switchport" })).toThrow(
+    "Dell OS9",
+  );
 });

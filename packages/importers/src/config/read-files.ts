@@ -22,6 +22,8 @@ export interface FileContent {
   readonly csv?: CsvTable;
   /** The system of a configuration that cannot be read. */
   readonly unsupported?: string;
+  /** The host name in that configuration. */
+  readonly unsupportedName?: string;
 }
 
 export interface SavedTables {
@@ -31,7 +33,8 @@ export interface SavedTables {
   readonly macs: readonly MacRow[];
 }
 
-export function readFile({ name, text }: SavedFile): FileContent {
+/** @param typed commands that are read as if they had been entered on the switch afterwards. */
+export function readFile({ name, text }: SavedFile, typed: readonly string[] = []): FileContent {
   const csv = csvTableOf(text);
   if (csv !== undefined && (csv.kind === "sites" || csv.hasHeader)) return { name, configs: [], tables: [], csv };
   const sections = sectionsOf(text);
@@ -42,6 +45,8 @@ export function readFile({ name, text }: SavedFile): FileContent {
   for (const [host, own] of grouped(sections, (section) => section.host ?? firstHost)) {
     const lines = configSections(own).flatMap((section) => section.lines);
     const syntax = syntaxOf(lines);
+    for (const command of typed)
+      lines.push({ number: 0, indent: command.length - command.trimStart().length, text: command.trim() });
     let config: SwitchConfig | undefined;
     if (syntax?.kind === "unsupported") unsupported = syntax.system;
     else if (syntax?.kind === "junos") config = readJunos(name, lines);
@@ -58,11 +63,21 @@ export function readFile({ name, text }: SavedFile): FileContent {
     const macs = outputs.flatMap((section) => macRowsIn(section.lines));
     if (neighbours.length + macs.length > 0) tables.push({ host: config?.name ?? host, neighbours, macs });
   }
-  return { name, configs, tables, unsupported, csv: configs.length + tables.length === 0 ? csv : undefined };
+  const unsupportedName =
+    unsupported === undefined ? undefined : (foreignName.exec(text)?.[1] ?? firstHost ?? nameOfFile(name));
+  return {
+    name,
+    configs,
+    tables,
+    unsupported,
+    unsupportedName,
+    csv: configs.length + tables.length === 0 ? csv : undefined,
+  };
 }
 
 const showsConfig =
   /^(?:do |sudo |n(?:et|v) )?(?:sh\w* (?:run|start|conf)|show(?: *\||$)|more \S*conf|wr\w* t|config show|cat )/i;
+const foreignName = /^ *(?:hostname |sysname |"hostname": ?|\/system identity\s+set name=)"?([\w.-]+)/m;
 const factoryNames = /^(?:switch|router|localhost|cumulus)$/i;
 
 /** Prefers the running configuration to the saved one. Text before the first prompt is then a login message. */

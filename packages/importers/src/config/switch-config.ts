@@ -8,13 +8,18 @@ import { remembered } from "@trunkline/model";
 import { limits } from "../limits.ts";
 
 export interface SwitchConfig {
-  readonly platform: Platform;
+  /** The fabric has no platform for Dell OS10, because Trunkline writes no commands for it. */
+  readonly platform: Platform | "os10";
   readonly file: string;
   /** The host name. Empty if the configuration has none. */
   name: string;
   line: number;
   location?: string;
   readonly vlans: Map<number, VlanConfig>;
+  /** VLANs that are defined but turned off, with the command that turns each on. */
+  readonly suspendedVlans: Map<number, { readonly line: number; readonly remedy: "state active" | "no shutdown" }>;
+  /** The VLANs were read from a saved table, because VTP keeps them outside the configuration. */
+  usesVtp?: boolean;
   /** False if the switch may have VLANs that the configuration does not show. */
   showsAllVlans: boolean;
   readonly interfaces: Map<string, InterfaceConfig>;
@@ -25,6 +30,10 @@ export interface SwitchConfig {
   vtep?: { address?: string; hasRoutedVni?: boolean };
   anycastMac?: string;
   otvSite?: string;
+  otvSiteVlan?: number;
+  /** VLANs with dynamic ARP inspection. */
+  inspectedVlans?: VlanBits;
+  qos?: QosConfig;
   readonly routes: { readonly prefix: string; readonly via: string; readonly vrf?: string }[];
   readonly routingProtocols: Set<string>;
   readonly filters: FilterConfig;
@@ -69,6 +78,22 @@ export interface InterfaceConfig {
   vlansLine?: number;
   /** The port becomes a trunk if its neighbour asks for it (DTP). */
   isNegotiated?: boolean;
+  /** The VLANs that the port would have as a trunk, if it has a list or negotiates, but is no trunk by its mode. */
+  dormantTrunk?: ConfiguredVlans;
+  /** The port asks its neighbour to form a trunk (DTP). */
+  isDesirable?: boolean;
+  profile?: { readonly name: string; readonly isEnabled: boolean; readonly line: number };
+  channelMode?: string;
+  /** The line of each feature that can close the port or drop its frames, or that exempts the port from one. */
+  guards?: Partial<Record<PortGuard, number>>;
+  /** The number of addresses that port security accepts. Default 1. */
+  secureAddresses?: number;
+  /** Names of the QoS policies. */
+  policies?: readonly { readonly name: string; readonly direction: string }[];
+  /** The number of the fabric extender or chassis that the port is an uplink of. */
+  extender?: number;
+  /** The rate that the interface declares, such as that of a leased line. */
+  bandwidthBps?: number;
   /** Spanning tree expects no switch at the port. */
   isEdge?: boolean;
   mtu?: number;
@@ -93,12 +118,31 @@ export interface InterfaceConfig {
   overlayId?: string;
 }
 
+export type PortGuard = "port-security" | "bpdu-guard" | "bpdu-filter" | "bridge-assurance" | "arp-trust";
+
+export interface QosConfig {
+  /** The conditions of each class, without the word `match`. */
+  readonly classes: Map<string, { readonly needsAll: boolean; readonly conditions: readonly string[] }>;
+  readonly policies: Map<string, readonly QosRule[]>;
+  /** Policies for all ports of the switch, or for the ports of some VLANs. */
+  readonly applied: { readonly name: string; readonly direction: string; readonly vlans?: VlanBits }[];
+}
+
+export interface QosRule {
+  readonly className: string;
+  /** The rate of a policer or shaper. */
+  limit?: { readonly bps: number } | { readonly percent: number } | "unknown";
+  /** The class has a priority queue or a share of the link. */
+  hasShare?: boolean;
+}
+
 export interface GatewayConfig {
   readonly kind: "hsrp" | "vrrp" | "glbp" | "anycast";
   readonly line: number;
   readonly group?: number;
   /** May have a prefix length. */
   address?: string;
+  secondaries?: readonly { readonly address: string; readonly line: number }[];
   mac?: string;
   priority?: number;
   preempts?: boolean;
@@ -112,16 +156,24 @@ export interface FilterConfig {
   /** The words of each rule, by kind and name: `ip HELLOS`, `mac VMACS`, `arp VMACS`. */
   readonly lists: Map<string, (readonly string[])[]>;
   readonly maps: Map<string, { readonly lists: readonly string[]; readonly drops: boolean }[]>;
-  readonly applied: { readonly kind: "map" | "arp"; readonly name: string; readonly vlans: VlanBits }[];
+  readonly applied: {
+    readonly kind: "map" | "arp";
+    readonly name: string;
+    readonly vlans: VlanBits;
+    readonly line: number;
+  }[];
+  /** A route map decides which MAC addresses OTV advertises. */
+  hasOtvRouteMap?: boolean;
 }
 
-export function emptyConfig(platform: Platform, file: string, line: number): SwitchConfig {
+export function emptyConfig(platform: SwitchConfig["platform"], file: string, line: number): SwitchConfig {
   return {
     platform,
     file,
     name: "",
     line,
     vlans: new Map(),
+    suspendedVlans: new Map(),
     showsAllVlans: true,
     interfaces: new Map(),
     isRouting: true,

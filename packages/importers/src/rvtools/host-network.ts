@@ -19,6 +19,7 @@ export interface HostNetwork {
   /** Empty: the export does not show them. */
   readonly portGroups: readonly PortGroup[];
   readonly kernelAdapters: readonly RowOf<typeof vKernel>[];
+  readonly standardSwitches: ReadonlyMap<string, RowOf<typeof vSwitch>> | undefined;
   readonly vms: readonly EsxVm[];
 }
 
@@ -92,7 +93,9 @@ export function hostNetworks(sheets: readonly Sheet[], found: RvtoolsExport, not
         .filter((row) => row.text("switch") !== "" && row.text("device") !== "")
         .map((row) => uplinkOf(host, row));
       const portGroups = [...new Map(groups.map((group) => [group.name, group])).values()];
-      return [{ host, uplinks, portGroups, kernelAdapters, vms: vmsOf.get(host) ?? [] }];
+      return [
+        { host, uplinks, portGroups, kernelAdapters, standardSwitches: switches.get(host), vms: vmsOf.get(host) ?? [] },
+      ];
     });
   });
 }

@@ -38,6 +38,8 @@ import type { Location } from "./location.ts";
 import type { PortGroup } from "./port-groups.ts";
 import { readExport } from "./read-export.ts";
 import type { EsxVm, RvtoolsExport, VmAdapter } from "./read-export.ts";
+import { adaptersOf, teamingOf } from "./host-settings.ts";
+import type { Teaming } from "./host-settings.ts";
 
 export interface RvtoolsOptions {
   /** The switches. The result includes them. */
@@ -51,6 +53,7 @@ export interface RvtoolsOptions {
 export interface RvtoolsImport extends ImportResult {
   /** By `HOST`, `HOST/UPLINK`, `HOST/PORT GROUP` and `VM`, with the names of the fabric. */
   readonly origins: ReadonlyMap<string, SheetPlace>;
+  readonly teaming: readonly Teaming[];
   /** Uplinks whose cable is unknown. */
   readonly openUplinks: readonly FabricEnd[];
 }
@@ -80,7 +83,14 @@ export function rvtoolsFabric(sheets: readonly Sheet[], options: RvtoolsOptions,
   const merged = mergeFabrics(into, {
     ...emptyFabric,
     sites: sites.map((name) => ({ name })),
-    devices: hosts.map((host) => ({ ...deviceOf(host, domains, origins), ...migrations.get(host) })),
+    devices: hosts.map((host) => {
+      const interfaces = adaptersOf(host, segments, notes);
+      return {
+        ...deviceOf(host, domains, origins),
+        ...migrations.get(host),
+        ...(interfaces.length > 0 && { interfaces }),
+      };
+    }),
     links: hosts.flatMap(({ name, cables }) => cables.map((cable) => linkOf(name, cable))),
     endpoints,
     segments: segments.newOrChanged(),
@@ -102,8 +112,9 @@ export function rvtoolsFabric(sheets: readonly Sheet[], options: RvtoolsOptions,
     "uplink",
     `without a known cable (${someNames(openUplinks.map(endName))}): save the CDP or LLDP tables of the switches with their configurations`,
   );
+  const teaming = hosts.flatMap((host) => teamingOf(host, notes));
   const own = notes.all().map((message) => ({ path: "", message }));
-  return { fabric: withPortHints(merged.fabric, []), notes: [...own, ...merged.notes], origins, openUplinks };
+  return { fabric: withPortHints(merged.fabric, []), notes: [...own, ...merged.notes], origins, teaming, openUplinks };
 }
 
 /** Makes names that are unique and allowed in a document. */

@@ -130,6 +130,7 @@ export const vPort = sheet(
       active: ["activeuplink", "dvportactiveuplink"],
       standby: ["standbyuplink", "dvportstandbyuplink"],
       policy: ["policy", "dvportpolicy"],
+      notify: ["notifyswitch", "notifyswitches", "dvportnotifyswitch"],
       serverId: ["visdkuuid", "dvportinstanceuuid"],
       server: ["visdkserver", "dvportvisdkserver"],
     },
@@ -146,7 +147,16 @@ export const dvSwitch = sheet(
 
 export const vSwitch = sheet(
   "vswitch",
-  { titles: { host: ["host"], switch: ["switch"], mtu: ["mtu"] }, required: ["host", "switch", "mtu"] },
+  {
+    titles: {
+      host: ["host"],
+      switch: ["switch"],
+      mtu: ["mtu"],
+      policy: ["policy"],
+      notify: ["notifyswitch", "notifyswitches"],
+    },
+    required: ["host", "switch", "mtu"],
+  },
   { switch: "name" },
 );
 

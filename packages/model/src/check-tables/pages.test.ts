@@ -59,8 +59,8 @@ const rulesIn = (source: string): readonly string[] =>
   [...source.matchAll(/(?:\brule:|[rR]ule =) "([a-z-]+)"/g)].map(([, rule = ""]) => rule);
 
 it("every check that a source file reports has a row", () => {
-  // findings-page.test.ts of the package `fabric` keeps this page complete.
-  const findings = read("docs/reference/findings.md");
+  // findings-page.test.ts of the package `fabric` keeps the first page complete.
+  const findings = read("docs/reference/findings.md") + read("docs/reference/report.md");
   const reported = new Set([...sources.flatMap(rulesIn), ...holdKinds.map((kind) => `target-${kind}`)]);
   expect([...reported]).toEqual(expect.arrayContaining(["vm-location", "cpu-compatible", "placement-rules"]));
   expect([...reported].filter((rule) => !described.has(rule) && !findings.includes(`| \`${rule}\` |`))).toEqual([]);

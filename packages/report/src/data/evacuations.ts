@@ -3,16 +3,22 @@
  * each sends its memory once. Of hosts with the same cluster, switches and link speeds, only the fullest is simulated.
  */
 import { bridgeName, endName, loadOverTime, memoryPath } from "@trunkline/fabric";
-import type { Endpoint, FabricIndex, TimedMove } from "@trunkline/fabric";
-import { grouped } from "@trunkline/model";
+import type { Endpoint, FabricIndex, LinkView, TimedMove } from "@trunkline/fabric";
+import { grouped, remembered } from "@trunkline/model";
+import { extendersOf, isPortOf } from "../settings/extenders.ts";
+import type { Extender } from "../settings/extenders.ts";
+import { linkQos } from "../settings/qos.ts";
+import type { LinkQos } from "../settings/qos.ts";
 import { hostGroups, vmsOn } from "./host-groups.ts";
-import { hostVerdict } from "./host-verdict.ts";
+import type { HostJudge } from "./host-verdict.ts";
+import type { ReportSources } from "./sources.ts";
 
 export interface Evacuations {
   readonly concurrentMoves: number;
   readonly simulated: readonly Evacuation[];
   /** Hosts with VMs that no simulation stands for, because of the limit. Their VMs have the least memory. */
   readonly hostsLeftOut: number;
+  readonly extenders: readonly Extender[];
 }
 
 export interface Evacuation {
@@ -39,7 +45,22 @@ export interface EvacuationLink {
   readonly peakUtilisation: number | null;
   /** Time with more than 80 % of the capacity. */
   readonly busyMs: number | null;
+  readonly qos: LinkQos;
+  /** For a link that the evacuation fills: a limit for migrations that leaves room for the other traffic. */
+  readonly advisedLimitBps?: number;
 }
+
+interface Context {
+  readonly index: FabricIndex;
+  readonly sources: ReportSources;
+  readonly judge: HostJudge;
+  readonly extenders: readonly Extender[];
+}
+
+/** Above this load, a link counts as full. */
+const fullRatio = 0.8;
+/** The share of a link that is advised for migrations if its other traffic is unknown. */
+const advisedRatio = 0.5;
 
 /** vSphere runs up to four migrations per host on 1 Gbit/s, and eight on faster links. The smaller number fits both. */
 const concurrentMoves = 4;
@@ -48,7 +69,8 @@ const hostsSimulated = 40;
 /** Maximum number of targets to try for a VM. If none fits, the simulation leaves the VM out. */
 const targetsTried = 64;
 
-export function evacuations(index: FabricIndex): Evacuations {
+export function evacuations(index: FabricIndex, sources: ReportSources, judge: HostJudge): Evacuations {
+  const extenders = extendersOf(index, sources);
   const kinds = hostGroups(index)
     .filter(({ hosts }) => hosts.length > 1)
     .flatMap((cluster) => {
@@ -73,11 +95,12 @@ export function evacuations(index: FabricIndex): Evacuations {
           alike,
           vms: vms.length,
           memoryMiB,
-          ...simulate(index, host, vms, cluster.hosts),
+          ...simulate({ index, sources, judge, extenders }, host, vms, cluster.hosts),
         },
       ];
     }),
     hostsLeftOut: kinds.slice(hostsSimulated).flat().length,
+    extenders,
   };
 }
 
@@ -90,12 +113,21 @@ const cablingOf = (index: FabricIndex, host: string): string =>
       .sort(),
   ]);
 
+/** The ports of one host on an extender share its uplinks. */
+function extenderLimitBps({ index, extenders }: Context, { near, far }: LinkView): number {
+  const extender = extenders.find((one) => isPortOf(one, near) || isPortOf(one, far));
+  if (extender === undefined) return Infinity;
+  const host = extender.device === near.device ? far.device : near.device;
+  return (extender.capacityBps ?? Infinity) / index.linksOf(host).filter((view) => isPortOf(extender, view.far)).length;
+}
+
 function simulate(
-  index: FabricIndex,
+  context: Context,
   host: string,
   vms: readonly Endpoint[],
   hosts: readonly string[],
 ): Pick<Evacuation, "durationMs" | "leftOut" | "links"> {
+  const { index, sources, judge } = context;
   const targets = hosts.filter((other) => other !== host);
   const moves: TimedMove[] = [];
   const leftOut: { readonly why: string; readonly vm: string }[] = [];
@@ -104,7 +136,7 @@ function simulate(
     const start = targets.length > vms.length ? Math.floor((at * targets.length) / vms.length) : at % targets.length;
     const usable = [...targets.slice(start), ...targets.slice(0, start)]
       .slice(0, targetsTried)
-      .filter((target) => nics.every((nic) => hostVerdict(index, nic, target).state !== "cut"));
+      .filter((target) => nics.every((nic) => judge(nic, target).state !== "cut"));
     const target = usable.find((other) => memoryPath(index, host, other).kind !== "broken") ?? usable[0];
     if (target === undefined) leftOut.push({ vm: name, why: "no other host has the same networks" });
     else if (memoryMiB === undefined) leftOut.push({ vm: name, why: "their memory size is unknown" });
@@ -116,11 +148,21 @@ function simulate(
         wave: Math.floor(moves.length / concurrentMoves),
       });
   }
-  const timeline = loadOverTime(index, { moves });
+  const migration = index.device(host)?.migration ?? { segment: "", address: "" };
+  const policies = new Map<LinkView, LinkQos>();
+  const qosOf = (view: LinkView): LinkQos => remembered(policies, view, () => linkQos(index, sources, view, migration));
+  const limitBps = (link: string, from: string): number => {
+    const view = index.linkFrom(link, from);
+    return view === undefined ? Infinity : Math.min(qosOf(view).limitBps ?? Infinity, extenderLimitBps(context, view));
+  };
+  const timeline = loadOverTime(index, { moves, limitBps, threshold: fullRatio });
   for (const move of timeline.moves) if (move.kind !== "ended") leftOut.push({ vm: move.endpoint, why: move.why });
   const links = timeline.links.flatMap((load): readonly EvacuationLink[] => {
     const view = index.linkFrom(load.link, load.from);
     if (view === undefined || load.peakBps <= load.baseBps) return [];
+    const { capacityBps = Infinity, baseBps, peakBps } = load;
+    const isFull = peakBps > fullRatio * capacityBps && qosOf(view).state !== "dedicated";
+    const roomBps = baseBps > 0 ? Math.max(0, fullRatio * capacityBps - baseBps) : advisedRatio * capacityBps;
     return [
       {
         from: endName(view.near),
@@ -130,6 +172,8 @@ function simulate(
         peakBps: load.peakBps,
         peakUtilisation: load.peakUtilisation.known ? load.peakUtilisation.value : null,
         busyMs: load.aboveThresholdMs.known ? load.aboveThresholdMs.value : null,
+        qos: qosOf(view),
+        ...(isFull && { advisedLimitBps: roomBps }),
       },
     ];
   });

@@ -3,10 +3,13 @@ import { endName, linkId, ordered, unknownCablesOf } from "@trunkline/fabric";
 import type { FabricIndex } from "@trunkline/fabric";
 import { countText } from "@trunkline/model";
 import type { ReportSources, SourcePlace } from "./sources.ts";
+import { skippedFiles } from "./sources.ts";
 
 export interface OpenQuestion {
   readonly kind:
     | "switches"
+    | "unread-switches"
+    | "files"
     | "vms"
     | "vm-networks"
     | "switch-cables"
@@ -32,7 +35,10 @@ export function openQuestions(index: FabricIndex, sources: ReportSources): reado
   const { places, cableTemplate, unknownNetworks } = sources;
   const { devices, links, endpoints, gateways, flows } = ordered(index);
   const hosts = devices.filter(({ kind }) => kind === "host");
-  const switches = devices.filter(({ kind }) => kind !== "host" && kind !== "external");
+  const skipped = skippedFiles(sources.files);
+  const switches = devices.filter(
+    ({ kind, name }) => kind !== "host" && kind !== "external" && skipped.every(({ device }) => device !== name),
+  );
   const hasVms = endpoints.some(({ kind }) => kind === "vm");
   const isRecorded = (host: string): boolean =>
     unknownNetworks !== undefined && ["proxmox", "esxi"].includes(index.device(host)?.platform ?? "");
@@ -47,6 +53,25 @@ export function openQuestions(index: FabricIndex, sources: ReportSources): reado
       what: "No switch is known, so no VLAN was followed beyond the hosts.",
       settledBy: 'the output of "show running-config" of each switch',
     }),
+    ...ifAny(
+      {
+        kind: "unread-switches",
+        settledBy: "a fabric document with the ports and VLANs of these devices",
+        items: skipped.flatMap(({ name, device, why }) =>
+          device === undefined ? [] : [{ name: device, why, place: { file: name, line: 1 } }],
+        ),
+      },
+      (count) =>
+        `The make of ${countText(count, "device")} is not supported. Only the switch ports that face ${count === 1 ? "it" : "them"} were checked.`,
+    ),
+    ...ifAny(
+      {
+        kind: "files",
+        settledBy: "a readable version of each file, unless it has nothing to do with the network",
+        items: named(skipped.filter(({ device }) => device === undefined)),
+      },
+      (count) => `${countText(count, "file")} could not be used.`,
+    ),
     ...when(!hasVms, {
       kind: "vms",
       what: "No VM is known, so the report cannot say which VLANs the hosts need, or what a migration would do.",

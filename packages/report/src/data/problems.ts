@@ -1,65 +1,148 @@
 /** Turns findings into the numbered problems of a report, with their places in the files and their commands. */
-import { checkFabric, endName, renderChanges } from "@trunkline/fabric";
+import { bridgeName, checkFabric, endName, rangeText } from "@trunkline/fabric";
 import type { ConfigChange, FabricIndex, Finding } from "@trunkline/fabric";
+import { append } from "@trunkline/model";
+import type { ProblemRule, SettingFinding } from "../settings/setting-finding.ts";
+import { remediesOf } from "./proven-commands.ts";
+import type { FindingGroup } from "./proven-commands.ts";
 import type { ReportSources, SourcePlace } from "./sources.ts";
 
-export interface Problem extends Pick<
-  Finding,
-  "rule" | "severity" | "certainty" | "subjects" | "message" | "evidence"
-> {
+export interface Problem extends Pick<Finding, "severity" | "certainty" | "subjects" | "message" | "evidence"> {
   /** Counts from 1, the most serious first. */
   readonly number: number;
+  readonly rule: ProblemRule;
   /** Devices and ports that cause the problem. */
   readonly causes: readonly { readonly device: string; readonly port?: string }[];
   readonly places: readonly SourcePlace[];
   /** Commands in the syntax of each device's platform. Empty if no fix is proven to be harmless. */
   readonly commands: readonly string[];
   readonly advice?: string;
-  /** Less serious findings that the same change fixes. */
-  readonly related: readonly Pick<Finding, "rule" | "message">[];
+  /** Other findings with the same cause. */
+  readonly related: readonly Pick<Problem, "rule" | "message">[];
 }
 
 type Cause = Problem["causes"][number];
 
 /** Places of one problem. A longer list no longer tells the reader where to start. */
 const placesShown = 6;
+const vlansNamed = 8;
 
-export function problemsOf(index: FabricIndex, sources: ReportSources): readonly Problem[] {
-  const problems: Problem[] = [];
+/** @param further findings about settings, and about anything else that the rules of the fabric do not report. */
+export function problemsOf(
+  index: FabricIndex,
+  sources: ReportSources,
+  further: readonly SettingFinding[],
+): readonly Problem[] {
   const hasOnlyVms = index.fabric.endpoints.every(({ kind }) => kind === "vm");
-  const relatedByChange = new Map<string, Pick<Finding, "rule" | "message">[]>();
+  const worded = (message: string): string => (hasOnlyVms ? message.replaceAll(/(?<=\d )endpoint/g, "VM") : message);
   // An RVTools export does not show the limits of Network I/O Control, so notes about their absence would be guesses.
   const isGuess = ({ rule, severity }: Finding): boolean =>
     rule === "move-network" && severity === "info" && sources.rows.size > 0;
   const findings = checkFabric(index).filter((finding) => !hasOwnSection(index, finding) && !isGuess(finding));
-  for (const finding of findings.toSorted((left, right) => rankOf(left) - rankOf(right))) {
-    const { rule, severity, certainty, subjects, evidence, fix = [], advice } = finding;
-    const message = hasOnlyVms ? finding.message.replaceAll(/(?<=\d )endpoint/g, "VM") : finding.message;
-    const keys = fix.map((change) => changeKey(index, change));
-    const earlier = keys.every((key) => relatedByChange.has(key)) ? relatedByChange.get(keys[0] ?? "") : undefined;
-    if (earlier !== undefined) {
-      earlier.push({ rule, message });
-      continue;
-    }
-    const related: Pick<Finding, "rule" | "message">[] = [];
-    for (const key of keys) if (!relatedByChange.has(key)) relatedByChange.set(key, related);
-    const causes = causesOf(index, finding);
-    problems.push({
-      number: problems.length + 1,
-      rule,
+  const groups = groupsOf(index, [...findings, ...further]).toSorted(
+    (left, right) => rankOf(worstOf(left)) - rankOf(worstOf(right)),
+  );
+  const remedies = remediesOf(index, sources, groups);
+  return groups.map((group, at): Problem => {
+    const [first, ...others] = group;
+    const alike = first.explains === undefined ? group.filter(({ rule }) => rule === first.rule) : [first];
+    const { severity, certainty } = worstOf(group);
+    const { commands = [], advice } = remedies.get(group) ?? {};
+    return {
+      number: at + 1,
+      rule: first.rule,
       severity,
       certainty,
-      message,
-      subjects,
-      evidence,
-      causes,
-      places: placesOf(index, sources, finding, causes),
-      commands: withoutRepeatedDevice(renderChanges(index.fabric, fix)),
-      advice,
-      related,
-    });
+      message: `${worded(first.message)}${furtherVlans(index, alike)}`,
+      subjects: [...new Set(group.flatMap(({ subjects }) => subjects))],
+      evidence: first.evidence,
+      causes: distinct(alike.flatMap((finding) => causesOf(index, finding))),
+      places: distinct(
+        alike.flatMap((finding) => finding.places ?? placesOf(index, sources, finding, causesOf(index, finding))),
+      ).slice(0, placesShown),
+      commands,
+      advice: [advice, first.advice].filter(Boolean).join("; ") || undefined,
+      related: distinct(
+        others
+          .filter(({ message }) => message !== first.message)
+          .map(({ rule, message }) => ({ rule, message: worded(message) })),
+      ),
+    };
+  });
+}
+
+const distinct = <Item>(items: readonly Item[]): readonly Item[] => [
+  ...new Map(items.map((item) => [JSON.stringify(item), item])).values(),
+];
+
+const worstOf = (group: FindingGroup): SettingFinding =>
+  group.reduce((worst, one) => (rankOf(one) < rankOf(worst) ? one : worst));
+
+function furtherVlans(index: FabricIndex, findings: readonly SettingFinding[]): string {
+  const [own = [], ...others] = findings.map(({ subjects }) =>
+    subjects.flatMap((name) => index.segment(index.gateway(name)?.segment ?? name)?.vlan ?? []),
+  );
+  const further = others.flat().filter((vlan) => !own.includes(vlan));
+  const count = new Set(further).size;
+  if (count > vlansNamed) return `; the same holds for ${count} more VLANs`;
+  return count === 0 ? "" : `; the same holds for VLAN ${rangeText(further).replaceAll(",", ", ")}`;
+}
+
+/** Findings have one cause if a setting explains them, if one change fixes them, or if one rule names the same interfaces. */
+function groupsOf(index: FabricIndex, findings: readonly SettingFinding[]): readonly FindingGroup[] {
+  const byCause = new Map<string, [SettingFinding, ...SettingFinding[]]>();
+  const causeOfChange = new Map<string, string>();
+  // Two routers are both active because of the gap in their VLAN.
+  const causeOfGap = new Map<string | undefined, string>();
+  const causeOfSplit = ({ rule, severity, subjects: [gateway = ""] }: SettingFinding): string | undefined =>
+    rule === "fhrp-election" && severity === "warn" ? causeOfGap.get(index.gateway(gateway)?.segment) : undefined;
+  const settings = findings.filter(({ explains }) => explains !== undefined);
+  for (const setting of settings) byCause.set(setting.message, [setting]);
+  for (const finding of findings
+    .filter(({ explains }) => explains === undefined)
+    .sort((left, right) => rankOf(left) - rankOf(right))) {
+    const changes = (finding.fix ?? []).map((change) => changeKey(index, change));
+    const sameFix = changes.every((key) => causeOfChange.has(key)) ? causeOfChange.get(changes[0] ?? "") : undefined;
+    const explained = settings.filter(({ explains }) => explains?.(finding) === true).map(({ message }) => message);
+    for (const cause of explained.length > 0
+      ? new Set(explained)
+      : [sameFix ?? causeOfSplit(finding) ?? causeKey(index, finding)]) {
+      append(byCause, cause, finding);
+      const isBetweenSwitches =
+        finding.rule === "vlan-path" &&
+        finding.severity === "block" &&
+        !causesOf(index, finding).some((one) => facesHost(index, one));
+      if (isBetweenSwitches) for (const subject of finding.subjects) causeOfGap.set(subject, cause);
+      for (const key of changes) if (!causeOfChange.has(key)) causeOfChange.set(key, cause);
+    }
   }
-  return problems;
+  return [...byCause.values()].filter(
+    ([{ needsEffect }, ...effects]) => needsEffect !== true || effects.some(({ severity }) => severity !== "info"),
+  );
+}
+
+const facesHost = (index: FabricIndex, { device, port }: Cause): boolean =>
+  index
+    .linksOf(device)
+    .some(
+      ({ near, far }) => near.port === port && [near, far].some((end) => index.device(end.device)?.kind === "host"),
+    );
+
+function causeKey(index: FabricIndex, finding: SettingFinding): string {
+  const { rule, severity, certainty, subjects, message, advice, fix } = finding;
+  const kind = [rule, severity === "info", certainty, fix === undefined].join();
+  const bridges = subjects.map((subject) => bridgeName(index, subject.split("/")[0] ?? ""));
+  if (rule === "fhrp-election" || rule === "port-guard")
+    return [kind, advice, bridges.slice(1), rule === "port-guard" && bridges[0]].join("\n");
+  if (rule === "channel") return [kind, advice, bridges.sort()].join("\n");
+  const causes = ["vlan-path", "mtu-path", "trunk-symmetry", "peer-link", "fhrp-half-filtered"].includes(rule)
+    ? causesOf(index, finding)
+    : [];
+  const interfaces = causes.map(({ device, port = "" }) => {
+    const lag = index.port({ device, port })?.lag;
+    return lag === undefined ? `${device}/${port}` : `${bridgeName(index, device)}/${lag}`;
+  });
+  return [kind, ...(interfaces.length === 0 ? [message] : new Set(interfaces.sort()))].join("\n");
 }
 
 /** Trombones, sprawl and the doubts that unknown cables cause have their own sections. */
@@ -69,17 +152,7 @@ function hasOwnSection(index: FabricIndex, { rule, certainty, subjects: [subject
   return rule === "vlan-path" && certainty !== "yes" && index.port({ device, port })?.hasUnknownCable === true;
 }
 
-/** Each change starts with a comment that names its device. One comment is enough for several changes in a row. */
-function withoutRepeatedDevice(lines: readonly string[]): readonly string[] {
-  let device = "";
-  return lines.filter((line) => {
-    const isRepeated = line === device;
-    if (/^[!#] on /.test(line)) device = line;
-    return !isRepeated;
-  });
-}
-
-const rankOf = ({ severity, certainty }: Finding): number =>
+const rankOf = ({ severity, certainty }: SettingFinding): number =>
   2 * ["block", "warn", "info"].indexOf(severity) + (certainty === "yes" ? 0 : 1);
 
 /** Changes to different ports of one link group are the same change. */
@@ -89,7 +162,7 @@ function changeKey(index: FabricIndex, change: ConfigChange): string {
   return JSON.stringify({ ...change, port, before: undefined });
 }
 
-function causesOf(index: FabricIndex, { rule, fix = [], subjects }: Finding): readonly Cause[] {
+function causesOf(index: FabricIndex, { rule, fix = [], subjects }: SettingFinding): readonly Cause[] {
   const changed = fix.map((change): Cause => ("port" in change ? change.port : { device: change.device }));
   // Later subjects are the devices that suffer, so only the first subjects of the same kind count.
   const named = subjects.map((subject) => causesNamed(index, subject)).filter((causes) => causes.length > 0);
@@ -98,7 +171,7 @@ function causesOf(index: FabricIndex, { rule, fix = [], subjects }: Finding): re
     changed.length > 0 && rule !== "undefined-vlan"
       ? changed
       : named.flat().filter(({ port }) => (port !== undefined) === isPort);
-  return [...new Map(causes.map((cause) => [`${cause.device}/${cause.port ?? ""}`, cause])).values()];
+  return causes;
 }
 
 function causesNamed(index: FabricIndex, subject: string): readonly Cause[] {
@@ -114,7 +187,7 @@ function causesNamed(index: FabricIndex, subject: string): readonly Cause[] {
 function placesOf(
   index: FabricIndex,
   { places, rows }: ReportSources,
-  { rule, subjects, fix = [] }: Finding,
+  { rule, subjects, fix = [] }: SettingFinding,
   causes: readonly Cause[],
 ): readonly SourcePlace[] {
   const rowOf = (key: string): SourcePlace | undefined => {
@@ -135,7 +208,10 @@ function placesOf(
     const own = lines.ports.get(port);
     return isAboutMtu ? (own?.mtu ?? own?.port) : own?.vlans;
   });
-  const ofVms = causes.length === 0 ? subjects.map(rowOf) : [];
-  const found = [...ofCauses, ...ofVms].filter((place) => place !== undefined);
-  return [...new Map(found.map((place) => [JSON.stringify(place), place])).values()].slice(0, placesShown);
+  const gatewayPlaces = (subject: string) => {
+    const { name = "", members = [] } = index.gateway(subject.replace(/^gateway /, "")) ?? {};
+    return members.map(({ device }) => places.get(device)?.gateways.get(name));
+  };
+  const ofVms = causes.length === 0 ? [...subjects.map(rowOf), ...subjects.flatMap(gatewayPlaces)] : [];
+  return [...ofCauses, ...ofVms].filter((place) => place !== undefined);
 }

@@ -1,6 +1,6 @@
 /** The files behind a report, and the lines in which they describe devices, ports and gateways. */
 import type { ImportNote } from "@trunkline/fabric";
-import type { DevicePlaces } from "@trunkline/importers";
+import type { ConfigImport, DevicePlaces, FileUse, Teaming } from "@trunkline/importers";
 
 export interface ReportSources {
   readonly files: readonly InputFile[];
@@ -13,9 +13,11 @@ export interface ReportSources {
   readonly unknownNetworks?: readonly { readonly name: string; readonly why: string }[];
   /** The trunks with unknown cables, as a CSV to fill in. */
   readonly cableTemplate?: string;
+  readonly switches?: Pick<ConfigImport, "configs" | "areSitesGuessed" | "readAgain">;
+  readonly teaming?: readonly Teaming[];
 }
 
-export interface InputFile {
+export interface InputFile extends Pick<FileUse, "content"> {
   readonly name: string;
   readonly kind:
     | "configuration"
@@ -38,3 +40,6 @@ export interface SourcePlace {
   /** Line of a text file, or row of a sheet. */
   readonly line: number;
 }
+
+export const skippedFiles = (files: readonly InputFile[]): readonly InputFile[] =>
+  files.filter(({ kind, content }) => kind === "unused" && content !== "replaced");

@@ -42,6 +42,7 @@ export interface TopologyLine {
 /** Nodes in one row of a site, and sites in the picture. More make the names too small for a printed page. */
 const nodesInRow = 6;
 const sitesShown = 12;
+const unlinkedShown = 4 * nodesInRow;
 
 interface Unit {
   readonly devices: readonly string[];
@@ -122,7 +123,11 @@ function unitsOf(index: FabricIndex): readonly Unit[] {
       .map(([site]) => site),
   );
   const siteOf = (device: string): string => {
-    const site = index.siteOf(device) ?? "";
+    // A host takes the name of its datacenter as its site, even if its switches have none.
+    const isAtUnplaced =
+      index.device(device)?.kind === "host" &&
+      index.linksOf(device).some(({ far }) => index.siteOf(far.device) === undefined);
+    const site = isAtUnplaced ? "" : (index.siteOf(device) ?? "");
     return sizes.size <= sitesShown || shown.has(site) ? site : `${sizes.size - shown.size} smaller sites`;
   };
   const clusterOf = new Map(hostGroups(index).flatMap(({ name, hosts }) => hosts.map((host) => [host, name] as const)));
@@ -153,7 +158,15 @@ function groupsOfSite(index: FabricIndex, units: readonly Unit[], faulty: Readon
     });
   const leavesSite = ({ devices }: Unit): boolean =>
     devices.some((device) => index.linksOf(device).some(({ far }) => !unitOf.has(far.device)));
-  const rows = rowsOf(units, neighbours, leavesSite);
+  const unlinked = units.filter(
+    (unit) => unit.cluster === undefined && neighbours(unit).length === 0 && !leavesSite(unit),
+  );
+  const rows = new Map(rowsOf(units, neighbours, leavesSite));
+  // Switches without known cables have nothing in common, so they get further rows instead of one box.
+  if (unlinked.length > nodesInRow && unlinked.length <= unlinkedShown) {
+    const top = Math.max(...rows.values()) + Math.ceil(unlinked.length / nodesInRow);
+    for (const [at, unit] of unlinked.entries()) rows.set(unit, top - Math.floor(at / nodesInRow));
+  }
   const groups: UnitGroup[] = [];
   const groupOf = new Map<Unit, number>();
   for (const [row, members] of [...grouped(units, (unit) => rows.get(unit) ?? 0)].sort(([a], [b]) => b - a)) {

@@ -9,6 +9,8 @@ import type { ReportSources, SourcePlace } from "./sources.ts";
 export interface Trombone {
   readonly site: string;
   readonly routerSite: string;
+  /** The traffic stays in its site, but passes a standby router. `crossing` is then the link that leaves this router. */
+  readonly isWithinSite?: true;
   readonly routers: readonly string[];
   readonly protocol: Gateway["kind"];
   readonly vlans: readonly number[];
@@ -92,7 +94,11 @@ function sendersOf(index: FabricIndex, { segment, members }: Gateway): readonly 
     .map(({ name }) => name);
 }
 
-function tromboneOf(index: FabricIndex, { places }: ReportSources, group: readonly SiteDetour[]): readonly Trombone[] {
+function tromboneOf(
+  index: FabricIndex,
+  { places, switches }: ReportSources,
+  group: readonly SiteDetour[],
+): readonly Trombone[] {
   const [first] = group;
   if (first === undefined) return [];
   const { gateway, site, routers, doubt, from } = first;
@@ -105,7 +111,11 @@ function tromboneOf(index: FabricIndex, { places }: ReportSources, group: readon
       routers,
       protocol: gateway.kind,
       vlans: [...new Set(vlans)].sort((a, b) => a - b),
-      doubt,
+      doubt:
+        doubt ??
+        (switches?.areSitesGuessed === true
+          ? "the sites are taken from SNMP locations, which may be rooms of one site"
+          : undefined),
       hasLocalRouter: hasMemberIn(index, gateway, site),
       vmsNow: names(group.flatMap(({ vmsNow }) => vmsNow)),
       vmsAfterMove: names(group.flatMap(({ vmsAfterMove }) => vmsAfterMove)),

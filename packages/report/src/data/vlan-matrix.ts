@@ -1,10 +1,11 @@
 /** Matrices of VLANs and hosts or switches. Devices with equal results share a column, which keeps large clusters readable. */
-import { undefinedVlans, untaggedVlan } from "@trunkline/fabric";
-import type { Cluster, Device, Endpoint, FabricIndex, Nic, Segment } from "@trunkline/fabric";
-import { append, grouped, remembered } from "@trunkline/model";
+import { checkFabric, hostAdapters, undefinedVlans, untaggedVlan } from "@trunkline/fabric";
+import type { Cluster, Device, Endpoint, FabricIndex, Segment } from "@trunkline/fabric";
+import { append, grouped, listText } from "@trunkline/model";
+import { warning } from "../settings/setting-finding.ts";
+import type { SettingFinding } from "../settings/setting-finding.ts";
 import { hostGroups, vmsOn } from "./host-groups.ts";
-import { hostVerdict } from "./host-verdict.ts";
-import type { HostVerdict } from "./host-verdict.ts";
+import type { HostJudge, HostVerdict, Network } from "./host-verdict.ts";
 import { naturally } from "./natural-order.ts";
 import type { Problem } from "./problems.ts";
 
@@ -50,45 +51,114 @@ export interface CutOffVms {
 /** Up to this number, each device has its own column. More do not fit on a printed page. */
 const separateColumns = 12;
 
-type Network = Pick<Nic, "segment" | "network">;
-type ProblemFinder = (subject: string | undefined, segment: string) => number | undefined;
-
-export function clusterMatrices(index: FabricIndex, problems: readonly Problem[]): readonly ClusterMatrix[] {
-  const bySubject = new Map<string, Problem[]>();
-  for (const problem of problems) for (const subject of problem.subjects) append(bySubject, subject, problem);
-  const problemAbout: ProblemFinder = (subject, segment) => {
-    const candidates = bySubject.get(subject ?? "") ?? [];
-    return (candidates.find(({ subjects }) => subjects.includes(segment)) ?? candidates[0])?.number;
-  };
-  return hostGroups(index)
-    .map((cluster) => clusterMatrix(index, cluster, problemAbout))
-    .filter(({ rows }) => rows.length > 0);
+/** The verdicts about each network of a cluster on each of its hosts. Undefined where a host does not need the network. */
+export interface JudgedCluster extends Cluster {
+  readonly rows: readonly (Omit<MatrixRow, "cells"> & { readonly verdicts: readonly (HostVerdict | undefined)[] })[];
 }
 
 const networkKey = ({ segment, network }: Network): string => `${segment}\u0000${network ?? ""}`;
 
-function clusterMatrix(index: FabricIndex, { name, hosts }: Cluster, problemAbout: ProblemFinder): ClusterMatrix {
-  const vms = hosts.flatMap((host) => vmsOn(index, host));
-  const networks = new Map<string, Network & { vms: number; isMigration: boolean }>();
-  const entryOf = ({ segment, network }: Network) =>
-    remembered(networks, networkKey({ segment, network }), () => ({ segment, network, vms: 0, isMigration: false }));
-  for (const { nics } of vms) for (const entry of new Set(nics.map(entryOf))) entry.vms += 1;
-  for (const host of hosts) {
-    const segment = index.device(host)?.migration?.segment;
-    if (segment !== undefined) entryOf({ segment }).isMigration = true;
-  }
-  const examples = new Map(vms.flatMap(({ nics }) => nics.map((nic) => [networkKey(nic), nic] as const)));
-  const rows = [...networks.values()]
-    .map((network): MatrixRow => {
-      const cells = hosts.map((host): MatrixCell => {
-        if (network.vms === 0 && index.device(host)?.migration?.segment !== network.segment) return { state: "absent" };
-        const { state, why, subject } = hostVerdict(index, examples.get(networkKey(network)) ?? network, host);
-        return state === "ok" ? { state } : { state, why, problem: problemAbout(subject, network.segment) };
+export function judgedClusters(index: FabricIndex, judge: HostJudge): readonly JudgedCluster[] {
+  return hostGroups(index)
+    .map(({ name, hosts }) => {
+      const ofVms = hosts
+        .flatMap((host) => vmsOn(index, host))
+        .flatMap(({ nics }) => [...new Map(nics.map((nic) => [networkKey(nic), nic])).values()]);
+      const [nics, adapters] = [grouped(ofVms, networkKey), grouped(hostAdapters(index, hosts), networkKey)];
+      const rows = [...new Set([...nics.keys(), ...adapters.keys()])].map((key) => {
+        const [used = [], own = []] = [nics.get(key), adapters.get(key)];
+        const { segment = "", network } = used[0] ?? own[0] ?? {};
+        const verdicts = hosts.map((host) => {
+          const nic = used[0] ?? own.find((adapter) => adapter.host === host);
+          return nic && judge(nic, host);
+        });
+        return {
+          vlan: index.segment(segment)?.vlan ?? 0,
+          segment,
+          network,
+          vms: used.length,
+          isMigration: own.some(({ isMigration }) => isMigration),
+          verdicts,
+        };
       });
-      return { vlan: index.segment(network.segment)?.vlan ?? 0, ...network, cells };
+      return {
+        name,
+        hosts,
+        rows: rows.sort((left, right) => left.vlan - right.vlan || naturally(left.network ?? "", right.network ?? "")),
+      };
     })
-    .sort((left, right) => left.vlan - right.vlan || naturally(left.network ?? "", right.network ?? ""));
-  return { name, vms: vms.length, ...withSharedColumns(hosts, rows), cutOff: cutOffVms(hosts, rows, vms) };
+    .filter(({ rows }) => rows.length > 0);
+}
+
+/**
+ * Returns the findings about settings, and one for each red cell that has none, as on a host outside all clusters. A
+ * setting that cuts a host off is critical.
+ */
+export function withRedCells(
+  index: FabricIndex,
+  clusters: readonly JudgedCluster[],
+  settings: readonly SettingFinding[],
+): readonly SettingFinding[] {
+  const red = clusters.flatMap(({ hosts, rows }) =>
+    rows.flatMap(({ segment, verdicts }) =>
+      verdicts.flatMap((verdict, at) =>
+        verdict?.state === "cut" ? [{ ...verdict, segment, host: hosts[at] ?? "" }] : [],
+      ),
+    ),
+  );
+  const reported = new Set(
+    [...checkFabric(index).filter(isAboutCells), ...settings.filter(({ closes }) => closes)].flatMap(
+      ({ subjects }) => subjects,
+    ),
+  );
+  const reasons = new Set(red.map(({ why }) => why));
+  return [
+    ...settings.map((setting): SettingFinding =>
+      reasons.has(setting.message) ? { ...setting, severity: "block" } : setting,
+    ),
+    ...[
+      ...grouped(
+        red.filter(({ subject = "" }) => !reported.has(subject)),
+        ({ why }) => why,
+      ),
+    ].map(([why, cells]): SettingFinding => ({
+      ...warning,
+      rule: "vlan-path",
+      subjects: [...new Set(cells.flatMap(({ subject = "", segment, host }) => [subject, segment, host]))],
+      message: `${why}; ${cells[0]?.segment} does not work on ${listText([...new Set(cells.map(({ host }) => host))])}`,
+    })),
+  ];
+}
+
+const isAboutCells = ({ rule, severity }: Pick<Problem, "rule" | "severity">): boolean =>
+  severity !== "info" && (rule === "vlan-path" || rule === "port-group");
+
+export function clusterMatrices(
+  index: FabricIndex,
+  clusters: readonly JudgedCluster[],
+  problems: readonly Problem[],
+): readonly ClusterMatrix[] {
+  const bySubject = new Map<string, Problem[]>();
+  for (const problem of problems.filter(({ severity }) => severity !== "info"))
+    for (const subject of problem.subjects) append(bySubject, subject, problem);
+  const cellOf = (verdict: HostVerdict | undefined, segment: string): MatrixCell => {
+    if (verdict === undefined || verdict.state === "ok") return verdict ?? plainCells.absent;
+    const { state, why, subject = "" } = verdict;
+    const candidates = bySubject.get(subject) ?? [];
+    const problem =
+      candidates.find(({ subjects, message }) => message === why || subjects.includes(segment)) ??
+      (state === "unknown" ? undefined : candidates[0]);
+    // A gap at a cable whose ports are only inferred is no more certain here than in its problem.
+    return { state: problem?.certainty === "unknown" ? "unknown" : state, why, problem: problem?.number };
+  };
+  return clusters.map(({ name, hosts, rows: judged }) => {
+    const vms = hosts.flatMap((host) => vmsOn(index, host));
+    const rows = judged.map(({ verdicts, ...row }) => ({
+      ...row,
+      cells: verdicts.map((verdict) => cellOf(verdict, row.segment)),
+    }));
+    return { name, vms: vms.length, ...withSharedColumns(hosts, rows), cutOff: cutOffVms(hosts, rows, vms) };
+  });
 }
 
 function cutOffVms(
@@ -171,7 +241,7 @@ const unlisted: MatrixCell = { state: "unknown", why: "the configuration does no
 
 function vlanJudge(index: FabricIndex, device: Device): (segment: string) => MatrixCell {
   const defined = new Set(device.vlans);
-  const missing = new Set(undefinedVlans(index, device).map(({ vlan }) => vlan));
+  const missing = new Set(undefinedVlans(index, device).flatMap(({ vlan, user }) => (user === "none" ? [] : [vlan])));
   return (segment) => {
     const vlan = index.vlanOf(segment, device.name);
     if (vlan === undefined) return plainCells.absent;

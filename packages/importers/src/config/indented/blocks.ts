@@ -54,14 +54,15 @@ const portSetting =
   /^(?:no )?(?:switchport|channel-group|vlan (?:trunk|access)|lag|vpc|mlag|mtu|shutdown|routing|ip address|spanning-tree)\b/;
 
 const topLevel =
-  /^(?:no )?(?:hostname|switchname|interface|vlan (?:\d|dot1q|filter|access-map)|vtp|vpc domain|mlag conf|vsx$|router|route-map|feature|system|line|port-profile|template|snmp-server|vrf (?:context|definition|instance)|ip rout(?:e|ing)(?: |$)|ip virtual-router mac|ip arp inspection filter|(?:ip|mac|arp) access-list|fabric forwarding anycast|otv site|switch virtual domain|switchport default|policy-map|class-map|spanning-tree(?:$| mode| mst conf| mst \S+ priority| vlan\S* \S+ (?:priority|root)| priority| pathcost))/;
+  /^(?:no )?(?:hostname|switchname|interface|vlan (?:\d|dot1q|filter|access-map)|vtp|vpc domain|vlt-domain|mlag conf|vsx$|router|route-map|feature|system|line|port-profile|template|snmp-server|vrf (?:context|definition|instance)|ip rout(?:e|ing)(?: |$)|ip virtual-router mac|ip arp inspection filter|(?:ip|mac|arp) access-list|fabric forwarding anycast|otv site|switch virtual domain|switchport default|policy-map|class-map|spanning-tree(?:$| mode| mst conf| mst \S+ priority| vlan\S* \S+ (?:priority|root)| priority| pathcost))/;
 
 /** Lines that belong to a block, and that the top level does not have. */
 const settings: readonly (readonly [RegExp, RegExp])[] = [
   [
     /^interface /,
-    /^[\d,-]+$|^(?:no )?(?:switchport(?! default)|description|shut(?:down)?$|mtu|speed|duplex|channel-group|lacp (?:mode|rate)|lag \d|routing$|vlan (?:trunk|access)|vpc (?:\d|peer-link)|mlag \d|ip address(?! virtual source)|ip \d|ip (?:ospf|router|pim sparse|redirects|helper|mtu|virtual-router address)|vrf (?:member|forwarding|attach)|standby|hsrp|vrrp|glbp|priority|preempt|address|timers|active-gateway|encapsulation|vxlan|spanning-tree (?:port|bpdu|guard|link-type)|storm-control|load-interval|otv (?:join|extend|control|data)|fabric forwarding mode)/,
+    /^[\d,-]+$|^(?:no )?(?:switchport(?! default)|description|shut(?:down)?$|mtu|speed|duplex|channel-group|lacp (?:mode|rate)|lag \d|routing$|vlan (?:trunk|access(?!-map))|vpc (?:\d|peer-link)|mlag \d|vlt-port-channel|virtual-address|flowcontrol|ip address(?! virtual source)|ip \d|ip (?:ospf|router|pim sparse|redirects|helper|mtu|virtual-router address)|vrf (?:member|forwarding|attach)|standby|hsrp|vrrp|glbp|priority|preempt|address|timers|active-gateway|encapsulation|vxlan|spanning-tree (?:port|bpdu|guard|link-type)|storm-control|load-interval|otv (?:join|extend|control|data)|fabric forwarding mode)/,
   ],
+  [/^vlt-domain /, /^(?:backup destination|discovery-interface|peer-routing|primary-priority|vlt-mac)/],
   [/^vlan \d/, /^[\d,-]+$|^(?:name|vn-segment|trunk group|state) /],
   [
     /^(?:vpc domain|mlag conf|vsx$)/,

@@ -22,11 +22,11 @@ export function readGateways(
         ? { kind, line: number }
         : gatewayOf(port, kind, Number(group), number);
       open = /^(?:(?:address-family )?ipv[46])?$/.test(setting) ? { gateway, indent: indent ?? 0 } : undefined;
-      if (open === undefined) applySetting(platform, gateway, `${no}${setting}`);
+      if (open === undefined) applySetting(platform, gateway, `${no}${setting}`, number);
       return false;
     }
     if (open !== undefined && (groupSetting.test(text) || ((indent ?? 0) > open.indent && open.indent > 0))) {
-      applySetting(platform, open.gateway, text);
+      applySetting(platform, open.gateway, text, number);
       return false;
     }
     if (indent !== undefined) open = undefined;
@@ -46,13 +46,16 @@ export function readGateways(
 
 const groupSetting = /^(?:no )?(?:ip \d|address |priority |preempt|timers |weighting |authentication )/;
 
-function applySetting(platform: IndentedPlatform, gateway: GatewayConfig, text: string): void {
+function applySetting(platform: IndentedPlatform, gateway: GatewayConfig, text: string, line: number): void {
   const [keyword, first, ...rest] = text.split(" ");
   switch (keyword) {
     case "ip":
     case "ipv4":
     case "address":
-      if (isIpv4(bareAddress(first ?? "")) && !rest.includes("secondary")) gateway.address = first;
+      if (first === undefined || !isIpv4(bareAddress(first))) return;
+      if (rest.includes("secondary"))
+        gateway.secondaries = [...(gateway.secondaries ?? []), { address: bareAddress(first), line }];
+      else gateway.address = first;
       return;
     case "priority":
     case "priority-level":

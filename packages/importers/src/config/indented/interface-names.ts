@@ -8,6 +8,7 @@ const lagPrefixes: Readonly<Record<IndentedPlatform, string>> = {
   "nx-os": "port-channel",
   eos: "Port-Channel",
   "aos-cx": "lag",
+  os10: "port-channel",
 };
 
 export const lagName = (platform: IndentedPlatform, number: string): string => `${lagPrefixes[platform]}${number}`;
@@ -50,6 +51,7 @@ const rangesMax = 64;
 function fullName(platform: IndentedPlatform, word: string): string {
   const lower = word.toLowerCase();
   if (lower.length >= 2 && "port-channel".startsWith(lower)) return lagPrefixes[platform];
+  if (platform === "os10" && "ethernet".startsWith(lower)) return "ethernet";
   return fullNames.find((name) => name.toLowerCase().startsWith(lower)) ?? word;
 }
 

@@ -1,4 +1,4 @@
-/** Reads a configuration of Cisco IOS, Cisco NX-OS, Arista EOS or Aruba AOS-CX. */
+/** Reads a configuration of Cisco IOS, Cisco NX-OS, Arista EOS, Aruba AOS-CX or Dell OS10. */
 import { bareAddress, macText, parseVlan, parseVlans, vlanRange, vlansIn } from "@trunkline/fabric";
 import type { VlanBits } from "@trunkline/fabric";
 import { append } from "@trunkline/model";
@@ -11,10 +11,20 @@ import type { Block } from "./blocks.ts";
 import { interfaceNames } from "./interface-names.ts";
 import { readInterfaces } from "./read-interfaces.ts";
 import { spanningTreeOf } from "./spanning-tree.ts";
+import { fromOs10 } from "./os10.ts";
+import { qosOf } from "./qos-lines.ts";
 
 export function readIndented(platform: IndentedPlatform, file: string, lines: readonly Line[]): SwitchConfig {
   const config = emptyConfig(platform, file, lines[0]?.number ?? 1);
-  const blocks = blocksOf(lines);
+  const written = blocksOf(lines);
+  const blocks =
+    platform === "os10"
+      ? fromOs10(
+          written,
+          lines.some(({ text }) => text.startsWith("! Version 10")),
+        )
+      : written;
+  if (platform !== "aos-cx") config.qos = qosOf(blocks);
   readInterfaces(config, platform, blocks, readVlans(config, blocks));
   const find = (text: string | undefined): InterfaceConfig | undefined =>
     config.interfaces.get(interfaceNames(platform, text ?? "")[0] ?? "");
@@ -31,7 +41,7 @@ export function readIndented(platform: IndentedPlatform, file: string, lines: re
     // VTP servers and clients keep VLANs up to 1005 in vlan.dat, and server is the default mode.
     const showsVlans =
       !has(/^vtp (?:mode|domain) /) && [...config.vlans.keys()].some((vlan) => vlan > 1 && vlan <= 1005);
-    if (!isLocal && !showsVlans) {
+    if (!isLocal && !showsVlans && !readVlanTable(config, lines)) {
       config.showsAllVlans = false;
       if (isSwitch)
         config.remarks.push({
@@ -53,6 +63,19 @@ export function readIndented(platform: IndentedPlatform, file: string, lines: re
   return config;
 }
 
+/** RANCID saves the output of `show vlan` as comments. Returns false if there is no such table. */
+function readVlanTable(config: SwitchConfig, lines: readonly Line[]): boolean {
+  const rows = lines.flatMap(({ text, number }) => {
+    const [, id, name] = /^! ?VLAN: (\d+) +(\S.{0,127}?) +active\b/.exec(text) ?? [];
+    const vlan = parseVlan(id);
+    return vlan === undefined ? [] : [{ vlan, name, number }];
+  });
+  if (rows[0]?.vlan !== 1) return false;
+  for (const { vlan, name, number } of rows.slice(1)) vlanOf(config, vlan, number).name ??= name;
+  config.usesVtp = true;
+  return true;
+}
+
 /** Returns the VLANs of each trunk group. */
 function readVlans(config: SwitchConfig, blocks: readonly Block[]): ReadonlyMap<string, VlanBits> {
   const trunkGroups = new Map<string, VlanBits>();
@@ -69,11 +92,19 @@ function readVlans(config: SwitchConfig, blocks: readonly Block[]): ReadonlyMap<
       });
       continue;
     }
-    const isOff = no !== undefined || children.some((child) => /^(?:shutdown|state suspend)$/.test(child.text));
     const vlans = vlansIn(bits);
-    for (const vlan of vlans)
-      if (isOff) config.vlans.delete(vlan);
+    const off = children.find((child) => /^(?:shutdown|state suspend)$/.test(child.text));
+    for (const vlan of vlans) {
+      const { suspendedVlans } = config;
+      if (off !== undefined)
+        suspendedVlans.set(vlan, {
+          line: off.number,
+          remedy: off.text === "shutdown" ? "no shutdown" : "state active",
+        });
+      else if (children.some((child) => child.text === suspendedVlans.get(vlan)?.remedy)) suspendedVlans.delete(vlan);
+      if (no !== undefined || suspendedVlans.has(vlan)) config.vlans.delete(vlan);
       else vlanOf(config, vlan, number);
+    }
     const only = vlans.length === 1 ? config.vlans.get(vlans[0] ?? 0) : undefined;
     for (const child of children) {
       const [, keyword, value = ""] = /^(name|vn-segment|trunk group) (.*)$/.exec(child.text) ?? [];
@@ -87,7 +118,7 @@ function readVlans(config: SwitchConfig, blocks: readonly Block[]): ReadonlyMap<
 
 function readGlobal(config: SwitchConfig, { text, number, children }: Block): void {
   const [, keyword, value = ""] =
-    /^(hostname|switchname|snmp-server (?:system-)?location|router|ip route|vrf context|otv site-identifier|switch virtual domain|ip virtual-router mac-address|fabric forwarding anycast-gateway-mac) (.*)$/.exec(
+    /^(hostname|switchname|snmp-server (?:system-)?location|router|ip route|vrf context|otv site-identifier|otv site-vlan|ip arp inspection vlan|switch virtual domain|ip virtual-router mac-address|fabric forwarding anycast-gateway-mac) (.*)$/.exec(
       text,
     ) ?? [];
   switch (keyword) {
@@ -116,6 +147,12 @@ function readGlobal(config: SwitchConfig, { text, number, children }: Block): vo
         .replaceAll(".", "")
         .replace(/^(?:0x)?0*(?=.)/, "")
         .toLowerCase();
+      return;
+    case "otv site-vlan":
+      config.otvSiteVlan = parseVlan(value);
+      return;
+    case "ip arp inspection vlan":
+      config.inspectedVlans = (config.inspectedVlans ?? 0n) | (parseVlans(value) ?? 0n);
       return;
     case "switch virtual domain":
       config.remarks.push({ line: number, message: "is a VSS: both chassis are imported as one switch" });
@@ -207,7 +244,9 @@ const numbersIn = (list: string): readonly number[] =>
     return Array.from({ length: Math.min(last - first + 1, 4094) }, (_, at) => first + at);
   });
 
-function readFilters({ filters }: SwitchConfig, { text, children }: Block): void {
+function readFilters({ filters }: SwitchConfig, { text, children, number: line }: Block): void {
+  if (text.startsWith("otv-isis ") && children.some((child) => child.text.startsWith("redistribute filter ")))
+    filters.hasOtvRouteMap = true;
   const ruleOf = (rule: string): readonly (readonly string[])[] => {
     const words = rule.replace(/^\d+ /, "").split(" ");
     return words[0] === "permit" || words[0] === "deny" ? [words] : [];
@@ -236,6 +275,7 @@ function readFilters({ filters }: SwitchConfig, { text, children }: Block): void
     filters.applied.push({
       kind: command === "vlan" ? "map" : "arp",
       name: filter,
+      line,
       vlans: parseVlans(list) ?? vlanRange(1, 4094),
     });
 }

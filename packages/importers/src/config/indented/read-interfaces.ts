@@ -10,6 +10,7 @@ import { readGateways } from "./gateway-lines.ts";
 import { interfaceNames, lagName, roleOf, speedByName } from "./interface-names.ts";
 import { readSwitchport } from "./switchport.ts";
 import type { Switchport } from "./switchport.ts";
+import { readFeature } from "./port-features.ts";
 
 /** @param trunkGroups the VLANs of each EOS trunk group. */
 export function readInterfaces(
@@ -42,21 +43,28 @@ export function readInterfaces(
       switchports.set(port, switchport);
       if (text.includes(" multi-chassis"))
         Object.assign(port, { pairId: name, commandName: `lag ${name.slice(3)} multi-chassis` });
-      for (const line of readGateways(platform, port, withProfiles(children, profiles, switchport)))
+      for (const line of readGateways(platform, port, withProfiles(children, profiles, port, switchport))) {
+        readFeature(port, line);
         if (!readSetting(platform, port, switchport, line)) readSwitchport(switchport, line);
+      }
     }
   }
   const defaults = defaultsOf(platform, blocks, switchports);
   for (const [port, switchport] of switchports) finish(port, switchport, defaults, trunkGroups);
-  for (const port of config.interfaces.values())
-    if (port.role === "port" && config.interfaces.get(port.parent ?? "")?.role === "internal") port.role = "internal";
+  for (const port of config.interfaces.values()) {
+    const group = config.interfaces.get(port.parent ?? "") ?? port;
+    if (port.role === "port" && group.role === "internal") port.role = "internal";
+    // Published designs with jumbo frames set no MTU on the vPC peer link, so the default of other ports does not apply.
+    if (group.isPeerLink === true && port.mtuLine === undefined) port.mtu = undefined;
+  }
 }
 
 /** Puts the lines of an inherited profile before the interface's own lines, which take precedence. */
 function withProfiles(
   lines: readonly Line[],
   profiles: ReadonlyMap<string, readonly Line[]>,
-  port: Switchport,
+  port: InterfaceConfig,
+  switchport: Switchport,
 ): readonly Line[] {
   const nameIn = (text: string): string | undefined =>
     /^(?:inherit port-profile|source template|profile) (\S+)$/.exec(text)?.[1];
@@ -64,8 +72,11 @@ function withProfiles(
     const name = nameIn(text);
     const profile = name === undefined ? [] : profiles.get(name);
     if (profile === undefined || profile.some((line) => nameIn(line.text) !== undefined))
-      port.unread ??= { subject: "an inherited profile", line: number };
-    return (profile ?? []).map((line) => ({ ...line, text: line.text.replace(/^command /, "") }));
+      switchport.unread ??= { subject: "an inherited profile", line: number };
+    if (name === undefined || profile === undefined) return [];
+    const isEnabled = !text.startsWith("inherit ") || profile.some((line) => line.text === "state enabled");
+    port.profile = { name, isEnabled, line: number };
+    return (isEnabled ? profile : []).map((line) => ({ ...line, text: line.text.replace(/^command /, "") }));
   });
   return [...inherited, ...lines.filter(({ text }) => nameIn(text) === undefined)];
 }
@@ -172,6 +183,9 @@ function defaultsOf(
     case "eos":
       // `mtu` applies only to routed traffic. Switched ports accept the largest frames of the hardware.
       return { ...common, isRouted: has(/^switchport default mode routed$/), switchedMtu: 9214 };
+    case "os10":
+      // The default MTU depends on the release.
+      return { ...common, isRouted: false, switchedMtu: undefined };
     case "aos-cx":
       return {
         ...common,
@@ -200,9 +214,15 @@ function finish(
         ? { kind: "trunk", allowed: switchport.allowed ?? 0n }
         : vlansOf(switchport, defaults, trunkGroups);
     port.vlansLine = switchport.line;
+    if (
+      switchport.mode !== "trunk" &&
+      switchport.unread === undefined &&
+      (switchport.allowed !== undefined || switchport.mode === "dynamic")
+    )
+      port.dormantTrunk = vlansOf({ ...switchport, mode: "trunk" }, defaults, trunkGroups);
     port.isNegotiated = platform === "ios" && port.vlans.kind === "access" && switchport.mode !== "access";
     if (switchport.unread !== undefined) markUnread(port, switchport.unread.subject, switchport.unread.line);
-    if (port.vlans.kind === "routed") port.mtu ??= 1500;
+    if (port.vlans.kind === "routed") port.mtu ??= platform === "os10" ? undefined : 1500;
     else if (port.role !== "otv")
       port.mtu = platform === "eos" ? defaults.switchedMtu : (port.mtu ?? defaults.switchedMtu);
     port.speedBps ??= speedByName(port.name);

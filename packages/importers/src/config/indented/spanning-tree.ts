@@ -29,7 +29,7 @@ export function spanningTreeOf(
   if (platform === "aos-cx" && !own.some(({ text }) => text === "spanning-tree")) return { mode: "off" };
   const mode =
     modes.get(matches(/^spanning-tree mode (\S+)/).at(-1)?.[0] ?? "") ??
-    (platform === "ios" || platform === "nx-os" ? "rpvst" : "mst");
+    (platform === "eos" || platform === "aos-cx" ? "mst" : "rpvst");
   const costMethod = matches(/^spanning-tree pathcost method (short|long)$/).at(-1)?.[0] as SpanningTree["costMethod"];
   const priorities = matches(
     /^spanning-tree (?:(vlan|vlan-id|mst|instance) (\S+) )?(?:priority (\d+)|root (primary|secondary))/,

@@ -112,7 +112,7 @@ function readInterface(config: SwitchConfig, name: string, statements: readonly 
     }
   }
   for (const [unit, own] of units) {
-    const isTagged = own.some(({ words }) => words[0] === "vlan-id");
+    const isTagged = own.some(({ words }) => words[0] === "vlan-id" || words[0] === "vlan-tags");
     const isRouted = own.some(({ words }) => words[0] === "family" && words[1] === "inet");
     if (isPort && !isRouted) continue;
     const logical =
@@ -131,6 +131,7 @@ function readUnit(unit: InterfaceConfig, statements: readonly Statement[]): void
   for (const { words, line } of statements) {
     const [keyword, first = "", second, written, setting, value, groupSetting, groupValue] = words;
     if (keyword === "vlan-id") unit.vlan = parseVlan(first);
+    else if (keyword === "vlan-tags" && first === "outer") unit.vlan = parseVlan(second?.replace(/^0x8100\./, ""));
     else if (keyword === "disable") unit.isShutDown = true;
     else if (keyword === "description") unit.description ??= descriptionOf(first);
     else if (keyword === "virtual-gateway-v4-mac") mac = macText(first);

@@ -111,7 +111,7 @@ export function deviceOf(owner: Switch, facts: SwitchFacts, context: DeviceConte
     name: owner.name,
     kind: isSwitch ? "switch" : "router",
     site: facts.site,
-    platform: config.platform,
+    platform: config.platform === "os10" ? undefined : config.platform,
     vlans: config.showsAllVlans && isSwitch ? listOf(bitsOf(config.vlans.keys())) : undefined,
     mlag: facts.mlag,
     spanningTree: config.spanningTree,
@@ -131,7 +131,12 @@ function configuredVlans(
   const repeats = own !== logical && own.vlansLine !== undefined && ["ios", "nx-os"].includes(owner.config.platform);
   const source = repeats && (own.vlans.kind === "unknown" || logical.vlansLine === undefined) ? own : logical;
   const { vlans } = source;
-  if (source.isNegotiated === true && cabling.farEnd(port)?.logical.vlans.kind === "trunk")
+  const far = cabling.farEnd(port)?.logical;
+  const negotiates = (one: InterfaceConfig | undefined): boolean =>
+    one?.vlans.kind === "unknown" && one.dormantTrunk !== undefined;
+  if (negotiates(source) && negotiates(far) && (source.isDesirable ?? far?.isDesirable) === true)
+    return { vlans: source.dormantTrunk ?? vlans, line: lineOf(source) };
+  if (source.isNegotiated === true && far?.vlans.kind === "trunk")
     return {
       vlans: { kind: "unknown", why: "it negotiates with its neighbour whether it is a trunk (DTP)" },
       line: lineOf(source),

@@ -23,6 +23,11 @@ export function linkFilters(
       const ofPorts = agreed(ends.map((end) => portDrops(end, gateway, part)));
       const all = [
         ofPorts,
+        ...ends.flatMap((end) =>
+          part === "virtualMac" && end.port.role === "otv" && end.filters.hasOtvRouteMap === true
+            ? ["unknown" as const]
+            : [],
+        ),
         ...ends.map((end) => (end.port.role === "otv" ? vlanDrops(end.filters, gateway, vlan, part) : "no")),
       ];
       return all.includes("yes") ? "yes" : agreed(all);

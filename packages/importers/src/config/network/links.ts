@@ -53,7 +53,11 @@ export function otvLinks(
   const overlays: Device[] = [];
   const add = (a: End, b: Link["b"], filtered: readonly End[]): void => {
     const capacityBps = Math.min(
-      ...filtered.map(({ owner, logical }) => owner.config.interfaces.get(logical.parent ?? "")?.speedBps ?? Infinity),
+      ...filtered.flatMap(({ owner, logical }) => {
+        const { speedBps = Infinity, bandwidthBps = Infinity } =
+          owner.config.interfaces.get(logical.parent ?? "") ?? {};
+        return [speedBps, bandwidthBps];
+      }),
     );
     const isWithinSite =
       filtered.length === 2 &&

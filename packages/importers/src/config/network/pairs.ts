@@ -46,8 +46,9 @@ export function peersOf(switches: readonly Switch[], cabling: Cabling, notes: No
 
 /** Without a source address, the keepalive of a vPC uses the management port. */
 function ownAddress({ config }: Switch): string | undefined {
-  if (config.pair?.ownAddress !== undefined || config.platform !== "nx-os") return config.pair?.ownAddress;
-  const address = config.interfaces.get("mgmt0")?.addresses[0];
+  if (config.pair?.ownAddress !== undefined || !["nx-os", "os10"].includes(config.platform))
+    return config.pair?.ownAddress;
+  const address = config.interfaces.get(config.platform === "os10" ? "mgmt1/1/1" : "mgmt0")?.addresses[0];
   return address === undefined ? undefined : bareAddress(address);
 }
 

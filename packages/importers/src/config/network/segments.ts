@@ -2,7 +2,7 @@
  * Creates a segment for each VLAN, and finds the segment of each interface with an address. A routed link gets an unused
  * VLAN number from the top of the range, like the internal VLAN of a routed port.
  */
-import { hasVlan, networkOf, segmentName, vlanMax, vlanRange, vlansIn } from "@trunkline/fabric";
+import { hasVlan, isInSubnet, networkOf, segmentName, vlanMax, vlanRange, vlansIn } from "@trunkline/fabric";
 import type { NoteList, Segment } from "@trunkline/fabric";
 import { append, defined, grouped, remembered } from "@trunkline/model";
 import type { InterfaceConfig } from "../switch-config.ts";
@@ -71,7 +71,7 @@ export function segmentTable(
         sites: part,
         vni,
         vrf,
-        subnets: [...new Set(own.flatMap(({ subnets }) => subnets))],
+        subnets: withoutNested([...new Set(own.flatMap(({ subnets }) => subnets))]),
       });
       segments.push(segment);
       for (const { owner, config } of own) attachments.push({ owner, config, segment });
@@ -87,6 +87,12 @@ export function segmentTable(
   }
   return { segments, attachments, unplaced: addressed.filter((one) => !vlans.has(one)) };
 }
+
+const lengthOf = (subnet: string): number => Number(subnet.split("/")[1]);
+
+/** A secondary subnet inside the primary one adds no address to the segment. */
+const withoutNested = (subnets: readonly string[]): readonly string[] =>
+  subnets.filter((inner) => !subnets.some((outer) => lengthOf(outer) < lengthOf(inner) && isInSubnet(inner, outer)));
 
 /**
  * Maximum length of a trunk's list from which VLANs are inferred. Longer lists allow ranges for later use, and do not

@@ -38,6 +38,9 @@ export function sitesOf(
   return new Map();
 }
 
+export const areFromLocations = (sites: Sites, listed: Sites): boolean =>
+  listed.size === 0 && [...sites].some(([{ config }, site]) => config.location?.includes(site) === true);
+
 const sources: readonly (readonly [string, (one: Switch) => string | undefined])[] = [
   [
     "the SNMP locations",

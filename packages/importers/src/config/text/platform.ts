@@ -1,7 +1,7 @@
 /** Recognises the syntax of a configuration by its content. Files of Oxidized and RANCID often have no extension. */
 import type { Line } from "./saved-lines.ts";
 
-export type IndentedPlatform = "ios" | "nx-os" | "eos" | "aos-cx";
+export type IndentedPlatform = "ios" | "nx-os" | "eos" | "aos-cx" | "os10";
 export type CumulusSyntax = "nv-set" | "net-add" | "interfaces" | "nvue-yaml";
 
 export type Syntax =
@@ -14,6 +14,7 @@ export function syntaxOf(lines: readonly Line[]): Syntax | undefined {
   const text = lines.map((line) => line.text).join("\n");
   const system = unsupported.find(([, pattern]) => pattern.test(text))?.[0];
   if (system !== undefined) return { kind: "unsupported", system };
+  if (os10.test(text)) return { kind: "indented", platform: "os10" };
   const syntax = cumulus.find(([, pattern]) => pattern.test(text))?.[0];
   if (syntax !== undefined) return { kind: "cumulus", syntax };
   if (junos.test(text)) return { kind: "junos" };
@@ -24,8 +25,22 @@ export function syntaxOf(lines: readonly Line[]): Syntax | undefined {
     score: levels.reduce((sum, patterns) => sum * 100 + patterns.filter((pattern) => pattern.test(text)).length, 0),
   }));
   const [best] = scores.toSorted((left, right) => right.score - left.score);
-  return best === undefined || best.score === 0 ? undefined : { kind: "indented", platform: best.platform };
+  // Many makes name their interfaces as Cisco does, so these names count only beside Cisco's way to write a port.
+  const least = /^(?:no )?switchport(?: mode| access| trunk|$)|^ip address /m.test(text) ? 1 : 100;
+  const hasHeader = best !== undefined && best.score >= 100 ** 2;
+  if (best !== undefined && best.score >= least && (hasHeader || !foreignLines.test(text)))
+    return { kind: "indented", platform: best.platform };
+  return /^hostname /m.test(text) && /^(?:interface|vlan) /m.test(text)
+    ? { kind: "unsupported", system: "an unknown system" }
+    : undefined;
 }
+
+const os10 =
+  /^(?:vlt-domain \d|vlt-port-channel \d|! Version 10\.\d|interface ethernet ?\d+\/\d+\/\d+(?::\d)?\n(?:.*\n){0,8}flowcontrol receive|interface mgmt ?1\/1\/1)/m;
+
+/** Ways to assign VLANs or to name ports that no supported platform has. */
+const foreignLines =
+  /^(?:(?:un)?tagged |vlan (?:participation|pvid|tagging|members) |switchport (?:general|hybrid|pvid|native vlan|allowed vlan|mode (?:general|hybrid)|trunk (?:vlan-allowed|native-vlan|allowed vlan only))|port-name |interface (?:ten-gigabitEthernet |aux$|[eg]pon ?\d|T?GigaEthernet|TFGigabit|AggregatePort|eth-\d|port\d+\.\d|ve \d)|config-file-header|(?:no )?spanning-tree enable$|trusted vlan |controller-ip )/m;
 
 /** Systems that resemble a supported one, but give the same lines another meaning. */
 const unsupported: readonly (readonly [string, RegExp])[] = [
@@ -34,15 +49,16 @@ const unsupported: readonly (readonly [string, RegExp])[] = [
     /^(?:!! IOS XR|!RANCID-CONTENT-TYPE: (?:cisco-xr|ios-xr)|interface (?:MgmtEth|Bundle-Ether)\d|ipv4 address \d\S+ 255\.)/m,
   ],
   ["Cisco ASA", /^(?:ASA Version \d|nameif \S+$)/m],
-  [
-    "Dell OS10 or OS9",
-    /^(?:vlt[- ]domain \d|vlt-port-channel \d|! Version 10\.\d|interface ethernet ?\d+\/\d+\/\d+(?::\d)?\n(?:.*\n){0,8}flowcontrol receive|interface mgmt ?1\/1\/1|interface ManagementEthernet )/m,
-  ],
+  ["Dell OS9", /^(?:vlt domain \d|interface ManagementEthernet )/m],
+  ["Ruckus or Brocade", /^(?:ver V?\d+\.\d+\.\d|vlan \d+ (?:name .* )?by port$)/m],
+  ["MikroTik RouterOS", /^\/(?:interface (?:bridge|ethernet|vlan)|system identity)\b/m],
+  ["SONiC", /^"DEVICE_METADATA": ?\{/m],
+  ["FRRouting", /^frr (?:version|defaults) /m],
   [
     "NVIDIA Onyx",
     /^(?:protocol mlag$|interface mlag-port-channel \d|interface ethernet \d+\/\d+ (?:switchport|speed|mtu|description) )/m,
   ],
-  ["Comware or Huawei VRP", /^(?:sysname \S+$|port link-type )/m],
+  ["Comware or Huawei VRP", /^(?:sysname \S+$|port link-(?:type|mode) )/m],
   ["ArubaOS-Switch", /^; \S+ Configuration Editor/m],
   ["VyOS", /^(?:set interfaces ethernet eth\d|ethernet eth\d+ \{)/m],
 ];
