@@ -86,6 +86,12 @@ export function componentsOf(parts: Parts, options: ServiceOptions): readonly Co
         await power.load();
       },
     },
+    {
+      name: "last readings of the network",
+      startsIn: "reader",
+      start: async () => await network.readings.load(),
+      stop: async () => await network.readings.save(),
+    },
     { name: "tasks and their cancellations", startsIn: "command", start: async () => await tasks.load() },
     {
       name: "observation of hosts",

@@ -55,6 +55,7 @@ import { RateLimiter } from "./moves/rate-limiter.ts";
 import { RunningBatches } from "./state/running-batches.ts";
 import { UnfinishedMoves } from "./state/unfinished-moves.ts";
 import { FabricAccess } from "./network/fabric-view.ts";
+import { withReadingsOf } from "./network/last-readings.ts";
 import { NetworkLoop } from "./network/network-loop.ts";
 import { StorageController } from "./disks/storage-controller.ts";
 import { CpuEnforcer } from "./rules/cpu-enforcer.ts";
@@ -134,7 +135,7 @@ export class Service implements ControlPlane {
     const taskLog = new TaskLog({ store: store.tasks, clock, log });
     const parentTasks = new ParentTasks({ store: store.tasks, clock, log, taskLog });
     const intents = new CurrentIntents({ store: store.intents, clock, taskLog, log });
-    const network = new NetworkLoop(world);
+    const network = new NetworkLoop(world, store);
     const isReadOnly = store.journal.readOnly;
     const eventWriter = new ClusterEventWriter({
       clock: world.clock,
@@ -212,7 +213,10 @@ export class Service implements ControlPlane {
       ...shared,
       ...withManaged,
       otherWork: diskQueue,
-      world: settlingWorld(world, (host) => failover.isOff(host)),
+      world: withReadingsOf(
+        world,
+        settlingWorld(world, (host) => failover.isOff(host)),
+      ),
       maxMoves: options.maxMoves,
       settleBatches: async () => await this.batches.settle(),
       onReport: (report, request) => {

@@ -6,6 +6,7 @@
  * 2. A failed write rejects with `store.failed`, and the store remains usable.
  * 3. Opening a second writer fails with `store.locked` and names the current writer. A dead writer is replaced.
  */
+import type { FabricPort } from "@trunkline/fabric";
 import type { DiskMoveState, MoveState, MoveEvent } from "@trunkline/migration";
 import type {
   AlarmRecord,
@@ -43,6 +44,7 @@ import type {
   VmPlacements,
   VmRestart,
 } from "@trunkline/model";
+import type { HostLink } from "./host/host-link.ts";
 import type { LoadHistory } from "./load-history.ts";
 import type { TaskChange, TaskRecords } from "./task-records.ts";
 
@@ -128,6 +130,13 @@ export interface EventLog {
   onAppend(listener: (event: LoggedEvent) => void): () => void;
 }
 
+/** The last VLANs that were read from a switch (`ports`) or a Linux host (`links`). */
+export interface DeviceReading {
+  readonly device: string;
+  readonly ports?: readonly FabricPort[];
+  readonly links?: readonly HostLink[];
+}
+
 /**
  * Desired state set by operators, and the progress towards it. `put` methods add a record or replace the record with
  * the same key. Lists are sorted by their key, except batches. A `change` is stored in the transaction of its record.
@@ -153,6 +162,8 @@ export interface Intents {
   alarms(): Promise<readonly AlarmRecord[]>;
   putAlarm(record: AlarmRecord): Promise<void>;
   removeAlarm(id: string): Promise<void>;
+  deviceReadings(): Promise<readonly DeviceReading[]>;
+  putDeviceReading(reading: DeviceReading): Promise<void>;
   restarts(): Promise<readonly VmRestart[]>;
   putRestart(restart: VmRestart): Promise<void>;
   removeRestart(vm: VmId): Promise<void>;

@@ -1,21 +1,64 @@
-import { emptyFabric, indexFabric } from "@trunkline/fabric";
-import type { Fabric } from "@trunkline/fabric";
+import { hostName } from "@trunkline/model";
+import { silentLog } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
+import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
+import { openStore } from "@trunkline/store";
 import { expect, test } from "vitest";
-import { fabricNow } from "./fabric-now.ts";
-import { readFabric } from "./read-fabric.ts";
+import { Service } from "../index.ts";
+import { replaced } from "../metrics/measured-ports.ts";
 
-const port = (...trunks: readonly number[]) => ({ name: "p1", vlans: { kind: "trunk", trunks } }) as const;
+const hosts = ["h1", "h2"];
+const port = (name: string, ...trunks: readonly number[]) => ({ name, vlans: { kind: "trunk", trunks } }) as const;
 
-test("the last reading of a silent Open vSwitch takes precedence over the document", async () => {
-  const answers = [[{ name: "br0", ports: [port(20)] }]];
-  const readBridges = async () => answers.pop() ?? (await Promise.reject(new Error("no answer")));
-  const inventory = { hosts: [], switches: [{ name: "sw" }], links: [] };
-  const world = { inventory, virtualSwitches: () => [{ name: "sw", bridge: "br0", readBridges }] } as unknown as World;
-  const document: Fabric = { ...emptyFabric, devices: [{ name: "sw", kind: "switch", ports: [port(10, 20)] }] };
-  for (const knowledge of ["observed", "assumed", "assumed"]) {
-    const reading = await readFabric(world, new AbortController().signal);
-    const fabric = fabricNow({ document, inventory: world.inventory, reading, placements: new Map() });
-    expect(indexFabric(fabric).port({ device: "sw", port: "p1" })).toEqual({ ...port(20), knowledge });
-  }
+const withSilentSwitch = (world: World): World =>
+  replaced(world, {
+    virtualSwitches: () =>
+      world
+        .virtualSwitches()
+        .map((device) =>
+          device.name === "s1"
+            ? replaced(device, { readBridges: async () => await Promise.reject(new Error("no answer")) })
+            : device,
+        ),
+  });
+
+test.each([
+  ["refused", [20]],
+  ["completed", [10, 20]],
+])("after a restart, a migration is %s if a silent switch last carried %j", async (outcome, vlans) => {
+  const clock = new VirtualClock();
+  const store = await openStore({ path: ":memory:", clock });
+  const cluster = new SimulatedCluster({
+    ...oneSwitch(hosts, 1e9),
+    switches: [{ name: "s1", ports: [port("to-h1", 10, 20), port("to-h2", ...vlans)] }],
+    hosts: hosts.map((name, at) => ({
+      name,
+      memoryMiB: 4096,
+      cpuThreads: 8,
+      migration: { address: `10.20.0.${at + 1}`, vlan: 20 },
+    })),
+    vms: [{ name: "vm1", host: "h1", memoryMiB: 256, dirtyRateBps: 1e6, workingSetMiB: 16, nics: [{ vlans: [10] }] }],
+    seed: 1,
+    clock,
+  });
+  const options = { store, as: "service", observeIntervalMs: 60_000, maxMoves: 1, log: silentLog } as const;
+  const first = new Service({ ...options, world: cluster.connect("first").world });
+  await clock.run(first.start());
+  await clock.run(first.stop(AbortSignal.abort()));
+
+  const second = new Service({ ...options, world: withSilentSwitch(cluster.connect("second").world) });
+  await clock.run(second.start());
+  const move = {
+    vm: "vm1",
+    target: hostName("h2"),
+    driver: "client",
+    mode: "auto",
+    handover: false,
+    priority: 0,
+  } as const;
+  const { request } = await clock.run(second.moves.request(move, "ann"));
+  await clock.run(clock.sleep(60_000, new AbortController().signal));
+  expect((await store.journal.findMove(request.id))?.report?.outcome).toBe(outcome);
+  await clock.run(second.stop(AbortSignal.abort()));
+  await store.close();
 });

@@ -5,9 +5,10 @@
 import type { Fabric } from "@trunkline/fabric";
 import { networkLinks } from "@trunkline/fabric";
 import type { NetworkLink } from "@trunkline/model";
-import type { World } from "@trunkline/ports";
+import type { Store, World } from "@trunkline/ports";
 import { repeat, unlessAborted } from "@trunkline/ports";
 import { fabricNow } from "./fabric-now.ts";
+import { StoredReadings } from "./last-readings.ts";
 import { PortMeter } from "./port-loads.ts";
 import { readFabric } from "./read-fabric.ts";
 import { tryRead } from "../concurrency/try-read.ts";
@@ -20,6 +21,7 @@ const limits = {
 } as const;
 
 export class NetworkLoop {
+  readonly readings: StoredReadings;
   readonly #world: World;
   readonly #meter: PortMeter;
   readonly #abortController = new AbortController();
@@ -27,7 +29,8 @@ export class NetworkLoop {
   #document: Fabric | undefined;
   #cycles: Promise<void> | undefined;
 
-  constructor(world: World) {
+  constructor(world: World, store: Store) {
+    this.readings = new StoredReadings(world, store);
     this.#world = world;
     this.#meter = new PortMeter(world);
   }
@@ -43,7 +46,11 @@ export class NetworkLoop {
   }
 
   start(): void {
-    this.#cycles ??= repeat(async () => await this.#observe(limits.networkPollMs), {
+    const cycle = async (): Promise<void> => {
+      await this.#observe(limits.networkPollMs);
+      await this.readings.save();
+    };
+    this.#cycles ??= repeat(cycle, {
       clock: this.#world.clock,
       signal: this.#abortController.signal,
       pauseMs: limits.networkCycleMs,

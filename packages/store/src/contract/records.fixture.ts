@@ -97,6 +97,14 @@ export function recordsSuite(create: NewDatabase): void {
       });
     });
 
+    it("keep the last reading of each network device", async () => {
+      const reading = { device: "sw", ports: [{ name: "p1", vlans: { kind: "trunk", trunks: [20] } }] } as const;
+      await opened.store.intents.putDeviceReading({ device: "sw", ports: [] });
+      await opened.store.intents.putDeviceReading(reading);
+      await opened.restart();
+      expect(await opened.store.intents.deviceReadings()).toEqual([reading]);
+    });
+
     it("keep where an alarm was sent, and who acknowledged it", async () => {
       const acknowledged = { by: "ann", at: "now", comment: "" };
       const alarm = {

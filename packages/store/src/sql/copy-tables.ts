@@ -20,6 +20,7 @@ const keys = {
   rule: ["name"],
   setting: ["id"],
   alarm: ["id"],
+  network_reading: ["device"],
   pool: ["name"],
   restart: ["vm"],
   last_seen: ["vm"],

@@ -15,7 +15,7 @@ import type {
   VmRestart,
   UpdateRun,
 } from "@trunkline/model";
-import type { Intents, TaskChange } from "@trunkline/ports";
+import type { DeviceReading, Intents, TaskChange } from "@trunkline/ports";
 import type { Access } from "./access.ts";
 import { JsonTable } from "./json-table.ts";
 import { replace } from "./replace.ts";
@@ -32,6 +32,7 @@ export class SqlIntents implements Intents {
   readonly #rules: JsonTable<Rule>;
   readonly #pools: JsonTable<ResourcePool>;
   readonly #alarms: JsonTable<AlarmRecord>;
+  readonly #readings: JsonTable<DeviceReading>;
   readonly #restarts: JsonTable<VmRestart>;
   readonly #placements: JsonTable<VmPlacements>;
   readonly #automation: JsonTable<Automation, 1>;
@@ -46,6 +47,7 @@ export class SqlIntents implements Intents {
     this.#rules = new JsonTable(access, "rule", "name", "rule");
     this.#pools = new JsonTable(access, "pool", "name", "pool");
     this.#alarms = new JsonTable(access, "alarm", "id", "record");
+    this.#readings = new JsonTable(access, "network_reading", "device", "reading");
     this.#restarts = new JsonTable(access, "restart", "vm", "restart");
     this.#placements = new JsonTable(access, "placement", "vm", "placements");
     this.#automation = new JsonTable(access, "automation", "id", "automation");
@@ -79,6 +81,9 @@ export class SqlIntents implements Intents {
   alarms = async (): Promise<readonly AlarmRecord[]> => await this.#alarms.all();
   putAlarm = async (record: AlarmRecord): Promise<void> => await this.#alarms.put(record.alarm.id, record);
   removeAlarm = async (id: string): Promise<void> => await this.#alarms.remove(id);
+
+  deviceReadings = async (): Promise<readonly DeviceReading[]> => await this.#readings.all();
+  putDeviceReading = async (reading: DeviceReading): Promise<void> => await this.#readings.put(reading.device, reading);
 
   restarts = async (): Promise<readonly VmRestart[]> => await this.#restarts.all();
   putRestart = async (restart: VmRestart): Promise<void> => await this.#restarts.put(restart.vm, restart);

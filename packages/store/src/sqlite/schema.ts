@@ -148,6 +148,7 @@ export const migrations: readonly (readonly string[])[] = [
     "create index task_open on task (is_queued, sequence) where is_over = 0",
     "create index task_by_parent on task (parent, sequence) where parent is not null",
   ],
+  ["create table network_reading (device text primary key, reading text not null) strict"],
 ];
 
 /** The migration to this version also merges older tables. PostgreSQL does that later, see `open-postgres.ts`. */
