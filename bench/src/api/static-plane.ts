@@ -74,6 +74,9 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
     },
     failover: {
       status: () => ({ automation: "off", hosts: [], vms: [] }),
+      checkedStatus: async () => ({ automation: "off", hosts: [], vms: [] }),
+      expectedVms: () => [],
+      lostAutostarts: () => [],
       powerProblems: () => [],
       confirmOff: refuse,
       changeLease: refuse,

@@ -258,6 +258,13 @@ export const configSchema = z
           .max(1_000)
           .default([])
           .describe("VMs that start after others, such as `app* after db1`."),
+        keepAutostart: z
+          .array(z.string().min(1).max(255))
+          .max(1_000)
+          .default([])
+          .describe(
+            "VMs that the controller needs, such as `dns*`. They keep libvirt's autostart, and so do not fail over.",
+          ),
         monitoredVms: z
           .array(z.string().min(1).max(255))
           .max(1_000)

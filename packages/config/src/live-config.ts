@@ -46,6 +46,7 @@ export const changeable: ReadonlySet<string> = new Set([
   "failover.automation",
   "failover.firstVms",
   "failover.startAfter",
+  "failover.keepAutostart",
   "failover.monitoredVms",
   "failover.emptyCutOffHosts",
 ]);

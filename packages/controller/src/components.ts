@@ -92,6 +92,7 @@ export function componentsOf(parts: Parts, options: ServiceOptions): readonly Co
       start: async () => await network.readings.load(),
       stop: async () => await network.readings.save(),
     },
+    { name: "boots of hosts", startsIn: "service", start: async () => await failover.load() },
     { name: "tasks and their cancellations", startsIn: "command", start: async () => await tasks.load() },
     {
       name: "observation of hosts",

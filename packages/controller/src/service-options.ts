@@ -38,6 +38,8 @@ export interface ServiceOptions {
   readonly alarms?: AlarmSending & LoadThresholds;
   /** Reports why the store rejects writes. Without this function, the store is not checked. */
   readonly storeProblem?: () => StoreProblem | undefined;
+  /** True if other controllers can take over, because the store is a database. */
+  readonly hasSharedStore?: boolean;
   /** If absent, no history is deleted. */
   readonly retention?: RetentionSettings;
   readonly log: ServiceLog;

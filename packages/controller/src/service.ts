@@ -191,7 +191,9 @@ export class Service implements ControlPlane {
       snapshot: () => cluster.own(),
       refreshHosts: async (some: readonly HostName[]) =>
         void (await Promise.allSettled([collector.refreshHosts(some, stopSignal), managed.refresh(some, stopSignal)])),
-      startVerdicts: () => startVerdicts({ ...context(), snapshot: cluster.own() }),
+      startVerdicts: (predictsFailure = false) =>
+        startVerdicts({ ...context(), snapshot: cluster.own(), predictsFailure }),
+      storeProblem: () => options.storeProblem?.()?.why,
       second: new SecondDefinitions(world),
     };
     const withManaged = { context, snapshot: () => cluster.snapshot() };
@@ -200,6 +202,8 @@ export class Service implements ControlPlane {
       ...shared,
       moves: { unfinished },
       config: options.failover ?? restartsNothing,
+      wakesHosts: () => options.power?.automation === "automatic",
+      hasSharedStore: options.hasSharedStore === true,
       reservedHosts: () => (options.power ?? manualPower).failoverHosts,
       isOffByOrder: isOff,
     });
@@ -297,6 +301,7 @@ export class Service implements ControlPlane {
       returns,
       updates,
       cutOff,
+      autostarts: failover.autostarts,
       failover: outlivesProcess ? failover : undefined,
     });
     this.hostPlans = new HostPlans({
@@ -312,7 +317,12 @@ export class Service implements ControlPlane {
     this.moveEvents = moveEvents;
     this.batches = batchRequests;
     this.balance = balance;
-    this.rules = new RuleController({ ...shared, ...withManaged, balance });
+    this.rules = new RuleController({
+      ...shared,
+      ...withManaged,
+      balance,
+      warningsOf: (rules) => failover.warningsOfRules(rules),
+    });
     const enforcer = new CpuEnforcer({
       ...shared,
       pools: () => intents.pools.all(),
@@ -382,6 +392,9 @@ export class Service implements ControlPlane {
       queue.pump();
     });
     hostEvents.listen(({ host, event }) => vms.heard(host, event));
+    hostEvents.listen(({ host, event }) => {
+      if (event.kind === "connection-lost") failover.connectionLost(host);
+    });
     hostEvents.listen(({ event }) => enforcer.heard(event));
     eventWriter.written.listen((events) => this.#observed(events));
     managed.changed.listen(({ cluster: changed, isBack }) => {

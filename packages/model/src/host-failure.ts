@@ -31,4 +31,9 @@ export interface LastSeenVm extends VmSummary {
   readonly startsWithHost: boolean;
   /** The host's own autostart is still enabled for the VM. */
   readonly hostStartsIt: boolean;
+  /**
+   * The record may have missed changes: it comes from a backup, failover was off, or the host was not in the inventory.
+   * The next observation of the VM ends this.
+   */
+  readonly isUnverified?: boolean;
 }

@@ -6,6 +6,7 @@ import type { HostFailure } from "./records/host-failure.ts";
 import type { HostHold } from "./records/host.ts";
 import type { AwayVm } from "./records/maintenance.ts";
 import type { HostStandby } from "./records/standby.ts";
+import type { HostNetwork } from "./records/host-profile.ts";
 
 /** The stored state of a host. It is stored as JSON before any action. */
 export interface HostRecord {
@@ -19,6 +20,25 @@ export interface HostRecord {
   readonly lease?: HostLease;
   readonly networkLoss?: NetworkLoss;
   readonly away?: AwayVms;
+  readonly boot?: HostBoot;
+  readonly addresses?: HostAddresses;
+}
+
+/** The last boot of a host that the controller has handled. */
+export interface HostBoot {
+  readonly host: HostName;
+  /** The kernel's boot ID. Absent if the host has no shell. */
+  readonly id?: string | undefined;
+  /** A time at which the host ran in this boot. */
+  readonly seenAt: string;
+  /** The host booted in maintenance, so its VMs with autostart start when the maintenance ends. */
+  readonly isAutostartDue?: boolean;
+}
+
+/** The addresses at which other hosts ping this host, for a controller that starts while the host is silent. */
+export interface HostAddresses {
+  readonly host: HostName;
+  readonly network: HostNetwork;
 }
 
 export interface NetworkLoss {

@@ -13,6 +13,16 @@ export interface BackedUpVm extends KeptDefinition {
   readonly snapshots?: readonly VmSnapshot[];
   /** Parts of the VM that a start from this definition lacks, each as a sentence. Absent: none. */
   readonly lostInRestart?: readonly string[];
+  /** Absent if the VM was never read while it ran. */
+  readonly lastRun?: ImagesOfRun | undefined;
+}
+
+/** What the last read of a running VM proves about its images. */
+export interface ImagesOfRun {
+  /** The image that the VM wrote to, by the target of the disk. */
+  readonly inUse: Readonly<Record<string, DiskBacking>>;
+  /** Names of images that were outdated then: the VM's earlier images, and those of its definitions on other hosts. */
+  readonly older: readonly string[];
 }
 
 export interface BackedUpDisk {

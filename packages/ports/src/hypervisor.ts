@@ -174,6 +174,8 @@ export interface HostSurvey {
   readonly numaNodes?: number;
   /** Busy time of all threads since the host started. Undefined if the host does not report it. */
   readonly cpuBusyNs: number | undefined;
+  /** Time since the host started, estimated from its CPU times. Undefined if the host does not report them. */
+  readonly uptimeMs?: number | undefined;
   readonly memoryMiB: number;
   readonly memoryFreeMiB: number;
   readonly vms: readonly VmSurvey[];

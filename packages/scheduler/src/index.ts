@@ -36,6 +36,7 @@ export { failoverQuestions, planFailover } from "./failover/plan-failover.ts";
 export { failoverReserve } from "./failover/reserve.ts";
 export type { ReserveChange } from "./failover/reserve.ts";
 export { planVerdict, protectionVerdict, whyConfirmed } from "./failover/verdicts.ts";
+export type { FailoverDryRun } from "./failover/verdicts.ts";
 export type { FailoverInput } from "./failover/plan-failover.ts";
 export { placeRestarts } from "./failover/place-restarts.ts";
 export type { RestartPlace } from "./failover/place-restarts.ts";

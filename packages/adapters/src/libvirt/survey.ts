@@ -49,6 +49,7 @@ export class Surveyor {
     return {
       ...constants,
       cpuBusyNs: cpu === undefined ? undefined : sumOf(cpu.params, busyStates),
+      uptimeMs: cpu && sumOf(cpu.params, ["kernel", "user", "idle", "iowait"]) / constants.cpuThreads / 1e6,
       memoryMiB: Math.floor(sumOf(memory.params, ["total"]) / 1024 - hugePagesMiB),
       memoryFreeMiB: Math.floor(availableKiB(memory.params) / 1024),
       vms: await this.#vmsOf(session, records, known, signal),

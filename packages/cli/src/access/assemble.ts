@@ -70,6 +70,7 @@ export async function assemble(options: AssembleOptions): Promise<Controller> {
     retention: config.retention,
     alarms: options.as === "service" && following === undefined ? alarmsOf(options, world) : undefined,
     storeProblem: options.storeProblem,
+    hasSharedStore: config.store !== undefined,
     onHostUpdated: (host) => metrics.hostUpdated(host),
 
     log: options.log ?? serviceLogOf(logger),

@@ -8,7 +8,7 @@ import { systemClock } from "@trunkline/adapters";
 import { databaseClient, writeOwn } from "@trunkline/config";
 import { openPostgres, openStore } from "@trunkline/store";
 import type { ServiceConfig } from "@trunkline/config";
-import type { PostgresStore } from "@trunkline/store";
+import type { OpenStore, PostgresStore } from "@trunkline/store";
 import type { Store } from "@trunkline/ports";
 import { storeWith } from "@trunkline/ports";
 import { journalPath, stateFolder } from "../context.ts";
@@ -18,7 +18,7 @@ export type Database = NonNullable<ServiceConfig["store"]>;
 
 export type StateStore = Store &
   Pick<PostgresStore, "lastHolder" | "announce"> &
-  Partial<Pick<PostgresStore, "lost" | "keyOf" | "reachOfOthers">>;
+  Partial<Pick<PostgresStore, "lost" | "keyOf" | "reachOfOthers"> & Pick<OpenStore, "reserveSpace">>;
 
 const databaseFile = (folder: string): string => join(folder, "database.json");
 

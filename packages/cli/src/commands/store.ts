@@ -2,10 +2,10 @@ import { Argument } from "commander";
 import type { Command } from "commander";
 import { systemClock } from "@trunkline/adapters";
 import { databaseClient, readConfig } from "@trunkline/config";
-import { backUpStore, moveStore, restoreStore } from "@trunkline/store";
-import { TrunklineError } from "@trunkline/model";
+import { backUpStore, markRestored, moveStore, restoreBackup } from "@trunkline/store";
+import { TrunklineError, countText } from "@trunkline/model";
 import { actAsOwnerOf } from "../access/act-as-owner.ts";
-import { databaseOf, rememberDatabase } from "../access/state-store.ts";
+import { databaseOf, openStateStore, rememberDatabase } from "../access/state-store.ts";
 import { journalPath, stateFolder } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { printJson, printText } from "../output/print.ts";
@@ -25,6 +25,14 @@ export function addStoreCommands(program: Command): void {
     .description("restore a backup; keeps the old store; stop the controller first; not for PostgreSQL")
     .action(async (file: string, _: unknown, command: Command) => {
       await restore(file, command.optsWithGlobals<GlobalOptions>());
+    });
+  store
+    .command("mark-restored")
+    .description(
+      "mark the records of VMs as old after a restore by other means, such as pg_restore; stop the controller first",
+    )
+    .action(async (_: unknown, command: Command) => {
+      await mark(command.optsWithGlobals<GlobalOptions>());
     });
   store
     .command("move")
@@ -73,13 +81,26 @@ async function backup(file: string, options: GlobalOptions): Promise<void> {
 
 async function restore(file: string, options: GlobalOptions): Promise<void> {
   const path = journalPath(options);
-  refuseDatabase(options, "pg_restore");
-  const { replaced } = await restoreStore({ from: file, to: path, clock: systemClock });
+  refuseDatabase(options, "pg_restore. Afterwards, run: trunkline store mark-restored");
+  const { replaced } = await restoreBackup({ from: file, to: path, clock: systemClock });
   if (options.json === true) printJson({ store: path, file, replaced });
   else
     printText(
       `${path} was restored from ${file}` + (replaced === null ? "" : `; the previous store was kept in ${replaced}`),
     );
+}
+
+async function mark(options: GlobalOptions): Promise<void> {
+  actAsOwnerOf(stateFolder(options));
+  const store = await openStateStore(options, false);
+  try {
+    await markRestored(store, systemClock.timestamp());
+    const vms = (await store.definitions.list()).length;
+    if (options.json === true) printJson({ vms });
+    else printText(`the controller will read ${countText(vms, "VM")} again before a failover`);
+  } finally {
+    await store.close();
+  }
 }
 
 /** Rejects stores in a database, because backup and restore copy files. */

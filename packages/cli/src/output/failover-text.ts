@@ -77,7 +77,11 @@ const protectionColumns: readonly Column<HostProtection>[] = [
   { title: "HOST", value: ({ host }) => host },
   { title: "PROVEN OFF BY", value: ({ by }) => proofs[by] },
   { title: "WITHIN", value: ({ withinS }) => (withinS === null ? "–" : `${withinS} s`), isNumber: true },
-  { title: "WHY", value: ({ why }) => why ?? "" },
+  {
+    title: "WHY",
+    value: ({ why, fenceProblem }) =>
+      why ?? (fenceProblem === undefined ? "" : `only after a power loss: ${fenceProblem}`),
+  },
 ];
 
 const hostColumns = (now: string): readonly Column<HostFailure>[] => [
@@ -95,11 +99,12 @@ const proofText = ({ by, name }: NonNullable<HostFailure["proof"]>): string =>
   by === "person" ? `${name} confirmed that the host is off` : name;
 
 function nextText(
-  { host, phase, silentSince }: HostFailure,
+  { host, phase, silentSince, isAlive }: HostFailure,
   automation: FailoverStatus["automation"],
   by: HostProtection["by"] | undefined,
   now: string,
 ): string {
+  if (isAlive === true) return `  ${host} still runs: check its libvirt and its management network`;
   if (phase === "unproven") return `  if you are sure that ${host} is off: trunkline host confirm-off ${host}`;
   if (automation !== "automatic" || (phase !== "silent" && phase !== "suspect")) return "";
   if (by === "person") return "";

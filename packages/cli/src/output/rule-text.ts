@@ -9,8 +9,12 @@ export function ruleListText(rules: readonly RuleStatus[]): string {
   return [table(rules, columns), ...reasons].join("\n");
 }
 
-export function ruleStatusText({ rule, state, why }: RuleStatus): string {
-  return [`rule ${rule.name}: ${ruleText(rule)}; it is ${state}`, ...why.map((sentence) => `  ${sentence}`)].join("\n");
+export function ruleStatusText({ rule, state, why, warnings = [] }: RuleStatus): string {
+  return [
+    `rule ${rule.name}: ${ruleText(rule)}; it is ${state}`,
+    ...why.map((sentence) => `  ${sentence}`),
+    ...warnings.map((text) => `  warn   ${text}`),
+  ].join("\n");
 }
 
 export function previewText({ status, others, plan }: RulePreview): string {

@@ -120,7 +120,10 @@ async function run(serving: Serving): Promise<void> {
   const storeWatch = new StoreWatch({
     clock: systemClock,
     machine: hostname(),
-    write: async () => await store.announce(announce.url, announce.certificate),
+    write: async () => {
+      await store.announce(announce.url, announce.certificate);
+      store.reserveSpace?.();
+    },
     freeBytes: async () => (store.keyOf === undefined ? await freeBytesIn(folder) : undefined),
   });
   const settings = await LiveConfig.open(config, writtenFields(options.config), store.intents);

@@ -35,9 +35,20 @@ export interface LoggerOptions extends Partial<ServiceConfig["log"]> {
 
 export type { Logger } from "pino";
 
-export function createLogger(options: LoggerOptions): Logger {
+/** Maximum size of the lines that wait while the log cannot be written. Further lines are dropped. */
+const unwrittenBytes = 4 * 1024 ** 2;
+
+function standardError(): DestinationStream {
   // Synchronous, so that the last line before a crash is written.
-  const stream = options.stream ?? destination({ dest: 2, sync: true });
+  const stream = destination({ dest: 2, sync: true, maxLength: unwrittenBytes });
+  // A full disk must not end the controller. An empty write tries the waiting lines again.
+  stream.on("error", () => undefined);
+  stream.on("drop", (line: string) => line === "" || stream.write(""));
+  return stream;
+}
+
+export function createLogger(options: LoggerOptions): Logger {
+  const stream = options.stream ?? standardError();
   const logger = pino(
     {
       level: options.level ?? "info",

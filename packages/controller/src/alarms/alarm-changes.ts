@@ -44,9 +44,9 @@ export function notificationFor(
   return { raised: raised.map(({ alarm }) => alarm), ended: ended.map(({ alarm }) => alarm) };
 }
 
-/** Migrations that Trunkline did not start have no report, so only an alarm shows their damage. */
+/** Migrations that Trunkline did not start have no report, so only an alarm shows their damage. The alarm of a restart ends as soon as its host returns. */
 const isUrgent = ({ kind, move }: Alarm): boolean =>
-  (kind === "vm-cut-off" || kind === "trombone") && move === undefined;
+  kind === "vm-restarted" || ((kind === "vm-cut-off" || kind === "trombone") && move === undefined);
 
 export function recordAfterSending(
   record: AlarmRecord,

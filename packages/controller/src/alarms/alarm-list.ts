@@ -42,6 +42,7 @@ export class AlarmList {
 
   async list(signal: AbortSignal): Promise<readonly Alarm[]> {
     const plane = this.#plane;
+    const failover = await plane.failover.checkedStatus();
     const snapshot = plane.cluster.snapshot();
     const names = snapshot.hosts.map(({ name }) => name);
     const emptied = snapshot.hosts.filter(({ maintenance }) => maintenance !== "no");
@@ -57,7 +58,6 @@ export class AlarmList {
         plane.fabric.health(),
         plane.managers.alarms(signal),
       ]);
-    const failover = plane.failover.status();
     return findAlarms({
       snapshot,
       // An unfinished migration has a report only while its result is unknown.
@@ -70,6 +70,8 @@ export class AlarmList {
       updates,
       restarts: failover.vms,
       failover,
+      expectedVms: plane.failover.expectedVms(),
+      lostAutostarts: plane.failover.lostAutostarts(),
       secondDefinitions: plane.vms.secondDefinitions(),
       cutOff: plane.hosts.cutOff(),
       powerProblems: plane.failover.powerProblems(),

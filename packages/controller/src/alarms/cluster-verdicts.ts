@@ -18,6 +18,10 @@ export class ClusterVerdicts implements VerdictPlane {
     const { hosts } = cluster.snapshot();
     // Managers restart and update their own hosts.
     if (hosts.length > 0 && hosts.every(({ manager }) => manager !== undefined)) return [network];
-    return [...failoverVerdicts(failover.status()), network, { subject: "updates", ...updates.pending().verdict }];
+    return [
+      ...failoverVerdicts(await failover.checkedStatus()),
+      network,
+      { subject: "updates", ...updates.pending().verdict },
+    ];
   }
 }

@@ -1,6 +1,6 @@
 import { isCriticalFinding } from "@trunkline/fabric";
 import type { Finding } from "@trunkline/fabric";
-import { commandLine } from "@trunkline/model";
+import { commandLine, listText } from "@trunkline/model";
 import type { JournalDiskMove } from "@trunkline/ports";
 import { isOffByOrder } from "@trunkline/scheduler";
 import type { CutOffHost } from "@trunkline/scheduler";
@@ -10,6 +10,7 @@ import type {
   FailoverStatus,
   HostName,
   HostStandby,
+  LastSeenVm,
   LoadSample,
   MoveReport,
   RuleStatus,
@@ -50,7 +51,9 @@ export interface AlarmSources {
   readonly standbys: readonly HostStandby[];
   readonly updates: UpdateRun | undefined;
   readonly restarts: readonly VmRestart[];
-  readonly failover?: Pick<FailoverStatus, "automation" | "protection" | "reserve" | "verdict">;
+  readonly failover?: Pick<FailoverStatus, "automation" | "protection" | "reserve" | "verdict" | "unprotected">;
+  readonly expectedVms?: readonly LastSeenVm[];
+  readonly lostAutostarts?: readonly LastSeenVm[];
   readonly secondDefinitions: readonly SecondDefinition[];
   readonly cutOff?: readonly CutOffHost[];
   readonly powerProblems: readonly { readonly host: HostName; readonly why: string }[];
@@ -88,7 +91,9 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
     ...crashedVms(snapshot),
     ...sources.storage.stopped.map(stoppedByDisk),
     ...restarts.flatMap((restart) => notRestarted(restart, snapshot)),
-    ...sources.secondDefinitions.map(definedTwice),
+    ...restarts.flatMap(restartedElsewhere),
+    ...(sources.lostAutostarts ?? []).map(lostAutostart),
+    ...sources.secondDefinitions.map((second) => definedTwice(second, snapshot)),
     ...silentHosts(sources),
     ...(sources.cutOff ?? []).map(cutOffHost),
     ...failedUpdates(sources.updates),
@@ -126,7 +131,7 @@ const named = ({ of, ...alarm }: Untitled): Alarm => ({ id: `${alarm.kind}:${of}
 function failedStore(trouble: StoreProblem | undefined): readonly Untitled[] {
   if (trouble === undefined) return [];
   const { machine, why, since } = trouble;
-  const title = `the controller on ${machine} cannot use its database, so it starts no migrations`;
+  const title = `the controller on ${machine} cannot use its database, so it starts no migrations, and failover is at risk`;
   return [{ ...critical("store-failed", machine), title, why, since }];
 }
 
@@ -143,9 +148,17 @@ function weakFailover({ failover, snapshot }: AlarmSources): readonly Untitled[]
   const ofVerdict = (alarm: Omit<Untitled, "why" | "since">, verdict: Verdict | undefined): readonly Untitled[] =>
     verdict?.state === "bad" ? [{ ...alarm, why: verdict.summary, since: null }] : [];
   const capacity = { ...warning("failover-reserve", "memory"), title: "too little memory for a failover" };
-  const protection = { ...warning("failover-unprotected", "cluster"), title: "a failover may not start automatically" };
+  const protection = { ...warning("failover-unprotected", "cluster"), title: "failover does not protect all VMs" };
   return [
     ...leases,
+    ...(failover.unprotected ?? []).map(({ vm, name, host, why }) => ({
+      ...warning("vm-unprotected", vm),
+      title: `${name} would not restart if ${host} fails`,
+      why,
+      since: null,
+      vm,
+      host,
+    })),
     ...ofVerdict(capacity, failover.reserve?.verdict),
     // A manual failover is the operator's choice.
     ...(failover.automation === "automatic" ? ofVerdict(protection, failover.verdict) : []),
@@ -252,12 +265,22 @@ function pausedUpdates(run: UpdateRun | undefined): readonly Untitled[] {
   return [{ ...warning("update-paused", run.id), title, why: run.why ?? "reason unknown", since: null }];
 }
 
-function silentHosts({ snapshot: { hosts, vms }, standbys, updates }: AlarmSources): readonly Untitled[] {
+function silentHosts({
+  snapshot: { hosts, vms },
+  standbys,
+  updates,
+  expectedVms = [],
+}: AlarmSources): readonly Untitled[] {
   const phases = new Map(standbys.map(({ host, phase }) => [host, phase]));
   return hosts.flatMap(({ name, reach }): readonly Untitled[] => {
     if (reach.kind !== "unreachable" || isOffByOrder(name, { standby: phases.get(name), updates })) return [];
-    const running = vms.filter(({ host, power }) => host === name && power === "running").length;
-    const about = { why: reach.why, since: reach.since, host: name };
+    // The snapshot lacks the VMs of a host that failed before this controller started.
+    const expected = expectedVms.filter(({ host }) => host === name);
+    const running = new Set(
+      [...vms, ...expected].flatMap(({ id, host, power }) => (host === name && power === "running" ? [id] : [])),
+    ).size;
+    const affected = expected.length === 0 ? "" : `; affected VMs: ${listText(expected.map((vm) => vm.name))}`;
+    const about = { why: `${reach.why}${affected}`, since: reach.since, host: name };
     if (running === 0) return [{ ...warning("host-silent", name), title: `${name} does not answer`, ...about }];
     const title = `${name} does not answer; ${vmsText(running)} ran on the host at its last answer`;
     return [{ ...critical("host-silent", name), title, ...about }];
@@ -359,14 +382,37 @@ const quarantinedHosts = ({ hosts }: Snapshot): readonly Untitled[] =>
         ],
   );
 
-function notRestarted({ vm, name, from, phase, why, since }: VmRestart, { takenAt }: Snapshot): readonly Untitled[] {
-  const isOverdue = phase === "lost" && Date.parse(takenAt) - Date.parse(since) >= limits.restartWaitMs;
+function notRestarted(restart: VmRestart, { takenAt }: Snapshot): readonly Untitled[] {
+  const { vm, name, from, phase, why, tries = [] } = restart;
+  // Each failed attempt begins a new phase.
+  const since = tries[0]?.at ?? restart.since;
+  const isOverdue = phase !== "running" && Date.parse(takenAt) - Date.parse(since) >= limits.restartWaitMs;
   if (phase !== "held" && phase !== "given-up" && !isOverdue) return [];
-  const title = `${name} has not restarted since ${from} failed`;
+  const isMissing = phase === "given-up" && tries.length === 0;
+  const title = isMissing
+    ? `${name} no longer runs on ${from}`
+    : `${name} has not restarted since ${from} ${restart.afterBoot === true ? "booted" : "failed"}`;
   return [{ ...critical("vm-not-restarted", vm), title, why: why ?? "reason unknown", since, vm, host: from }];
 }
 
-function definedTwice({ vm, name, host, place, isAutostarted, otherDisks, since }: SecondDefinition): Untitled {
+function restartedElsewhere({ vm, name, from, phase, target, since }: VmRestart): readonly Untitled[] {
+  if (phase !== "running" || typeof target !== "string" || target === from) return [];
+  const title = `${name} was restarted on ${target}`;
+  return [{ ...warning("vm-restarted", vm), title, why: `its host ${from} failed`, since, vm, host: target }];
+}
+
+const lostAutostart = ({ id, name, host }: LastSeenVm): Untitled => ({
+  ...warning("autostart-lost", id),
+  title: `${name} no longer starts with ${host}, which has left the inventory`,
+  why: `automatic failover had taken its autostart over. If ${host} still has the only copy of the VM, run there: ${commandLine(["virsh", "autostart", name])}. End this alarm with: ${commandLine(["trunkline", "failover", "cancel", name])}`,
+  since: null,
+});
+
+function definedTwice(
+  { vm, name, host, place, isAutostarted, otherDisks, since }: SecondDefinition,
+  { vms }: Snapshot,
+): Untitled {
+  const isTransient = vms.some((copy) => copy.id === vm && copy.host === place && !copy.persistent);
   const disks =
     otherDisks.length === 0
       ? []
@@ -374,7 +420,9 @@ function definedTwice({ vm, name, host, place, isAutostarted, otherDisks, since 
   const virsh = (...words: readonly string[]): string => commandLine(["virsh", ...words]);
   const next = isAutostarted
     ? `${host} would start ${name} at boot, so that the VM would run twice. Prevent this on ${host}: ${virsh("autostart", "--disable", name)}`
-    : `compare the definitions before you remove one: ${virsh("dumpxml", "--inactive", name)}`;
+    : isTransient
+      ? `${host} has the only stored definition, as after a migration without --persistent. Keep it until you have defined the VM on ${place}`
+      : `compare the definitions before you remove one: ${virsh("dumpxml", "--inactive", name)}`;
   return {
     ...(isAutostarted ? critical : warning)("vm-defined-twice", `${vm} ${host}`),
     title: `${name} belongs to ${place}, but ${host} also has a definition of the VM`,

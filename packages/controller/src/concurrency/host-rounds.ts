@@ -30,9 +30,11 @@ export class HostRounds {
     }
   }
 
-  /** Runs the task for this host at the next `observe`. */
-  repeatFor(host: HostName): void {
-    this.#askedMs.delete(host);
+  /** Runs the task for this host at the first `observe` after this time. */
+  repeatFor(host: HostName, afterMs = 0): void {
+    const { clock, everyMs } = this.#options;
+    if (afterMs === 0) this.#askedMs.delete(host);
+    else this.#askedMs.set(host, clock.nowMs() + afterMs - everyMs);
   }
 
   async #ask(host: HostObservation, signal: AbortSignal): Promise<void> {

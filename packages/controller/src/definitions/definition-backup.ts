@@ -4,10 +4,12 @@
 import { TrunklineError, grouped, messageOf } from "@trunkline/model";
 import type {
   HostName,
+  ImagesOfRun,
   KeptDefinitionEntry,
   BackedUpVm,
   Snapshot,
   UefiVariables,
+  VmDescription,
   VmDisk,
   VmId,
   VmObservation,
@@ -22,7 +24,9 @@ import { lostInRestart, readVmParts } from "../facts/vm-parts.ts";
 import { SecondDefinitions } from "./second-definitions.ts";
 import { controllerLimits } from "../limits.ts";
 import { vmLimits } from "./limits.ts";
-import { sharedLimits } from "@trunkline/ports";
+import { imagesOfRun } from "./images-of-run.ts";
+import { repeat, sharedLimits } from "@trunkline/ports";
+import { withOwnSignal } from "../concurrency/own-signal.ts";
 
 const limits = {
   /** Interval between attempts to read definitions until the first VM is observed. */
@@ -31,6 +35,12 @@ const limits = {
   definitionEventMs: 1_000,
   /** Time after which the definition of a deleted VM is removed. */
   definitionRetentionMs: 30 * 86_400_000,
+  /** Interval between reads of the images that running VMs use. */
+  imagePollMs: 5_000,
+  /** Lengthens that interval in large clusters, because each VM takes one call. */
+  imagePollMsPerVm: 10,
+  /** Timeout for a definition on another host. It must leave time to finish the read of the VM's own one. */
+  otherCopyMs: 2_000,
   definitionHostsAtOnce: 4,
   definitionsAtOnce: 50,
 } as const;
@@ -59,6 +69,8 @@ export class DefinitionBackup {
   readonly #autostarted = new Set<VmId>();
   /** The disks of VMs at their last read. */
   readonly #disks = new Map<VmId, readonly VmDisk[]>();
+  /** The stopped copies of each VM in the last round. */
+  #stopped: ReadonlyMap<VmId, readonly VmObservation[]> = new Map();
   /** Last read of each host. Reads run one after the other, so that an old result never replaces a new one. */
   readonly #reading = new Map<HostName, Promise<void>>();
   #entries: Map<VmId, KeptDefinitionEntry> | undefined;
@@ -94,6 +106,23 @@ export class DefinitionBackup {
       if (events !== this.#events)
         await this.#world.clock.sleep(limits.definitionEventMs, signal).catch(() => undefined);
     }
+  }
+
+  /** Notices external snapshots between two rounds. @param isWanted false while nothing would restart a VM. */
+  async watchImages(
+    snapshot: () => Snapshot,
+    isWanted: () => boolean,
+    onError: (error: unknown) => void,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const poll = async (): Promise<void> => {
+      if (isWanted()) await withOwnSignal(signal, async (own) => await this.#findSilentChanges(snapshot(), own));
+    };
+    const pauseMs = (): number =>
+      isWanted()
+        ? Math.max(limits.imagePollMs, snapshot().vms.length * limits.imagePollMsPerVm)
+        : controllerLimits.definitionRoundMs;
+    await repeat(poll, { clock: this.#world.clock, signal, pauseMs, isLater: true, onError });
   }
 
   /**
@@ -152,10 +181,7 @@ export class DefinitionBackup {
     const entries = this.#entries ?? (await this.#load());
     const now = this.#world.clock.timestamp();
     const up = upAmong(hosts);
-    await this.#findSilentChanges(
-      vms.filter(({ host, power, isLastSeen }) => up.has(host) && power !== "shutoff" && !isLastSeen),
-      signal,
-    );
+    await this.#findSilentChanges({ hosts, vms }, signal);
     const active = new Set(vms.filter(({ power }) => power !== "shutoff").map(({ id }) => id));
     const areAllUp = hosts.every(({ name }) => up.has(name));
     const copies = new Set(vms.map(({ id, host }) => `${id} ${host}`));
@@ -163,10 +189,15 @@ export class DefinitionBackup {
       vms.filter(({ power }) => power === "shutoff"),
       ({ id }) => id,
     );
+    this.#stopped = stopped;
     for (const copy of this.#outdated) if (!copies.has(copy)) this.#outdated.delete(copy);
     for (const { id, host, power } of vms)
       if (power !== "shutoff") this.#outdated.delete(`${id} ${host}`);
-      else if (active.has(id)) this.#outdated.add(`${id} ${host}`);
+      else if (active.has(id) && !this.#outdated.has(`${id} ${host}`)) {
+        this.#outdated.add(`${id} ${host}`);
+        // The next read records the images of this copy as outdated.
+        this.#read.delete(id);
+      }
     const due = vms.filter(({ id, host, power, isLastSeen }) => {
       if (isLastSeen || !up.has(host)) return false;
       // A stopped copy replaces the record of another host only if it is provably newer: a silent or failed host may
@@ -201,7 +232,11 @@ export class DefinitionBackup {
    * libvirt sends no event for an external snapshot, after which a VM writes to another image, nor for a change of
    * autostart, with which a failed host would start a VM that already runs elsewhere.
    */
-  async #findSilentChanges(vms: readonly VmObservation[], signal: AbortSignal): Promise<void> {
+  async #findSilentChanges(snapshot: Pick<Snapshot, "hosts" | "vms">, signal: AbortSignal): Promise<void> {
+    const up = upAmong(snapshot.hosts);
+    const vms = snapshot.vms.filter(
+      ({ host, power, isLastSeen }) => up.has(host) && power !== "shutoff" && !isLastSeen,
+    );
     const { clock } = this.#world;
     const poll = async (host: HostName, own: readonly VmObservation[]): Promise<void> => {
       const bounded = AbortSignal.any([signal, clock.deadline(sharedLimits.questionMs)]);
@@ -218,7 +253,11 @@ export class DefinitionBackup {
         const before = this.#images.get(id);
         if (current === undefined || current === before) continue;
         this.#images.set(id, current);
-        if (before === undefined) continue;
+        if (before === undefined) {
+          // The definition may have been read before the first list of images.
+          if (this.#read.delete(id)) this.#wake();
+          continue;
+        }
         this.#isChanged(id, host);
         await this.#record(id, host, "the VM uses other disk images, for example because of a snapshot");
       }
@@ -336,9 +375,33 @@ export class DefinitionBackup {
       ...(await this.#backupOf(vm, { ...stored, xml: stored.xml }, signal)),
       description,
       disks,
+      lastRun: await this.#lastRunOf(vm.id, running, description, signal),
       ...(snapshots.length === 0 ? {} : { snapshots }),
       ...(lost.length === 0 ? {} : { lostInRestart: lost }),
     };
+  }
+
+  async #lastRunOf(
+    vm: VmId,
+    running: VmDescription | undefined,
+    stored: VmDescription,
+    signal: AbortSignal,
+  ): Promise<ImagesOfRun | undefined> {
+    const before = (await this.#store.find(vm))?.lastRun;
+    if (running === undefined) return before;
+    const copies = (this.#stopped.get(vm) ?? []).filter(({ isLastSeen }) => !isLastSeen);
+    const others = copies.map(async ({ host }) => {
+      const ask = async () =>
+        await this.#world
+          .hypervisor(host)
+          .storedDefinition(vm, AbortSignal.any([signal, this.#world.clock.deadline(limits.otherCopyMs)]));
+      // Tries twice, because an unread copy can hold a restart.
+      const read = await tryRead(ask().catch(ask));
+      // The next round then treats the copy as new, and tries again.
+      if (!read.known) this.#outdated.delete(`${vm} ${host}`);
+      return (read.known ? read.value?.description : undefined) ?? [];
+    });
+    return imagesOfRun(running, [stored, ...(await Promise.all(others)).flat()], before);
   }
 
   async #backupOf(

@@ -17,10 +17,15 @@ interface Reading {
 
 const readings = new WeakMap<World, Map<HostName, Reading>>();
 
-/** Failed reads are not cached. */
-export async function networkOfHost(world: World, host: HostName, signal: AbortSignal): Promise<Known<HostNetwork>> {
+function readingsOf(world: World): Map<HostName, Reading> {
   const known = readings.get(world) ?? new Map<HostName, Reading>();
   readings.set(world, known);
+  return known;
+}
+
+/** Failed reads are not cached. */
+export async function networkOfHost(world: World, host: HostName, signal: AbortSignal): Promise<Known<HostNetwork>> {
+  const known = readingsOf(world);
   const last = known.get(host);
   const nowMs = world.clock.nowMs();
   if (last !== undefined && nowMs - last.atMs < limits.hostNetworkMs) return last.network;
@@ -34,4 +39,10 @@ export async function networkOfHost(world: World, host: HostName, signal: AbortS
 export function lastNetworkOf(world: World, host: HostName): HostNetwork | undefined {
   const last = readings.get(world)?.get(host);
   return last?.network.known === true ? last.network.value : undefined;
+}
+
+/** Adds a reading of an earlier process, which only `lastNetworkOf` returns. */
+export function rememberNetwork(world: World, host: HostName, network: HostNetwork): void {
+  const known = readingsOf(world);
+  if (!known.has(host)) known.set(host, { atMs: -Infinity, network: { known: true, value: network } });
 }

@@ -7,10 +7,10 @@ import type { HostName, VmId, VmObservation } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
 import { factLimits } from "./limits.ts";
 
-export async function askHosts(
-  vms: readonly VmObservation[],
+export async function askHosts<Vm extends { readonly host: HostName }>(
+  vms: readonly Vm[],
   { hostsAtOnce, clock }: { readonly hostsAtOnce: number; readonly clock: Clock },
-  ask: (host: HostName, vms: readonly VmObservation[]) => Promise<void>,
+  ask: (host: HostName, vms: readonly Vm[]) => Promise<void>,
   signal: AbortSignal,
 ): Promise<void> {
   const waiting = [...grouped(vms, ({ host }) => host)];

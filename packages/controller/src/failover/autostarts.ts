@@ -1,82 +1,165 @@
 /**
- * Starts protected VMs in place of libvirt's autostart, because a host that returns after a failure would start VMs
- * that already run elsewhere. Hosts get autostart back when automatic failover is turned off.
+ * Decides who starts a VM when its host boots. With automatic failover, the controller takes libvirt's autostart over,
+ * because a host that returns after a failure would start VMs that already run elsewhere. `HostBoots` then starts them.
+ *
+ * Invariant: after a crash at any point, the VM's record shows autostart if the VM had it, and shows that the host may
+ * start the VM unless the host has reported otherwise.
  */
 import { otherManager } from "@trunkline/migration";
 import { messageOf } from "@trunkline/model";
-import type { LastSeenVm, VmId } from "@trunkline/model";
+import type { HostName, LastSeenVm, VmId, VmSummary } from "@trunkline/model";
+import { repeat, sharedLimits } from "@trunkline/ports";
+import { askHosts } from "../facts/ask-hosts.ts";
+import { isOwnVm } from "../hosts/own-vm.ts";
+import { isNamed } from "../state/vm-names.ts";
 import type { FailoverOptions } from "./failover-options.ts";
 import type { LastSeenTracker } from "./last-seen-tracker.ts";
-import { controllerLimits } from "../limits.ts";
-import { repeat, sharedLimits } from "@trunkline/ports";
+import { ranksOf } from "./restart-order.ts";
+import { withOwnSignal } from "../concurrency/own-signal.ts";
 
 const limits = {
   autostartPollMs: 5_000,
+  autostartHostsAtOnce: 16,
 } as const;
 
 export interface AutostartsOptions extends FailoverOptions {
   readonly seen: LastSeenTracker;
+  /** False while the controller may still have to start VMs for the last boot of the host. */
+  readonly isBootHandled: (host: HostName) => boolean;
 }
 
 export class Autostarts {
   readonly #options: AutostartsOptions;
-  readonly #checked = new Map<VmId, string>();
-  #listAgainMs = 0;
+  /** Hosts that are being removed. */
+  readonly #leaving = new Set<HostName>();
+  /** Last change on each host. Changes run one after the other, so that an old answer never undoes a new setting. */
+  readonly #turns = new Map<HostName, Promise<unknown>>();
 
   constructor(options: AutostartsOptions) {
     this.#options = options;
   }
 
-  /** @returns whether the host itself must start the VM. */
-  async set(id: VmId, isOn: boolean): Promise<boolean> {
-    const { config, seen } = this.#options;
-    const known = seen.get(id);
-    if (config.automation !== "automatic" || known === undefined || this.#isManagedElsewhere(known)) return isOn;
-    await seen.put([{ ...known, startsWithHost: isOn }]);
-    return false;
+  async set({ id, host }: VmSummary, isOn: boolean, signal: AbortSignal): Promise<void> {
+    const { seen } = this.#options;
+    await seen.load();
+    await this.#inTurn(host, async () => {
+      const known = seen.get(id);
+      const isOwn = known?.host === host && this.#startedByController()(known);
+      await this.#assign({ id, host }, !isOn ? "nobody" : isOwn ? "controller" : "host", signal);
+    });
   }
 
-  has(id: VmId): boolean {
-    return this.#options.seen.get(id)?.startsWithHost === true;
+  async has(id: VmId): Promise<boolean> {
+    const { seen } = this.#options;
+    await seen.load();
+    return seen.get(id)?.startsWithHost === true;
+  }
+
+  /** Gives autostart back to a host, then removes the host. If the host does not answer, `lost` lists its VMs. */
+  async giveBackBefore(host: HostName, remove: () => Promise<void>, signal: AbortSignal): Promise<void> {
+    const { seen, log } = this.#options;
+    await seen.load();
+    this.#leaving.add(host);
+    try {
+      await this.#inTurn(host, async () => {
+        for (const vm of seen.all())
+          if (vm.host === host && vm.startsWithHost && vm.persistent) await this.#assign(vm, "host", signal);
+      }).catch((error: unknown) => log.warn(`could not give autostart back to ${host}: ${messageOf(error)}`, { host }));
+      await remove();
+    } finally {
+      this.#leaving.delete(host);
+    }
+  }
+
+  /** Returns the VMs with autostart that nothing starts, because their host has left the inventory. */
+  lost(): readonly LastSeenVm[] {
+    const { seen, world } = this.#options;
+    const hosts = new Set(world.inventory.hosts.map(({ name }) => name));
+    return seen.all().filter(({ host, startsWithHost }) => startsWithHost && !hosts.has(host));
+  }
+
+  /** @returns false if no VM of `lost` has this name or UUID. */
+  async forgetLost(wanted: string): Promise<boolean> {
+    const vms = this.lost().filter(({ id, name }) => id === wanted || isNamed(name, [wanted]));
+    await this.#options.seen.put(vms.map((vm) => ({ ...vm, startsWithHost: false })));
+    return vms.length > 0;
   }
 
   async watch(signal: AbortSignal): Promise<void> {
-    const { world, config, log } = this.#options;
-    const poll = async (): Promise<void> =>
-      config.automation === "automatic" ? await this.#take(signal) : await this.#giveBack(signal);
+    const { world, log } = this.#options;
+    const poll = async (): Promise<void> => await withOwnSignal(signal, async (own) => await this.#poll(own));
     const onError = (error: unknown): void => log.warn(`could not check the autostart of VMs: ${messageOf(error)}`);
     await repeat(poll, { clock: world.clock, signal, pauseMs: limits.autostartPollMs, onError });
   }
 
-  async #take(signal: AbortSignal): Promise<void> {
-    const { store, seen, world } = this.#options;
-    const nowMs = world.clock.nowMs();
-    const entries = nowMs < this.#listAgainMs ? [] : await store.definitions.list();
-    if (entries.length > 0) this.#listAgainMs = nowMs + controllerLimits.definitionRoundMs / 2;
-    for (const { vm, host, readAt } of entries) {
-      const known = seen.get(vm);
-      if (this.#checked.get(vm) === readAt || known?.host !== host) continue;
-      const kept = await store.definitions.find(vm);
-      // The VM may have moved during the read.
-      const now = seen.get(vm);
-      if (now?.host !== host) continue;
-      // The record is stored first: after a crash in between, host and controller would both start the VM, which is
-      // safer than neither.
-      if (kept?.isAutostarted === true && !this.#isManagedElsewhere(now))
-        await seen.put([{ ...now, startsWithHost: true, hostStartsIt: true }]);
-      this.#checked.set(vm, readAt);
-    }
-    // A VM's other manager may become known only after the controller took over its autostart.
-    await this.#returnAutostart((vm) => this.#isManagedElsewhere(vm), signal);
+  async #poll(signal: AbortSignal): Promise<void> {
+    const { world, config, seen, snapshot } = this.#options;
+    const up = new Set(snapshot().hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));
+    const isAutomatic = config.automation === "automatic";
+    const due = seen.all().filter((vm) => up.has(vm.host) && (isAutomatic || vm.startsWithHost || vm.hostStartsIt));
+    const isOwn = this.#startedByController();
+    const align = async (host: HostName, vms: readonly LastSeenVm[]): Promise<void> =>
+      await this.#inTurn(host, async () => await this.#align(host, vms, isOwn, signal));
+    await askHosts(due, { hostsAtOnce: limits.autostartHostsAtOnce, clock: world.clock }, align, signal);
+    if (isAutomatic) await this.#stopSecondCopies(signal);
+  }
+
+  /** Asks the host, because libvirt sends no event for a change of autostart. The next poll repeats failed calls. */
+  async #align(
+    host: HostName,
+    vms: readonly LastSeenVm[],
+    isOwn: (vm: LastSeenVm) => boolean,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { world, seen, moves, intents, log, isBootHandled } = this.#options;
     // A migration may still turn autostart on at its target.
-    const moving = new Set(this.#options.moves.unfinished.admitted().map(({ vm }) => vm));
-    await this.#setAutostartOfEach(
-      (vm) => vm.hostStartsIt && !moving.has(vm.id) && !this.#isManagedElsewhere(vm),
-      false,
-      (vm) => ({ ...vm, hostStartsIt: false }),
-      signal,
+    const moving = new Set(moves.unfinished.admitted().map(({ vm }) => vm));
+    const enabled = await world
+      .hypervisor(host)
+      .autostartedVms?.(this.#bounded(signal))
+      .catch(() => undefined);
+    if (enabled === undefined) return;
+    for (const vm of vms) {
+      const { id, name } = vm;
+      if (seen.get(id) !== vm || moving.has(id)) continue;
+      const starter = isOwn(vm) ? "controller" : "host";
+      const mayReturn = vm.persistent && isBootHandled(host) && intents.restarts.get(id)?.phase !== "starting";
+      if (starter === "controller" ? enabled.has(id) : vm.startsWithHost && mayReturn)
+        await this.#assign(vm, starter, signal).then(
+          () => log.info(`${name} will be started by the ${starter} when ${host} starts`, { vm: id, host }),
+          () => signal.throwIfAborted(),
+        );
+      else if (vm.hostStartsIt !== enabled.has(id)) await seen.put([{ ...vm, hostStartsIt: enabled.has(id) }]);
+    }
+  }
+
+  /** @throws host.unreachable, host.failed, store.failed. */
+  async #assign(
+    { id, host }: Pick<VmSummary, "id" | "host">,
+    starter: "controller" | "host" | "nobody",
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { world, seen } = this.#options;
+    const record = async (change: Partial<LastSeenVm>): Promise<void> => {
+      const known = seen.get(id);
+      if (known?.host === host) await seen.put([{ ...known, ...change }]);
+    };
+    const startsWithHost = starter === "controller";
+    if (starter !== "nobody") await record({ hostStartsIt: true, ...(startsWithHost ? { startsWithHost } : {}) });
+    await world.hypervisor(host).setAutostart(id, starter === "host", this.#bounded(signal));
+    await record({ startsWithHost, hostStartsIt: starter === "host" });
+  }
+
+  /** The controller cannot start its own VM or the VMs that it needs, and never starts VMs of another manager. */
+  #startedByController(): (vm: LastSeenVm) => boolean {
+    const { world, config, seen } = this.#options;
+    if (config.automation !== "automatic") return () => false;
+    const own = seen.all().flatMap((vm) => (isOwnVm(world, vm) ? [vm.name] : []));
+    const needed = ranksOf(
+      seen.all().map(({ id, name, memoryMiB }) => ({ vm: id, name, memoryMiB })),
+      { firstVms: [...own, ...(config.keepAutostart ?? [])], startAfter: config.startAfter },
     );
-    await this.#stopSecondCopies(signal);
+    return (vm) => !needed.has(vm.id) && !this.#leaving.has(vm.host) && otherManager(vm, world.inventory) === undefined;
   }
 
   /** Disables autostart of outdated definitions, because their host would start the VM a second time at boot. */
@@ -86,7 +169,7 @@ export class Autostarts {
     for (const copy of second.all()) {
       if (!copy.isAutostarted || moving.has(copy.vm)) continue;
       const { vm, name, host, place } = copy;
-      const bounded = AbortSignal.any([signal, world.clock.deadline(sharedLimits.hostAnswerMs)]);
+      const bounded = this.#bounded(signal);
       const hypervisor = world.hypervisor(host);
       const state = await hypervisor.domainState(vm, bounded);
       if (state.kind !== "present" || state.power !== "shutoff") continue;
@@ -101,48 +184,13 @@ export class Autostarts {
     }
   }
 
-  async #giveBack(signal: AbortSignal): Promise<void> {
-    this.#checked.clear();
-    await this.#returnAutostart(() => true, signal);
+  async #inTurn(host: HostName, change: () => Promise<void>): Promise<void> {
+    const turn = (this.#turns.get(host) ?? Promise.resolve()).then(change, change);
+    this.#turns.set(host, turn);
+    await turn;
   }
 
-  async #returnAutostart(isDue: (vm: LastSeenVm) => boolean, signal: AbortSignal): Promise<void> {
-    await this.#setAutostartOfEach(
-      (vm) => vm.startsWithHost && isDue(vm),
-      true,
-      (vm) => ({ ...vm, startsWithHost: false, hostStartsIt: false }),
-      signal,
-    );
-  }
-
-  /** The controller never starts VMs of another manager, so their host must do it. */
-  #isManagedElsewhere(vm: LastSeenVm): boolean {
-    return otherManager(vm, this.#options.world.inventory) !== undefined;
-  }
-
-  async #setAutostartOfEach(
-    isDue: (vm: LastSeenVm) => boolean,
-    isOn: boolean,
-    update: (vm: LastSeenVm) => LastSeenVm,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const { world, log, seen, snapshot } = this.#options;
-    const up = new Set(snapshot().hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));
-    for (const { id, host, name } of seen.all().filter((vm) => isDue(vm) && up.has(vm.host))) {
-      const bounded = AbortSignal.any([signal, world.clock.deadline(sharedLimits.hostAnswerMs)]);
-      const isReported = await world
-        .hypervisor(host)
-        .setAutostart(id, isOn, bounded)
-        .then(
-          () => true,
-          () => false,
-        );
-      signal.throwIfAborted();
-      const now = seen.get(id);
-      if (!isReported || now?.host !== host) continue;
-      await seen.put([update(now)]);
-      const who = isOn ? "the host" : "the controller";
-      log.info(`${name} will be started by ${who} when ${host} starts`, { vm: id, host });
-    }
+  #bounded(signal: AbortSignal): AbortSignal {
+    return AbortSignal.any([signal, this.#options.world.clock.deadline(sharedLimits.hostAnswerMs)]);
   }
 }

@@ -2,15 +2,10 @@
  * Checks which hosts can start VMs of a failed host and have their disks. Caches the answers, because the restart queue
  * asks often.
  */
-import { messageOf } from "@trunkline/model";
-import type { HostName, VmId, VmObservation } from "@trunkline/model";
-import { placementRule, reservationRule } from "@trunkline/scheduler";
+import type { HostName, VmId, VmRestart } from "@trunkline/model";
 import { Slots } from "@trunkline/ports";
-import { findDefinitionBackup } from "../definitions/find-definition-backup.ts";
-import { whyNotOnTarget } from "../definitions/start-from-backup.ts";
-import type { StartFromBackupOptions } from "../definitions/start-from-backup.ts";
-import { whyNotStart } from "../moves/planned-verdict.ts";
-import type { Verdicts } from "../moves/planned-verdict.ts";
+import { RestartChecks } from "./restart-checks.ts";
+import type { RestartChecksOptions } from "./restart-checks.ts";
 
 const limits = {
   /** Maximum age of a cached answer. */
@@ -24,26 +19,19 @@ interface Answer {
   readonly why: string | null | undefined;
 }
 
-export interface DiskPlacesOptions extends StartFromBackupOptions {
-  readonly startVerdicts: () => Verdicts;
-  readonly vmOf: (vm: VmId) => VmObservation | undefined;
-}
-
-/** Checks that are skipped here, because the restart queue does them for all VMs together. */
-const checkedByQueue = ["memory-fits", "identity-collision", placementRule, reservationRule];
-
 export class DiskPlaces {
-  readonly #options: DiskPlacesOptions;
-  #verdicts: { readonly atMs: number; readonly of: Verdicts } | undefined;
+  readonly #options: RestartChecksOptions;
+  #checks: { readonly atMs: number; readonly checks: RestartChecks } | undefined;
   readonly #answers = new Map<VmId, Map<HostName, Answer>>();
   readonly #slots = new Slots(limits.diskPlacesAtOnce);
 
-  constructor(options: DiskPlacesOptions) {
+  constructor(options: RestartChecksOptions) {
     this.#options = options;
   }
 
   /** Returns the last answer, or undefined during the first check. Starts a new check if necessary. */
-  ask(vm: VmId, host: HostName, signal: AbortSignal): string | null | undefined {
+  ask(restart: VmRestart, host: HostName, signal: AbortSignal): string | null | undefined {
+    const { vm } = restart;
     const { clock } = this.#options.world;
     const hosts = this.#answers.get(vm) ?? new Map<HostName, Answer>();
     this.#answers.set(vm, hosts);
@@ -51,7 +39,10 @@ export class DiskPlaces {
     const ageMs = clock.nowMs() - (known?.atMs ?? 0);
     if (known === undefined || ageMs > limits.diskPlaceMs) {
       hosts.set(host, { atMs: clock.nowMs(), why: known?.why });
-      void this.#observe(vm, host, signal).then((why) => hosts.set(host, { atMs: clock.nowMs(), why }));
+      this.#observe(restart, host, signal).then(
+        (why) => hosts.set(host, { atMs: clock.nowMs(), why }),
+        () => hosts.delete(host),
+      );
     }
     return known?.why;
   }
@@ -71,30 +62,19 @@ export class DiskPlaces {
     this.#answers.delete(vm);
   }
 
-  #currentVerdicts(): Verdicts {
-    const { world, startVerdicts } = this.#options;
-    const nowMs = world.clock.nowMs();
-    if (this.#verdicts === undefined || nowMs - this.#verdicts.atMs >= limits.diskPlaceMs)
-      this.#verdicts = { atMs: nowMs, of: startVerdicts() };
-    return this.#verdicts.of;
+  #currentChecks(): RestartChecks {
+    const nowMs = this.#options.world.clock.nowMs();
+    if (this.#checks === undefined || nowMs - this.#checks.atMs >= limits.diskPlaceMs)
+      this.#checks = { atMs: nowMs, checks: new RestartChecks(this.#options) };
+    return this.#checks.checks;
   }
 
-  async #observe(vm: VmId, host: HostName, signal: AbortSignal): Promise<string | null> {
-    const { world, store } = this.#options;
+  async #observe(restart: VmRestart, target: HostName, signal: AbortSignal): Promise<string | null> {
+    const release = await this.#slots.take(() => this.#options.world.clock.nowMs(), signal);
     try {
-      const release = await this.#slots.take(() => world.clock.nowMs(), signal);
-      try {
-        const kept = await findDefinitionBackup(store, vm);
-        if (kept === undefined) return "the controller has no copy of the VM's definition";
-        const lacksDisks = await whyNotOnTarget(this.#options, kept, host, signal);
-        const seen = this.#options.vmOf(vm);
-        if (lacksDisks !== null || seen === undefined) return lacksDisks;
-        return await whyNotStart(this.#currentVerdicts(), seen, host, signal, checkedByQueue);
-      } finally {
-        release();
-      }
-    } catch (error) {
-      return `could not check whether ${host} has the VM's disks: ${messageOf(error)}`;
+      return await this.#currentChecks().whyNot({ ...restart, target }, signal);
+    } finally {
+      release();
     }
   }
 }

@@ -12,6 +12,8 @@ export interface FailoverConfig extends RestartRules {
   readonly automation: FailoverAutomation;
   /** Names of VMs to reset if their guest hangs. */
   readonly monitoredVms: readonly string[];
+  /** Names of VMs that keep libvirt's autostart. Absent: none. */
+  readonly keepAutostart?: readonly string[];
   /** Absent: true. */
   readonly emptyCutOffHosts?: boolean;
 }
@@ -30,7 +32,15 @@ export interface FailoverOptions {
   readonly reservedHosts: () => number;
   /** Stopped copies of VMs that belong to another host. */
   readonly second: Pick<SecondDefinitions, "all" | "notAutostarted">;
-  readonly startVerdicts: () => Verdicts;
+  /** @param predictsFailure the VM's host still answers, but the checks assume that it has failed. */
+  readonly startVerdicts: (predictsFailure?: boolean) => Verdicts;
+  readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
+  /** Why the store cannot be written, or soon cannot. */
+  readonly storeProblem: () => string | undefined;
+  /** True if power management wakes hosts in standby without a user. */
+  readonly wakesHosts: () => boolean;
+  /** True if other controllers can take over from this one. */
+  readonly hasSharedStore: boolean;
   /** True if the controller put the host to sleep, or is suspending or waking it. */
   readonly isOffByOrder: (host: HostName) => boolean;
 }

@@ -3,26 +3,27 @@
  * can continue.
  */
 import { setMaxListeners } from "node:events";
-import { failoverReserve, isProvenOff, protectionVerdict, whyConfirmed } from "@trunkline/scheduler";
+import { failoverReserve, isProvenOff, planVerdict, protectionVerdict, whyConfirmed } from "@trunkline/scheduler";
 import type { ReserveChange } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
 import type {
   FailoverAutomation,
+  FailoverPlan,
   FailoverReserve,
   FailoverStatus,
   HostName,
-  HostProtection,
+  LastSeenVm,
   LeaseSetup,
   MoveReport,
   MoveRequest,
   PlannedMove,
-  PlannedRestart,
+  Rule,
   Verdict,
   VmId,
   VmObservation,
 } from "@trunkline/model";
-import { observationOf } from "./last-seen.ts";
-import { needsOf, ranksOf, restartOrder } from "./restart-order.ts";
+import { shouldRun } from "./last-seen.ts";
+import { ranksOf } from "./restart-order.ts";
 import type { FailoverPlane, LeaseChange } from "../plane/control-plane.ts";
 import { Autostarts } from "./autostarts.ts";
 import type { FailoverOptions } from "./failover-options.ts";
@@ -35,7 +36,8 @@ import { whyHeld } from "./start-elsewhere.ts";
 import { VmRestarts } from "./vm-restarts.ts";
 import { controllerLimits } from "../limits.ts";
 import { repeat, refuseManaged } from "@trunkline/ports";
-import { isNamed } from "../state/vm-names.ts";
+import { FailoverPlans } from "./failover-plans.ts";
+import { HostBoots } from "./host-boots.ts";
 
 const limits = {
   restartPollMs: 1_000,
@@ -46,6 +48,8 @@ export class Failover implements FailoverPlane {
   readonly #seen: LastSeenTracker;
   readonly #hosts: HostFailures;
   readonly #vms: VmRestarts;
+  readonly #boots: HostBoots;
+  readonly #plans: FailoverPlans;
   readonly #guests: GuestMonitor;
   readonly #setups: LeaseSetups;
   readonly autostarts: Autostarts;
@@ -58,9 +62,12 @@ export class Failover implements FailoverPlane {
     setMaxListeners(controllerLimits.concurrentQuestions, this.#abortController.signal);
     const seen = new LastSeenTracker(options.store.definitions);
     this.#seen = seen;
+    this.#boots = new HostBoots({ ...options, seen, restarts: () => this.#vms });
+    const isBootVerified = (host: HostName): boolean => this.#boots.isVerified(host);
     this.#vms = new VmRestarts({
       ...options,
       seen,
+      isBootVerified,
       isOff: (host) => this.isOff(host),
       isOffNow: async (host, signal) => await this.#hosts.isOffNow(host, signal),
     });
@@ -74,10 +81,20 @@ export class Failover implements FailoverPlane {
       taskLog: options.taskLog,
       stopSignal: this.#abortController.signal,
     });
-    this.autostarts = new Autostarts({ ...options, seen });
+    this.autostarts = new Autostarts({ ...options, seen, isBootHandled: isBootVerified });
+    this.#plans = new FailoverPlans({
+      ...options,
+      seen,
+      isBootVerified,
+      tryFencing: async (host, signal) => await this.#hosts.tryFencing(host, signal),
+    });
   }
 
-  /** @param looked resolves after every host was surveyed once. */
+  async load(): Promise<void> {
+    await this.#boots.load();
+  }
+
+  /** @param surveyed resolves after every host was surveyed once. */
   startAfter(surveyed: Promise<unknown>): void {
     const start = (): void => {
       if (!this.#abortController.signal.aborted) this.#watching ??= this.#watch();
@@ -92,26 +109,48 @@ export class Failover implements FailoverPlane {
   }
 
   status(): FailoverStatus {
-    const { intents, snapshot } = this.#options;
+    const { intents, storeProblem } = this.#options;
     const { automation } = this;
-    const protection = this.#hosts.protection();
+    const [snapshot, protection, restarts] = [this.#options.snapshot(), this.#hosts.protection(), this.#vms.open()];
+    const dryRun = this.#plans.dryRun();
     return {
       automation,
       hosts: intents.failures.all(),
-      vms: this.#vms.open(),
+      vms: restarts,
       protection,
-      reserve: this.#reserve(),
-      verdict: protectionVerdict({ automation, snapshot: snapshot(), protection }),
+      reserve: this.#reserve({ rules: snapshot.rules }),
+      unprotected: dryRun.unprotected,
+      verdict: protectionVerdict({
+        automation,
+        snapshot,
+        protection,
+        restarts,
+        storeProblem: storeProblem(),
+        ...dryRun,
+      }),
     };
+  }
+
+  async checkedStatus(): Promise<FailoverStatus> {
+    if (this.#isLoaded) await this.#plans.update(this.#abortController.signal);
+    return this.status();
+  }
+
+  /** Predicts a failure of the host, and changes nothing. */
+  async plan(host: HostName, signal: AbortSignal): Promise<FailoverPlan> {
+    const placed = await this.#plans.of(host, signal);
+    const { automation } = this;
+    const [snapshot, protection] = [this.#options.snapshot(), this.#hosts.protection()];
+    const plan = {
+      ...placed,
+      protection: protection.find((one) => one.host === host),
+      confirmation: whyConfirmed(host, { automation, snapshot, protection }),
+    };
+    return { ...plan, verdict: planVerdict(plan, automation, snapshot, this.#options.storeProblem()) };
   }
 
   get automation(): FailoverAutomation {
     return this.#options.config.automation;
-  }
-
-  whyConfirmed(host: HostName): string | null {
-    const { automation } = this;
-    return whyConfirmed(host, { automation, snapshot: this.#options.snapshot(), protection: this.#hosts.protection() });
   }
 
   /** Returns the capacity after an evacuation of the host. undefined: Trunkline would not restart its VMs anyway. */
@@ -125,12 +164,17 @@ export class Failover implements FailoverPlane {
     return failoverReserve(snapshot(), reservedHosts(), {
       ...change,
       arrivals: moves.unfinished.all(),
-      ranksOf: (vms) => this.ranksOf(vms),
+      ranksOf: (vms) => this.#ranksOf(vms),
     });
   }
 
-  protectionOf(host: HostName): HostProtection | undefined {
-    return this.#hosts.protection().find((one) => one.host === host);
+  /** Warns if VMs could restart with the present rules, but not with these. */
+  warningsOfRules(rules: readonly Rule[]): readonly string[] {
+    if (this.automation === "off") return [];
+    const { warning } = this.#reserve({ rules });
+    return warning === null || warning === this.#reserve({ rules: this.#options.snapshot().rules }).warning
+      ? []
+      : [warning];
   }
 
   /** Warns if the cluster could not restart all VMs after this start. */
@@ -140,7 +184,7 @@ export class Failover implements FailoverPlane {
     return warning === null ? [] : [warning];
   }
 
-  ranksOf(vms: readonly VmObservation[]): ReadonlyMap<VmId, number> {
+  #ranksOf(vms: readonly VmObservation[]): ReadonlyMap<VmId, number> {
     return ranksOf(
       vms.map(({ id, name, memoryMiB }) => ({ vm: id, name, memoryMiB })),
       this.#options.config,
@@ -151,21 +195,12 @@ export class Failover implements FailoverPlane {
     return this.#hosts.powerProblems();
   }
 
-  lastSeenOn(host: HostName): readonly VmObservation[] {
-    const at = this.#options.world.clock.timestamp();
-    return this.#seen.ranOn(host).map((vm) => observationOf(vm, at));
+  expectedVms(): readonly LastSeenVm[] {
+    return this.automation === "off" ? [] : this.#seen.all().filter(shouldRun);
   }
 
-  /** Sorts planned restarts by start order. Adds which VMs each VM waits for, and whether its guest is monitored. */
-  inOrder(restarts: readonly PlannedRestart[]): readonly PlannedRestart[] {
-    const { config } = this.#options;
-    const ordered = restartOrder(restarts, config);
-    const needs = needsOf(ordered, config.startAfter);
-    return ordered.map((restart) => ({
-      ...restart,
-      startsAfter: (needs.get(restart) ?? []).map(({ name }) => name),
-      isMonitored: isNamed(restart.name, config.monitoredVms),
-    }));
+  lostAutostarts(): readonly LastSeenVm[] {
+    return this.autostarts.lost();
   }
 
   /** Returns the host that failed with the VM, until the VM runs again. */
@@ -203,6 +238,10 @@ export class Failover implements FailoverPlane {
     await this.#vms.startedByHand(vm, target);
   }
 
+  connectionLost(host: HostName): void {
+    this.#boots.connectionLost(host);
+  }
+
   heard(host: HostName): void {
     if (this.#isLoaded) this.#hosts.heard(host);
   }
@@ -229,7 +268,8 @@ export class Failover implements FailoverPlane {
 
   async cancel(vm: string, actor: string): Promise<FailoverStatus> {
     this.#options.log.info(`${actor} cancels the restart of ${vm}`);
-    await this.#vms.cancel(vm);
+    const isWaiting = this.#vms.open().some((restart) => restart.vm === vm || restart.name === vm);
+    if (isWaiting || !(await this.autostarts.forgetLost(vm))) await this.#vms.cancel(vm);
     return this.status();
   }
 
@@ -242,6 +282,7 @@ export class Failover implements FailoverPlane {
         await this.#hosts.start();
         this.#isLoaded = true;
         void this.autostarts.watch(signal);
+        void this.#plans.watch(signal);
         void this.#guests.watch(signal);
       }
       await this.#observe(signal);
@@ -253,13 +294,19 @@ export class Failover implements FailoverPlane {
   async #observe(signal: AbortSignal): Promise<void> {
     const { snapshot, intents, moves, config } = this.#options;
     await this.#hosts.observe(signal);
+    await this.#boots.observe(signal);
+    // VMs that wait for a restart need their records even if their last host answers.
+    const waiting = intents.restarts.all().flatMap(({ vm, phase }) => (phase === "running" ? [] : [vm]));
+    const hosts = config.automation === "off" ? [] : snapshot().hosts.map(({ name }) => name);
     if (config.automation !== "off") {
-      const failing = new Set(intents.failures.all().map(({ host }) => host));
+      const failing = new Set(
+        hosts.filter((host) => intents.failures.get(host) !== undefined || !this.#boots.isVerified(host)),
+      );
       const moving = moves.unfinished.admitted().map(({ vm }) => vm);
-      // VMs that wait for a restart need their records even if their last host answers.
-      const waiting = intents.restarts.all().flatMap(({ vm, phase }) => (phase === "running" ? [] : [vm]));
       await this.#seen.note(snapshot(), failing, new Set<VmId>([...moving, ...waiting]));
     }
+    const observed = new Set(hosts);
+    await this.#seen.markUnverified(({ id, host }) => !observed.has(host) && !waiting.includes(id));
     await this.#vms.observe(signal);
   }
 }

@@ -10,6 +10,7 @@ import { otherManager } from "@trunkline/migration";
 import {
   beginFailure,
   confirmedOff,
+  fencingObstacle,
   isProvenOff,
   nextFailureStep,
   noLease,
@@ -22,7 +23,7 @@ import { HostRounds } from "../concurrency/host-rounds.ts";
 import { Reconciler } from "../concurrency/reconciler.ts";
 import type { AfterStep } from "../concurrency/reconciler.ts";
 import { whyNotFenced } from "./why-not-fenced.ts";
-import { networkOfHost } from "../discovery/known-networks.ts";
+import { networkOfHost, rememberNetwork } from "../discovery/known-networks.ts";
 import { hasStartedSince } from "../hosts/host-uptime.ts";
 import { signsOfLife } from "../hosts/signs-of-life.ts";
 import type { SignsOfLife } from "../hosts/signs-of-life.ts";
@@ -37,6 +38,7 @@ import { mayStartWithHost } from "./start-elsewhere.ts";
 import { protectionOf } from "./protection.ts";
 import type { VmRestarts } from "./vm-restarts.ts";
 import { failoverLimits } from "./limits.ts";
+import { ran } from "./last-seen.ts";
 
 const limits = {
   failurePollMs: 2_000,
@@ -77,11 +79,17 @@ export class HostFailures {
 
   /** When each host last ended its failure by an answer, while the snapshot still showed the host as silent. */
   readonly #answered = new Map<HostName, { readonly silentSince: string; readonly at: string }>();
+  /** Result of the last dry run of fencing each host. */
+  readonly #obstacles = new Map<HostName, string | null>();
   readonly #answerCounts = new Map<HostName, number>();
 
   constructor(options: HostFailuresOptions) {
     this.#options = options;
-    this.#power = new HostPowerReader(options.world, options.intents.powerTrusts);
+    this.#power = new HostPowerReader(
+      options.world,
+      options.intents.powerTrusts,
+      async (host, signal) => (await vmsWithMemory(options.world, host, signal)) !== null,
+    );
     const { world, intents, log } = options;
     this.leases = new HostLeases(world, intents.leases);
     this.#outages = new LeaseOutages({ world, known: intents.leases, leases: this.leases, log });
@@ -111,8 +119,9 @@ export class HostFailures {
         // The host may have returned while no controller ran, so the old confirmation is invalid.
         await intents.failures.put(up.has(failure.host) ? { ...resumed, proof: null } : resumed);
       } else await intents.failures.remove(failure.host);
-    for (const part of [intents.powerTrusts, intents.leases])
+    for (const part of [intents.powerTrusts, intents.leases, intents.addresses])
       for (const { host } of part.all()) if (!known.has(host)) await part.remove(host);
+    for (const { host, network } of intents.addresses.all()) rememberNetwork(world, host, network);
     for (const { host } of intents.failures.all()) {
       this.leases.wasSilent(host);
       void this.#loop.reconcile(host);
@@ -148,11 +157,33 @@ export class HostFailures {
    * migration address.
    */
   async #learnNetwork(host: HostName, signal: AbortSignal): Promise<void> {
-    const { world } = this.#options;
+    const { world, intents } = this.#options;
     const isNamed = world.inventory.hosts.some(
       ({ name, migration }) => name === host && migration?.address !== undefined,
     );
-    if (!isNamed && world.power(host).some(({ can }) => can.includes("cut"))) await networkOfHost(world, host, signal);
+    const read = isNamed ? undefined : await networkOfHost(world, host, signal);
+    if (read?.known !== true) return;
+    // The ports of VMs change all the time, and have no addresses.
+    const devices = read.value.devices.filter(({ kind }) => kind !== "tun");
+    const network = { ...read.value, devices, bridges: read.value.bridges.map((bridge) => ({ ...bridge, ports: [] })) };
+    if (JSON.stringify(network) !== JSON.stringify(intents.addresses.get(host)?.network))
+      await intents.addresses.put({ host, network });
+  }
+
+  /** Asks what a failure of this healthy host would ask before its power is cut. `protection` has the result. */
+  async tryFencing(host: HostName, signal: AbortSignal): Promise<void> {
+    const { world, snapshot } = this.#options;
+    await this.#learnNetwork(host, signal);
+    const life = await signsOfLife(world, host, snapshot(), signal);
+    const reach = { kind: "unreachable", since: world.clock.timestamp(), why: "dry run" } as const;
+    const hosts = snapshot().hosts.map((one) => (one.name === host ? { ...one, reach } : one));
+    const failure = this.#begin(host);
+    if (failure.vms.length === 0) this.#obstacles.delete(host);
+    else
+      this.#obstacles.set(
+        host,
+        fencingObstacle({ ...life, against: this.#against(failure, { ...snapshot(), hosts }) }),
+      );
   }
 
   powerProblems(): readonly PowerProblem[] {
@@ -160,17 +191,27 @@ export class HostFailures {
   }
 
   protection(): readonly HostProtection[] {
-    const { world } = this.#options;
+    const { world, seen, config } = this.#options;
     const leases = this.leases.all();
+    const tested = new Set(
+      config.automation === "automatic"
+        ? seen
+            .all()
+            .filter(ran)
+            .map(({ host }) => host)
+        : [],
+    );
     return world.inventory.hosts.map(({ name: host }) => {
       const canCut = world.power(host).some(({ can }) => can.includes("cut"));
-      const power = canCut ? (this.#power.isTrusted(host) ? "trusted" : "untried") : "none";
-      return protectionOf({ host, power, lease: this.leases.get(host), leases });
+      const state = this.#power.isSilent(host) ? "silent" : this.#power.isTrusted(host) ? "trusted" : "untried";
+      const obstacle = tested.has(host) ? this.#obstacles.get(host) : undefined;
+      return protectionOf({ host, power: canCut ? state : "none", lease: this.leases.get(host), leases, obstacle });
     });
   }
 
   heard(host: HostName): void {
     this.#answerCounts.set(host, this.#answerCount(host) + 1);
+    if (!this.#power.isTrusted(host)) this.#power.testAgain(host);
     if (this.#options.intents.failures.get(host) !== undefined) void this.#loop.reconcile(host);
   }
 
@@ -347,11 +388,11 @@ export class HostFailures {
     return true;
   }
 
-  #against({ host, vms }: HostFailure): string | null {
-    const { intents, snapshot, isOffByOrder } = this.#options;
+  #against({ host, vms }: HostFailure, snapshot = this.#options.snapshot()): string | null {
+    const { intents, isOffByOrder } = this.#options;
     return whyNotFenced({
       host,
-      snapshot: snapshot(),
+      snapshot,
       failures: intents.failures.all(),
       vms: vms.length,
       isOffByOrder,

@@ -21,9 +21,13 @@ import { failoverLimits } from "./limits.ts";
 
 const limits = {
   powerTrustMs: 300_000,
+  /** Time until a failed test is repeated. Management controllers lock an account after many wrong logins. */
+  powerRetryMs: 60_000,
 } as const;
 
 type PowerWorld = Pick<World, "power" | "clock" | "inventory">;
+
+type HostTest = (host: HostName, signal: AbortSignal) => Promise<boolean>;
 
 export interface PowerProblem {
   readonly host: HostName;
@@ -37,6 +41,8 @@ export interface PowerEvidence {
   /** True if a power control has reported the state, not only libvirt. */
   readonly isReported: boolean;
   readonly problem?: string;
+  /** True if a power control contradicts libvirt or another control, or belongs to another machine. */
+  readonly isWrong?: boolean;
 }
 
 export class HostPowerReader {
@@ -45,8 +51,13 @@ export class HostPowerReader {
   readonly #uuids = new Map<HostName, string>();
   readonly #controls = new Map<HostName, InventoryHost["power"]>();
   readonly #rounds: HostRounds;
+  readonly #answers: HostTest;
+  /** Hosts whose present controls have passed a test in this process, and whether they answered the last one. */
+  readonly #passed = new Map<HostName, "answered" | "silent">();
 
-  constructor(world: PowerWorld, trusts: HostParts<PowerTrust>) {
+  /** @param answers asks libvirt on the host. */
+  constructor(world: PowerWorld, trusts: HostParts<PowerTrust>, answers: HostTest = async () => true) {
+    this.#answers = answers;
     this.#world = world;
     this.#trusts = trusts;
     const ask = async (host: HostObservation, signal: AbortSignal): Promise<void> => await this.#learnOf(host, signal);
@@ -62,13 +73,21 @@ export class HostPowerReader {
     return this.#trusts.get(host)?.isTrusted === true;
   }
 
+  isSilent(host: HostName): boolean {
+    return this.#passed.get(host) === "silent";
+  }
+
+  testAgain(host: HostName): void {
+    this.#rounds.repeatFor(host);
+  }
+
   async read(host: HostName, answers: boolean, signal: AbortSignal): Promise<PowerEvidence> {
     const controls = this.#world.power(host).filter(({ can }) => can.includes("tell"));
     if (controls.length === 0) return unknown("no power control reports whether the host is off");
     const readings = await Promise.all(controls.map(async (control) => await control.read(signal)));
     const hostUuid = this.#uuidOf(host);
     const verdict = judgePower(readings, { answers, ...(hostUuid === null ? {} : { hostUuid }) });
-    if (verdict.power === "unknown") return { ...unknown(verdict.why), problem: verdict.why };
+    if (verdict.power === "unknown") return { ...unknown(verdict.why), problem: verdict.why, isWrong: answers };
     const by = controls.filter((_, at) => reportsPower(readings[at], verdict.power)).map(({ method }) => method);
     const who = by.length === 0 ? "libvirt" : by.join(" and ");
     const problems = readings.flatMap(({ why, isUnidentified }, at) => {
@@ -103,6 +122,7 @@ export class HostPowerReader {
     for (const { name, power } of this.#world.inventory.hosts) {
       if (this.#controls.get(name) === power) continue;
       this.#controls.set(name, power);
+      this.#passed.delete(name);
       this.#rounds.repeatFor(name);
     }
     this.#rounds.observe(snapshot, signal);
@@ -115,11 +135,19 @@ export class HostPowerReader {
   async #learnOf({ name: host, figures }: HostObservation, signal: AbortSignal): Promise<void> {
     if (figures !== null) this.#uuids.set(host, figures.hostUuid);
     if (!this.#world.power(host).some(({ can }) => can.includes("tell"))) return;
-    const { power, isReported, problem } = await this.read(host, true, signal);
+    const { isReported, isWrong = false, problem } = await this.read(host, true, signal);
+    if (isReported) this.#passed.set(host, "answered");
+    else {
+      this.#rounds.repeatFor(host, limits.powerRetryMs);
+      // The host may just have lost its power. "Off" is wrong only if the host answers after the report.
+      if (!(await this.#answers(host, signal))) return;
+      if (isWrong) this.#passed.delete(host);
+      else if (this.#passed.has(host)) this.#passed.set(host, "silent");
+    }
     const hostUuid = this.#uuidOf(host);
     const trust: PowerTrust = {
       host,
-      isTrusted: power === "on" && isReported,
+      isTrusted: this.#passed.has(host),
       hostUuid,
       problem,
     };

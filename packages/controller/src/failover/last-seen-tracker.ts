@@ -8,6 +8,7 @@ export class LastSeenTracker {
   readonly #known = new Map<VmId, LastSeenVm>();
   /** Times of arrival of VMs that the last snapshot may still show on another host. */
   readonly #cameAt = new Map<VmId, string>();
+  #isLoaded = false;
   #sequence = -1;
   /** VM list of the last snapshot without changes. Undefined after any other change. */
   #listed: readonly VmObservation[] | undefined;
@@ -17,7 +18,9 @@ export class LastSeenTracker {
   }
 
   async load(): Promise<void> {
-    for (const vm of await this.#store.lastSeen()) this.#known.set(vm.id, vm);
+    if (this.#isLoaded) return;
+    for (const vm of await this.#store.lastSeen()) if (!this.#known.has(vm.id)) this.#known.set(vm.id, vm);
+    this.#isLoaded = true;
   }
 
   get(vm: VmId): LastSeenVm | undefined {
@@ -52,10 +55,16 @@ export class LastSeenTracker {
   async came(vm: VmId, host: HostName, at: string): Promise<void> {
     const known = this.#known.get(vm);
     this.#cameAt.set(vm, at);
-    if (known !== undefined && known.host !== host) {
-      const hostStartsIt = known.hostStartsIt || known.startsWithHost;
+    if (known !== undefined && (known.host !== host || !ran(known))) {
+      const hostStartsIt = known.hostStartsIt || (known.startsWithHost && known.host !== host);
       await this.put([{ ...known, host, power: "running", hostStartsIt }]);
     }
+  }
+
+  /** Marks the running VMs whose changes the controller does not follow at present. */
+  async markUnverified(isUnobserved: (vm: LastSeenVm) => boolean): Promise<void> {
+    const due = this.all().filter((vm) => vm.isUnverified !== true && ran(vm) && isUnobserved(vm));
+    if (due.length > 0) await this.put(due.map((vm) => ({ ...vm, isUnverified: true })));
   }
 
   async put(vms: readonly LastSeenVm[]): Promise<void> {

@@ -78,7 +78,7 @@ function copyThatCounts(
   const running = copies.filter(({ power }) => power === "running");
   const atHome = ({ host }: VmObservation): boolean => host === before?.host;
   if (running.length > 0) return running.find(atHome) ?? running[0];
-  if (isOpen && before !== undefined && ran(before)) return undefined;
+  if (isOpen && before !== undefined && shouldRun(before)) return undefined;
   const paused = copies.find(({ power, reason }) => power === "paused" && reason !== "migration");
   // The VM may have migrated to a host that failed right afterwards. Definitions on other hosts are older.
   return paused ?? copies.find(atHome) ?? copies.find(({ host }) => failing.has(host)) ?? copies[0];
@@ -87,15 +87,21 @@ function copyThatCounts(
 /** True for running and paused guests, because both have their memory on the host. */
 export const ran = ({ power }: Pick<LastSeenVm, "power">): boolean => power === "running" || power === "paused";
 
+/** True if the VM is expected to run after a boot of its host. */
+export const shouldRun = (vm: LastSeenVm): boolean => ran(vm) || vm.startsWithHost;
+
 const seenOf = (vm: VmObservation, before: LastSeenVm | undefined): LastSeenVm => ({
   ...vmSummaryOf(vm),
   vcpus: vm.vcpus,
   startsWithHost: before?.startsWithHost ?? false,
-  // A migration copies the autostart setting of the source.
-  hostStartsIt: before !== undefined && (before.hostStartsIt || (before.startsWithHost && before.host !== vm.host)),
+  // A migration may have copied autostart, until the new host is asked. A transient VM cannot have autostart.
+  hostStartsIt:
+    vm.persistent &&
+    before !== undefined &&
+    (before.hostStartsIt || (before.startsWithHost && before.host !== vm.host)),
 });
 
-type Noted = "host" | "power" | "name" | "manager" | "memoryMiB" | "vcpus";
+type Noted = "host" | "power" | "name" | "manager" | "memoryMiB" | "vcpus" | "persistent" | "isUnverified";
 
 const isSame = (one: Pick<LastSeenVm, Noted>, other: Pick<LastSeenVm, Noted>): boolean =>
   one.host === other.host &&
@@ -103,7 +109,9 @@ const isSame = (one: Pick<LastSeenVm, Noted>, other: Pick<LastSeenVm, Noted>): b
   one.name === other.name &&
   one.manager === other.manager &&
   one.memoryMiB === other.memoryMiB &&
-  one.vcpus === other.vcpus;
+  one.vcpus === other.vcpus &&
+  one.persistent === other.persistent &&
+  one.isUnverified === other.isUnverified;
 
 export const observationOf = (vm: LastSeenVm, observedAt: string): VmObservation => ({
   ...vmSummaryOf(vm),

@@ -1,30 +1,49 @@
 /** Describes what would prove that a host is off, how long that takes, and what is missing. Pure. */
 import type { HostLease, HostName, HostProtection } from "@trunkline/model";
-import { fenceAfterMs } from "@trunkline/scheduler";
+import { fenceAfterMs, whyNoReset } from "@trunkline/scheduler";
 import { failoverLimits } from "./limits.ts";
 
 export interface ProtectionFacts {
   readonly host: HostName;
-  /** `untried`: the power control can cut the power, but has not reported the correct state yet. */
-  readonly power: "trusted" | "untried" | "none";
+  /** `untried`: the power control can cut the power, but has not reported the correct state yet. `silent`: it did not answer the last test. */
+  readonly power: "trusted" | "untried" | "silent" | "none";
   readonly lease: HostLease | undefined;
   /** Leases of all hosts. */
   readonly leases: readonly HostLease[];
+  /** What would prevent a power cut or a reset. Null: nothing. Undefined: not tested, as on a host without VMs. */
+  readonly obstacle?: string | null | undefined;
 }
 
-export function protectionOf({ host, power, lease, leases }: ProtectionFacts): HostProtection {
+export function protectionOf({ host, power, lease, leases, obstacle }: ProtectionFacts): HostProtection {
   const conditions = lease && leaseConditionsOf(lease, leases);
   const leaseProblem = conditions?.problem;
+  const fenceProblem =
+    obstacle === null && power !== "trusted" && lease !== undefined ? whyNoReset(lease, lease) : obstacle;
+  const ofFencing = typeof fenceProblem === "string" ? { fenceProblem } : {};
   const ofLease = {
     ...(leaseProblem === undefined ? {} : { leaseProblem }),
     ...(lease === undefined ? {} : { warnings: warningsOf(lease) }),
   };
   if (power === "trusted")
-    return { host, by: "power", withinS: (fenceAfterMs + failoverLimits.powerProofMs) / 1_000, why: null, ...ofLease };
-  if (conditions?.isProof === true) return { host, by: "lease", withinS: conditions.withinS, why: null, ...ofLease };
-  const why = power === "untried" ? "its power control was not verified yet" : "it has no power control and no lease";
-  return { host, by: "person", withinS: null, why: leaseProblem ?? why, ...ofLease };
+    return {
+      host,
+      by: "power",
+      withinS: (fenceAfterMs + failoverLimits.powerProofMs) / 1_000,
+      why: null,
+      ...ofLease,
+      ...ofFencing,
+    };
+  if (conditions?.isProof === true)
+    return { host, by: "lease", withinS: conditions.withinS, why: null, ...ofLease, ...ofFencing };
+
+  return { host, by: "person", withinS: null, why: leaseProblem ?? withoutProof[power], ...ofLease };
 }
+
+const withoutProof = {
+  untried: "its power control was not verified yet",
+  silent: "its power control does not answer",
+  none: "it has no power control and no lease",
+} as const;
 
 export function leaseConditionsOf(
   lease: HostLease,

@@ -1,5 +1,5 @@
 /** Starts a VM of a failed host on another host from its stored definition. */
-import { TrunklineError, isStorageLocked, messageOf } from "@trunkline/model";
+import { TrunklineError, commandLine, isStorageLocked, messageOf } from "@trunkline/model";
 import type {
   HostName,
   KeptDefinition,
@@ -15,10 +15,12 @@ import { defineFromBackup, undefineCopy, whyNotElsewhere, whyNotOnTarget } from 
 import { sharedLimits } from "@trunkline/ports";
 import type { FailoverOptions } from "./failover-options.ts";
 import type { LastSeenTracker } from "./last-seen-tracker.ts";
+import { NewerImageSearch } from "../definitions/newer-images.ts";
 
 export interface VmRestartsOptions extends FailoverOptions {
   readonly seen: LastSeenTracker;
   readonly isOff: (host: HostName) => boolean;
+  readonly isBootVerified: (host: HostName) => boolean;
   readonly isOffNow: (host: HostName, signal: AbortSignal) => Promise<boolean>;
 }
 
@@ -32,11 +34,18 @@ export async function whyHeld(
   { vm, from, despiteAutostart, oldCopies }: HeldQuestion,
 ): Promise<string | null> {
   const kept = await findDefinitionBackup(store, vm);
-  if (kept === undefined) return "the controller has no copy of the VM's definition";
+  if (kept === undefined) return noDefinition;
   if (kept.lacks.length > 0) return kept.lacks.join("; ");
   const unverified = await whyNotNewest({ store, seen }, kept, { vm, from, oldCopies });
   if (unverified !== null) return unverified;
   return despiteAutostart !== true && isStartedByHost(kept, seen.get(vm)) ? duplicateRisk(from) : null;
+}
+
+const noDefinition = "the controller has no copy of the VM's definition";
+
+export function unverifiedText(name: string): string {
+  const command = (verb: string): string => commandLine(["trunkline", "failover", verb, name]);
+  return `the VM ran according to an old record, but may have been shut down since. Start it with: ${command("retry")}. Or leave it off with: ${command("cancel")}`;
 }
 
 export const duplicateRisk = (from: HostName): string =>
@@ -62,32 +71,26 @@ export async function startElsewhere(
 ): Promise<RestartStatus["outcome"]> {
   const { world, store } = options;
   const { vm, from, target } = restart;
-  // A host that has returned has the newest definition, unless the VM was only migrating to it.
-  const isHome = target === from && options.seen.get(vm)?.host === from;
   let undo = async (): Promise<void> => undefined;
   try {
     const hypervisor = world.hypervisor(target);
-    if (!isHome) {
-      // The checks run in parallel, because queries to a host without power end only with their timeouts.
-      const [copy, why] = await Promise.all([
-        target === from ? "none" : copyOnFailedHost(options, restart, signal),
-        whyNotItself(options, restart, signal),
-      ]);
-      if (copy === "unknown") return "unknown";
-      if (why !== null) return refused(why);
-      if (copy === "left-by-move") await world.hypervisor(from).destroy(vm, signal);
-    } else {
-      const why = await whyDisksMoving(store.disks, vm);
-      if (why !== null) return refused(why);
-    }
+    // The checks run in parallel, because queries to a host without power end only with their timeouts.
+    const [copy, why] = await Promise.all([
+      target === from ? "none" : copyOnFailedHost(options, restart, signal),
+      whyNotRestart(options, restart, new NewerImageSearch(world), signal),
+    ]);
+    if (copy === "unknown") return "unknown";
+    const obstacle = why ?? (isHome(options, restart) ? await whyDisksMoving(store.disks, vm) : null);
+    if (obstacle !== null) return refused(obstacle);
+    if (copy === "left-by-move") await world.hypervisor(from).destroy(vm, signal);
     const there = await hypervisor.domainState(
       vm,
       AbortSignal.any([signal, world.clock.deadline(sharedLimits.hostAnswerMs)]),
     );
     if (there.kind === "present" && there.job === "none" && isLeftByMove(there)) await hypervisor.destroy(vm, signal);
-    if (!isHome || (await hypervisor.storedDefinition(vm, signal)) === undefined) {
+    if (!isHome(options, restart) || (await hypervisor.storedDefinition(vm, signal)) === undefined) {
       const kept = await findDefinitionBackup(store, vm);
-      if (kept === undefined) return refused("the controller has no copy of the VM's definition");
+      if (kept === undefined) return refused(noDefinition);
       const hadOne = await defineFromBackup(options, kept, target, signal);
       if (!hadOne) undo = async () => await undefineCopy(hypervisor, vm, kept.snapshots, signal);
     }
@@ -102,17 +105,43 @@ export async function startElsewhere(
   }
 }
 
-async function whyNotItself(
-  options: VmRestartsOptions,
-  { vm, from, target, oldCopies }: VmRestart & { readonly target: HostName },
+export interface RestartQuestion extends HeldQuestion, Pick<VmRestart, "afterBoot"> {
+  readonly target: HostName;
+}
+
+/** A host that has returned has the newest definition, unless the VM was only migrating to it. */
+export const isHome = ({ seen }: Pick<VmRestartsOptions, "seen">, { vm, from, target }: RestartQuestion): boolean =>
+  target === from && seen.get(vm)?.host === from;
+
+/**
+ * Decides whether the target would start the VM with its own, newest disks. The plan, the queue and the start itself all
+ * ask here.
+ * @throws host.unreachable, host.failed.
+ */
+export async function whyNotRestart(
+  options: Pick<VmRestartsOptions, "world" | "store" | "seen" | "snapshot">,
+  question: RestartQuestion,
+  search: NewerImageSearch,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const { store, seen } = options;
+  const { world, store, seen } = options;
+  const { vm, from, target, oldCopies } = question;
+  const known = seen.get(vm);
+  if (known?.isUnverified === true && !known.startsWithHost) return unverifiedText(known.name);
   const kept = await findDefinitionBackup(store, vm);
-  if (kept === undefined) return "the controller has no copy of the VM's definition";
-  const lastHost = seen.get(vm)?.host ?? from;
+  const start = { host: target, kept, snapshot: options.snapshot() };
+  const bounded = AbortSignal.any([signal, world.clock.deadline(sharedLimits.questionMs)]);
+  const own = isHome(options, question) ? await world.hypervisor(target).storedDefinition(vm, bounded) : undefined;
+  if (own !== undefined) return await search.whyOutdated({ ...start, definition: own.description }, signal);
+  if (question.afterBoot === true && known?.persistent === true && isHome(options, question))
+    return `${from} no longer has the VM, so the VM may have been deleted or moved`;
+  if (kept === undefined) return noDefinition;
   return (
-    (await whyNotElsewhere(store, kept, lastHost, oldCopies)) ?? (await whyNotOnTarget(options, kept, target, signal))
+    (await whyNotElsewhere(store, kept, known?.host ?? from, oldCopies)) ??
+    (await whyNotOnTarget(options, kept, target, signal)) ??
+    (kept.description === undefined
+      ? noDefinition
+      : await search.whyOutdated({ ...start, definition: kept.description }, signal))
   );
 }
 

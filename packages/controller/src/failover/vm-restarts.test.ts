@@ -1,16 +1,11 @@
 /** Restarts of VMs after a host failure, with unusual timing. */
 import { expect, it } from "vitest";
-import { Service } from "../index.ts";
-import { silentLog } from "@trunkline/ports";
-import { openStore } from "@trunkline/store";
 import { hostName } from "@trunkline/model";
-import type { Hypervisor, Store, World } from "@trunkline/ports";
-import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
-import type { VmSpec } from "@trunkline/simulator";
+import type { Hypervisor, World } from "@trunkline/ports";
+import type { VirtualClock } from "@trunkline/simulator";
+import { never, phasesOf, web1 } from "./failover.fixture.ts";
 
 const options = { driver: "client", mode: "auto", handover: false, priority: 0 } as const;
-const hosts = ["h1", "h2", "h3"];
-const never = new AbortController().signal;
 
 /** A hypervisor that returns the state of a VM only after a running start of the VM has ended. */
 function withLateAnswers(port: Hypervisor, clock: VirtualClock): Hypervisor {
@@ -33,82 +28,6 @@ function withLateAnswers(port: Hypervisor, clock: VirtualClock): Hypervisor {
       return typeof found === "function" ? (found.bind(port) as unknown) : found;
     },
   });
-}
-
-interface Played {
-  readonly cluster: SimulatedCluster;
-  readonly clock: VirtualClock;
-  readonly service: Service;
-  readonly store: Store;
-  readonly world: World;
-  /** Stops the controller and starts another one with the same store. */
-  readonly restartController: () => Promise<Service>;
-}
-
-const web1 = { name: "web1", host: "h1", memoryMiB: 1_024, persistent: true };
-
-interface Stage {
-  readonly vms?: readonly VmSpec[];
-  readonly cephCluster?: string;
-  readonly automation?: "manual" | "automatic";
-  readonly worldOf?: (world: World, clock: VirtualClock) => World;
-  readonly prepare?: (cluster: SimulatedCluster) => void;
-}
-
-/** Runs a cluster of three hosts. @returns the phases of the restarts in order. */
-async function phasesOf(
-  play: (played: Played) => Promise<void>,
-  { vms = [web1], automation = "automatic", worldOf = (world) => world, prepare, cephCluster }: Stage = {},
-): Promise<readonly string[]> {
-  const clock = new VirtualClock();
-  const store = await openStore({ path: ":memory:", clock });
-  const cluster = new SimulatedCluster({
-    hosts: hosts.map((name, at) => ({
-      name,
-      memoryMiB: 8_192,
-      cpuThreads: 8,
-      migration: { address: `10.20.0.${at + 1}`, vlan: 20 },
-      power: [{ method: "ipmi", can: ["tell", "shut-down", "cut", "wake"] }],
-      ...(cephCluster === undefined ? {} : { cephCluster }),
-    })),
-    ...oneSwitch(hosts, 1e9),
-    vms,
-    seed: 1,
-    clock,
-  });
-  prepare?.(cluster);
-  const world = worldOf(cluster.connect("controller").world, clock);
-  const end = new AbortController();
-  const started = async (): Promise<Service> => {
-    const service = new Service({
-      world,
-      store,
-      as: "service",
-      observeIntervalMs: 5_000,
-      maxMoves: 1,
-      failover: { automation, firstVms: [], startAfter: [], monitoredVms: [] },
-      log: silentLog,
-    });
-    await service.start();
-    return service;
-  };
-  const run = async (): Promise<void> => {
-    let service = await started();
-    const restartController = async (): Promise<Service> => {
-      await service.stop(AbortSignal.abort());
-      service = await started();
-      return service;
-    };
-    await clock.sleep(60_000, never);
-    await play({ cluster, clock, service, store, world, restartController });
-    end.abort();
-    await service.stop(AbortSignal.abort());
-  };
-  await clock.run(run());
-  expect(cluster.violations()).toEqual([]);
-  const events = await store.events.since(0, 1_000);
-  await store.close();
-  return events.flatMap(({ event }) => (event.kind === "vm-restart" ? [event.phase] : []));
 }
 
 it("a restart does not count as failed if it succeeds while the controller reads the state of its target", async () => {

@@ -9,18 +9,20 @@
  */
 import { beginRestart, isWaiting, nextRestartStep, placeRestarts, retriedRestart } from "@trunkline/scheduler";
 import type { RestartPlace, RestartStatus } from "@trunkline/scheduler";
-import { TrunklineError, messageOf } from "@trunkline/model";
-import type { DomainState, HostFailure, HostName, VmId, VmObservation, VmRestart } from "@trunkline/model";
-import { observationOf } from "./last-seen.ts";
+import { TrunklineError, messageOf, remembered } from "@trunkline/model";
+import type { DomainState, HostFailure, HostName, LastSeenVm, VmId, VmObservation, VmRestart } from "@trunkline/model";
+import { observationOf, shouldRun } from "./last-seen.ts";
 import { needsOf, ranksOf, restartOrder } from "./restart-order.ts";
 import { isNamed } from "../state/vm-names.ts";
 import { disksOnlyOn } from "../definitions/second-definitions.ts";
 import { undefineCopy } from "../definitions/start-from-backup.ts";
 import { DiskPlaces } from "./disk-places.ts";
-import { isLeftByMove, startElsewhere, whyHeld, duplicateRisk } from "./start-elsewhere.ts";
+import { isLeftByMove, startElsewhere, whyHeld, duplicateRisk, unverifiedText } from "./start-elsewhere.ts";
 import { failoverLimits } from "./limits.ts";
 import { sharedLimits } from "@trunkline/ports";
 import type { VmRestartsOptions } from "./start-elsewhere.ts";
+import { homeOf, homeTurns, unreadHostOf } from "./home-starts.ts";
+import type { HomeTurn } from "./home-starts.ts";
 
 export const nothingKnown = "the controller has no data about the VM";
 
@@ -32,12 +34,14 @@ export class VmRestarts {
   /** VMs whose start is being ended. Their state on the target proves nothing until then. */
   readonly #ending = new Set<VmId>();
   readonly #held = new Map<VmId, { readonly atMs: number; readonly why: string | null }>();
+  /** Since when the own host of each waiting VM answers. */
+  readonly #homeSinceMs = new Map<VmId, number>();
 
   readonly #disks: DiskPlaces;
 
   constructor(options: VmRestartsOptions) {
     this.#options = options;
-    this.#disks = new DiskPlaces({ ...options, vmOf: (vm) => this.#lostVm(vm) });
+    this.#disks = new DiskPlaces(options);
   }
 
   async begin(failure: HostFailure): Promise<void> {
@@ -52,6 +56,25 @@ export class VmRestarts {
       const oldCopies = [...new Set([...begun.oldCopies, ...(before?.oldCopies ?? [])])];
       await this.#put({ ...begun, oldCopies });
     }
+  }
+
+  /** Queues a VM whose host has booted. */
+  async beginAfterBoot({ id: vm, name, memoryMiB, host: from }: LastSeenVm): Promise<void> {
+    const before = this.#options.intents.restarts.get(vm);
+    if (before !== undefined && before.phase !== "running" && before.phase !== "given-up") return;
+    const begun = beginRestart({ vm, name, memoryMiB, from }, this.#options.world.clock.timestamp());
+    await this.#put({ ...begun, afterBoot: true, oldCopies: [...new Set([from, ...(before?.oldCopies ?? [])])] });
+  }
+
+  /** Leaves it to a person whether a VM starts whose end the controller has not seen. */
+  async reportMissing(known: LastSeenVm): Promise<void> {
+    const { intents, seen, world } = this.#options;
+    const { id: vm, name, memoryMiB, host: from } = known;
+    const before = intents.restarts.get(vm);
+    if (before !== undefined && before.phase !== "running") return;
+    await seen.put([{ ...known, isUnverified: true }]);
+    const begun = beginRestart({ vm, name, memoryMiB, from }, world.clock.timestamp());
+    await this.#put({ ...begun, phase: "given-up", oldCopies: before?.oldCopies ?? [], why: unverifiedText(name) });
   }
 
   /** Records a start by an operator, so that the old definition is removed when the failed host returns. */
@@ -98,6 +121,8 @@ export class VmRestarts {
     const restarts = new Set(wanted.flatMap((name) => this.#named(name)));
     const at = this.#options.world.clock.timestamp();
     for (const restart of restarts) {
+      const known = this.#options.seen.get(restart.vm);
+      if (known?.isUnverified === true) await this.#options.seen.put([{ ...known, isUnverified: undefined }]);
       this.#held.delete(restart.vm);
       this.#disks.forget(restart.vm);
       await this.#put(retriedRestart(restart, at, despiteAutostart));
@@ -120,18 +145,27 @@ export class VmRestarts {
   }
 
   async observe(signal: AbortSignal): Promise<void> {
-    if (this.#all().length === 0) return;
     const open = this.#all().filter(({ phase }) => phase !== "running");
-    this.#disks.keep(new Set(open.map(({ vm }) => vm)));
+    const waiting = new Set(open.map(({ vm }) => vm));
+    this.#disks.keep(waiting);
+    for (const vm of this.#homeSinceMs.keys()) if (!waiting.has(vm)) this.#homeSinceMs.delete(vm);
+    if (this.#all().length === 0) return;
     if (open.length > 0) {
-      const { config } = this.#options;
+      const { config, seen, isBootVerified, isOff, isOffByOrder } = this.#options;
+      const isExpected = (host: HostName): boolean =>
+        !isBootVerified(host) && !isOff(host) && !isOffByOrder(host) && this.#isKnown(host);
+      const turn = homeTurns(
+        open,
+        seen.all().filter((vm) => shouldRun(vm) && isExpected(vm.host)),
+        config,
+      );
       const ordered = restartOrder(open, config);
       const needs = needsOf(ordered.filter(isWaiting), config.startAfter);
       const places = this.#places(ordered, needs);
       for (const restart of ordered) {
         const place = this.#withDisks(restart, places.get(restart.vm) ?? this.#noPlace(restart.vm), signal);
         try {
-          await this.#step(restart, place, needs.get(restart) ?? [], signal);
+          await this.#step(restart, { place, turn }, needs.get(restart) ?? [], signal);
         } catch (error) {
           // An error of one VM must not delay the others.
           if (signal.aborted) throw error;
@@ -207,6 +241,14 @@ export class VmRestarts {
     // A paused or sleeping VM does not prove that it works, so it justifies only the removal of a stopped copy.
     const isPausedThere = own.kind === "present" && own.power === "paused" && (old.kind === "absent" || isStopped(old));
     if (runsOn === null ? !isStopped(own) : !isRunning(own) && !isPausedThere) return;
+    const isTransient = this.#options
+      .snapshot()
+      .vms.some((copy) => copy.id === vm && copy.host === place && !copy.persistent);
+    // After a migration without --persistent, the stopped copy is the VM's only stored definition.
+    if (isTransient && isStopped(old)) {
+      await this.#forgetCopy(host, restart);
+      return;
+    }
     const others = old.kind === "present" ? await disksOnlyOn(world, { vm, place, host }, signal) : [];
     if (others.length > 0) {
       await this.#keepCopy(host, { place, vm, name, others, isStopped: isStopped(old) }, signal);
@@ -271,15 +313,10 @@ export class VmRestarts {
     return there.kind === "absent" || (there.kind === "present" && there.power === "shutoff");
   }
 
-  async #step(
-    restart: VmRestart,
-    place: RestartPlace,
-    needs: readonly VmRestart[],
-    signal: AbortSignal,
-  ): Promise<void> {
+  async #step(restart: VmRestart, choices: Choices, needs: readonly VmRestart[], signal: AbortSignal): Promise<void> {
     const { intents } = this.#options;
     if (this.#ending.has(restart.vm)) return;
-    const status = await this.#statusOf(restart, place, signal);
+    const status = await this.#statusOf(restart, choices, signal);
     const step = nextRestartStep(restart, { ...status, startsAfter: needs.map(({ name }) => name) });
     if (intents.restarts.get(restart.vm) !== restart) return;
     if (step.restart.phase !== "starting") this.#starts.delete(restart.vm);
@@ -315,7 +352,7 @@ export class VmRestarts {
 
   async #statusOf(
     restart: VmRestart,
-    place: RestartPlace,
+    { place, turn }: Choices,
     signal: AbortSignal,
   ): Promise<Omit<RestartStatus, "startsAfter">> {
     const { world, isOff, config } = this.#options;
@@ -329,6 +366,8 @@ export class VmRestarts {
       last === null ? undefined : this.#stateOn(last, vm, signal),
     ]);
     const isHome = home !== undefined && home.kind !== "unreachable";
+    if (!isHome) this.#homeSinceMs.delete(vm);
+    const known = this.#options.seen.get(vm);
     const seenOn = isRunning(elsewhere) ? last : this.#runningOn(vm, undefined);
     const isStarting = there?.kind === "present" && there.job !== "migration-in" && isStartingUp(there);
     return {
@@ -338,7 +377,7 @@ export class VmRestarts {
       runsOn: isRunning(there) ? target : isRunning(home) ? from : seenOn,
       startsOn: this.#startsOn(vm, phase === "starting" ? target : null),
       startingForMs: this.#startingForMs(vm, isStarting),
-      mayRunOn: elsewhere?.kind === "unreachable" ? last : null,
+      mayRunOn: elsewhere?.kind === "unreachable" ? last : isHome ? this.#unreadHost(restart) : null,
       leftOn: this.#leftOn(vm),
       isMoving: this.#isMoving(vm),
       obstacle: phase === "starting" ? null : ((await this.#whyHeld(restart)) ?? this.#whyNowhere(restart)),
@@ -353,10 +392,36 @@ export class VmRestarts {
               ? "starting"
               : "stopped",
       outcome,
-      ...(isHome && (this.#options.seen.get(vm)?.host ?? from) === from
-        ? { place: from, placeWhy: `${from} is back and has the VM` }
+      ...(isHome && (known?.host ?? from) === from && phase !== "starting"
+        ? this.#atHome(restart, turn, signal)
         : { place: place.host, placeWhy: place.why }),
     };
+  }
+
+  #atHome(
+    restart: VmRestart,
+    turn: HomeTurn,
+    signal: AbortSignal,
+  ): Pick<RestartStatus, "place" | "placeWhy" | "homeObstacle"> {
+    const { world, seen, snapshot, isBootVerified } = this.#options;
+    const { vm, from } = restart;
+    if (!isBootVerified(from)) return { place: null, placeWhy: `${from} is back, and its VMs are being read` };
+    const known = seen.get(vm);
+    const host = known === undefined ? from : homeOf(known, snapshot());
+    const homeObstacle = this.#disks.ask(restart, host, signal);
+    if (homeObstacle !== null) return { place: null, placeWhy: `checking the VM's disks on ${host}`, homeObstacle };
+    const nowMs = world.clock.nowMs();
+    const starts = this.#all().filter(({ phase, target }) => phase === "starting" && target === host).length;
+    const wait = turn(restart, nowMs - remembered(this.#homeSinceMs, vm, () => nowMs), starts);
+    return wait === null
+      ? { place: host, placeWhy: `${host} is back and has the VM` }
+      : { place: null, placeWhy: wait };
+  }
+
+  #unreadHost({ vm }: VmRestart): HostName | null {
+    const { seen, snapshot, intents } = this.#options;
+    const known = seen.get(vm);
+    return known === undefined ? null : unreadHostOf(known, snapshot(), (host) => intents.failures.get(host));
   }
 
   /** The reason is cached, because definitions are large and rarely change while their host is down. */
@@ -406,24 +471,19 @@ export class VmRestarts {
     return placeRestarts({ snapshot: snapshot(), arrivals: moves.unfinished.all(), starting, lost, ranks });
   }
 
-  #lostVm(vm: VmId): VmObservation | undefined {
-    const { intents, seen, world } = this.#options;
-    const [known, restart] = [seen.get(vm), intents.restarts.get(vm)];
-    if (known === undefined || restart === undefined) return undefined;
-    return { ...observationOf(known, world.clock.timestamp()), host: restart.from, power: "running" };
-  }
-
   /**
    * Checks that the selected host has the VM's disks. Without a selected host, checks all hosts: the VM is held if none
    * has its disks.
    */
-  #withDisks({ vm, phase }: VmRestart, place: RestartPlace, signal: AbortSignal): RestartPlace {
+  #withDisks(restart: VmRestart, place: RestartPlace, signal: AbortSignal): RestartPlace {
+    const { vm, phase, from } = restart;
     if (phase !== "lost" && phase !== "held") return place;
+    if (this.#options.isBootVerified(from) && this.#options.seen.get(vm)?.host === from) return this.#noPlace(vm);
     if (place.host === null) {
-      for (const host of this.#candidates()) this.#disks.ask(vm, host, signal);
+      for (const host of this.#candidates()) this.#disks.ask(restart, host, signal);
       return place;
     }
-    const why = this.#disks.ask(vm, place.host, signal);
+    const why = this.#disks.ask(restart, place.host, signal);
     if (why === null) return place;
     return { host: null, why: why ?? `checking whether ${place.host} has the VM's disks` };
   }
@@ -509,6 +569,12 @@ export class VmRestarts {
     log.info(`${name}, which ran on ${from}, is ${phase}${where}${why === null ? "" : `: ${why}`}`, { vm, host: from });
     await moveEvents.publish({ kind: "vm-restart", vm, vmName: name, from, phase, target, why });
   }
+}
+
+interface Choices {
+  /** The host for the VM while its own host is down. */
+  readonly place: RestartPlace;
+  readonly turn: HomeTurn;
 }
 
 interface OtherCopy {

@@ -42,6 +42,7 @@ export interface HostRequestsOptions {
   readonly returns: VmReturns;
   readonly updates: UpdateController;
   readonly cutOff: CutOffHosts;
+  readonly autostarts: Failover["autostarts"];
   /** Absent in a command, because only a service restarts VMs. */
   readonly failover: Pick<Failover, "capacityWithout"> | undefined;
   /** Signal that aborts when the controller stops. */
@@ -72,10 +73,11 @@ export class HostRequests implements HostPlane {
   }
 
   async remove(host: HostName, actor: string): Promise<void> {
-    const { hosts, power, quarantine, updates, stopSignal } = this.#options;
+    const { hosts, power, quarantine, updates, autostarts, stopSignal } = this.#options;
     power.controller.refuseExit(host);
     await updates.takeBack(host, actor, stopSignal);
-    await hosts.remove(host, actor);
+    await hosts.refuseRemoval(host);
+    await autostarts.giveBackBefore(host, async () => await hosts.remove(host, actor), stopSignal);
     this.#options.powerControls.forget(host);
     await Promise.all([power.controller.forget(host), quarantine.exit(host, actor)]);
   }

@@ -92,7 +92,8 @@ export class HostController {
     await store.events.append({ kind: "host", host: host.name, change: "added", by });
   }
 
-  async remove(name: HostName, by: string): Promise<void> {
+  /** @throws host.unknown, host.declared, host.busy. */
+  async refuseRemoval(name: HostName): Promise<void> {
     const { world, store, moves } = this.#options;
     const added = await store.intents.hosts();
     const isAdded = added.some((host) => host.name === name);
@@ -126,6 +127,11 @@ export class HostController {
           hint: "Show the reason with: trunkline failover status. Cancel a restart that is not needed with: trunkline failover cancel VM",
         },
       );
+  }
+
+  async remove(name: HostName, by: string): Promise<void> {
+    const { world, store } = this.#options;
+    await this.refuseRemoval(name);
     await store.intents.removeHost(name);
     await world.detach(name);
     this.#identities.delete(name);

@@ -110,7 +110,7 @@ export class HostServicesReader {
 }
 
 /** Containers and lab hosts share the boot ID of their machine, but have their own network namespace. */
-const isOwnMachine = ({ bootId, networkNamespace }: ServiceFacts, own: MachineNetwork | undefined): boolean =>
+export const isOwnMachine = ({ bootId, networkNamespace }: ServiceFacts, own: MachineNetwork | undefined): boolean =>
   own !== undefined && bootId === own.bootId && (networkNamespace ?? own.namespace) === own.namespace;
 
 const sharedGateways: ReadonlySet<string> = new Set(["anycast", "proxy", "mlag", "glbp"]);

@@ -15,9 +15,9 @@ import { controllerLimits } from "../limits.ts";
 export interface PeerPings {
   /** Messages that each prove that the host is alive. */
   readonly signs: readonly string[];
-  /** Number of hosts that could send pings, whether answered or not. */
+  /** Number of hosts whose pings would prove a silence, whether answered or not. */
   readonly witnesses: number;
-  /** Reason why no host could send a ping. Null if at least one could. */
+  /** Reason why there is no witness. Null if there is one. */
   readonly whyBlind: string | null;
 }
 
@@ -40,24 +40,27 @@ export async function pingFromPeers(
     return judged(pings, "in the migration network");
   }
   const network = lastNetworkOf(world, host);
-  if (network === undefined) return blind("the host's address is unknown. Set migration.address in the inventory");
+  if (network === undefined) return blind("the host's address is unknown");
   const pings = await Promise.all(others.map(async (from) => await pingShared(world, from, network, signal)));
   const result = judged(pings.flat(), "through another network");
-  if (result.signs.length > 0 || result.witnesses === 0) return result;
-  const unseen = new Set(pings.flat().flatMap(({ address, isSeen }) => (isSeen === false ? [address] : [])));
+  if (result.witnesses === 0) return result;
+  const tested = new Set(pings.flat().flatMap(({ address, isSeen }) => (typeof isSeen === "boolean" ? [address] : [])));
   const checkedDevices = network.devices.filter(({ addresses }) =>
-    addresses.some(({ address }) => unseen.has(address)),
+    addresses.some(({ address }) => tested.has(address)),
   );
   // A single silent network may have failed on its own, while VMs still run in another VLAN of the same card.
   if (checkedDevices.length < 2)
-    return blind("the other hosts share only one network with the host, and this network may have failed");
+    return blind(
+      "the other hosts share only one network with the host, and this network may have failed",
+      result.signs,
+    );
   // VMs may still be reachable through a card without a tested address.
   const cards = cardsOf(network);
   const behind = new Set(checkedDevices.flatMap(({ name }) => cardsBelow(network, name)));
   const hidden = cards.length === 1 ? [] : cards.filter((card) => !behind.has(card));
   return hidden.length === 0
     ? result
-    : blind(`no address behind the network card ${hidden.join(", ")} could be checked`);
+    : blind(`no address behind the network card ${hidden.join(", ")} could be checked`, result.signs);
 }
 
 function judged(pings: readonly PingResult[], where: string): PeerPings {
@@ -71,7 +74,11 @@ function judged(pings: readonly PingResult[], where: string): PeerPings {
   };
 }
 
-const blind = (whyBlind: string): PeerPings => ({ signs: [], witnesses: 0, whyBlind });
+const blind = (why: string, signs: readonly string[] = []): PeerPings => ({
+  signs,
+  witnesses: 0,
+  whyBlind: `${why}. Set migration.address in the inventory, or add the host with --migration-address`,
+});
 
 async function pingShared(
   world: World,

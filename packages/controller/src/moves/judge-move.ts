@@ -27,6 +27,7 @@ import { planTransfer, postCopyPolicyOf } from "./plan-transfer.ts";
 import { controllerLimits } from "../limits.ts";
 import { idleProcessorsOf } from "./idle-processors.ts";
 import { followersOf } from "./followers.ts";
+import { isOwnVm } from "../hosts/own-vm.ts";
 
 /**
  * @param vm the VM with its current host, which becomes the request's source.
@@ -166,9 +167,7 @@ export async function judgeMove(
 /** If this controller runs inside the VM, the source's libvirt controls the move, because the controller is paused with the VM. */
 function withControllerVm({ ownMachine, inventory }: World, facts: MoveFacts): MoveFacts {
   const { vm, target } = facts;
-  const isOwn =
-    ownMachine?.productUuid === vm.id || vm.nics.some(({ mac }) => ownMachine?.macs?.includes(mac) === true);
-  if (!isOwn) return facts;
+  if (!isOwnVm({ ownMachine }, { id: vm.id, macs: vm.nics.map(({ mac }) => mac) })) return facts;
   const hasPeerUri = inventory.hosts.some(({ name, peerUri }) => name === target && peerUri !== undefined);
   return { ...facts, driver: "peer-to-peer", controllerVm: { hasPeerUri } };
 }

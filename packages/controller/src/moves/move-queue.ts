@@ -58,6 +58,7 @@ export interface MoveQueueOptions {
   readonly store: Store;
   readonly snapshot: () => Snapshot;
   readonly maxMoves: number;
+  readonly storeProblem?: () => string | undefined;
   /** Never rejects. */
   readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
   readonly dirtyRate: DirtyRateWatch;
@@ -133,6 +134,9 @@ export class MoveQueue {
   async request(request: MoveRequest, mayFollow = true): Promise<void> {
     const { store, world } = this.#options;
     refuseReadOnly(world, request.target);
+    // The space that the store has reserved is for failover.
+    const problem = this.#options.storeProblem?.();
+    if (problem !== undefined) throw new TrunklineError("store.failed", `no migration starts, because ${problem}`);
     if (!mayFollow) this.#refuseOtherTarget(request);
     if (this.unfinished.waiting.size >= limits.waitingMoves)
       throw new TrunklineError(

@@ -29,6 +29,7 @@ import type {
   HostSystem,
   HostUpdates,
   InventoryHost,
+  LastSeenVm,
   LeaseSetup,
   LoadSample,
   MaintenanceVms,
@@ -202,6 +203,12 @@ export interface LeaseChange {
 
 export interface FailoverPlane {
   status(): FailoverStatus;
+  /** Like `status`, but first waits a few seconds for restart plans that match the present cluster. */
+  checkedStatus(): Promise<FailoverStatus>;
+  /** Returns the VMs that ran when their host last answered, or that start with their host. */
+  expectedVms(): readonly LastSeenVm[];
+  /** Returns the VMs that did not get libvirt's autostart back before their host left the inventory. */
+  lostAutostarts(): readonly LastSeenVm[];
   powerProblems(): readonly { readonly host: HostName; readonly why: string }[];
   /**
    * Records a person's confirmation that the host is off, and restarts its VMs on other hosts.

@@ -37,6 +37,7 @@ import { canSleepAndWake, gatherPower } from "./power-plan.ts";
 import type { PowerConfig } from "./power-plan.ts";
 import { controllerLimits } from "../limits.ts";
 import { repeat } from "@trunkline/ports";
+import type { VlanProofCache } from "../facts/vlan-proof-cache.ts";
 
 const limits = {
   powerRetryMs: 3_600_000,
@@ -49,6 +50,7 @@ export interface PowerLoopOptions {
   readonly snapshot: () => Snapshot;
   readonly moves: MoveQueue;
   readonly maintenance: MaintenanceController;
+  readonly vlanProofs: VlanProofCache;
   readonly config: PowerConfig;
   readonly log: ServiceLog;
   readonly isUpdating: () => boolean;

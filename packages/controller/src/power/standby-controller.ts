@@ -18,8 +18,8 @@ import {
 } from "@trunkline/scheduler";
 import type { StandbyAction, StandbyStatus, StandbyStep } from "@trunkline/scheduler";
 import { TrunklineError, defined, messageOf, openStandbyTask } from "@trunkline/model";
-import type { HostName, HostStandby, PowerAutomation, Snapshot, StandbyPhase, TaskRecord } from "@trunkline/model";
-import type { World, ServiceLog } from "@trunkline/ports";
+import type { HostName, HostStandby, PowerAutomation, StandbyPhase, TaskRecord } from "@trunkline/model";
+import type { ServiceLog } from "@trunkline/ports";
 import type { AfterStep } from "../concurrency/reconciler.ts";
 import { judgePower } from "../hosts/judge-power.ts";
 import { networkProblem, vlansOf } from "../network/network-problem.ts";
@@ -33,15 +33,15 @@ import { canSleepAndWake } from "./power-plan.ts";
 import { TaskRunner } from "../tasks/runner.ts";
 import type { Decision } from "../tasks/runner.ts";
 import { notCancellable } from "../tasks/tasks.ts";
+import { testNetworks } from "./test-networks.ts";
+import type { NetworkTestOptions } from "./test-networks.ts";
 
 const limits = {
   powerAskMs: 5_000,
 } as const;
 
-export interface StandbyControllerOptions {
-  readonly world: World;
+export interface StandbyControllerOptions extends NetworkTestOptions {
   readonly intents: CurrentIntents;
-  readonly snapshot: () => Snapshot;
   readonly moves: MoveQueue;
   readonly maintenance: MaintenanceController;
   readonly log: ServiceLog;
@@ -148,6 +148,7 @@ export class StandbyController {
       staysInMaintenance: this.#options.intents.evacuations.get(host) !== undefined,
       size: figures,
       vlans,
+      networks: undefined,
     };
     // A parallel request may have started the standby during the checks.
     if (this.known(host) !== before && this.known(host).phase !== "awake") return this.known(host);
@@ -228,6 +229,17 @@ export class StandbyController {
       this.#options.power.rested(host);
       return { next: before, act: () => "rest" };
     }
+    // The host's own VMs can send packets to it only after they have left.
+    if (
+      phase === "emptying" &&
+      before.networks === undefined &&
+      this.#options.intents.evacuations.get(host)?.state === "done"
+    ) {
+      const networks = [...(await testNetworks(this.#options, host, signal))].flatMap(([name, why]) =>
+        why === null ? [name] : [],
+      );
+      return { next: { ...before, networks }, act: () => "again" };
+    }
     const { standby, action } = await this.#nextStep(before, signal);
     const act = async (): Promise<AfterStep> => {
       if (action !== null) await this.#carryOut(standby, action, signal);
@@ -279,10 +291,20 @@ export class StandbyController {
       hasOrdered: given !== undefined,
       refusal: given?.refusal ?? null,
       ...(phase === "checking" && running !== null
-        ? { network: await networkProblem(world, host, standby.vlans, signal) }
+        ? {
+            network:
+              (await networkProblem(world, host, standby.vlans, signal)) ?? (await this.#lostNetwork(standby, signal)),
+          }
         : {}),
       wakeMs: power.wakeMs(host),
     };
+  }
+
+  async #lostNetwork({ host, networks = [] }: HostStandby, signal: AbortSignal): Promise<string | null> {
+    if (networks.length === 0) return null;
+    const results = await testNetworks(this.#options, host, signal);
+    const [why] = networks.flatMap((name) => results.get(name) ?? []);
+    return why === undefined ? null : `a VM network reached ${host} before the standby, but not now: ${why}`;
   }
 
   async #carryOut(standby: HostStandby, action: StandbyAction, signal: AbortSignal): Promise<void> {

@@ -26,6 +26,8 @@ export interface RuleControllerOptions {
   readonly unfinished: UnfinishedMoves;
   readonly moveEvents: MoveEvents;
   readonly balance: BalanceLoop;
+  /** Returns the harm that these rules would do to failover. */
+  readonly warningsOf: (rules: readonly Rule[]) => readonly string[];
 }
 
 export class RuleController implements RulePlane {
@@ -105,7 +107,7 @@ export class RuleController implements RulePlane {
     const without = await balance.planWith(this.#withImported(this.#rules.all()), wanted, signal);
     const anyway = new Set(without.moves.map(({ vm, target }) => `${vm} ${target}`));
     const caused = plan.moves.filter(({ vm, target }) => !anyway.has(`${vm} ${target}`)).map(({ vm }) => vm);
-    return { status, others, plan, caused };
+    return { status: { ...status, ...this.#warningsOf(rule) }, others, plan, caused };
   }
 
   async add(spec: RuleSpec, actor: string): Promise<RuleStatus> {
@@ -132,10 +134,17 @@ export class RuleController implements RulePlane {
   }
 
   async #put(rule: Rule, change: "added" | "changed" | "enabled" | "disabled", by: string): Promise<RuleStatus> {
+    const warnings = this.#warningsOf(rule);
     await this.#rules.put(rule);
     await this.#options.moveEvents.publish({ kind: "rule", rule: rule.name, change, by });
     this.#options.balance.pollSoon();
-    return this.#statusOf(rule.name);
+    return { ...this.#statusOf(rule.name), ...warnings };
+  }
+
+  #warningsOf(rule: Rule): Pick<RuleStatus, "warnings"> {
+    const others = this.#rules.all().filter(({ name }) => name !== rule.name);
+    const warnings = rule.isEnabled ? this.#options.warningsOf([...others, rule]) : [];
+    return warnings.length === 0 ? {} : { warnings };
   }
 
   #find(name: string): Rule {

@@ -5,6 +5,8 @@ import type {
   Automation,
   AwayVms,
   Evacuation,
+  HostAddresses,
+  HostBoot,
   HostFailure,
   HostLease,
   HostName,
@@ -34,6 +36,8 @@ export class CurrentIntents implements OperatorIntents {
   readonly leases: HostParts<HostLease>;
   readonly networkLosses: HostParts<NetworkLoss>;
   readonly away: HostParts<AwayVms>;
+  readonly boots: HostParts<HostBoot>;
+  readonly addresses: HostParts<HostAddresses>;
   readonly #store: Intents;
   #automation: Automation = { paused: false };
 
@@ -66,6 +70,8 @@ export class CurrentIntents implements OperatorIntents {
     this.leases = this.hosts.parts("lease");
     this.networkLosses = this.hosts.parts("networkLoss");
     this.away = this.hosts.parts("away");
+    this.boots = this.hosts.parts("boot");
+    this.addresses = this.hosts.parts("addresses");
   }
 
   async load(): Promise<void> {

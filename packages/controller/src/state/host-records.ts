@@ -117,5 +117,5 @@ function withEndedTask(event: ClusterEvent, tasks: readonly TaskRecord[]): Clust
 const withCurrentHolds = (record: HostRecord): HostRecord =>
   withPart(withPart(record, "standby", record.standby), "failure", record.failure);
 
-const isEmpty = ({ holds, evacuation, standby, failure, powerTrust, lease, networkLoss, away }: HostRecord): boolean =>
-  holds.length === 0 && (evacuation ?? standby ?? failure ?? powerTrust ?? lease ?? networkLoss ?? away) === undefined;
+const isEmpty = ({ host: _, holds, ...parts }: HostRecord): boolean =>
+  holds.length === 0 && Object.values<unknown>(parts).every((part) => part === undefined);

@@ -60,6 +60,7 @@ import type { PlacementTracker } from "./placement-tracker.ts";
 import { checkDisksOfStart } from "./start-disks.ts";
 import type { SecondDefinitions } from "../definitions/second-definitions.ts";
 import type { VmPlane, VmPowerRequest } from "../plane/vm-plane.ts";
+import { NewerImageSearch } from "../definitions/newer-images.ts";
 
 export interface VmControllerOptions {
   readonly world: World;
@@ -73,7 +74,7 @@ export interface VmControllerOptions {
   readonly isAsleep: (host: HostName) => boolean;
   readonly failover: Pick<
     Failover,
-    "autostarts" | "lostWith" | "warningsOfStart" | "isOff" | "isOffNow" | "whyHeld" | "startedByHand"
+    "automation" | "autostarts" | "lostWith" | "warningsOfStart" | "isOff" | "isOffNow" | "whyHeld" | "startedByHand"
   >;
   readonly second: SecondDefinitions;
   readonly startVerdicts: () => Verdicts;
@@ -104,9 +105,11 @@ export class VmController implements VmPlane {
   }
 
   keepDefinitions(signal: AbortSignal): void {
-    const { snapshot, log } = this.#options;
+    const { snapshot, log, failover } = this.#options;
     this.#keepsDefinitions = true;
     void this.#definitions.watch(snapshot, (why) => log.warn(why), signal);
+    const onError = (error: unknown): void => log.warn(`could not read the images of VMs: ${messageOf(error)}`);
+    void this.#definitions.watchImages(snapshot, () => failover.automation !== "off", onError, signal);
   }
 
   heard(host: HostName, event: HypervisorEvent): void {
@@ -143,7 +146,7 @@ export class VmController implements VmPlane {
   async definition(vm: VmId): Promise<KeptDefinition> {
     const kept = await this.#options.store.definitions.find(vm);
     if (kept !== undefined) {
-      const { description: _, disks: __, snapshots: ___, lostInRestart: ____, ...definition } = kept;
+      const { description: _, disks: __, snapshots: ___, lostInRestart: ____, lastRun: _____, ...definition } = kept;
       const replaced = (await this.#options.store.definitions.replaced(vm)).map(({ host, at, xml }) => ({
         host,
         at,
@@ -190,7 +193,7 @@ export class VmController implements VmPlane {
     const details = await gatherVmDetails(this.#options.world, host, vm, signal);
     if (details !== undefined) {
       this.#addresses.learn(vm, host, details.addresses);
-      return this.#options.failover.autostarts.has(vm) ? { ...details, isAutostarted: true } : details;
+      return (await this.#options.failover.autostarts.has(vm)) ? { ...details, isAutostarted: true } : details;
     }
     throw new TrunklineError("vm.unknown", `${name} is no longer on ${host}`);
   }
@@ -263,8 +266,7 @@ export class VmController implements VmPlane {
       const copy = this.#activeOr(vm, "stopped");
       if (!copy.persistent)
         throw new TrunklineError("vm.transient", `${copy.name} has no stored definition, so no host can start it`);
-      const byHost = await this.#options.failover.autostarts.set(vm, isOn);
-      await this.#options.world.hypervisor(copy.host).setAutostart(vm, byHost, signal);
+      await this.#options.failover.autostarts.set(copy, isOn, signal);
       // libvirt sends no event for this change, and a failover decides by the saved definition.
       await this.readDefinition(copy.host, vm, signal);
     });
@@ -339,13 +341,19 @@ export class VmController implements VmPlane {
     isStranded: boolean,
     signal: AbortSignal,
   ): Promise<BackedUpVm | undefined> {
-    const { store } = this.#options;
+    const { store, world, snapshot } = this.#options;
     const kept = await findDefinitionBackup(store, vm);
     if (kept === undefined || (!isStranded && kept.host === (definitionFrom ?? host))) return undefined;
     const why =
       kept.lacks[0] ??
       (await whyNotElsewhere(store, kept, kept.host)) ??
-      (await whyNotOnTarget(this.#options, kept, host, signal));
+      (await whyNotOnTarget(this.#options, kept, host, signal)) ??
+      (kept.description &&
+        (await new NewerImageSearch(world).whyOutdated(
+          { host, definition: kept.description, kept, snapshot: snapshot() },
+          signal,
+        ))) ??
+      null;
     if (why === null) return kept;
     throw new TrunklineError(
       "vm.no-place",

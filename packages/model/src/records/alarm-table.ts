@@ -16,7 +16,22 @@ export const alarmTable = [
   {
     kind: "vm-not-restarted",
     severity: "critical",
-    when: "[failover](failover.md) holds back or has given up the restart of a VM; not while the VM waits for memory or for proof",
+    when: "[failover](failover.md) holds back or has given up the restart of a VM, or the VM has waited for five minutes",
+  },
+  {
+    kind: "vm-restarted",
+    severity: "warning",
+    when: "failover has restarted a VM on another host, and its failed host has not returned",
+  },
+  {
+    kind: "vm-unprotected",
+    severity: "warning",
+    when: "failover is automatic, but a running VM [would not restart](failover.md#before-a-host-fails)",
+  },
+  {
+    kind: "autostart-lost",
+    severity: "warning",
+    when: "a host has left the inventory before its VMs got [libvirt's autostart](failover.md#autostart) back",
   },
   {
     kind: "vm-defined-twice",
@@ -26,7 +41,7 @@ export const alarmTable = [
   {
     kind: "store-failed",
     severity: "critical",
-    when: "a controller cannot write its store and so starts no migration, or the store's disk has less than 1 MiB free",
+    when: "a controller cannot write its store, or the store's disk has less than 1 MiB free. It starts no migration, and [failover is at risk](failover.md#a-full-disk-on-the-controller)",
   },
   {
     kind: "host-silent",
@@ -80,7 +95,7 @@ export const alarmTable = [
   {
     kind: "failover-unprotected",
     severity: "warning",
-    when: "failover is automatic, but automation is paused, or a host in service has neither a verified power control nor a valid lease",
+    when: "failover is automatic, but its [verdict](failover.md#before-a-host-fails) is `Attention`",
   },
   {
     kind: "host-quarantined",

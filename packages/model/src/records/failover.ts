@@ -24,6 +24,10 @@ export interface PlannedRestart extends RecordOf<typeof restart> {}
 const lost = z.object({
   ...vm,
   why: z.string().describe("Reason for each of the other hosts why it cannot start the VM."),
+  lacksRoom: z
+    .boolean()
+    .optional()
+    .describe("No check of the VM has failed: other hosts are full, unavailable or excluded by rules. Absent: no."),
 });
 export interface LostVm extends RecordOf<typeof lost> {}
 

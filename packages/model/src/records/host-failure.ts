@@ -42,6 +42,10 @@ const hostFailure = z.object({
     })
     .optional()
     .describe("The host was asked through the storage of its lease to reset itself."),
+  isAlive: z
+    .boolean()
+    .optional()
+    .describe("The shell, another host or the lease shows that the host runs. Absent: no."),
   why: z.string().nullable().describe("Why the failover is delayed."),
 });
 /** The record of a failed host. It is stored as JSON before any action. */
@@ -79,6 +83,7 @@ const vmRestart = record("VmRestart", {
     .boolean()
     .optional()
     .describe("A user makes sure that the failed host does not start the VM as well when it returns."),
+  afterBoot: z.boolean().optional().describe("The VM starts because its host has booted. Absent: no."),
   notBefore: timestamp.nullable(),
   why: z.string().nullable(),
 });
@@ -92,6 +97,10 @@ export const hostProtectionSchema = z.object({
     .describe("What would prove that the silent host is off. `person`: only the confirmation of a user."),
   withinS: z.number().nullable().describe("Longest time until the proof. null: unknown."),
   why: z.string().nullable().describe("Why there is no automatic proof."),
+  fenceProblem: z
+    .string()
+    .optional()
+    .describe("Why the host would not be turned off or reset if it hangs or loses all networks, but keeps its power."),
   leaseProblem: z.string().optional().describe("Why the lease of the host does not protect its VMs at present."),
   warnings: z.array(z.string()).optional().describe("Weaknesses of the host's lease."),
 });
@@ -107,6 +116,9 @@ const failoverReserve = z.object({
 });
 export interface FailoverReserve extends RecordOf<typeof failoverReserve> {}
 
+const unprotectedVm = z.object({ vm: vmIdText, name: z.string(), host: hostNameText, why: z.string() });
+export interface UnprotectedVm extends RecordOf<typeof unprotectedVm> {}
+
 export const failoverStatusSchema = record("FailoverStatus", {
   automation: z
     .enum(failoverAutomations)
@@ -117,6 +129,7 @@ export const failoverStatusSchema = record("FailoverStatus", {
   vms: z.array(vmRestart).describe("VMs of these hosts."),
   protection: z.array(hostProtectionSchema).optional().describe("For each host, how its failure would be proven."),
   reserve: failoverReserve.optional(),
+  unprotected: z.array(unprotectedVm).optional().describe("Running VMs that automatic failover would not restart."),
   verdict: verdictSchema.optional().describe("Whether the VMs of a failed host would restart without a user."),
 });
 export interface FailoverStatus extends RecordOf<typeof failoverStatusSchema> {}

@@ -36,5 +36,6 @@ export const ruleStatusSchema = record("RuleStatus", {
   conflictsWith: z
     .array(z.string())
     .describe("Names of the contradicting rules. If any one of them is removed, this rule can be kept."),
+  warnings: z.array(z.string()).optional().describe("Harm to failover. Only for a rule that is added or enabled."),
 });
 export interface RuleStatus extends RecordOf<typeof ruleStatusSchema> {}

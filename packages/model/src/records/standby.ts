@@ -52,6 +52,10 @@ export const standbySchema = record("HostStandby", {
   vlans: z
     .array(z.number())
     .describe("VLANs that reached the host before it slept. All of them must reach it after waking."),
+  networks: z
+    .array(z.string())
+    .optional()
+    .describe("VM networks that passed the packet test before the host slept. None of them may fail it after waking."),
   lastExit: standbyExit.nullable().describe("How the host woke up the last time. null: it never slept."),
   slept: z.array(timestamp).describe("When the host fell asleep in the last 24 hours. This number is limited per day."),
   automation: powerAutomationSchema.nullable().describe("Setting of this host. null: setting of the cluster."),

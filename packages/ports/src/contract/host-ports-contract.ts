@@ -100,6 +100,7 @@ export const hostPortsContract: readonly HostPortsClause[] = [
       const system = present(ports.system(host));
       demand(await system.responds(never), "the host responds");
       demand(valueOf(await system.uptimeS(never)) >= 0, "the host has an uptime");
+      demandEqual(valueOf(await system.bootId(never)), valueOf(await system.bootId(never)), "the boot ID");
       const found = await system.resources({ facts: ["availableMiB"], paths: ["/nonexistent"], virtiofsds: [] }, never);
       demand(valueOf(present(found.availableMiB)) > 0, "the host has memory");
       demandEqual(valueOf(present(found.paths.get("/nonexistent"))), { exists: false }, "the status of a missing path");
@@ -137,6 +138,7 @@ export const hostPortsContract: readonly HostPortsClause[] = [
         qemuPid: await processes.qemuPid(vm, never),
         services: await processes.services(never),
         uptimeS: await system.uptimeS(never),
+        bootId: await system.bootId(never),
         cockpitPort: await system.cockpitPort(never),
         migrationPorts: await system.migrationPorts(never),
         listening: resources.listening,

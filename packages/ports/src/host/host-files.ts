@@ -19,12 +19,26 @@ export interface Inode {
   readonly file: { readonly inode: string; readonly bytes: number; readonly modifiedS: number } | undefined;
 }
 
+/** A qcow2 image with a backing image. */
+export interface Overlay {
+  readonly path: string;
+  /** Time of the last write, in seconds since 1970. */
+  readonly modifiedS: number;
+  /**
+   * Absolute path of the backing file, or QEMU's name of a network image, which may contain a password. Undefined if the
+   * file cannot be read, so that it may also be no overlay.
+   */
+  readonly backing: string | undefined;
+}
+
 export interface HostFiles extends CephImages, ImageCopies {
   readonly asQemuUser?: QemuUserFiles;
   /** Returns one observation for each path, and follows symbolic links. Never rejects: the place is then `unseen`. */
   identify(paths: readonly string[], signal: AbortSignal): Promise<readonly ImageObservation[]>;
   /** Reads many paths at once, and follows symbolic links. Leaves out missing files. */
   inodes(paths: readonly string[], signal: AbortSignal): Promise<Known<ReadonlyMap<string, Inode>>>;
+  /** Lists the overlays in a folder, without its subfolders. Omits overlays whose backing file is missing. */
+  overlaysIn(folder: string, signal: AbortSignal): Promise<Known<readonly Overlay[]>>;
   /** Returns undefined if the test fails. */
   isSymlink(path: string, signal: AbortSignal): Promise<boolean | undefined>;
   /**

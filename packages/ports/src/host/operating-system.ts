@@ -51,6 +51,8 @@ export interface OperatingSystem {
   /** True proves that the host is alive. False proves nothing. Never rejects. */
   responds(signal: AbortSignal): Promise<boolean>;
   uptimeS(signal: AbortSignal): Promise<Known<number>>;
+  /** Returns an ID that changes with each boot. */
+  bootId(signal: AbortSignal): Promise<Known<string>>;
   /** Reads what a VM needs on a host in one round trip, because sshd limits parallel sessions. Never rejects. */
   resources(request: ResourceRequest, signal: AbortSignal): Promise<HostResources>;
   qemuConfig(signal: AbortSignal): Promise<Known<QemuConfig>>;

@@ -80,7 +80,14 @@ export const beginFailure = (known: Pick<HostFailure, "host" | "vms" | "isPowerT
   why: null,
 });
 
-export function nextFailureStep(failure: HostFailure, status: FailureStatus): FailureStep {
+export function nextFailureStep(before: HostFailure, status: FailureStatus): FailureStep {
+  const step = stepOfPhase(before, status);
+  const isAlive = signsOf(status).length > 0;
+  if (step.failure === null || isAlive === (step.failure.isAlive === true)) return step;
+  return { ...step, failure: { ...step.failure, isAlive } };
+}
+
+function stepOfPhase(failure: HostFailure, status: FailureStatus): FailureStep {
   switch (failure.phase) {
     case "silent":
     case "suspect":
@@ -172,9 +179,17 @@ function whyNotCut(failure: HostFailure, status: FailureStatus): string | null {
 function whyLeftRunning({ turnedOnAt }: HostFailure, status: FailureStatus): string | null {
   if (turnedOnAt !== null && msBetween(turnedOnAt, status.at) < limits.bootMs)
     return "it was turned on recently and may still be booting";
-  if (status.against !== null) return status.against;
-  if (status.witnesses > 0) return null;
-  const { whyBlind } = status;
+  return fencingObstacle(status);
+}
+
+/** The conditions of a power cut or reset that can also be tested while the host is healthy. */
+export function fencingObstacle({
+  against,
+  witnesses,
+  whyBlind,
+}: Pick<FailureStatus, "against" | "witnesses" | "whyBlind">): string | null {
+  if (against !== null) return against;
+  if (witnesses > 0) return null;
   return `no other host could check whether it is alive${typeof whyBlind === "string" ? `: ${whyBlind}` : ""}`;
 }
 

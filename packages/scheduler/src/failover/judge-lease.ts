@@ -70,7 +70,7 @@ function whyNoProof({ releasedAt, problem }: HostLease): string | null {
 }
 
 /** A reset only helps if the dead lease proves it afterwards. */
-function whyNoReset(lease: HostLease, { generation }: LeaseObservation): string | null {
+export function whyNoReset(lease: HostLease, { generation }: Pick<LeaseObservation, "generation">): string | null {
   if (generation !== lease.generation) return "it has taken a new lease since it last answered";
   return whyNoProof(lease) ?? (lease.acceptsReset === true ? null : "sanlk-resetd does not run on the host");
 }

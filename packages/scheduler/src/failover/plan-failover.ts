@@ -5,10 +5,21 @@
  * Migrations to and from the failed host are ignored, because they would end with it.
  */
 import { otherManager, otherManagerText } from "@trunkline/migration";
-import type { FailoverPlan, HostName, LostVm, PlannedRestart, Snapshot, VmId, VmObservation } from "@trunkline/model";
+import { isBlocked } from "@trunkline/model";
+import type {
+  FailoverPlan,
+  HostName,
+  LostVm,
+  PlannedRestart,
+  RuleStatus,
+  Snapshot,
+  VmId,
+  VmObservation,
+} from "@trunkline/model";
 import type { Arrival } from "../evacuation/arrival.ts";
 import type { Placement, PlacementQuestion, VerdictOf } from "../evacuation/placement.ts";
 import { placeByPriority } from "./place-by-priority.ts";
+import { RuleIndex, placementRule } from "../rules/rule-index.ts";
 
 export interface FailoverInput {
   readonly host: HostName;
@@ -22,10 +33,17 @@ export interface FailoverInput {
 export function planFailover(input: FailoverInput): FailoverPlan {
   const vms = new Map(vmsOfFailedHost(input).map((vm) => [vm.id, vm]));
   const { moves, blocked, questions } = placed(input);
+  const broken = brokenRules(input, moves);
   const restarts = moves.map(({ vm, name, target, reason }): PlannedRestart => {
-    const unpassed = input.verdictOf(vm, target)?.checks.filter(({ severity }) => severity !== "pass") ?? [];
+    const unpassed =
+      input
+        .verdictOf(vm, target)
+        ?.checks.filter(({ severity, rule }) => severity !== "pass" && rule !== placementRule) ?? [];
     const memoryMiB = vms.get(vm)?.memoryMiB ?? 0;
-    return { vm, name, memoryMiB, target, reason, warnings: unpassed.map(({ message }) => message) };
+    const ofRules = broken.flatMap(({ rule, why }) =>
+      rule.vms.some(({ id }) => id === vm) ? `rule ${rule.name} would be broken: ${why.join("; ")}` : [],
+    );
+    return { vm, name, memoryMiB, target, reason, warnings: [...unpassed.map(({ message }) => message), ...ofRules] };
   });
   const { inventory } = input.snapshot;
   const managed = vmsOfFailedHost(input).flatMap((vm): readonly LostVm[] => {
@@ -36,10 +54,17 @@ export function planFailover(input: FailoverInput): FailoverPlan {
   });
   const lost = [
     ...managed,
-    ...blocked.map(({ vm, name, why }): LostVm => {
+    ...blocked.map(({ vm, name, why, candidates }): LostVm => {
       const move = input.arrivals.find((arrival) => arrival.vm === vm);
       const reason = move === undefined ? why : `its migration to ${move.target} is not over yet; meanwhile ${why}`;
-      return { vm, name, memoryMiB: vms.get(vm)?.memoryMiB ?? 0, why: reason };
+      const isRefused = candidates.some(({ host }) => isBlocked(input.verdictOf(vm, host)?.checks ?? []));
+      return {
+        vm,
+        name,
+        memoryMiB: vms.get(vm)?.memoryMiB ?? 0,
+        why: reason,
+        ...(isRefused ? {} : { lacksRoom: true }),
+      };
     }),
     ...questions.map(({ vm, target }): LostVm => {
       const why = `it has not been checked yet whether ${target} can start ${vm.name}`;
@@ -51,15 +76,23 @@ export function planFailover(input: FailoverInput): FailoverPlan {
 
 export const failoverQuestions = (input: FailoverInput): readonly PlacementQuestion[] => placed(input).questions;
 
+/** Judges the rules after all restarts, because a single restart breaks a rule that keeps VMs together. */
+function brokenRules({ host, snapshot }: FailoverInput, moves: Placement["moves"]): readonly RuleStatus[] {
+  if (snapshot.rules.length === 0) return [];
+  const targets = new Map(moves.map(({ vm, target }) => [vm, target]));
+  const vms = snapshot.vms.flatMap((vm) => {
+    const place = vm.host === host ? targets.get(vm.id) : vm.host;
+    return place === undefined ? [] : [{ ...vm, host: place }];
+  });
+  return new RuleIndex({ ...snapshot, vms }, []).statuses().filter(({ state }) => state === "broken");
+}
+
 function placed(input: FailoverInput): Placement {
   const { host, snapshot, arrivals, verdictOf, ranks } = input;
   const restartable = vmsOfFailedHost(input).filter((vm) => otherManager(vm, snapshot.inventory) === undefined);
   const ids = new Set(restartable.map(({ id }) => id));
-  const remaining: Snapshot = {
-    ...snapshot,
-    hosts: snapshot.hosts.filter(({ name }) => name !== host),
-    vms: snapshot.vms.filter((vm) => vm.host !== host),
-  };
+  // The failed host stays in the list, as in a real failover. Without it, rules that need it would be suspended.
+  const remaining: Snapshot = { ...snapshot, vms: snapshot.vms.filter((vm) => vm.host !== host) };
   const others = arrivals.filter(({ vm, target }) => target !== host && !ids.has(vm));
   return placeByPriority(restartable, { snapshot: remaining, arrivals: others, verdictOf, ranks });
 }

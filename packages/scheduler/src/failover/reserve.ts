@@ -1,6 +1,6 @@
 /**
  * Checks whether each VM finds a host with enough memory if hosts fail. Places the VMs as `planFailover` does, but
- * without rules and without the checks that query hosts. Pure.
+ * without the checks that query hosts. Pure.
  */
 import { otherManager } from "@trunkline/migration";
 import {
@@ -14,7 +14,7 @@ import {
   notChecked,
   ordinaryMemoryMiB,
 } from "@trunkline/model";
-import type { FailoverReserve, HostName, Snapshot, Verdict, VmId, VmObservation } from "@trunkline/model";
+import type { FailoverReserve, HostName, Rule, Snapshot, Verdict, VmId, VmObservation } from "@trunkline/model";
 import type { Arrival } from "../evacuation/arrival.ts";
 import { FreeMemory } from "../evacuation/candidates.ts";
 import { noPrediction } from "../evacuation/placement.ts";
@@ -27,6 +27,8 @@ export interface ReserveChange {
   /** Decides which VMs get scarce room first. */
   readonly ranksOf?: (vms: readonly VmObservation[]) => ReadonlyMap<VmId, number>;
   readonly starts?: VmId;
+  /** Rules that the restarts must keep. Default: none. */
+  readonly rules?: readonly Rule[];
   /** A host that enters maintenance, and the new hosts of its VMs. */
   readonly without?: { readonly host: HostName; readonly moves: readonly Pick<Arrival, "vm" | "target">[] };
 }
@@ -40,7 +42,7 @@ interface Failure {
 
 /** @param failing number of hosts that may fail together. Checks each single host, and that many of the largest. */
 export function failoverReserve(current: Snapshot, failing: number, change: ReserveChange = {}): FailoverReserve {
-  const { arrivals = [] } = change;
+  const { arrivals = [], rules = [] } = change;
   const snapshot = changed(current, change);
   const memory = new FreeMemory(snapshot, arrivals);
   const open = snapshot.hosts.filter((host) => whyUnavailable(host) === undefined);
@@ -65,6 +67,11 @@ export function failoverReserve(current: Snapshot, failing: number, change: Rese
     for (const failure of failures) {
       const lost = surelyFits(failure, left) ? 0 : vmsWithoutRoom(failure, snapshot, change);
       if (lost > 0) return badVerdict(shortageText(failure, lost, snapshot));
+    }
+    const bound = new Set(rules.flatMap(({ level, vms }) => (level === "must" ? vms.map(({ id }) => id) : [])));
+    for (const failure of singles.filter(({ vms }) => vms.some(({ id }) => bound.has(id)))) {
+      const lost = vmsWithoutRoom(failure, { ...snapshot, rules }, change);
+      if (lost > 0) return badVerdict(`${lossText(failure, lost)}: the rules allow no host with enough memory`);
     }
     const unknown = hostsWithUnknownVms(current);
     if (unknown.length > 0) return notChecked(`there is no current data of ${listText(unknown)}`);
@@ -139,15 +146,20 @@ function vmsWithoutRoom(
   return planFailover({ host, snapshot: failed, arrivals, verdictOf, ranks: ranksOf?.(vms) }).lost.length;
 }
 
-function shortageText({ hosts, vms, spareMiB }: Failure, lost: number, snapshot: Snapshot): string {
+function lossText({ hosts, vms }: Failure, lost: number): string {
   const fails = hosts.length === 1 ? `${hosts[0]} fails` : `${hosts.length} hosts fail`;
+  return `if ${fails}, ${lost} of ${countText(vms.length, "VM")} cannot restart`;
+}
+
+function shortageText(failure: Failure, lost: number, snapshot: Snapshot): string {
+  const { hosts, spareMiB } = failure;
   const cause =
     spareMiB < 0 ? `the other hosts lack ${memoryText(-spareMiB)} of memory` : "no single host has enough free memory";
   const quarantined = snapshot.hosts
     .filter(({ name, quarantine }) => quarantine !== undefined && !hosts.includes(name))
     .map(({ name }) => name);
   const remark = quarantined.length === 0 ? "" : `; in quarantine and not counted: ${listText(quarantined)}`;
-  return `if ${fails}, ${lost} of ${countText(vms.length, "VM")} cannot restart: ${cause}${remark}`;
+  return `${lossText(failure, lost)}: ${cause}${remark}`;
 }
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);

@@ -34,8 +34,10 @@ export interface RestartStatus {
   /** Hosts with a paused copy from a failed migration. Such a copy is older than the VM's disk. */
   readonly leftOn: readonly HostName[];
   readonly isMoving: boolean;
-  /** Problem that a person must solve before the start; null: none. */
+  /** Problem that a person must solve before a start on another host; null: none. */
   readonly obstacle: string | null;
+  /** Problem that prevents the start although the VM's own host answers. */
+  readonly homeObstacle?: string | null | undefined;
   /** State of the VM on the target. `off`: the target itself is proven off. */
   readonly onTarget: "runs" | "starting" | "stopped" | "silent" | "off";
   /** Time between the first and the last report of the target that the VM is starting up, for the latest request. */
@@ -94,6 +96,10 @@ export function retriedRestart(restart: VmRestart, at: string, despiteAutostart:
   return despiteAutostart ? { ...again, despiteAutostart } : again;
 }
 
+const recordedTries = 64;
+
+export const { startsAtOnce } = limits;
+
 export const isWaiting = ({ phase }: VmRestart): boolean => phase === "lost" || phase === "starting";
 
 export const spentHosts = ({ tries }: VmRestart): readonly HostName[] => {
@@ -113,7 +119,8 @@ function whileLost(restart: VmRestart, status: RestartStatus): RestartStep {
   if (status.mayRunOn !== null)
     return rest(lost(restart, at, `it may run on ${status.mayRunOn}, which does not answer`));
   if (status.isMoving) return rest(lost(restart, at, "the result of its last migration is not known yet"));
-  if (status.obstacle !== null && home !== "answers") return rest(inPhase(restart, "held", at, status.obstacle));
+  const obstacle = home === "answers" ? (status.homeObstacle ?? null) : status.obstacle;
+  if (obstacle !== null) return rest(inPhase(restart, "held", at, obstacle));
   if (!cannotRun(home)) return rest(lost(restart, at, unprovenText(restart, home)));
   if (restart.notBefore !== null && at < restart.notBefore) return rest(restart);
   if (spentHosts(restart).length >= limits.startHosts) return rest(givenUp(restart, at));
@@ -144,7 +151,9 @@ function whileStarting(restart: VmRestart, status: RestartStatus): RestartStep {
   if (outcome === "unknown" && !isSlow) return { restart, starts: cannotRun(status.home) && status.startsOn === null };
   const hung = `the start did not finish within ${Math.round(startingForMs / 1_000)} s; check that the host reaches the VM's storage`;
   const failure = outcome === "unknown" || isLate ? { why: hung, isLocked: false } : outcome;
-  const tries = [...restart.tries, { host: target, at, ...failure, ...(isSlow ? { isSlow } : {}) }];
+  // A host that is back tries without end, because its storage may return later. The first attempt dates the problem.
+  const earlier = restart.tries.length < recordedTries ? restart.tries : restart.tries.toSpliced(1, 1);
+  const tries = [...earlier, { host: target, at, ...failure, ...(isSlow ? { isSlow } : {}) }];
   const tried = { ...restart, tries, oldCopies: withHost(restart.oldCopies, target), target: null };
   const notBefore = new Date(Date.parse(at) + pauseMs(tried)).toISOString();
   if (isLockedTooLong(tried, at)) return rest(givenUp(tried, at));

@@ -1,6 +1,15 @@
 /** Decides whether the VMs of a failed host would restart without a user. Pure. */
 import { badVerdict, countText, goodVerdict, listText, notChecked } from "@trunkline/model";
-import type { FailoverAutomation, FailoverPlan, HostName, HostProtection, Snapshot, Verdict } from "@trunkline/model";
+import type {
+  FailoverAutomation,
+  FailoverPlan,
+  HostName,
+  HostProtection,
+  Snapshot,
+  UnprotectedVm,
+  Verdict,
+  VmRestart,
+} from "@trunkline/model";
 import { hostsWithUnknownVms } from "./reserve.ts";
 
 interface ProtectionFacts {
@@ -9,13 +18,25 @@ interface ProtectionFacts {
   readonly protection: readonly HostProtection[];
 }
 
+/** The result of the restart plans of all hosts. */
+export interface FailoverDryRun {
+  readonly unprotected: readonly UnprotectedVm[];
+  /** Why the plans do not prove that all other VMs would restart. null: they do. */
+  readonly doubt: string | null;
+}
+
+interface ClusterFacts extends ProtectionFacts, FailoverDryRun {
+  readonly restarts: readonly VmRestart[];
+  readonly storeProblem: string | undefined;
+}
+
 const isOff = "failover is off, so the VMs of a failed host stay off";
 
-/** Judges only the settings and the hosts. `planVerdict` judges whether each VM of a host can restart. */
-export function protectionVerdict(facts: ProtectionFacts): Verdict {
-  const { automation, snapshot, protection } = facts;
+export function protectionVerdict(facts: ClusterFacts): Verdict {
+  const { automation, snapshot, protection, storeProblem, unprotected, doubt } = facts;
   if (snapshot.hosts.length < 2) return notChecked("a failover needs at least two libvirt hosts");
   if (automation === "off") return badVerdict(isOff);
+  if (storeProblem !== undefined) return badVerdict(storeText(storeProblem));
   const general = whyNeverAutomatic(facts);
   if (general !== null) return badVerdict(`${general}, so VMs may wait until a user confirms that their host is off`);
   const used = new Set(snapshot.hosts.flatMap(({ name, maintenance }) => (maintenance === "in" ? [] : [name])));
@@ -27,20 +48,39 @@ export function protectionVerdict(facts: ProtectionFacts): Verdict {
     return badVerdict(
       `a user must confirm a failure of ${listText(unproven, "or")}: no power control or lease proves it`,
     );
+  const [first] = unprotected;
+  if (first !== undefined)
+    return badVerdict(
+      `${namesOf(unprotected)} would not restart. Show why with: trunkline failover explain ${first.host}`,
+    );
   const unknown = hostsWithUnknownVms(snapshot);
   if (unknown.length > 0) return notChecked(`there is no current data of ${listText(unknown)}`);
-  return goodVerdict("a failover starts automatically");
+  const unfenced = protection.find(({ host, fenceProblem }) => fenceProblem !== undefined && up.has(host));
+  if (unfenced !== undefined) return badVerdict(unfencedText(unfenced));
+  const down = facts.restarts.filter(({ phase }) => phase !== "running");
+  const stuck = down.filter(({ phase }) => phase === "held" || phase === "given-up");
+  if (stuck.length > 0) return badVerdict(`${namesOf(stuck)} did not restart`);
+  if (down.length > 0) return notChecked(`${namesOf(down)} must restart first`);
+  return doubt === null ? goodVerdict("a failover starts automatically") : notChecked(doubt);
 }
+
+const namesOf = (vms: readonly { readonly name: string }[]): string => listText(vms.map(({ name }) => name));
+
+const storeText = (problem: string): string => `a failover must record each step, but ${problem}`;
+
+const unfencedText = ({ host, fenceProblem }: HostProtection): string =>
+  `${host} would not be fenced if it fails but keeps its power: ${fenceProblem}`;
 
 /** Returns why a user may have to confirm the failure of this host before its VMs restart. null: no reason. */
 export function whyConfirmed(host: HostName, facts: ProtectionFacts): string | null {
   const general = whyNeverAutomatic(facts);
   if (general !== null) return general;
-  if (facts.protection.find((one) => one.host === host)?.by === "person")
-    return `no power control or lease proves that ${host} is off`;
+  const protection = facts.protection.find((one) => one.host === host);
+  if (protection?.by === "person") return `no power control or lease proves that ${host} is off`;
   const holds = facts.snapshot.hosts.find(({ name }) => name === host)?.holds ?? [];
   const isServiced = holds.some(({ by, kind }) => by === "operator" && kind === "maintenance");
-  return isServiced ? "a host in maintenance is not powered off" : null;
+  if (isServiced) return "a host in maintenance is not powered off";
+  return protection?.fenceProblem === undefined ? null : unfencedText(protection);
 }
 
 function whyNeverAutomatic({ automation, snapshot }: ProtectionFacts): string | null {
@@ -53,6 +93,7 @@ export function planVerdict(
   { host, restarts, lost, confirmation = null }: FailoverPlan,
   automation: FailoverAutomation | undefined,
   snapshot: Snapshot,
+  storeProblem?: string,
 ): Verdict {
   const all = restarts.length + lost.length;
   const isUnknown = hostsWithUnknownVms(snapshot).includes(host);
@@ -62,6 +103,7 @@ export function planVerdict(
   if (staying > 0) return badVerdict(`${staying} of ${countText(all, "VM")} will not restart`);
   if (automation === undefined)
     return notChecked("all VMs have a new host, but only a running controller restarts them");
+  if (storeProblem !== undefined) return badVerdict(storeText(storeProblem));
   if (confirmation !== null) return badVerdict("all VMs restart after confirmation");
   return isUnknown ? notChecked(`the plan uses the last data of ${host}`) : goodVerdict("all VMs restart");
 }

@@ -23,7 +23,16 @@ import {
 } from "./record.ts";
 import { endsMaintenance } from "@trunkline/model";
 
-export type RecordPart = "evacuation" | "standby" | "failure" | "powerTrust" | "lease" | "networkLoss" | "away";
+export type RecordPart =
+  | "evacuation"
+  | "standby"
+  | "failure"
+  | "powerTrust"
+  | "lease"
+  | "networkLoss"
+  | "away"
+  | "boot"
+  | "addresses";
 
 /** Replaces a part of the record, and the hold that depends on the part. */
 export function withPart<Part extends RecordPart>(

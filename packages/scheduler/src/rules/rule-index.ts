@@ -59,8 +59,11 @@ export class RuleIndex {
     this.#vmIndexes = new Map(ids.map((id, index) => [id, index]));
     if (ids.length > 0) {
       const emptied = new Set(hosts.flatMap(({ name, maintenance }) => (maintenance === "no" ? [] : [name])));
-      for (const vm of vms) {
-        if (!holdsMemory(vm) || !this.#vmIndexes.has(vm.id)) continue;
+      const members = vms.filter(({ id }) => this.#vmIndexes.has(id));
+      const observed = new Set(members.flatMap(({ id, isLastSeen }) => (isLastSeen ? [] : [id])));
+      for (const vm of members) {
+        // The last data of a failed host still list the VMs that have restarted elsewhere.
+        if (!holdsMemory(vm) || (vm.isLastSeen && observed.has(vm.id))) continue;
         // A VM that leaves a host in maintenance neither keeps other VMs there nor keeps them away.
         if (emptied.has(vm.host)) this.#leaving.set(vm.id, vm);
         else this.#hostOf.set(vm.id, vm.host);

@@ -2,7 +2,7 @@ import type { HandlersOf, HandlerContext } from "../call.ts";
 
 export function failoverHandlers({ plane }: HandlerContext): HandlersOf<"failover"> {
   return {
-    "failover.status": async () => ({ status: 200, body: plane.failover.status() }),
+    "failover.status": async () => ({ status: 200, body: await plane.failover.checkedStatus() }),
     "failover.show": async ({ params: { name }, signal }) => ({
       status: 200,
       body: await plane.hostPlans.failover(name, signal),

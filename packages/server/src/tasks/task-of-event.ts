@@ -216,6 +216,8 @@ function restartPart({ vm, vmName, from, phase, target, why }: EventOf<"vm-resta
     case "starting":
       return undefined;
     case "running":
+      if (target === from)
+        return { ...common, title: "Start after boot of host", state: "completed", result: `On ${from}` };
       return { ...common, state: "completed", result: `From ${from} on ${target ?? "another host"}` };
     case "held":
     case "given-up":

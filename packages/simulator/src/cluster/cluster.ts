@@ -334,6 +334,16 @@ export class SimulatedCluster {
    * on other hosts stay.
    */
   copyDisk(vm: string, path: string, target = firstDisk): void {
+    const host = this.#switchImage(vm, target, path, "copy");
+    host.emit({ kind: "disks-changed", vm: this.vm(vm).id, why: `its disk ${target} was copied or committed` });
+  }
+
+  /** Like `virsh snapshot-create-as --disk-only --no-metadata`, for which libvirt sends no event. */
+  snapshotDisk(vm: string, path: string): void {
+    this.#switchImage(vm, firstDisk, path, "overlay");
+  }
+
+  #switchImage(vm: string, target: string, path: string, kind: "copy" | "overlay"): Host {
     const { id } = this.vm(vm);
     const [host] = this.hosts.filter(({ copies }) => copies.has(id));
     const copy = host?.copies.get(id);
@@ -342,10 +352,11 @@ export class SimulatedCluster {
       throw new Error(`${vm} runs nowhere, or has no disk ${target}`);
     const { format, capacityBytes, heldBytes } = live.image;
     live.copy?.stop();
-    const image = this.#shared.storage.write(host.spec, path, "", { format, capacityBytes, heldBytes });
+    const backing = kind === "overlay" ? live.ref.path : undefined;
+    const image = this.#shared.storage.write(host.spec, path, "", { format, capacityBytes, heldBytes, backing });
     switchTo(copy, target, imageRefOf(path, format), image);
     host.recordSwitches(copy);
-    host.emit({ kind: "disks-changed", vm: id, why: `its disk ${target} was copied or committed` });
+    return host;
   }
 
   /** Like `rm`: removes an image even if a VM uses it. */

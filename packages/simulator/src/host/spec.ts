@@ -35,6 +35,8 @@ export interface HostSpec {
   /** Default: `br0` with one uplink port `up0` for all VLANs. */
   readonly bridges?: readonly BridgeSpec[];
   readonly migration?: InventoryHost["migration"];
+  /** IPv4 addresses that the inventory does not name, each in a /24 network on the only card. Default: unreadable. */
+  readonly addresses?: readonly string[];
   /** Storage pools that the host can open. Default: `san`. */
   readonly pools?: readonly string[];
   /** Pools on the host's own disk. Other hosts may have other files with the same paths. */

@@ -11,6 +11,8 @@ export interface DiskImage {
   readonly format: string;
   readonly capacityBytes: number;
   heldBytes: number;
+  /** Path of the backing file. Absent: none. */
+  readonly backing?: string | undefined;
   /** Names of the internal snapshots. Absent: none. */
   snapshots?: readonly string[];
   /** Time of the last guest write that the image contains. Undefined: the image is empty or incomplete. */

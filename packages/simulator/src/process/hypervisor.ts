@@ -114,7 +114,13 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
     return await this.#ask({ name: "survey", doing: "report its state", signal }, (host) => {
       const vms: readonly VmSurvey[] = surveyOf(host, this.host);
       const { vms: _vms, host: _host, ...facts } = factsOf(host, this.host);
-      return { ...facts, cpuThreads: host.spec.cpuThreads, cpuBusyNs: Math.round(host.cpuBusyNs), vms };
+      return {
+        ...facts,
+        cpuThreads: host.spec.cpuThreads,
+        cpuBusyNs: Math.round(host.cpuBusyNs),
+        uptimeMs: host.uptimeMs,
+        vms,
+      };
     });
   }
 
@@ -311,6 +317,13 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
   async imagesInUse(signal: AbortSignal, fileName = ""): Promise<readonly VmImages[]> {
     const question = { name: "facts", doing: "list the images of its VMs", signal } as const;
     return await this.#ask(question, (host) => imagesOf(host, fileName));
+  }
+
+  async autostartedVms(signal: AbortSignal): Promise<ReadonlySet<VmId>> {
+    return await this.#ask(
+      { name: "facts", doing: "list its VMs with autostart", signal },
+      (host) => new Set(host.autostarted),
+    );
   }
 
   async activeImages(signal: AbortSignal): Promise<ReadonlyMap<VmId, readonly string[]>> {

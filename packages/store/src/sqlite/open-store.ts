@@ -20,6 +20,7 @@ import { Connection, attempt, inMemory, inTransaction, openReadOnly, openWritabl
 import { announce, refuseHeld, releaseLease, takeLease } from "./lease.ts";
 import type { LastHolder } from "./lease.ts";
 import { inspectFile, isNewest, migrate } from "./schema.ts";
+import { reserveSpace } from "./reserve-space.ts";
 
 export interface StoreOptions {
   /** File path, or ":memory:" for a temporary database. */
@@ -33,6 +34,8 @@ export interface OpenStore extends Store {
   readonly access: Access;
   readonly lastHolder: LastHolder | null;
   announce(url: string): Promise<void>;
+  /** Reserves space for writes on a full disk, or refills the reserve. */
+  reserveSpace(): void;
   successor(clock?: Clock): OpenStore;
 }
 
@@ -66,6 +69,12 @@ class SqliteStore extends SqlStore<SqliteAccess> implements OpenStore {
     this.access.inOneGo(() => {
       announce(this.#database, url);
     });
+  }
+
+  reserveSpace(): void {
+    this.access.check();
+    const { path } = this.#options;
+    if (path !== inMemory) attempt("written", () => reserveSpace(this.#database, path));
   }
 
   successor(clock?: Clock): OpenStore {

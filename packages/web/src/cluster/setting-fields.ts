@@ -49,6 +49,11 @@ export const fieldSpecs: Readonly<Record<string, FieldSpec>> = {
     help: "These VMs restart first, in this order, then the largest. * matches any text, such as dns*.",
   },
   "failover.startAfter": { label: "Dependencies", help: "Such as: app* after db1" },
+  "failover.keepAutostart": {
+    label: "Needed by the controller",
+    of: "vms",
+    help: "These VMs keep libvirt's autostart, so they start without the controller, but do not fail over.",
+  },
   "failover.monitoredVms": {
     label: "Reset when the guest hangs",
     of: "vms",

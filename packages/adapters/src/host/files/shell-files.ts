@@ -14,6 +14,7 @@ import { readImageLayout } from "./image-layout.ts";
 import { qemuUserFiles } from "./qemu-user-files.ts";
 import { shellMarkers } from "./markers.ts";
 import { storageAnswers } from "./storage-answers.ts";
+import { overlaysIn } from "./overlays.ts";
 
 const limits = {
   /** Timeout in seconds for the checksum of a medium or template. Disks read 100 MB/s or more. */
@@ -43,6 +44,7 @@ export function shellFiles(shell: HostShell): HostFiles {
     identify: async (paths, signal) => await identifyFiles(shell, paths, signal),
     inodes: async (paths, signal) => await readInodes(shell, paths, signal),
     imageLayout: async (path, format, signal) => await readImageLayout(shell, path, format, signal),
+    overlaysIn: async (folder, signal) => await overlaysIn(shell, folder, signal),
     isSymlink: async (path, signal) => {
       const { status } = await shell.run(["test", "-L", path], { timeoutMs: sharedLimits.shellMs, signal });
       return status === 0 || status === 1 ? status === 0 : undefined;

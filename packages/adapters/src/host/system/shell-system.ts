@@ -2,7 +2,7 @@ import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { defaultMigrationPorts, sharedLimits } from "@trunkline/ports";
 import type { OperatingSystem, PortRange, QemuConfig } from "@trunkline/ports";
-import { askShell, isAbsent, lastLine, runsCommands, unknownOnError } from "../../shell/commands.ts";
+import { askShell, bootIdCommand, isAbsent, lastLine, runsCommands, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
 import { runAllowed } from "../../shell/privileges.ts";
 import { cockpitPortOf } from "./cockpit.ts";
@@ -12,6 +12,8 @@ import { readSystemProfile } from "./system-profile.ts";
 export const shellSystem = (shell: HostShell): OperatingSystem => ({
   responds: async (signal) => await runsCommands(shell, sharedLimits.hostAnswerMs, signal),
   uptimeS: async (signal) => await askShell(shell, ["cat", "/proc/uptime"], signal, ({ stdout }) => secondsIn(stdout)),
+  bootId: async (signal) =>
+    await askShell(shell, bootIdCommand, signal, ({ stdout }) => /^[\da-f-]{36}$/m.exec(stdout)?.[0]),
   resources: async (request, signal) => await readResources(shell, request, signal),
   qemuConfig: async (signal) => await qemuConfigOf(shell, signal),
   migrationPorts: async (signal) => await migrationPortsOf(shell, signal),

@@ -18,7 +18,7 @@ export const simulatedFiles = (line: HostLine): HostFiles => ({
       const places = paths.map((path) => placeOf(host, path));
       // A real host reads the mount of a file in a second round trip.
       if (places.some(({ kind }) => kind === "file")) await line.reach(signal);
-      return places.map((place) => ({ bootId: host.name, place }));
+      return places.map((place) => ({ bootId: host.bootId, place }));
     } catch (error) {
       return unidentified(paths, messageOf(error));
     }
@@ -34,6 +34,16 @@ export const simulatedFiles = (line: HostLine): HostFiles => ({
       return known(new Map(inodes));
     }),
   imageLayout: async (_path, _format, signal) => await line.lacks("the clusters of images", signal),
+  overlaysIn: async (folder, signal) =>
+    await line.ask(signal, ({ shared, spec }) =>
+      known(
+        shared.storage
+          .imagesIn(spec, poolNameOf(folder))
+          .flatMap(([path, { backing, writtenMs = 0 }]) =>
+            backing === undefined ? [] : [{ path, backing, modifiedS: Math.floor(writtenMs / 1_000) }],
+          ),
+      ),
+    ),
   isSymlink: async (_path, signal) => {
     await line.reach(signal);
     return false;

@@ -10,8 +10,18 @@ import type { HostLine } from "./host-line.ts";
 export const simulatedNetwork = (line: HostLine): NetworkReader => ({
   links: async (signal) => linksOf(await line.reach(signal)),
   configuration: async (signal) => {
-    await line.reach(signal);
-    throw new TrunklineError("host.failed", notSimulated("addresses besides those of the inventory"));
+    const { addresses } = (await line.reach(signal)).spec;
+    if (addresses === undefined)
+      throw new TrunklineError("host.failed", notSimulated("addresses besides those of the inventory"));
+    const card = { name: "up0", mac: "02:00:00:00:00:01", mtu: 1_500, isUp: true, addresses: [] };
+    const vlans = addresses.map((address, at) => ({
+      ...card,
+      name: `vlan${at}`,
+      kind: "vlan",
+      lower: card.name,
+      addresses: [{ address, prefixLength: 24 }],
+    }));
+    return { devices: [card, ...vlans], bridges: [] };
   },
   openVSwitchBridges: async (signal) => await line.lacks("bridges besides those of their virtual switch", signal),
   macAddress: async (_device, signal) => await line.lacks("MAC addresses", signal),
@@ -29,7 +39,11 @@ export const simulatedNetwork = (line: HostLine): NetworkReader => ({
 export function simulatedPackets(line: HostLine): HostPackets {
   const reaches = async ({ to }: Pick<PingRoute, "to">, signal: AbortSignal): Promise<Known<boolean>> =>
     await line.ask(signal, ({ name, spec, shared }) => {
-      const other = line.hosts().find((candidate) => candidate.spec.migration?.address === to);
+      const other = line
+        .hosts()
+        .find(
+          (candidate) => candidate.spec.migration?.address === to || candidate.spec.addresses?.includes(to) === true,
+        );
       return known(other?.power === "on" && shared.network.reaches(name, other.name, spec.migration?.vlan ?? 0));
     });
   return {

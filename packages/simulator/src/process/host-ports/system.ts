@@ -18,6 +18,7 @@ import type { HostLine } from "./host-line.ts";
 export const simulatedSystem = (line: HostLine): OperatingSystem => ({
   responds: async (signal) => (await line.ask(signal, known)).known,
   uptimeS: async (signal) => await line.ask(signal, ({ uptimeMs }) => known(uptimeMs / 1_000)),
+  bootId: async (signal) => await line.ask(signal, ({ bootId }) => known(bootId)),
   resources: async (request, signal) => {
     const host = await line.ask(signal, known);
     return host.known ? resourcesOf(host.value, request) : unknownResources(request, host.why);

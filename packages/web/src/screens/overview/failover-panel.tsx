@@ -115,7 +115,7 @@ const statusOfHost: Readonly<Record<FailurePhase, Status>> = {
   unproven: "danger",
 };
 
-function Failure({ failure: { host, phase, silentSince, why, proof } }: { readonly failure: HostFailure }) {
+function Failure({ failure: { host, phase, silentSince, why, proof, isAlive } }: { readonly failure: HostFailure }) {
   return (
     <li>
       <StateLabel status={statusOfHost[phase]}>{failureTexts[phase]}</StateLabel>
@@ -124,7 +124,7 @@ function Failure({ failure: { host, phase, silentSince, why, proof } }: { readon
         last contact <Age at={silentSince} />
         {why !== null && `: ${why}`}
       </span>
-      {proof === null && phase !== "returning" && <ConfirmOff host={host} />}
+      {proof === null && phase !== "returning" && isAlive !== true && <ConfirmOff host={host} />}
     </li>
   );
 }

@@ -1,0 +1,180 @@
+/** The verdict is compared with the failover that follows it. */
+import { expect, it } from "vitest";
+import { hostName } from "@trunkline/model";
+import type { HostSpec } from "@trunkline/simulator";
+import { markRestored } from "@trunkline/store";
+import type { Service } from "../index.ts";
+import { never, phasesOf, web1 } from "./failover.fixture.ts";
+
+const h1 = hostName("h1");
+const alarmsOf = async ({ alarms }: Service, kind: string) =>
+  (await alarms.list(never)).filter((alarm) => alarm.kind === kind);
+const added = (number: number, networks: readonly number[]): Partial<HostSpec> => ({
+  migration: undefined,
+  addresses: networks.map((network) => `10.${network}.0.${number}`),
+});
+
+it.each<[string, boolean, (number: number) => Partial<HostSpec>]>([
+  ["IPMI and two networks", true, (number) => added(number, [1, 2])],
+  ["a lease and two networks", true, (number) => ({ ...added(number, [1, 2]), power: [], lease: {} })],
+  ["IPMI and one network", false, (number) => added(number, [1])],
+])("for an isolated host with %s, both promise and restart are %s", async (_, isProtected, hostOf) => {
+  await phasesOf(
+    async ({ cluster, clock, service }) => {
+      const { verdict } = await service.failover.checkedStatus();
+      expect(verdict).toMatchObject(
+        isProtected ? { state: "good" } : { state: "bad", summary: expect.stringContaining("migration.address") },
+      );
+      cluster.supply(h1).excuse = "isolated";
+      cluster.host(h1).onResetRequest = () => () => cluster.turnOff(h1);
+      cluster.cutManagement(h1, true);
+      cluster.setLink(h1, "s1", false);
+      await clock.sleep(600_000, never);
+      expect(cluster.runningOn("web1").map((host) => host !== h1)).toEqual([isProtected]);
+      expect(await alarmsOf(service, "vm-restarted")).toHaveLength(Number(isProtected));
+    },
+    { hostOf },
+  );
+});
+
+it.each([
+  [["h1"], false],
+  [["h1", "h3"], true],
+])("with a rule for the hosts %j, both promise and restart are %s", async (allowed, isProtected) => {
+  await phasesOf(async ({ cluster, clock, service }) => {
+    const { warnings = [] } = await service.rules.add(
+      { name: "licence", kind: "on", level: "must", vms: ["web1"], hosts: allowed.map(hostName) },
+      "ann",
+    );
+    expect(service.failover.status().verdict?.state).toBe("not-checked");
+    const { verdict, reserve } = await service.failover.checkedStatus();
+    const plan = await service.hostPlans.failover(h1, never);
+    for (const one of [verdict, reserve?.verdict, plan.verdict]) expect(one?.state).toBe(isProtected ? "good" : "bad");
+    for (const problems of [warnings, await alarmsOf(service, "vm-unprotected")])
+      expect(problems).toHaveLength(Number(!isProtected));
+    cluster.turnOff(h1);
+    await clock.sleep(120_000, never);
+    expect(cluster.runningOn("web1")).toEqual(allowed.slice(1));
+  });
+});
+
+it("VMs that stay together get no warning, and a stopped one breaks no rule from its failed host", async () => {
+  await phasesOf(
+    async ({ cluster, clock, service }) => {
+      await service.rules.add(
+        { name: "shop", kind: "together", level: "must", vms: ["web1", "cache"], hosts: [] },
+        "ann",
+      );
+      expect((await service.hostPlans.failover(h1, never)).restarts).toMatchObject([
+        { warnings: [] },
+        { warnings: [] },
+      ]);
+      cluster.turnOff(h1);
+      await clock.sleep(120_000, never);
+      cluster.stopVm("cache");
+      await clock.sleep(10_000, never);
+      expect(await alarmsOf(service, "rule-broken")).toEqual([]);
+    },
+    { vms: [web1, { ...web1, name: "cache" }] },
+  );
+});
+
+it("a full disk, and a controller that fails with its host, spoil the verdict", async () => {
+  let why: string | undefined = "the disk is full";
+  await phasesOf(
+    async ({ service, world, cluster, clock, restartController }) => {
+      expect(service.failover.status().verdict).toMatchObject({
+        state: "bad",
+        summary: expect.stringContaining("full"),
+      });
+      why = undefined;
+      expect(service.failover.status().verdict?.state).toBe("good");
+      const next = await restartController(() =>
+        Object.assign(world, { ownMachine: { productUuid: cluster.vm("web1").id } }),
+      );
+      await clock.sleep(30_000, never);
+      expect(await alarmsOf(next, "vm-unprotected")).toMatchObject([
+        { why: expect.stringContaining("the controller runs in web1") },
+      ]);
+    },
+    {
+      storeProblem: () => (why === undefined ? undefined : { machine: "adm", why, since: "2026-01-01T00:00:00.000Z" }),
+    },
+  );
+});
+
+it.each([299_000, 300_000, 301_000])(
+  "a power loss %i ms after the start does not end the trust in the power control",
+  async (atMs) => {
+    await phasesOf(async ({ cluster, clock }) => {
+      await clock.sleep(atMs - clock.nowMs(), never);
+      cluster.turnOff(h1);
+      await clock.sleep(60_000, never);
+      expect(cluster.runningOn("web1")).toHaveLength(1);
+    });
+  },
+);
+
+it.each([
+  [0, false],
+  [10_000, true],
+])("%i ms after an external snapshot, the restart from its overlay is %s", async (afterMs, isRestarted) => {
+  await phasesOf(async ({ cluster, clock, service }) => {
+    cluster.snapshotDisk("web1", "/srv/san/web1.nightly");
+    await clock.sleep(afterMs, never);
+    cluster.turnOff(h1);
+    await clock.sleep(120_000, never);
+    expect(cluster.runningOn("web1")).toHaveLength(Number(isRestarted));
+    expect(await alarmsOf(service, "vm-not-restarted")).toMatchObject(
+      isRestarted ? [] : [{ why: expect.stringContaining("web1.nightly") }],
+    );
+  });
+});
+
+it("a host that has lost the last change of a definition does not start the VM from the older image", async () => {
+  await phasesOf(async ({ cluster, clock, restartController }) => {
+    const vm = cluster.vm("web1");
+    const { disks } = vm;
+    cluster.copyDisk("web1", "/srv/san/copy.qcow2");
+    await clock.sleep(10_000, never);
+    const service = await restartController(() => {
+      cluster.turnOff(h1);
+      cluster.host(h1).define(vm, disks);
+      cluster.turnOn(h1);
+    });
+    await clock.sleep(60_000, never);
+    expect(await alarmsOf(service, "vm-not-restarted")).toMatchObject([
+      { why: expect.stringContaining("last used /srv/san/copy.qcow2") },
+    ]);
+  });
+});
+
+it("a definition with another disk that appeared unobserved holds the restart, and is not replaced", async () => {
+  await phasesOf(async ({ cluster, clock, restartController }) => {
+    const service = await restartController(async () => {
+      cluster.copyDisk("web1", "/srv/san/copy.qcow2");
+      cluster.host("h3").define(cluster.vm("web1"));
+      await clock.sleep(10_000, never);
+      cluster.turnOff(h1);
+    });
+    await clock.sleep(120_000, never);
+    expect(await alarmsOf(service, "vm-not-restarted")).toMatchObject([
+      { why: expect.stringContaining("h3 has a definition") },
+    ]);
+    expect(await alarmsOf(service, "host-silent")).toMatchObject([{ severity: "critical" }]);
+  });
+});
+
+it("after a restore, a VM that no longer runs waits for a person", async () => {
+  await phasesOf(async ({ cluster, clock, store, restartController }) => {
+    const service = await restartController(async () => {
+      cluster.stopVm("web1");
+      await markRestored(store, clock.timestamp());
+    });
+    await clock.sleep(60_000, never);
+    expect([cluster.runningOn("web1"), await alarmsOf(service, "vm-not-restarted")]).toMatchObject([[], [{}]]);
+    await service.failover.retry(["web1"], false, "ann");
+    await clock.sleep(30_000, never);
+    expect(cluster.runningOn("web1")).toEqual([h1]);
+  });
+});

@@ -1,0 +1,304 @@
+/**
+ * The dry run of a failover: plans the restart of a host's VMs with the checks and the placement of the restart queue,
+ * and changes nothing. With automatic failover, the plans of all hosts are kept current for the verdict and the alarms.
+ */
+import { otherManager } from "@trunkline/migration";
+import { isBlocked, listText, messageOf } from "@trunkline/model";
+import type {
+  CheckResult,
+  FailoverPlan,
+  HostName,
+  PlannedRestart,
+  UnprotectedVm,
+  VmId,
+  VmObservation,
+} from "@trunkline/model";
+import { repeat } from "@trunkline/ports";
+import { failoverQuestions, noPrediction, planFailover } from "@trunkline/scheduler";
+import type { FailoverDryRun, FailoverInput, MoveVerdict, PlacementQuestion } from "@trunkline/scheduler";
+import { isOwnMachine } from "../hosts/host-services.ts";
+import { isOwnVm } from "../hosts/own-vm.ts";
+import type { Verdicts } from "../moves/planned-verdict.ts";
+import { isNamed } from "../state/vm-names.ts";
+import type { FailoverOptions } from "./failover-options.ts";
+import type { LastSeenTracker } from "./last-seen-tracker.ts";
+import { observationOf, ran } from "./last-seen.ts";
+import { RestartChecks, checkedByPlacement } from "./restart-checks.ts";
+import { needsOf, ranksOf, restartOrder } from "./restart-order.ts";
+import { whyHeld } from "./start-elsewhere.ts";
+import { withOwnSignal } from "../concurrency/own-signal.ts";
+
+const limits = {
+  /** Interval between comparisons of the cluster with the state for which the plans were made. */
+  planPollMs: 10_000,
+  /** Age at which plans, and checks that have failed, are repeated although nothing seems to have changed. */
+  planAgeMs: 60_000,
+  /** Age at which the passed checks of a VM on a host are repeated. */
+  passedAgeMs: 300_000,
+  /** Longest time that a request waits for current plans. */
+  planWaitMs: 8_000,
+  /** Time limit for the plan of one host. The next attempt continues with the answers so far. */
+  planMs: 300_000,
+  /** Each round checks one host for each VM that has no place yet. */
+  planRounds: 256,
+  /** libvirt serves five calls of a connection at a time, and the plans must not delay the observation of hosts. */
+  checksAtOnce: 4,
+} as const;
+
+export interface FailoverPlansOptions extends FailoverOptions {
+  readonly seen: LastSeenTracker;
+  readonly isBootVerified: (host: HostName) => boolean;
+  readonly tryFencing: (host: HostName, signal: AbortSignal) => Promise<void>;
+}
+
+interface Answer extends MoveVerdict {
+  readonly untilMs: number;
+}
+
+/** What the plans of one pass share. */
+interface Pass {
+  /** The checks of a migration, which can send packets because the VM still runs. */
+  readonly live: Verdicts;
+  readonly restart: RestartChecks;
+  /** A text for each VM that changes with its stored definition. */
+  readonly versions: ReadonlyMap<VmId, string>;
+}
+
+export class FailoverPlans {
+  readonly #options: FailoverPlansOptions;
+  readonly #plans = new Map<HostName, FailoverPlan>();
+  readonly #answers = new Map<HostName, Map<string, Answer>>();
+  #planned: { readonly state: string; readonly definitions: string; readonly atMs: number } | undefined;
+  #refreshing: Promise<void> | undefined;
+
+  constructor(options: FailoverPlansOptions) {
+    this.#options = options;
+  }
+
+  /** Repeats all checks. If the host does not answer, uses the stored definitions of its VMs. */
+  async of(host: HostName, signal: AbortSignal): Promise<FailoverPlan> {
+    this.#answers.delete(host);
+    return await this.#plan(host, this.#newPass(await this.#versions()), signal);
+  }
+
+  dryRun(): FailoverDryRun {
+    const { config, snapshot, world, intents, wakesHosts } = this.#options;
+    if (config.automation !== "automatic") return { unprotected: [], doubt: null };
+    const own = snapshot().vms.filter(
+      (vm) => ran(vm) && !vm.isLastSeen && otherManager(vm, world.inventory) === undefined,
+    );
+    const running = new Set(own.map(({ id, host }) => `${id} ${host}`));
+    const hasSpare = wakesHosts() && intents.standbys.all().some(({ phase }) => phase === "asleep");
+    const unprotected: UnprotectedVm[] = [];
+    const uncertain: string[] = [];
+    for (const { host, lost, restarts } of this.#plans.values()) {
+      const held = restarts.flatMap(({ vm, name, held: why }) =>
+        typeof why === "string" ? [{ vm, name, why, lacksRoom: false }] : [],
+      );
+      for (const { vm, name, why, lacksRoom } of [...lost, ...held]) {
+        if (!running.has(`${vm} ${host}`)) continue;
+        if (hasSpare && lacksRoom === true) uncertain.push(name);
+        else unprotected.push({ vm, name, host, why });
+      }
+    }
+    if (uncertain.length > 0)
+      return { unprotected, doubt: `${listText(uncertain)} would need a host in standby, which cannot be checked` };
+    const isCurrent = this.#planned?.state === this.#state() && !this.#isUnsettled();
+    return { unprotected, doubt: isCurrent ? null : "the restart plans are being checked after a change" };
+  }
+
+  async watch(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#options.world;
+    const refresh = async (): Promise<void> => await this.#refreshOnce(signal);
+    await repeat(refresh, { clock, signal, pauseMs: limits.planPollMs, onError: () => undefined });
+  }
+
+  /** Waits a few seconds for plans that match the present cluster. */
+  async update(signal: AbortSignal): Promise<void> {
+    const { config, world } = this.#options;
+    if (config.automation !== "automatic" || this.#isUnsettled()) return;
+    const isDone = new AbortController();
+    // A pass that is under way may have begun before the last change.
+    void Promise.resolve(this.#refreshing)
+      .then(async () => await this.#refreshOnce(signal))
+      .then(() => isDone.abort());
+    await world.clock.sleep(limits.planWaitMs, isDone.signal).catch(() => undefined);
+  }
+
+  /** Never rejects. */
+  async #refreshOnce(signal: AbortSignal): Promise<void> {
+    this.#refreshing ??= withOwnSignal(signal, async (own) => await this.#refresh(own))
+      .catch((error: unknown) => {
+        this.#planned = undefined;
+        if (!signal.aborted) this.#options.log.warn(`could not plan the restarts of a failover: ${messageOf(error)}`);
+      })
+      .finally(() => {
+        this.#refreshing = undefined;
+      });
+    await this.#refreshing;
+  }
+
+  async #refresh(signal: AbortSignal): Promise<void> {
+    const {
+      config,
+      snapshot,
+      world: { clock },
+    } = this.#options;
+    if (config.automation !== "automatic") {
+      this.#planned = undefined;
+      this.#plans.clear();
+      return;
+    }
+    if (this.#isUnsettled()) return;
+    const versions = await this.#versions();
+    const [state, definitions] = [this.#state(), JSON.stringify([...versions])];
+    if (this.#planned?.state !== state || this.#planned.definitions !== definitions) this.#planned = undefined;
+    else if (clock.nowMs() - this.#planned.atMs < limits.planAgeMs) return;
+    const hosts = new Set(snapshot().vms.flatMap((vm) => (ran(vm) && !vm.isLastSeen ? [vm.host] : [])));
+    for (const known of [this.#plans, this.#answers])
+      for (const host of known.keys()) if (!hosts.has(host)) known.delete(host);
+    const pass = this.#newPass(versions);
+    for (const host of hosts) {
+      if (this.#isUnsettled()) return;
+      const bounded = AbortSignal.any([signal, clock.deadline(limits.planMs)]);
+      await withOwnSignal(bounded, async (own) => void (await this.#plan(host, pass, own)));
+    }
+    this.#planned = { state, definitions, atMs: clock.nowMs() };
+  }
+
+  /** A real failover goes first, and changes the cluster anyway. */
+  #isUnsettled(): boolean {
+    const { intents, snapshot, isBootVerified } = this.#options;
+    return (
+      intents.failures.all().some(({ phase }) => phase === "silent" || phase === "suspect" || phase === "fencing") ||
+      intents.restarts.all().some(({ phase }) => phase === "starting") ||
+      snapshot().hosts.some(({ name, reach }) => reach.kind === "up" && !isBootVerified(name))
+    );
+  }
+
+  /** Returns a text that changes with everything in memory on which the plans depend, except the load. */
+  #state(): string {
+    const { snapshot, seen, config, intents } = this.#options;
+    const { hosts, vms, rules, pools, automation } = snapshot();
+    return JSON.stringify([
+      hosts.map(({ name, reach, holds }) => [name, reach.kind, holds?.length, intents.failures.get(name)?.phase]),
+      vms.map(({ id, host, power, memoryMiB }) => {
+        const known = seen.get(id);
+        return [id, host, power, memoryMiB, known?.host, known?.power, known?.hostStartsIt];
+      }),
+      [rules, pools, automation, config.firstVms, config.startAfter],
+    ]);
+  }
+
+  async #versions(): Promise<Pass["versions"]> {
+    const { definitions } = this.#options.store;
+    const [entries, changes, proofs] = await Promise.all([
+      definitions.list(),
+      definitions.diskChanges(),
+      definitions.folderProofs(),
+    ]);
+    const changed = new Set(changes.map(({ vm }) => vm));
+    return new Map(entries.map(({ vm, readAt }) => [vm, `${readAt} ${changed.has(vm)} ${proofs.length}`]));
+  }
+
+  #newPass(versions: Pass["versions"]): Pass {
+    return { live: this.#options.startVerdicts(true), restart: new RestartChecks(this.#options), versions };
+  }
+
+  async #plan(host: HostName, pass: Pass, signal: AbortSignal): Promise<FailoverPlan> {
+    const { snapshot, seen, world, moves, config, tryFencing } = this.#options;
+    const current = snapshot();
+    const listed = current.vms.filter((vm) => vm.host === host);
+    // If the host failed before this controller started, the snapshot lacks its VMs.
+    const stored = listed.length > 0 ? [] : seen.ranOn(host).map((vm) => observationOf(vm, current.takenAt));
+    const vms = [...listed, ...stored].filter(ran);
+    const isUp = vms.some(({ isLastSeen }) => !isLastSeen);
+    if (isUp && config.automation === "automatic") await tryFencing(host, signal);
+    const unattended = isUp ? await this.#whyUnattended(host, vms, signal) : null;
+    const held = new Map<VmId, string | null>();
+    for (const { id } of vms) held.set(id, unattended ?? (await whyHeld(this.#options, { vm: id, from: host })));
+
+    const answers = new Map(
+      [...(this.#answers.get(host) ?? [])].filter(([, { untilMs }]) => untilMs > world.clock.nowMs()),
+    );
+    this.#answers.set(host, answers);
+    const keyOf = (vm: VmId, target: HostName): string =>
+      `${vm} ${target} ${pass.versions.get(vm)} ${held.get(vm)} ${seen.get(vm)?.host}`;
+    const input: FailoverInput = {
+      host,
+      snapshot: { ...current, vms: [...current.vms, ...stored] },
+      arrivals: moves.unfinished.all(),
+      ranks: ranksOf(
+        vms.map(({ id, name, memoryMiB }) => ({ vm: id, name, memoryMiB })),
+        config,
+      ),
+      verdictOf: (vm, target) => answers.get(keyOf(vm, target)),
+    };
+    for (let round = 0; round < limits.planRounds; round += 1) {
+      const open = [...failoverQuestions(input)];
+      if (open.length === 0) break;
+      while (open.length > 0) {
+        const some = open.splice(0, limits.checksAtOnce);
+        await pass.live.answer(
+          () => some.filter(({ vm, target }) => pass.live.of(vm.id, target) === undefined),
+          signal,
+        );
+        for (const question of some) {
+          const { vm, target } = question;
+          answers.set(keyOf(vm.id, target), await this.#answer(question, held.get(vm.id) !== null, pass, signal));
+        }
+      }
+    }
+    const placed = planFailover(input);
+    const plan = { ...placed, restarts: this.#inOrder(placed.restarts, held) };
+    if (isUp) this.#plans.set(host, plan);
+    return plan;
+  }
+
+  async #answer(
+    { vm, target }: PlacementQuestion,
+    isHeld: boolean,
+    { live, restart }: Pass,
+    signal: AbortSignal,
+  ): Promise<Answer> {
+    const found = (live.of(vm.id, target)?.checks ?? []).filter(
+      ({ rule, severity }) => severity !== "pass" && !checkedByPlacement.includes(rule),
+    );
+    const why = isHeld || isBlocked(found) ? null : await restart.whyNot({ vm: vm.id, from: vm.host, target }, signal);
+    signal.throwIfAborted();
+    const checks: readonly CheckResult[] =
+      why === null ? found : [{ rule: "restart", severity: "block", subject: target, message: why }];
+    const ageMs = isBlocked(checks) ? limits.planAgeMs : limits.passedAgeMs;
+    return { checks, predicted: noPrediction, untilMs: this.#options.world.clock.nowMs() + ageMs };
+  }
+
+  /** Returns a reason if the only controller would fail with the host. */
+  async #whyUnattended(host: HostName, vms: readonly VmObservation[], signal: AbortSignal): Promise<string | null> {
+    const { world, intents, hasSharedStore } = this.#options;
+    if (hasSharedStore || world.ownMachine === undefined) return null;
+    const own = vms.find((vm) => isOwnVm(world, vm));
+    if (own !== undefined) return `the controller runs in ${own.name}, and would fail with ${host}`;
+    if (intents.boots.get(host)?.id !== world.ownMachine.bootId) return null;
+    const facts = await world.processes(host)?.services(signal);
+    return facts?.known === true && isOwnMachine(facts.value, world.ownMachine)
+      ? `the controller runs on ${host}, and would fail with it`
+      : null;
+  }
+
+  /** Sorts the restarts by start order, and adds what each VM would wait for. */
+  #inOrder(restarts: readonly PlannedRestart[], reasons: ReadonlyMap<VmId, string | null>): readonly PlannedRestart[] {
+    const { config } = this.#options;
+    const ordered = restartOrder(restarts, config);
+    const needs = needsOf(ordered, config.startAfter);
+    return ordered.map((restart) => {
+      const held = reasons.get(restart.vm) ?? null;
+      return {
+        ...restart,
+        held,
+        warnings: [...restart.warnings, ...(held === null ? [] : [`the VM would not restart automatically: ${held}`])],
+        startsAfter: (needs.get(restart) ?? []).map(({ name }) => name),
+        isMonitored: isNamed(restart.name, config.monitoredVms),
+      };
+    });
+  }
+}

@@ -1,0 +1,177 @@
+/**
+ * Notices that a host has booted, also if no controller saw its outage, and queues the VMs that should run there: those
+ * that died with the host, and those with autostart.
+ *
+ * Invariants:
+ * - After an interrupted connection, a stopped VM counts as shut down only when its host is known not to have booted.
+ * - The restarts are stored before the new boot, so a crash in between loses none.
+ */
+import { otherManager } from "@trunkline/migration";
+import { grouped } from "@trunkline/model";
+import type { HostBoot, HostName, LastSeenVm } from "@trunkline/model";
+import { sharedLimits } from "@trunkline/ports";
+import { HostRounds } from "../concurrency/host-rounds.ts";
+import type { FailoverOptions } from "./failover-options.ts";
+import type { LastSeenTracker } from "./last-seen-tracker.ts";
+import { ran } from "./last-seen.ts";
+import { isLeftByMove } from "./start-elsewhere.ts";
+import type { VmRestarts } from "./vm-restarts.ts";
+
+const limits = {
+  /** Interval between reads of the boot ID while the connection to the host lasts. */
+  bootPollMs: 3_600_000,
+  bootHostsAtOnce: 64,
+  /** Attempts to read the boot ID before libvirt's less exact uptime decides. */
+  bootIdTries: 3,
+} as const;
+
+export interface HostBootsOptions extends FailoverOptions {
+  readonly seen: LastSeenTracker;
+  readonly restarts: () => Pick<VmRestarts, "beginAfterBoot" | "reportMissing">;
+}
+
+export class HostBoots {
+  readonly #options: HostBootsOptions;
+  readonly #rounds: HostRounds;
+  /** Hosts whose current boot is stored, and whose connection has lasted since. */
+  readonly #verified = new Set<HostName>();
+  /** The running check of each host. A lost connection removes the entry, which discards the result. */
+  readonly #checks = new Map<HostName, symbol>();
+
+  constructor(options: HostBootsOptions) {
+    this.#options = options;
+    this.#rounds = new HostRounds({
+      clock: options.world.clock,
+      everyMs: limits.bootPollMs,
+      atOnce: limits.bootHostsAtOnce,
+      ask: async ({ name }, signal) => await this.#check(name, signal),
+    });
+  }
+
+  /**
+   * Stores of earlier releases have no boots, but their definitions show in which boot they were read. Must run before
+   * the definitions are read again.
+   */
+  async load(): Promise<void> {
+    const { store, intents, world, config } = this.#options;
+    if (config.automation === "off") return;
+    const definitions = grouped(await store.definitions.list(), ({ host }) => host);
+    for (const { name: host } of world.inventory.hosts) {
+      const [newest] = (definitions.get(host) ?? []).toSorted((one, other) => (one.readAt < other.readAt ? 1 : -1));
+      if (newest === undefined || intents.boots.get(host) !== undefined) continue;
+      const disks = (await store.definitions.find(newest.vm))?.disks ?? [];
+      const [id] = disks.flatMap(({ images }) => images.flatMap(({ image }) => image?.bootId ?? []));
+      await intents.boots.put({ host, id, seenAt: newest.readAt });
+    }
+  }
+
+  isVerified(host: HostName): boolean {
+    return this.#verified.has(host);
+  }
+
+  connectionLost(host: HostName): void {
+    this.#verified.delete(host);
+    this.#checks.delete(host);
+    this.#rounds.repeatFor(host);
+  }
+
+  async observe(signal: AbortSignal): Promise<void> {
+    const { snapshot, intents, config, seen } = this.#options;
+    const isNeeded = config.automation !== "off" || seen.all().some(({ startsWithHost }) => startsWithHost);
+    const hosts = new Set(isNeeded ? snapshot().hosts.map(({ name }) => name) : []);
+    for (const boot of intents.boots.all()) {
+      const { host } = boot;
+      if (!hosts.has(host)) {
+        this.connectionLost(host);
+        await intents.boots.remove(host);
+      } else if (boot.isAutostartDue === true && this.isVerified(host) && !this.#isInMaintenance(host)) {
+        await this.#queue(host, ({ startsWithHost }) => startsWithHost);
+        await intents.boots.put({ ...boot, isAutostartDue: false });
+      }
+    }
+    if (!isNeeded) return;
+    for (const { name, reach } of snapshot().hosts) if (reach.kind !== "up") this.connectionLost(name);
+    this.#rounds.observe(snapshot(), signal);
+  }
+
+  async #check(host: HostName, signal: AbortSignal): Promise<void> {
+    const { world, intents, config, log, refreshHosts } = this.#options;
+    const check = Symbol(host);
+    this.#checks.set(host, check);
+    const isCurrent = (): boolean => this.#checks.get(host) === check;
+    const before = intents.boots.get(host);
+    const id = await this.#bootIdOf(host, signal);
+    const hasBooted = before !== undefined && (await this.#hasBooted(before, id, signal));
+    const seenAt = world.clock.timestamp();
+    // The snapshot may still show the VMs of the earlier boot.
+    if (hasBooted) await refreshHosts([host]);
+    if (!isCurrent()) return;
+    if (hasBooted) {
+      log.info(`${host} has booted`, { host });
+      const isHeld = this.#isInMaintenance(host);
+      await this.#queue(host, (vm) =>
+        ran(vm) ? config.automation === "automatic" || vm.startsWithHost : vm.startsWithHost && !isHeld,
+      );
+      // An update leaves stopped VMs off, as it does with libvirt's autostart.
+      const isUpdated = intents.stateOf(host).holds.some(({ by }) => by === "update");
+      await intents.boots.put({ host, id, seenAt, isAutostartDue: isHeld && !isUpdated });
+    } else {
+      if (before !== undefined && !this.isVerified(host) && config.automation === "automatic")
+        await this.#reportMissing(host);
+      await intents.boots.put({ ...intents.boots.get(host), host, id: id ?? before?.id, seenAt });
+    }
+    if (isCurrent()) this.#verified.add(host);
+  }
+
+  async #bootIdOf(host: HostName, signal: AbortSignal): Promise<string | undefined> {
+    for (let tries = 0; tries < limits.bootIdTries; tries += 1) {
+      const id = await this.#options.world.system(host)?.bootId(signal);
+      if (id?.known !== false) return id?.value;
+    }
+    return undefined;
+  }
+
+  /** @throws host.unreachable, host.failed. */
+  async #hasBooted(
+    { host, id: before, seenAt }: HostBoot,
+    id: string | undefined,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    if (before !== undefined && id !== undefined) return id !== before;
+    if (this.isVerified(host)) return false;
+    const { world } = this.#options;
+    const passedMs = Date.parse(world.clock.timestamp()) - Date.parse(seenAt);
+    const bounded = AbortSignal.any([signal, world.clock.deadline(sharedLimits.questionMs)]);
+    const { uptimeMs = Infinity } = await world.hypervisor(host).survey(new Map(), bounded);
+    return uptimeMs < passedMs;
+  }
+
+  async #queue(host: HostName, isDue: (vm: LastSeenVm) => boolean): Promise<void> {
+    for (const vm of this.#stoppedOn(host).filter(isDue)) await this.#options.restarts().beginAfterBoot(vm);
+  }
+
+  /** A VM that has left its host unobserved may have died with another host, or may have been shut down. */
+  async #reportMissing(host: HostName): Promise<void> {
+    const { snapshot, restarts, moves, intents } = this.#options;
+    const present = new Set(snapshot().vms.flatMap((vm) => (vm.host === host ? [vm.id] : [])));
+    for (const { vm } of moves.unfinished.all()) present.add(vm);
+    for (const { vms } of intents.failures.all()) for (const vm of vms) present.add(vm);
+    for (const vm of this.#stoppedOn(host).filter(ran))
+      if (vm.isUnverified === true || (vm.persistent && !present.has(vm.id))) await restarts().reportMissing(vm);
+  }
+
+  /** Returns the records of the host's VMs that run nowhere. */
+  #stoppedOn(host: HostName): readonly LastSeenVm[] {
+    const { seen, snapshot, world } = this.#options;
+    const running = new Set(
+      snapshot().vms.flatMap((vm) => (ran(vm) && !isLeftByMove(vm) && !vm.isLastSeen ? [vm.id] : [])),
+    );
+    return seen
+      .all()
+      .filter((vm) => vm.host === host && !running.has(vm.id) && otherManager(vm, world.inventory) === undefined);
+  }
+
+  #isInMaintenance(host: HostName): boolean {
+    return this.#options.intents.stateOf(host).holds.some(({ kind }) => kind === "maintenance");
+  }
+}
