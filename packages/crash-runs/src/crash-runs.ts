@@ -5,6 +5,7 @@ import type { CrashRun } from "./run-log.ts";
 import { failoverRun } from "./failover-run.ts";
 import { powerRun } from "./power-run.ts";
 import type { Hit } from "./kill-points.ts";
+import { recoveryRun } from "./recovery-run.ts";
 import { taskRun } from "./task-run.ts";
 import { updateRun } from "./update-run.ts";
 import { managerRun } from "./manager-run.ts";
@@ -13,6 +14,7 @@ const scenarios: Readonly<Record<string, (seed: number) => Promise<CrashRun>>> =
   "crash-anywhere": crashRun,
   "sleep-anywhere": powerRun,
   "fail-anywhere": failoverRun,
+  "recover-anywhere": recoveryRun,
   "disk-anywhere": async (seed) => await diskRun(seed),
   "update-anywhere": async (seed) => await updateRun(seed),
   "manager-anywhere": async (seed) => await managerRun(seed),

@@ -1,0 +1,9 @@
+import { expect, it } from "vitest";
+import { crashRuns } from "./crash-runs.ts";
+
+it("VMs come back after failures, power cuts and restores, as the verdict has promised", async () => {
+  const { violations, metrics } = await crashRuns(1, 20, "recover-anywhere");
+  expect(violations).toEqual([]);
+  for (const outcome of ["verdict good", "verdict bad", "isolation", "site power cut", "reboot", "restore"])
+    expect([outcome, metrics.outcomes[outcome]]).toEqual([outcome, expect.any(Number)]);
+}, 600_000);
