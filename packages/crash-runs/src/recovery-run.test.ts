@@ -7,3 +7,7 @@ it("VMs come back after failures, power cuts and restores, as the verdict has pr
   for (const outcome of ["verdict good", "verdict bad", "isolation", "site power cut", "reboot", "restore"])
     expect([outcome, metrics.outcomes[outcome]]).toEqual([outcome, expect.any(Number)]);
 }, 600_000);
+
+it("a VM that virsh has migrated without its definition comes back after a power cut", async () => {
+  expect((await crashRuns(62_728_805, 1, "recover-anywhere")).violations).toEqual([]);
+}, 60_000);

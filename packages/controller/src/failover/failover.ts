@@ -22,7 +22,7 @@ import type {
   VmId,
   VmObservation,
 } from "@trunkline/model";
-import { shouldRun } from "./last-seen.ts";
+import { ran, shouldRun } from "./last-seen.ts";
 import { ranksOf } from "./restart-order.ts";
 import type { FailoverPlane, LeaseChange } from "../plane/control-plane.ts";
 import { Autostarts } from "./autostarts.ts";
@@ -91,6 +91,7 @@ export class Failover implements FailoverPlane {
   }
 
   async load(): Promise<void> {
+    await this.#seen.load();
     await this.#boots.load();
   }
 
@@ -209,6 +210,13 @@ export class Failover implements FailoverPlane {
     const restart = restarts.get(vm);
     if (restart !== undefined) return restart.phase === "running" ? undefined : restart.from;
     return failures.all().find(({ vms }) => vms.includes(vm))?.host;
+  }
+
+  /** Like `lostWith`, but also returns the VM's last host while that host may have booted unnoticed. */
+  mayBeLostWith(vm: VmId): HostName | undefined {
+    const last = this.#seen.get(vm);
+    const isOpen = last !== undefined && ran(last) && !this.#boots.isVerified(last.host);
+    return this.lostWith(vm) ?? (isOpen && this.automation !== "off" ? last.host : undefined);
   }
 
   async whyHeld(vm: VmId, from: HostName): Promise<string | null> {

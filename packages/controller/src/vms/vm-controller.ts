@@ -74,7 +74,15 @@ export interface VmControllerOptions {
   readonly isAsleep: (host: HostName) => boolean;
   readonly failover: Pick<
     Failover,
-    "automation" | "autostarts" | "lostWith" | "warningsOfStart" | "isOff" | "isOffNow" | "whyHeld" | "startedByHand"
+    | "automation"
+    | "autostarts"
+    | "lostWith"
+    | "mayBeLostWith"
+    | "warningsOfStart"
+    | "isOff"
+    | "isOffNow"
+    | "whyHeld"
+    | "startedByHand"
   >;
   readonly second: SecondDefinitions;
   readonly startVerdicts: () => Verdicts;
@@ -95,7 +103,7 @@ export class VmController implements VmPlane {
     const { world, store, failover, second } = options;
     const bringAutostart = async (): Promise<readonly VmId[]> =>
       (await store.journal.unfinished()).flatMap(({ request }) => (request.autostart === true ? [request.vm] : []));
-    const lostWith = (vm: VmId): HostName | undefined => failover.lostWith(vm);
+    const lostWith = (vm: VmId): HostName | undefined => failover.mayBeLostWith(vm);
     this.#definitions = new DefinitionBackup(world, store.definitions, lostWith, second, bringAutostart);
   }
 
