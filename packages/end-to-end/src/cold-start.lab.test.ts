@@ -61,7 +61,9 @@ describe.skipIf(process.getuid?.() !== 0)("a site with automatic failover", { ti
   test("a VM restarts while the controller's disk is full", async () => {
     await site.sh("adm", '! cat /dev/zero >"$1/filler"', stateFolder);
     await site.untilStatus(({ verdict }) => verdict?.state === "bad" && verdict.summary.includes("full"));
-    await site.survive(["db", "web"], async () => await site.cutPower([await site.hostOf("db")]));
+    const failed = await site.hostOf("db");
+    await site.survive(["db", "web"], async () => await site.cutPower([failed]));
+    expect(await site.hostOf("db")).not.toBe(failed);
     await site.sh("adm", 'rm "$1/filler"', stateFolder);
   });
 
@@ -78,6 +80,7 @@ describe.skipIf(process.getuid?.() !== 0)("a site with automatic failover", { ti
     );
     await site.repair();
     await site.survive(["db", "web"], async () => await site.cutPower([`kvm${number}`]));
+    expect(await site.hostOf("web")).not.toBe(`kvm${number}`);
   });
 
   test("a VM whose host fails 3 s after a snapshot continues with the overlay", async () => {

@@ -383,7 +383,7 @@ const quarantinedHosts = ({ hosts }: Snapshot): readonly Untitled[] =>
   );
 
 function notRestarted(restart: VmRestart, { takenAt }: Snapshot): readonly Untitled[] {
-  const { vm, name, from, phase, why, tries = [] } = restart;
+  const { vm, name, from, phase, why, tries } = restart;
   // Each failed attempt begins a new phase.
   const since = tries[0]?.at ?? restart.since;
   const isOverdue = phase !== "running" && Date.parse(takenAt) - Date.parse(since) >= limits.restartWaitMs;

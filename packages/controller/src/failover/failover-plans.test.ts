@@ -22,9 +22,8 @@ it.each<[string, boolean, (number: number) => Partial<HostSpec>]>([
   await phasesOf(
     async ({ cluster, clock, service }) => {
       const { verdict } = await service.failover.checkedStatus();
-      expect(verdict).toMatchObject(
-        isProtected ? { state: "good" } : { state: "bad", summary: expect.stringContaining("migration.address") },
-      );
+      const bad = { state: "bad", summary: expect.stringContaining("migration.address") };
+      expect(verdict).toMatchObject(isProtected ? { state: "good" } : bad);
       cluster.supply(h1).excuse = "isolated";
       cluster.host(h1).onResetRequest = () => () => cluster.turnOff(h1);
       cluster.cutManagement(h1, true);
@@ -125,9 +124,8 @@ it.each([
     cluster.turnOff(h1);
     await clock.sleep(120_000, never);
     expect(cluster.runningOn("web1")).toHaveLength(Number(isRestarted));
-    expect(await alarmsOf(service, "vm-not-restarted")).toMatchObject(
-      isRestarted ? [] : [{ why: expect.stringContaining("web1.nightly") }],
-    );
+    const alarm = { why: expect.stringContaining("web1.nightly") };
+    expect(await alarmsOf(service, "vm-not-restarted")).toMatchObject(isRestarted ? [] : [alarm]);
   });
 });
 

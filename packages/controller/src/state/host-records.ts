@@ -117,5 +117,5 @@ function withEndedTask(event: ClusterEvent, tasks: readonly TaskRecord[]): Clust
 const withCurrentHolds = (record: HostRecord): HostRecord =>
   withPart(withPart(record, "standby", record.standby), "failure", record.failure);
 
-const isEmpty = ({ host: _, holds, ...parts }: HostRecord): boolean =>
-  holds.length === 0 && Object.values<unknown>(parts).every((part) => part === undefined);
+const isEmpty = ({ holds, ...parts }: HostRecord): boolean =>
+  holds.length === 0 && Object.entries<unknown>(parts).every(([key, part]) => key === "host" || part === undefined);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { labDown, labUp, openLab } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
 import type { Alarm, FailoverStatus } from "@trunkline/model";
-import { expect } from "vitest";
+import { assert } from "vitest";
 import { until } from "./faults.fixture.ts";
 import { runOn, tryOn } from "./machines.fixture.ts";
 
@@ -89,9 +89,7 @@ export class Site {
   }
 
   async startController(): Promise<void> {
-    expect(await this.trunkline("serve", "--config", "/root/settings.json", "--detach")).toMatchObject({
-      started: true,
-    });
+    assert.deepInclude(await this.trunkline("serve", "--config", "/root/settings.json", "--detach"), { started: true });
   }
 
   async killController(): Promise<void> {
@@ -149,7 +147,7 @@ export class Site {
 
   async hostOf(vm: string): Promise<string> {
     const copies = await this.copiesOf(vm);
-    expect([vm, copies]).toEqual([vm, [expect.any(String)]]);
+    assert.lengthOf(copies, 1, `QEMU processes of ${vm}`);
     return copies[0] ?? "";
   }
 
@@ -174,8 +172,8 @@ export class Site {
     });
     const image = await this.imageOf(vm);
     const now = await this.recordsIn(image);
-    expect(records.length).toBeGreaterThan(0);
-    expect(now.slice(0, records.length)).toEqual(records);
+    assert.isNotEmpty(records);
+    assert.deepEqual<readonly unknown[]>(now.slice(0, records.length), records);
     await until(async () => (await this.recordsIn(image)).length > now.length);
   }
 

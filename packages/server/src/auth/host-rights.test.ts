@@ -7,8 +7,17 @@ const admin = { role: "admin" } as Caller;
 const plain = "qemu+ssh://root@kvm1/system";
 
 const withProgramOrFile = [
-  ...["?no_tty=1;command=x", "?no_tty=1&%63ommand=x", "?COMMAND=x", "?no_tty=1;command=x&mode=auto"],
-  ...["?netcat=x", "?keyfile=/x", "?pkipath=/x", "?socket=/x", "?name=qemu:///embed", "?new=1", "#?command=x"],
+  "?no_tty=1;command=x",
+  "?no_tty=1&%63ommand=x",
+  "?COMMAND=x",
+  "?no_tty=1;command=x&mode=auto",
+  "?netcat=x",
+  "?keyfile=/x",
+  "?pkipath=/x",
+  "?socket=/x",
+  "?name=qemu:///embed",
+  "?new=1",
+  "#?command=x",
 ].map((rest) => `${plain}${rest}`);
 
 it.each([

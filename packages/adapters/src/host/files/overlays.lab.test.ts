@@ -9,14 +9,13 @@ import { overlaysIn } from "./overlays.ts";
 const { signal } = new AbortController();
 const nobody = 65_534;
 
-const shellOf = (uid: number): HostShell =>
-  ({
-    run: async ([program = "", ...words]: readonly string[]) => {
-      if (program === "sudo") return { status: 1, stdout: "", stderr: "sudo: a password is required" };
-      const { status, stdout, stderr } = spawnSync(program, words, { uid, gid: uid, encoding: "utf8" });
-      return { status: status ?? 1, stdout, stderr };
-    },
-  }) as HostShell;
+const shellOf = (uid: number): HostShell => ({
+  run: async ([program = "", ...words]: readonly string[]) => {
+    if (program === "sudo") return { status: 1, stdout: "", stderr: "sudo: a password is required" };
+    const { status, stdout, stderr } = spawnSync(program, words, { uid, gid: uid, encoding: "utf8" });
+    return { status: status ?? 1, stdout, stderr };
+  },
+});
 
 it("finds the overlays that qemu-img creates, and lists files that it may not read", async () => {
   const folder = mkdtempSync(join(tmpdir(), "tl overlays-"));
