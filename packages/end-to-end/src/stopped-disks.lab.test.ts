@@ -47,7 +47,7 @@ describe.runIf(process.getuid?.() === 0)("the disk of a stopped VM", { timeout: 
     const path = `/srv/old/${vm}.${format}`;
     await sh(create, path);
     const disk = `<disk type="file"><driver type="${format}"/><source file="${path}">${source}</source><target dev="vda"/></disk>`;
-    const xml = `<domain type="qemu"><name>${vm}</name><memory unit="MiB">32</memory><os><type>hvm</type></os><devices>${disk}</devices></domain>`;
+    const xml = `<domain type="qemu"><name>${vm}</name><memory unit="MiB">32</memory><features><acpi/></features><os><type>hvm</type></os><devices>${disk}</devices></domain>`;
     await sh('echo "$1" | virsh define /dev/stdin', xml);
     return path;
   }
@@ -127,6 +127,36 @@ describe.runIf(process.getuid?.() === 0)("the disk of a stopped VM", { timeout: 
     await define("saved", "qcow2", withData("8M"));
     await sh("virsh start --paused saved; virsh managedsave saved");
     expect(await blocksOf("saved", "new")).toEqual([expect.stringMatching(/^disk-place: .*saved memory/)]);
+  });
+
+  /** Moves the raw disk of a new VM. `remove` tries to delete the old image, and returns whether it is gone. */
+  async function leftoverOf(vm: string): Promise<{ readonly old: string; readonly remove: () => Promise<boolean> }> {
+    const old = await define(vm, "raw", 'truncate -s 8M "$1"');
+    const { moveId } = await reportOf(move(vm, "new"));
+    const remove = async (): Promise<boolean> => {
+      await trunkline("disk", "leftovers", "--remove", moveId).ended;
+      return (await sh('test -e "$1" || echo gone', old)) === "gone";
+    };
+    return { old, remove };
+  }
+
+  test("leaves an old image that stays while it is the data file of another VM", async () => {
+    const { old, remove } = await leftoverOf("data");
+    // `create` would change the old image, which is another reason to keep it.
+    const create = withData("8M", "-o data_file=/srv/scratch,data_file_raw=on");
+    await define("header", "qcow2", `${create}; qemu-img amend -o data_file=${old} "$1"`);
+    expect(await remove()).toBe(false);
+    await sh("virsh undefine header; rm /srv/old/header.qcow2");
+    expect(await remove()).toBe(true);
+  });
+
+  test("leaves an old image that stays while only the saved memory of another VM names it", async () => {
+    const { old, remove } = await leftoverOf("plugged");
+    await define("sleeper", "qcow2", withData("8M"));
+    await sh('virsh start --paused sleeper; virsh attach-disk --live sleeper "$1" vdb; virsh managedsave sleeper', old);
+    expect(await remove()).toBe(false);
+    await sh("virsh managedsave-remove sleeper");
+    expect(await remove()).toBe(true);
   });
 
   const copies = async (): Promise<string> =>

@@ -36,6 +36,8 @@ export interface CarriedDescriptions {
 export interface ImageContents {
   /** Nearest first. */
   readonly backingChain: readonly DiskBacking[];
+  /** External files in which qcow2 images of the chain keep their data. */
+  readonly dataFiles?: readonly string[];
   /** Names of the snapshots inside the image, without those of its backing images. */
   readonly snapshots: readonly string[];
 }

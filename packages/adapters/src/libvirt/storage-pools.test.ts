@@ -32,7 +32,7 @@ const domain = `<domain type='kvm'><name>vm1</name><uuid>${dom.uuid}</uuid><memo
 beforeAll(async () => {
   host.changes = {
     connectListAllDomains: ({ flags }) => {
-      const domains = flags === listDomainsFlags.hasCheckpoint ? [] : [dom];
+      const domains = flags === listDomainsFlags.hasCheckpoint || flags === listDomainsFlags.managedSave ? [] : [dom];
       return encodeAnswer("connectListAllDomains", { domains, ret: domains.length });
     },
     connectGetAllDomainStats: () => {
@@ -206,7 +206,7 @@ it("a new image gets the owner and mode of the old one, unless the file system r
 it("a checkpoint does not use the image that its old definition names", async () => {
   await answering({
     connectListAllDomains: ({ flags }) => {
-      const domains = flags === listDomainsFlags.hasSnapshot ? [] : [dom];
+      const domains = flags === listDomainsFlags.hasSnapshot || flags === listDomainsFlags.managedSave ? [] : [dom];
       return encodeAnswer("connectListAllDomains", { domains, ret: domains.length });
     },
     domainListAllCheckpoints: () =>
@@ -225,7 +225,10 @@ it.each([
   ["a running VM", 1, "qcow2", undefined],
 ])("names the images whose backing files libvirt may not know: %s", async (_, id, format, closedImages) => {
   await answering({
-    connectListAllDomains: () => encodeAnswer("connectListAllDomains", { domains: [{ ...dom, id }], ret: 1 }),
+    connectListAllDomains: ({ flags }) => {
+      const domains = flags === listDomainsFlags.managedSave ? [] : [{ ...dom, id }];
+      return encodeAnswer("connectListAllDomains", { domains, ret: domains.length });
+    },
     domainGetXmlDesc: () =>
       encodeAnswer("domainGetXmlDesc", { xml: domain.replace("type='qcow2'", `type='${format}'`) }),
   });

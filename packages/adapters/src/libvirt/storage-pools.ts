@@ -241,7 +241,16 @@ export async function imageUsersOf(connection: Connection, signal: AbortSignal):
       .map((path) => ({ kind: "file", path }) as const);
     return [{ name, vm, ...reverted, images: [...reverted.images, ...named] }];
   });
-  return [...vms, ...described];
+  return [...vms, ...described, ...(await savedUsersOf(connection, signal))];
+}
+
+/** A saved VM resumes with the disks that it had while it ran, even if its definition does not name them. */
+async function savedUsersOf(connection: Connection, signal: AbortSignal): Promise<readonly ImageUser[]> {
+  return await eachOf(await domainsWith(connection, listDomainsFlags.managedSave, signal), async (dom) => {
+    const { xml } = await connection.call("domainManagedSaveGetXmlDesc", { dom, flags: 0 }, { signal });
+    const used = await imagesOf(connection, { stored: parseDomain(xml) }, signal);
+    return [{ name: `the saved memory of ${dom.name}`, vm: vmId(dom.uuid), ...used }];
+  });
 }
 
 const domainsWith = async (connection: Connection, flags: number, signal: AbortSignal): Promise<readonly Domain[]> =>

@@ -111,10 +111,10 @@ describe.each([h1, h2])("a file of h1, with %s", (host) => {
       { ...clone(), backing: { [top]: "/else" } },
     ],
     [
-      "a clone in a pool",
-      { ...clone(), volumes: [{ path: top, backing: path }, { path }] },
-      used,
+      "an unreadable image in a pool, which does not show data files",
       { ...clone(), volumes: [{ path: top }] },
+      doubt,
+      { ...clone(), volumes: [{ path: top }], backing: { [top]: "/else" } },
     ],
     [
       "a clone on a logical volume",

@@ -72,7 +72,7 @@ async function readNeeded(world: World, host: HostName, signal: AbortSignal): Pr
   const volumes = await volumesOn(world, host, signal);
   const uses: ImageUse[] = [];
   for (const user of users) {
-    const below = await backingFilesOf(files, user, volumes, signal);
+    const below = await backingFilesOf(files, user, signal);
     uses.push({ name: user.name, vm: user.vm, paths: [...pathsOf(user.images), ...below] });
   }
   for (const { path, backing } of volumes.values())
@@ -117,16 +117,15 @@ async function volumesOn(world: World, host: HostName, signal: AbortSignal): Pro
   );
 }
 
-/** Returns the backing files that a definition may not name. @throws host.failed. */
+/** Returns the backing files and data files that a definition may not name. @throws host.failed. */
 async function backingFilesOf(
   files: HostFiles | undefined,
   { name, closedImages = [] }: ImageUser,
-  volumes: Volumes,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const readChain = async (path: string, format: string): Promise<readonly string[]> => {
     const image = (await files?.readImage(path, format, signal)) ?? unknown(noShell);
-    if (image.known) return pathsOf(image.value.backingChain);
+    if (image.known) return [...pathsOf(image.value.backingChain), ...(image.value.dataFiles ?? [])];
     if ((await identifyFiles(files, [path], signal))[0]?.place.kind === "absent") return [];
     throw new TrunklineError(
       "host.failed",
@@ -134,17 +133,8 @@ async function backingFilesOf(
     );
   };
   const found: string[] = [];
-  for (const { path, format } of closedImages)
-    found.push(...(chainInPools(path, volumes) ?? (await readChain(path, format))));
+  for (const { path, format } of closedImages) found.push(...(await readChain(path, format)));
   return found;
-}
-
-/** Undefined if the pools do not show the whole chain. libvirt does not read the header of an image on a block device. */
-function chainInPools(path: string, volumes: Volumes, above: readonly string[] = []): readonly string[] | undefined {
-  const volume = volumes.get(path);
-  if (volume === undefined || path.startsWith("/dev/") || above.includes(path)) return undefined;
-  const chain = [...above, path];
-  return volume.backing === undefined ? chain : chainInPools(volume.backing, volumes, chain);
 }
 
 const pathsOf = (images: readonly DiskBacking[]): readonly string[] =>

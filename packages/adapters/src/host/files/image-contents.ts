@@ -1,11 +1,16 @@
 /** Parses the output of `qemu-img info --output=json`, with or without `--backing-chain` (QEMU, qapi/block-core.json, ImageInfo). */
+import { dirname, resolve } from "node:path";
 import { z } from "zod";
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import type { DiskBacking, ImageContents } from "@trunkline/model";
 import type { DiskSize } from "@trunkline/ports";
 
-const image = z.object({ filename: z.string(), snapshots: z.array(z.object({ name: z.string() })).default([]) });
+export const imageHeader = z.object({
+  snapshots: z.array(z.object({ name: z.string() })).default([]),
+  "format-specific": z.object({ data: z.object({ "data-file": z.string().optional() }) }).optional(),
+});
+const image = imageHeader.extend({ filename: z.string() });
 const chain = z.tuple([image], image);
 
 export function imageContentsIn(json: string): Known<ImageContents> {
@@ -15,7 +20,12 @@ export function imageContentsIn(json: string): Known<ImageContents> {
   // The name of a network image may contain a password, so it is not shown.
   if (below.some(({ filename }) => !filename.startsWith("/")))
     return unknown("a backing image is not a file or device");
+  const dataFiles = parsed.data.flatMap((layer) => {
+    const name = layer["format-specific"]?.data["data-file"];
+    return name === undefined ? [] : resolve(dirname(layer.filename), name);
+  });
   return known({
+    ...(dataFiles.length > 0 ? { dataFiles } : {}),
     backingChain: below.map(({ filename: path }): DiskBacking => ({
       kind: path.startsWith("/dev/") ? "block" : "file",
       path,

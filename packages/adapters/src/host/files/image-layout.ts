@@ -5,15 +5,13 @@ import type { ImageLayout, Known } from "@trunkline/migration";
 import { errorOutputOf, knownOr, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
 import { runAllowed } from "../../shell/privileges.ts";
-import { jsonIn } from "./image-contents.ts";
+import { imageHeader, jsonIn } from "./image-contents.ts";
 
-const header = z.object({
+const header = imageHeader.extend({
   format: z.string(),
   "virtual-size": z.number(),
   "full-backing-filename": z.string().optional(),
   "backing-filename-format": z.string().optional(),
-  snapshots: z.array(z.object({ name: z.string() })).default([]),
-  "format-specific": z.object({ data: z.object({ "data-file": z.string().optional() }) }).optional(),
 });
 const map = z.array(
   z.object({

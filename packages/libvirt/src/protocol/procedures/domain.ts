@@ -51,6 +51,7 @@ export const domainProcedures = {
   domainHasManagedSaveImage: remote(183, domAndFlags, struct({ result: int })),
   domainManagedSaveRemove: remote(184, domAndFlags, nothing),
 
+  domainManagedSaveGetXmlDesc: remote(388, domAndFlags, struct({ xml: string })),
   domainGetXmlDesc: remote(14, domAndFlags, struct({ xml: string })),
   /** `state` is one of `domainState`. The meaning of `reason` depends on the state. */
   domainGetState: remote(212, domAndFlags, struct({ state: int, reason: int })),
