@@ -94,18 +94,20 @@ it("other hosts ping a silent host at its addresses in all common networks if th
   expect((await look({ devices: networkForMemory, ping })).signs).toEqual(signs);
 });
 
+const nextStep = "Set migration.address in the inventory, or add the host with --migration-address";
+
 it("a silent host has no witnesses if its VMs may still be connected through a network card without an address", async () => {
   expect(await look({ devices: cardForVms })).toEqual({
     signs: [],
     witnesses: 0,
-    whyBlind: "no address behind the network card eno2 could be checked",
+    whyBlind: `no address behind the network card eno2 could be checked. ${nextStep}`,
   });
   const ping = (address: string) => (address === "10.0.20.1" ? notPermitted : unanswered);
   expect(await look({ devices: networkForMemory, ping })).toMatchObject({ witnesses: 0 });
 });
 
 it("a silent host has no witnesses if it shares only one network with the others", async () => {
-  const whyBlind = "the other hosts share only one network with the host, and this network may have failed";
+  const whyBlind = `the other hosts share only one network with the host, and this network may have failed. ${nextStep}`;
   expect(await look({ devices: oneCard })).toEqual({ signs: [], witnesses: 0, whyBlind });
 });
 
