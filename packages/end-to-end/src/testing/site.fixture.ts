@@ -89,7 +89,8 @@ export class Site {
   }
 
   async startController(): Promise<void> {
-    assert.deepInclude(await this.trunkline("serve", "--config", "/root/settings.json", "--detach"), { started: true });
+    const answer = await this.trunkline("serve", "--config", "/root/settings.json", "--detach");
+    assert.propertyVal(answer, "started", true);
   }
 
   async killController(): Promise<void> {
