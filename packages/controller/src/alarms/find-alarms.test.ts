@@ -76,8 +76,15 @@ describe("alarms", () => {
   });
 
   it("name a VM that was not restarted after its host failed", () => {
-    const known = { vm, name: "app1", from: hostName("kvm1"), since: "2026-01-02T00:00:00Z", why: "no room" };
-    const restarts = (["held", "running"] as const).map((phase) => ({ ...known, phase }) as VmRestart);
+    const known = {
+      vm,
+      name: "app1",
+      from: hostName("kvm1"),
+      since: "2026-01-02T00:00:00Z",
+      tries: [],
+      why: "no room",
+    };
+    const restarts = (["held", "running"] as const).map((phase) => ({ ...known, phase }) as unknown as VmRestart);
     expect(alarmTexts({ restarts })).toEqual(["critical vm-not-restarted: app1 has not restarted since kvm1 failed"]);
   });
 
@@ -121,9 +128,8 @@ describe("alarms", () => {
 
   it("name a VM that has waited five minutes for its restart", () => {
     const since = "2026-01-02T00:00:00Z";
-    const restarts = [
-      { vm, name: "app1", from: hostName("kvm1"), phase: "lost", why: "no memory", since } as VmRestart,
-    ];
+    const known = { vm, name: "app1", from: hostName("kvm1"), why: "no memory", since, tries: [] };
+    const restarts = [{ ...known, phase: "lost" } as unknown as VmRestart];
     const textsAt = (takenAt: string) => alarmTexts({ restarts, snapshot: { ...snapshot, takenAt } });
     expect(textsAt("2026-01-02T00:04:59Z")).toEqual([]);
     expect(textsAt("2026-01-02T00:05:00Z")).toEqual([
