@@ -70,6 +70,30 @@ const dell = (vlans: string): Edit =>
     ].join("\n"),
   );
 
+const networkPorts = add("a2", "spanning-tree portfast network default");
+const guardedEdges = add("a2", "spanning-tree portfast bpduguard default");
+const routedLink = (far: string): Edit =>
+  all(
+    add("n1", "interface Ethernet1/40; description n2 Ethernet1/40; no switchport; ip address 10.9.0.1/30"),
+    add("n2", `interface Ethernet1/40; description n1 Ethernet1/40; no switchport; ip address ${far}/30`),
+  );
+const onBoth = (block: (n: number) => string): Edit => all(add("n1", block(1)), add("n2", block(2)));
+const svis = (vlan: number, settings: (n: number) => string): Edit =>
+  onBoth((n) => `interface Vlan${vlan}; no shutdown; ip address ${settings(n)}`);
+const anycast = "fabric forwarding mode anycast-gateway";
+const anycastMacs = (last: (n: number) => number): Edit =>
+  all(
+    svis(40, () => `10.0.40.1/24; ${anycast}`),
+    onBoth(() => "vlan 40; vn-segment 4000"),
+    onBoth((n) => `fabric forwarding anycast-gateway-mac 0200.0000.000${last(n)}`),
+  );
+const twoGateways = (host: (n: number) => number): Edit =>
+  all(
+    ...[30, 40].map((vlan) =>
+      svis(vlan, (n) => `10.0.${vlan}.${host(n)}/24; hsrp 1;  preempt;  priority ${120 - n};  ip 10.0.${vlan}.9`),
+    ),
+  );
+
 const faults: readonly (readonly [fault: Edit, twin: Edit, problem: RegExp])[] = [
   [hostPorts(without("20")), hostPorts(without("40")), /^block: .*the migration adapter on e2 is cut off/],
   [hostPorts(without("30")), all(), /^block: .*the adapter in nfs on e2 is cut off/],
@@ -133,6 +157,37 @@ const faults: readonly (readonly [fault: Edit, twin: Edit, problem: RegExp])[] =
     svi(10, "10.0.10.129/25 secondary"),
     /^warn: the subnet 10.0.10.0\/24 of Vlan10 overlaps/,
   ],
+  [networkPorts, all(networkPorts, hostPorts("spanning-tree portfast edge trunk")), /^block: .*is a network port/],
+  [networkPorts, all(networkPorts, add("a2", "no spanning-tree bridge assurance")), /^block: .*sends no BPDUs/],
+  [
+    all(guardedEdges, uplink("spanning-tree portfast trunk")),
+    all(guardedEdges, uplink("spanning-tree portfast")),
+    /^block: .*its first BPDU/,
+  ],
+  [routedLink("10.9.9.2"), routedLink("10.9.0.2"), /^warn: the ends of a routed link .* 10.9.9.0\/30$/],
+  [
+    svis(40, (n) => `10.0.40.${n}/24; ${anycast}`),
+    svis(40, () => `10.0.40.1/24; ${anycast}`),
+    /^warn: the anycast gateway/,
+  ],
+  [
+    svis(40, (n) => `10.${n}.40.${n}/24`),
+    svis(40, (n) => `10.0.40.${n}/24`),
+    /^maybe: .*different subnets in one VLAN/,
+  ],
+  [twoGateways(() => 1), twoGateways((n) => n), /^block: IP address 10.0.30.1 .* 1 more address$/],
+  [onBoth(() => "interface Vlan10; hsrp 10;  ip 10.8.8.1 secondary"), all(), /^warn: .*gateway address 10.8.8.1/],
+  [
+    add("a2", "int ran Te1/0/1-2; sw trunk allowed vlan remove 30"),
+    replace("a2", "vlan 10,20,30,40", "vlan 10\n vlan 20\n vlan 30"),
+    /^block: .* a2 does not carry VLAN 30/,
+  ],
+  [
+    add("a2", "interface Vlan40; ip address 10.0.10.99 255.255.255.0"),
+    add("a2", "interface Vlan10; ip address 10.0.10.99 255.255.255.0"),
+    /^warn: a2 has 10.0.10.0\/24 in VLAN 40/,
+  ],
+  [anycastMacs((n) => n), anycastMacs(() => 1), /^maybe: .*keeps sending to the old one$/],
   [dell("30"), dell("20,30"), /^block: VLAN 20 missing on a2/],
 ];
 
@@ -273,17 +328,104 @@ test("a policer slows an evacuation only if it matches, and a full link gets a r
   expect(reportPage(free, new Date())).toContain("no policy protects other traffic. A limit of 5 Gbit/s");
 });
 
-test.each([1, 4])("%i uplinks of a fabric extender limit its hosts", async (uplinks) => {
+test.each([
+  [1, "a fabric extender", ""],
+  [4, "a fabric extender", ""],
+  [2, "a UCS chassis", " chassis-serial FOX1 module-serial FCH1 module-slot left"],
+])("%i uplinks of %s limit its hosts", async (uplinks, _, chassis) => {
   const report = await siteReport(
     replace("a2", /description e2 .*/g, ""),
     ...[1, 2].map((n) =>
       add(
         `n${n}`,
         `interface Ethernet101/1/1; description e2 vmnic${n}; ${trunk}; mtu 9216`,
-        `interface Ethernet2/1-${uplinks}; switchport mode fex-fabric; fex associate 101; speed 1000`,
+        `interface Ethernet2/1-${uplinks}; switchport mode fex-fabric; fex associate 101${chassis}; speed 1000`,
       ),
     ),
   );
   expect(report.evacuations.extenders[0]).toMatchObject({ number: 101, capacityBps: uplinks * 1e9, hosts: ["e2"] });
   expect(Math.max(...linksFrom(report, "e2").map(({ peakBps }) => peakBps))).toBe(uplinks * 1e9);
+});
+
+test("a problem names the port where MST blocks the other path of a VLAN", async () => {
+  const ring = (mode: string): readonly Edit[] => [
+    ...["n1", "n2", "a1", "a2"].map((name, at) =>
+      add(
+        name,
+        `spanning-tree mode ${mode}`,
+        ...["mst 0", "vlan 1-40"].map((tree) => `spanning-tree ${tree} priority ${4096 * at}`),
+      ),
+    ),
+    ...[1, 2].map((a) => add(`a${a}`, `interface Te1/1/8; description a${3 - a} Te1/1/8; ${trunk}`)),
+    uplink(without("10")),
+  ];
+  expect(texts(await siteReport(...ring("mst")))[0]).toMatch(
+    /spanning tree blocks .* at a2\/TenGigabitEthernet1\/1\/8/,
+  );
+  expect(verdictOf(await siteReport(...ring("rapid-pvst"))).critical).toBe(0);
+});
+
+const openItems = ({ unchecked }: FabricReport, wanted: string) =>
+  unchecked.flatMap(({ kind, items }) => (kind === wanted ? items.map(({ name }) => name) : []));
+
+test.each([
+  ["e2", []],
+  ["e22", ["e22 vmnic1"]],
+])("a CSV of cables names the host %s", async (host, expected) => {
+  const csv = add("cables.csv", "device,port,neighbour,neighbour port", `a2,Te1/0/1,${host},vmnic1`);
+  expect(openItems(await siteReport(csv), "neighbours")).toEqual(expected);
+});
+
+test("a spare port of a router needs no VLANs", async () => {
+  const spare = [
+    add("n1", "interface Ethernet1/41; description a1 Te1/1/7; no switchport"),
+    add("a1", `interface Te1/1/7; description n1 Ethernet1/41; ${trunk}`),
+  ];
+  expect(texts(await siteReport(...spare))).toEqual([]);
+});
+
+test("switches whose guards are not read are named", async () => {
+  expect(openItems(await siteReport(add("j1", "set system host-name j1")), "settings")).toEqual(["j1"]);
+});
+
+test("a trombone between SNMP locations is in doubt until a CSV names the sites", async () => {
+  const sites = Object.entries({ n1: "cellar", n2: "cellar", a1: "cellar", a2: "attic" });
+  const located = sites.map(([name, site]) => add(name, `snmp-server location ${site}`));
+  expect((await siteReport(...located)).trombones).toMatchObject([
+    { site: "attic", doubt: expect.stringContaining("SNMP") },
+  ]);
+  const listed = await siteReport(...located, add("sites.csv", "device,site", ...sites.map(String)));
+  expect(listed.trombones).toMatchObject([{ site: "attic", doubt: undefined }]);
+});
+
+test("a hello filter at OTV is no certain problem if a route map may hide the gateway's MAC address", async () => {
+  const edges = (...more: readonly string[]) =>
+    [1, 2].map((n) =>
+      add(
+        `o${n}`,
+        `hostname o${n}`,
+        "feature otv",
+        "vlan 70",
+        `otv site-identifier 0x${n}`,
+        `interface Vlan70; no shutdown; ip address 10.0.70.${n}/24; hsrp 1;  ip 10.0.70.9`,
+        "interface Overlay1; otv extend-vlan 70",
+        "ip access-list H; permit udp any 224.0.0.2/32 eq 1985",
+        "vlan access-map M 10; match ip address H; action drop",
+        "vlan access-map M 20; action forward",
+        "vlan filter M vlan-list 70",
+        ...more,
+      ),
+    );
+  expect(verdictOf(await siteReport(...edges())).critical).toBe(1);
+  const mapped = await siteReport(...edges("otv-isis default; vpn Overlay1;  redistribute filter route-map R"));
+  expect(texts(mapped).filter((text) => !text.startsWith("maybe"))).toEqual([]);
+});
+
+test("a router without the VLAN of its SVI is not called active", async () => {
+  const report = await siteReport(
+    twoGateways((n) => n),
+    add("n2", "no vlan 40"),
+  );
+  expect(texts(report).join()).toContain("VLAN 40");
+  expect(JSON.stringify(report.problems)).not.toContain("both active");
 });

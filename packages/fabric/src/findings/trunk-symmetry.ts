@@ -152,6 +152,8 @@ function missingOn(index: FabricIndex, side: Side, other: Side): readonly Meant[
 }
 
 function repairs(index: FabricIndex, missing: readonly Meant[], lacking: Side): readonly ConfigChange[] {
+  // A router needs a VLAN on one of its ports, not on all.
+  if (index.port(lacking.end)?.isRouted === true) return [];
   return missing.flatMap(({ segment, farVlan }): readonly ConfigChange[] => {
     if (segment === undefined || farVlan === undefined || !hasMembersBehind(index, segment, lacking.end)) return [];
     return [{ kind: "allow-vlan", port: lacking.end, vlan: farVlan, before: lacking.vlans }];
@@ -200,6 +202,9 @@ function nativeFinding(index: FabricIndex, link: Link): readonly Finding[] {
   if (a === undefined || b === undefined) return [];
   const [left, right] = [untaggedVlan(a.vlans), untaggedVlan(b.vlans)];
   if (left === undefined || right === undefined || meansTheSame(index, a, left, b, right)) return [];
+  // The VLAN of a routed port is internal, and stands only for its subnet.
+  if ([a, b].every(({ end, vlans }) => index.port(end)?.isRouted === true && vlans.kind === "access"))
+    return subnetFinding(index, link, [a, b]);
   // Every Linux bridge has VLAN 1 as its default PVID, which stands for the native VLAN of the switch port.
   const isDefault = ({ end, vlans }: Side): boolean =>
     untaggedVlan(vlans) === 1 && takesAnyNative(index, { near: end, nearPort: index.port(end) });
@@ -213,6 +218,27 @@ function nativeFinding(index: FabricIndex, link: Link): readonly Finding[] {
       message: `the native VLAN is ${left} on ${endName(a.end)} but ${right} on ${endName(b.end)}: untagged frames change from one VLAN to the other`,
       evidence: [`${endName(a.end)}: ${a.vlans.kind}`, `${endName(b.end)}: ${b.vlans.kind}`],
       advice: "use the same native VLAN at both ends",
+    },
+  ];
+}
+
+function subnetFinding(index: FabricIndex, link: Link, sides: readonly Side[]): readonly Finding[] {
+  const texts = sides.flatMap(({ end, vlans }) => {
+    const subnet = index.segmentsOfVlan(untaggedVlan(vlans) ?? 0, end.device)[0]?.subnets[0];
+    return subnet === undefined ? [] : [`${endName(end)} is in ${subnet}`];
+  });
+  if (texts.length < 2) return [];
+  return [
+    {
+      rule: "addressing",
+      severity: "warn",
+      certainty: sides.some(({ isAssumed }) => isAssumed) ? "unknown" : "yes",
+      subjects: [...sides.map(({ end }) => endName(end)), linkId(link)],
+      message: `the ends of a routed link are in different subnets: ${texts.join(", but ")}`,
+      evidence: [
+        `the link is known from ${link.source === "description" ? "port descriptions" : (link.source ?? "the fabric document")}`,
+      ],
+      advice: "correct one of the addresses, or the record of the cable",
     },
   ];
 }

@@ -107,10 +107,8 @@ function makeTopology(index: FabricIndex, domain: VlanDomain): SegmentTopology {
 
 type Linked = { readonly links: readonly string[]; readonly a?: readonly string[] };
 
-function byLinks(left: Linked, right: Linked): number {
-  const [first, second] = [left, right].map(({ links, a }) => links[0] ?? `\u0000${a?.join(" ") ?? ""}`);
-  return (first ?? "") < (second ?? "") ? -1 : 1;
-}
+const sortKey = ({ links, a }: Linked): string => links[0] ?? `\u0000${a?.join(" ") ?? ""}`;
+const byLinks = (left: Linked, right: Linked): number => (sortKey(left) < sortKey(right) ? -1 : 1);
 
 const edgeOf = (view: BundleView, kind: TopologyEdge["kind"], carries: TopologyEdge["carries"]): TopologyEdge => ({
   links: view.bundle.links,
@@ -156,7 +154,8 @@ function blockedByTree(index: FabricIndex, domain: VlanDomain, view: BundleView)
 }
 
 function joinsAt(index: FabricIndex, domain: VlanDomain, bundle: BundleView): readonly VlanJoin[] {
-  const views = [bundle, bundle.back()].toSorted((left, right) => (left.near.name < right.near.name ? -1 : 1));
+  const back = bundle.back();
+  const views = back.near.name < bundle.near.name ? [back, bundle] : [bundle, back];
   return views.flatMap((view) => {
     const joint = bundleJoint(index, domain, view);
     if (joint === undefined) return [];
@@ -176,7 +175,9 @@ function rootsOf(index: FabricIndex, domain: VlanDomain, edges: readonly Topolog
   const { bridgeOf } = bridgeTable(index);
   const { rootOf } = forwardingTrees(index, domain);
   const roots = new Set<string>();
-  for (const device of edges.flatMap(({ a, b }) => [...a, ...b])) {
+  const devices = new Set<string>();
+  for (const { a, b } of edges) for (const side of [a, b]) for (const device of side) devices.add(device);
+  for (const device of devices) {
     const bridge = bridgeOf(device);
     const root = bridge === undefined ? undefined : rootOf.get(bridge);
     if (root !== undefined) roots.add(root.name);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { imported, onlyDevice, portTexts } from "./configs.fixture.ts";
+import { imported, linkTexts, onlyDevice, portTexts } from "./configs.fixture.ts";
 
 const dell = (n: number): string => `! Version 10.5.4.0
 hostname d${n}
@@ -60,4 +60,53 @@ test.each([
     kind,
     kind,
   ]);
+});
+
+test("a router with subinterfaces and a trunk that name each other are cabled, also with dots in their names", () => {
+  const { fabric } = imported({
+    r: "hostname st.louis-r\ninterface Gi0/0\n description st.louis-s\ninterface Gi0/0.5\n encapsulation dot1q 5\n ip address 10.0.5.1 255.255.255.0\n",
+    s: "hostname st.louis-s\ninterface Gi0/1\n description st.louis-r\n switchport mode trunk\n",
+  });
+  expect(linkTexts(fabric)).toEqual([
+    "st.louis-r/GigabitEthernet0/0 st.louis-s/GigabitEthernet0/1 description assumed",
+  ]);
+});
+
+test("a port with abbreviations that are not understood is unknown", () => {
+  expect(portTexts(onlyDevice("hostname s\nfeature lacp\nint e1/1\nsw mo tr\nint e1/2\nsw mode trunk\n"))).toEqual({
+    "Ethernet1/1": "unknown",
+    "Ethernet1/2": "trunk all native 1",
+  });
+});
+
+test.each([
+  [" native", 5],
+  ["", undefined],
+])("the untagged VLAN of a router with dot1Q 5%s", (word, native) => {
+  const text = `interface Gi0/0\ninterface Gi0/0.5\n encapsulation dot1Q 5${word}\n ip address 10.0.5.1 255.255.255.0\n`;
+  expect(onlyDevice(text).ports[0]?.vlans).toEqual({ kind: "trunk", trunks: [5], native });
+});
+
+test.each([
+  [5, "unknown"],
+  [1, "access 1"],
+])("with an SVI in VLAN %i and no trunk, an unconfigured port of a Catalyst is %s", (vlan, expected) => {
+  const text = `vlan 5\ninterface Gi0/1\ninterface Vlan${vlan}\n ip address 10.0.5.1 255.255.255.0\n`;
+  expect(portTexts(onlyDevice(text))).toEqual({ "GigabitEthernet0/1": expected });
+});
+
+test.each([
+  ["version 15.2", [1]],
+  ["conf t", [1, 5]],
+  ["vtp mode server", undefined],
+])("the VLANs of a transparent Catalyst after the line %s", (first, vlans) => {
+  expect(onlyDevice(`${first}\nvtp mode transparent\ninterface Gi0/1\n switchport access vlan 5\n`).vlans).toEqual(
+    vlans,
+  );
+});
+
+test("the members of a switched port-channel on EOS have its MTU", () => {
+  const text =
+    "interface Port-Channel1\n switchport mode trunk\ninterface Ethernet1\n mtu 9000\n no switchport\n channel-group 1 mode active\n";
+  expect(onlyDevice(text).ports).toMatchObject([{ mtu: 9214 }]);
 });

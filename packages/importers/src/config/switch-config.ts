@@ -80,6 +80,10 @@ export interface InterfaceConfig {
   isNegotiated?: boolean;
   /** The VLANs that the port would have as a trunk, if it has a list or negotiates, but is no trunk by its mode. */
   dormantTrunk?: ConfiguredVlans;
+  /** The subinterface sends its frames without a tag. */
+  isNative?: boolean;
+  /** The port type of spanning tree, if the configuration states one. "edge" has no effect on a trunk. */
+  treeRole?: "edge" | "edge-trunk" | "other";
   /** The port asks its neighbour to form a trunk (DTP). */
   isDesirable?: boolean;
   profile?: { readonly name: string; readonly isEnabled: boolean; readonly line: number };

@@ -14,7 +14,9 @@ export interface OpenQuestion {
     | "vm-networks"
     | "switch-cables"
     | "host-cables"
+    | "neighbours"
     | "ports"
+    | "settings"
     | "vlan-lists"
     | "routes"
     | "assumed-links"
@@ -28,6 +30,8 @@ export interface OpenQuestion {
   /** A CSV to fill in and to add to the input. */
   readonly template?: string;
 }
+
+const withoutSettings: ReadonlySet<string> = new Set(["junos", "cumulus", "nvue", "aos-cx"]);
 
 const neighbourTables = 'the output of "show cdp neighbors detail" or "show lldp neighbors detail" of each switch';
 
@@ -99,6 +103,19 @@ export function openQuestions(index: FabricIndex, sources: ReportSources): reado
     ),
     ...ifAny(
       {
+        kind: "neighbours",
+        settledBy: "the CSV with corrected names, or the files that describe these devices",
+        items: (sources.switches?.portHints ?? []).flatMap(({ neighbour, ...end }) =>
+          neighbour?.source !== "csv" || index.linksOf(end.device).some(({ near }) => near.port === end.port)
+            ? []
+            : [{ name: [neighbour.device, neighbour.port].join(" ").trim(), why: `listed for ${endName(end)}` }],
+        ),
+      },
+      (count) =>
+        `The CSV of cables names ${countText(count, "device or port", "devices or ports")} that the input does not have.`,
+    ),
+    ...ifAny(
+      {
         kind: "host-cables",
         settledBy: `${neighbourTables}, or a CSV of cables`,
         items: hosts.flatMap(({ name }) => unknownCablesOf(index, name).map((end) => ({ name: endName(end) }))),
@@ -131,6 +148,17 @@ export function openQuestions(index: FabricIndex, sources: ReportSources): reado
         ),
       },
       (count) => `The VLANs are unknown for ${countText(count, "port")}.`,
+    ),
+    ...ifAny(
+      {
+        kind: "settings",
+        settledBy: "nothing; check these settings on the switches themselves",
+        items: named(
+          [...(sources.switches?.configs.values() ?? [])].filter(({ platform }) => withoutSettings.has(platform)),
+        ),
+      },
+      (count) =>
+        `Limits on MAC addresses, ARP inspection, LACP modes, QoS and some guards are not read from Junos, Cumulus and AOS-CX, so they were not checked on ${countText(count, "switch", "switches")}.`,
     ),
     ...ifAny(
       {

@@ -1,7 +1,7 @@
 /** Turns findings into the numbered problems of a report, with their places in the files and their commands. */
-import { bridgeName, checkFabric, endName, rangeText } from "@trunkline/fabric";
+import { bridgeName, checkFabric, endName, rangeText, segmentTopology } from "@trunkline/fabric";
 import type { ConfigChange, FabricIndex, Finding } from "@trunkline/fabric";
-import { append } from "@trunkline/model";
+import { append, countText, listText } from "@trunkline/model";
 import type { ProblemRule, SettingFinding } from "../settings/setting-finding.ts";
 import { remediesOf } from "./proven-commands.ts";
 import type { FindingGroup } from "./proven-commands.ts";
@@ -38,14 +38,18 @@ export function problemsOf(
   // An RVTools export does not show the limits of Network I/O Control, so notes about their absence would be guesses.
   const isGuess = ({ rule, severity }: Finding): boolean =>
     rule === "move-network" && severity === "info" && sources.rows.size > 0;
-  const findings = checkFabric(index).filter((finding) => !hasOwnSection(index, finding) && !isGuess(finding));
+  const findings = withoutDownRouters(index, checkFabric(index)).filter(
+    (finding) => !hasOwnSection(index, finding) && !isGuess(finding),
+  );
   const groups = groupsOf(index, [...findings, ...further]).toSorted(
     (left, right) => rankOf(worstOf(left)) - rankOf(worstOf(right)),
   );
   const remedies = remediesOf(index, sources, groups);
   return groups.map((group, at): Problem => {
     const [first, ...others] = group;
-    const alike = first.explains === undefined ? group.filter(({ rule }) => rule === first.rule) : [first];
+    const alike = group.filter(({ rule, explains }) =>
+      first.explains === undefined ? rule === first.rule : explains !== undefined,
+    );
     const { severity, certainty } = worstOf(group);
     const { commands = [], advice } = remedies.get(group) ?? {};
     return {
@@ -53,7 +57,7 @@ export function problemsOf(
       rule: first.rule,
       severity,
       certainty,
-      message: `${worded(first.message)}${furtherVlans(index, alike)}`,
+      message: `${worded(first.message)}${blockedBypass(index, first)}${first.rule === "duplicate" ? furtherAddresses(alike) : furtherVlans(index, alike)}`,
       subjects: [...new Set(group.flatMap(({ subjects }) => subjects))],
       evidence: first.evidence,
       causes: distinct(alike.flatMap((finding) => causesOf(index, finding))),
@@ -71,12 +75,42 @@ export function problemsOf(
   });
 }
 
+/** A router that lacks the VLAN is not a second active one: its SVI is down, which is reported itself. */
+function withoutDownRouters(index: FabricIndex, findings: readonly Finding[]): readonly Finding[] {
+  const lacking = findings.filter(({ rule, severity }) => rule === "undefined-vlan" && severity !== "info");
+  return findings.filter(({ rule, subjects: [name = ""] }) => {
+    const { segment = "", members = [] } = (rule === "fhrp-election" ? index.gateway(name) : undefined) ?? {};
+    const isDown = (device: string) =>
+      lacking.some(({ subjects }) => subjects.includes(segment) && subjects.includes(device));
+    return members.length !== 2 || !members.some(({ device }) => isDown(device));
+  });
+}
+
 const distinct = <Item>(items: readonly Item[]): readonly Item[] => [
   ...new Map(items.map((item) => [JSON.stringify(item), item])).values(),
 ];
 
 const worstOf = (group: FindingGroup): SettingFinding =>
   group.reduce((worst, one) => (rankOf(one) < rankOf(worst) ? one : worst));
+
+/** With one tree for several VLANs, the link that has the VLAN can be the blocked one. */
+function blockedBypass(index: FabricIndex, { rule, certainty, subjects }: SettingFinding): string {
+  const segment = subjects.find((subject) => index.segment(subject) !== undefined);
+  if (rule !== "vlan-path" || certainty !== "yes" || segment === undefined) return "";
+  const { blocked, components } = segmentTopology(index, segment);
+  const ports = blocked.flatMap(({ reason, at, links: [id = ""] }) => {
+    const { a, b } = index.link(id) ?? {};
+    const [near = [], far = []] = [a, b].map((end) =>
+      components.find((devices) => devices.includes(end?.device ?? "")),
+    );
+    const wouldHelp = near !== far && [...near, ...far].some((device) => subjects.includes(device));
+    return reason === "spanning-tree" && wouldHelp ? [endName(at)] : [];
+  });
+  return ports.length === 0 ? "" : `; spanning tree blocks the other path with this VLAN at ${listText(ports)}`;
+}
+
+const furtherAddresses = ({ length }: readonly SettingFinding[]): string =>
+  length < 2 ? "" : `; the same holds for ${countText(length - 1, "more address", "more addresses")}`;
 
 function furtherVlans(index: FabricIndex, findings: readonly SettingFinding[]): string {
   const [own = [], ...others] = findings.map(({ subjects }) =>
@@ -97,13 +131,14 @@ function groupsOf(index: FabricIndex, findings: readonly SettingFinding[]): read
   const causeOfSplit = ({ rule, severity, subjects: [gateway = ""] }: SettingFinding): string | undefined =>
     rule === "fhrp-election" && severity === "warn" ? causeOfGap.get(index.gateway(gateway)?.segment) : undefined;
   const settings = findings.filter(({ explains }) => explains !== undefined);
-  for (const setting of settings) byCause.set(setting.message, [setting]);
+  const keyOf = ({ cause, message }: SettingFinding): string => cause ?? message;
+  for (const setting of settings) append(byCause, keyOf(setting), setting);
   for (const finding of findings
     .filter(({ explains }) => explains === undefined)
     .sort((left, right) => rankOf(left) - rankOf(right))) {
     const changes = (finding.fix ?? []).map((change) => changeKey(index, change));
     const sameFix = changes.every((key) => causeOfChange.has(key)) ? causeOfChange.get(changes[0] ?? "") : undefined;
-    const explained = settings.filter(({ explains }) => explains?.(finding) === true).map(({ message }) => message);
+    const explained = settings.filter(({ explains }) => explains?.(finding) === true).map(keyOf);
     for (const cause of explained.length > 0
       ? new Set(explained)
       : [sameFix ?? causeOfSplit(finding) ?? causeKey(index, finding)]) {
@@ -117,7 +152,9 @@ function groupsOf(index: FabricIndex, findings: readonly SettingFinding[]): read
     }
   }
   return [...byCause.values()].filter(
-    ([{ needsEffect }, ...effects]) => needsEffect !== true || effects.some(({ severity }) => severity !== "info"),
+    (group) =>
+      group[0].needsEffect !== true ||
+      group.some(({ severity, explains }) => explains === undefined && severity !== "info"),
   );
 }
 
@@ -134,6 +171,8 @@ function causeKey(index: FabricIndex, finding: SettingFinding): string {
   const bridges = subjects.map((subject) => bridgeName(index, subject.split("/")[0] ?? ""));
   if (rule === "fhrp-election" || rule === "port-guard")
     return [kind, advice, bridges.slice(1), rule === "port-guard" && bridges[0]].join("\n");
+  if (rule === "duplicate" && index.link(subjects[0] ?? "") === undefined)
+    return [kind, advice, subjects.slice(1)].join("\n");
   if (rule === "channel") return [kind, advice, bridges.sort()].join("\n");
   const causes = ["vlan-path", "mtu-path", "trunk-symmetry", "peer-link", "fhrp-half-filtered"].includes(rule)
     ? causesOf(index, finding)

@@ -13,7 +13,7 @@ export interface ReportSources {
   readonly unknownNetworks?: readonly { readonly name: string; readonly why: string }[];
   /** The trunks with unknown cables, as a CSV to fill in. */
   readonly cableTemplate?: string;
-  readonly switches?: Pick<ConfigImport, "configs" | "areSitesGuessed" | "readAgain">;
+  readonly switches?: Pick<ConfigImport, "configs" | "portHints" | "areSitesGuessed" | "readAgain">;
   readonly teaming?: readonly Teaming[];
 }
 

@@ -1,8 +1,8 @@
 /** Finds routers that disagree about a gateway, and gateways that are turned off. */
-import { isInSubnet, networkOf } from "@trunkline/fabric";
+import { bareAddress, isInSubnet, networkOf } from "@trunkline/fabric";
 import type { FabricIndex, Gateway } from "@trunkline/fabric";
 import type { InterfaceConfig, SwitchConfig } from "@trunkline/importers";
-import { listText } from "@trunkline/model";
+import { grouped, listText } from "@trunkline/model";
 import type { ReportSources } from "../data/sources.ts";
 import { linesOf, warning } from "./setting-finding.ts";
 import type { SettingFinding } from "./setting-finding.ts";
@@ -13,6 +13,9 @@ export function gatewayFindings(index: FabricIndex, sources: ReportSources): rea
   const configs = [...(sources.switches?.configs.values() ?? [])];
   return [
     ...index.fabric.segments.flatMap(({ name }) => unequalGroups(index, sources, name)),
+    ...unequalSvis(index, configs),
+    ...splitSubnets(index, configs),
+    ...unequalAnycastMacs(configs),
     ...configs.flatMap((config) =>
       [...config.interfaces.values()].flatMap((port) =>
         port.isShutDown === true
@@ -57,6 +60,101 @@ function unequalGroups(index: FabricIndex, { places }: ReportSources, segment: s
   );
 }
 
+/** Compares the SVIs that serve one broadcast domain for certain: in one VNI, or in one VLAN of a pair. */
+function unequalSvis(index: FabricIndex, configs: readonly SwitchConfig[]): readonly SettingFinding[] {
+  const svis = configs.flatMap((config) =>
+    [...config.interfaces.values()].flatMap((svi) => {
+      if (svi.role !== "svi" || svi.isShutDown === true) return [];
+      const anycast = svi.gateways.flatMap(({ kind, address }) => (kind === "anycast" ? (address ?? []) : []));
+      const [vni, pair] = [config.vlans.get(svi.vlan ?? 0)?.vni, index.device(config.name)?.mlag];
+      // Hellos have their own rules.
+      if (svi.gateways.length > anycast.length) return [];
+      const isAnycast = anycast.length > 0;
+      const scope = isAnycast && vni !== undefined ? vni : pair && `${pair} ${svi.vlan} ${isAnycast}`;
+      const values = isAnycast
+        ? anycast.map(bareAddress)
+        : svi.addresses.flatMap((address) => networkOf(address) ?? []);
+      return scope === undefined || values.length === 0 ? [] : [{ config, svi, scope, isAnycast, values }];
+    }),
+  );
+  return [...grouped(svis, ({ scope }) => scope).values()].flatMap(([first, ...others]): readonly SettingFinding[] => {
+    const other = others.find(({ values }) => !values.some((value) => first?.values.includes(value)));
+    if (first === undefined || other === undefined) return [];
+    const texts = [first, other].map(
+      ({ config, svi, values }) => `${listText(values)} at ${svi.name} of ${config.name}`,
+    );
+    return [
+      {
+        ...base,
+        // The switches of a pair may use one VLAN number for two separate uplinks.
+        certainty: first.isAnycast ? "yes" : "unknown",
+        subjects: [first.config.name, other.config.name],
+        message: first.isAnycast
+          ? `the anycast gateway is ${texts.join(", but ")}: only one of these switches has the gateway of a VM`
+          : `the switches of a pair have different subnets in one VLAN: ${texts.join(", but ")}`,
+        advice: "correct one of the addresses",
+        places: [first, other].flatMap(({ config, svi }) => linesOf(config, svi.line)),
+      },
+    ];
+  });
+}
+
+/** Uncertain, because EVPN can let each switch accept the gateway addresses that the others advertise. */
+function unequalAnycastMacs(configs: readonly SwitchConfig[]): readonly SettingFinding[] {
+  const members = configs.flatMap((config) =>
+    [...config.interfaces.values()].flatMap(({ vlan = 0, gateways, isShutDown, line }) => {
+      const gateway = isShutDown === true ? undefined : gateways.find(({ kind }) => kind === "anycast");
+      const [mac, vni] = [gateway && (gateway.mac ?? config.anycastMac), config.vlans.get(vlan)?.vni];
+      return mac === undefined || vni === undefined ? [] : [{ config, mac, vni, line }];
+    }),
+  );
+  return [...grouped(members, ({ vni }) => vni).values()].flatMap(([first, ...others]): readonly SettingFinding[] => {
+    const other = others.find(({ mac }) => mac !== first?.mac);
+    if (first === undefined || other === undefined) return [];
+    return [
+      {
+        ...base,
+        certainty: "unknown",
+        subjects: [first.config.name, other.config.name],
+        message: `the anycast gateway has the MAC address ${first.mac} on ${first.config.name}, but ${other.mac} on ${other.config.name}: a migrated VM keeps sending to the old one`,
+        advice: "use one MAC address on all switches",
+        places: [first, other].flatMap(({ config, line }) => linesOf(config, line)),
+      },
+    ];
+  });
+}
+
+/** Finds a subnet that two switches with a trunk between them have in different VLANs. */
+function splitSubnets(index: FabricIndex, configs: readonly SwitchConfig[]): readonly SettingFinding[] {
+  const svis = configs.flatMap((config) =>
+    [...config.interfaces.values()].flatMap((svi) => {
+      const subnet = svi.role === "svi" && svi.isShutDown !== true ? networkOf(svi.addresses[0] ?? "") : undefined;
+      // VXLAN may join VLANs with different numbers.
+      return subnet === undefined || config.vtep !== undefined ? [] : [{ config, svi, subnet }];
+    }),
+  );
+  const haveTrunk = (one: SwitchConfig, other: SwitchConfig): boolean =>
+    index.linksOf(one.name).some(({ far, nearPort }) => far.device === other.name && nearPort?.vlans.kind === "trunk");
+  return [...grouped(svis, ({ svi, subnet }) => `${svi.vrf} ${subnet}`).values()].flatMap((own) => {
+    const [usual = [], ...others] = [...grouped(own, ({ svi }) => svi.vlan).values()].sort(
+      (a, b) => b.length - a.length,
+    );
+    return others.flat().flatMap((odd): readonly SettingFinding[] => {
+      const neighbour = usual.find(({ config }) => haveTrunk(odd.config, config));
+      if (neighbour === undefined) return [];
+      return [
+        {
+          ...base,
+          subjects: [odd.config.name],
+          message: `${odd.config.name} has ${odd.subnet} in VLAN ${odd.svi.vlan}, but its neighbour ${neighbour.config.name} has it in VLAN ${neighbour.svi.vlan}`,
+          advice: "correct the VLAN or the address, unless a bridging firewall joins the two VLANs",
+          places: [odd, neighbour].flatMap(({ config, svi }) => linesOf(config, svi.line)),
+        },
+      ];
+    });
+  });
+}
+
 function strayAddresses(
   config: SwitchConfig,
   { name, addresses, gateways }: InterfaceConfig,
@@ -74,6 +172,7 @@ function strayAddresses(
       ...base,
       subjects: [config.name],
       message: `${name} on ${config.name} has no subnet for its gateway address ${listText(stray.map(({ address }) => address))}`,
+      cause: `stray ${stray.map(({ address }) => address).join()}`,
       advice: "compare the addresses and subnets with those of the other router",
       places: linesOf(config, ...stray.map(({ line }) => line)),
       explains: ({ rule, message }) =>

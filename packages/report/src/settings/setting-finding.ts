@@ -19,6 +19,8 @@ export interface SettingFinding extends Omit<Finding, "rule"> {
   readonly closes?: { readonly ports: readonly FabricEnd[]; readonly vlans?: readonly number[] };
   /** True for findings that only show an effect of the setting. */
   readonly explains?: (finding: SettingFinding) => boolean;
+  /** Equal for settings that repeat one mistake, such as on both routers of a gateway. Default: the message. */
+  readonly cause?: string;
   /** The setting may be intended, so it is reported only together with an effect. */
   readonly needsEffect?: true;
   readonly typed?: TypedCommands;

@@ -14,7 +14,8 @@ export function blocksOf(lines: readonly Line[]): readonly Block[] {
     lines.find(({ text, indent }) => indent !== undefined && /^(?:hostname|interface) /.test(text))?.indent ?? 0;
   let isAfterSeparator = true;
   for (const [at, written] of lines.entries()) {
-    const line = written.text.includes("  ") ? { ...written, text: written.text.replaceAll(/ {2,}/g, " ") } : written;
+    const text = spelledOut(written.text.includes("  ") ? written.text.replaceAll(/ {2,}/g, " ") : written.text);
+    const line = text === written.text ? written : { ...written, text };
     if (line.text === "" || /^[!#]/.test(line.text)) {
       if (line.text !== "" && (line.indent ?? 0) <= margin) isAfterSeparator = true;
       continue;
@@ -28,8 +29,30 @@ export function blocksOf(lines: readonly Line[]): readonly Block[] {
   return blocks;
 }
 
+/** Abbreviations of typed commands. The reader marks a port as unknown if the rest of a `switchport` line is short too. */
+const abbreviations: readonly (readonly [RegExp, string])[] = [
+  [/^int(?:er?|erf)? (?=[a-z].*\d)/i, "interface "],
+  [/^interface (?:r|ra|ran) /, "interface range "],
+  [/^sw(?:i|it|itch)? (?=mo|acc|tr)/, "switchport "],
+  [/^no sw$/, "no switchport"],
+  [/^no shu?$/, "no shutdown"],
+  [/^descr? /, "description "],
+  [/^ip addr? /, "ip address "],
+  [/^channel-gr? /, "channel-group "],
+];
+const anyAbbreviation = new RegExp(`^(?:${abbreviations.map(([{ source }]) => source.slice(1)).join("|")})`, "i");
+
+const spelledOut = (text: string): string =>
+  anyAbbreviation.test(text) ? abbreviations.reduce((line, [short, full]) => line.replace(short, full), text) : text;
+
+/** A switch ignores indentation, so a typed VLAN or interface starts a block even if it is indented below another. */
+const leaves = (head: string, text: string): boolean =>
+  text.startsWith("interface ")
+    ? /^(?:vlan \d|interface |hostname |conf|exit)/.test(head)
+    : text.startsWith("vlan ") && /^vlan [\d,-]+$/.test(text) && /^(?:vlan \d|hostname |conf|exit|vtp )/.test(head);
+
 function isChild(block: Line, { indent, text }: Line, margin: number, isAfterSeparator: boolean): boolean {
-  if (indent !== undefined && indent > margin) return true;
+  if (indent !== undefined && indent > margin) return !leaves(block.text, text);
   if (settings.some(([header, setting]) => header.test(block.text) && setting.test(text))) return true;
   return indent === undefined && !isAfterSeparator && !topLevel.test(text);
 }
@@ -60,7 +83,7 @@ const topLevel =
 const settings: readonly (readonly [RegExp, RegExp])[] = [
   [
     /^interface /,
-    /^[\d,-]+$|^(?:no )?(?:switchport(?! default)|description|shut(?:down)?$|mtu|speed|duplex|channel-group|lacp (?:mode|rate)|lag \d|routing$|vlan (?:trunk|access(?!-map))|vpc (?:\d|peer-link)|mlag \d|vlt-port-channel|virtual-address|flowcontrol|ip address(?! virtual source)|ip \d|ip (?:ospf|router|pim sparse|redirects|helper|mtu|virtual-router address)|vrf (?:member|forwarding|attach)|standby|hsrp|vrrp|glbp|priority|preempt|address|timers|active-gateway|encapsulation|vxlan|spanning-tree (?:port|bpdu|guard|link-type)|storm-control|load-interval|otv (?:join|extend|control|data)|fabric forwarding mode)/,
+    /^[\d,-]+$|^(?:no )?(?:switchport(?! default)|description|shut(?:down)?$|mtu|speed|duplex|channel-group|lacp (?:mode|rate)|lag \d|routing$|vlan (?:trunk|access(?!-map))|vpc (?:\d|peer-link)|mlag \d|vlt-port-channel|virtual-address|flowcontrol|ip address(?! virtual source)|ip \d|ip (?:ospf|router|pim sparse|redirects|helper|mtu|virtual-router address)|vrf (?:member|forwarding|attach)|standby|hsrp|vrrp|glbp|priority|preempt|address|timers|active-gateway|encapsulation|vxlan|spanning-tree (?:port(?!.* default$)|bpdu|guard|link-type)|storm-control|load-interval|otv (?:join|extend|control|data)|fabric forwarding mode)/,
   ],
   [/^vlt-domain /, /^(?:backup destination|discovery-interface|peer-routing|primary-priority|vlt-mac)/],
   [/^vlan \d/, /^[\d,-]+$|^(?:name|vn-segment|trunk group|state) /],

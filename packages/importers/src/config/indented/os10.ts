@@ -1,6 +1,7 @@
 /**
  * Rewrites a configuration of Dell OS10 in the words of EOS. On OS10, `interface vlan` defines a VLAN, a trunk carries
  * only its listed VLANs and its access VLAN, and the link between VLT peers carries all VLANs without being configured.
+ * `switchport trunk allowed vlan` adds to the list: the role os10_vlan of Dell's Ansible collection sends it once per VLAN.
  */
 import type { Line } from "../text/saved-lines.ts";
 import type { Block } from "./blocks.ts";

@@ -1,6 +1,6 @@
 /** Reads the lines of an interface that do not choose its VLANs, but can still stop or slow its traffic. */
 import { wholeNumber } from "../switch-config.ts";
-import type { InterfaceConfig, PortGuard } from "../switch-config.ts";
+import type { InterfaceConfig, PortGuard, SwitchConfig } from "../switch-config.ts";
 import type { Line } from "../text/saved-lines.ts";
 import { servicePolicyIn } from "./qos-lines.ts";
 
@@ -17,6 +17,9 @@ export function readFeature(port: InterfaceConfig, { text, number }: Line): void
   const positive = isNegated ? text.replace(/^no /, "").replace(/disable$/, "enable") : text;
   const guard = guards.find(([, pattern]) => pattern.test(positive))?.[0];
   if (guard !== undefined) port.guards = { ...port.guards, [guard]: isNegated ? undefined : number };
+  const type = /^spanning-tree (?:port type|portfast)(?: (.*))?$/.exec(text);
+  if (type !== null)
+    port.treeRole = text.endsWith(" trunk") ? "edge-trunk" : (type[1] ?? "edge") === "edge" ? "edge" : "other";
   const policy = servicePolicyIn(text);
   if (policy !== undefined) port.policies = [...(port.policies ?? []), policy];
   if (text === "switchport mode dynamic desirable") port.isDesirable = true;
@@ -28,4 +31,27 @@ export function readFeature(port: InterfaceConfig, { text, number }: Line): void
   else if (keyword === "fex associate") port.extender = wholeNumber(value);
   else if (keyword === "bandwidth") port.bandwidthBps = Number(value) * 1000 || undefined;
   else if (keyword !== undefined) port.secureAddresses = wholeNumber(value);
+}
+
+/** Applies the global lines that turn a guard on or off for all ports of a type. A port's own line takes precedence. */
+export function applyGuardDefaults({ interfaces }: SwitchConfig, topLevel: readonly Line[]): void {
+  const lineOf = (pattern: RegExp): number | undefined => topLevel.find(({ text }) => pattern.test(text))?.number;
+  const network = lineOf(/^spanning-tree (?:port type|portfast) network default$/);
+  const guard = lineOf(/^spanning-tree (?:port type edge|portfast(?: edge)?) bpduguard default$/);
+  const isAssuranceOff = lineOf(/^no spanning-tree bridge assurance$/) !== undefined;
+  // The ports of a fabric extender are always edge ports.
+  const ofExtenders = new Set(
+    [...interfaces.values()]
+      .filter(({ name }) => /^Ethernet\d{3}\//.test(name))
+      .map(({ name, parent }) => parent ?? name),
+  );
+  for (const port of interfaces.values()) {
+    const { name, parent, treeRole, vlans } = port;
+    if (isAssuranceOff) port.guards = { ...port.guards, "bridge-assurance": undefined };
+    if (parent !== undefined || vlans.kind === "routed") continue;
+    if (network !== undefined && treeRole === undefined && !ofExtenders.has(name))
+      port.guards = { "bridge-assurance": network, ...port.guards };
+    if (guard !== undefined && (treeRole === "edge-trunk" || (treeRole === "edge" && vlans.kind === "access")))
+      port.guards = { "bpdu-guard": guard, ...port.guards };
+  }
 }

@@ -37,7 +37,8 @@ export function readIndented(platform: IndentedPlatform, file: string, lines: re
   const has = (pattern: RegExp): boolean => blocks.some(({ text }) => pattern.test(text));
   const isSwitch = [...config.interfaces.values()].some(({ vlans }) => vlans.kind !== "routed");
   if (platform === "ios") {
-    const isLocal = has(/^vtp mode (?:transparent|off)/);
+    // In typed commands, a switch that leaves VTP keeps the VLANs that it has learned, and an access port creates its VLAN.
+    const isLocal = has(/^vtp mode (?:transparent|off)/) && !has(/^vtp mode (?:server|client)$/);
     // VTP servers and clients keep VLANs up to 1005 in vlan.dat, and server is the default mode.
     const showsVlans =
       !has(/^vtp (?:mode|domain) /) && [...config.vlans.keys()].some((vlan) => vlan > 1 && vlan <= 1005);
@@ -49,6 +50,10 @@ export function readIndented(platform: IndentedPlatform, file: string, lines: re
           message: "may get its VLANs by VTP, so it is unknown which VLANs it defines",
         });
     }
+    if (has(/^conf\w* t/))
+      for (const { vlans, line } of config.interfaces.values())
+        if (vlans.kind === "access" && !config.suspendedVlans.has(vlans.tag) && !has(/^no vlan /))
+          vlanOf(config, vlans.tag, line);
     if (has(/^Current configuration : /) && !has(/^end$/))
       config.remarks.push({
         line: lines.at(-1)?.number ?? 1,

@@ -10,7 +10,7 @@ import { readGateways } from "./gateway-lines.ts";
 import { interfaceNames, lagName, roleOf, speedByName } from "./interface-names.ts";
 import { readSwitchport } from "./switchport.ts";
 import type { Switchport } from "./switchport.ts";
-import { readFeature } from "./port-features.ts";
+import { applyGuardDefaults, readFeature } from "./port-features.ts";
 
 /** @param trunkGroups the VLANs of each EOS trunk group. */
 export function readInterfaces(
@@ -51,13 +51,28 @@ export function readInterfaces(
   }
   const defaults = defaultsOf(platform, blocks, switchports);
   for (const [port, switchport] of switchports) finish(port, switchport, defaults, trunkGroups);
+  doubtDefaultPorts(config);
+  applyGuardDefaults(config, blocks);
   for (const port of config.interfaces.values()) {
     const group = config.interfaces.get(port.parent ?? "") ?? port;
     if (port.role === "port" && group.role === "internal") port.role = "internal";
+    // On EOS, the settings of a port-channel replace those of its members.
+    if (platform === "eos" && port.role === "port" && group.vlans.kind !== "routed") port.mtu = group.mtu;
     // Published designs with jumbo frames set no MTU on the vPC peer link, so the default of other ports does not apply.
     if (group.isPeerLink === true && port.mtuLine === undefined) port.mtu = undefined;
   }
 }
+
+/** A Catalyst without any trunk can serve the VLAN of an SVI only if one of its unconfigured ports negotiates a trunk. */
+function doubtDefaultPorts({ interfaces }: SwitchConfig): void {
+  const all = [...interfaces.values()].filter(({ isShutDown }) => isShutDown !== true);
+  if (all.some(({ vlans }) => vlans.kind === "trunk")) return;
+  const served = new Set(all.map(({ vlans }) => (vlans.kind === "access" ? vlans.tag : undefined)));
+  if (!all.some(({ role, vlan, addresses }) => role === "svi" && addresses.length > 0 && !served.has(vlan))) return;
+  for (const port of all) if (port.isNegotiated === true && port.vlansLine === undefined) port.vlans = negotiated;
+}
+
+const negotiated = { kind: "unknown", why: "it negotiates with its neighbour whether it is a trunk (DTP)" } as const;
 
 /** Puts the lines of an inherited profile before the interface's own lines, which take precedence. */
 function withProfiles(
@@ -100,9 +115,10 @@ function readSetting(platform: IndentedPlatform, port: InterfaceConfig, switchpo
     const isSecondary = third === "secondary" || rest.includes("secondary");
     if (address !== undefined) port.addresses.splice(isSecondary ? port.addresses.length : 0, 0, address);
     switchport.isSwitched ??= false;
-  } else if (port.role === "subinterface" && keyword === "encapsulation")
+  } else if (port.role === "subinterface" && keyword === "encapsulation") {
+    port.isNative = text.endsWith(" native");
     port.vlan = parseVlan(/^encapsulation dot1q (?:vlan )?(\d+)(?: native)?$/i.exec(text)?.[1]);
-  else if (
+  } else if (
     /^spanning-tree (?:portfast(?! (?:network|disable|auto))|port[ -]type (?:admin-)?edge|bpdu-?guard(?! disable))/.test(
       text,
     )
@@ -238,7 +254,7 @@ function vlansOf(port: Switchport, defaults: Defaults, trunkGroups: ReadonlyMap<
   if (port.mode !== "trunk") {
     const hasTrunkSettings = port.allowed !== undefined || port.native !== undefined;
     if (defaults.platform === "ios" && (port.mode === "dynamic" || (port.mode === undefined && hasTrunkSettings)))
-      return { kind: "unknown", why: "it negotiates with its neighbour whether it is a trunk (DTP)" };
+      return negotiated;
     return { kind: "access", tag: port.access ?? 1, voice: port.voice };
   }
   // A VLAN in a trunk group passes only the trunks of that group.

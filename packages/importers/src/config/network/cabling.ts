@@ -125,8 +125,8 @@ export class Cabling {
   /** Joins the ports of two switches that name each other equally often. Which port leads to which is assumed. */
   addNamedSwitches(): void {
     const requests = new Map<string, SwitchPort[]>();
-    const keyOf = (from: Switch, to: Switch, { own, logical }: SwitchPort): string =>
-      [from.name, to.name, own.parent === undefined, logical.vlans.kind === "routed"].join("\n");
+    const keyOf = (from: Switch, to: Switch, port: SwitchPort): string =>
+      [from.name, to.name, port.own.parent === undefined, facesRouter(port)].join("\n");
     const wanted = this.#ports().flatMap((port) => {
       const named = this.farEnd(port) === undefined && !isShutDown(port) ? this.#namedBy(port) : undefined;
       return named === undefined ? [] : [{ port, named }];
@@ -197,5 +197,13 @@ export class Cabling {
     this.#far.set(a, b).set(b, a);
   }
 }
+
+/** A routed port whose addresses are all on subinterfaces usually faces a trunk. */
+const facesRouter = ({ owner, logical }: SwitchPort): boolean =>
+  logical.vlans.kind === "routed" &&
+  (logical.addresses.length > 0 ||
+    ![...owner.config.interfaces.values()].some(
+      ({ role, parent }) => role === "subinterface" && parent === logical.name,
+    ));
 
 const textOf = ({ owner, name }: SwitchPort): string => `${owner.name}/${name}`;

@@ -170,7 +170,8 @@ function portVlans(
 
 function routedVlans(attachments: readonly Attachment[]): PortVlans {
   const trunks = attachments.filter(({ config }) => config.role === "subinterface").map(({ segment }) => segment.vlan);
-  const untagged = attachments.find(({ config }) => config.role !== "subinterface")?.segment.vlan;
+  const untagged = attachments.find(({ config }) => config.role !== "subinterface" || config.isNative === true)?.segment
+    .vlan;
   return trunks.length === 0 && untagged !== undefined
     ? { kind: "access", tag: untagged }
     : defined({ kind: "trunk", trunks, native: untagged } as const);

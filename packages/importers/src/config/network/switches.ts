@@ -82,7 +82,11 @@ const cutOffCharacters = 20;
 export function switchNames(switches: readonly Switch[]): SwitchNames {
   const byKey = grouped(switches, ({ name }) => deviceKey(name));
   const byStart = grouped(switches, ({ name }) => name.toLowerCase().slice(0, cutOffCharacters));
-  const byWords = grouped(switches, ({ name }) => deviceKey(name).replaceAll("_", "-"));
+  const byWords = new Map<string, Switch[]>();
+  // A dot need not begin a domain, as in `st.louis-1`.
+  for (const one of switches)
+    for (const key of new Set([deviceKey(one.name), one.name.toLowerCase()]))
+      append(byWords, key.replaceAll("_", "-"), one);
   const longest = switches.reduce((most, { name }) => Math.max(most, name.length), 0);
   return {
     named: (name) => {
