@@ -82,6 +82,7 @@ import type { ProcessRole } from "./concurrency/component.ts";
 import { AlarmList } from "./alarms/alarm-list.ts";
 import { AlarmWatch } from "./alarms/alarm-watch.ts";
 import { ClusterVerdicts } from "./alarms/cluster-verdicts.ts";
+import { ObservedMoves } from "./moves/managed/observed-moves.ts";
 
 export class Service implements ControlPlane {
   readonly collector: Collector;
@@ -397,8 +398,10 @@ export class Service implements ControlPlane {
     });
     hostEvents.listen(({ event }) => enforcer.heard(event));
     eventWriter.written.listen((events) => this.#observed(events));
+    const observedMoves = new ObservedMoves({ world, journal: store.journal, unfinished, log });
     managed.changed.listen(({ cluster: changed, isBack }) => {
       managedAlarms.note(changed);
+      if (outlivesProcess) void observedMoves.note(changed);
       if (isBack) for (const host of changed.added.hosts) queue.hostCameBack(host);
       // A foreign migration may have ended.
       if (cluster.isOpen) this.#observed([]);

@@ -6,12 +6,12 @@ import { hostName, moveId } from "@trunkline/model";
 import type { Alarm, ManagedActions, MoveReport } from "@trunkline/model";
 import { silentLog } from "@trunkline/ports";
 import { SimulatedCluster, SimulatedManager, VirtualClock, oneSwitch } from "@trunkline/simulator";
-import type { ClusterSpec } from "@trunkline/simulator";
+import type { ClusterSpec, ManagerSpec } from "@trunkline/simulator";
 import { openStore } from "@trunkline/store";
 import type { OpenStore } from "@trunkline/store";
 import { crashRuns } from "./crash-runs.ts";
 import { managerRun } from "./manager-run.ts";
-import { managerFabric, managerSpec, newManager, worldWith } from "./manager-scenario.ts";
+import { fullSpec, managerFabric, managerSpec, newManager, worldWith } from "./manager-scenario.ts";
 
 const timeoutMs = 600_000;
 const never = new AbortController().signal;
@@ -31,6 +31,7 @@ interface Scene {
 }
 
 interface Setup {
+  readonly spec?: ManagerSpec;
   readonly allows?: ManagedActions;
   readonly fabric?: Fabric;
   readonly libvirt?: ClusterSpec;
@@ -41,7 +42,7 @@ async function withManager(setup: Setup, play: (scene: Scene) => Promise<void>):
   const { allows = ["migrate"], fabric = managerFabric, libvirt = { hosts: [], vms: [] } } = setup;
   const clock = new VirtualClock();
   const store = await openStore({ path: ":memory:", clock });
-  const manager = new SimulatedManager(managerSpec, clock);
+  const manager = new SimulatedManager(setup.spec ?? managerSpec, clock);
   const world = worldWith(manager, new SimulatedCluster({ ...libvirt, fabric, seed: 1, clock }).connect("controller"));
   const sent: string[] = [];
   const send = async ({ raised }: { readonly raised: readonly Alarm[] }): Promise<void> =>
@@ -286,6 +287,119 @@ describe("migrations with Proxmox VE", { timeout: timeoutMs }, () => {
       expect(await service.hosts.exitMaintenance(pve1, "ann")).toMatchObject({ maintenance: "no" });
       await service.managers.remove("pve", "ann");
       expect(service.cluster.snapshot().hosts).toEqual([]);
+    });
+  });
+});
+
+const recordsOf = async (service: Service): Promise<readonly string[]> =>
+  (await service.moves.page({ limit: 50 }))
+    .map(({ report }) => `${report?.vm} ${report?.source} ${report?.target} ${report?.outcome}`)
+    .toSorted();
+
+const blocksOf = ({ checks }: Pick<MoveReport, "checks">): readonly string[] =>
+  checks.filter(({ severity }) => severity === "block").map(({ rule }) => rule);
+
+describe("HA groups, local disks and foreign migrations", { timeout: timeoutMs }, () => {
+  const spec = fullSpec;
+
+  it.each(["migration", "batch", "evacuation"])(
+    "%s: an HA pair moves with one request, and both are recorded",
+    async (kind) => {
+      await withManager({ spec }, async ({ clock, manager, service }) => {
+        const moves = ["shop", "stock"].map((vm) => ({ vm, target: pve2, after: [] }));
+        if (kind === "migration") await service.moves.request({ ...options, vm: "shop" }, "ann");
+        else if (kind === "batch") await service.batches.request({ moves, onFailure: "stop", options }, "ann", never);
+        else await service.hosts.enterMaintenance(pve1, "ann");
+        await clock.sleep(180_000, never);
+        expect((await recordsOf(service)).filter((line) => line.startsWith("s"))).toEqual([
+          "shop pve1 pve2 completed",
+          "stock pve1 pve2 completed",
+        ]);
+        expect(manager.ownTasks.filter(({ vm }) => manager.vm(vm).name.startsWith("s"))).toHaveLength(1);
+      });
+    },
+  );
+
+  it("names a partner that does not follow, and restarts no container", async () => {
+    await withManager({ spec }, async ({ manager, migrate }) => {
+      manager.faults.set("stock", "fails");
+      const { outcome, evidence } = await migrate("shop", "pve2");
+      expect([outcome, evidence.find(({ rule }) => rule === "manager-group")?.message]).toEqual([
+        "completed",
+        "stock has not followed, and is on pve1",
+      ]);
+      Object.assign(manager.vm("stock"), { isContainer: true, host: pve2 });
+      expect(blocksOf(await migrate("shop", "pve1"))).toEqual(["manager-group"]);
+    });
+  });
+
+  it("copies disks on request or to a replica, and counts the room of copies that start together", async () => {
+    await withManager({ spec }, async ({ service, migrate, ended }) => {
+      expect(blocksOf(await migrate("files", "pve3"))).toEqual(["disk-reachable"]);
+      expect(await migrate("git", "pve1")).toMatchObject({ outcome: "completed", predicted: { bytes: 2 ** 29 } });
+      const copy = async (vm: string): Promise<MoveReport> =>
+        await ended(
+          (await service.moves.request({ ...options, vm, target: pve3, copyStorage: "full" }, "ann")).request.id,
+        );
+      const [files, logs] = await Promise.all([copy("files"), copy("logs")]);
+      expect(files).toMatchObject({ outcome: "completed", predicted: { bytes: 8.5 * 2 ** 30 } });
+      expect(blocksOf(logs)).toEqual(["disk-room"]);
+    });
+  });
+
+  it("evacuates a node with local disks", async () => {
+    await withManager({ spec }, async ({ clock, manager, service }) => {
+      const { waves } = await service.hosts.previewEvacuation(pve2, never);
+      expect(waves.flat().find(({ name }) => name === "files")?.copiedDiskBytes).toBe(8 * 2 ** 30);
+      await service.hosts.enterMaintenance(pve2, "ann");
+      await clock.sleep(180_000, never);
+      expect([(await service.hosts.evacuation(pve2))?.state, manager.vm("git").host]).toEqual(["done", "pve1"]);
+    });
+  });
+
+  it("says where a VM runs after its deadline, and finds it by its VMID", async () => {
+    await withManager({}, async ({ service, ended }) => {
+      const { request } = await service.moves.request(
+        { ...options, vm: "100", target: pve2, deadlineMs: 3_000 },
+        "ann",
+      );
+      expect(await ended(request.id)).toMatchObject({
+        vm: "web",
+        outcome: "cancelled",
+        runsOn: "pve1",
+        failure: { code: "move.deadline" },
+      });
+    });
+  });
+
+  it("records a foreign migration but no restart, and raises one alarm for a VM that is cut off", async () => {
+    await withManager({}, async ({ clock, manager, service, store, alarms }) => {
+      manager.migrate("db", "pve3", "bob@pve");
+      manager.vm("mail").host = pve2;
+      await clock.sleep(60_000, never);
+      expect(await recordsOf(service)).toEqual(["db pve1 pve3 completed"]);
+      expect((await store.intents.findPlacements(manager.vm("db").id))?.places[0]).toMatchObject({
+        cause: "migration",
+        by: "bob@pve",
+      });
+      expect((await alarms()).filter(({ severity }) => severity === "critical").map(({ id }) => id)).toEqual([
+        `vm-cut-off:${manager.vm("db").id}`,
+      ]);
+    });
+  });
+
+  it("raises an alarm for a NIC that a migration has disconnected, but not for a new VM", async () => {
+    await withManager({}, async ({ clock, manager, alarms }) => {
+      for (const vm of [manager.vm("web"), manager.vm("wiki")])
+        Object.assign(vm, { host: pve2, nics: vm.nics.map((nic) => ({ ...nic, isConnected: false })) });
+      Object.assign(manager.vm("db"), { host: pve3, power: "other" });
+      await clock.sleep(60_000, never);
+      expect((await alarms()).filter(({ severity }) => severity === "critical").map(({ title }) => title)).toEqual([
+        "web is cut off from its network on pve2 since its migration from pve1",
+      ]);
+      manager.vm("db").wasRunning = true;
+      await clock.sleep(20_000, never);
+      expect((await alarms()).filter(({ kind }) => kind === "vm-cut-off")).toHaveLength(2);
     });
   });
 });

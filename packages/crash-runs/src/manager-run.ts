@@ -1,12 +1,13 @@
 /**
  * Tests migrations in a cluster of Proxmox VE in virtual time with a seed. Users request and cancel migrations, batches
  * and evacuations, and others migrate VMs with the manager. Controllers are killed, answers are lost, tasks fail, and
- * the manager falls silent or loses its quorum.
+ * the manager falls silent or loses its quorum. The cluster has an HA group, local disks and pending network edits.
  * Invariants:
  * - `started-twice`: one migration has several tasks.
- * - `unrecorded`: a task was started before the journal had the intent.
+ * - `unrecorded`: a task was started before the journal had the intent, or an HA partner has moved without a record.
  * - `untrue`: the outcome of a migration contradicts what happened to the VM.
- * - `cut-off`: Trunkline migrated a VM to the node that lacks its VLAN.
+ * - `cut-off`: Trunkline migrated a VM, or made HA take its partner along, to a node that lacks its VLAN.
+ * - `disk-copied`: a local disk was copied without a request or replica, or Trunkline's copies overfilled a storage.
  * - `no-alarm`: at the end, a VM is cut off and there is no alarm.
  * - `host-failed`: a host counts as unreachable, although only its manager was silent.
  * - `unsettled`: at the end a migration, batch or evacuation is not over, although the manager answers.
@@ -18,9 +19,10 @@ import type { Journal, JournalMove } from "@trunkline/ports";
 import { SeededRandom, SimulatedCluster, SimulatedManager, VirtualClock, storeOfProcess } from "@trunkline/simulator";
 import type { ManagerFault, SimulatedProcess } from "@trunkline/simulator";
 import type { OpenStore } from "@trunkline/store";
+import type { ManagedVm } from "@trunkline/model";
 import type { KillPoint } from "./kill-points.ts";
 import { limits } from "./limits.ts";
-import { managerFabric, managerSpec, missingVlan, newManager, nodes, worldWith } from "./manager-scenario.ts";
+import { editedNode, fullSpec, managerFabric, missingVlan, newManager, nodes, worldWith } from "./manager-scenario.ts";
 import { RunLog } from "./run-log.ts";
 import type { CrashRun } from "./run-log.ts";
 
@@ -35,10 +37,19 @@ export async function managerRun(seed: number, given: ManagerOverrides = {}): Pr
 
 const faults: readonly ManagerFault[] = ["refused", "fails", "killed", "ha-idle", "ha-returns"];
 const calls = ["manager-mark", "manager-start", "manager-follow", "manager-locate", "manager-cancel"] as const;
-const options = { driver: "client", mode: "auto", handover: true, priority: 0 } as const;
+const plain = { driver: "client", mode: "auto", handover: true, priority: 0 } as const;
 const never = new AbortController().signal;
 const lifeMs = 45_000;
 const lostRatio = 0.06;
+
+const batches = [
+  ["web", "db", "mail"],
+  ["shop", "stock", "camera"],
+  ["files", "logs", "git"],
+];
+
+const isCutOff = ({ nics }: Pick<ManagedVm, "nics">, node: string): boolean =>
+  [missingVlan, editedNode].some(({ host, tag }) => host === node && tag === nics[0]?.tag);
 
 class Run {
   readonly #given: ManagerOverrides;
@@ -46,7 +57,7 @@ class Run {
   readonly #run: RunLog;
   readonly #random: SeededRandom;
   readonly #cluster: SimulatedCluster;
-  readonly #manager = new SimulatedManager(managerSpec, this.#clock);
+  readonly #manager = new SimulatedManager(fullSpec, this.#clock);
   /** The marks that the journal has. */
   readonly #marks = new Map<string, string>();
   #hasFaults = true;
@@ -155,9 +166,19 @@ class Run {
 
   async #actOnce(service: Service, { world }: SimulatedProcess): Promise<void> {
     const pick = <T>(items: readonly T[], otherwise: T): T => items[this.#random.below(items.length)] ?? otherwise;
-    const names = managerSpec.vms.map(({ name }) => name);
-    const [vm, target, draw] = [pick(names, "web"), hostName(pick(nodes, "pve2")), this.#random.next()];
+    const names = fullSpec.vms.map(({ name }) => name);
+    const [vm, target, draw] = [
+      pick(this.#random.next() < 0.3 ? ["web", "wiki"] : names, "web"),
+      hostName(pick(nodes, "pve2")),
+      this.#random.next(),
+    ];
     if (this.#random.next() < 0.4) this.#manager.faults.set(vm, pick(faults, "fails"));
+    if (this.#random.next() < 0.3) {
+      const { pendingEdits } = this.#manager;
+      if (!pendingEdits.delete(editedNode.host)) pendingEdits.add(editedNode.host);
+      this.#run.log(`the edit of ${editedNode.host} is ${pendingEdits.size > 0 ? "pending" : "reverted"}`);
+    }
+    const options = { ...plain, ...(this.#random.next() < 0.6 && { copyStorage: "full" as const }) };
     if (draw < 0.55) {
       const { request } = await service.moves.request({ ...options, vm, target, queue: true }, "ann");
       this.#run.log(
@@ -171,7 +192,7 @@ class Run {
       await service.moves.cancel(request.id, "ann");
     } else if (draw < 0.65) {
       this.#run.log(`a batch to ${target}`);
-      const moves = names.slice(0, 3).map((name) => ({ vm: name, target, after: [] }));
+      const moves = pick(batches, []).map((name) => ({ vm: name, target, after: [] }));
       await service.batches.request({ moves, onFailure: "continue", options }, "ann", never);
     } else if (draw < 0.73) {
       this.#run.log(`${target} enters maintenance`);
@@ -230,16 +251,29 @@ class Run {
   }
 
   async #judge(service: Service, journal: Journal): Promise<void> {
-    for (const move of await journal.listMoves(limits.simulatedMoves)) this.#judgeMove(move);
+    const moves = await journal.listMoves(limits.simulatedMoves);
+    for (const move of moves) this.#judgeMove(move, moves);
     await service.cluster.refresh(never);
-    const db = this.#manager.vm("db");
     const alarms = await service.managers.alarms(never);
-    const hasAlarm = alarms.some(({ kind, vm }) => kind === "vm-cut-off" && vm === db.id);
-    if (hasAlarm !== (db.host === missingVlan.host))
-      this.#run.violate(hasAlarm ? "untrue" : "no-alarm", `db is on ${db.host}; alarm: ${String(hasAlarm)}`);
+    for (const guest of fullSpec.vms.map(({ name }) => this.#manager.vm(name))) {
+      const hasAlarm = alarms.some(({ kind, vm }) => kind === "vm-cut-off" && vm === guest.id);
+      if (hasAlarm !== isCutOff(guest, guest.host))
+        this.#run.violate(
+          hasAlarm ? "untrue" : "no-alarm",
+          `${guest.name} is on ${guest.host}; alarm: ${String(hasAlarm)}`,
+        );
+    }
+    const { tasks, ownTasks } = this.#manager;
+    const hasForeignCopy = tasks.some(
+      (task) => !ownTasks.includes(task) && this.#manager.vm(task.vm).disks !== undefined,
+    );
+    for (const node of nodes)
+      if (this.#manager.freeBytes(node) < 0 && !hasForeignCopy)
+        this.#run.violate("disk-copied", `the storage of ${node} is overfilled`);
   }
 
-  #judgeMove({ request: { id, vmName, target }, report }: JournalMove): void {
+  #judgeMove({ request, report }: JournalMove, all: readonly JournalMove[]): void {
+    const { id, vmName, target } = request;
     const name = `move ${id.slice(0, 8)} of ${vmName}`;
     const outcome = report?.outcome ?? "unsettled";
     this.#run.outcomes[outcome] = (this.#run.outcomes[outcome] ?? 0) + 1;
@@ -247,9 +281,26 @@ class Run {
     const { tasks, ownTasks } = this.#manager;
     const [task, second] = ownTasks.filter(({ mark }) => this.#marks.get(mark ?? "") === id);
     if (second !== undefined) this.#run.violate("started-twice", `${name} has the tasks ${task?.id} and ${second.id}`);
-    if (task !== undefined && vmName === "db" && target === missingVlan.host)
-      this.#run.violate("cut-off", `${name} was started to ${target}`);
+    const followers = task === undefined ? [] : tasks.filter(({ leader }) => leader === task);
+    for (const guest of (task === undefined ? [] : [task, ...followers]).map(({ vm }) => this.#manager.vm(vm))) {
+      if (isCutOff(guest, target)) this.#run.violate("cut-off", `${name} took ${guest.name} to ${target}`);
+      if (guest.disks !== undefined && guest.replicas === undefined && request.copyStorage === undefined)
+        this.#run.violate("disk-copied", `${name} was started without a request for a copy`);
+    }
+
+    for (const { rule, severity, subject } of report?.evidence ?? [])
+      if (
+        rule === "manager-group" &&
+        severity === "pass" &&
+        !all.some((one) => one.request.vmName === subject && one.request.target === target)
+      )
+        this.#run.violate("unrecorded", `${subject} followed ${name}, and has no record`);
     const moved = tasks.filter((one) => one.vm === this.#manager.vm(vmName).key && one.hasMoved);
+    const observed = all.filter(
+      ({ request: one }) => one.manager?.isObserved === true && one.vm === request.vm && one.target === target,
+    );
+    if (observed.length > moved.filter((one) => one.target === target && !ownTasks.includes(one)).length)
+      this.#run.violate("untrue", `${vmName} has more records of foreign migrations to ${target} than there were`);
     // Somebody else may have moved the VM again before Trunkline located it.
     const next = task === undefined ? undefined : moved[moved.indexOf(task) + 1];
     if (task?.hasMoved === true && outcome !== "completed" && (next === undefined || ownTasks.includes(next)))

@@ -18,6 +18,27 @@ export const managerSpec: ManagerSpec = {
   ],
 };
 
+/** A node whose own uplink lacks a VLAN. Users add the VLAN, but never apply the edit. */
+export const editedNode = { host: "pve2", tag: 30 } as const;
+const gibibyte = 2 ** 30;
+
+/** Adds a pair that HA keeps together, and local disks. pve3 has room for either `files` or `logs`. */
+export const fullSpec: ManagerSpec = {
+  hosts: nodes,
+  vms: [
+    ...managerSpec.vms,
+    { name: "shop", host: "pve1", tag: 10, isHaManaged: true },
+    { name: "stock", host: "pve1", tag: missingVlan.tag, isHaManaged: true },
+    { name: "camera", host: "pve1", tag: editedNode.tag },
+    { name: "files", host: "pve2", tag: 10, localBytes: 8 * gibibyte },
+    { name: "logs", host: "pve2", tag: 10, localBytes: 8 * gibibyte },
+    { name: "git", host: "pve2", tag: 10, localBytes: 8 * gibibyte, replicatedTo: "pve1" },
+  ],
+  together: ["shop", "stock"],
+  trunks: { [editedNode.host]: [10, missingVlan.tag] },
+  storageBytes: { pve3: 10 * gibibyte },
+};
+
 export const managerFabric: Fabric = {
   ...emptyFabric,
   devices: [
@@ -27,7 +48,10 @@ export const managerFabric: Fabric = {
       kind: "switch",
       ports: nodes.map((name) => ({
         name,
-        vlans: { kind: "trunk", trunks: name === missingVlan.host ? [10] : [10, missingVlan.tag] },
+        vlans: {
+          kind: "trunk",
+          trunks: name === missingVlan.host ? [10, editedNode.tag] : [10, missingVlan.tag, editedNode.tag],
+        },
       })),
     },
   ],

@@ -74,6 +74,8 @@ test("a missing VLAN blocks a migration, and the same migration by another user 
   await expect(addWith(pve.tokens.read)).rejects.toMatchObject({ code: "manager.rights" });
   await addWith(pve.tokens.move);
 
+  expect((await run("migrate", "100", "--to", "pve2", "--dry-run")).stdout).toContain("only the file was read");
+  expect((await run("vm", "show", "100")).stdout).toMatch(/VMID.*100[^]*net0.*vmbr0, VLAN 20/);
   const blocked = await run("migrate", "db", "--to", "pve3");
   expect([blocked.exitCode, blocked.stdout + blocked.stderr]).toEqual([
     1,

@@ -131,8 +131,10 @@ export interface Port {
   readonly lagInterface?: string;
   /** The host's bridge or virtual switch that has this port as an uplink. Default: any bridge of the host may use it. */
   readonly bridge?: string;
-  /** The kind of `bridge` on a host of Proxmox VE or ESXi. Default: a Linux bridge, or a standard switch. */
-  readonly bridgeKind?: "open-vswitch" | "distributed";
+  /** The kind of `bridge` on a host of Proxmox VE or ESXi. Default: a VLAN-aware Linux bridge, or a standard switch. */
+  readonly bridgeKind?: "open-vswitch" | "distributed" | "traditional";
+  /** The port of a host of Proxmox VE has its own `bridge-vids`, which replace those of its bridge. */
+  readonly hasOwnVlans?: true;
   /** VLANs whose tagged frames go to a VLAN device of the host, and never to the port's `bridge`. */
   readonly subinterfaces?: readonly number[];
   /** VLANs that are seen in use: the switch has learned addresses at the port, or the host itself is a member. */

@@ -56,6 +56,8 @@ export * from "./load/timeline.ts";
 export { withManagedCluster } from "./managed/managed-cluster.ts";
 export type { ManagedFabric } from "./managed/managed-cluster.ts";
 export { managedNicChecks } from "./managed/nic-checks.ts";
+export { pendingText } from "./managed/nic-places.ts";
+export * from "./managed/teaming.ts";
 export * from "./migration-path.ts";
 export { networkLinks } from "./network-links.ts";
 export { diffFabric } from "./observed/diff-fabric.ts";

@@ -26,6 +26,7 @@ export type * from "./install-progress.ts";
 export * from "./inventory.ts";
 export * from "./kept-definition.ts";
 export * from "./load-span.ts";
+export * from "./managed-facts.ts";
 export * from "./manager.ts";
 export * from "./host-memory.ts";
 export * from "./memory-text.ts";

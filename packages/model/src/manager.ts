@@ -67,11 +67,13 @@ export interface ManagerReading {
   /** DRS or `ha-auto-rebalance` moves VMs by itself. */
   readonly isBalancing: boolean;
   readonly hosts: readonly ManagedHost[];
-  /** Without templates and containers. */
+  /** VMs and containers, without templates. */
   readonly vms: readonly ManagedVm[];
   readonly rules: readonly ManagedRule[];
   /** Running migrations, whoever started them. */
   readonly migrations: readonly ManagedMigration[];
+  /** Migrations that have ended, as far as the manager still lists them. */
+  readonly endedMigrations?: readonly Omit<ManagedMigration, "source">[];
   readonly peers: readonly ManagerAddress[];
   /** Parts that could not be read or are not understood. */
   readonly remarks: readonly ManagerRemark[];
@@ -94,11 +96,32 @@ export interface ManagedHost {
   /** Configured memory of running containers, which cannot migrate live. */
   readonly containerMemoryMiB: number;
   readonly network: ManagedHostNetwork;
+  readonly processor?: ManagedProcessor;
+  /** The storages that the login may see. */
+  readonly storages?: readonly ManagedStorage[];
+}
+
+export interface ManagedProcessor {
+  readonly vendor?: string;
+  readonly model: string;
+  /** As in /proc/cpuinfo. */
+  readonly flags: readonly string[];
+}
+
+export interface ManagedStorage {
+  readonly name: string;
+  readonly isShared: boolean;
+  readonly isAvailable: boolean;
+  readonly freeBytes?: number;
 }
 
 export interface ManagedHostNetwork {
-  /** Why the lists may differ from the host's real network, such as changes that were not applied. */
+  /** Why the lists do not describe the host's network. */
   readonly unknown?: string;
+  /** The request for the network failed. */
+  readonly isUnread?: true;
+  /** The host has changes that were not applied. `included`: the lists show them. `excluded`: the lists are older. */
+  readonly pendingChanges?: "included" | "excluded";
   readonly uplinks: readonly ManagedUplink[];
   readonly networks: readonly ManagedNetwork[];
   /** The interface for migrations. `network` is a name in `networks`. Absent: unknown. */
@@ -113,6 +136,10 @@ export interface ManagedUplink {
   readonly bond?: string;
   /** Tagged VLANs that the host lets through the card. Absent: unknown. */
   readonly trunks?: readonly number[] | "all";
+  /** Source of the VLANs on Proxmox VE. `earlier`: an earlier reading, which keeps a gap but proves no passage. */
+  readonly basis?: "kernel" | "file" | "earlier";
+  /** The card or bond has its own `bridge-vids`, which replace those of its bridge. */
+  readonly hasOwnVlans?: true;
   /** The VLAN of the virtual switch that leaves the card without a tag. */
   readonly native?: number;
   /** VLANs whose frames go to a VLAN device on the card, and not to `switch`. */
@@ -124,6 +151,16 @@ export interface ManagedUplink {
   readonly neighbour?: ManagedNeighbour;
   /** VLANs in which the card has received frames. A VLAN that is missing here proves nothing. */
   readonly heardVlans?: readonly number[];
+  readonly health?: UplinkHealth;
+}
+
+/** Results of the health check of a distributed switch, which sends test frames between the uplinks of a host. */
+export interface UplinkHealth {
+  readonly trunked: readonly number[];
+  readonly untrunked: readonly number[];
+  /** VLANs that lose frames of the distributed switch's MTU. */
+  readonly smallMtu: readonly number[];
+  readonly hasTeamingMismatch: boolean;
 }
 
 export interface ManagedNeighbour {
@@ -131,6 +168,7 @@ export interface ManagedNeighbour {
   /** Names of the switch and of its port, the preferred name first. */
   readonly names: readonly string[];
   readonly ports: readonly string[];
+  readonly nativeVlan?: number;
 }
 
 /** Something that a NIC can connect to: a port group of vSphere, or a bridge or VNet of Proxmox VE. */
@@ -146,6 +184,17 @@ export interface ManagedNetwork {
   readonly active: readonly string[];
   readonly standby: readonly string[];
   readonly mtu?: number;
+  /** The VLANs of a distributed port group that passes tags to the guest. */
+  readonly trunks?: readonly number[];
+  readonly usesIpHash?: boolean;
+  readonly notifiesSwitches?: boolean;
+  readonly isBlocked?: true;
+  /** The host's address on a bridge without uplinks, with its prefix length. */
+  readonly address?: string;
+  /** Set for a Linux bridge that is not VLAN-aware: the devices of the host that a NIC with the same tag cuts off. */
+  readonly traditional?: { readonly hostDevices: readonly { readonly name: string; readonly vlan: number }[] };
+  /** Why frames may be lost although the settings allow them. Gaps in the settings still count. */
+  readonly doubt?: string;
   /** Why the path of the frames is unknown, such as an NSX segment. `vlan` and the uplinks then mean nothing. */
   readonly unknown?: string;
 }
@@ -159,6 +208,8 @@ export interface ManagedVm {
   readonly host: HostName;
   /** `other`: unknown. */
   readonly power: PowerState;
+  /** The power is unknown now, and the VM ran when it was last known. Its alarms therefore stay. */
+  readonly wasRunning?: true;
   readonly vcpus: number;
   readonly memoryMiB: number;
   readonly cpuUsedRatio: number | null;
@@ -170,6 +221,27 @@ export interface ManagedVm {
   readonly lock?: string;
   /** Proxmox's HA manager carries out the VM's migrations. They have no rate limit and cannot be cancelled. */
   readonly isHaManaged: boolean;
+  readonly haState?: string;
+  /** A container cannot migrate live, so Trunkline only checks its network. */
+  readonly isContainer?: true;
+  /** The option `cpu` of Proxmox VE. Absent: unknown, or the processor is emulated. */
+  readonly cpu?: { readonly model: string; readonly hasAddedFlags: boolean };
+  /** Absent: unknown, or left to the manager. */
+  readonly disks?: readonly ManagedDisk[];
+  readonly hasSnapshots?: true;
+  /** Targets of the VM's replication jobs. `isCurrent`: the job is enabled, and its last run has succeeded. */
+  readonly replicas?: readonly { readonly host: HostName; readonly isCurrent: boolean }[];
+}
+
+export interface ManagedDisk {
+  /** Such as `scsi0`. */
+  readonly name: string;
+  readonly storage: string;
+  /** Size in the guest. */
+  readonly bytes?: number;
+  /** False: replication jobs leave the disk out. */
+  readonly isReplicable: boolean;
+  readonly isLinkedClone: boolean;
 }
 
 export interface ManagedNic {
@@ -184,6 +256,8 @@ export interface ManagedNic {
   readonly trunks?: readonly number[];
   readonly isConnected: boolean;
   readonly addresses: readonly string[];
+  /** Why the NIC may have other settings than its network. */
+  readonly doubt?: string;
   /** Why the path of the frames is unknown, such as a card that is passed through. */
   readonly unknown?: string;
 }
@@ -195,6 +269,11 @@ export interface ManagedRule {
   readonly vms: readonly VmId[];
   readonly hosts: readonly HostName[];
   readonly isEnabled: boolean;
+  /** Set if `hosts` has only the preferred nodes of an HA rule: all its nodes, and whether it forbids the others. */
+  readonly preference?: {
+    readonly nodes: readonly { readonly node: HostName; readonly priority: number }[];
+    readonly isStrict: boolean;
+  };
 }
 
 export interface ManagedMigration {

@@ -37,12 +37,13 @@ export function hostNamed<Host extends NamedHost>(hosts: readonly Host[], typed:
   return undefined;
 }
 
-export function vmsNamed<Vm extends { readonly id: VmId; readonly name: string }>(
-  vms: readonly Vm[],
-  typed: string,
-): readonly Vm[] {
+export function vmsNamed<
+  Vm extends { readonly id: VmId; readonly name: string; readonly managed?: { readonly key: string } },
+>(vms: readonly Vm[], typed: string): readonly Vm[] {
   const found = vms.filter(({ id, name }) => name === typed || id === typed.toLowerCase());
-  return found.length > 0 ? found : vms.filter(({ name }) => normalized(name) === normalized(typed));
+  return found.length > 0
+    ? found
+    : vms.filter(({ name, managed }) => normalized(name) === normalized(typed) || managed?.key === typed);
 }
 
 /** Host names are case-insensitive. A dot at the end only marks a complete name. */

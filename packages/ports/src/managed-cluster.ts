@@ -45,7 +45,7 @@ export interface ManagedCluster {
   manager(): Manager;
   /**
    * Resolves after a reading that began after the call, or after its failure. Never rejects.
-   * @param vm the key of a VM whose NICs must be current.
+   * @param vm the key of a VM whose NICs, and those of its HA partners, must be current.
    */
   refresh(vm?: string): Promise<void>;
 }

@@ -59,6 +59,10 @@ export interface ManagedMove {
   readonly vm: string;
   readonly source: HostName;
   readonly target: HostName;
+  /** Keys of the guests that the caller has checked as well. The move is refused if HA would take another one along. */
+  readonly partners?: readonly string[];
+  /** Local disks may be copied. Default: they block the move. */
+  readonly copiesDisks?: boolean;
 }
 
 export interface ManagerMigrations {

@@ -43,6 +43,7 @@ import type {
   VmId,
   VmPlacements,
   VmRestart,
+  ManagedHostNetwork,
 } from "@trunkline/model";
 import type { HostLink } from "./host/host-link.ts";
 import type { LoadHistory } from "./load-history.ts";
@@ -135,6 +136,8 @@ export interface DeviceReading {
   readonly device: string;
   readonly ports?: readonly FabricPort[];
   readonly links?: readonly HostLink[];
+  /** For the host of a manager: its last network without pending changes. */
+  readonly network?: ManagedHostNetwork;
 }
 
 /**

@@ -29,6 +29,8 @@ export const managerLimits = {
   pages: 10_000,
   /** Age at which the neighbours of an ESXi host are read again. CDP announces every 60 s. */
   neighbourAgeMs: 60_000,
+  /** Age at which the ports and the health check of a distributed switch are read again. */
+  switchAgeMs: 60_000,
   /** Age at which the loads of vCenter's hosts and VMs are read again. ESXi measures every 20 s. */
   loadAgeMs: 20_000,
   logoutMs: 3_000,

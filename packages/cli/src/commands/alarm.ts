@@ -125,7 +125,7 @@ async function mail({ smtp, from, to, password, off, ...globals }: MailOptions):
 const alarmText = ({ id, severity, title, why, since, acknowledged }: Alarm): string =>
   [
     `${severity.padEnd("critical".length)}  ${title}`,
-    `          ${why}${since === null ? "" : ` (since ${localTime(since)})`}`,
+    `          ${why.replaceAll("\n", "\n          ")}${since === null ? "" : ` (since ${localTime(since)})`}`,
     acknowledged === undefined
       ? `          id: ${id}`
       : `          acknowledged by ${acknowledged.by}${acknowledged.comment === "" ? "" : `: ${acknowledged.comment}`}`,

@@ -34,7 +34,7 @@ import type { HostStates } from "../output/host-text.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { findingLines } from "../output/text.ts";
 import { localTime } from "../output/units.ts";
-import { noCpuUseText, vmListText } from "../output/vm-text.ts";
+import { noCpuUseText, vmListText, containerTable } from "../output/vm-text.ts";
 
 interface MaintenanceOptions extends GlobalOptions {
   readonly dryRun?: boolean;
@@ -189,13 +189,13 @@ async function show(name: string, options: GlobalOptions): Promise<void> {
     });
   const vms = snapshot.vms.filter((vm) => vm.host === host.name);
   if (options.json === true) {
-    printJson({ host: { ...rowOf(host, states), figures: host.figures }, vms, profile });
+    printJson({ host: { ...rowOf(host, states), figures: host.figures }, vms, containers: host.containers, profile });
     return;
   }
   const { verbose } = options;
   const equipment = profile === null ? [] : [hostProfileLines(profile, verbose).join("\n")];
   const vmList = host.figures === null ? [] : [vmListText(vms, snapshot.takenAt, { verbose, showsHost: false })];
-  printText([[hostText(host, states), ...equipment].join("\n"), ...vmList].join("\n\n"));
+  printText([[hostText(host, states), ...equipment].join("\n"), ...vmList, ...containerTable([host])].join("\n\n"));
 }
 
 /** Returns null on errors, for example if the controller's version does not support the request. */

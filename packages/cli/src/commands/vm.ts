@@ -11,7 +11,7 @@ import { firstPlaceText, targetsText } from "../output/balance-text.ts";
 import { savedSnapshot } from "../access/saved-snapshot.ts";
 import { note, printJson, printText } from "../output/print.ts";
 import { localTime } from "../output/units.ts";
-import { noCpuUseText, vmListText, vmText } from "../output/vm-text.ts";
+import { noCpuUseText, vmListText, vmText, containersOf, containerTable } from "../output/vm-text.ts";
 import { addMigrateCommand } from "./migrate.ts";
 import { memoryOf, positiveInteger } from "./move-options.ts";
 import { addVmDefinitionCommand } from "./vm-definition.ts";
@@ -119,10 +119,10 @@ async function list(options: GlobalOptions): Promise<void> {
     reach.kind === "unreachable" ? [{ host: name, why: reach.why, since: reach.since }] : [],
   );
   if (options.json === true) {
-    printJson({ takenAt, vms, silent });
+    printJson({ takenAt, vms, silent, containers: containersOf(hosts) });
     return;
   }
-  printText(vmListText(vms, takenAt, options));
+  printText([vmListText(vms, takenAt, options), ...containerTable(hosts)].join("\n\n"));
   if (isEmbedded && vms.length > 0 && vms.every(({ cpuUsedRatio }) => cpuUsedRatio === null)) note(noCpuUseText);
   for (const { host, why, since } of silent) {
     const isKnown = !neverRead.has(host) || vms.some((vm) => vm.host === host);

@@ -76,7 +76,7 @@ export async function readInputs(
       places: configs?.places ?? new Map(),
       unknownNetworks,
       switches: configs,
-      teaming: exported?.teaming,
+      teaming: [...(exported?.teaming ?? []), ...(managed.teaming ?? [])],
       rows: exported?.origins ?? new Map(),
       cableTemplate: openTrunks.length === 0 ? undefined : openTrunksCsv(openTrunks),
     },

@@ -1,5 +1,5 @@
 /** Makes the recordings of `trunkline manager record` part of a report's fabric. */
-import { withManagedCluster } from "@trunkline/fabric";
+import { managedTeaming, pendingText, withManagedCluster } from "@trunkline/fabric";
 import type { Fabric, ImportResult, PortHint } from "@trunkline/fabric";
 import type { SavedFile } from "@trunkline/importers";
 import { TrunklineError } from "@trunkline/model";
@@ -29,17 +29,24 @@ export function withRecordings(
   base: Fabric,
   readings: ReadonlyMap<string, ManagerReading>,
   hints: readonly PortHint[] | undefined,
-): ImportResult & Pick<ReportSources, "unknownNetworks"> {
+): ImportResult & Pick<ReportSources, "unknownNetworks" | "teaming"> {
   let fabric = base;
   const unknownNetworks = [...readings.values()].flatMap((reading) => {
     const managed = withManagedCluster(fabric, reading, hints);
     fabric = managed.fabric;
     const hosts = reading.hosts.flatMap(({ name, silent, network }) => {
-      const why = network.unknown ?? silent;
+      const why =
+        network.unknown ??
+        silent ??
+        (network.pendingChanges && pendingText(name)) ??
+        network.networks.find(({ doubt }) => doubt !== undefined)?.doubt;
       return why === undefined ? [] : [{ name, why }];
     });
     return [...hosts, ...managed.unknownNics];
   });
   const notes = [...readings].flatMap(([path, { remarks }]) => remarks.map(({ message }) => ({ path, message })));
-  return { fabric, notes, ...(readings.size > 0 && { unknownNetworks }) };
+  const teaming = [...readings.values()].flatMap(({ hosts }) =>
+    hosts.flatMap((host) => host.network.networks.map((network) => managedTeaming(host, network))),
+  );
+  return { fabric, notes, teaming, ...(readings.size > 0 && { unknownNetworks }) };
 }

@@ -14,7 +14,7 @@ export interface EvacuationRequest {
 
 interface FollowOptions extends ListOptions {
   readonly waits: boolean;
-  readonly plan: Pick<EvacuationPlan, "waves" | "predictedMs">;
+  readonly plan: Pick<EvacuationPlan, "waves" | "predictedMs"> & Partial<Pick<EvacuationPlan, "stays" | "blocked">>;
 }
 
 export async function followEvacuation(
@@ -30,6 +30,14 @@ export async function followEvacuation(
     if (waits) printer.update(vms, plan.predictedMs);
     return evacuation;
   };
+  const read = async (known: Evacuation): Promise<Evacuation> => {
+    const { evacuation } = await client.call(
+      "maintenance.show",
+      { params: { name: known.host } },
+      { signal: requestTimeout() },
+    );
+    return evacuation ?? { ...known, state: "cancelled" };
+  };
   const ended = await followTask<Evacuation>(client, {
     begin: async () => {
       const input = { params: { name: hostName(name) }, body: { action: "enter" as const, ...request } };
@@ -40,14 +48,7 @@ export async function followEvacuation(
     },
     waits,
     isOver: ({ state }) => state !== "running",
-    read: async (known) => {
-      const { evacuation } = await client.call(
-        "maintenance.show",
-        { params: { name: known.host } },
-        { signal: requestTimeout() },
-      );
-      return evacuation ?? { ...known, state: "cancelled" };
-    },
+    read,
     // Events use the name from the inventory, which may differ from the typed name.
     onMessage: (message, { host }) => {
       printer.message(message);
@@ -57,6 +58,8 @@ export async function followEvacuation(
     },
     remark: printer.remark,
   }).finally(() => printer.end());
-  if (ended.state !== "cancelled") return ended;
+  // Events lack the containers that stay, and the advice for the guests of a manager.
+  if (ended.state !== "cancelled")
+    return waits && [plan.stays, plan.blocked].some((left = []) => left.length > 0) ? await read(ended) : ended;
   throw new TrunklineError("move.cancelled", `the evacuation of ${ended.host} was cancelled`);
 }

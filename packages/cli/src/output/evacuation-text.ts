@@ -51,7 +51,7 @@ function evacuatedHostText(host: Evacuation["host"], { hosts, vms }: Snapshot): 
   ].join("\n");
 }
 
-function evacuationText({ host, state, vms }: Evacuation, snapshot?: Snapshot): string {
+function evacuationText({ host, state, vms, containers = [] }: Evacuation, snapshot?: Snapshot): string {
   const headline = {
     done: snapshot === undefined ? emptyHostText(host) : evacuatedHostText(host, snapshot),
     running: `${host} is being evacuated`,
@@ -72,7 +72,10 @@ function evacuationText({ host, state, vms }: Evacuation, snapshot?: Snapshot): 
       : [];
   const cutOff = vms.filter(({ reached }) => reached === false).map(({ name }) => name);
   const first = cutOff.length === 0 ? [] : [`${pc.red("unreachable")} on their new host: ${cutOff.join(", ")}`];
-  return [...first, headline, ...lines, ...next].join("\n");
+  const left = containers.map(
+    (name) => `  stays     ${name}: this container still runs on ${host}; move it with Proxmox VE`,
+  );
+  return [...first, headline, ...lines, ...left, ...next].join("\n");
 }
 
 /** The result of `maintenance enter`, with the command that ends it. */

@@ -28,6 +28,6 @@ const columns = [
   { title: "RULE", value: ({ rule }: RuleStatus) => rule.name },
   { title: "STATE", value: ({ state }: RuleStatus) => state },
   { title: "LEVEL", value: ({ rule }: RuleStatus) => rule.level },
-  { title: "SINCE", value: ({ rule }: RuleStatus) => rule.createdAt.slice(0, 10) },
+  { title: "SINCE", value: ({ rule }: RuleStatus) => (rule.manager === undefined ? rule.createdAt.slice(0, 10) : "–") },
   { title: "MEANING", value: ({ rule }: RuleStatus) => ruleText(rule) },
 ] as const;

@@ -79,7 +79,10 @@ export function checkLines(checks: readonly CheckResult[], all: boolean): string
   const unknowns = isBlocked(checks) ? "" : unknownChecksText(checks);
   const summary = `  ${of("pass").length} of ${checks.length} checks pass${unknowns === "" ? "" : `; ${unknowns}`}`;
   const more = of("warn").some(({ fix }) => fix !== undefined) ? ["  --verbose shows how to avoid the warnings"] : [];
-  return [...lines, ...(all ? [] : [summary, ...more])].join("\n");
+  const limited = new Set(
+    checks.flatMap(({ subject, restsOn }) => (restsOn === undefined ? [] : [`  ${subject}: ${restsOn}`])),
+  );
+  return [...lines, ...(all ? [] : [summary, ...limited, ...more])].join("\n");
 }
 
 export const unknownLines = (unknowns: readonly Unknown[] = []): readonly string[] =>

@@ -1,6 +1,6 @@
 /** VMs with the labels of the web pages. */
-import { countText, placementText, storageLockOf, table } from "@trunkline/model";
-import type { DiskBacking, PowerState, VmDetails, VmObservation, VmPlacement } from "@trunkline/model";
+import { countText, placementText, storageLockOf, table, managedFacts } from "@trunkline/model";
+import type { DiskBacking, PowerState, VmDetails, VmObservation, VmPlacement, HostObservation } from "@trunkline/model";
 import { ago, factLines, localTime, memory, percent, rate, size, unknown } from "./units.ts";
 
 const powerTexts: Readonly<Record<PowerState, string>> = {
@@ -44,6 +44,23 @@ export function vmListText(
   );
 }
 
+/** Returns one table, or none if the hosts have no containers. */
+export function containerTable(hosts: readonly HostObservation[]): readonly string[] {
+  const rows = containersOf(hosts);
+  if (rows.length === 0) return [];
+  return [
+    table(rows, [
+      { title: "CONTAINER", value: ({ name }) => name },
+      { title: "HOST", value: ({ host }) => host },
+      { title: "STATE", value: ({ power }) => powerTexts[power] },
+      { title: "MEMORY", value: ({ memoryMiB }) => memory(memoryMiB), isNumber: true },
+    ]),
+  ];
+}
+
+export const containersOf = (hosts: readonly HostObservation[]) =>
+  hosts.flatMap(({ name: host, containers = [] }) => containers.map((container) => ({ ...container, host })));
+
 export interface VmFacts {
   /** null: the host did not report them. */
   readonly details: VmDetails | null;
@@ -63,6 +80,7 @@ export function vmText(vm: VmObservation, { details, placement }: VmFacts, verbo
   const lines = factLines([
     ["Placement", known(placement, (place) => `since ${localTime(place.at)}, ${placementText(place)}`)],
     ["Managed by", vm.manager],
+    ...managedFacts(vm),
     ["IP address", details?.addresses.join(", ") || unknown],
     ["CPU", known(vm.cpuUsedRatio, (ratio) => `${percent(ratio)} of ${cpus}`) ?? cpus],
     ["Memory", `${known(vm.memoryInUseMiB, (used) => `${memory(used)} used of `) ?? ""}${memory(vm.memoryMiB)}`],

@@ -25,6 +25,7 @@ import type {
 
 import { hasCutOff } from "../moves/cut-off-vms.ts";
 import type { StoppedByDisk } from "../plane/storage-plane.ts";
+import { repeatsCutOff } from "../managers/network-alarms.ts";
 
 const limits = {
   /** Number of load samples for the average: five minutes. */
@@ -111,7 +112,7 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
     ...busyHosts(sources),
     ...fillingPools(sources),
     ...quarantinedHosts(snapshot),
-    ...findings.filter(isCriticalFinding).map(networkFault),
+    ...findings.filter((one) => isCriticalFinding(one) && !repeatsCutOff(one, sources.ofManagers)).map(networkFault),
     ...rules.filter(({ state }) => state === "broken" || state === "suspended").map(brokenRule),
     ...gaps.map(({ subject, why }) => ({
       ...warning("not-known", subject),

@@ -29,6 +29,7 @@ import type { PowerLoop } from "../power/power-loop.ts";
 import type { UpdateController } from "../updates/update-controller.ts";
 import type { VmReturns } from "../maintenance/vm-returns.ts";
 import type { QuarantineController } from "../maintenance/quarantine-controller.ts";
+import { completedEvacuation, completedPlan } from "./managed-evacuation.ts";
 
 export interface HostRequestsOptions {
   readonly world: World;
@@ -90,7 +91,10 @@ export class HostRequests implements HostPlane {
     uriOfHost(this.#options.world, host);
     await this.#options.cluster.observe(signal);
     const plan = await this.#options.maintenance.preview(host, this.#possible(host, options), signal);
-    return { ...plan, failoverCapacity: this.#options.failover?.capacityWithout(host, plan.waves.flat()) };
+    return {
+      ...(await completedPlan(this.#options, plan)),
+      failoverCapacity: this.#options.failover?.capacityWithout(host, plan.waves.flat()),
+    };
   }
 
   async enterMaintenance(host: HostName, actor: string, options: MaintenanceOptions = {}): Promise<Evacuation> {
@@ -99,7 +103,7 @@ export class HostRequests implements HostPlane {
     refuseReadOnly(world, host);
     const evacuation = await maintenance.enter(host, actor, this.#possible(host, options));
     await returns.cancel(host, actor);
-    return evacuation;
+    return await completedEvacuation(this.#options, evacuation);
   }
 
   /** VMs of a manager that are off stay on their host. @throws host.managed if VMs are to be shut down. */
@@ -130,7 +134,8 @@ export class HostRequests implements HostPlane {
 
   async evacuation(host: HostName): Promise<Evacuation | undefined> {
     uriOfHost(this.#options.world, host);
-    return this.#options.intents.evacuations.get(host);
+    const evacuation = this.#options.intents.evacuations.get(host);
+    return evacuation && (await completedEvacuation(this.#options, evacuation));
   }
 
   async changeQuarantine(host: HostName, reason: string | null, actor: string): Promise<HostObservation> {

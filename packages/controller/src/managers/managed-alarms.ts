@@ -3,7 +3,7 @@
  * checks the change until it has proven harmless.
  */
 import { managerProductNames, messageOf } from "@trunkline/model";
-import type { Alarm, HostName, ManagerReading, Snapshot, VmId } from "@trunkline/model";
+import type { Alarm, ManagedVm, ManagerReading, Snapshot, VmId } from "@trunkline/model";
 import type { ManagedCluster, World } from "@trunkline/ports";
 import { askManagedFabric } from "../network/fabric-view.ts";
 import { networkAlarms } from "./network-alarms.ts";
@@ -17,8 +17,8 @@ const limits = {
 } as const;
 
 interface History {
-  /** The last host on which each VM had no alarm. */
-  readonly homes: Map<VmId, HostName>;
+  /** Each VM as it was on the last host on which it had no alarm. */
+  readonly homes: Map<VmId, ManagedVm>;
   readonly relocations: Map<VmId, Relocation>;
   readonly lockedSince: Map<VmId, string>;
 }
@@ -42,13 +42,18 @@ export class ManagedAlarms {
     const history: History = { homes: new Map(), relocations: new Map(), lockedSince: new Map() };
     const hosts = new Set(reading.hosts.map(({ name }) => name));
     const migrating = new Set(reading.migrations.map(({ vm }) => vm));
-    for (const { id, host, power, lock } of reading.vms) {
+    for (const vm of reading.vms) {
+      const { id, host, power, lock } = vm;
       const known = before?.homes.get(id);
-      const home = known !== undefined && hosts.has(known) && power !== "shutoff" ? known : host;
+      const home =
+        known !== undefined && known.host !== host && hosts.has(known.host) && power !== "shutoff" ? known : vm;
       history.homes.set(id, home);
-      if (home !== host)
-        history.relocations.set(id, before?.relocations.get(id) ?? { from: home, since: reading.readAt });
-      if (lock === "migrate" && !migrating.has(id))
+      if (home !== vm)
+        history.relocations.set(
+          id,
+          before?.relocations.get(id) ?? { from: home.host, nics: home.nics, since: reading.readAt },
+        );
+      if (lock === "migrate" && vm.isContainer !== true && !migrating.has(id))
         history.lockedSince.set(id, before?.lockedSince.get(id) ?? reading.readAt);
     }
     this.#histories.set(added.name, history);
@@ -70,11 +75,12 @@ export class ManagedAlarms {
       const { fabric } = await askManagedFabric(this.#world, this.#snapshot(), { reading }, signal);
       const { alarms, harmless } = networkAlarms(fabric, reading, history.relocations);
       const newest = this.#histories.get(added.name);
-      for (const { id, host } of harmless.size === 0 ? [] : reading.vms) {
+      for (const vm of harmless.size === 0 ? [] : reading.vms) {
+        const { id } = vm;
         const ageMs = Date.parse(reading.readAt) - Date.parse(history.relocations.get(id)?.since ?? reading.readAt);
         if (newest !== history || !harmless.has(id) || (harmless.get(id) === false && ageMs < limits.unknownMs))
           continue;
-        history.homes.set(id, host);
+        history.homes.set(id, vm);
         history.relocations.delete(id);
       }
       const all = [...alarms, ...leftLocks(reading, history)];

@@ -12,6 +12,7 @@ import { replaced } from "../metrics/measured-ports.ts";
 import { managedHosts, managedRules } from "./managed-hosts.ts";
 import { ManagerObserver, managerLimits } from "./manager-observer.ts";
 import type { TakenNames } from "./taken-names.ts";
+import { withAppliedNetworks } from "./applied-networks.ts";
 
 export interface ManagedClustersOptions {
   readonly world: World;
@@ -152,7 +153,14 @@ export class ManagedClusters implements ManagedHosts {
         vms: new Set(earlier.flatMap(({ reading }) => reading?.vms.map(({ name }) => name) ?? [])),
       };
     };
-    const observer = new ManagerObserver(added, { ...managers, clock: world.clock, log, taken, onChange });
+    const observer = new ManagerObserver(added, {
+      ...managers,
+      clock: world.clock,
+      log,
+      taken,
+      onChange,
+      applied: (reading) => withAppliedNetworks(this.world, reading),
+    });
     this.#hostsOf(observer);
     return observer;
   }

@@ -3,7 +3,7 @@
  *
  * A silent manager changes no host's state. Its hosts get `manager.silentSince`, and its VMs count as last seen.
  */
-import { grouped, managerProductNames, holdsMemory } from "@trunkline/model";
+import { defined, grouped, managerProductNames, holdsMemory } from "@trunkline/model";
 import type {
   HostFigures,
   HostHold,
@@ -38,7 +38,9 @@ export function managedHosts({ added, reading, silence }: Cluster): readonly Hos
     }));
   const vmsOn = grouped(reading.vms, ({ host }) => host);
   return reading.hosts.map((host) => {
-    const own = vmsOn.get(host.name) ?? [];
+    const guests = vmsOn.get(host.name) ?? [];
+    const own = guests.filter(({ isContainer }) => isContainer !== true);
+    const containers = guests.filter(({ isContainer }) => isContainer === true).map(containerOf);
     const isLastSeen = silence !== undefined || host.silent !== undefined;
     const vms = own.map((vm) => vmOf(vm, manager, host.observedAt ?? reading.readAt, isLastSeen));
     const observation: HostObservation = {
@@ -47,6 +49,7 @@ export function managedHosts({ added, reading, silence }: Cluster): readonly Hos
       reach: reachOf(host, reading),
       observedAt: host.observedAt,
       figures: figuresOf(host, reading, vms),
+      ...(containers.length > 0 && { containers }),
       ...(host.isInMaintenance && {
         maintenance: vms.some(holdsMemory) ? "entering" : "in",
         holds: [maintenanceHold(reading, added.addedAt)],
@@ -87,12 +90,20 @@ function figuresOf(host: ManagedHost, { version }: ManagerReading, vms: readonly
   };
 }
 
+const containerOf = ({ key, name, power, memoryMiB }: ManagedVm) => ({ key, name, power, memoryMiB });
+
 const vmOf = (vm: ManagedVm, manager: HostManager, observedAt: string, isLastSeen: boolean): VmObservation => ({
   id: vm.id,
   name: vm.name,
   host: vm.host,
   manager: managerProductNames[manager.product],
   allows: manager.allows,
+  managed: defined({
+    key: vm.key,
+    nics: vm.nics.map(({ name, network, tag, isConnected }) => defined({ name, network, tag, isConnected })),
+    haState: vm.haState,
+    lock: vm.lock,
+  }),
   power: vm.power,
   reason: "other",
   memoryMiB: vm.memoryMiB,
@@ -110,9 +121,15 @@ const vmOf = (vm: ManagedVm, manager: HostManager, observedAt: string, isLastSee
 /** The rules count as older than all others, because the manager enforces them whatever Trunkline does. */
 export function managedRules({ added, reading }: Cluster): readonly Rule[] {
   if (reading === undefined || reading.rules.length === 0) return [];
-  const names = new Map(reading.vms.map(({ id, name }) => [id, name]));
-  return reading.rules.map((rule) => ({
-    ...rule,
+  const names = new Map(
+    reading.vms.flatMap(({ id, name, isContainer }) => (isContainer === true ? [] : [[id, name] as const])),
+  );
+  const ofVms = reading.rules.filter(({ vms }) => vms.some((id) => names.has(id)));
+  return ofVms.map(({ kind, level, hosts, isEnabled, ...rule }) => ({
+    kind,
+    level,
+    hosts,
+    isEnabled,
     name: `${added.name}.${rule.name}`,
     vms: rule.vms.flatMap((id) => (names.has(id) ? [{ id, name: names.get(id) ?? id }] : [])),
     createdAt: new Date(0).toISOString(),

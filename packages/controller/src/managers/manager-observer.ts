@@ -16,6 +16,7 @@ import type {
   Managers,
   ServiceLog,
 } from "@trunkline/ports";
+import { haPartners } from "@trunkline/migration";
 import { withoutTakenNames } from "./taken-names.ts";
 import type { TakenNames } from "./taken-names.ts";
 
@@ -29,6 +30,8 @@ export interface ManagerObserverOptions extends Managers {
   readonly clock: Clock;
   readonly log: ServiceLog;
   readonly taken: () => TakenNames;
+  /** Replaces changes that were not applied. */
+  readonly applied: (reading: ManagerReading) => ManagerReading;
   /** Called after each reading or failure. Must not throw. */
   readonly onChange: () => void;
 }
@@ -55,7 +58,9 @@ export class ManagerObserver implements ManagedCluster {
   }
 
   async refresh(vm?: string): Promise<void> {
-    if (vm !== undefined) this.#fresh.push(vm);
+    const known = this.reading?.vms.find(({ key }) => key === vm);
+    const partners = this.reading && known && haPartners(this.reading, known);
+    if (vm !== undefined) this.#fresh.push(vm, ...(partners ?? []).map(({ key }) => key));
     if (this.#running === undefined) return await this.poll();
     this.#next ??= this.#running.then(async () => {
       this.#next = undefined;
@@ -109,7 +114,7 @@ export class ManagerObserver implements ManagedCluster {
       this.#silent({ since, why, hint: "Check the cluster on a node with: pvecm status" });
       if (this.reading !== undefined) return;
     }
-    this.reading = reading;
+    this.reading = this.#options.applied(reading);
     this.#remember(
       reading.hosts.map(({ name }) => name),
       reading.peers,

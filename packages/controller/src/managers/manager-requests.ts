@@ -229,7 +229,7 @@ function statusOf({ added, reading, silence }: ManagedCluster): ManagerStatus {
     fix: silence?.hint ?? null,
     version: reading?.version ?? null,
     hosts,
-    vms: reading?.vms.length ?? null,
+    vms: reading?.vms.filter(({ isContainer }) => isContainer !== true).length ?? null,
     isBalancing: reading?.isBalancing ?? null,
     remarks: reading?.remarks ?? [],
   };

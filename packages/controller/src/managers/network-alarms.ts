@@ -1,9 +1,10 @@
 /** Finds the VMs of a manager's cluster that are cut off, or would be on another host. Pure. */
 import { indexFabric, managedNicChecks, withManagedCluster } from "@trunkline/fabric";
-import type { Fabric, FabricIndex } from "@trunkline/fabric";
+import type { Fabric, FabricIndex, Finding } from "@trunkline/fabric";
 import { checkManagedNetwork } from "@trunkline/migration";
 import { countText, grouped } from "@trunkline/model";
 import type { Alarm, CheckResult, HostName, ManagedVm, ManagerReading, VmId } from "@trunkline/model";
+import { preventions } from "./prevention.ts";
 
 const limits = {
   /** VMs and reasons that one alarm names. */
@@ -14,6 +15,8 @@ const limits = {
 export interface Relocation {
   /** The last host on which the VM had no alarm. */
   readonly from: HostName;
+  /** The NICs on that host. */
+  readonly nics?: ManagedVm["nics"];
   readonly since: string;
 }
 
@@ -31,6 +34,7 @@ const cuttingRules: ReadonlySet<string> = new Set([
   "vlan-trunked",
   "vlan-path",
   "port-group",
+  "same-network",
   "gateway-at-target",
 ]);
 
@@ -41,7 +45,9 @@ export function networkAlarms(
   relocations: ReadonlyMap<VmId, Relocation>,
 ): NetworkAlarms {
   const index = indexFabric(fabric);
-  const running = reading.vms.filter(({ power }) => power === "running" || power === "paused");
+  const running = reading.vms.filter(
+    ({ power, wasRunning }) => wasRunning === true || power === "running" || power === "paused",
+  );
   const effects = effectsOf(fabric, reading, relocations);
   const alarms: Alarm[] = [];
   const harmless = new Map<VmId, boolean>();
@@ -52,10 +58,25 @@ export function networkAlarms(
     const moved = checks === undefined ? undefined : relocations.get(vm.id);
     const lost = checks?.filter((check) => isBlock(check) && cuttingRules.has(check.rule)) ?? [];
     const present = managedNicChecks(index, reading, vm, vm.host);
-    const cuts = lost.length > 0 ? lost : present.filter(isBlock);
+    const blocks = present.filter(isBlock);
+    const cuts = [
+      ...(lost.length > 0 ? lost : blocks.filter(({ rule }) => rule !== "node-address")),
+      ...disconnected(vm, moved),
+    ];
+    const harms = blocks.filter(({ rule }) => rule === "node-address");
+    if (harms.length > 0)
+      alarms.push({
+        id: `network-fault:node-address ${vm.id}`,
+        kind: "network-fault",
+        severity: "critical",
+        title: `${vm.name} cuts its node ${vm.host} off from a VLAN`,
+        why: whyOf(harms),
+        since: null,
+        host: vm.host,
+      });
     unchecked.push(...present.filter(({ severity }) => severity === "unknown").slice(0, 1));
     const detours = checks?.filter(({ rule, severity }) => rule.startsWith("trombone") && isProblem(severity)) ?? [];
-    const about = { since: moved?.since ?? null, vm: vm.id, host: vm.host };
+    const about = { since: moved?.since ?? null, ...(vm.isContainer !== true && { vm: vm.id }), host: vm.host };
     const cause = moved === undefined ? "" : ` since its migration from ${moved.from}`;
     if (cuts.length > 0) {
       const title = `${vm.name} is cut off from its network on ${vm.host}${cause}`;
@@ -92,6 +113,25 @@ export function networkAlarms(
   };
 }
 
+/** True if the finding only repeats the alarm of a guest that is cut off. */
+export function repeatsCutOff({ rule, subjects, message }: Finding, alarms: readonly Alarm[] = []): boolean {
+  const [cause = ""] = message.split("; ");
+  const isSame = ({ kind, host, why }: Alarm): boolean =>
+    kind === "vm-cut-off" && subjects.includes(host ?? "") && cause.split(", ").every((fault) => why.includes(fault));
+  return cuttingRules.has(rule) && alarms.some(isSame);
+}
+
+function disconnected({ nics }: ManagedVm, moved: Relocation | undefined): readonly Problem[] {
+  const wasConnected = (name: string): boolean =>
+    moved?.nics?.some((nic) => nic.name === name && nic.isConnected) === true;
+  return nics
+    .filter(({ name, isConnected }) => !isConnected && wasConnected(name))
+    .map(({ name }) => ({
+      message: `${name} was connected before the migration, and is disconnected now`,
+      fix: "connect it in the settings of the VM",
+    }));
+}
+
 /** Without this alarm, a cluster whose switch ports are unknown would look healthy. @param checks one for each VM. */
 function uncheckedAlarm({ cluster }: ManagerReading, checks: readonly CheckResult[]): readonly Alarm[] {
   if (checks.length === 0) return [];
@@ -125,27 +165,45 @@ function effectsOf(
 
 /** One alarm for each host. VMs with the same networks share a check, so the cost grows with networks times hosts. */
 function riskAlarms(index: FabricIndex, reading: ManagerReading, vms: readonly ManagedVm[]): readonly Alarm[] {
-  const kindOf = ({ name, nics }: ManagedVm): string =>
+  const addresses = new Map(
+    reading.hosts.map(({ name, network }) => [name, network.networks.flatMap(({ address }) => address ?? [])]),
+  );
+  const kindOf = ({ name, host, nics }: ManagedVm): string =>
     JSON.stringify([
+      addresses.get(host),
       nics.map(({ network, tag, trunks, isConnected, unknown }) => [network, tag, trunks, isConnected, unknown]),
       index.endpoint(name)?.nics.map(({ segment }) => segment),
     ]);
   const kinds = [...grouped(vms, kindOf).values()];
-  const rules = reading.rules.filter(({ level, isEnabled }) => level === "must" && isEnabled);
-  return reading.hosts.flatMap(({ name: host }): readonly Alarm[] => {
+  // After a failure, HA also uses the nodes that a rule does not prefer.
+  const rules = reading.rules
+    .filter(({ level, isEnabled, preference }) => level === "must" && isEnabled && preference?.isStrict !== false)
+    .map((rule) => ({ ...rule, hosts: rule.preference?.nodes.map(({ node }) => node) ?? rule.hosts }));
+  const risks = reading.hosts.flatMap(({ name: host }) => {
     const forbidding = rules.filter(({ kind, hosts }) => kind === (hosts.includes(host) ? "off" : "on"));
     const keptAway = new Set(forbidding.flatMap((rule) => rule.vms));
     const found = kinds.flatMap((alike) => {
       const members = alike.filter((vm) => vm.host !== host && !keptAway.has(vm.id));
       const problems =
-        members[0] === undefined ? [] : managedNicChecks(index, reading, members[0], host).filter(isBlock);
+        members[0] === undefined
+          ? []
+          : managedNicChecks(index, reading, members[0], host).filter(
+              (check) => isBlock(check) && check.rule !== "network-applied",
+            );
       return problems.length === 0 ? [] : [{ members, problems }];
     });
-    if (found.length === 0) return [];
-    const names = found.flatMap(({ members }) => members.map(({ name }) => name)).toSorted();
+    return found.length === 0
+      ? []
+      : [{ host, vms: found.flatMap(({ members }) => members), problems: found.flatMap(({ problems }) => problems) }];
+  });
+  const advice = preventions(reading, risks);
+  return risks.flatMap(({ host, vms: endangered, problems }): readonly Alarm[] => {
+    const names = endangered.map(({ name }) => name).toSorted();
     const more = names.length > limits.named ? ` and ${countText(names.length - limits.named, "more VM")}` : "";
     const title = `${names.slice(0, limits.named).join(", ")}${more} would be cut off on ${host}`;
-    const why = whyOf(found.flatMap(({ problems }) => problems));
+    const why = [whyOf(problems), ...advice.flatMap(({ hosts, text }) => (hosts.includes(host) ? [text] : []))].join(
+      "\n",
+    );
     return [{ id: `vm-at-risk:${host}`, kind: "vm-at-risk", severity: "warning", title, why, since: null, host }];
   });
 }

@@ -22,6 +22,7 @@ import { moveRequest } from "./move-request.ts";
 import type { Requester } from "./move-request.ts";
 import { moveVerdicts } from "./planned-verdict.ts";
 import type { VerdictOptions } from "./planned-verdict.ts";
+import { withoutCarriedRules } from "./managed/partner-moves.ts";
 
 const limits = {
   /** Number of candidate hosts that are checked in parallel when the request names no target. */
@@ -64,7 +65,11 @@ async function chooseTarget(
     throw new TrunklineError("move.refused", `${vm.name} is not running (${vm.power}), so it cannot be migrated live`, {
       hint: `Find the best host to start the VM with: trunkline vm place ${vm.name}`,
     });
-  const { fit, unfit } = candidatesFor(withoutRoom(vm), context.snapshot, context.arrivals);
+  const { fit, unfit } = candidatesFor(
+    withoutRoom(vm),
+    withoutCarriedRules(context.world, context.snapshot, vm),
+    context.arrivals,
+  );
   const verdicts = moveVerdicts(context, options, "operator");
   const { described, fabric } = await verdicts.planView.at([vm], signal);
   const description = described.get(vm.id);

@@ -19,7 +19,7 @@ import type {
   CheckResult,
 } from "@trunkline/model";
 import type { Store, World } from "@trunkline/ports";
-import { checkStart, networkImpact, restartLosses } from "@trunkline/migration";
+import { checkStart, copiedBytes, networkImpact, restartLosses } from "@trunkline/migration";
 import type { MoveFacts } from "@trunkline/migration";
 import { neededImages } from "../facts/host-images.ts";
 import { reasonsToKeep } from "../disks/reasons-to-keep.ts";
@@ -242,7 +242,7 @@ export function moveVerdicts(
     const blocks = plain.checks.filter((check) => isBlocked([check]));
     // Also with other blocks, so that the verdict names only obstacles which a copy does not remove.
     const isCopied = context.copiesDisks === true && blocks.some(isAboutDisk);
-    const mayShare = isCopied && blocks.every(isAboutDisk) && holdsMemory(vm);
+    const mayShare = isCopied && blocks.every(isAboutDisk) && holdsMemory(vm) && vm.allows === undefined;
     const shared = mayShare ? await withSharedPlaces(context, vm, target, plain, signal) : undefined;
     const copied = async (): Promise<MoveVerdict> =>
       await withoutOldDisks(
@@ -355,7 +355,9 @@ async function judgePlanned(
     : judgeManagedMove(world, store.journal, request, context, signal));
   const { checks, predicted, blockedForMs } = judged;
   const disks = wanted.copyStorage === undefined ? undefined : judged.request.plan?.disks;
-  const copiedDiskBytes = disks?.reduce((sum, { allocatedBytes }) => sum + allocatedBytes, 0);
+  const managed = judged.request.manager?.disks;
+  const copiedDiskBytes =
+    disks?.reduce((sum, { allocatedBytes }) => sum + allocatedBytes, 0) ?? (managed && copiedBytes(managed));
   if (blockedForMs === undefined || context.waits !== true) return { checks, predicted, copiedDiskBytes };
   const postponed = checks.map((check) => (isBlocked([check]) ? { ...check, severity: "warn" as const } : check));
   return { checks: postponed, predicted, copiedDiskBytes };

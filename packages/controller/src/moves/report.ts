@@ -136,7 +136,7 @@ function transportEvidence({ transportProblem }: MoveRun, { vmName, plan }: Move
   return [{ rule: "transport", severity: "warn", subject: vmName, message }];
 }
 
-const autoCancelFailure: Readonly<Record<AutoCancelReason, (request: MoveRequest) => MoveFailure>> = {
+export const autoCancelFailure: Readonly<Record<AutoCancelReason, (request: MoveRequest) => MoveFailure>> = {
   deadline: ({ deadlineMs = 0 }) => ({
     code: "move.deadline",
     message: `the copy did not end within ${deadlineMs / 1000} s, so the migration was cancelled. The VM stays on its host`,

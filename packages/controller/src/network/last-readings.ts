@@ -5,6 +5,7 @@
 import type { FabricDevice, FabricPort } from "@trunkline/fabric";
 import type { Known } from "@trunkline/migration";
 import type { DeviceReading, HostLink, Store, World } from "@trunkline/ports";
+import type { ManagedHost, ManagedHostNetwork } from "@trunkline/model";
 
 const readings = new WeakMap<World, Map<string, DeviceReading>>();
 
@@ -75,4 +76,12 @@ export function recordLinks(
   });
   last.set(host, { ...last.get(host), device: host, links: merged });
   return merged.some((link, at) => link !== links.value[at]) ? merged : undefined;
+}
+
+/** Records the network of a managed host. Returns the earlier reading if this one does not show what is applied. */
+export function recordManagedNetwork(world: World, { name, network }: ManagedHost): ManagedHostNetwork | undefined {
+  const last = readingsOf(world);
+  if (network.isUnread === true || network.pendingChanges !== undefined) return last.get(name)?.network;
+  last.set(name, { ...last.get(name), device: name, network });
+  return undefined;
 }

@@ -19,6 +19,15 @@ export function chooseVm(snapshot: Snapshot, wanted: string, target: HostName | 
     );
   const [best] = matches.toSorted((left, right) => rank(left) - rank(right));
   if (best !== undefined) return best;
+  const owner = snapshot.hosts.find(
+    ({ containers }) => containers?.some(({ name, key }) => name === wanted || key === wanted) === true,
+  );
+  if (owner !== undefined)
+    throw new TrunklineError(
+      "host.managed",
+      `${wanted} is a container on ${owner.name}, and Trunkline only checks its network`,
+      { hint: "Move it with Proxmox VE. The nodes that would cut it off are in: trunkline alarm list" },
+    );
   // The VM may be on an unreachable host, so the hint explains how to fix the connection.
   const hint = snapshot.hosts.flatMap(({ reach }) => (reach.kind === "unreachable" ? (reach.hint ?? []) : []))[0];
   const which = snapshot.hosts.every(({ reach }) => reach.kind === "up") ? "host" : "reachable host";

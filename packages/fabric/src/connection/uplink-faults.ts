@@ -189,7 +189,8 @@ function hostFault({ host, network = "the bridge", vlan }: Place, exit: NicExit,
       subject,
       problem: `${network} on ${host} does not pass frames without a tag through ${name}`,
       repair: [],
-      advice: `give the NIC the tag ${vlan}, or let ${network} on ${host} pass frames without a tag`,
+      // The tag of the switch port's native VLAN would not work, because the answers return without a tag.
+      advice: `${wanted === 0 ? "" : `give the NIC the tag ${vlan}, or `}let ${network} on ${host} pass frames without a tag`,
     };
   if (ownVlan === undefined || (wanted !== 0 && ownVlan !== vlan && sends !== undefined))
     return {
@@ -203,7 +204,7 @@ function hostFault({ host, network = "the bridge", vlan }: Place, exit: NicExit,
       subject,
       problem: `a VLAN device on ${name} of ${host} takes the frames of VLAN ${ownVlan} before they reach ${network}`,
       repair: [],
-      advice: `on ${host}, create the VLAN device on ${port.bridge ?? network} instead of ${name}`,
+      advice: `on ${host}, ${port.bridgeKind === "traditional" ? `make ${network} VLAN-aware, and ` : ""}create the VLAN device on ${port.bridge ?? network} instead of ${name}`,
     };
   const problem =
     sends === undefined

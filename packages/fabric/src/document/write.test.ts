@@ -23,6 +23,7 @@ type Observed =
   | "bridges"
   | "subinterfaces"
   | "bridgeKind"
+  | "hasOwnVlans"
   | "vlansInUse"
   | "untagged"
   | "attachment";

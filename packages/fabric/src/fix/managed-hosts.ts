@@ -1,7 +1,7 @@
 /**
  * Hosts of Proxmox VE and ESXi. A node of Proxmox VE gets lines for /etc/network/interfaces (interfaces(5) of
  * ifupdown2): settings of `bridge` and `ovs-vsctl` are lost at the next reload, and `pvesh set` removes the addresses
- * that it does not repeat. An uplink of ESXi carries all VLANs, so only its MTU can be changed.
+ * that it does not repeat. An uplink of a standard switch of ESXi carries all VLANs.
  */
 import { shellWord } from "@trunkline/model";
 import type { Fabric } from "../fabric.ts";
@@ -13,7 +13,7 @@ import { listed, rangesOf, vlansAfter } from "./vlan-sets.ts";
 export function proxmoxLines(fabric: Fabric, change: ConfigChange): readonly string[] {
   if (change.kind === "define-vlan" || change.kind === "undefine-vlan") return [];
   if (!("port" in change)) return [describeChange(change)];
-  const { bridge, bridgeKind, subinterfaces = [] } = portOf(fabric, change.port) ?? {};
+  const { bridge, bridgeKind, hasOwnVlans, subinterfaces = [] } = portOf(fabric, change.port) ?? {};
   const port = vlanPortOf(fabric, change.port);
   const isOpenVswitch = bridgeKind === "open-vswitch";
   const edit = (stanza: string, setting: string): readonly string[] => [
@@ -28,12 +28,16 @@ export function proxmoxLines(fabric: Fabric, change: ConfigChange): readonly str
   if (ranges.length === 0) return [describeChange(change)];
   return isOpenVswitch
     ? edit(port, `trunks=${ranges.join(",")} in ovs_options`)
-    : edit(bridge, `bridge-vids ${ranges.join(" ")}`);
+    : edit(hasOwnVlans === true ? port : bridge, `bridge-vids ${ranges.join(" ")}`);
 }
 
 export function esxiLines(fabric: Fabric, change: ConfigChange): readonly string[] {
   if (change.kind === "define-vlan" || change.kind === "undefine-vlan") return [];
-  const { bridge, bridgeKind } = (change.kind === "set-mtu" ? portOf(fabric, change.port) : undefined) ?? {};
+  const { bridge, bridgeKind, lag } = ("port" in change ? portOf(fabric, change.port) : undefined) ?? {};
+  if (change.kind === "allow-vlan" && bridgeKind === "distributed")
+    return [
+      `in vCenter, add VLAN ${change.vlan} to the trunk range of the uplink port group of ${bridge}${lag === undefined ? "" : ", or of the LAG if it has its own range"}`,
+    ];
   if (change.kind !== "set-mtu" || bridge === undefined) return [describeChange(change)];
   const mtu = change.mtu ?? 1500;
   if (bridgeKind === "distributed") return [`in vCenter, set the MTU of the distributed switch ${bridge} to ${mtu}`];

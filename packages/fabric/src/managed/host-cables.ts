@@ -3,14 +3,15 @@
  * because a description may be out of date. The neighbour tables of switches fill the remaining gaps.
  */
 import { defined } from "@trunkline/model";
-import type { ManagedHost, ManagedNeighbour } from "@trunkline/model";
+import type { ManagedHost, ManagedNeighbour, ManagedUplink } from "@trunkline/model";
 import type { Device, Fabric, Link, Port, PortHint } from "../fabric.ts";
 import { macText } from "../imports/addresses.ts";
 import { deviceName } from "../imports/sound/clean-names.ts";
 import { linkId } from "../migration-path.ts";
 import { deviceNamed, portNamed } from "../names.ts";
 import { endName } from "../ports.ts";
-import type { FabricEnd } from "../ports.ts";
+import type { FabricEnd, PortVlans } from "../ports.ts";
+import { listed } from "../fix/vlan-sets.ts";
 
 /** Returns the fabric with the hosts' cables, and with the switches and ports that only the hosts know. */
 export function withHostCables(base: Fabric, hosts: readonly ManagedHost[], hints: readonly PortHint[]): Fabric {
@@ -32,7 +33,7 @@ export function withHostCables(base: Fabric, hosts: readonly ManagedHost[], hint
     for (const { name: port, neighbour } of network.uplinks) {
       if (neighbour === undefined) continue;
       const near = { device: host, port };
-      const { far, isKnown } = farEndOf(neighbour, devices);
+      const { far, isKnown } = farEndOf(neighbour, devices, hints);
       if (hostNames.has(far.device) || (!isKnown && linkAt.has(endName(near)))) continue;
       // Several hosts hear the same port if a switch without CDP or LLDP is between them.
       if (received.has(endName(far))) continue;
@@ -45,6 +46,25 @@ export function withHostCables(base: Fabric, hosts: readonly ManagedHost[], hint
     if (near === undefined || linkAt.has(endName(near)) || linkAt.has(endName(hint))) continue;
     plug({ a: near, b: { device: hint.device, port: hint.port }, ...defined({ source: hint.neighbour?.source }) });
   }
+  for (const { name: host, network } of hosts)
+    for (const uplink of network.uplinks) {
+      const [near, vlans] = [{ device: host, port: uplink.name }, vlansSeenBy(uplink)];
+      if (vlans === undefined) continue;
+      const link = linkAt.get(endName(near));
+      const far =
+        link === undefined
+          ? { device: `switch-of-${host}`, port: `to-${uplink.name}` }
+          : link.a.device === host
+            ? link.b
+            : link.a;
+      if (link === undefined) plug({ a: near, b: far, origin: "observed" });
+      const known = devices.get(far.device);
+      const device = known?.ports.some(({ name }) => name === far.port) === true ? known : withUnknownPort(known, far);
+      const ports = device.ports.map((port): Port =>
+        port.name === far.port && port.vlans.kind === "unknown" ? { ...port, vlans, knowledge: "assumed" } : port,
+      );
+      devices.set(far.device, { ...device, ports });
+    }
   for (const { name: device, network } of hosts)
     for (const { name: port, speedBps } of network.uplinks) {
       const link = linkAt.get(endName({ device, port }));
@@ -54,12 +74,32 @@ export function withHostCables(base: Fabric, hosts: readonly ManagedHost[], hint
   return { ...base, devices: [...devices.values()], links: [...links.values()] };
 }
 
+/**
+ * Returns what CDP and the health check show of a switch port that was not read. As assumed VLANs, they prove a gap but
+ * no passage.
+ */
+function vlansSeenBy({ neighbour, health, heardVlans = [] }: ManagedUplink): PortVlans | undefined {
+  const missing = new Set(health?.untrunked.filter((vlan) => vlan > 0 && !heardVlans.includes(vlan)));
+  const native = neighbour?.nativeVlan;
+  // The native VLAN may be tagged as well, which CDP does not show.
+  const isTagged = native !== undefined && [...heardVlans, ...(health?.trunked ?? [])].includes(native);
+  if (missing.size === 0 && (native === undefined || isTagged)) return undefined;
+  const trunks = missing.size === 0 ? "all" : listed("all").filter((vlan) => !missing.has(vlan));
+  return { kind: "trunk", trunks, ...defined({ native: isTagged ? undefined : native }) };
+}
+
 function farEndOf(
   { names, ports }: ManagedNeighbour,
   devices: ReadonlyMap<string, Device>,
+  hints: readonly PortHint[],
 ): { readonly far: FabricEnd; readonly isKnown: boolean } {
   const device = deviceNamed([...devices.keys()], names) ?? deviceName(names[0] ?? "");
-  const port = portNamed(devices.get(device)?.ports.map(({ name }) => name) ?? [], ports);
+  const described = new Set(
+    hints.flatMap((hint) => (hint.device === device && ports.includes(hint.description ?? "") ? [hint.port] : [])),
+  );
+  const port =
+    portNamed(devices.get(device)?.ports.map(({ name }) => name) ?? [], ports) ??
+    (described.size === 1 ? [...described][0] : undefined);
   return { far: { device, port: port ?? ports[0] ?? "unnamed" }, isKnown: port !== undefined };
 }
 

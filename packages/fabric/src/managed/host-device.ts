@@ -4,6 +4,7 @@ import type { ManagedHost, ManagedNetwork, ManagedUplink, ManagerReading } from 
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Device, ObservedBridge, Port } from "../fabric.ts";
 import type { PortVlans } from "../ports.ts";
+import { pendingText } from "./nic-places.ts";
 
 /** @param wiring has the host's cables. @param understood the networks that at least one host understands. */
 export function hostDevice(
@@ -31,8 +32,9 @@ export function hostDevice(
       port,
       defined({
         name: port,
-        vlans: vlansOf(uplink, network.unknown),
-        knowledge: "observed" as const,
+        vlans: vlansOf(uplink, host),
+        knowledge: uplink.basis === "earlier" ? ("assumed" as const) : ("observed" as const),
+        hasOwnVlans: uplink.hasOwnVlans,
         mtu: uplink.mtu,
         bridge: uplink.switch,
         bridgeKind: bridgeKindOf(uplink, network.networks),
@@ -74,14 +76,17 @@ export function hostDevice(
 
 const unreadPort = (why: string): Port => ({ name: "uplink", vlans: { kind: "unknown", why }, hasUnknownCable: true });
 
-function vlansOf({ trunks, native }: ManagedUplink, unknown: string | undefined): PortVlans {
-  if (unknown !== undefined) return { kind: "unknown", why: unknown };
+function vlansOf({ trunks, native, basis }: ManagedUplink, { name, network }: ManagedHost): PortVlans {
+  if (network.unknown !== undefined) return { kind: "unknown", why: network.unknown };
+  if (network.pendingChanges === "included" && basis !== "kernel") return { kind: "unknown", why: pendingText(name) };
   if (trunks === undefined) return { kind: "unknown", why: "the settings of the uplink are not understood" };
   return { kind: "trunk", trunks, ...defined({ native }) };
 }
 
 function bridgeKindOf(uplink: ManagedUplink, networks: readonly ManagedNetwork[]): Port["bridgeKind"] {
-  const kinds = networks.filter((network) => network.switch === uplink.switch).map(({ kind }) => kind);
+  const own = networks.filter((network) => network.switch === uplink.switch);
+  if (own.some(({ traditional }) => traditional !== undefined)) return "traditional";
+  const kinds = own.map(({ kind }) => kind);
   if (kinds.includes("open-vswitch")) return "open-vswitch";
   return kinds.includes("distributed-port-group") ? "distributed" : undefined;
 }

@@ -173,6 +173,23 @@ describe("Proxmox VE", () => {
     expect([severities, blocks]).toEqual([["unknown"], []]);
   });
 
+  test("blocks a NAT bridge whose address differs", () => {
+    const nat = (address: string) => bridge("all", { active: [], address });
+    const rules = (address: string) =>
+      judge(complete, "proxmox", nat("10.1.0.1/24"), nat(address), {}).open.map(
+        ({ rule, severity }) => `${rule} ${severity}`,
+      );
+    expect(rules("10.2.0.1/24")).toContain("same-network block");
+    expect(rules("10.1.0.1/24")).toEqual(["vlan-trunked warn"]);
+  });
+
+  test("keeps a block in spite of a doubt, but no pass", () => {
+    const severities = (trunks: readonly number[]) =>
+      judge(complete, "proxmox", bridge("all"), bridge(trunks, { doubt: "the zone has an error" }), { tag: 20 })
+        .severities;
+    expect([severities([10]), severities([20])]).toEqual([["block"], ["unknown"]]);
+  });
+
   test("takes cables from the neighbours of switch ports", () => {
     const hints = { neighbour: { device: "h2.example.org", port: "eno1", source: "lldp" } } as const;
     const base = buildFabric({ ports: { "sw/p2": { hints } } });

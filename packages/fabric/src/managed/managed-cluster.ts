@@ -15,7 +15,7 @@ import { deviceNamed } from "../names.ts";
 import type { FabricEnd } from "../ports.ts";
 import { withHostCables } from "./host-cables.ts";
 import { hostDevice } from "./host-device.ts";
-import { nicKey, vlansOfNic } from "./nic-places.ts";
+import { doubtAbout, nicKey, vlansOfNic } from "./nic-places.ts";
 import type { NicVlans } from "./nic-places.ts";
 
 export interface ManagedFabric {
@@ -127,7 +127,10 @@ function endpointsOf(
     const connected = vm.nics.filter(({ isConnected }) => isConnected);
     const nics = connected.flatMap((nic) => {
       const key = `${host.name}\u0000${nicKey(nic)}`;
-      const { vlans, unknown } = remembered(cached, key, () => vlansOfNic(index, reading, host, nic));
+      const { vlans, unknown } = remembered(cached, key, () => ({
+        unknown: doubtAbout(host, nic),
+        ...vlansOfNic(index, reading, host, nic),
+      }));
       if (unknown !== undefined) unknownNics.push({ name: `${vm.name}/${nic.name}`, why: unknown });
       return vlans.map(({ place, vlan }): Nic => {
         const segment = segments.of(vlan, host.name);
@@ -141,7 +144,10 @@ function endpointsOf(
   };
   const endpoints = reading.vms.flatMap((vm) => {
     const host = hosts.get(vm.host);
-    return host === undefined || vm.power === "shutoff" ? [] : [endpointOf(vm, host)];
+    // A new VM has no state until its first statistics arrive.
+    const mayBeNew = vm.power === "other" && vm.wasRunning !== true;
+    if (mayBeNew) unknownNics.push({ name: vm.name, why: "it is unknown whether the VM runs" });
+    return host === undefined || vm.power === "shutoff" || mayBeNew ? [] : [endpointOf(vm, host)];
   });
   return { endpoints, unknownNics };
 }

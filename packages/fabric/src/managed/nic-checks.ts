@@ -8,7 +8,6 @@ import type {
   HostName,
   ManagedHost,
   ManagedNetwork,
-  ManagedNic,
   ManagedVm,
   ManagerReading,
   Severity,
@@ -20,20 +19,10 @@ import { judgeNic } from "../connection/judge-nic.ts";
 import { doubtText, faultText } from "../findings/nic-texts.ts";
 import type { NicPlace } from "../layer-two/nic-exits.ts";
 import { repairText } from "../findings/repair/repair-text.ts";
-import { hasUplinks, isInternal, networkNamed, nicKey, vlansOfNic } from "./nic-places.ts";
-
-interface Question {
-  readonly index: FabricIndex;
-  readonly reading: ManagerReading;
-  readonly source: ManagedHost;
-  readonly target: ManagedHost;
-  readonly nic: ManagedNic;
-}
-
-/** A result that does not name the VM, so that all VMs of a network share it. */
-interface NicResult extends Omit<CheckResult, "message"> {
-  readonly message: (vm: string) => string;
-}
+import { guestVlanResults } from "./guest-vlans.ts";
+import { settingResults } from "./network-settings.ts";
+import { activeUplinks, doubtAbout, hasUplinks, isInternal, networkNamed, nicKey, vlansOfNic } from "./nic-places.ts";
+import type { NicResult, Question } from "./nic-question.ts";
 
 const tables = memoTable<Map<string, readonly NicResult[]>>("checks of managed NICs");
 
@@ -41,12 +30,14 @@ const tables = memoTable<Map<string, readonly NicResult[]>>("checks of managed N
  * @param index of the fabric that `withManagedCluster` has made of the reading.
  * @param target the VM's own host judges the present state. To judge a migration that has ended, set `vm.host` to the
  * previous host: only that host shows the VLAN of a NIC without a tag.
+ * @param withGuestVlans also compares all VLANs that the guest may tag itself. This takes longer, and never blocks.
  */
 export function managedNicChecks(
   index: FabricIndex,
   reading: ManagerReading,
   vm: ManagedVm,
   target: HostName,
+  withGuestVlans = false,
 ): readonly CheckResult[] {
   const [from, to] = [vm.host, target].map((name) => reading.hosts.find((host) => host.name === name));
   const unknown = (message: string): CheckResult => ({
@@ -60,11 +51,17 @@ export function managedNicChecks(
   const table = index.remember(tables, reading, () => new Map<string, readonly NicResult[]>());
   const results = vm.nics.flatMap((nic) => {
     if (!nic.isConnected && (from === to || networkNamed(from, nic.network) === undefined)) return [];
-    const key = [vm.host, target, nicKey(nic)].join("\u0000");
-    const found = remembered(table, key, () => nicResults({ index, reading, source: from, target: to, nic }));
+    const key = [vm.host, target, nicKey(nic), withGuestVlans].join("\u0000");
+    const question = { index, reading, source: from, target: to, nic };
+    const found = remembered(table, key, () => [
+      ...withDoubt(question, nicResults(question)),
+      ...settingResults(question),
+      ...(withGuestVlans ? guestVlanResults(question) : []),
+    ]);
     return found.map(({ message, ...result }): CheckResult => {
       // Both managers need the network itself also for a disconnected NIC.
-      const isHarmless = !nic.isConnected && result.severity === "block" && result.rule !== "bridge-present";
+      const isHarmless =
+        !nic.isConnected && result.severity === "block" && !["bridge-present", "node-address"].includes(result.rule);
       if (!isHarmless) return { ...result, message: message(vm.name) };
       return { ...result, severity: "warn", message: `${message(vm.name)}, once ${nic.name} is connected` };
     });
@@ -74,6 +71,18 @@ export function managedNicChecks(
     ...unread,
     ...new Map(results.map((result) => [`${result.rule} ${result.subject} ${result.message}`, result])).values(),
   ];
+}
+
+/** A doubt ends a pass, but never a block. */
+function withDoubt({ target, nic }: Question, results: readonly NicResult[]): readonly NicResult[] {
+  const why = doubtAbout(target, nic);
+  if (why === undefined) return results;
+  const message = (vm: string): string => `it is unknown whether the network reaches ${vm} on ${target.name}: ${why}`;
+  return results.map((result) => {
+    const { rule, severity, subject } = result;
+    const isOpen = severity === "pass" || (severity === "unknown" && subject.startsWith(`${target.name}/`));
+    return isOpen && rule.startsWith("vlan-") ? { rule, severity: "unknown", subject, message } : result;
+  });
 }
 
 function nicResults(question: Question): readonly NicResult[] {
@@ -86,7 +95,7 @@ function nicResults(question: Question): readonly NicResult[] {
     message: (vm) => `it is unknown whether the network reaches ${vm} on ${target.name}: ${why}`,
   });
   if (nic.unknown !== undefined) return [unknown(nic.unknown)];
-  const uncertainty = target.network.unknown ?? target.silent;
+  const uncertainty = target.network.unknown;
   if (uncertainty !== undefined) return [unknown(uncertainty, "bridge-present"), unknown(uncertainty)];
   const [before, network] = [networkNamed(source, nic.network), networkNamed(target, nic.network)];
   const noun = nounOf(network ?? before);
@@ -158,9 +167,10 @@ function vlanResults(question: Question, network: ManagedNetwork, nic: NicPlace,
   if (verdict.after.faults.some(({ isStandby }) => !isStandby)) return faults;
   const { doubts } = verdict;
   if (doubts.length === 0) {
+    const restsOn = basisText(target, network);
     const message = (): string =>
-      `the uplinks of ${network.name} on ${target.name} and their switch ports carry VLAN ${wanted}`;
-    return [{ rule, severity: "pass", subject, message }, ...faults];
+      `the uplinks of ${network.name} on ${target.name} and their switch ports carry VLAN ${wanted}${restsOn === undefined ? "" : `; ${restsOn}`}`;
+    return [{ rule, severity: "pass", subject, message, ...defined({ restsOn }) }, ...faults];
   }
   if (isHeard(target, network, wanted)) {
     const message = (): string =>
@@ -179,11 +189,26 @@ function vlanResults(question: Question, network: ManagedNetwork, nic: NicPlace,
   return [...uncertainties, ...faults];
 }
 
+/** Says what a pass rests on, because the API of Proxmox VE shows only a part of a node's state. */
+function basisText(host: ManagedHost, network: ManagedNetwork): string | undefined {
+  const bases = activeUplinks(host, network).flatMap(({ basis }) => basis ?? []);
+  if (bases.length === 0) return undefined;
+  const source = bases.every((basis) => basis === "kernel")
+    ? "the kernel's VLANs were read"
+    : "only the file was read (/etc/network/interfaces), which may not be loaded";
+  return `${source}, and the link state is not known`;
+}
+
 const isTag = (vlan: number): boolean => vlan !== networkVlan.untagged && vlan !== networkVlan.all;
 
-function isHeard({ network: { uplinks } }: ManagedHost, { active, vlan: tag }: ManagedNetwork, vlan: number): boolean {
-  const cards = uplinks.filter(({ name, isUp }) => active.includes(name) && isUp !== false);
-  return tag === vlan && cards.length > 0 && cards.every(({ heardVlans }) => heardVlans?.includes(vlan) === true);
+function isHeard(host: ManagedHost, network: ManagedNetwork, vlan: number): boolean {
+  const cards = activeUplinks(host, network);
+  const isTagged = network.vlan === vlan || network.trunks?.includes(vlan) === true;
+  return (
+    isTagged &&
+    cards.length > 0 &&
+    cards.every(({ heardVlans = [], health }) => heardVlans.includes(vlan) || health?.trunked.includes(vlan) === true)
+  );
 }
 
 /** Both managers compare only the names of networks. */

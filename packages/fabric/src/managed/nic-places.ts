@@ -1,6 +1,6 @@
 /** Decides in which VLANs of the switches the NIC of a managed VM is. */
 import { defined } from "@trunkline/model";
-import type { ManagedHost, ManagedNetwork, ManagedNic, ManagerReading } from "@trunkline/model";
+import type { ManagedHost, ManagedNetwork, ManagedNic, ManagedUplink, ManagerReading } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import { networkVlan } from "../fabric.ts";
 import { vlanOnSwitches } from "../layer-two/nic-exits.ts";
@@ -26,8 +26,32 @@ export const isInternal = ({ hosts }: ManagerReading, name: string): boolean =>
   });
 
 /** Equal for NICs that every check treats alike. */
-export const nicKey = ({ network, tag, trunks, unknown }: ManagedNic): string =>
-  [network, tag, trunks, unknown].join("\u0000");
+export const nicKey = ({ network, tag, trunks, unknown, doubt }: ManagedNic): string =>
+  [network, tag, trunks, unknown, doubt].join("\u0000");
+
+export const pendingText = (host: string): string =>
+  `the network configuration of ${host} has changes that were not applied`;
+
+export const activeUplinks = (
+  { network: { uplinks } }: ManagedHost,
+  { active }: ManagedNetwork,
+): readonly ManagedUplink[] => uplinks.filter(({ name, isUp }) => active.includes(name) && isUp !== false);
+
+/** Returns why the settings cannot prove that the NIC works on the host. */
+export function doubtAbout(host: ManagedHost, nic: ManagedNic): string | undefined {
+  const network = networkNamed(host, nic.network);
+  const bases = network === undefined ? [] : activeUplinks(host, network).map(({ basis }) => basis);
+  const { pendingChanges } = host.network;
+  const isPending =
+    pendingChanges === "included"
+      ? bases.some((basis) => basis !== "kernel")
+      : pendingChanges === "excluded" && bases.includes("earlier");
+  return host.silent ?? nic.doubt ?? network?.doubt ?? (isPending ? pendingText(host.name) : undefined);
+}
+
+export function placeOf({ product }: ManagerReading, network: string, tag: number | undefined): NicPlace {
+  return { network, ...(product === "proxmox" && { attachment: { bridge: network, ...defined({ vlan: tag }) } }) };
+}
 
 export function vlansOfNic(index: FabricIndex, reading: ManagerReading, host: ManagedHost, nic: ManagedNic): NicVlans {
   const unknown = (why: string): NicVlans => ({ vlans: [], unknown: why });
@@ -36,17 +60,19 @@ export function vlansOfNic(index: FabricIndex, reading: ManagerReading, host: Ma
   if (network === undefined) return unknown(host.network.unknown ?? `${host.name} does not list ${nic.network}`);
   if (network.unknown !== undefined) return unknown(network.unknown);
   if (isInternal(reading, network.name)) return { vlans: [] };
-  const { tag, trunks = [] } = nic;
+  const { tag, trunks = network.trunks ?? [] } = nic;
   const isNicTagging = tag !== undefined || trunks.length > 0;
   if (network.vlan !== networkVlan.all && isNicTagging)
     return unknown(`the NIC has a VLAN of its own inside the VLAN of ${network.name}`);
-  if (reading.product === "vsphere" && network.vlan === networkVlan.all)
-    return unknown(`${network.name} passes several VLANs, among which the guest chooses`);
   const isListed = trunks.length <= limits.nicTrunkVlans;
-  const tags = [...new Set([tag, ...(isListed ? trunks : [])])];
+  const isTrunkGroup = reading.product === "vsphere" && network.vlan === networkVlan.all;
+  if (isTrunkGroup && (trunks.length === 0 || !isListed))
+    return unknown(`${network.name} passes several VLANs, among which the guest chooses`);
+  const tags = isTrunkGroup
+    ? trunks.map((own) => (own === networkVlan.untagged ? undefined : own))
+    : [...new Set([tag, ...(isListed ? trunks : [])])];
   const found = tags.map((own) => {
-    const attachment = { bridge: network.name, ...defined({ vlan: own }) };
-    const place = { network: network.name, ...(reading.product === "proxmox" && { attachment }) };
+    const place = placeOf(reading, network.name, own);
     const fixed = network.vlan === networkVlan.all || network.vlan === networkVlan.untagged ? own : network.vlan;
     const vlan = host.network.unknown === undefined ? (vlanOnSwitches(index, host.name, place) ?? fixed) : fixed;
     return { place, vlan };

@@ -1,6 +1,6 @@
 /** Reads the VMkernel adapters of a host, and the teaming of its port groups. Pure. */
 import { deviceName } from "@trunkline/fabric";
-import type { DeviceInterface } from "@trunkline/fabric";
+import type { DeviceInterface, Teaming } from "@trunkline/fabric";
 import { defined } from "@trunkline/model";
 import { prefixedAddress } from "../config/switch-config.ts";
 import type { Notes } from "../notes.ts";
@@ -8,15 +8,7 @@ import { mtuRange, uplinksOf } from "./host-network.ts";
 import type { HostNetwork } from "./host-network.ts";
 import type { CabledHost, HostSegments } from "./host-segments.ts";
 
-export interface Teaming {
-  readonly host: string;
-  readonly network: string;
-  readonly isDistributed: boolean;
-  /** Undefined: the export does not show the setting. */
-  readonly usesIpHash: boolean | undefined;
-  readonly notifiesSwitches: boolean | undefined;
-  readonly activeUplinks: readonly string[];
-}
+export type { Teaming };
 
 type Host = CabledHost & { readonly name: string; readonly network: HostNetwork };
 

@@ -1,6 +1,6 @@
 /**
- * Checks a migration in the cluster of a manager. Trunkline judges the network. Storage, devices and snapshots are left
- * to the manager, whose verdict is the rule `manager-check`.
+ * Checks a migration in the cluster of a manager. Devices are left to the manager, and on vSphere also storage and
+ * processors. Its verdict is the rule `manager-check`.
  */
 import { indexFabric, managedNicChecks } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
@@ -40,13 +40,26 @@ export function checkManagedMove(facts: ManagedMoveFacts, others: readonly Check
   ]);
 }
 
+/** Returns the problems of a guest that the HA manager takes along with `leader`. */
+export function checkFollower(
+  facts: ManagedMoveFacts,
+  leader: ManagedVm,
+  others: readonly CheckResult[],
+): readonly CheckResult[] {
+  const problems = [...noOtherJob(facts), ...others].filter(({ severity }) => severity !== "pass");
+  return problems.map((check) => ({
+    ...check,
+    message: `${facts.vm.name} moves with ${leader.name}: ${check.message}`,
+  }));
+}
+
 /** Returns the checks of each NIC and the findings of the fabric. A port that both name is reported once. */
 export function checkManagedNetwork(
   facts: ManagedNetworkFacts,
   bytes: number,
 ): { readonly checks: readonly CheckResult[]; readonly network: NetworkReport } {
   const { reading, vm, target, fabric, fabricProblem } = facts;
-  const ofNics = managedNicChecks(indexFabric(fabric), reading, vm, target);
+  const ofNics = managedNicChecks(indexFabric(fabric), reading, vm, target, true);
   const { checks, network } = networkImpact({ fabric, fabricProblem, vm, source: vm.host, target }, { bytes });
   const problems = ofNics.filter(({ severity }) => severity !== "pass");
   const isRepeated = ({ rule, subject, severity }: CheckResult): boolean =>

@@ -2,7 +2,7 @@
  * Predicts a migration that a manager carries out. A manager reveals no dirty rate, so the result is a wide range from
  * the size of the memory and the rate of the path.
  */
-import { countText } from "@trunkline/model";
+import { countText, sizeText } from "@trunkline/model";
 import type { ManagedVm, Measured, Prediction } from "@trunkline/model";
 
 /** No production cluster was measured, so these values are assumptions. */
@@ -18,6 +18,8 @@ const assumed = {
 
 export interface ManagedPredictionInput {
   readonly vm: Pick<ManagedVm, "memoryMiB" | "memoryInUseMiB">;
+  /** Size of the disks that are copied in full. */
+  readonly diskBytes?: number;
   /** Rate limit that the manager honours. */
   readonly limitBps: number | undefined;
   /** Capacity of the slowest link whose capacity is known. */
@@ -26,10 +28,17 @@ export interface ManagedPredictionInput {
   readonly earlier: readonly Pick<Measured, "moveMs" | "bytesSent">[];
 }
 
-export function predictManagedMove({ vm, limitBps, pathBps, earlier }: ManagedPredictionInput): Prediction {
+export function predictManagedMove({
+  vm,
+  diskBytes = 0,
+  limitBps,
+  pathBps,
+  earlier,
+}: ManagedPredictionInput): Prediction {
   // A running VM uses some memory, so 0 means that the manager has not measured it.
   const inUseMiB = vm.memoryInUseMiB === 0 ? null : vm.memoryInUseMiB;
-  const bytes = Math.round((inUseMiB ?? vm.memoryMiB) * 2 ** 20);
+  const memoryBytes = Math.round((inUseMiB ?? vm.memoryMiB) * 2 ** 20);
+  const bytes = memoryBytes + diskBytes;
   const rates = earlier
     .flatMap(({ moveMs, bytesSent = 0 }) =>
       bytesSent > 0 && moveMs > assumed.fixedMs ? [(bytesSent * 8_000) / (moveMs - assumed.fixedMs)] : [],
@@ -46,7 +55,8 @@ export function predictManagedMove({ vm, limitBps, pathBps, earlier }: ManagedPr
         : "capacity of the path"
       : `median of ${countText(rates.length, "earlier migration")}`;
   const msOf = (sent: number): number => Math.round(assumed.fixedMs + (sent * 8_000) / rateBps);
-  const range = { low: bytes * assumed.bytesRatio.low, high: bytes * assumed.bytesRatio.high };
+  // The manager does not report how much of a disk is allocated.
+  const range = { low: memoryBytes * assumed.bytesRatio.low, high: memoryBytes * assumed.bytesRatio.high + diskBytes };
   const { low, likely, high } = assumed.downtimeMs;
   return {
     totalMs: msOf(bytes),
@@ -54,7 +64,7 @@ export function predictManagedMove({ vm, limitBps, pathBps, earlier }: ManagedPr
     bytes,
     rounds: 1,
     converges: true,
-    basis: `rough estimate: ${inUseMiB === null ? "all memory" : "the memory in use"} at ${Math.round(rateBps / 1e6)} Mbit/s (${isLimited ? "the limit" : source}); the manager reports no dirty rate`,
+    basis: `rough estimate: ${inUseMiB === null ? "all memory" : "the memory in use"}${diskBytes === 0 ? "" : ` and ${sizeText(diskBytes)} of disks`} at ${Math.round(rateBps / 1e6)} Mbit/s (${isLimited ? "the limit" : source}); the manager reports no dirty rate`,
     ranges: { totalMs: { low: msOf(range.low), high: msOf(range.high) }, downtimeMs: { low, high }, bytes: range },
     verdict: "uncertain",
     ...(isLimited ? { limitedBy: "bound" as const } : {}),

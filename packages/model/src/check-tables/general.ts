@@ -263,11 +263,46 @@ export const generalTables = {
     "job-in-progress": [block("the VM is locked, or somebody is migrating it")],
     "target-maintenance": [block("the target is in maintenance mode, also in that of the manager")],
     "memory-fits": [warn("the target has less free memory than the VM may use")],
+    "cpu-compatible": [
+      block("the target lacks an instruction set of the VM's CPU type, or the type is `host` and the vendors differ"),
+      unknown("the processors differ in another way that the guest may see, or one was not read"),
+    ],
+    "disk-reachable": [
+      block(
+        "a storage of the VM is not available on the target, or a local disk has neither `--copy-storage` nor a replication job to the target",
+      ),
+      unknown("the state of a storage is not reported"),
+    ],
+    "disk-room": [
+      block("the full size of the copied disks, with those of running migrations, exceeds the free space"),
+      unknown("a size is not reported"),
+    ],
+    "guest-vlan": [warn("the guest may tag frames itself, and the target lacks VLANs that the source carries")],
+    "same-network": [
+      block("a bridge without uplinks has another address on the target, so the guest loses its gateway"),
+    ],
+    "node-address": [
+      block("the NIC's tag on a bridge that is not VLAN-aware takes the frames from a VLAN device of the node"),
+    ],
+    "network-applied": [
+      block(
+        "the target has changes that were not applied, and neither its kernel nor an earlier reading shows the applied settings",
+      ),
+      warn("the target has such changes, and the applied settings are known"),
+    ],
+    teaming: [warn("IP hash has no port-channel, another policy has one, or Notify Switches is off")],
+    "switch-health": [
+      warn("the health check of the distributed switch finds a fault of the VLAN, the MTU or the teaming"),
+    ],
+    "manager-group": [
+      block("the HA manager would restart a container on the target"),
+      warn("it takes other VMs along"),
+    ],
     "manager-check": [
       block(
-        "the manager's own check finds a problem, such as with storage, devices or HA rules; on Proxmox VE also a local disk",
+        "the manager's own check finds a problem, such as with storage, devices or HA rules; or Proxmox VE would refuse to copy the disks",
       ),
-      warn("vCenter's check warns, or Proxmox VE would also copy unused disks or migrate other HA guests"),
+      warn("vCenter's check warns, or Proxmox VE would also copy unused disks"),
       unknown("the login may not ask for this check, or the request for it fails"),
     ],
     "manager-ha": [warn("Proxmox's HA manager will ignore the rate limit")],

@@ -11,6 +11,7 @@ export const checkSchema = record("Check", {
   severity: severity.describe("`unknown`: the data for the check could not be read."),
   subject: z.string().describe("The affected VM, host or port (`switch/port`)."),
   message: z.string(),
+  restsOn: z.string().optional().describe("For a pass with limited evidence: what was read, and what is not known."),
   fix: z.string().optional(),
 });
 export interface CheckResult extends RecordOf<typeof checkSchema> {}

@@ -68,6 +68,10 @@ export const evacuationSchema = record("Evacuation", {
       "`stuck`: some VMs remain, and no further attempts are made. `cancelled`: maintenance ended before the host was empty; only in events.",
     ),
   vms: z.array(evacuatedVm),
+  containers: z
+    .array(z.string())
+    .optional()
+    .describe("Running containers, which stay on the host. Absent: none. Events omit it."),
   movesStopped: z.literal(true).optional().describe("VMs that are off move, too. Absent: they stay."),
   copiesDisks: z
     .literal(true)

@@ -3,6 +3,7 @@ import { holdKinds, holdOwners } from "../host-hold.ts";
 import { hostNameText, record, timestamp } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 import { hostManagerSchema } from "./manager.ts";
+import { powerStateSchema } from "./vm.ts";
 
 const version = z.object({ major: z.number(), minor: z.number(), patch: z.number() });
 export interface Version extends RecordOf<typeof version> {}
@@ -84,6 +85,10 @@ export const hostSchema = record("Host", {
   figures: hostFiguresSchema.nullable().describe("Last known values. null: the host has not answered yet."),
   maintenance: maintenanceStateSchema.describe("`entering`: the VMs are leaving the host. `in`: the host is empty."),
   manager: hostManagerSchema.optional(),
+  containers: z
+    .array(z.object({ key: z.string(), name: z.string(), power: powerStateSchema, memoryMiB: z.number() }))
+    .optional()
+    .describe("Containers of Proxmox VE. Trunkline checks their networks, and never moves them. Absent: none."),
   quarantine: quarantine.optional(),
   holds: z
     .array(hostHold)

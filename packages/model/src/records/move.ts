@@ -185,6 +185,29 @@ export const moveRequestSchema = z.object({
       vm: z.string().describe("The manager's ID of the VM."),
       isHaManaged: z.boolean().describe("The migration has no rate limit and cannot be cancelled."),
       rateBps: z.number().optional().describe("Rate limit that the manager was given. Absent: none."),
+      disks: z
+        .array(z.object({ storage: z.string(), bytes: z.number() }))
+        .optional()
+        .describe("Local disks that are copied, with their size; 0 if the target has a replica. Absent: none."),
+      partners: z
+        .array(
+          z.object({
+            vm: vmIdText,
+            key: z.string().describe("The manager's ID of the guest."),
+            name: z.string(),
+            source: hostNameText,
+            memoryMiB: z.number(),
+            move: moveIdText
+              .optional()
+              .describe("ID for the guest's own record, unless its migration was requested too."),
+          }),
+        )
+        .optional()
+        .describe("Guests that the HA manager takes along. Absent: none."),
+      isObserved: z
+        .literal(true)
+        .optional()
+        .describe("Trunkline did not request the migration, and has recorded it after its end."),
     })
     .optional()
     .describe("Set for the driver `manager`."),

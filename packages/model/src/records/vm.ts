@@ -52,6 +52,17 @@ export const vmSchema = record("Vm", {
   allows: managedActionsSchema
     .optional()
     .describe("The only possible actions, for a VM that Trunkline reads from its manager. Absent: all actions."),
+  managed: z
+    .object({
+      key: z.string().describe("The manager's ID, such as the VMID of Proxmox VE."),
+      nics: z.array(
+        z.object({ name: z.string(), network: z.string(), tag: z.number().optional(), isConnected: z.boolean() }),
+      ),
+      haState: z.string().optional().describe("Absent: the HA manager of Proxmox VE does not know the VM."),
+      lock: z.string().optional(),
+    })
+    .optional()
+    .describe("For a VM that Trunkline reads from its manager."),
   vcpus: z.number(),
   cpuUsedRatio: z
     .number()

@@ -44,6 +44,7 @@ export function openQuestions(index: FabricIndex, sources: ReportSources): reado
     ({ kind, name }) => kind !== "host" && kind !== "external" && skipped.every(({ device }) => device !== name),
   );
   const hasVms = endpoints.some(({ kind }) => kind === "vm");
+  const isProxmox = hosts.every(({ platform }) => platform === "proxmox");
   const isRecorded = (host: string): boolean =>
     unknownNetworks !== undefined && ["proxmox", "esxi"].includes(index.device(host)?.platform ?? "");
   const named = (list: readonly { readonly name: string }[]) => list.map(({ name }) => ({ name }));
@@ -191,10 +192,13 @@ export function openQuestions(index: FabricIndex, sources: ReportSources): reado
     ...ifAny(
       {
         kind: "migration",
-        settledBy: "an RVTools export with the sheet vSC_VMK, and --vmotion with the name of the port group",
+        settledBy: isProxmox
+          ? "a migration network on a bridge or VLAN whose switch ports are known"
+          : "an RVTools export with the sheet vSC_VMK, and --vmotion with the name of the port group",
         items: hasVms ? named(hosts.filter(({ migration }) => migration === undefined)) : [],
       },
-      (count) => `The vMotion adapter is unknown for ${countText(count, "host")}, so evacuations leave them out.`,
+      (count) =>
+        `The ${isProxmox ? "migration network" : "vMotion adapter"} is unknown for ${countText(count, "host")}, so evacuations leave them out.`,
     ),
     ...ifAny(
       {

@@ -39,7 +39,16 @@ export interface ManagerSpec {
     readonly host: string;
     readonly tag: number;
     readonly isHaManaged?: boolean;
+    /** Size of a disk on the storage `local`. */
+    readonly localBytes?: number;
+    readonly replicatedTo?: string;
   }[];
+  /** Names of HA guests in a positive resource affinity. */
+  readonly together?: readonly string[];
+  /** The VLANs that the uplink of a node carries. Default: all. */
+  readonly trunks?: Readonly<Record<string, readonly number[]>>;
+  /** Size of the storage `local` of a node. Default: 1 TiB. */
+  readonly storageBytes?: Readonly<Record<string, number>>;
 }
 
 export interface SimulatedTask {
@@ -50,6 +59,8 @@ export interface SimulatedTask {
   readonly user: string;
   /** The last mark of the VM before the task. */
   readonly mark: string | undefined;
+  /** The task whose VM this one follows. */
+  readonly leader: SimulatedTask | undefined;
   readonly rateBps: number | undefined;
   state: ManagerTask["state"];
   copyEndsMs: number;
@@ -78,22 +89,27 @@ export class SimulatedManager {
   /** The fault of the next migration of each VM, by name. */
   readonly faults = new Map<string, ManagerFault>();
   readonly inMaintenance = new Set<string>();
+  /** Nodes with an edit that adds all VLANs to the uplink, and was not applied. */
+  readonly pendingEdits = new Set<string>();
   rules: readonly ManagedRule[] = [];
   isSilent = false;
   hasQuorum = true;
   /** Returns true if the request or its answer is lost. */
   onCall: (process: string, name: CallName, when: "before" | "after") => boolean = () => false;
   readonly #clock: VirtualClock;
+  readonly #spec: ManagerSpec;
   readonly #hosts: readonly HostName[];
   readonly #vms: readonly Vm[];
   readonly #marks = new Map<string, string>();
   readonly #added = memoryRegistry();
   #markCount = 0;
 
-  constructor({ hosts, vms }: ManagerSpec, clock: VirtualClock) {
+  constructor(spec: ManagerSpec, clock: VirtualClock) {
+    const { hosts, vms, together } = spec;
+    this.#spec = spec;
     this.#clock = clock;
     this.#hosts = hosts.map(hostName);
-    this.#vms = vms.map(({ name, host, tag, isHaManaged = false }, at): Vm => {
+    this.#vms = vms.map(({ name, host, tag, isHaManaged = false, localBytes: bytes, replicatedTo }, at): Vm => {
       const mac = `bc:24:11:00:${[at >> 8, at & 255].map((byte) => byte.toString(16).padStart(2, "0")).join(":")}`;
       return {
         id: vmId(String(at + 1).padStart(32, "a")),
@@ -107,8 +123,23 @@ export class SimulatedManager {
         memoryInUseMiB: memoryMiB / 2,
         nics: [{ name: "net0", mac, network: "vmbr0", tag, isConnected: true, addresses: [] }],
         isHaManaged,
+        ...(bytes !== undefined && {
+          disks: [{ name: "scsi0", storage: "local", bytes, isReplicable: true, isLinkedClone: false }],
+        }),
+        ...(replicatedTo !== undefined && { replicas: [{ host: hostName(replicatedTo), isCurrent: true }] }),
       };
     });
+    if (together !== undefined)
+      this.rules = [
+        {
+          name: "pair",
+          kind: "together",
+          level: "must",
+          vms: together.map((name) => this.vm(name).id),
+          hosts: [],
+          isEnabled: true,
+        },
+      ];
   }
 
   /** @param vm name or key. */
@@ -120,6 +151,27 @@ export class SimulatedManager {
 
   /** Starts a migration as a user of the manager would. */
   migrate(name: string, target: string, user = "root@pam", rateBps?: number): MigrationStart {
+    const start = this.#request(name, target, { user, rateBps });
+    const [leader, { together = [] }] = [this.tasks.at(-1), this.#spec];
+    if (start.kind === "started" && leader?.copyEndsMs !== 0 && together.includes(this.vm(name).name))
+      for (const other of together)
+        if (this.vm(other).key !== leader?.vm) this.#request(other, target, { user: "root@pam", leader });
+    return start;
+  }
+
+  /** Space that the disks and replicas on a node leave. */
+  freeBytes(node: string): number {
+    const own = this.#vms.filter(
+      ({ host, replicas = [] }) => host === node || replicas.some((one) => one.host === node),
+    );
+    return own.reduce((free, { disks }) => free - (disks?.[0]?.bytes ?? 0), this.#spec.storageBytes?.[node] ?? 2 ** 40);
+  }
+
+  #request(
+    name: string,
+    target: string,
+    { user, rateBps, leader }: Pick<SimulatedTask, "user"> & Partial<SimulatedTask>,
+  ): MigrationStart {
     const vm = this.vm(name);
     const fault = this.faults.get(vm.name);
     this.faults.delete(vm.name);
@@ -136,6 +188,7 @@ export class SimulatedManager {
       target: hostName(target),
       user,
       mark: this.#marks.get(vm.key),
+      leader,
       rateBps: vm.isHaManaged ? undefined : rateBps,
       state: "waiting",
       copyEndsMs: vm.isHaManaged && fault === "ha-idle" ? 0 : Infinity,
@@ -143,7 +196,8 @@ export class SimulatedManager {
     };
     this.tasks.push(task);
     if (!vm.isHaManaged) this.#copy(vm, task, fault);
-    else if (fault !== "ha-idle") this.#clock.after(times.haBeginMs, () => this.#copy(vm, task, fault));
+    else if (fault !== "ha-idle")
+      this.#clock.after(times.haBeginMs + (leader === undefined ? 0 : times.copyMs), () => this.#copy(vm, task, fault));
     return { kind: "started", task: task.id };
   }
 
@@ -222,8 +276,10 @@ export class SimulatedManager {
     return mark;
   }
 
-  #start({ vm, source, target }: ManagedMove, rateBps: number | undefined): MigrationStart {
+  #start({ vm, source, target, copiesDisks }: ManagedMove, rateBps: number | undefined): MigrationStart {
     if (this.vm(vm).host !== source) return { kind: "refused", why: `VM ${vm} does not exist on ${source}` };
+    if (this.vm(vm).disks !== undefined && !this.vm(vm).isHaManaged && copiesDisks !== true)
+      this.faults.set(this.vm(vm).name, "fails");
     return this.migrate(vm, target, ownUser, rateBps);
   }
 
@@ -244,6 +300,9 @@ export class SimulatedManager {
   #end(vm: Vm, task: SimulatedTask, moves: boolean, lockMs: number): void {
     task.state = "ended";
     task.hasMoved = moves;
+    // A replication job changes its direction.
+    if (moves)
+      vm.replicas &&= vm.replicas.map((one) => (one.host === task.target ? { ...one, host: task.source } : one));
     if (moves) vm.host = task.target;
     if (lockMs === 0) delete vm.lock;
     else if (Number.isFinite(lockMs)) this.#clock.after(lockMs, () => delete vm.lock);
@@ -285,8 +344,15 @@ export class SimulatedManager {
       memoryMiB: 16 * memoryMiB,
       memoryUsedMiB: this.#vms.reduce((sum, vm) => sum + (vm.host === name ? (vm.memoryInUseMiB ?? 0) : 0), 0),
       containerMemoryMiB: 0,
-      network,
+      storages: [{ name: "local", isShared: false, isAvailable: true, freeBytes: this.freeBytes(name) }],
+      network: this.pendingEdits.has(name)
+        ? { ...networkWith("all"), pendingChanges: "included" }
+        : networkWith(this.#spec.trunks?.[name] ?? "all"),
     });
+    const tasksIn = (wanted: SimulatedTask["state"]) =>
+      this.tasks
+        .filter(({ state }) => state === wanted)
+        .map(({ id, vm, source, target, user }) => ({ task: id, vm: this.vm(vm).id, source, target, user }));
     return {
       product: "proxmox",
       version,
@@ -297,9 +363,8 @@ export class SimulatedManager {
       hosts: this.#hosts.map(hostOf),
       vms: this.#vms.map((vm) => ({ ...vm })),
       rules: this.rules,
-      migrations: this.tasks
-        .filter(({ state }) => state === "running")
-        .map(({ id, vm, source, target, user }) => ({ task: id, vm: this.vm(vm).id, source, target, user })),
+      migrations: tasksIn("running"),
+      endedMigrations: tasksIn("ended"),
       peers: [],
       remarks: [],
     };
@@ -308,12 +373,12 @@ export class SimulatedManager {
 
 const [version, cluster] = ["9.2.11", "pve"];
 
-const network: ManagedHost["network"] = {
-  uplinks: [{ name: "eno1", switch: "vmbr0", trunks: "all" }],
+const networkWith = (trunks: readonly number[] | "all"): ManagedHost["network"] => ({
+  uplinks: [{ name: "eno1", switch: "vmbr0", trunks, basis: "file" }],
   networks: [
     { name: "vmbr0", kind: "linux-bridge", switch: "vmbr0", vlan: 4095, defaultVlan: 0, active: ["eno1"], standby: [] },
   ],
-};
+});
 
 function memoryRegistry(): ManagerRegistry {
   const entries = new Map<string, { readonly manager: AddedManager; readonly login: ManagerLogin }>();

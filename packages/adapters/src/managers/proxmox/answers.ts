@@ -42,6 +42,10 @@ const resource = z.object({
   mem: maybe(number),
   maxmem: maybe(number),
   uptime: maybe(number),
+  storage: maybe(text),
+  shared: maybe(flag),
+  disk: maybe(number),
+  maxdisk: maybe(number),
   /** The name of an SDN zone, up to and since version 9.0. */
   sdn: maybe(text),
   network: maybe(text),
@@ -57,6 +61,10 @@ const networkInterface = z.object({
   type: text,
   active: maybe(flag),
   altnames: maybe(z.array(text)),
+  method: maybe(text),
+  method6: maybe(text),
+  cidr: maybe(text),
+  cidr6: maybe(text),
   address: maybe(text),
   address6: maybe(text),
   mtu: maybe(number),
@@ -105,7 +113,7 @@ const vnet = z.object({ vnet: text, zone: maybe(text), tag: maybe(text), state: 
 export const vnets = z.array(vnet);
 export type Vnet = z.output<typeof vnet>;
 
-const haResource = z.object({ sid: text, group: maybe(text), failback: maybe(flag) });
+const haResource = z.object({ sid: text, group: maybe(text), state: maybe(text), failback: maybe(flag) });
 export const haResources = z.array(haResource);
 export type HaResource = z.output<typeof haResource>;
 
@@ -117,6 +125,8 @@ const haRule = z.object({
   affinity: maybe(text),
   strict: maybe(flag),
   disable: maybe(flag),
+  /** The HA manager ignores a rule with errors. */
+  errors: maybe(z.record(z.string(), z.unknown())),
 });
 export const haRules = z.array(haRule);
 export type HaRule = z.output<typeof haRule>;
@@ -124,6 +134,14 @@ export type HaRule = z.output<typeof haRule>;
 const haGroup = z.object({ group: text, nodes: text, restricted: maybe(flag), nofailback: maybe(flag) });
 export const haGroups = z.array(haGroup);
 export type HaGroup = z.output<typeof haGroup>;
+
+export const nodeStatus = z.object({ cpuinfo: z.object({ vendor: maybe(text), model: text, flags: text }) });
+export const migrationCapabilities = z.object({ "has-dbus-vmstate": maybe(flag) });
+
+const replicationJob = z.object({ id: text, guest: text, target: text, disable: maybe(flag) });
+export const replicationJobs = z.array(replicationJob);
+export type ReplicationJob = z.output<typeof replicationJob>;
+export const replicationStates = z.array(z.object({ id: text, last_sync: maybe(number), fail_count: maybe(number) }));
 
 export const tasks = z.array(z.object({ upid: text, endtime: maybe(number) }));
 export const taskStatus = z.object({ status: text, exitstatus: maybe(text) });

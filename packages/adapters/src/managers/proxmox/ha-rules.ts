@@ -11,7 +11,7 @@ export interface HaConfig {
 }
 
 interface Cluster {
-  /** By `vm:100`. */
+  /** By `vm:100` or `ct:200`. */
   readonly vms: ReadonlyMap<string, VmId>;
   /** Nodes that are online and not in maintenance. */
   readonly available: ReadonlySet<string>;
@@ -26,7 +26,8 @@ export function haRulesOf({ resources, rules, groups }: HaConfig, cluster: Clust
   });
   const unknown: string[] = [];
   const ofRules = rules.flatMap(({ rule: name, type, nodes = "", affinity, ...rule }): readonly ManagedRule[] => {
-    const [members, isEnabled, isStrict] = [wordsOf(rule.resources), rule.disable !== true, rule.strict === true];
+    const [members, isStrict] = [wordsOf(rule.resources), rule.strict === true];
+    const isEnabled = rule.disable !== true && Object.keys(rule.errors ?? {}).length === 0;
     const vms = members.flatMap((sid) => cluster.vms.get(sid) ?? []);
     const isNegative = affinity === "negative";
     if (type === "resource-affinity")
@@ -63,7 +64,15 @@ function nodeRules(
     members.filter((sid) => isPreferring(sid) === wanted).flatMap((sid) => vms.get(sid) ?? []);
   const [returning, others] = [idsOf(true), idsOf(false)];
   const rules: readonly ManagedRule[] = [
-    { name, kind: "on", level: "must", vms: returning, hosts: best.map(({ node }) => node), isEnabled },
+    {
+      name,
+      kind: "on",
+      level: "must",
+      vms: returning,
+      hosts: best.map(({ node }) => node),
+      isEnabled,
+      preference: { nodes: listed, isStrict },
+    },
     {
       name: returning.length === 0 ? name : `${name}-without-failback`,
       kind: "on",

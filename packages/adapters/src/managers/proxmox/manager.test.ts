@@ -190,7 +190,11 @@ describe("reading", () => {
       nodes: [{ name: "pve1" }, { name: "pve2", hasPendingChanges: true }, { name: "pve3", silence: "hung" }],
     });
     const { hosts, vms } = await manager.read(signal);
-    expect(hosts.map(({ network }) => network.unknown !== undefined)).toEqual([false, true, true]);
+    expect(hosts.map(({ network }) => (network.unknown ?? network.pendingChanges) !== undefined)).toEqual([
+      false,
+      true,
+      true,
+    ]);
     expect(vms.map(({ name, nicsUnknown }) => [name, nicsUnknown !== undefined])).toEqual([
       ["db", true],
       ["web", false],

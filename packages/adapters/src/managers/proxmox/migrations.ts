@@ -7,10 +7,10 @@ import { TrunklineError, defined } from "@trunkline/model";
 import type { ManagedMove, ManagerMigrations, ManagerTask, MigrationStart } from "@trunkline/ports";
 import { LostAnswer } from "../https.ts";
 import { managerLimits } from "../limits.ts";
-import { anything, taskId, taskStatus, tasks } from "./answers.ts";
+import { anything, migrationCapabilities, taskId, taskStatus, tasks } from "./answers.ts";
 import { ApiError, explanationOf, nodePath, vmPath } from "./api.ts";
 import type { Params, ProxmoxApi } from "./api.ts";
-import { askPreconditions } from "./precheck.ts";
+import { askPreconditions, uncheckedPartners } from "./precheck.ts";
 import { requireTask, taskOf, taskPath } from "./tasks.ts";
 import type { Task, TaskLogs } from "./tasks.ts";
 
@@ -30,11 +30,16 @@ export class ProxmoxMigrations implements ManagerMigrations {
   async start(move: ManagedMove, rateBps: number | undefined, signal: AbortSignal): Promise<MigrationStart> {
     let params: Params;
     try {
+      const conditions = await askPreconditions(this.#api, move, signal);
+      const why = uncheckedPartners(conditions, move);
+      if (why !== undefined) return { kind: "refused", why };
       // Older versions refuse parameters that they do not know.
-      const keepsConnections = (await askPreconditions(this.#api, move, signal))["has-dbus-vmstate"] === true;
+      const keepsConnections =
+        conditions["has-dbus-vmstate"] === true && (await this.#takesConnections(move.target, signal));
       params = {
         target: move.target,
         online: 1,
+        ...(move.copiesDisks === true && { "with-local-disks": 1 }),
         ...(rateBps !== undefined && { bwlimit: Math.max(1, Math.floor(rateBps / 8 / 1024)) }),
         ...(keepsConnections && { "with-conntrack-state": 1 }),
       };
@@ -81,6 +86,21 @@ export class ProxmoxMigrations implements ManagerMigrations {
     } catch (error) {
       if (error instanceof ApiError && error.status === 403)
         return `Proxmox VE refuses to stop the task: ${error.words}`;
+      throw error;
+    }
+  }
+
+  /** During an upgrade, the target may still have version 8, which lacks this call. */
+  async #takesConnections(node: string, signal: AbortSignal): Promise<boolean> {
+    try {
+      const answer = await this.#api.get(
+        `${nodePath(node)}/capabilities/qemu/migration`,
+        migrationCapabilities,
+        signal,
+      );
+      return answer["has-dbus-vmstate"] === true;
+    } catch (error) {
+      if (error instanceof ApiError && error.status === 501) return false;
       throw error;
     }
   }

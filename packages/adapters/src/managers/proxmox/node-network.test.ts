@@ -1,4 +1,4 @@
-/** The interfaces are model-written after Proxmox's manual and source code. No recording has bonds or SDN. */
+/** The interfaces are model-written after Proxmox's manual and source code.  */
 import { expect, test } from "vitest";
 import * as answers from "./answers.ts";
 import { nodeNetwork } from "./node-network.ts";
@@ -57,7 +57,10 @@ test("the kernel's VLANs take precedence over the file", () => {
   expect(
     networkOf([aware("eno1")], kernelWith([{ name: "eno1", primary_vlan: 1, vlans: ["10"] }])).uplinks,
   ).toMatchObject([{ trunks: [10] }]);
-  expect(networkOf([aware("eno1")], kernelWith([])).networks[0]?.unknown).toContain("eno1 is configured as a port");
+  expect(networkOf([aware("eno1")], kernelWith([])).networks[0]?.doubt).toContain("eno1 is configured as a port");
+  expect(networkOf([aware("eno2")], kernelWith([{ name: "eno1" }, { name: "tap100i0" }])).networks).toMatchObject([
+    { active: ["eno1"] },
+  ]);
 });
 
 test("a bond has a standby card only if it names a primary one", () => {
@@ -90,7 +93,10 @@ test.each<[Entry, Entry, number | undefined]>([
     { iface: "vmbr0", type: "OVSBridge", ovs_ports: "eno1" },
     { iface: "eno1", type: "OVSPort", ...port },
   ]);
-  expect([uplinks, networks[0]?.defaultVlan]).toEqual([[{ name: "eno1", switch: "vmbr0", ...trunk }], defaultVlan]);
+  expect([uplinks, networks[0]?.defaultVlan]).toEqual([
+    [{ name: "eno1", switch: "vmbr0", basis: "file", ...trunk }],
+    defaultVlan,
+  ]);
 });
 
 test.each<[string, readonly Entry[]]>([
@@ -99,8 +105,9 @@ test.each<[string, readonly Entry[]]>([
   ["its own commands", [aware("eno1", { options: ["post-up bridge vlan del dev eno1 vid 10"] })]],
   ["no device", [plain("eno1", { active: undefined })]],
   ["two tags", [plain("eno1.5.6")]],
-])("a bridge with %s is unknown", (_, entries) => {
-  expect(networkOf(entries).networks[0]?.unknown).toContain("vmbr0 on pve1");
+])("a bridge with %s proves nothing", (_, entries) => {
+  const { unknown, doubt } = networkOf(entries).networks[0] ?? {};
+  expect(unknown ?? doubt).toContain("vmbr0 on pve1");
 });
 
 test("only applied VNets of VLAN zones are understood", () => {
@@ -120,7 +127,8 @@ test("only applied VNets of VLAN zones are understood", () => {
   });
   expect(vnetIn({ nodes: "pve2,pve3" })).toBeUndefined();
   expect(vnetIn({ type: "evpn" })?.unknown).toContain("evpn");
-  expect(vnetIn({}, { state: "changed" })?.unknown).toContain("not applied");
+  expect(vnetIn({}, { state: "changed", pending: { tag: 20 } })).toEqual(vnetIn({}));
+  expect(vnetIn({}, { state: "new" })).toBeUndefined();
 });
 
 test("finds the interface in the migration network", () => {

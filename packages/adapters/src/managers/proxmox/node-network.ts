@@ -34,10 +34,12 @@ interface Cable {
   readonly standby: readonly string[];
 }
 
-type Trunk = Pick<ManagedUplink, "trunks" | "native">;
+type Trunk = Pick<ManagedUplink, "trunks" | "native" | "basis" | "hasOwnVlans">;
 
 /** Free-form lines of the file that can change VLANs or ports. */
 export const changesVlans = /\b(?:vlan|vids?|pvid|master|brctl|ovs-vsctl|ovs_extra|untagged)\b/i;
+
+export const bondMaster = /^bond[-_]master ([\w.-]+)$/;
 
 export function nodeNetwork(answers: NodeAnswers): ManagedHostNetwork {
   const { node, interfaces, hasChanges } = answers;
@@ -50,7 +52,9 @@ export function nodeNetwork(answers: NodeAnswers): ManagedHostNetwork {
   const networks = [...bridges, ...answers.vnets.flatMap((vnet) => vnetOf(vnet, bridges, answers) ?? [])];
   const byName = (left: { name: string }, right: { name: string }): number => (left.name < right.name ? -1 : 1);
   return defined({
-    unknown: hasChanges ? `the network configuration of ${node} has changes that were not applied` : undefined,
+    // Every installation has a bridge, but the API does not read the files that /etc/network/interfaces sources.
+    unknown: bridges.length === 0 ? `${node} lists no bridge, so its bridges may be in a sourced file` : undefined,
+    pendingChanges: hasChanges ? ("included" as const) : undefined,
     uplinks: stack.uplinks().toSorted(byName),
     networks: networks.toSorted(byName),
     migration: migrationOf(answers),
@@ -62,33 +66,50 @@ class Stack {
   readonly #entries: ReadonlyMap<string, NetworkInterface>;
   readonly #trunks = new Map<string, { readonly cable: Cable; readonly bridge: string; readonly trunk: Trunk }>();
 
+  /** VLAN devices that Proxmox VE takes over for tagged NICs. */
+  readonly #adopted = new Set<string>();
+
   constructor(answers: NodeAnswers) {
     this.#answers = answers;
     this.#entries = new Map(answers.interfaces.map((entry) => [entry.iface, entry]));
   }
 
   linuxBridge(bridge: NetworkInterface): ManagedNetwork {
-    const base = { name: bridge.iface, kind: "linux-bridge", switch: bridge.iface } as const;
-    const ports = wordsOf(bridge.bridge_ports);
     const kernel = this.#answers.kernel.find(({ name }) => name === bridge.iface);
-    const uncertainty = this.#doubtAbout(bridge, ports, kernel);
-    if (uncertainty !== undefined) return unknownNetwork(base, uncertainty);
+    const [configured, present] = [wordsOf(bridge.bridge_ports), this.#portsIn(kernel, bridge)];
+    const ports = present.length > 0 ? present : configured;
+    const doubt =
+      kernel === undefined
+        ? this.#doubtAbout(bridge, ports)
+        : ports.length > present.length
+          ? `${ports.join(", ")} is configured as a port of ${this.#name(bridge)}, but is none`
+          : undefined;
+    const base = { name: bridge.iface, kind: "linux-bridge", switch: bridge.iface, ...defined({ doubt }) } as const;
+    if ([bridge.iface, ...ports].some((name) => this.#entries.get(name)?.["vlan-protocol"] === "802.1ad"))
+      return unknownNetwork(base, `${this.#name(bridge)} uses 802.1ad`);
     const [first = "", ...more] = ports;
     const device = this.#vlanDevice(first);
-    if (device !== undefined && more.length === 0) return this.#onVlanDevice(bridge, device);
-    const cables = ports.flatMap((port) => this.#cable(port) ?? []);
-    if (cables.length < ports.length)
-      return unknownNetwork(
-        base,
-        `${this.#name(bridge)} has ports that are neither cards nor bonds (${ports.join(", ")})`,
-      );
+    if (device !== undefined && more.length === 0) return { ...base, ...this.#onVlanDevice(bridge, device) };
+    // The kernel's VLANs of a port count, whatever is behind the port.
+    const cables = ports.flatMap((port) => this.#cable(port, kernel?.vlan_filtering === true) ?? []);
+    if (cables.length < ports.length) return unknownNetwork(base, this.#strangePorts(bridge, ports));
     const isAware = kernel?.vlan_filtering ?? bridge.bridge_vlan_aware === true;
+    const isScripted = kernel === undefined && this.#withCommands(bridge, ports) !== undefined;
     for (const cable of cables) {
-      const trunk = isAware ? awareTrunk(bridge, cable.entry, kernel) : ({ trunks: "all" } as const);
+      const vlans = isAware ? awareTrunk(bridge, cable.entry, kernel) : ({ trunks: "all" } as const);
+      const trunk: Trunk = {
+        ...(!isScripted && vlans),
+        basis: present.length > 0 ? "kernel" : "file",
+        ...(cable.entry.bridge_vids !== undefined && { hasOwnVlans: true }),
+      };
       this.#trunks.set(cable.entry.iface, { cable, bridge: bridge.iface, trunk });
     }
-    const defaultVlan = isAware ? 1 : networkVlan.untagged;
-    return { ...base, vlan: networkVlan.all, defaultVlan, ...uplinksOf(cables), mtu: mtuOf(bridge, cables) };
+    return {
+      ...base,
+      ...pathOf(bridge, cables),
+      defaultVlan: isAware ? 1 : networkVlan.untagged,
+      ...(!isAware && { traditional: { hostDevices: this.#claimVlanDevices(bridge.iface, ports) } }),
+    };
   }
 
   openVswitch(bridge: NetworkInterface): ManagedNetwork {
@@ -97,33 +118,34 @@ class Stack {
     const ports = [...new Set([...wordsOf(bridge.ovs_ports), ...members.map(({ iface }) => iface)])].filter(
       (port) => this.#entries.get(port)?.type !== "OVSIntPort",
     );
-    const uncertainty = this.#doubtAbout(bridge, ports, undefined);
-    if (uncertainty !== undefined) return unknownNetwork(base, uncertainty);
     const cables = ports.flatMap((port) => this.#cable(port) ?? []);
-    if (cables.length < ports.length)
-      return unknownNetwork(
-        base,
-        `${this.#name(bridge)} has ports that are neither cards nor bonds (${ports.join(", ")})`,
-      );
-    const trunks = cables.map((cable) => ({ cable, ...openVswitchTrunk(cable.entry) }));
-    for (const { cable, trunk } of trunks) this.#trunks.set(cable.entry.iface, { cable, bridge: bridge.iface, trunk });
+    if (cables.length < ports.length) return unknownNetwork(base, this.#strangePorts(bridge, ports));
+    const isScripted = this.#withCommands(bridge, ports) !== undefined;
+    const trunks = cables.map((cable) => ({
+      cable,
+      ...(isScripted ? { trunk: {}, passesUntagged: true } : openVswitchTrunk(cable.entry)),
+    }));
+    for (const { cable, trunk } of trunks)
+      this.#trunks.set(cable.entry.iface, { cable, bridge: bridge.iface, trunk: { ...trunk, basis: "file" } });
     return {
       ...base,
-      vlan: networkVlan.all,
+      ...pathOf(bridge, cables),
       ...(trunks.every(({ passesUntagged }) => passesUntagged) && { defaultVlan: networkVlan.untagged }),
-      ...uplinksOf(cables),
-      mtu: mtuOf(bridge, cables),
+      ...defined({ doubt: this.#doubtAbout(bridge, ports) }),
     };
   }
 
-  /** Call it after all bridges were converted. */
+  /**
+   * Call it after all bridges were converted. The state of the links stays unknown: `active` means only
+   * "administratively up", and Proxmox VE caches it until the file changes.
+   */
   uplinks(): readonly ManagedUplink[] {
     return this.#answers.interfaces.flatMap((entry) => {
       const own = this.#trunks.get(entry.iface);
-      const subinterfaces = this.#subinterfacesOf(entry.iface, own?.bridge);
+      const subinterfaces = this.#subinterfacesOf(entry.iface);
       const cable = own?.cable ?? (subinterfaces.length > 0 ? this.#cable(entry.iface) : undefined);
       if (cable === undefined) return [];
-      const { trunks, native } = own?.trunk ?? { trunks: [] };
+      const { trunks, ...trunk }: Trunk = own?.trunk ?? { trunks: [], basis: "file" };
       const all =
         typeof trunks === "object" ? [...new Set([...trunks, ...subinterfaces])].sort((a, b) => a - b) : trunks;
       return [...cable.active, ...cable.standby].map((name): ManagedUplink => {
@@ -133,11 +155,10 @@ class Stack {
           switch: own?.bridge,
           bond: name === entry.iface ? undefined : entry.iface,
           trunks: all,
-          native,
+          ...trunk,
           subinterfaces: subinterfaces.length > 0 ? subinterfaces : undefined,
           mac: macOf(card),
           mtu: entry.mtu ?? card?.mtu,
-          isUp: card?.active === true && entry.active !== false ? undefined : false,
         });
       });
     });
@@ -147,34 +168,49 @@ class Stack {
     return `${iface} on ${this.#answers.node}`;
   }
 
-  #doubtAbout(
-    bridge: NetworkInterface,
-    ports: readonly string[],
-    kernel: KernelBridge | undefined,
-  ): string | undefined {
-    if (bridge.active !== true) return `${this.#name(bridge)} is not active`;
-    const entries = [bridge, ...ports.flatMap((port) => this.#entries.get(port) ?? [])];
-    if (entries.some((entry) => entry["vlan-protocol"] === "802.1ad")) return `${this.#name(bridge)} uses 802.1ad`;
-    const custom = entries.find((entry) =>
-      optionsOf(entry).some((line) => changesVlans.test(line) && !/^bridge[-_]pvid \d+$/.test(line)),
-    );
-    // The kernel's list includes the effect of such lines.
-    if (custom !== undefined && kernel === undefined)
-      return `${this.#name(custom)} has its own commands for VLANs or ports in /etc/network/interfaces`;
-    const missing = ports.find(
-      (port) => kernel !== undefined && kernelPort(kernel, port, this.#entries.get(port)) === undefined,
-    );
-    return missing === undefined
-      ? undefined
-      : `${missing} is configured as a port of ${this.#name(bridge)}, but is none`;
+  #strangePorts(bridge: NetworkInterface, ports: readonly string[]): string {
+    return `${this.#name(bridge)} has ports that are neither cards nor bonds (${ports.join(", ")})`;
   }
 
-  #cable(name: string): Cable | undefined {
+  /** Returns the kernel's ports by their names in the file. Those of guests and VNets are not in the file. */
+  #portsIn(kernel: KernelBridge | undefined, bridge: NetworkInterface): readonly string[] {
+    const configured = wordsOf(bridge.bridge_ports);
+    return (kernel?.ports ?? []).flatMap(({ name }) => {
+      if (configured.includes(name) || this.#vlanDevice(name) !== undefined) return [name];
+      const entry =
+        this.#entries.get(name) ?? this.#answers.interfaces.find(({ altnames }) => altnames?.includes(name) === true);
+      return entry?.iface ?? [];
+    });
+  }
+
+  #withCommands(bridge: NetworkInterface, ports: readonly string[]): NetworkInterface | undefined {
+    return [bridge, ...ports.flatMap((port) => this.#entries.get(port) ?? [])].find((entry) =>
+      optionsOf(entry).some((line) => changesVlans.test(line) && !/^bridge[-_]pvid \d+$/.test(line)),
+    );
+  }
+
+  /** For a bridge that the kernel's list lacks. */
+  #doubtAbout(bridge: NetworkInterface, ports: readonly string[]): string | undefined {
+    if (bridge.active !== true) return `${this.#name(bridge)} is not reported as active`;
+    const custom = this.#withCommands(bridge, ports);
+    return custom && `${this.#name(custom)} has its own commands for VLANs or ports in /etc/network/interfaces`;
+  }
+
+  /** @param takesAnyType false: only cards and bonds are cables. */
+  #cable(name: string, takesAnyType = false): Cable | undefined {
     const entry = this.#entries.get(name);
-    if (entry?.type === "eth" || entry?.type === "OVSPort") return { entry, active: [name], standby: [] };
-    if (entry?.type !== "bond" && entry?.type !== "OVSBond") return undefined;
-    const cards = wordsOf(entry.slaves ?? entry.ovs_bonds);
-    if (cards.length === 0 || cards.some((card) => this.#entries.get(card)?.type !== "eth")) return undefined;
+    if (entry === undefined) return undefined;
+    // Proxmox VE derives the type from the name, so only the members show that an entry is a bond.
+    const members = this.#answers.interfaces.filter((one) =>
+      optionsOf(one).some((line) => bondMaster.exec(line)?.[1] === name),
+    );
+    const cards = [
+      ...new Set([...wordsOf(entry.slaves ?? entry.ovs_bonds), ...members.map(({ iface }) => iface)]),
+    ].filter((card) => card !== "none");
+    if (cards.length === 0)
+      return takesAnyType || ["eth", "OVSPort", "bond"].includes(entry.type)
+        ? { entry, active: [name], standby: [] }
+        : undefined;
     // Without a primary card, any card may be the active one.
     const primary = cards.find((card) => entry.bond_mode === "active-backup" && card === entry["bond-primary"]);
     return primary === undefined
@@ -201,23 +237,51 @@ class Stack {
     const isPlain =
       entry?.type === "bridge" && wordsOf(entry.bridge_ports).every((port) => this.#cable(port) !== undefined);
     if (!isPlain) return unknownNetwork(base, `${this.#name(bridge)} is built on ${lower}, which is not understood`);
-    const { defaultVlan: _own, ...below } = this.linuxBridge(entry);
+    const { defaultVlan: _own, traditional: _devices, ...below } = this.linuxBridge(entry);
     return { ...below, name: bridge.iface, vlan, mtu: Math.min(bridge.mtu ?? Infinity, below.mtu ?? ethernetMtu) };
   }
 
-  /** Tagged NICs of a plain bridge join the bridge `vmbr0v10`, so its VLAN device takes no frames from them. */
-  #subinterfacesOf(cable: string, bridge: string | undefined): readonly number[] {
+  #vlanDevices(): readonly { readonly name: string; readonly lower: string; readonly vlan: number }[] {
     const named = this.#answers.interfaces.flatMap((entry) => [entry.iface, ...wordsOf(entry.bridge_ports)]);
-    const isPlain = this.#trunks.get(cable)?.trunk.trunks === "all";
-    const vlans = named.flatMap((name) => {
+    const inKernel = this.#answers.kernel.flatMap(({ ports }) => ports.map(({ name }) => name));
+    return [...new Set([...named, ...inKernel])].flatMap((name) => {
       const device = this.#vlanDevice(name);
-      if (device?.lower !== cable) return [];
-      const isShared = isPlain && wordsOf(this.#entries.get(`${bridge}v${device.vlan}`)?.bridge_ports).includes(name);
-      return isShared ? [] : [device.vlan];
+      return device === undefined ? [] : [{ name, ...device }];
     });
-    return [...new Set(vlans)].sort((a, b) => a - b);
+  }
+
+  /**
+   * For a NIC with tag 10 on a traditional bridge, Proxmox VE puts `eno1.10` into the bridge `vmbr0v10`. Neither that
+   * device nor `vmbr0.10` then delivers frames to the node.
+   * @returns those of these devices that the node uses.
+   */
+  #claimVlanDevices(bridge: string, ports: readonly string[]) {
+    return this.#vlanDevices().flatMap(({ name, lower, vlan }) => {
+      const owner = this.#answers.interfaces.find((entry) => wordsOf(entry.bridge_ports).includes(name));
+      const isInOtherBridge = owner !== undefined && owner.iface !== `${bridge}v${vlan}`;
+      const isAdopted = ports.includes(lower) && name === `${lower}.${vlan}` && !isInOtherBridge;
+      if (isAdopted) this.#adopted.add(name);
+      const isUsed = isInOtherBridge || hasAddress(this.#entries.get(name));
+      return isUsed && (isAdopted || lower === bridge) ? [{ name, vlan }] : [];
+    });
+  }
+
+  #subinterfacesOf(cable: string): readonly number[] {
+    const own = this.#vlanDevices().filter(({ name, lower }) => lower === cable && !this.#adopted.has(name));
+    return [...new Set(own.map(({ vlan }) => vlan))].sort((a, b) => a - b);
   }
 }
+
+const hasAddress = (entry: NetworkInterface | undefined): boolean =>
+  (entry?.address ?? entry?.address6) !== undefined ||
+  [entry?.method, entry?.method6].some((method) => method === "dhcp" || method === "auto");
+
+const pathOf = (bridge: NetworkInterface, cables: readonly Cable[]) => ({
+  vlan: networkVlan.all,
+  ...uplinksOf(cables),
+  mtu: mtuOf(bridge, cables),
+  ...defined({ address: cables.length === 0 ? (bridge.cidr ?? bridge.cidr6) : undefined }),
+});
 
 const ethernetMtu = 1_500;
 
@@ -278,6 +342,8 @@ function openVswitchTrunk(port: NetworkInterface): { readonly trunk: Trunk; read
   const parts = wordsOf(list);
   const tagged = parts.filter((part) => part !== "0");
   const trunks: Trunk["trunks"] = list === undefined ? "all" : tagged.length === 0 ? [] : vlanList(tagged.join());
+  // Without a tag, the native VLAN is 0.
+  if (mode === "native-untagged" && tagText === undefined) return { trunk: defined({ trunks }), passesUntagged: true };
   if (mode === "trunk")
     return { trunk: defined({ trunks }), passesUntagged: list === undefined || parts.includes("0") };
   if (mode === "access" && tag !== undefined) return { trunk: { trunks: [], native: tag }, passesUntagged: false };
@@ -285,13 +351,12 @@ function openVswitchTrunk(port: NetworkInterface): { readonly trunk: Trunk; read
   return { trunk: isNative ? defined({ trunks, native: tag }) : {}, passesUntagged: false };
 }
 
-/** @returns undefined if the node is not in the VNet's zone. */
+/** @returns undefined if the VNet was never applied, or if the node is not in its zone. */
 function vnetOf(vnet: Vnet, bridges: readonly ManagedNetwork[], answers: NodeAnswers): ManagedNetwork | undefined {
   const { node, zones, failedZones } = answers;
   const base = { name: vnet.vnet, kind: "vnet", switch: vnet.vnet } as const;
   const zone = zones.find((one) => one.zone === vnet.zone);
-  if (vnet.state !== undefined || zone?.state !== undefined)
-    return unknownNetwork(base, `the VNet ${vnet.vnet} or its zone has changes that were not applied`);
+  if (vnet.state === "new") return undefined;
   if (zone === undefined) return unknownNetwork(base, `the zone of the VNet ${vnet.vnet} is not listed`);
   if (zone.nodes !== undefined && !wordsOf(zone.nodes).includes(node)) return undefined;
   if (zone.type !== "vlan")
@@ -299,7 +364,7 @@ function vnetOf(vnet: Vnet, bridges: readonly ManagedNetwork[], answers: NodeAns
       base,
       `${vnet.vnet} is in an SDN zone of the type ${zone.type}, whose paths Trunkline cannot follow`,
     );
-  if (failedZones.has(zone.zone)) return unknownNetwork(base, `the SDN zone ${zone.zone} is not ready on ${node}`);
+
   const [below, vlan] = [bridges.find(({ name }) => name === zone.bridge), parseVlan(vnet.tag)];
   if (below?.vlan !== networkVlan.all || below.unknown !== undefined || vlan === undefined)
     return unknownNetwork(
@@ -307,7 +372,16 @@ function vnetOf(vnet: Vnet, bridges: readonly ManagedNetwork[], answers: NodeAns
       below?.unknown ?? `the bridge or tag of the VNet ${vnet.vnet} on ${node} is not understood`,
     );
   const mtu = Math.min(zone.mtu ?? Infinity, below.mtu ?? ethernetMtu);
-  return { ...base, switch: below.switch, vlan, active: below.active, standby: below.standby, mtu };
+  const doubt = failedZones.has(zone.zone) ? `the SDN zone ${zone.zone} is not ready on ${node}` : below.doubt;
+  return {
+    ...base,
+    switch: below.switch,
+    vlan,
+    active: below.active,
+    standby: below.standby,
+    mtu,
+    ...defined({ doubt }),
+  };
 }
 
 function migrationOf({ interfaces, migration }: NodeAnswers): ManagedHostNetwork["migration"] {

@@ -13,6 +13,7 @@ import { clusterState } from "./cluster-state.ts";
 import { migrationGrant } from "./rights.ts";
 
 interface Verdict {
+  readonly rule?: string;
   readonly severity: Severity;
   readonly message: string;
   readonly fix?: string;
@@ -55,7 +56,17 @@ async function nodeVerdicts(
   return [block(`${target} is in maintenance`, `on a node: ha-manager crm-command node-maintenance disable ${target}`)];
 }
 
-function vmVerdicts(answer: Preconditions, { vm, source, target }: ManagedMove): readonly Verdict[] {
+/** Returns why the HA manager would move more guests than the caller has checked. */
+export function uncheckedPartners(answer: Preconditions, { partners = [] }: ManagedMove): string | undefined {
+  const unchecked =
+    answer["dependent-ha-resources"]?.filter((sid) => !partners.includes(sid.replace(/^\w+:/, ""))) ?? [];
+  return unchecked.length === 0
+    ? undefined
+    : `the HA manager would also move ${unchecked.join(", ")}, which the last reading of its rules did not show`;
+}
+
+function vmVerdicts(answer: Preconditions, move: ManagedMove): readonly Verdict[] {
+  const { source, target, copiesDisks } = move;
   const verdicts: Verdict[] = [];
   const add = (names: readonly string[] | undefined, verdictOf: (list: string) => Verdict): void => {
     if (names !== undefined && names.length > 0) verdicts.push(verdictOf(names.join(", ")));
@@ -92,12 +103,11 @@ function vmVerdicts(answer: Preconditions, { vm, source, target }: ManagedMove):
     (list) => block(`the VM has a CD-ROM on local storage: ${list}`, "eject the CD-ROM"),
   );
   add(
-    volumes(({ cdrom, is_unused }) => cdrom !== true && is_unused !== true),
-    (list) =>
-      block(
-        `the VM has disks on local storage (${list}), and Trunkline leaves disk moves to Proxmox VE`,
-        `move the disks to shared storage, or run on ${source}: qm migrate ${vm} ${target} --online --with-local-disks`,
-      ),
+    volumes(({ cdrom, is_unused }) => cdrom !== true && is_unused !== true && copiesDisks !== true),
+    (list) => ({
+      rule: "disk-reachable",
+      ...block(`the VM has disks on local storage: ${list}`, "copy them with --copy-storage"),
+    }),
   );
   add(
     volumes(({ cdrom, is_unused }) => cdrom !== true && is_unused === true),
@@ -106,14 +116,14 @@ function vmVerdicts(answer: Preconditions, { vm, source, target }: ManagedMove):
       message: `Proxmox VE also copies the unused disks ${list}, which the prediction omits`,
     }),
   );
-  add(answer["dependent-ha-resources"], (list) => ({
-    severity: "warn",
-    message: `the HA manager also moves ${list}, whose networks this check does not cover`,
-    fix: "check these VMs with a dry run first",
-  }));
+  const unchecked = uncheckedPartners(answer, move);
+  if (unchecked !== undefined) verdicts.push(block(unchecked, "request the migration again"));
   if (verdicts.length > 0) return verdicts;
   return [
-    { severity: "pass", message: `Proxmox VE finds the VM's storage, devices and HA rules in order for ${target}` },
+    {
+      severity: "pass",
+      message: `Proxmox VE allows ${target} by the settings of the VM's storage, devices and HA rules`,
+    },
   ];
 }
 

@@ -26,9 +26,10 @@ import type { HaConfig } from "./ha-rules.ts";
 import { nodeNetwork } from "./node-network.ts";
 import type { NodeAnswers } from "./node-network.ts";
 import { taskOf } from "./tasks.ts";
-import type { TaskLogs } from "./tasks.ts";
+import type { Task, TaskLogs } from "./tasks.ts";
 import { VmConfigs } from "./vm-configs.ts";
 import type { Guest } from "./vm-configs.ts";
+import { NodeEquipment } from "./node-equipment.ts";
 
 interface Settings {
   readonly version: string;
@@ -37,6 +38,7 @@ interface Settings {
   readonly zones: readonly answers.Zone[];
   readonly vnets: readonly answers.Vnet[];
   readonly ha: HaConfig;
+  readonly replication: readonly answers.ReplicationJob[];
 }
 
 interface Cycle {
@@ -53,6 +55,7 @@ export class ProxmoxReader {
   readonly #clock: Clock;
   readonly #logs: TaskLogs;
   readonly #configs: VmConfigs;
+  readonly #equipment = new NodeEquipment();
   #settings: Settings;
   #hosts: ReadonlyMap<string, ManagedHost> = new Map();
   #vms: ReadonlyMap<string, ManagedVm> = new Map();
@@ -64,7 +67,15 @@ export class ProxmoxReader {
     this.#logs = logs;
     this.#configs = new VmConfigs(api, clock);
     const ha = { resources: [], rules: [], groups: [] };
-    this.#settings = { version: "unknown", options: undefined, peers: access.peers ?? [], zones: [], vnets: [], ha };
+    this.#settings = {
+      version: "unknown",
+      options: undefined,
+      peers: access.peers ?? [],
+      zones: [],
+      vnets: [],
+      ha,
+      replication: [],
+    };
   }
 
   async read(fresh: readonly string[], signal: AbortSignal): Promise<ManagerReading> {
@@ -80,11 +91,29 @@ export class ProxmoxReader {
     this.#api.usePeers(settings.peers);
     const cycle = { state, resources, settings, silent: new Map(state.silent), signal };
     const networks = await this.#readNetworks(cycle);
-    const guests = resources.filter(isGuest).filter(({ type, template }) => type === "qemu" && template !== true);
+    const guests = resources
+      .filter(isGuest)
+      .filter(({ type, template }) => (type === "qemu" || type === "lxc") && template !== true);
     await this.#configs.update(guests, fresh, cycle.silent, signal);
+    const answering = resources.filter(({ type, node = "" }) => type === "node" && !cycle.silent.has(node));
+    await this.#equipment.update(
+      answering,
+      settings.replication,
+      async (path, schema) =>
+        await this.#optional(path, schema, { signal }).catch((error: unknown) => {
+          if (!isNodeSilent(error)) throw error;
+          return undefined;
+        }),
+    );
     const hosts = state.nodes.map(({ name }) => this.#hostOf(name, networks.get(name), cycle, readAt));
-    const vms = guests.map((guest) => this.#vmOf(guest, cycle));
-    const ids = new Map(vms.map(({ key, id }) => [`vm:${key}`, id]));
+    const haStates = new Map(
+      settings.ha.resources.map(({ sid, state: wanted = "started" }) => [sid.replace(/^\w+:/, ""), wanted]),
+    );
+    // The list of resources gets the HA state of a new HA guest some seconds later.
+    const vms = guests.map((guest) =>
+      this.#vmOf({ ...guest, hastate: guest.hastate ?? haStates.get(guest.vmid) }, cycle),
+    );
+    const ids = new Map(vms.map(({ key, id, isContainer }) => [`${isContainer === true ? "ct" : "vm"}:${key}`, id]));
     const migrations = await this.#readMigrations(ids, cycle, remarks);
     const available = new Set(
       hosts.filter((host) => host.silent === undefined && !host.isInMaintenance).map(({ name }) => name),
@@ -104,7 +133,7 @@ export class ProxmoxReader {
       hosts,
       vms: withUniqueNames(vms),
       rules,
-      migrations,
+      ...migrations,
       peers: settings.peers,
       remarks: [...this.#api.remarks, ...remarks.sort((left, right) => (left.message < right.message ? -1 : 1))],
     };
@@ -137,7 +166,7 @@ export class ProxmoxReader {
   async #readSettings(remarks: ManagerRemark[], signal: AbortSignal): Promise<Settings> {
     const known = this.#settings;
     const about = (what: string, params: Params = {}) => ({ signal, remarks, what, params });
-    const [version, options, join, zones, vnets, resources, rules] = await Promise.all([
+    const [version, options, join, zones, vnets, resources, rules, replication] = await Promise.all([
       this.#optional("/version", answers.version, about("the version")),
       this.#optional("/cluster/options", answers.options, about("the cluster's options")),
       // A single node answers with an error.
@@ -146,6 +175,7 @@ export class ProxmoxReader {
       this.#optional("/cluster/sdn/vnets", answers.vnets, about("the VNets", { pending: 1 })),
       this.#optional("/cluster/ha/resources", answers.haResources, about("the HA resources")),
       this.#optional("/cluster/ha/rules", answers.haRules, about("the HA rules")),
+      this.#optional("/cluster/replication", answers.replicationJobs, about("the replication jobs")),
     ]);
     // Version 9 answers with an error once it has converted the groups into rules.
     const groups = resources?.some(({ group }) => group !== undefined)
@@ -157,6 +187,7 @@ export class ProxmoxReader {
       peers: join === undefined ? known.peers : peersOf(join, this.#access),
       zones: zones ?? known.zones,
       vnets: vnets ?? known.vnets,
+      replication: replication ?? known.replication,
       ha: {
         resources: resources ?? known.ha.resources,
         rules: rules ?? known.ha.rules,
@@ -207,6 +238,7 @@ export class ProxmoxReader {
             networks.set(node, {
               uplinks: [],
               networks: [],
+              isUnread: true,
               unknown: `the network of ${node} could not be read: ${explanationOf(error)}`,
             });
         }
@@ -236,7 +268,8 @@ export class ProxmoxReader {
       memoryMiB: maxmem === undefined ? (known?.memoryMiB ?? null) : mebibytes(maxmem),
       memoryUsedMiB: mem === undefined ? null : mebibytes(mem),
       containerMemoryMiB: mebibytes(containers.reduce((sum, container) => sum + (container.maxmem ?? 0), 0)),
-      network: network ?? { uplinks: [], networks: [], unknown: why ?? `${name} was not read` },
+      network: network ?? { uplinks: [], networks: [], isUnread: true, unknown: why ?? `${name} was not read` },
+      ...this.#equipment.ofNode(name, own),
     };
   }
 
@@ -254,12 +287,14 @@ export class ProxmoxReader {
       name: name ?? known?.name ?? `vm-${vmid}`,
       host: hostName(node),
       power,
+      ...(power === "other" && (known?.power === "running" || known?.wasRunning === true) && { wasRunning: true }),
       vcpus: maxcpu ?? known?.vcpus ?? 0,
       memoryMiB: maxmem === undefined ? (known?.memoryMiB ?? 0) : mebibytes(maxmem),
       cpuUsedRatio: isRunning && cpu !== undefined ? Math.min(1, cpu) : null,
       memoryInUseMiB: isRunning && mem !== undefined && mem > 0 ? mebibytes(mem) : null,
-      ...this.#configs.nicsOf(guest),
-      ...defined({ lock }),
+      ...this.#configs.devicesOf(guest),
+      ...defined({ lock, haState: hastate, replicas: this.#equipment.replicasOf(vmid) }),
+      ...(guest.type === "lxc" && { isContainer: true }),
       isHaManaged: hastate !== undefined && hastate !== "ignored",
     };
   }
@@ -270,18 +305,21 @@ export class ProxmoxReader {
       remarks,
       what: "the running tasks",
     });
-    const running = (listed ?? [])
-      .flatMap(({ upid, endtime }) => (endtime === undefined ? (taskOf(upid) ?? []) : []))
-      .filter(({ type, node }) => type === "qmigrate" && !silent.has(node));
+    const tasksThat = (hasEnded: boolean): readonly Task[] =>
+      (listed ?? [])
+        .flatMap(({ upid, endtime }) => ((endtime !== undefined) === hasEnded ? (taskOf(upid) ?? []) : []))
+        .filter(({ type, node }) => type === "qmigrate" && !silent.has(node));
+    const running = tasksThat(false);
     await inParallel(running, async (task) => {
       if (this.#logs.known(task).target === undefined) await this.#logs.read(task, signal);
     });
-    return running.flatMap((task): readonly ManagedMigration[] => {
+    const migrationOf = (task: Task): readonly ManagedMigration[] => {
       const [vm, { target }] = [ids.get(`vm:${task.vm}`), this.#logs.known(task)];
       if (vm === undefined) return [];
       const named = target === undefined ? {} : { target: hostName(target) };
       return [{ task: task.upid, vm, source: hostName(task.node), user: task.user, ...named }];
-    });
+    };
+    return { migrations: running.flatMap(migrationOf), endedMigrations: tasksThat(true).flatMap(migrationOf) };
   }
 }
 

@@ -5,10 +5,10 @@ import type { Clock } from "@trunkline/ports";
 import { z } from "zod";
 import type { HttpAnswer, HttpRequest, Transport } from "../https.ts";
 import { ProxmoxApi, apiRoot, jsonOf } from "./api.ts";
-import { changesVlans } from "./node-network.ts";
+import { bondMaster, changesVlans } from "./node-network.ts";
 import { ProxmoxReader } from "./reader.ts";
 import { TaskLogs } from "./tasks.ts";
-import { addsNics } from "./vm-configs.ts";
+import { addsNics } from "./guest-config.ts";
 
 export const proxmoxExchange = z.object({
   method: z.string(),
@@ -46,7 +46,7 @@ function withoutSecrets(path: string, data: unknown): unknown {
     Object.entries(fields.safeParse(data).data ?? {}).filter(([key]) => pattern.test(key));
   if (path.endsWith("/config")) {
     const hasOwnNics = only(/^args$/).some(([, args]) => addsNics.test(String(args)));
-    const kept = only(/^(?:net\d+|name|memory|cores|sockets|lock|template)$/);
+    const kept = only(/^(?:net\d+|name|memory|cpu|kvm|cores|sockets|lock|template)$/);
     return data && { ...Object.fromEntries(kept), ...(hasOwnNics && { args: "-netdev (removed)" }) };
   }
   if (path === "/cluster/options") return data && Object.fromEntries(only(/^(?:migration|crs)$/));
@@ -64,7 +64,7 @@ function withoutSecrets(path: string, data: unknown): unknown {
 /** Keeps of a free-form line only whether it changes VLANs. */
 const optionLines = (lines: unknown): readonly string[] =>
   (z.array(z.string()).safeParse(lines).data ?? []).flatMap((line) => {
-    if (/^bridge[-_][\w-]+ [\w -]+$/.test(line)) return [line];
+    if (/^bridge[-_][\w-]+ [\w -]+$/.test(line) || bondMaster.test(line)) return [line];
     return changesVlans.test(line) ? ["(removed: a command that may change a VLAN)"] : [];
   });
 

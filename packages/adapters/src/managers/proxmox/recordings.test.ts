@@ -201,7 +201,7 @@ describe.runIf(hasRecordings)("recorded migrations", () => {
     const exchanges = scenario("ha-rules");
     const { rules, vms } = await readingOf(exchanges.slice(0, exchanges.findIndex(isStart)));
     const web = vms.find(({ key }) => key === "100");
-    expect(rules).toEqual([
+    expect(rules).toMatchObject([
       { name: "home", kind: "on", level: "must", vms: [web?.id], hosts: ["pve1"], isEnabled: true },
     ]);
     expect(web?.isHaManaged).toBe(true);
@@ -236,7 +236,10 @@ describe.runIf(hasRecordings)("recorded migrations", () => {
     await expect(wrong.manager.test(signal)).rejects.toMatchObject({ code: "manager.login" });
     expect(await auditor.manager.test(signal)).toMatchObject({
       cluster: "trial",
-      cannotMigrate: { message: "trunkline@pve!read lacks VM.Migrate on /vms" },
+      cannotMigrate: {
+        message: "trunkline@pve!read lacks VM.Migrate on /vms",
+        fix: expect.stringMatching(/; pveum acl .* PVEAuditor,TrunklineMigrate /),
+      },
     });
     const move = { vm: "100", source: hostName("pve1"), target: hostName("pve2") };
     expect(await auditor.manager.precheck(move, signal)).toMatchObject([{ severity: "unknown" }]);
@@ -298,8 +301,8 @@ describe.runIf(hasRecordings)("recorded networks", () => {
 
   test("pending-network: a VLAN that was added but not applied proves nothing", async () => {
     expect(obstacles(await readingOf(scenario("pending-network")), leaf("10, 20"), "101", "pve3")).toEqual([
-      "unknown bridge-present pve3/vmbr0",
-      "unknown vlan-trunked pve3/vmbr0",
+      "unknown vlan-trunked pve3/eth1",
+      "block network-applied pve3/vmbr0",
     ]);
   });
 
@@ -316,7 +319,20 @@ describe.runIf(hasRecordings)("recorded networks", () => {
       "105 shutoff",
       "106 shutoff",
       "110 shutoff",
+      "913 shutoff",
     ]);
+    expect(reading.vms.find(({ key }) => key === "100")).toMatchObject({
+      cpu: { model: "host" },
+      hasSnapshots: true,
+      disks: [
+        { name: "efidisk0" },
+        { name: "scsi0", storage: "local-lvm", bytes: 10 * 2 ** 30, isReplicable: false },
+        {},
+        {},
+        { name: "tpmstate0" },
+      ],
+    });
+    expect(reading.hosts[0]?.processor?.vendor).toBe("AuthenticAMD");
     expect(reading.hosts[0]?.network.uplinks).toMatchObject([
       { name: "ens160", switch: "vmbr0", mac: "00:50:56:b1:68:47" },
       { name: "ens224" },

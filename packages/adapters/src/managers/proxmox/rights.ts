@@ -40,8 +40,9 @@ export function whyCannotMigrate(permissions: Permissions, user: string): Manage
   return isAllowed ? undefined : { message: `${user} lacks VM.Migrate on /vms`, fix: migrationGrant(user) };
 }
 
+/** A user's own roles replace those of its groups, so both roles are granted. The first command fails if the role exists. */
 export const migrationGrant = (user: string): string =>
-  `on a node: pveum role add TrunklineMigrate --privs VM.Migrate && ${grant(user, "/", "TrunklineMigrate")}`;
+  `on a node: pveum role add TrunklineMigrate --privs VM.Migrate; ${grant(user, "/", "PVEAuditor,TrunklineMigrate")}`;
 
 /** A token has only the rights that both it and its user have. */
 function grant(user: string, path: string, role: string): string {

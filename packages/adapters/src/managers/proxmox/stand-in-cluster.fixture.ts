@@ -178,6 +178,7 @@ export class StandInCluster {
       return ok(visible, node.hasPendingChanges === true ? { changes: "--- /etc/network/interfaces\n" } : {});
     }
     if (rest === "/sdn/zones/localnetwork/bridges") return ok(node.kernelBridges ?? []);
+    if (this.settings.has(path)) return ok(this.settings.get(path));
     if (rest.startsWith("/tasks")) return this.#ofTasks(name, user, method, rest, params);
     const [, vmid, action] = /^\/qemu\/(\d+)\/(.+)$/.exec(rest) ?? [];
     if (vmid === undefined) return refusal(501, `Method '${method} ${path}' not implemented`);
@@ -300,7 +301,7 @@ export class StandInCluster {
     params: ProxmoxExchange["params"],
   ): StandInAnswer {
     const unknown = Object.keys(params).find(
-      (key) => !["target", "online", "bwlimit", "with-conntrack-state"].includes(key),
+      (key) => !["target", "online", "bwlimit", "with-conntrack-state", "with-local-disks"].includes(key),
     );
     if (unknown !== undefined)
       return invalid(unknown, "property is not defined in schema and the schema does not allow additional properties");

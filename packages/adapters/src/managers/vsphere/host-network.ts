@@ -6,6 +6,9 @@ import { itemsOf, nameOf, plainName } from "./properties.ts";
 import type { VimObject } from "./properties.ts";
 import { find, findAll, isTrue, numberOf, textAt, textsAt } from "./xml.ts";
 import type { Element } from "./xml.ts";
+import { groupOfPort, isEveryVlan, policyOf, vlansInRanges } from "./port-groups.ts";
+import type { PortGroup } from "./port-groups.ts";
+import type { SwitchState } from "./switch-states.ts";
 
 export const hostNetworkPaths = [
   "network",
@@ -16,40 +19,12 @@ export const hostNetworkPaths = [
   "config.virtualNicManagerInfo.netConfig",
 ] as const;
 
-export interface PortGroup {
-  readonly id: string;
-  readonly name: string;
-  readonly config: Element | undefined;
-  readonly switchName: string;
-  readonly switchUuid: string | undefined;
-}
-
-/** Returns the distributed port groups by their key, without those of uplinks. */
-export function portGroupsOf(objects: ReadonlyMap<string, VimObject>): ReadonlyMap<string, PortGroup> {
-  const groups = [...objects.values()].filter(({ type }) => type === "DistributedVirtualPortgroup");
-  return new Map(
-    groups.flatMap((group) => {
-      const config = group.values.get("config");
-      if (isTrue(find(config, "uplink"))) return [];
-      const owner = objects.get(textAt(config, "distributedVirtualSwitch") ?? "");
-      const switchName = owner === undefined ? "a distributed switch" : nameOf(owner);
-      const own = {
-        id: group.id,
-        name: nameOf(group),
-        config,
-        switchName,
-        switchUuid: owner?.values.get("uuid")?.text,
-      };
-      return [[textAt(config, "key") ?? group.id, own] as const];
-    }),
-  );
-}
-
 /** @param hints the answer of `QueryNetworkHint`. */
 export function hostNetwork(
   host: VimObject,
   groups: ReadonlyMap<string, PortGroup>,
   hints: readonly Element[],
+  states: ReadonlyMap<string, SwitchState> = new Map(),
 ): ManagedHostNetwork {
   const cards = itemsOf(host, "config.network.pnic");
   if (cards.length === 0)
@@ -65,13 +40,28 @@ export function hostNetwork(
   const [standard, proxies] = [itemsOf(host, "config.network.vswitch"), itemsOf(host, "config.network.proxySwitch")];
   const uplinks = [...standard, ...proxies].flatMap((owner) => {
     const name = switchNameOf(owner);
+    const linked = cards.filter(
+      (card) => find(card, "linkSpeed") !== undefined && cardsOf(owner).includes(textAt(card, "device") ?? ""),
+    );
     return cardsOf(owner).map((device) => {
       const [card, hint] = [cards, hints].map((list) => list.find((one) => textAt(one, "device") === device));
       const lag = findAll(owner, "hostLag").find((one) =>
         cardsAtPorts(owner, findAll(one, "uplinkPort")).includes(device),
       );
       const bond = lag === undefined ? undefined : `${name}-${textAt(lag, "lagName") ?? textAt(lag, "lagKey")}`;
-      return { ...uplinkOf(device, card, hint), ...defined({ switch: name, bond, mtu: numberOf(find(owner, "mtu")) }) };
+      const state = states.get(textAt(owner, "dvsUuid") ?? "");
+      const spec = findAll(owner, "spec.backing.pnicSpec").find((one) => textAt(one, "pnicDevice") === device);
+      const port = textAt(spec, "uplinkPortKey");
+      const group = groupOfPort(groups, textAt(spec, "uplinkPortgroupKey"), port);
+      const lagConfig = lag && state?.lags.find((one) => textAt(one, "key") === textAt(lag, "lagKey"));
+      // The health check needs a second uplink that answers its frames.
+      const health = linked.length < 2 ? undefined : healthOf(state, host.id, port);
+      return {
+        ...uplinkOf(device, card, hint),
+        ...defined({ switch: name, bond, mtu: numberOf(find(owner, "mtu")), health }),
+        trunks: trunksOf(group, lagConfig),
+        ...(isBlocked(group) && { isUp: false }),
+      };
     });
   });
   const attached = new Set(itemsOf(host, "network").map(({ text }) => text));
@@ -86,13 +76,41 @@ export function hostNetwork(
       );
       // A host has only those NSX segments of its switch that belong to its transport zones.
       const isPresent = attached.has(group.id) || (proxy !== undefined && !isNsx(group.config));
-      return isPresent ? [distributedNetwork(group, proxy, nameOf(host))] : [];
+      return isPresent && !group.isUplink ? [distributedNetwork(group, proxy, nameOf(host))] : [];
     }),
   ];
   return defined({ uplinks, networks: withoutNamesakes(networks), migration: migrationOf(host, groups) });
 }
 
 const switchNameOf = (owner: Element): string => plainName(textAt(owner, "dvsName") ?? textAt(owner, "name") ?? "");
+
+const isBlocked = (group: PortGroup | undefined): boolean => isTrue(find(policyOf(group, "blocked"), "value"));
+
+/** The range of a LAG replaces that of the uplink port group (vSphere API, `VMwareDvsLagVlanConfig`). */
+function trunksOf(group: PortGroup | undefined, lag: Element | undefined): ManagedUplink["trunks"] {
+  const ranges = [find(lag, "vlan"), policyOf(group, "vlan")]
+    .map((spec) => findAll(spec, "vlanId").filter(({ children }) => children.length > 0))
+    .find(({ length }) => length > 0);
+  const vlans = ranges && vlansInRanges(ranges);
+  return vlans === undefined || isEveryVlan(vlans) ? "all" : vlans.filter((vlan) => vlan > 0);
+}
+
+function healthOf(state: SwitchState | undefined, host: string, port: string | undefined): ManagedUplink["health"] {
+  const results = state?.health.get(host)?.filter((result) => (textAt(result, "uplinkPortKey") ?? port) === port) ?? [];
+  if (results.length === 0) return undefined;
+  const vlans = (field: string): readonly number[] =>
+    vlansInRanges(results.flatMap((result) => findAll(result, field)));
+  return {
+    // An old success is no evidence.
+    trunked: state?.problem === undefined ? vlans("trunkedVlan") : [],
+    untrunked: vlans("untrunkedVlan"),
+    smallMtu: vlans("vlanNotSupportSwitchMtu"),
+    hasTeamingMismatch: results.some((result) => textAt(result, "teamingStatus")?.endsWith("Mismatch") === true),
+  };
+}
+
+const teamingOf = (policy: Element | undefined, notify: Element | undefined) =>
+  defined({ usesIpHash: policy && policy.text === "loadbalance_ip", notifiesSwitches: notify && isTrue(notify) });
 
 function uplinkOf(name: string, card: Element | undefined, hint: Element | undefined): ManagedUplink {
   const megabits = numberOf(find(card, "linkSpeed.speedMb"));
@@ -101,7 +119,7 @@ function uplinkOf(name: string, card: Element | undefined, hint: Element | undef
   );
   return defined({
     name,
-    trunks: "all" as const,
+
     mac: macText(textAt(card, "mac") ?? ""),
     speedBps: megabits === undefined || megabits === 0 ? undefined : megabits * 1e6,
     // A card without a link has no speed.
@@ -132,18 +150,20 @@ function neighbourOf(hint: Element | undefined): ManagedNeighbour | undefined {
   ] as const;
   const filled = (texts: readonly (string | undefined)[]) =>
     texts.flatMap((text) => (text === undefined || text.trim() === "" ? [] : [text.trim()]));
+  const native = defined({ nativeVlan: parseVlan(textAt(cdp, "vlan")) });
   return neighbours
-    .map(({ protocol, names, ports }) => ({ protocol, names: filled(names), ports: filled(ports) }))
+    .map(({ protocol, names, ports }) => ({ protocol, names: filled(names), ports: filled(ports), ...native }))
     .find(({ names, ports }) => names.length > 0 && ports.length > 0);
 }
 
 function standardNetwork(group: Element, owner: Element | undefined, cards: readonly string[]): ManagedNetwork {
   const name = plainName(textAt(group, "spec.name") ?? "");
   const vlan = numberOf(find(group, "spec.vlanId"));
-  const order =
-    find(group, "computedPolicy.nicTeaming.nicOrder") ??
-    find(group, "spec.policy.nicTeaming.nicOrder") ??
-    find(owner, "spec.policy.nicTeaming.nicOrder");
+  const teaming = (field: string): Element | undefined =>
+    find(group, `computedPolicy.nicTeaming.${field}`) ??
+    find(group, `spec.policy.nicTeaming.${field}`) ??
+    find(owner, `spec.policy.nicTeaming.${field}`);
+  const order = teaming("nicOrder");
   const listed = (role: string): readonly string[] => textsAt(order, role).filter((card) => cards.includes(card));
   return defined({
     name,
@@ -152,6 +172,7 @@ function standardNetwork(group: Element, owner: Element | undefined, cards: read
     vlan: vlan ?? networkVlan.all,
     active: order === undefined ? cards : listed("activeNic"),
     standby: listed("standbyNic"),
+    ...teamingOf(teaming("policy"), teaming("notifySwitches")),
     mtu: numberOf(find(owner, "mtu")),
     unknown:
       owner === undefined || vlan === undefined
@@ -163,11 +184,8 @@ function standardNetwork(group: Element, owner: Element | undefined, cards: read
 const isNsx = (config: Element | undefined): boolean =>
   textAt(config, "backingType") === "nsx" || find(config, "logicalSwitchUuid") !== undefined;
 
-function distributedNetwork(
-  { name, config, switchName }: PortGroup,
-  proxy: Element | undefined,
-  host: string,
-): ManagedNetwork {
+function distributedNetwork(group: PortGroup, proxy: Element | undefined, host: string): ManagedNetwork {
+  const { name, config, switchName } = group;
   const base = {
     name,
     kind: "distributed-port-group",
@@ -182,7 +200,7 @@ function distributedNetwork(
   });
   // An overlay reports VLAN 0, which does not mean untagged.
   if (isNsx(config)) return unknown(`${name} is an NSX segment, whose paths Trunkline cannot follow`);
-  const spec = find(config, "defaultPortConfig.vlan");
+  const spec = policyOf(group, "vlan");
   if (spec?.type?.endsWith("PvlanSpec") === true) return unknown(`${name} uses a private VLAN`);
   const isTrunk = spec?.type?.endsWith("TrunkVlanSpec") === true;
   const vlan = isTrunk
@@ -191,9 +209,7 @@ function distributedNetwork(
       ? numberOf(find(spec, "vlanId"))
       : undefined;
   if (vlan === undefined) return unknown(`vCenter does not report the VLAN of ${name}`);
-  if (["vlanOverrideAllowed", "uplinkTeamingOverrideAllowed"].some((field) => isTrue(find(config, `policy.${field}`))))
-    return unknown(`${name} lets single ports override its VLAN or its uplinks`);
-  const order = find(config, "defaultPortConfig.uplinkTeamingPolicy.uplinkPortOrder");
+  const order = policyOf(group, "uplinkTeamingPolicy.uplinkPortOrder");
   if (proxy === undefined || order === undefined)
     return unknown(`vCenter does not report the uplinks of ${name} on ${host}`);
   // A port group names uplinks or link groups. The host maps these names to ports, and the ports to cards.
@@ -204,12 +220,20 @@ function distributedNetwork(
       return cardsAtPorts(proxy, lag === undefined ? own : findAll(lag, "uplinkPort"));
     });
   const mtu = numberOf(find(proxy, "mtu"));
+  const trunks = isTrunk ? vlansInRanges(findAll(spec, "vlanId")) : undefined;
+  const teaming = (field: string): Element | undefined =>
+    find(policyOf(group, `uplinkTeamingPolicy.${field}`), "value");
+  const usesLag = findAll(proxy, "hostLag").some((lag) =>
+    textsAt(order, "activeUplinkPort").includes(textAt(lag, "lagName") ?? ""),
+  );
   return {
     ...base,
     vlan,
     active: cardsOf("activeUplinkPort"),
     standby: cardsOf("standbyUplinkPort"),
-    ...defined({ mtu }),
+    ...defined({ mtu, trunks: trunks === undefined || isEveryVlan(trunks) ? undefined : trunks }),
+    ...teamingOf(usesLag ? undefined : teaming("policy"), teaming("notifySwitches")),
+    ...(isBlocked(group) && { isBlocked: true }),
   };
 }
 

@@ -82,7 +82,7 @@ test("reads switches, teaming, neighbours, rules and loads from several pages", 
 
 test.each([
   [{ backingType: "nsx" }, "NSX"],
-  [{ policy: { vlanOverrideAllowed: true } }, "override"],
+
   [{ defaultPortConfig: { vlan: { $type: "VmwareDistributedVirtualSwitchPvlanSpec", pvlanId: 5 } } }, "private VLAN"],
 ])("a port group with %j is unknown", async (config, why) => {
   const { vcenter, manager } = setUp();

@@ -41,7 +41,7 @@ const specOf = ({ paths, objects }: Query): Fields => ({
   objectSet: objects,
 });
 
-const pageLimits = { timeoutMs: managerLimits.pageMs, answerBytes: managerLimits.pageBytes };
+export const pageLimits = { timeoutMs: managerLimits.pageMs, answerBytes: managerLimits.pageBytes };
 
 const tooManyPages = ({ host }: Session): TrunklineError =>
   new TrunklineError(

@@ -14,8 +14,10 @@ import { derivedId, inParallel, mebibytes, withUniqueNames } from "../cycle.ts";
 import { managerLimits } from "../limits.ts";
 import { chooseCluster, requireRights } from "./cluster.ts";
 import type { Cluster } from "./cluster.ts";
-import { hostNetwork, hostNetworkPaths, portGroupsOf } from "./host-network.ts";
-import type { PortGroup } from "./host-network.ts";
+import { hostNetwork, hostNetworkPaths } from "./host-network.ts";
+import { portGroupsOf } from "./port-groups.ts";
+import type { PortGroup } from "./port-groups.ts";
+import { SwitchStates, switchUuidOf } from "./switch-states.ts";
 import { Mirror, createView, itemsOf, itself, listedBy, nameOf, retrieve } from "./properties.ts";
 import type { VimObject } from "./properties.ts";
 import { SoapFault } from "./session.ts";
@@ -74,6 +76,7 @@ interface Inventory {
 export class VsphereReader {
   readonly #wanted: string | undefined;
   readonly #clock: Clock;
+  readonly #switches = new SwitchStates();
   #inventory: Inventory | undefined;
   #loads: { readonly atMs: number; readonly objects: ReadonlyMap<string, VimObject> } | undefined;
   readonly #hints = new Map<
@@ -110,7 +113,14 @@ export class VsphereReader {
       throw new TrunklineError("manager.rights", `the login cannot see the host ${hidden.text} of ${cluster.name}`);
     await this.#readLoads(session, members, signal);
     const remarks = await this.#readHints(session, hostObjects, signal);
-    const groups = portGroupsOf(mirror.objects);
+    const used = new Set(
+      hostObjects.flatMap((host) =>
+        itemsOf(host, "config.network.proxySwitch").map((proxy) => textAt(proxy, "dvsUuid")),
+      ),
+    );
+    const switches = [...mirror.objects.values()].filter((object) => used.has(switchUuidOf(object)));
+    const unread = await this.#switches.update(session, switches, this.#clock.nowMs(), signal);
+    const groups = portGroupsOf(mirror.objects, this.#switches.states);
     this.#hosts = new Map(hostObjects.map((host) => [host.id, this.#hostOf(host, groups, readAt)]));
     const vms = this.#vmsOf(byType.get("VirtualMachine") ?? [], mirror, groups);
     this.#vms = new Map(vms.map((vm) => [vm.key, vm]));
@@ -131,9 +141,10 @@ export class VsphereReader {
         new Map(vms.map(({ key, id }) => [key, id])),
         new Map([...this.#hosts].map(([key, { name }]) => [key, name])),
       ),
-      migrations: (byType.get("Task") ?? []).flatMap((task) => this.#migrationOf(task) ?? []),
+      migrations: (byType.get("Task") ?? []).flatMap((task) => this.#migrationOf(task, "running") ?? []),
+      endedMigrations: (byType.get("Task") ?? []).flatMap((task) => this.#migrationOf(task, "success") ?? []),
       peers: [],
-      remarks,
+      remarks: [...remarks, ...unread],
     };
   }
 
@@ -218,7 +229,7 @@ export class VsphereReader {
       memoryMiB: bytes === undefined ? null : mebibytes(bytes),
       memoryUsedMiB: this.#load(host.id, hostMemoryPath) ?? null,
       containerMemoryMiB: 0,
-      network: hostNetwork(host, groups, this.#hints.get(host.id)?.cards ?? []),
+      network: hostNetwork(host, groups, this.#hints.get(host.id)?.cards ?? [], this.#switches.states),
     };
   }
 
@@ -258,10 +269,10 @@ export class VsphereReader {
   }
 
   /** A task does not name its target, and a move of disks has the same kind of task. */
-  #migrationOf({ id: task, values }: VimObject): ManagedMigration | undefined {
+  #migrationOf({ id: task, values }: VimObject, state: string): ManagedMigration | undefined {
     const vm = this.#vms.get(values.get("info.entity")?.text ?? "");
     const isMigration = migrationTasks.has(values.get("info.descriptionId")?.text ?? "");
-    if (vm === undefined || !isMigration || values.get("info.state")?.text !== "running") return undefined;
+    if (vm === undefined || !isMigration || values.get("info.state")?.text !== state) return undefined;
     return { task, vm: vm.id, source: vm.host, ...defined({ user: textAt(values.get("info.reason"), "userName") }) };
   }
 }

@@ -42,7 +42,13 @@ const host = (name: string): Properties => ({
       mtu: 9000,
       pnic: ["pnic2", "pnic3", "pnic4"],
       spec: {
-        backing: { pnicSpec: [2, 3, 4].map((number) => ({ pnicDevice: `vmnic${number}`, uplinkPortKey: number })) },
+        backing: {
+          pnicSpec: [2, 3, 4].map((number) => ({
+            pnicDevice: `vmnic${number}`,
+            uplinkPortKey: number,
+            uplinkPortgroupKey: "uplinks",
+          })),
+        },
       },
       hostLag: { lagKey: "1", lagName: "lag1", uplinkPort: [{ key: "2" }, { key: "3" }] },
     },
@@ -96,6 +102,9 @@ export class ScriptedVcenter {
   /** The names of the methods that end with a fault, and the faults. */
   readonly faults = new Map<string, string>();
   checkResult: Fields = {};
+  ports: readonly Fields[] = [];
+  /** Replaces the neighbours of a host. */
+  hintsOf: ((host: string) => readonly Fields[]) | undefined;
   #isLoggedIn = false;
   #updates: Fields[] = [];
   #rest: readonly Fields[] = [];
@@ -127,7 +136,7 @@ export class ScriptedVcenter {
     this.put("VmwareDistributedVirtualSwitch", "dvs-1", { name: "dvs", uuid: "50 01" });
     this.put("DistributedVirtualPortgroup", "group-1", portGroup("group-1", "DB"));
     this.put("VirtualMachine", "vm-1", vm(1, "host-1", { deviceName: "Web%2f1" }));
-    this.put("VirtualMachine", "vm-2", vm(2, "host-2", { port: { portgroupKey: "group-1" } }));
+    this.put("VirtualMachine", "vm-2", vm(2, "host-2", { port: { portgroupKey: "group-1", portKey: "7" } }));
     this.put("VirtualMachine", "vm-3", vm(3, "host-2", { opaqueNetworkId: "segment" }));
   }
 
@@ -210,7 +219,10 @@ export class ScriptedVcenter {
         return this.#page();
       case "ContinueRetrievePropertiesEx":
         return this.#page();
+      case "FetchDVPorts":
+        return this.ports;
       case "QueryNetworkHint":
+        if (this.hintsOf !== undefined) return this.hintsOf(textAt(call, "_this")?.replace("network-", "") ?? "");
         return [
           {
             device: "vmnic0",

@@ -3,7 +3,8 @@ import { isIP } from "node:net";
 import { macText } from "@trunkline/fabric";
 import { defined } from "@trunkline/model";
 import type { HostName, ManagedNic, ManagedRule, PowerState, VmId } from "@trunkline/model";
-import type { PortGroup } from "./host-network.ts";
+import { doubtAboutPort, groupOfPort } from "./port-groups.ts";
+import type { PortGroup } from "./port-groups.ts";
 import { itemsOf, plainName } from "./properties.ts";
 import type { VimObject } from "./properties.ts";
 import { find, findAll, isTrue, textAt, textsAt } from "./xml.ts";
@@ -53,15 +54,17 @@ function networkOf(
   name: string,
   device: Element,
   groups: ReadonlyMap<string, PortGroup>,
-): Pick<ManagedNic, "network" | "unknown"> {
+): Pick<ManagedNic, "network" | "unknown" | "doubt"> {
   const backing = find(device, "backing");
   if (device.type === "VirtualSriovEthernetCard")
     return { network: "", unknown: `${name} uses SR-IOV, past the virtual switch` };
   if (find(backing, "opaqueNetworkId") !== undefined)
     return { network: "", unknown: `${name} is in an NSX segment, whose paths Trunkline cannot follow` };
   const key = textAt(backing, "port.portgroupKey");
-  const network = key === undefined ? plainName(textAt(backing, "deviceName") ?? "") : (groups.get(key)?.name ?? "");
-  if (network !== "") return { network };
+  const port = textAt(backing, "port.portKey");
+  const group = groupOfPort(groups, key, port);
+  const network = key === undefined ? plainName(textAt(backing, "deviceName") ?? "") : (group?.name ?? "");
+  if (network !== "") return { network, doubt: group && doubtAboutPort(group, port) };
   return {
     network,
     unknown: key === undefined ? `${name} has no port group` : `the login cannot see the port group ${key} of ${name}`,

@@ -18,6 +18,12 @@ import { watchLearning } from "../verify/mac-learning.ts";
 import { clusterOfMove, judgeManagedMove, taggedNics } from "./judge-managed.ts";
 import type { JudgedManagedMove } from "./judge-managed.ts";
 import { managedMoveOf, migrationsOf, runManagedMove } from "./run-managed.ts";
+import { asTakenAlong, partnersOf, withPartnerIds } from "./partner-moves.ts";
+
+const limits = {
+  /** Pause before a migration asks again whether that of its HA partner has ended. */
+  partnerMs: 2_000,
+} as const;
 
 export interface ExecuteManagedOptions extends Omit<ExecuteOptions, "onBegin"> {
   /** Called after the checks, when the move is in the journal and before the manager is asked to start it. */
@@ -29,7 +35,8 @@ export async function executeManagedMove(options: ExecuteManagedOptions): Promis
   const { world, journal, observer, cancel, signal } = options;
   const prepared = await prepare(options).catch(async (error: unknown) => await refuse(options, error));
   if (!("mark" in prepared)) return prepared;
-  const { judged, mark } = prepared;
+  const { mark } = prepared;
+  const judged = { ...prepared.judged, request: withPartnerIds(world, prepared.judged.request, options.planned()) };
   const { request, fabric, vm } = judged;
   if (cancel.aborted) {
     const report = cancelledReport(request, runningOn(options.snapshot(), request));
@@ -54,12 +61,24 @@ async function prepare(
   const { world, journal, request, signal } = options;
   const cluster = clusterOfMove(world, request);
   refuseReadOnly(world, request.target);
+  const partners = partnersOf(world, { id: request.vm, host: request.source });
+  const leader = options.alongside().find(({ vm }) => partners.some(({ id }) => id === vm));
+  if (leader !== undefined && !options.cancel.aborted)
+    return {
+      postponedMs: limits.partnerMs,
+      why: `the HA manager moves ${request.vmName} together with ${leader.vmName}`,
+    };
   await cluster.refresh(request.manager?.vm);
   const snapshot = options.snapshot();
   const observed = chooseVm(snapshot, request.vm, request.target);
   if (isThere(observed, request)) {
-    await journal.amend(request.id, { ...request, source: observed.host });
-    return await endBeforeTransfer(journal, { kind: "already-there" }, alreadyOnTarget(request, observed));
+    const done = (await asTakenAlong(journal, request)) ?? { ...request, source: observed.host };
+    await journal.amend(request.id, done);
+    return await endBeforeTransfer(
+      journal,
+      { kind: "already-there" },
+      { ...alreadyOnTarget(request, observed), source: done.source },
+    );
   }
   const context = { snapshot, alongside: options.alongside(), planned: options.planned(), shareBps: options.shareBps };
   const judged = await judgeManagedMove(world, journal, request, context, signal);

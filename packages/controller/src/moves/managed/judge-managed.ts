@@ -7,12 +7,19 @@ import {
   checkManagedNetwork,
   memoryTraffic,
   predictManagedMove,
+  checkFollower,
+  checkManagedDisks,
+  copiedBytes,
+  groupChecks,
+  haPartners,
+  managedCpuChecks,
 } from "@trunkline/migration";
-import { TrunklineError } from "@trunkline/model";
-import type { ManagedVm, ManagerReading, MoveRequest } from "@trunkline/model";
+import { TrunklineError, holdsMemory } from "@trunkline/model";
+import type { ManagedVm, ManagerReading, MoveRequest, CheckResult, HostName } from "@trunkline/model";
 import { managedError } from "@trunkline/ports";
 import type { Journal, ManagedCluster, World } from "@trunkline/ports";
 import { RuleIndex, whyHeld } from "@trunkline/scheduler";
+import type { ManagedCopy } from "@trunkline/migration";
 import { evpnMoves } from "../../facts/evpn-moves.ts";
 import type { TaggedVm } from "../../facts/evpn-moves.ts";
 import { readEvpnTables } from "../../network/evpn-tables.ts";
@@ -71,14 +78,33 @@ export async function judgeManagedMove(
   const freshAt = planView === undefined ? [vm.host, target] : [];
   const fabricAnswer = shared.get(reading) ?? askManagedFabric(world, snapshot, { reading, freshAt }, signal);
   if (planView !== undefined) fabrics.set(planView, shared.set(reading, fabricAnswer));
-  const move = { vm: vm.key, source: vm.host, target };
+  const others = context.alongside.filter((other) => other.vm !== vm.id);
+  const arrivals = others.filter((other) => other.target === target);
+  const partners = haPartners(reading, vm);
+  const followers = partners.filter(({ host }) => host !== target);
+  const group = [vm, ...followers];
+  const { checks: ofEquipment, copies } = checkEquipment(reading, group, asked, arrivals);
   const timeout = AbortSignal.any([signal, world.clock.deadline(limits.precheckMs)]);
-  const [{ fabric, documentProblem }, verdict, earlier] = await Promise.all([
+  const keys = [vm, ...partners].map(({ key }) => key);
+  const precheck = async (guest: ManagedVm): Promise<readonly CheckResult[]> => {
+    const own = ofEquipment.get(guest) ?? [];
+    if (silence !== undefined || guest.isContainer === true) return own;
+    // Local disks that already block need not be reported by the manager again.
+    const copiesDisks =
+      copies.has(guest) ||
+      own.some(
+        ({ rule, severity, subject }) => rule === "disk-reachable" && severity === "block" && subject === guest.name,
+      );
+    const move = { vm: guest.key, source: guest.host, target, partners: keys, copiesDisks };
+    return [...(await cluster.manager().precheck(move, timeout)), ...own];
+  };
+  const [{ fabric, documentProblem }, [verdict = [], ...verdicts], earlier] = await Promise.all([
     fabricAnswer,
-    silence === undefined ? cluster.manager().precheck(move, timeout) : [],
+    Promise.all(group.map(precheck)),
     journal.pageMoves({ host: vm.host, isOver: true, limit: limits.earlierMoves }),
   ]);
 
+  const disks = [...copies.values()].flat();
   const index = indexFabric(fabric);
   const limitBps = context.shareBps ?? asked.maxRateBps;
   const rateBps = vm.isHaManaged ? undefined : limitBps;
@@ -86,17 +112,25 @@ export async function judgeManagedMove(
     ({ link, from }) => index.linkFrom(link, from)?.capacityBps ?? [],
   );
   const predicted = predictManagedMove({
-    vm,
+    vm: memoryOf(vm, followers),
+    diskBytes: copiedBytes(disks),
     limitBps: rateBps,
     pathBps: capacities.length === 0 ? undefined : Math.min(...capacities),
     earlier: earlier.flatMap(({ request, report }) =>
-      request.source === vm.host && request.manager?.rateBps === undefined && report?.outcome === "completed"
+      request.source === vm.host && showsRate(request) && report?.outcome === "completed"
         ? (report.measured ?? [])
         : [],
     ),
   });
-  const others = context.alongside.filter((other) => other.vm !== vm.id);
-  const arrivingMiB = others.reduce((sum, other) => sum + (other.target === target ? other.memoryMiB : 0), 0);
+  const arriving = [
+    ...arrivals,
+    ...arrivals.flatMap(({ manager }) => manager?.partners ?? []),
+    ...followers.map(arrivalOf(target)),
+  ];
+  const arrivingMiB = [...new Map(arriving.map((one) => [one.vm, one.memoryMiB]))].reduce(
+    (sum, [id, memoryMiB]) => sum + (id === vm.id ? 0 : memoryMiB),
+    0,
+  );
   const facts = {
     reading,
     vm,
@@ -113,14 +147,31 @@ export async function judgeManagedMove(
     { vm: taggedNics(fabric, vm), fabric, source: vm.host, target },
     async (macs) => await readEvpnTables(world.evpnSwitches?.() ?? [], macs, signal),
   );
-  const rules = new RuleIndex(snapshot, [...followersOf(context, asked), ...others]);
+  const rulesOf = (guest: ManagedVm): readonly CheckResult[] => {
+    const carried = group.filter((other) => other !== guest).map(arrivalOf(target));
+    return new RuleIndex(snapshot, [...followersOf(context, asked), ...others, ...carried]).checks(
+      guest,
+      target,
+      asked.asked.origin !== "operator",
+    );
+  };
+  const ofFollowers = followers.flatMap((follower, at) => {
+    const own = { ...facts, vm: follower };
+    return checkFollower(own, vm, [
+      ...(verdicts[at] ?? []),
+      ...checkManagedNetwork(own, 0).checks,
+      ...rulesOf(follower),
+    ]);
+  });
   const host = snapshot.hosts.find(({ name }) => name === target);
   const held = host && whyHeld(host);
   const found = checkManagedMove(facts, [
     ...verdict,
     ...ofNetwork,
     ...counted.checks,
-    ...rules.checks(vm, target, asked.asked.origin !== "operator"),
+    ...rulesOf(vm),
+    ...groupChecks(vm, followers, target),
+    ...ofFollowers,
     ...(held === undefined ? [] : [held]),
   ]);
   const checks = acceptBlocks(found, asked.accept, asked.asked.by);
@@ -130,10 +181,70 @@ export async function judgeManagedMove(
     source: vm.host,
     memoryMiB: vm.memoryMiB,
     ...(vm.power === "paused" && { guest: "paused" }),
-    manager: { name: added.name, vm: vm.key, isHaManaged: vm.isHaManaged, ...(rateBps !== undefined && { rateBps }) },
+    manager: {
+      name: added.name,
+      vm: vm.key,
+      isHaManaged: vm.isHaManaged,
+      ...(rateBps !== undefined && { rateBps }),
+      ...(copies.size > 0 && { disks }),
+      ...(partners.length > 0 && {
+        partners: partners.map(({ id, key, name, host: source, memoryMiB }) => ({
+          vm: id,
+          key,
+          name,
+          source,
+          memoryMiB,
+        })),
+      }),
+    },
   };
   const blockedForMs = isBlockedByCount ? counted.blockedForMs : undefined;
   return { request, vm, fabric, checks, predicted, network, blockedForMs };
+}
+
+const arrivalOf = (target: HostName) => (guest: ManagedVm) => ({
+  vm: guest.id,
+  target,
+  memoryMiB: holdsMemory(guest) ? guest.memoryMiB : 0,
+});
+
+/** The manager reports only the memory that one VM has sent. */
+const showsRate = ({ manager }: MoveRequest): boolean =>
+  (manager?.rateBps ?? manager?.disks ?? manager?.partners) === undefined;
+
+const memoryOf = (vm: ManagedVm, followers: readonly ManagedVm[]): ManagedVm =>
+  followers.filter(holdsMemory).reduce(
+    (sum, { memoryMiB, memoryInUseMiB }) => ({
+      ...sum,
+      memoryMiB: sum.memoryMiB + memoryMiB,
+      memoryInUseMiB: sum.memoryInUseMiB && memoryInUseMiB && sum.memoryInUseMiB + memoryInUseMiB,
+    }),
+    vm,
+  );
+
+/** Checks the processors and disks of guests that move together. `copies` has those whose disks may be copied. */
+export function checkEquipment(
+  reading: ManagerReading,
+  group: readonly ManagedVm[],
+  asked: Pick<MoveRequest, "target" | "copyStorage">,
+  arrivals: readonly MoveRequest[],
+) {
+  const checks = new Map<ManagedVm, readonly CheckResult[]>();
+  const copies = new Map<ManagedVm, readonly ManagedCopy[]>();
+  // A migration that was admitted a moment ago has not been checked yet, so its request lacks the disks.
+  const underWay = arrivals.flatMap((other): readonly ManagedCopy[] => {
+    const unchecked = reading.vms.filter((vm) => vm.id === other.vm && !group.includes(vm));
+    return other.manager?.disks ?? [...checkEquipment(reading, unchecked, other, []).copies.values()].flat();
+  });
+  for (const vm of group) {
+    const [source, target] = [vm.host, asked.target].map((name) => reading.hosts.find((host) => host.name === name));
+    if (source === undefined || target === undefined) continue;
+    const arriving = [underWay, ...copies.values()].flat();
+    const disks = checkManagedDisks({ vm, source, target, arriving, isCopyRequested: asked.copyStorage !== undefined });
+    checks.set(vm, [...disks.checks, ...(holdsMemory(vm) ? managedCpuChecks(vm, source, target) : [])]);
+    if (disks.copies !== undefined) copies.set(vm, disks.copies);
+  }
+  return { checks, copies };
 }
 
 /** Returns the NICs whose address and VLAN are known. */

@@ -26,7 +26,8 @@ export function managedFields(
     compression: spec.compress !== undefined,
     "the transport": (spec.transport ?? "auto") !== "auto",
     encryption: spec.tls !== undefined,
-    "copies of disks": spec.copyStorage !== undefined,
+    "copies of disks": spec.copyStorage === "full" && cluster.added.access.product !== "proxmox",
+    "incremental copies of disks": spec.copyStorage === "incremental",
   }).flatMap(([option, isSet]) => (isSet ? [option] : []));
   if (refused.length > 0) throw managedError(cluster, vm.name, refused.join(" and "));
   const { key = "", isHaManaged = false } = cluster.reading?.vms.find(({ id }) => id === vm.id) ?? {};

@@ -9,8 +9,9 @@ import { TrunklineError, assert, defined, hostName, managerProductNames, message
 import type { CheckResult, MoveReport, MoveRequest, NetworkReport, Prediction, VmPlace } from "@trunkline/model";
 import type { Journal, ManagedMove, ManagerMigrations, ManagerTask, World } from "@trunkline/ports";
 import type { MoveObserver } from "../../state/move-observer.ts";
-import { reportOf } from "../report.ts";
+import { autoCancelFailure, reportOf } from "../report.ts";
 import { clusterOfMove } from "./judge-managed.ts";
+import { PartnerWatch } from "./partner-moves.ts";
 
 const limits = {
   pollMs: 1_000,
@@ -45,7 +46,13 @@ export function migrationsOf(world: World, request: MoveRequest): ManagerMigrati
 
 export function managedMoveOf({ manager, source, target }: MoveRequest): ManagedMove {
   assert(manager !== undefined, "a managed move names its VM");
-  return { vm: manager.vm, source, target };
+  return {
+    vm: manager.vm,
+    source,
+    target,
+    partners: manager.partners?.map(({ key }) => key),
+    copiesDisks: manager.disks !== undefined,
+  };
 }
 
 /**
@@ -75,10 +82,15 @@ export async function runManagedMove(run: ManagedRun, from: MoveState, first: Ma
   const elsewhere = base.failure?.details?.["host"];
   const report: MoveReport = {
     ...base,
-    ...(state.phase === "cancelled" && from.phase !== "queued" && { runsOn: request.source }),
+    ...(state.phase === "cancelled" && effects.task !== undefined && { runsOn: request.source }),
+    ...(state.phase === "cancelled" && effects.isOverdue && { failure: autoCancelFailure.deadline(request) }),
     ...(typeof elsewhere === "string" && { runsOn: hostName(elsewhere) }),
     ...(first.kind === "marked" && { measured: { moveMs, phases: {}, ...defined({ bytesSent, downtimeMs }) } }),
-    evidence: [...base.evidence, ...(state.phase === "completed" ? ((await run.verify?.()) ?? []) : [])],
+    evidence: [
+      ...base.evidence,
+      ...effects.partners.evidence(),
+      ...(state.phase === "completed" ? ((await run.verify?.()) ?? []) : []),
+    ],
   };
   await journal.addReport(request.id, report);
   return report;
@@ -88,6 +100,9 @@ export async function runManagedMove(run: ManagedRun, from: MoveState, first: Ma
 class ManagedEffects {
   /** The last answer about the task. */
   task: ManagerTask | undefined;
+  /** The deadline, and no user, has cancelled the migration. */
+  isOverdue = false;
+  readonly partners: PartnerWatch;
   readonly #run: ManagedRun;
   readonly #cancel: AbortSignal;
   readonly #startedMs: number;
@@ -98,6 +113,7 @@ class ManagedEffects {
   constructor(run: ManagedRun) {
     const { world, request, cancel } = run;
     this.#run = run;
+    this.partners = new PartnerWatch(run);
     this.#startedMs = world.clock.nowMs();
     const { deadlineMs } = request;
     this.#cancel = deadlineMs === undefined ? cancel : AbortSignal.any([cancel, world.clock.deadline(deadlineMs)]);
@@ -139,13 +155,16 @@ class ManagedEffects {
     this.#hasAsked = true;
     if (this.#cancel.aborted && !this.#isCancelReported) {
       this.#isCancelReported = true;
+      this.isOverdue = !this.#run.cancel.aborted;
       if (request.manager?.isHaManaged !== true) return { kind: "cancel-requested" };
     }
     try {
       if (id !== undefined) {
         this.task = await this.#call(async (migrations, signal) => await migrations.follow(id, signal));
         if (this.task.state === "running") this.#reportProgress(this.task);
-        return await this.#observed(this.task.state, this.task.error);
+        const awaitsPartners =
+          this.task.state === "ended" && (await this.partners.poll(async (key) => await this.#locate(key)));
+        return await this.#observed(awaitsPartners ? "running" : this.task.state, this.task.error);
       }
       const move = managedMoveOf(request);
       const task =
@@ -166,11 +185,11 @@ class ManagedEffects {
     return { kind: "task-observed", task, ...defined({ error }), place, quietMs: nowMs - this.#quiet.sinceMs };
   }
 
-  async #locate(): Promise<VmPlace> {
+  async #locate(key = managedMoveOf(this.#run.request).vm): Promise<VmPlace> {
     const { world, request } = this.#run;
     try {
       const manager = clusterOfMove(world, request).manager();
-      return await manager.locate(managedMoveOf(request).vm, world.clock.deadline(limits.callMs));
+      return await manager.locate(key, world.clock.deadline(limits.callMs));
     } catch (error) {
       return { kind: "unknown", why: messageOf(error) };
     }

@@ -37,6 +37,7 @@ import { Network } from "./network.tsx";
 import { PowerControls } from "./power-controls.tsx";
 import { Storage } from "./storage.tsx";
 import "./host.css";
+import { powerTexts } from "../../show/power-text.ts";
 
 const shownVms = 50;
 
@@ -131,6 +132,15 @@ export function Page() {
                 }
               </AnswerView>
             </Panel>
+            {observed.containers !== undefined && (
+              <Panel title="Containers">
+                <Facts
+                  rows={observed.containers.map(
+                    (one) => [one.name, `${powerTexts[one.power]}, ${gibibytes(one.memoryMiB)}`] as const,
+                  )}
+                />
+              </Panel>
+            )}
             <LoadCurves loads={loads} span={span} network="VM network" />
             <Network host={name} profile={profile} />
             {isOwn && <Storage host={name} />}

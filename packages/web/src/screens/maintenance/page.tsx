@@ -24,7 +24,7 @@ type Status = AnswerOf<"maintenance.show">;
 function EvacuationStatus({ status, isManaged }: { readonly status: Status; readonly isManaged: boolean }) {
   const { host, maintenance, evacuation, progress } = status;
   if (evacuation === null) return null;
-  const { vms, requestedBy, state } = evacuation;
+  const { vms, requestedBy, state, containers } = evacuation;
   const { moved, all, staying } = evacuated(vms);
   const hasBar = state === "running" && progress !== null;
   return (
@@ -35,7 +35,7 @@ function EvacuationStatus({ status, isManaged }: { readonly status: Status; read
           title={`${host} is in maintenance mode`}
           what={
             isManaged
-              ? "Containers stay, and the manager may still place guests here. Check the host in its manager before you service it."
+              ? `${containers === undefined ? "" : `These containers still run here: ${containers.join(", ")}. `}The manager may still place guests here. Check the host in its manager before you service it.`
               : "You can service it or power it off."
           }
         />

@@ -14,7 +14,7 @@ const modeTexts = {
 
 const downtimesMs = [50, 100, 300, 500, 1_000, 3_000];
 
-/** The only option for a VM that is off concerns its disks. A manager takes only a rate. */
+/** The only option for a VM that is off concerns its disks. A manager takes only a rate and full copies of disks. */
 export function AdvancedOptions({
   isOff = false,
   isManaged = false,
@@ -44,9 +44,11 @@ export function AdvancedOptions({
   const disks = (
     <Field name="disks" label="Local disks">
       <FormSelect id="disks" value={search.get("disks") ?? ""} onChange={(_, value) => set("disks", value)}>
-        <FormSelectOption value="" label="Do not migrate" />
+        <FormSelectOption value="" label={isManaged ? "Only to a replication target" : "Do not migrate"} />
         <FormSelectOption value="full" label="Copy" />
-        <FormSelectOption value="incremental" label="Copy only changes to the backing file on the target" />
+        {!isManaged && (
+          <FormSelectOption value="incremental" label="Copy only changes to the backing file on the target" />
+        )}
       </FormSelect>
     </Field>
   );
@@ -55,7 +57,13 @@ export function AdvancedOptions({
       {choice("rate", "Available bandwidth", ratesMbps, (mbps) => megabits(mbps * 1e6))}
     </Field>
   );
-  if (isManaged) return <div className="tl-how__fields">{rate}</div>;
+  if (isManaged)
+    return (
+      <div className="tl-how__fields">
+        {rate}
+        {disks}
+      </div>
+    );
   if (isOff) return <div className="tl-how__fields">{disks}</div>;
   const hasOptions = ["mode", "rate", "downtime", "disks", "postcopy", "handover"].some((name) => search.has(name));
   return (

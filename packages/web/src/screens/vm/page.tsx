@@ -1,5 +1,6 @@
 import type { AnswerOf } from "@trunkline/api";
 import type { VmEntry, VmId } from "@trunkline/model";
+import { managedFacts } from "@trunkline/model";
 import { LoadCurves, spanOf } from "../../charts/load-curves.tsx";
 import { Stack } from "../../controls/columns.tsx";
 import { Facts } from "../../controls/facts.tsx";
@@ -169,6 +170,7 @@ const factsOf = (vm: VmEntry) =>
       </ScreenLink>,
     ],
     ...(vm.manager === undefined ? [] : [["Managed by", vm.manager] as const]),
+    ...managedFacts(vm),
     ["State", stateText(vm)],
     ["IP address", vm.addresses === undefined || vm.addresses.length === 0 ? unknown : vm.addresses.join(", ")],
     ...(vm.power === "shutoff"
