@@ -1,8 +1,9 @@
 /**
  * Compares the VLAN check with reality on complete hosts. For each configuration of the target and its switch port, the
- * real command makes a dry run. Then the target's libvirt attaches a NIC like the VM's, and the gateway pings it.
+ * real command makes a dry run. Then the target's libvirt attaches a NIC like the VM's, and the gateway exchanges
+ * full-sized packets with it by TCP, over IPv4 and IPv6.
  *
- * That NIC belongs to a twin that already runs on the target, because two migrations per configuration would take an
+ * That NIC belongs to a twin that is already on the target, because two migrations per configuration would take an
  * hour. During the dry run, the twin is on a bridge without uplinks.
  *
  * A configuration works if the twin answers through the active member of the bond. It must then not be blocked. If it
@@ -10,12 +11,13 @@
  *
  * TRUNKLINE_SEED=7 draws other configurations, and TRUNKLINE_CONFIGURATIONS=3,40 runs only those with these numbers.
  */
-import { addressOf, interfaceXml } from "@trunkline/lab";
-import type { CompleteNic, CompleteVm } from "@trunkline/lab";
+import { addressOf } from "@trunkline/lab";
+import type { CompleteNic } from "@trunkline/lab";
 import type { CheckResult } from "@trunkline/model";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CompleteHosts, completeHostsMs, linesOf } from "./testing/complete-hosts.fixture.ts";
 import type { Administrator } from "./testing/complete-hosts.fixture.ts";
+import { TcpTwin } from "./testing/tcp-twin.fixture.ts";
 import {
   activate,
   configurationsOf,
@@ -34,7 +36,6 @@ const seed = Number(process.env["TRUNKLINE_SEED"] ?? 1);
 const chosen = process.env["TRUNKLINE_CONFIGURATIONS"]?.split(",").map(Number);
 const configurations = configurationsOf(seed).filter(({ number }) => chosen?.includes(number) ?? true);
 
-const parked = (nic: CompleteNic): CompleteNic => ({ ...nic, bridge: "parking", isTagged: false });
 const isAboutNics = ({ rule }: CheckResult): boolean =>
   /^(?:vlan|bridge|nic|uplink|same-network|frame-size)/.test(rule);
 
@@ -54,7 +55,7 @@ function allowedVerdicts(given: Configuration, works: boolean, standbyWorks: boo
 describe.runIf(process.getuid?.() === 0)(`the VLAN check, seed ${seed}`, { timeout: completeHostsMs }, () => {
   const hosts = new CompleteHosts();
   const results: { readonly verdict: Verdict; readonly works: boolean; readonly isSwitchReadable: boolean }[] = [];
-  let twin: CompleteVm;
+  let twin: TcpTwin;
   let withController: Administrator;
   let withoutController: Administrator;
   let isSwitchAdded = false;
@@ -63,21 +64,15 @@ describe.runIf(process.getuid?.() === 0)(`the VLAN check, seed ${seed}`, { timeo
   const onEachVm = async (command: string): Promise<string> =>
     await hosts.lab.on("kvm1", `virsh '${hosts.lab.topology.vms.map(({ name }) => `${command} ${name}`).join(";")}'`);
 
-  const plug = (nic: CompleteNic): string =>
-    `echo '${interfaceXml(twin, nic)}' >/run/nic.xml\nvirsh update-device twin /run/nic.xml --live\n`;
-
   beforeAll(async () => {
     await hosts.up("complete-hosts");
     const { lab } = hosts;
-    const nics = lab.topology.vms.flatMap((vm) => vm.nics);
-    twin = { name: "twin", number: 61, nics };
-    await lab.on("kvm2", "ip link add parking up type bridge");
-    await lab.startVm(twin, "kvm2");
-    for (const vm of [...lab.topology.vms, twin])
+    for (const vm of lab.topology.vms)
       for (const nic of vm.nics)
         if (!(await hosts.answers(addressOf(vm, nic)))) throw new Error(`${vm.name} is silent in VLAN ${nic.vlan}`);
-    await lab.on("kvm2", `${nics.map((nic) => plug(parked(nic))).join("")}virsh suspend twin`);
     await onEachVm("suspend");
+    twin = new TcpTwin(lab);
+    await twin.start();
     [withController, withoutController] = [hosts.newAdministrator(), hosts.newAdministrator()];
     await withController.addHosts();
     await withoutController.addHosts();
@@ -95,7 +90,7 @@ describe.runIf(process.getuid?.() === 0)(`the VLAN check, seed ${seed}`, { timeo
     );
     try {
       await onEachVm("resume");
-      await hosts.lab.on("kvm2", "virsh 'destroy twin; undefine twin'; ip link delete parking");
+      await twin.stop();
     } finally {
       await hosts.down();
     }
@@ -103,18 +98,15 @@ describe.runIf(process.getuid?.() === 0)(`the VLAN check, seed ${seed}`, { timeo
 
   async function tryTwin(given: Configuration, nic: CompleteNic): Promise<readonly [boolean, boolean]> {
     const answers = async (port: Configuration["port"]): Promise<boolean> =>
-      await hosts.answers(
-        addressOf(twin, nic),
-        shouldWork(given.design, given.host, port) && shouldPassFirewall(given),
-      );
-    await hosts.lab.on("kvm2", `${plug(nic)}virsh resume twin`);
+      await twin.works(nic, shouldWork(given.design, given.host, port) && shouldPassFirewall(given));
+    await twin.plug(nic);
     try {
       const works = await answers(given.port);
       if (given.standbyPort === given.port) return [works, works];
       await hosts.lab.on("kvm2", activate(1 - given.activeMember));
       return [works, await answers(given.standbyPort)];
     } finally {
-      await hosts.lab.on("kvm2", `${plug(parked(nic))}virsh suspend twin`);
+      await twin.park(nic);
     }
   }
 
@@ -134,7 +126,7 @@ describe.runIf(process.getuid?.() === 0)(`the VLAN check, seed ${seed}`, { timeo
       isSwitchAdded = true;
     }
     const { vm, vlan } = designOf(given);
-    const nic = twin.nics.find((one) => one.vlan === vlan) as CompleteNic;
+    const nic = twin.vm.nics.find((one) => one.vlan === vlan) as CompleteNic;
     await change(given, nic, "apply");
     try {
       const { checks } = await (given.hasController ? withController : withoutController).dryRun(vm, "kvm2");

@@ -67,6 +67,8 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
    * Empty if unknown.
    */
   guestAddresses(vm: VmId, signal: AbortSignal): Promise<readonly string[]>;
+  /** Lists the NICs of a running VM whose drivers report the guest's VLANs. */
+  guestVlans?(vm: VmId, signal: AbortSignal): Promise<readonly RegisteredVlans[]>;
 
   storedDefinition(vm: VmId, signal: AbortSignal): Promise<StoredDefinition | undefined>;
   /** Sets whether the VM starts with the host. Fails for a VM without a definition. */
@@ -160,6 +162,12 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
   destroy(vm: VmId, signal: AbortSignal): Promise<void>;
 
   close(): Promise<void>;
+}
+
+export interface RegisteredVlans {
+  /** The NIC's current address, which the guest may have changed. */
+  readonly mac: string;
+  readonly vlans: readonly number[];
 }
 
 /** One reading of a host. Counters only increase while the VM runs on the host. The caller computes rates. */

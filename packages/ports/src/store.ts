@@ -6,8 +6,8 @@
  * 2. A failed write rejects with `store.failed`, and the store remains usable.
  * 3. Opening a second writer fails with `store.locked` and names the current writer. A dead writer is replaced.
  */
-import type { FabricPort } from "@trunkline/fabric";
-import type { DiskMoveState, MoveState, MoveEvent } from "@trunkline/migration";
+import type { FabricPort, Link } from "@trunkline/fabric";
+import type { DiskMoveState, EarlierChecks, MoveState, MoveEvent } from "@trunkline/migration";
 import type {
   AlarmRecord,
   Automation,
@@ -138,6 +138,10 @@ export interface DeviceReading {
   readonly links?: readonly HostLink[];
   /** For the host of a manager: its last network without pending changes. */
   readonly network?: ManagedHostNetwork;
+  /** The cables that a switch has reported by LLDP or CDP. */
+  readonly cables?: readonly Link[];
+  /** Blocks about the network of a host, by the ID of the VM that was checked. */
+  readonly blocks?: Readonly<Record<string, EarlierChecks>>;
 }
 
 /**
@@ -167,6 +171,7 @@ export interface Intents {
   removeAlarm(id: string): Promise<void>;
   deviceReadings(): Promise<readonly DeviceReading[]>;
   putDeviceReading(reading: DeviceReading): Promise<void>;
+  removeDeviceReading(device: string): Promise<void>;
   restarts(): Promise<readonly VmRestart[]>;
   putRestart(restart: VmRestart): Promise<void>;
   removeRestart(vm: VmId): Promise<void>;

@@ -48,6 +48,7 @@ import type {
   ImageUser,
   NewVolume,
   ReadSnapshot,
+  RegisteredVlans,
   StallTest,
   StoragePoolReading,
   StoragePools,
@@ -94,6 +95,7 @@ import { guestAddressesOf } from "./guest-addresses.ts";
 import { diskWaitsOf } from "./disk-waits.ts";
 import { guestSignsOf, resetVm } from "./guest-signs.ts";
 import { guestSystemOf } from "./guest-system.ts";
+import { guestVlansOf } from "./guest-vlans.ts";
 import { imagesInUse } from "./images-in-use.ts";
 import { askMonitor } from "./monitor.ts";
 import type { Ask } from "./monitor.ts";
@@ -272,6 +274,10 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   async guestAddresses(vm: VmId, signal: AbortSignal): Promise<readonly string[]> {
     const doing = "list the addresses of the VM";
     return await this.#on(doing, signal, async (connection) => await guestAddressesOf(connection, vm, signal));
+  }
+
+  async guestVlans(vm: VmId, signal: AbortSignal): Promise<readonly RegisteredVlans[]> {
+    return await guestVlansOf(this.#asking("list the VLANs of the guest", signal), domByUuid(vm));
   }
 
   async storedDefinition(vm: VmId, signal: AbortSignal): Promise<StoredDefinition | undefined> {

@@ -35,6 +35,9 @@ export class BridgedHosts {
   /** Hosts whose commands fail. */
   readonly withoutShell = new Set<string>();
 
+  /** VLANs that the guest has registered with its NIC. */
+  readonly registered: number[] = [];
+
   /** Builds the namespaces for the current test. */
   constructor() {
     for (const name of machines.map(namespaceOf)) {
@@ -67,6 +70,7 @@ export class BridgedHosts {
       hypervisor: () => ({
         networks: async () => [],
         guestAddresses: async () => ["192.0.2.3", "2001:db8::3"],
+        guestVlans: async () => [{ mac: guestMac, vlans: this.registered }],
         announce: async () => await this.send("guest", {}),
       }),
     } as unknown as World;

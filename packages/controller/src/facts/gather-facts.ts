@@ -1,4 +1,4 @@
-import { known, openEndedCpuModes, unknown, withConnectedNics } from "@trunkline/migration";
+import { known, openEndedCpuModes, unknown } from "@trunkline/migration";
 import type {
   CpuComparison,
   DiskProof,
@@ -192,7 +192,7 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
         ...over,
         reading,
         placements: { ...spec.placements, get: (name) => (name === vm.name ? sourceName : spec.placements.get(name)) },
-        vms: [withConnectedNics(vm)],
+        vms: [vm],
         hosts: await readLinuxHosts(
           world,
           kept === undefined ? [sourceName, spec.target] : [spec.target],

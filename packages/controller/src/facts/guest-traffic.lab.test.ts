@@ -1,13 +1,14 @@
 /** Tests the frames of a guest with the real tcpdump and real Linux bridges. */
-import { checkMove } from "@trunkline/migration";
+import { checkMove, checkStart } from "@trunkline/migration";
 import { hostName } from "@trunkline/model";
 import type { CheckResult, MoveRequest } from "@trunkline/model";
 import type { JournalMove } from "@trunkline/ports";
 import { describe, expect, test } from "vitest";
 import { holdBlocks } from "../moves/hold-blocks.ts";
 import { followAddresses } from "../moves/verify/guest-addresses.ts";
-import { lostVlans } from "../moves/verify/guest-vlans.ts";
+import { lostFrames } from "../moves/verify/lost-frames.ts";
 import { BridgedHosts, guestMac, objectionsTo, on } from "./bridged-hosts.fixture.ts";
+import { withoutSourceTraffic } from "./inspect-nics.ts";
 import { VlanProofCache } from "./vlan-proof-cache.ts";
 
 const never = new AbortController().signal;
@@ -26,6 +27,34 @@ describe.runIf(process.getuid?.() === 0)("the frames of a guest", () => {
     dropVlan(way);
     expect(objectionsTo(await hosts.facts({}, { isPlanned: true }))).toEqual(expected);
     expect(objectionsTo(await hosts.facts({}, { vlanProofs: new VlanProofCache(hosts.world) }))).toEqual(expected);
+  });
+
+  test("are tested in a VLAN in which the guest is silent", async () => {
+    const hosts = new BridgedHosts();
+    hosts.registered.push(40);
+    expect(objectionsTo(await hosts.facts())).toEqual([]);
+    dropVlan("-o h2");
+    expect(objectionsTo(await hosts.facts())).toEqual(["block guest-vlan"]);
+  });
+
+  test.for([
+    ["no port has", "", "warn"],
+    ["only the target lacks", "-o h2", "block"],
+  ] as const)("that all have tags are judged if %s a native VLAN", async ([, way, severity]) => {
+    const hosts = new BridgedHosts();
+    hosts.keepSending("guest", { tags: [40] });
+    on("sw", `for chain in FORWARD OUTPUT; do ebtables -A $chain ${way} -p ! 802_1Q -j DROP; done`);
+    const objections = objectionsTo(await hosts.facts()).filter((text) => !text.startsWith("unknown"));
+    expect(objections).toEqual([`${severity} vlan-heard`]);
+  });
+
+  test("meet the same firewall in a predicted failover as in a real one", async () => {
+    const hosts = new BridgedHosts();
+    on("h2", "sysctl -q net.bridge.bridge-nf-call-iptables=1; iptables -P FORWARD DROP");
+    const live = await hosts.facts();
+    const all = [live, withoutSourceTraffic(live), await hosts.facts({}, { sourceIsSilent: "h1 has failed" })];
+    const found = all.map((facts) => checkStart(facts).find(({ rule }) => rule === "bridge-firewall")?.severity);
+    expect(found).toEqual(["block", "warn", "warn"]);
   });
 
   test("need no third host for a block if the guest receives frames in the VLAN", async () => {
@@ -49,7 +78,11 @@ describe.runIf(process.getuid?.() === 0)("the frames of a guest", () => {
         `for name in $(ls /sys/class/net | grep -E '^(eth|vnet|h|client)'); do ip link set dev $name mtu ${mtu}; done`,
       );
     on("sw", `ip link set dev h2 mtu ${ofPort}`);
-    expect(objectionsTo(await hosts.facts({ mtu }))).toEqual(expected);
+    const facts = await hosts.facts({ mtu });
+    expect(objectionsTo(facts)).toEqual(expected);
+    const nics = followAddresses(hosts.world, request, facts, AbortSignal.abort());
+    const lost = expected.map(() => ({ nic: guestMac, bytes: mtu, workedBefore: true }));
+    expect(await lostFrames(hosts.world, facts, nics, never)).toEqual(lost);
   });
 
   test("are announced for each address, and tested again in each VLAN", async () => {
@@ -65,9 +98,11 @@ describe.runIf(process.getuid?.() === 0)("the frames of a guest", () => {
       { severity: "pass", message: expect.stringContaining(`${guestMac} in VLAN 40`) },
     ]);
     await expect.poll(portsOf).toEqual(["h2", "eth0", "vnet7"]);
-    expect(await lostVlans(hosts.world, facts, nics, never)).toEqual([]);
+    expect(await lostFrames(hosts.world, facts, nics, never)).toEqual([]);
     dropVlan("-o h2");
-    expect(await lostVlans(hosts.world, facts, nics, never)).toEqual([{ nic: guestMac, vlan: 40, workedBefore: true }]);
+    expect(await lostFrames(hosts.world, facts, nics, never)).toEqual([
+      { nic: guestMac, vlan: 40, workedBefore: true },
+    ]);
   });
 
   test("are judged on a host with 500 bridges and 200 taps as on a small one", async () => {
@@ -86,7 +121,7 @@ describe.runIf(process.getuid?.() === 0)("the frames of a guest", () => {
   test("stay blocked without the target's shell, until a reading or a person lifts the block", async () => {
     const hosts = new BridgedHosts();
     const stored: JournalMove[] = [];
-    const memory = { clock: hosts.world.clock, journal: { pageMoves: async () => stored }, blocks: hosts.cache.blocks };
+    const memory = { world: hosts.world, journal: { pageMoves: async () => stored }, blocks: hosts.cache.blocks };
     const blocks = async (hasShell: boolean, accepted?: readonly string[]): Promise<readonly CheckResult[]> => {
       hosts.withoutShell[hasShell ? "delete" : "add"]("h2");
       const facts = await hosts.facts();
@@ -96,13 +131,16 @@ describe.runIf(process.getuid?.() === 0)("the frames of a guest", () => {
     const blocked = [{ rule: "same-network" }];
     on("h2", "ip link set eth0 nomaster");
     const checks = await blocks(true);
+    // A new process has the stored readings.
+    memory.blocks.clear();
     expect([checks, await blocks(false), await blocks(false, ["same-network"])]).toMatchObject([
       blocked,
       blocked,
       blocked,
     ]);
     expect(await blocks(false)).toEqual([]);
-    // A new process has only the journal.
+    // Without stored readings, the journal has the refusal.
+    memory.world = { ...hosts.world };
     memory.blocks.clear();
     stored.push({ changedAt: "2026-12-21T12:00:00Z", report: { target: "h2", checks } } as JournalMove);
     expect(await blocks(false)).toMatchObject(blocked);

@@ -1,13 +1,15 @@
 /**
  * Finds out which VLANs a guest tags itself, and tests them and the NIC's MTU between source and target. A migration
  * listens at the NIC's tap device. A plan listens once at the uplink for all its VMs, and shares the results of tests.
+ * QEMU adds the VLANs in which the guest is silent.
  */
 import { carries } from "@trunkline/fabric";
 import { bridgeOfNic, known, pathMtuOf, standardMtu, unknown } from "@trunkline/migration";
 import type { FrameTest, GuestTraffic, GuestVlan, Known } from "@trunkline/migration";
 import type { HostName, VmNic } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
-import type { CountRequest, FrameCount, GuestAddress } from "@trunkline/ports";
+import type { CountRequest, FrameCount, GuestAddress, RegisteredVlans } from "@trunkline/ports";
+import { tryRead } from "../concurrency/try-read.ts";
 import type { NetworkingReading } from "../network/host-bridges.ts";
 import { hasArrived, isLost, testBothWays, testFrames } from "./frame-test.ts";
 import type { FrameKind } from "./frame-test.ts";
@@ -47,6 +49,7 @@ export class GuestTrafficTests {
   readonly #world: ProofWorld;
   readonly #used = new RecentMap<readonly (GuestAddress & { readonly atMs: number })[]>();
   readonly #captures = new RecentMap<Shared<Counts>>();
+  readonly #registered = new RecentMap<Shared<Known<readonly RegisteredVlans[]>>>();
   readonly #tests = new RecentMap<Shared<readonly FrameTest[]>>();
 
   constructor(world: ProofWorld) {
@@ -70,9 +73,7 @@ export class GuestTrafficTests {
 
   async #listen({ isPlanned }: TrafficQuestion, ends: Ends, signal: AbortSignal): Promise<Counts> {
     const [source] = ends;
-    // Inside the VLAN of a sub-interface, switches do not see the guest's tags.
-    const isWrapped = ends.every(({ place }) => place.uplinks.every(({ outerVlan }) => outerVlan !== undefined));
-    if (isWrapped || !mayTag(source)) return known([]);
+    if (!showsTags(ends)) return known([]);
     if (isPlanned !== true) return await countAt(this.#world, source, atTap(source.nic, "sent"), signal);
     const [uplink] = uplinksFor(source, 0);
     if (uplink === undefined || uplink.vlan !== undefined) return known([]);
@@ -84,10 +85,39 @@ export class GuestTrafficTests {
     return all.known ? known(all.value.filter(({ mac }) => mac === source.nic.mac)) : all;
   }
 
+  async #registeredAt(
+    { vm, isPlanned }: TrafficQuestion,
+    ends: Ends,
+    signal: AbortSignal,
+  ): Promise<readonly GuestAddress[]> {
+    if (!showsTags(ends)) return [];
+    const [{ host, nic }] = ends;
+    const read = async () => (await this.#world.hypervisor(host).guestVlans?.(vm.id, signal)) ?? [];
+    const recent = isPlanned === true ? this.#recent(this.#registered, vm.id) : undefined;
+    const all = await (recent ?? this.#share(this.#registered, vm.id, tryRead(read()), (one) => one.known, signal));
+    if (!all.known) return [];
+    const own = all.value.filter(({ mac }) => mac === nic.mac || vm.nics.length === 1);
+    return own.flatMap(({ mac, vlans }) => vlans.map((tag) => ({ mac, tag })));
+  }
+
+  /** Tests small untagged frames beside tagged ones, because a trunk without a native VLAN drops only the former. */
+  async #usesOnlyTags(
+    question: TrafficQuestion,
+    ends: Ends,
+    vlans: readonly GuestVlan[],
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const working = vlans.find(({ arrives }) => hasArrived(arrives));
+    if (working === undefined) return false;
+    const [untagged] = await this.#test(question, ends, [{ tag: 0 }, { tag: working.vlan }], signal);
+    return isLost(untagged?.arrives) && untagged?.worksOnSource !== true;
+  }
+
   async #trafficOf(question: TrafficQuestion, ends: Ends, sent: Counts, signal: AbortSignal): Promise<GuestTraffic> {
     const [source, target] = ends;
     const counts = sent.known ? sent.value : [];
-    const used = this.#withEarlier(`${question.vm.id} ${source.nic.mac}`, counts);
+    const heard = this.#withEarlier(`${question.vm.id} ${source.nic.mac}`, counts);
+    const used = [...heard, ...(await this.#registeredAt(question, ends, signal))];
     const tags = [...new Set(used.map(({ tag }) => tag))]
       .filter((tag) => forwardsTag(source, tag))
       .toSorted((one, other) => one - other);
@@ -101,14 +131,19 @@ export class GuestTrafficTests {
       const { arrives = known(false), worksOnSource = false } = ofTags[tested.indexOf(vlan)] ?? {};
       return {
         vlan,
-        senders: used.filter(({ tag }) => tag === vlan).map(({ mac }) => mac),
+        senders: [...new Set(used.filter(({ tag }) => tag === vlan).map(({ mac }) => mac))],
         droppedAt: droppedAt(ends, vlan),
         arrives,
         worksOnSource: worksOnSource || (received.known && received.value.some(({ tag }) => tag === vlan)),
       };
     });
+    const mayUseUntagged =
+      !sent.known ||
+      fullSize?.arrives.known === true ||
+      counts.some(({ tag, family }) => tag === 0 && family !== undefined);
     return {
       mac: source.nic.mac,
+      usesOnlyTags: !mayUseUntagged && (await this.#usesOnlyTags(question, ends, vlans, signal)),
       vlans: sent.known || vlans.length > 0 ? known(vlans) : sent,
       families: [...new Set(counts.flatMap(({ family }) => family ?? []))],
       fullSize: fullSize && { ...fullSize, bytes },
@@ -162,6 +197,10 @@ export class GuestTrafficTests {
     return result;
   }
 }
+
+/** Inside the VLAN of a sub-interface, switches do not see the guest's tags. */
+const showsTags = (ends: Ends): boolean =>
+  mayTag(ends[0]) && ends.some(({ place }) => place.uplinks.some(({ outerVlan }) => outerVlan === undefined));
 
 const areOrdinary = (kinds: readonly FrameKind[]): boolean =>
   kinds.every(({ tag, bytes = 0 }) => tag === 0 && bytes <= standardMtu);

@@ -55,6 +55,17 @@ export async function inspectNics(world: World, question: NicQuestion, signal: A
   return { ...both, vlanProofs, guestTraffic, bridgePaths, sourceFilters };
 }
 
+/** Leaves out the guest's traffic and the source's filters, which a restart after a failure of the source cannot read. */
+export const withoutSourceTraffic = (facts: MoveFacts): MoveFacts => ({
+  ...facts,
+  vlanProofs: facts.vlanProofs.filter(
+    ({ mac }) => facts.guestTraffic?.find((nic) => nic.mac === mac)?.usesOnlyTags !== true,
+  ),
+  guestTraffic: undefined,
+  sourceFilters: undefined,
+  bridgePaths: facts.bridgePaths?.map((path) => ({ ...path, sourceFirewall: undefined })),
+});
+
 const unreadNetworking = (why: string): NetworkingReading => ({
   bridges: [],
   unread: { linux: why, openvswitch: why },

@@ -3,7 +3,6 @@
  * cost seconds in a large cluster.
  */
 import type { Fabric } from "@trunkline/fabric";
-import { withConnectedNics } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
 import type { HostName, Snapshot, VmDescription, VmId, VmObservation } from "@trunkline/model";
@@ -75,7 +74,7 @@ export class PlanNetwork {
       inventory: this.#world.inventory,
       reading,
       placements: { ...this.#placements, get: (name) => hosts.get(name) ?? this.#placements.get(name) },
-      vms: described.map(({ vm }) => withConnectedNics(vm)),
+      vms: described.map(({ vm }) => vm),
       hosts: linuxHosts,
     });
     const macs = described.flatMap(({ vm }) => vm.nics.map(({ mac }) => mac));

@@ -15,7 +15,7 @@ const limits = {
 } as const;
 
 export interface ProofWorld extends Pick<World, "inventory" | "network" | "packets" | "clock" | "neighbours"> {
-  hypervisor(host: HostName): Pick<Hypervisor, "announce" | "guestAddresses">;
+  hypervisor(host: HostName): Pick<Hypervisor, "announce" | "guestAddresses" | "guestVlans">;
 }
 
 export interface WantedFrame {

@@ -2,7 +2,8 @@
 import { heldBlocks, heldRules, rulesInDoubt } from "@trunkline/migration";
 import type { EarlierChecks, MoveFacts } from "@trunkline/migration";
 import type { CheckResult } from "@trunkline/model";
-import type { Clock, Journal } from "@trunkline/ports";
+import type { Journal, World } from "@trunkline/ports";
+import { recordBlocks, recordedBlocks } from "../network/last-readings.ts";
 
 const limits = {
   /** Number of the VM's migrations that are searched for the last one to the same target. */
@@ -10,10 +11,11 @@ const limits = {
 } as const;
 
 export interface BlockMemory {
-  readonly clock: Pick<Clock, "timestamp">;
+  /** Its stored readings have the blocks that earlier processes found, also in dry runs and plans. */
+  readonly world: World;
   /** Has the refused migrations of earlier processes. */
   readonly journal: Pick<Journal, "pageMoves">;
-  /** Also has the results of dry runs and plans. */
+  /** Has the recent results of this process, also those without blocks. */
   readonly blocks: Map<string, EarlierChecks>;
 }
 
@@ -22,19 +24,23 @@ export interface BlockMemory {
  * @returns the earlier blocks that join the current checks.
  */
 export async function holdBlocks(
-  { clock, journal, blocks }: BlockMemory,
+  { world, journal, blocks }: BlockMemory,
   facts: MoveFacts,
   current: readonly CheckResult[],
   accepted: readonly string[] = [],
 ): Promise<readonly CheckResult[]> {
   const key = `${facts.vm.id} ${facts.target}`;
   const earlier =
-    rulesInDoubt(facts).length === 0 ? undefined : (blocks.get(key) ?? (await lastChecks(journal, facts)));
+    rulesInDoubt(facts).length === 0
+      ? undefined
+      : (blocks.get(key) ?? recordedBlocks(world, facts.target, facts.vm.id) ?? (await lastChecks(journal, facts)));
   const held = earlier === undefined ? [] : heldBlocks(facts, current, earlier);
   const checks = [...current, ...held].filter(
     ({ rule, severity }) => severity === "block" && heldRules.includes(rule) && !accepted.includes(rule),
   );
-  blocks.set(key, { at: clock.timestamp(), checks });
+  const found = { at: world.clock.timestamp(), checks };
+  blocks.set(key, found);
+  recordBlocks(world, facts.target, facts.vm.id, found);
   return held;
 }
 

@@ -84,7 +84,7 @@ export async function judgeMove(
   const accepted = (found: readonly CheckResult[]): readonly CheckResult[] =>
     acceptBlocks(found, asked.accept, asked.asked.by);
   const ofFacts = checkMove(facts, []);
-  const memory = { clock: world.clock, journal, blocks: vlanProofs.blocks };
+  const memory = { world, journal, blocks: vlanProofs.blocks };
   const earlier = await holdBlocks(memory, facts, ofFacts, context.begins === true ? asked.accept : []);
   const isRefused = accepted([...ofFacts, ...earlier]).some(({ severity }) => severity === "block");
   const cpuRatio = context.snapshot.vms.find(({ id }) => id === vm.id)?.cpuUsedRatio ?? null;

@@ -22,6 +22,7 @@ import type { Store, World } from "@trunkline/ports";
 import { checkStart, copiedBytes, networkImpact, restartLosses } from "@trunkline/migration";
 import type { MoveFacts } from "@trunkline/migration";
 import { neededImages } from "../facts/host-images.ts";
+import { withoutSourceTraffic } from "../facts/inspect-nics.ts";
 import { reasonsToKeep } from "../disks/reasons-to-keep.ts";
 import { nameOf } from "../facts/disk-identity.ts";
 import { findSharedPlaces } from "../disks/shared-places.ts";
@@ -94,7 +95,8 @@ async function factsOf(
   };
   const live = isObserved(snapshot, vm) ? await gatherFacts(world, question, signal) : undefined;
   // Only checksums of both hosts prove a copy of a file, and a failed host computes none.
-  if (live !== undefined && !(predictsFailure === true && usesCopy(live))) return live;
+  if (live !== undefined && !(predictsFailure === true && usesCopy(live)))
+    return predictsFailure === true ? withoutSourceTraffic(live) : live;
   const { definitions } = store;
   const kept = await findDefinitionBackup(store, vm.id);
   if (kept?.description === undefined) return live;

@@ -7,6 +7,7 @@
 import { defined, grouped } from "@trunkline/model";
 import { emptyFabric, endName, indexFabric, isSamePortVlans, linkId, withManagedCluster } from "@trunkline/fabric";
 import type { Device, Endpoint, Fabric, FabricDevice, Link, Nic, Port, Segment } from "@trunkline/fabric";
+import { withConnectedNics } from "@trunkline/migration";
 import type { Inventory, LinkOrigin, MigrationEndpoint, Snapshot, VmDescription } from "@trunkline/model";
 import { withAssumedPorts } from "./assumed-ports.ts";
 import { withLinuxHost } from "./linux-host.ts";
@@ -260,7 +261,7 @@ function describedVms(
   if (vms.length === 0) return [];
   const index = indexFabric({ ...wiring, endpoints: [], flows: [] });
   const documented = new Map(wiring.endpoints.map(({ name, device }) => [name, device]));
-  return vms.flatMap((vm) => {
+  return vms.map(withConnectedNics).flatMap((vm) => {
     const host = placements.get(vm.name) ?? documented.get(vm.name);
     return host === undefined ? [] : [{ vm, host, nics: placedNics(index, vm, host, hosts?.get(host)) }];
   });

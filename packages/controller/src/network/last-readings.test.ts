@@ -6,6 +6,8 @@ import { openStore } from "@trunkline/store";
 import { expect, test } from "vitest";
 import { Service } from "../index.ts";
 import { replaced } from "../metrics/measured-ports.ts";
+import { StoredReadings } from "./last-readings.ts";
+import { fabricOf, worldOf } from "./linux-hosts.fixture.ts";
 
 const hosts = ["h1", "h2"];
 const port = (name: string, ...trunks: readonly number[]) => ({ name, vlans: { kind: "trunk", trunks } }) as const;
@@ -60,5 +62,24 @@ test.each([
   await clock.run(clock.sleep(60_000, new AbortController().signal));
   expect((await store.journal.findMove(request.id))?.report?.outcome).toBe(outcome);
   await clock.run(second.stop(AbortSignal.abort()));
+  await store.close();
+});
+
+test("the cables of a switch survive a restart while it is silent, until the switch is removed", async () => {
+  const store = await openStore({ path: ":memory:", clock: new VirtualClock() });
+  const linksIn = async (world: World) => {
+    const readings = new StoredReadings(world, store);
+    await readings.load();
+    const { links } = await fabricOf({}, world);
+    await readings.prune();
+    await readings.save();
+    return links;
+  };
+  const links = await linksIn(worldOf({}));
+  expect(links).not.toEqual([]);
+  const silent = { name: "sw", status: async () => ({ name: "sw", state: "silent", answer: null }) };
+  expect(await linksIn({ ...worldOf({}), physicalSwitches: () => [silent] } as unknown as World)).toEqual(links);
+  await linksIn(worldOf({ hasSwitch: false }));
+  expect((await store.intents.deviceReadings()).map(({ device }) => device)).toEqual(["kvm1", "kvm2"]);
   await store.close();
 });

@@ -2,10 +2,16 @@
  * Keeps the last VLANs that were read from each switch and host. They stand in as assumptions while a device cannot be
  * read, so that a proven gap holds until a newer reading disproves it.
  */
-import type { FabricDevice, FabricPort } from "@trunkline/fabric";
-import type { Known } from "@trunkline/migration";
+import { endName } from "@trunkline/fabric";
+import type { FabricDevice, FabricPort, Link } from "@trunkline/fabric";
+import type { EarlierChecks, Known } from "@trunkline/migration";
+import type { ManagedHost, ManagedHostNetwork, SwitchStatus } from "@trunkline/model";
 import type { DeviceReading, HostLink, Store, World } from "@trunkline/ports";
-import type { ManagedHost, ManagedHostNetwork } from "@trunkline/model";
+
+const limits = {
+  /** Number of VMs whose blocks are kept for each host. */
+  blockedVms: 500,
+} as const;
 
 const readings = new WeakMap<World, Map<string, DeviceReading>>();
 
@@ -24,11 +30,13 @@ export function withReadingsOf(world: World, view: World): World {
 /** Keeps the readings in the store, for the next command or controller. */
 export class StoredReadings {
   readonly #last: Map<string, DeviceReading>;
+  readonly #world: World;
   readonly #store: Store;
   readonly #written = new Map<string, string>();
 
   constructor(world: World, store: Store) {
     this.#last = readingsOf(world);
+    this.#world = world;
     this.#store = store;
   }
 
@@ -36,6 +44,22 @@ export class StoredReadings {
     for (const reading of await this.#store.intents.deviceReadings()) {
       this.#last.set(reading.device, reading);
       this.#written.set(reading.device, JSON.stringify(reading));
+    }
+  }
+
+  /** Deletes the readings of hosts and switches that were removed. */
+  async prune(): Promise<void> {
+    if (this.#store.journal.readOnly) return;
+    const world = this.#world;
+    const managed = (world.managedClusters?.() ?? []).map(({ reading }) => reading?.hosts);
+    // The hosts of a manager are unknown until it answers.
+    if (managed.includes(undefined)) return;
+    const devices = [...world.inventory.hosts, ...world.virtualSwitches(), ...(world.physicalSwitches?.() ?? [])];
+    const names = new Set<string>([...devices, ...managed.flatMap((hosts) => hosts ?? [])].map(({ name }) => name));
+    for (const device of [...this.#last.keys()].filter((name) => !names.has(name))) {
+      await this.#store.intents.removeDeviceReading(device);
+      this.#last.delete(device);
+      this.#written.delete(device);
     }
   }
 
@@ -84,4 +108,36 @@ export function recordManagedNetwork(world: World, { name, network }: ManagedHos
   if (network.isUnread === true || network.pendingChanges !== undefined) return last.get(name)?.network;
   last.set(name, { ...last.get(name), device: name, network });
   return undefined;
+}
+
+/** Records the cables of each switch. Returns them with the earlier cables of switches that have not answered yet. */
+export function recordCables(
+  world: World,
+  statuses: readonly SwitchStatus[],
+  found: readonly Link[],
+  devices: Pick<ReadonlySet<string>, "has">,
+): readonly Link[] {
+  const last = readingsOf(world);
+  const taken = new Set(found.flatMap(({ a, b }) => [endName(a), endName(b)]));
+  const isPossible = ({ a, b }: Link): boolean =>
+    [a, b].every((end) => devices.has(end.device) && !taken.has(endName(end)));
+  const earlier: Link[] = [];
+  for (const { name, answer } of statuses) {
+    const before = last.get(name);
+    if (answer === null) earlier.push(...(before?.cables ?? []).filter(isPossible));
+    else last.set(name, { ...before, device: name, cables: found.filter(({ a }) => a.device === name) });
+  }
+  return [...found, ...earlier];
+}
+
+export const recordedBlocks = (world: World, host: string, vm: string): EarlierChecks | undefined =>
+  readingsOf(world).get(host)?.blocks?.[vm];
+
+/** A result without blocks is recorded only after one with blocks, which it then disproves. */
+export function recordBlocks(world: World, host: string, vm: string, found: EarlierChecks): void {
+  const last = readingsOf(world);
+  const { [vm]: before, ...others } = last.get(host)?.blocks ?? {};
+  if (found.checks.length === 0 && (before?.checks.length ?? 0) === 0) return;
+  const blocks = Object.fromEntries([...Object.entries(others), [vm, found] as const].slice(-limits.blockedVms));
+  last.set(host, { ...last.get(host), device: host, blocks });
 }

@@ -185,3 +185,9 @@ it.each([
   expect(await verdictsWith({})).toEqual([]);
   expect(new Set(await verdictsWith({ failing }))).toEqual(new Set(["unknown"]));
 });
+
+it("a NIC whose link is down is in no segment", async () => {
+  const nicsOf = async (isLinkDown: boolean) =>
+    indexFabric(await fabricOf({}, undefined, { isLinkDown })).endpoint("web1")?.nics;
+  expect([await nicsOf(false), await nicsOf(true)]).toMatchObject([[{ mac: "web1" }], []]);
+});

@@ -150,7 +150,7 @@ const vm = (name: string, bridgeName: string, ...vlans: readonly number[]): VmDe
 };
 
 /** All VMs run on kvm1. */
-export async function fabricOf(setup: Setup, world = worldOf(setup)): Promise<Fabric> {
+export async function fabricOf(setup: Setup, world = worldOf(setup), ofNics: Partial<VmNic> = {}): Promise<Fabric> {
   const { signal } = new AbortController();
   const reading = await readFabric(world, signal);
   return fabricNow({
@@ -165,6 +165,6 @@ export async function fabricOf(setup: Setup, world = worldOf(setup)): Promise<Fa
       vm("db1", "br120"),
       vm("app1", "br1", 130),
       vm("plain", "br0"),
-    ],
+    ].map((one) => ({ ...one, nics: one.nics.map((nic) => ({ ...nic, ...ofNics })) })),
   });
 }

@@ -48,6 +48,7 @@ export class NetworkLoop {
   start(): void {
     const cycle = async (): Promise<void> => {
       await this.#observe(limits.networkPollMs);
+      await this.readings.prune();
       await this.readings.save();
     };
     this.#cycles ??= repeat(cycle, {

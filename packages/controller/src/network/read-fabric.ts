@@ -7,7 +7,7 @@ import type { SwitchBridge, VirtualSwitch, World } from "@trunkline/ports";
 import { foundLinks, physicalDevice } from "./physical-fabric.ts";
 import type { PhysicalDevice } from "./physical-fabric.ts";
 import { controllerLimits } from "../limits.ts";
-import { recordPorts } from "./last-readings.ts";
+import { recordCables, recordPorts } from "./last-readings.ts";
 
 export interface FabricReading {
   readonly devices: readonly FabricDevice[];
@@ -79,7 +79,8 @@ export async function readFabric(
       network.uplinks.map((uplink) => uplink.name),
     );
   const earlierPorts = new Map(everything.map((device) => [device.name, recordPorts(world, device)]));
-  return { devices: everything, earlierPorts, found: foundLinks(statuses, known), bridges, silent, physical, managed };
+  const found = recordCables(world, statuses, foundLinks(statuses, known), known);
+  return { devices: everything, earlierPorts, found, bridges, silent, physical, managed };
 }
 
 /** Omits switches that are also an Open vSwitch of the inventory, which provides more data. */

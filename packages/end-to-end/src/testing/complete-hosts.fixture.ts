@@ -61,9 +61,11 @@ export class Administrator {
     if ((await this.tries(...words)).exitCode !== 0) await this.runs(...words);
   }
 
-  async dryRun(vm: string, target: string): Promise<DryRun> {
+  /** Tries again if an emulated host is too slow for the command's first question, which has a fixed timeout. */
+  async dryRun(vm: string, target: string, attempts = 5): Promise<DryRun> {
     const { json, stdout, stderr } = await this.tries("migrate", vm, "--to", target, "--dry-run", "--json");
     if (typeof json === "object" && json !== null && "checks" in json) return json as DryRun;
+    if (attempts > 1 && stdout.includes("not answering")) return await this.dryRun(vm, target, attempts - 1);
     throw new Error(`the dry run has no result:\n${stdout}${stderr}`);
   }
 }

@@ -53,7 +53,7 @@ export interface Configuration extends Conditions {
 
 export const designOf = ({ design }: Pick<Configuration, "design">) => designs[design];
 
-/** Chooses the mix of configurations and how long a ping waits. The ping alone decides whether a VM works. */
+/** Chooses the mix of configurations and how long a connection waits. The connection alone decides whether a VM works. */
 export function shouldWork(design: DesignName, host: Mode, port: Mode): boolean {
   const isNative = host === "native" || (host === "untagged" && !designs[design].isAware);
   return (host === "tagged" && port === "tagged") || (isNative && port === "native");
@@ -218,6 +218,6 @@ sysctl -q net.bridge.bridge-nf-filter-vlan-tagged=${Number(firewall === "all pac
         undo: "iptables -P FORWARD ACCEPT\n",
       };
 
-/** Like `shouldWork`, this only chooses how long a ping waits. */
+/** Like `shouldWork`, this only chooses how long a connection waits. */
 export const shouldPassFirewall = (given: Configuration): boolean =>
   given.firewall === undefined || (given.firewall === "untagged packets" && designOf(given).isAware);

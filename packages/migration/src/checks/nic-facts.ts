@@ -36,6 +36,8 @@ export interface VlanProof {
 /** What a guest was seen to send through a NIC, and whether such frames pass between source and target. */
 export interface GuestTraffic {
   readonly mac: string;
+  /** The guest sent IP packets only with tags, and untagged test frames of the source reach no other host. */
+  readonly usesOnlyTags?: boolean;
   /** The VLANs that the guest tags itself. */
   readonly vlans: Known<readonly GuestVlan[]>;
   readonly families: readonly AddressFamily[];

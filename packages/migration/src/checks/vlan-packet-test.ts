@@ -84,6 +84,12 @@ function afterSilence(facts: MoveFacts, proof: VlanProof): Verdict {
   const silence = `no packet from ${speaker} arrives at ${uplink} of ${target}`;
   const port = switchPortText(facts, proof);
   const check = `check whether ${port} carries ${network}`;
+  if (needsNoNativeVlan(facts, proof))
+    return {
+      severity: "warn",
+      message: `untagged frames do not pass between ${source} and ${target}, but ${vm.name} was seen to use only VLANs that it tags itself`,
+      fix: `if ${vm.name} also uses ${network} without a tag, set the native VLAN of ${port}`,
+    };
   if (strayVlan !== undefined) {
     const stray = `packets from ${speaker} arrive at ${uplink} of ${target} ${strayVlan === 0 ? "without a tag" : `in VLAN ${strayVlan}`}`;
     if (whyUnread !== undefined && strayVlan === 0)
@@ -123,6 +129,14 @@ function afterSilence(facts: MoveFacts, proof: VlanProof): Verdict {
     message: `${silence}, although its packets leave ${source}: the VM would have no network on ${target}${uncertainty}`,
     fix: `allow ${network} on ${port}`,
   };
+}
+
+/** QEMU's announcements have no tag, so a trunk without a native VLAN drops them although the guest works. */
+function needsNoNativeVlan({ guestTraffic }: MoveFacts, { mac, strayVlan, hearsOthers }: VlanProof): boolean {
+  const guest = guestTraffic?.find((one) => one.mac === mac);
+  if (guest?.usesOnlyTags !== true || !guest.vlans.known) return false;
+  const isOwnTag = strayVlan === undefined || guest.vlans.value.some(({ vlan }) => vlan === strayVlan);
+  return isOwnTag && hearsOthers?.source.known === true && !hearsOthers.source.value;
 }
 
 const networkText = ({ vlan, bridge }: VlanProof): string =>

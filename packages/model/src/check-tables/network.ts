@@ -88,6 +88,10 @@ export const networkTables = {
         "the VM is already cut off: only the target hears others in its network",
         "add the VLAN at the source, for the VMs that stay",
       ),
+      warn(
+        "untagged frames are lost, but the guest uses only its own tags, and the source receives no untagged frames either",
+        "set a native VLAN if the guest needs one",
+      ),
       unknown("a host could not listen, or no frame was sent while it listened", "check the switch port"),
       unknown(
         "the packets prove only one direction, one of several uplinks, or one VLAN of a NIC with a trunk",

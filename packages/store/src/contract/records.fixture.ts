@@ -103,6 +103,8 @@ export function recordsSuite(create: NewDatabase): void {
       await opened.store.intents.putDeviceReading(reading);
       await opened.restart();
       expect(await opened.store.intents.deviceReadings()).toEqual([reading]);
+      await opened.store.intents.removeDeviceReading("sw");
+      expect(await opened.store.intents.deviceReadings()).toEqual([]);
     });
 
     it("keep where an alarm was sent, and who acknowledged it", async () => {

@@ -84,6 +84,7 @@ export class SqlIntents implements Intents {
 
   deviceReadings = async (): Promise<readonly DeviceReading[]> => await this.#readings.all();
   putDeviceReading = async (reading: DeviceReading): Promise<void> => await this.#readings.put(reading.device, reading);
+  removeDeviceReading = async (device: string): Promise<void> => await this.#readings.remove(device);
 
   restarts = async (): Promise<readonly VmRestart[]> => await this.#restarts.all();
   putRestart = async (restart: VmRestart): Promise<void> => await this.#restarts.put(restart.vm, restart);

@@ -67,7 +67,8 @@ async function passes(
       return (await broadcastsReceived(world, request, before, signal)).some((one) => one.hasArrived);
     }
     case "vlan":
-      return await carriesVlan(world, request, vm, unreached, signal);
+    case "size":
+      return await carriesFrames(world, request, vm, unreached, signal);
   }
 }
 
@@ -88,11 +89,11 @@ async function answersSession(world: World, vm: VmDescription, signal: AbortSign
   return isAnswered;
 }
 
-async function carriesVlan(
+async function carriesFrames(
   world: World,
   { source, target }: MoveRequest,
   { nics }: VmDescription,
-  { nic: mac, vlan = 0 }: Unreached,
+  { nic: mac, vlan = 0, bytes }: Unreached,
   signal: AbortSignal,
 ): Promise<boolean> {
   const nic = nics.find((one) => one.mac === mac);
@@ -104,6 +105,6 @@ async function carriesVlan(
   return (
     from !== undefined &&
     to !== undefined &&
-    (await testBothWays(world, [from, to], [{ tag: vlan }], signal)).every(hasArrived)
+    (await testBothWays(world, [from, to], [{ tag: vlan, bytes }], signal)).every(hasArrived)
   );
 }

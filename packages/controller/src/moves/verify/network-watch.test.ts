@@ -26,7 +26,7 @@ interface Place {
 }
 
 /** Verifies a VM that answers these observers. @returns the result, the pings, and the number of running pings. */
-async function verify(places: readonly Place[], addresses = ["10.0.30.60"]) {
+async function verify(places: readonly Place[], addresses = ["10.0.30.60"], more: Partial<World> = {}) {
   const pings: string[] = [];
   let phase: 0 | 1 | 2 = 0;
   let left = 0;
@@ -53,6 +53,7 @@ async function verify(places: readonly Place[], addresses = ["10.0.30.60"]) {
   });
   const world: World = {
     ...hosts,
+    ...more,
     vantagePoints: () => places.map(point),
     hypervisor: (name: HostName) => ({
       ...hosts.hypervisor(name),
@@ -123,4 +124,19 @@ it.each(inThreeNetworks)("answers in other address families and VLANs do not hid
     unreached: [{ nic: mac, test: "ping", addresses: [loses] }],
     message: expect.stringContaining(`at ${loses}`),
   });
+});
+
+it.each([
+  [undefined, true],
+  ["2001:db8::60", false],
+])("beside a working session of a probe, the loss of %s makes reached %s", async (loses, expected) => {
+  const figures = { longestGapMs: 9, silentMs: 0, announceFrames: 1 };
+  const nothing = (): void => undefined;
+  const watch = { resetGap: nothing, setPace: nothing, nextEcho: nothing, figures: () => figures, stop: () => figures };
+  const withProbe = {
+    inventory: { ...hosts.inventory, services: [{ vm: "vm1", address: "10.0.30.60", echoPort: 7 }] },
+    probes: () => [{ point: "client", watch: async () => watch }],
+  } as unknown as World;
+  const result = await verify([{ host: "h3", hasAnswer: always, loses }], ["10.0.30.60", "2001:db8::60"], withProbe);
+  expect(result).toMatchObject({ reached: expected, left: 0, rules: expect.arrayContaining(["session-answered"]) });
 });

@@ -1,4 +1,4 @@
-/** Monitors a VM without a configured probe, by pings from Trunkline's machine and the hosts. They start during the copy, so the move does not wait. */
+/** Monitors a VM by pings from Trunkline's machine and the hosts. They start during the copy, so the move does not wait. */
 import { withConnectedNics } from "@trunkline/migration";
 import type { MoveRequest, VmDescription, VmNic } from "@trunkline/model";
 import type { AddressWatch, Neighbour, VantagePoint, World } from "@trunkline/ports";

@@ -37,12 +37,9 @@ export interface Reach {
   readonly unreached?: readonly Unreached[];
 }
 
-/** A VLAN that the guest tags itself, and that does not pass between the target and the source. */
-export interface LostVlan {
-  /** MAC address. */
-  readonly nic: string;
-  readonly vlan: number;
-  /** False if the VLAN may have been missing at the source. */
+/** Frames with a tag of the guest, or of its full size, that do not pass between the target and the source. */
+export interface LostFrames extends Pick<Unreached, "nic" | "vlan" | "bytes"> {
+  /** False if the source may have lost such frames too, or if the guest may not send them. */
   readonly workedBefore: boolean;
 }
 
@@ -110,17 +107,22 @@ export function judgeBroadcasts(move: Moved, broadcasts: readonly Broadcast[]): 
   return { reached: null, check: { ...about, severity: "unknown", message, fix } };
 }
 
-/** Adds the VLANs that the guest tags itself, in which no host may have an address to ping from. */
-export function withLostVlans(move: Moved, reach: Reach, lost: readonly LostVlan[]): Reach {
+/** Adds what pings do not show: large frames, and VLANs in which no host has an address. */
+export function withLostFrames(move: Moved, reach: Reach, lost: readonly LostFrames[]): Reach {
   if (lost.length === 0) return reach;
   const proven = lost.filter(({ workedBefore }) => workedBefore);
-  const message = `${reach.check.message}; frames that it tags with VLAN ${lost.map(({ vlan }) => vlan).join(", ")} do not pass between ${move.target} and ${move.source}`;
+  const kinds = lost.map(({ vlan, bytes }) =>
+    bytes === undefined ? `that it tags with VLAN ${vlan}` : `of ${bytes} bytes`,
+  );
+  const message = `${reach.check.message}; frames ${kinds.join(" and ")} do not pass between ${move.target} and ${move.source}`;
   const check = { ...reach.check, message, fix: wayBack(move) };
   if (proven.length === 0 && reach.reached !== false)
     return { reached: null, check: { ...check, severity: "unknown" } };
   const unreached = [
     ...(reach.unreached ?? []),
-    ...proven.map(({ nic, vlan }): Unreached => ({ nic, test: "vlan", vlan })),
+    ...proven.map(({ nic, vlan, bytes }): Unreached =>
+      bytes === undefined ? { nic, test: "vlan", vlan } : { nic, test: "size", bytes },
+    ),
   ];
   return { reached: false, unreached, check: { ...check, severity: "warn" } };
 }

@@ -7,11 +7,12 @@ import { broadcastsReceived } from "./broadcasts.ts";
 import { openSession } from "./client-session.ts";
 import { watchEvpn } from "./evpn-watch.ts";
 import { followAddresses } from "./guest-addresses.ts";
-import { lostVlans } from "./guest-vlans.ts";
+import { withPings } from "./listener.ts";
+import { lostFrames } from "./lost-frames.ts";
 import { watchLearning } from "./mac-learning.ts";
 import type { Learning } from "./mac-learning.ts";
 import { NetworkWatch } from "./network-watch.ts";
-import { judgeBroadcasts, judgeReach, withLostVlans } from "./reach.ts";
+import { judgeBroadcasts, judgeReach, withLostFrames } from "./reach.ts";
 import type { Reach, Reception } from "./reach.ts";
 
 const limits = {
@@ -51,7 +52,8 @@ export async function startVerification(
   ]);
   const session = opened !== undefined && "end" in opened ? opened : undefined;
   const remarks = opened === undefined || "end" in opened ? [] : [opened];
-  const listener = session ?? new NetworkWatch(world, request, facts.vm);
+  const pings = new NetworkWatch(world, request, facts.vm);
+  const listener = session === undefined ? pings : withPings(session, pings);
   const learn = async (until: AbortSignal): Promise<Learning> =>
     await watchLearning(world, facts.fabric, withConnectedNics(facts.vm), request.target, until);
   const stopped = new AbortController();
@@ -104,10 +106,10 @@ export async function startVerification(
       }));
       const further = await announced;
       const seen = await reachOf(world, { request, facts }, received, askSignal);
-      const { reached, unreached, check } = withLostVlans(
+      const { reached, unreached, check } = withLostFrames(
         request,
         seen,
-        await lostVlans(world, facts, nics, askSignal),
+        await lostFrames(world, facts, nics, askSignal),
       );
       return {
         client,
