@@ -29,8 +29,9 @@ export default defineConfig({
             "bench/src/**/*.test.ts",
             "repo-checks/*.test.ts",
             "release/*.test.ts",
+            // With an `exclude` of its own, the project would ignore the --exclude options of ./test.
+            "!**/*.{lab,web}.test.ts",
           ],
-          exclude: ["**/*.lab.test.ts", "**/*.web.test.ts", "**/dist/**", "**/node_modules/**"],
           ...timeLimits,
           allowOnly: false,
         },

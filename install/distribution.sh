@@ -6,14 +6,15 @@
 # Exit code of install_distribution_packages without root or without apt-get. ./test then continues without the lab.
 readonly NOT_PERMITTED=3
 
-# Prints "PACKAGE[,ALTERNATIVE...] COMMAND" for each entry of install/packages.list, or of the list in `packages_list`.
+# Prints "PACKAGE[,ALTERNATIVE...] COMMAND" for each entry of demo.list and packages.list, or of the list in `packages_list`.
 list_packages() {
-  local alternatives command _
+  local alternatives command _ lists=("$root/install/demo.list" "$root/install/packages.list")
+  [[ -z ${packages_list:-} ]] || lists=("$root/install/$packages_list")
   while read -r alternatives command _; do
     if [[ -n $alternatives && $alternatives != \#* ]]; then
       printf '%s %s\n' "$alternatives" "$command"
     fi
-  done <"$root/install/${packages_list:-packages.list}"
+  done < <(cat "${lists[@]}")
 }
 
 # Prints the missing packages with their alternatives. Without dpkg, a package is missing if its command is missing.

@@ -38,7 +38,7 @@ export type Outcome = { readonly exitCode: number | null; readonly stdout: strin
 const RUN_MS_MAX = 280_000;
 
 const realTools =
-  "awk bash cat chmod cp dirname env false flock grep mkdir mktemp printf readlink rm sed sleep tee touch true".split(
+  "awk bash cat chmod cp dirname env false flock grep mkdir mktemp printf readlink rm sed sleep tail tee touch true".split(
     " ",
   );
 
@@ -55,6 +55,7 @@ if [ "$1" = update ]; then
   touch "$TRUNKLINE_SYSTEM_ROOT/var/lib/apt/lists/mirror_Packages.lz4"
   exit 0
 fi
+echo "Unpacking"
 echo "frontend $DEBIAN_FRONTEND" >>"$FAKE/log"
 "$TRUNKLINE_SYSTEM_ROOT/usr/sbin/policy-rc.d" libvirtd start
 echo "policy $?" >>"$FAKE/log"
@@ -65,7 +66,7 @@ shift
 for name; do echo "$name" >>"$FAKE/installed"; done`,
   systemctl: `
 for name; do :; done
-if [ "$1" = is-enabled ]; then grep -qxF "$name" "$FAKE/enabled"; else echo "systemctl $1 $name" >>"$FAKE/log"; fi`,
+if [ "$1" = list-unit-files ]; then sed 's/$/ enabled/' "$FAKE/enabled"; else echo "systemctl $1 $name" >>"$FAKE/log"; fi`,
   node: "echo v20.19.0",
   git: "exit 0",
   npm: `echo "npm $*" >>"$FAKE/log"`,
@@ -81,6 +82,7 @@ export function makeMachine(): FakeMachine {
     mkdirSync(path, { recursive: true });
   }
   cpSync(join(repositoryRoot, "install"), join(repository, "install"), { recursive: true });
+  writeFileSync(join(repository, "install/demo.list"), "");
   for (const tool of realTools) symlinkSync(whereIs(tool), join(bin, tool));
 
   const command = (name: string, script: string | undefined): void => {

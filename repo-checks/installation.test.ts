@@ -52,7 +52,9 @@ describe("packages of the distribution", () => {
     machine.set("installed", "tgt");
     const { exitCode, stdout } = install();
     expect(exitCode).toBe(0);
-    expect(stdout).toBe("Installing packages without starting their services: qemu-system-x86\n");
+    expect(stdout).toMatch(
+      /^Installing packages without starting their services: qemu-system-x86\n.*install\.log\.\n$/,
+    );
     expect(installs()).toHaveLength(1);
     expect(installs()[0]).toMatch(/ --no-install-recommends .*DPkg::Lock::Timeout=\d+ .* qemu-system-x86$/);
     expect(installs()[0]).not.toContain("tgt");
@@ -102,13 +104,12 @@ describe("packages of the distribution", () => {
   });
 
   test("disables services that the packages enabled, but not those that were enabled before", () => {
-    mkdirSync(join(machine.folder, "system/run/systemd/system"), { recursive: true });
     machine.set("enabled", "tgt.service");
-    machine.set("newly-enabled", "libvirtd.service", "openvswitch-switch.service");
+    machine.set("newly-enabled", "libvirtd.service", "frr.service");
     expect(install().exitCode).toBe(0);
     expect(machine.lines("log").filter((line) => line.startsWith("systemctl"))).toEqual([
       "systemctl disable libvirtd.service",
-      "systemctl disable openvswitch-switch.service",
+      "systemctl disable frr.service",
     ]);
   });
 

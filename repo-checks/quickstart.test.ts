@@ -13,8 +13,9 @@ beforeEach(() => {
   utimesSync(join(repository, "package-lock.json"), 0, 0);
   mkdirSync(join(repository, "node_modules"));
   writeFileSync(join(repository, "node_modules/.package-lock.json"), "{}");
-  writeFileSync(join(repository, "install/packages.list"), "tgt tgtd # why\n");
-  machine.set("known", "tgt");
+  writeFileSync(join(repository, "install/demo.list"), "tgt tgtd # why\n");
+  writeFileSync(join(repository, "install/packages.list"), "frr vtysh # why\n");
+  machine.set("known", "tgt", "frr");
   machine.command("trunkline", `echo "trunkline $* as \${FAKE_UID:-root}" >>"$FAKE/log"; [ ! -e "$FAKE/breaks" ]`);
   symlinkSync(join(folder, "bin/trunkline"), join(repository, "trunkline"));
   symlinkSync(join(repository, "quickstart"), join(folder, "linked"));
@@ -44,6 +45,14 @@ test("--no-demo only installs; --help and an invalid option do nothing", () => {
   expect(machine.run("./linked --no-demo").exitCode).toBe(0);
   expect(machine.lines("installed")).toContain("tgt");
   expect(demos()).toEqual([]);
+});
+
+test("installs the packages of other labs only with --all, and writes the output of apt to a log", () => {
+  expect(machine.run("./linked").stdout).not.toContain("Unpacking");
+  expect(machine.lines("system/var/log/trunkline-install.log")).toContain("Unpacking");
+  expect(machine.lines("installed")).not.toContain("frr");
+  machine.run("./linked --all");
+  expect(machine.lines("installed")).toContain("frr");
 });
 
 test("fails if the demo fails", () => {

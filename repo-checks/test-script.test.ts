@@ -85,12 +85,33 @@ function runTest(...parts: readonly string[]) {
   return { ...ran, lastLine: ran.stdout.trimEnd().split("\n").at(-1) };
 }
 
-test("a successful run sums five static stages, the tests of all projects, three packages and three benchmarks", () => {
-  expect(runTest()).toMatchObject({ exitCode: 0, lastLine: "tests: 15 passed, 0 failed, 1 skipped" });
+test("a successful run sums five static stages, the tests of all projects and one package", () => {
+  expect(runTest()).toMatchObject({ exitCode: 0, lastLine: "tests: 10 passed, 0 failed, 1 skipped" });
+});
+
+test("continuous integration runs each test file in one of two shares, all packages and the benchmarks", () => {
+  cpSync(join(repositoryRoot, ".ci"), join(machine.repository, ".ci"), { recursive: true });
+  expect(machine.run('"$root/.ci/run"').stdout).toMatch(/^tests: 19 passed, 0 failed, 2 skipped$/m);
+  for (const project of ["unit", "web", "lab"]) {
+    const runs = machine.lines("log").filter((line) => line.includes(`--project ${project}`));
+    const [naming = "", excluding = ""] = project === "unit" ? runs.toReversed() : runs;
+    const named: readonly string[] = naming.match(/(?<= )[a-z-]+\/\S+/g) ?? [];
+    const excluded = excluding.match(/(?<=--exclude=)[^ *]+/g)?.filter((path) => !naming.includes(`--exclude=${path}`));
+    expect(excluded).toEqual(named);
+    expect(named.filter((path) => !existsSync(join(repositoryRoot, path)))).toEqual([]);
+  }
+});
+
+test("prints the output of a stage only if it fails or on request, but always a missed target", () => {
+  setBench(3, "figures\nmissed  ratio");
+  expect(runTest("bench").stdout).toMatch(/^-- bench start .* passed, \d+ s\nmissed {2}ratio\n--/m);
+  expect(runTest("--verbose", "bench").stdout).toContain("figures");
+  setBench(1, "figures");
+  expect(runTest("bench").stdout).toContain("figures");
 });
 
 test("ignores exceeded speed limits of benchmarks, but not wrong results and errors", () => {
-  setBench(3, "BROKEN  ratio");
+  setBench(3, "missed  ratio");
   expect(runTest("bench")).toMatchObject({ exitCode: 0, lastLine: "tests: 3 passed, 0 failed, 0 skipped" });
   setBench(1, "BROKEN  events lost");
   expect(runTest("bench")).toMatchObject({ exitCode: 1, lastLine: "tests: 0 passed, 3 failed, 0 skipped" });
@@ -99,7 +120,7 @@ test("ignores exceeded speed limits of benchmarks, but not wrong results and err
 test("runs all stages after a failure and returns an error code", () => {
   machine.set("breaks", "tsc", "oxlint", "oxfmt", "knip");
   setReport("unit", 1, "passed", "failed", "failed");
-  expect(runTest()).toMatchObject({ exitCode: 1, lastLine: "tests: 9 passed, 7 failed, 0 skipped" });
+  expect(runTest()).toMatchObject({ exitCode: 1, lastLine: "tests: 4 passed, 7 failed, 0 skipped" });
   expect(machine.lines("log").map((line) => line.split(" ").slice(1, 2).join())).toEqual([
     "run",
     "tsc",
@@ -157,6 +178,8 @@ test("lists the long parts without installing anything, and runs only the named 
 });
 
 test("all long parts together run each listed file, and each file exists", () => {
+  // Counting the tests of each part would start Node more than a hundred times.
+  machine.command("node", 'if [ "$1" = --version ]; then echo v20.19.0; else echo 1 0 0; fi');
   expect(runTest("long").exitCode).toBe(0);
   const runs = machine.lines("log").filter((line) => line.includes("vitest run"));
   expect(runs.flatMap((line) => line.split(" ").filter((word) => word.endsWith(".test.ts"))).toSorted()).toEqual(

@@ -104,7 +104,7 @@ function pageOf(name: string, machine: Machine, { table, bars }: BenchResult): s
 
 function barLine({ what, value, unit, limit, holds }: Bar): string {
   const shown = Math.round(value * 1000) / 1000;
-  return `${holds ? "holds " : "BROKEN"}  ${what}: ${shown}${unit === "" ? "" : ` ${unit}`} (limit ${limit})`;
+  return `${holds ? "holds " : limit === 0 ? "BROKEN" : "missed"}  ${what}: ${shown}${unit === "" ? "" : ` ${unit}`} (limit ${limit})`;
 }
 
 function presentable(error: unknown): { code: string; message: string; hint: string } {
