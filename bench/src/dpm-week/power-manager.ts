@@ -3,12 +3,11 @@ import { readConfig } from "@trunkline/config";
 import { controllerLimits } from "@trunkline/controller";
 import { cpuDemandRatio } from "@trunkline/model";
 import type { HostName, HostStandby, PowerAction, Snapshot, StandbyPhase } from "@trunkline/model";
-import { LoadHistory, candidatesFor, outlookOf, planPower } from "@trunkline/scheduler";
-import type { Arrival, DemandHistory, PoweredHost, PowerFigures, PowerSettings } from "@trunkline/scheduler";
+import { LoadHistory, noPrediction, outlookOf, placeVms, planPower, Rooms } from "@trunkline/scheduler";
+import type { DemandHistory, PoweredHost, PowerFigures, PowerSettings } from "@trunkline/scheduler";
 import { hostNumber, indexOfHost, indexOfVm } from "../cluster-snapshot.ts";
 import { OurPolicy, policyInput } from "../drs-day/our-policy.ts";
 import type { MovingCluster } from "../drs-day/our-policy.ts";
-import type { Move } from "../drs-day/world.ts";
 
 const { watchMs } = readConfig().balance;
 
@@ -47,12 +46,16 @@ export class PowerManager {
     return this.#hosts[host]?.standby.phase ?? "awake";
   }
 
-  /** Wakes hosts, and requests the moves that empty others. */
-  manage(observed: Snapshot): void {
-    const { settings, demand } = this.#options;
+  observe(observed: Snapshot): void {
     this.#loads.add(observed);
     this.#recent.add(observed);
-    demand.add(Date.parse(observed.takenAt), demandOf(observed));
+    this.#options.demand.add(Date.parse(observed.takenAt), demandOf(observed));
+  }
+
+  /** Wakes hosts, and requests the moves that empty others. */
+  manage(observed: Snapshot): void {
+    const { settings } = this.#options;
+    this.observe(observed);
     this.#advance(observed);
     if (settings === undefined) return;
     this.#plan(this.#recent.smooth(this.#withPower(observed)), settings);
@@ -106,16 +109,14 @@ export class PowerManager {
 
   #empty(observed: Snapshot): void {
     if (this.#cluster.isMoving) return;
-    const arrivals: Arrival[] = [];
-    const moves: Move[] = [];
-    for (const vm of observed.vms) {
-      if (this.phaseOf(indexOfHost(vm.host)) !== "emptying") continue;
-      const [best] = candidatesFor(vm, observed, arrivals).fit;
-      if (best === undefined) continue;
-      arrivals.push({ vm: vm.id, target: best.host, memoryMiB: vm.memoryMiB });
-      moves.push({ vm: indexOfVm(vm.id), target: indexOfHost(best.host) });
-    }
-    this.#cluster.request(moves);
+    const leaving = observed.vms.filter(({ host }) => this.phaseOf(indexOfHost(host)) === "emptying");
+    if (leaving.length === 0) return;
+    const { moves } = placeVms(
+      leaving,
+      () => new Rooms(observed, [], leaving),
+      () => ({ checks: [], predicted: noPrediction }),
+    );
+    this.#cluster.request(moves.map(({ vm, target }) => ({ vm: indexOfVm(vm), target: indexOfHost(target) })));
   }
 
   #withPower(snapshot: Snapshot): Snapshot {

@@ -233,7 +233,7 @@ export class DayWorld {
 }
 
 const hourMinutes = 60;
-const firstMs = 1_800_000_000_000;
+export const firstMs = 1_800_000_000_000;
 /** Default limit of the controller, separately for incoming and outgoing moves. */
 const movesOfHost = 2;
 /** CPU usage of a move on each of the two hosts. */

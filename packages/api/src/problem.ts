@@ -60,6 +60,7 @@ export const statusOfCode: Readonly<Record<ErrorCode, number>> = {
   "host.in-quarantine": 409,
   "host.cuts-off": 409,
   "host.not-awake": 409,
+  "host.waking": 409,
   "failover.alive": 409,
   "lease.refused": 409,
   "failover.off": 409,

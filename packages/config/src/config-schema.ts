@@ -151,6 +151,20 @@ export const configSchema = z
           .literal([0, 1, 2, 3, 4, 5])
           .default(0)
           .describe("Threshold to try: the log shows the differences. 0: none."),
+        hours: hours(
+          "When VMs migrate automatically for load, such as `mon-fri 19:00-07:00`; empty: always. Rules apply at all times.",
+        ),
+        timeZone: timeZone(),
+        spreadMemory: z
+          .boolean()
+          .default(false)
+          .describe("Spread memory evenly over the hosts. Otherwise, only nearly full hosts are relieved."),
+        memoryOvercommit: ratio(
+          1,
+          4,
+          1,
+          "VMs may be assigned this multiple of a libvirt host's memory, in every placement. An arriving VM must still fit into the free memory.",
+        ),
         olderQemu: z
           .boolean()
           .default(false)

@@ -34,6 +34,7 @@ import type { UpdateController } from "./updates/update-controller.ts";
 import type { BulkTasks } from "./vms/bulk-tasks.ts";
 import type { PlacementTracker } from "./vms/placement-tracker.ts";
 import type { VmController } from "./vms/vm-controller.ts";
+import type { PlacementFacts } from "./hosts/placement-facts.ts";
 
 export interface Parts {
   readonly eventWriter: ClusterEventWriter;
@@ -42,6 +43,7 @@ export interface Parts {
   readonly hosts: HostController;
   readonly managed: ManagedClusters;
   readonly cluster: ClusterView;
+  readonly facts: PlacementFacts;
   readonly network: NetworkLoop;
   /** Aborts all questions to hosts that are still open. */
   readonly questions: AbortController;
@@ -176,6 +178,12 @@ export function componentsOf(parts: Parts, options: ServiceOptions): readonly Co
     },
     { name: "observation of switches", startsIn: "service", start: () => network.start() },
     { name: "observation of managers", startsIn: "service", start: () => void managed.watch(questions.signal) },
+    {
+      name: "caches of hosts and routes of traffic",
+      startsIn: "service",
+      start: (stopped) => void parts.facts.watch(stopped),
+    },
+    { name: "stuck evacuations", startsIn: "service", start: (stopped) => void maintenance.watchStuck(stopped) },
     {
       name: "load balancing",
       startsIn: "service",

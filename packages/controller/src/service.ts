@@ -83,6 +83,8 @@ import { AlarmList } from "./alarms/alarm-list.ts";
 import { AlarmWatch } from "./alarms/alarm-watch.ts";
 import { ClusterVerdicts } from "./alarms/cluster-verdicts.ts";
 import { ObservedMoves } from "./moves/managed/observed-moves.ts";
+import { PlacementFacts } from "./hosts/placement-facts.ts";
+import type { WakeFor } from "./state/wake-for.ts";
 
 export class Service implements ControlPlane {
   readonly collector: Collector;
@@ -168,8 +170,16 @@ export class Service implements ControlPlane {
     const vlanProofs = new VlanProofCache(world);
     const rates = new RateLimiter(world);
     const hosts = new HostController({ world, store, moves: { unfinished }, collector, log });
-    const cluster = new ClusterView({ collector, hosts, managed, clock: world.clock, isReadOnly });
     const policy = options.balance ?? manualBalance;
+    const facts = new PlacementFacts({
+      world,
+      surveyed: () => collector.current(),
+      memoryOvercommit: () => policy.memoryOvercommit ?? 1,
+      stoppedVmsOf: (host) => intents.standbys.get(host)?.stoppedVms ?? [],
+      readFabric: async () => await this.fabric.withRoutes(),
+    });
+    const cluster = new ClusterView({ facts, hosts, managed, clock: world.clock, isReadOnly });
+    const wakeFor: WakeFor = async (asleep, vmName) => await this.power.controller.wakeFor(asleep, vmName);
     const known = { world, store, dirtyRate, vlanProofs, rates, policy };
     const context = (): VerdictOptions => ({
       ...known,
@@ -196,6 +206,7 @@ export class Service implements ControlPlane {
         startVerdicts({ ...context(), snapshot: cluster.own(), predictsFailure }),
       storeProblem: () => options.storeProblem?.()?.why,
       second: new SecondDefinitions(world),
+      wakeFor,
     };
     const withManaged = { context, snapshot: () => cluster.snapshot() };
 
@@ -203,7 +214,7 @@ export class Service implements ControlPlane {
       ...shared,
       moves: { unfinished },
       config: options.failover ?? restartsNothing,
-      wakesHosts: () => options.power?.automation === "automatic",
+
       hasSharedStore: options.hasSharedStore === true,
       reservedHosts: () => (options.power ?? manualPower).failoverHosts,
       isOffByOrder: isOff,
@@ -223,6 +234,7 @@ export class Service implements ControlPlane {
         settlingWorld(world, (host) => failover.isOff(host)),
       ),
       maxMoves: options.maxMoves,
+      isObsolete: async (request) => await this.balance.isObsolete(request),
       settleBatches: async () => await this.batches.settle(),
       onReport: (report, request) => {
         if (request.manager === undefined) void failover.moved(report, request);
@@ -361,7 +373,7 @@ export class Service implements ControlPlane {
     };
     const kinds = taskKinds({ ...withTasks, store, moves, diskMoves });
     const tasks = new Tasks({ store: store.tasks, clock, taskLog, kinds });
-    const observing = { eventWriter, collector, hosts, managed, cluster, network, questions, placements, loads };
+    const observing = { eventWriter, facts, collector, hosts, managed, cluster, network, questions, placements, loads };
     const { alarms: sending, storeProblem = () => undefined } = options;
     const alarmLoads = { of: (host: HostName) => loads.of(host), thresholds: sending ?? noThresholds };
     const list = new AlarmList(this, alarmLoads, storeProblem);

@@ -9,12 +9,14 @@ import { recoveryRun } from "./recovery-run.ts";
 import { taskRun } from "./task-run.ts";
 import { updateRun } from "./update-run.ts";
 import { managerRun } from "./manager-run.ts";
+import { lifeRun } from "./life-run.ts";
 
 const scenarios: Readonly<Record<string, (seed: number) => Promise<CrashRun>>> = {
   "crash-anywhere": crashRun,
   "sleep-anywhere": powerRun,
   "fail-anywhere": failoverRun,
   "recover-anywhere": recoveryRun,
+  "live-anywhere": lifeRun,
   "disk-anywhere": async (seed) => await diskRun(seed),
   "update-anywhere": async (seed) => await updateRun(seed),
   "manager-anywhere": async (seed) => await managerRun(seed),

@@ -1,3 +1,5 @@
 export { crashRuns, scenarioNames } from "./crash-runs.ts";
 export { limits as simulationLimits } from "./limits.ts";
 export { paths, provenRecord } from "./power-scenario.ts";
+export { ClusterLife } from "./cluster-life.ts";
+export type { LifeSite } from "./cluster-life.ts";

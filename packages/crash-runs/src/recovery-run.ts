@@ -19,7 +19,7 @@ import { limits } from "./limits.ts";
 import { drawRecoveryScenario } from "./recovery-scenario.ts";
 import type { RecoveryScenario } from "./recovery-scenario.ts";
 import { RunLog } from "./run-log.ts";
-import type { CrashRun } from "./run-log.ts";
+import type { CrashRun, Stage } from "./run-log.ts";
 import { VirshUser, virshActions } from "./virsh-user.ts";
 
 /** Time within which a running controller notices what virsh has done. */
@@ -37,14 +37,6 @@ export async function recoveryRun(seed: number): Promise<CrashRun> {
     lead: async (store, onSuccessor) =>
       await new Site({ clock, run, random, cluster, onSuccessor }, store).live(scenario),
   });
-}
-
-interface Stage {
-  readonly clock: VirtualClock;
-  readonly run: RunLog;
-  readonly random: SeededRandom;
-  readonly cluster: SimulatedCluster;
-  readonly onSuccessor: (store: OpenStore) => void;
 }
 
 class Site {
@@ -95,12 +87,12 @@ class Site {
     const vms = this.#vmsOn(host);
     if (vms.length > 0 && random.next() < 0.3) await this.#changeUnnoticed("snapshot", this.#oneOf(vms));
     const { verdict } = this.#service().failover.status();
-    this.#count(`verdict ${verdict?.state}`, verdict?.summary);
+    this.#stage.run.event(`verdict ${verdict?.state}`, verdict?.summary);
     if (random.next() < 0.5) {
-      this.#count("power loss", host);
+      this.#stage.run.event("power loss", host);
       this.#turnOff(host);
     } else {
-      this.#count("isolation", host);
+      this.#stage.run.event("isolation", host);
       const supply = cluster.supply(host);
       supply.excuse = `${host} was isolated`;
       supply.host.onResetRequest = () => () => {
@@ -135,7 +127,7 @@ class Site {
           this.#oneOf(vms),
         );
     }
-    this.#count(hosts.length === 1 ? "reboot" : "site power cut", hosts.join(" "));
+    this.#stage.run.event(hosts.length === 1 ? "reboot" : "site power cut", hosts.join(" "));
     for (const host of hosts) this.#turnOff(host);
     this.#planKill();
     const starts = [...hosts.map((host) => () => cluster.supply(host).turnOn()), () => void this.#service()];
@@ -159,7 +151,7 @@ class Site {
     if (random.next() < 0.7) await this.#failHost();
     if (random.next() < 0.5) await this.#useVirsh("shutdown", name);
     this.#kill();
-    this.#count("restore");
+    this.#stage.run.event("restore");
     await this.#store.close();
     await markRestored(backup, clock.timestamp());
     this.#store = backup;
@@ -205,7 +197,7 @@ class Site {
         if (!autostarted.has(vm)) run.violate("started", `${vm} runs, although a user has shut it down`);
         stopped.delete(vm);
       }
-    if (down().length > 0) this.#count("held with an alarm");
+    if (down().length > 0) this.#stage.run.event("held with an alarm");
     this.#missed.clear();
     return open.length === 0 && down().length === 0 && this.#service().failover.status().vms.length === 0;
   }
@@ -285,12 +277,6 @@ class Site {
 
   async #pass(ms: number): Promise<void> {
     await this.#stage.clock.sleep(ms, never());
-  }
-
-  #count(outcome: string, detail = "-"): void {
-    const { run } = this.#stage;
-    run.log(`${outcome}: ${detail}`);
-    run.outcomes[outcome] = (run.outcomes[outcome] ?? 0) + 1;
   }
 
   #usedHost(): string {

@@ -2,7 +2,7 @@ import { openStore } from "@trunkline/store";
 import type { OpenStore } from "@trunkline/store";
 import { messageOf } from "@trunkline/model";
 import type { JournalMove } from "@trunkline/ports";
-import type { SimulatedCluster, SimulatedProcess, VirtualClock } from "@trunkline/simulator";
+import type { SeededRandom, SimulatedCluster, SimulatedProcess, VirtualClock } from "@trunkline/simulator";
 import { limits } from "./limits.ts";
 import { KillPointWatch, killPointText } from "./kill-points.ts";
 import type { Hit, KillPoint } from "./kill-points.ts";
@@ -27,6 +27,14 @@ export interface RunSteps {
   readonly onMoves?: (moves: readonly JournalMove[]) => void;
 }
 
+export interface Stage {
+  readonly clock: VirtualClock;
+  readonly run: RunLog;
+  readonly random: SeededRandom;
+  readonly cluster: SimulatedCluster;
+  readonly onSuccessor: (store: OpenStore) => void;
+}
+
 export class RunLog {
   readonly hits: Hit[] = [];
   readonly outcomes: Record<string, number> = {};
@@ -43,6 +51,12 @@ export class RunLog {
 
   log(text: string): void {
     this.#lines.push(`${(this.#clock.nowMs() / 1000).toFixed(3).padStart(9)} ${text}`);
+  }
+
+  /** Logs an event, and counts it among the outcomes. */
+  event(kind: string, detail = "-"): void {
+    this.log(`${kind}: ${detail}`);
+    this.outcomes[kind] = (this.outcomes[kind] ?? 0) + 1;
   }
 
   violate(law: string, message: string): void {

@@ -1,12 +1,9 @@
 /** Automatic failover on bad days, judged by QEMU processes and by the records that the guests write to their disks. */
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { until } from "./testing/faults.fixture.ts";
 import { Site, hosts, stateFolder, vms } from "./testing/site.fixture.ts";
 
-const run = promisify(execFile);
 const caseMs = 900_000;
 
 describe.skipIf(process.getuid?.() !== 0)("a site with automatic failover", { timeout: caseMs }, () => {
@@ -130,16 +127,14 @@ describe.skipIf(process.getuid?.() !== 0)("a site with automatic failover", { ti
   test("a host that wakes up without its VM network takes no VMs until the network is repaired", async () => {
     const used = [await site.hostOf("db"), await site.hostOf("web")];
     const spare = hosts.find((host) => !used.includes(host)) ?? "";
-    const inSwitch = async (...words: readonly string[]) =>
-      await run("ip", ["-n", `tl-${site.lab.name}-sw`, "link", "set", `${spare}-vm`, ...words]);
     const isRefused = async (): Promise<boolean> =>
       (await site.alarms()).some(({ kind }) => kind === "host-not-waking");
     await site.trunkline("host", "standby", spare, "--yes");
     expect(site.lab.hostPower(spare)).toBe("off");
-    await inSwitch("nomaster");
+    await site.setVmNetwork(spare, false);
     await site.trunkline("host", "wake", spare);
     await until(isRefused);
-    await inSwitch("master", "vlan30");
+    await site.setVmNetwork(spare, true);
     await until(async () => !(await isRefused()));
   });
 

@@ -53,6 +53,7 @@ export * from "./load/link-load.ts";
 export * from "./load/max-min.ts";
 export type { MoveLoad } from "./load/move-streams.ts";
 export * from "./load/timeline.ts";
+export * from "./load/traffic-routes.ts";
 export { withManagedCluster } from "./managed/managed-cluster.ts";
 export type { ManagedFabric } from "./managed/managed-cluster.ts";
 export { managedNicChecks } from "./managed/nic-checks.ts";

@@ -37,6 +37,22 @@ const dataRules: ReadonlySet<string> = new Set([
   "storage-unrecognised",
 ]);
 
+/** Warnings that the migration can crash the VM. */
+const crashRules: ReadonlySet<string> = new Set(["parallel-failure", "post-copy-recovery", "tls-rekey"]);
+
+/** True if the VM might crash or lose its disks. Load balancing and standby never take this risk. */
+export const isRisk = ({ rule, severity }: CheckResult): boolean =>
+  severity === "unknown"
+    ? rule === "cpu-compatible" || dataRules.has(rule)
+    : severity === "warn" && crashRules.has(rule);
+
+/** Returns the checks because of which a target is not proven: risks, and doubts about the VM's network. */
+export const doubtsOf = (checks: readonly CheckResult[]): readonly CheckResult[] =>
+  checks.filter(
+    (check) =>
+      isRisk(check) || ((check.severity === "unknown" || check.severity === "warn") && networkRules.has(check.rule)),
+  );
+
 /** Groups the unknown checks of VMs by their topic. Every summary that allows a move shows the result. */
 export function unknownsOf(
   judged: readonly { readonly vm: string; readonly checks: readonly Pick<CheckResult, "rule" | "severity">[] }[],

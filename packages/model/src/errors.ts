@@ -94,6 +94,10 @@ export const errorTable = {
     meaning: "The host is in standby, is entering standby, or has not finished waking up.",
     hint: "Wake the host with: trunkline host wake HOST",
   },
+  "host.waking": {
+    meaning: "The request needs a host in standby, which is now being woken.",
+    hint: "Repeat the request when the host is awake. Show its state with: trunkline host list",
+  },
   "power.no-way": {
     meaning: "The host lacks the requested power control, or those needed to turn it off and wake it.",
     hint: "Add a power control on the web page of an added host, or under `power` in the inventory.",

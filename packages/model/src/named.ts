@@ -63,3 +63,22 @@ function isInDomain(host: NamedHost, wanted: string): boolean {
   if (!names.some((name) => firstLabel(name) === firstLabel(wanted))) return false;
   return !wanted.includes(".") || names.every((name) => !name.includes("."));
 }
+
+/** True if the name matches one of the patterns, in which `*` stands for any text. */
+export const isNamed = (name: string, patterns: readonly string[]): boolean =>
+  patterns.some((pattern) => isMatch(name, pattern));
+
+/** Uses no regular expression, which would take exponential time for a pattern with many stars. */
+function isMatch(name: string, pattern: string): boolean {
+  const [first = "", ...parts] = pattern.split("*");
+  const last = parts.pop();
+  if (last === undefined) return name === first;
+  if (!name.startsWith(first)) return false;
+  let end = first.length;
+  for (const part of parts) {
+    const found = name.indexOf(part, end);
+    if (found < 0) return false;
+    end = found + part.length;
+  }
+  return name.slice(end).endsWith(last);
+}

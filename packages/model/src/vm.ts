@@ -87,6 +87,10 @@ export interface VmDescription {
   readonly snapshotCount: number;
   readonly hasCheckpoints?: boolean;
   readonly job: JobKind;
+  /** What a job of the kind `other` does, such as "backup". */
+  readonly jobName?: string;
+  /** The guest agent is connected. Absent: no. */
+  readonly hasAgent?: true;
   /** Memory that the guest uses on the host; undefined: not reported. */
   readonly memoryInUseBytes: number | undefined;
   /** Size of the guest's RAM block in QEMU. Read only if a check needs it. */

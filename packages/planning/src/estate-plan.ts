@@ -3,7 +3,7 @@
  * the networks that each host needs. The planners are those of the controller. Pure.
  */
 import { readConfig } from "@trunkline/config";
-import { FreeMemory, neverSlept, noPrediction, placeVms, planPower } from "@trunkline/scheduler";
+import { Rooms, neverSlept, noPrediction, placeVms, planPower } from "@trunkline/scheduler";
 import type { Outlook } from "@trunkline/scheduler";
 import { grouped, hostName } from "@trunkline/model";
 import type {
@@ -118,7 +118,7 @@ function placed(snapshot: Snapshot, vms: readonly VmObservation[]): Placed {
   if (vms.length === 0) return { snapshot, unplaced: [] };
   const { moves, blocked } = placeVms(
     vms,
-    () => new FreeMemory(snapshot, []),
+    () => new Rooms(snapshot, [], vms),
     () => ({ checks: [], predicted: noPrediction }),
   );
   const targets = new Map(moves.map(({ vm, target }) => [vm, target]));

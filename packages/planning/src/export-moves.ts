@@ -4,7 +4,7 @@
  *
  * INVARIANT: every exported migration is possible on its own, whichever of the others were made or failed.
  */
-import { FreeMemory } from "@trunkline/scheduler";
+import { Rooms } from "@trunkline/scheduler";
 import { commandLine, shellWord } from "@trunkline/model";
 import type { BalancePlan, HostName, Snapshot, VmObservation } from "@trunkline/model";
 
@@ -34,7 +34,7 @@ export function withManagedVms(snapshot: Snapshot, format: ExportFormat): Snapsh
 }
 
 export function exportMoves(snapshot: Snapshot, plan: BalancePlan, format: ExportFormat): ExportedPlan {
-  const memory = new FreeMemory(snapshot, []);
+  const memory = new Rooms(snapshot, []);
   const hostnames = new Map(snapshot.hosts.map(({ name, figures }) => [name, figures?.hostname ?? name]));
   const moves: ExportedMove[] = [];
   const left: { name: string; why: string }[] = [];
@@ -53,7 +53,7 @@ export function exportMoves(snapshot: Snapshot, plan: BalancePlan, format: Expor
   function whyLeft(vm: VmObservation, target: HostName, isTemporary: boolean): string | undefined {
     if (vm.manager !== managers[format]) return `${managers[format]} does not manage it`;
     if (format === "opennebula" && oneId(vm) === undefined) return "its name does not contain the ID of OpenNebula";
-    if (!isTemporary && memory.takes(vm, target)) return undefined;
+    if (!isTemporary && memory.candidateOn(vm, target) !== undefined) return undefined;
     return `${target} can take it only after other migrations; export again when these are done`;
   }
 }

@@ -100,6 +100,8 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
    */
   guestSystem?(vm: VmId, signal: AbortSignal): Promise<string | undefined>;
   guestSigns?(vm: VmId, signal: AbortSignal): Promise<GuestSigns>;
+  /** Asks the guest agent whether the file systems are frozen. Fails if the agent does not answer. */
+  isGuestFrozen?(vm: VmId, signal: AbortSignal): Promise<boolean>;
   /**
    * Sets CPU shares and limit of a running VM until it stops. A migration keeps them.
    * @param control null restores what the VM had before the first call.

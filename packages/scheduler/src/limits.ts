@@ -16,6 +16,8 @@ export const limits = {
    */
   attemptsPerVm: 3,
   guestShutdownMs: 300_000,
+  /** Time that an evacuation waits for a backup or a waking host before it counts as stuck. */
+  obstacleMs: 900_000,
   /** Time after maintenance in which the VMs can be moved back together. Later, load balancing has adapted to their new hosts. */
   returnMs: 86_400_000,
   /**
@@ -59,7 +61,11 @@ export const limits = {
    */
   excessDemandShare: 0.1,
   shortestSleepMs: 1_800_000,
+  /** Time for which the risk of a standby is judged. Later errors of the forecast do no harm, because the host is woken in time. */
+  sleepRiskMs: 3_600_000,
   powerActions: 1_000,
+  /** Number of VMs times the standbys for which one plan tests the restarts. Later plans test the others. */
+  testedRestarts: 100_000,
   previewedVms: 10,
   vmsPerWokenHost: 200,
   sleepRecordMs: 86_400_000,

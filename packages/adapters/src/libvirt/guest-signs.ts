@@ -1,6 +1,6 @@
 import { callCounted, domByUuid, parseDomain, remoteErrorCode, statsFlags, statsGroups } from "@trunkline/libvirt";
 import type { Connection } from "@trunkline/libvirt";
-import { TrunklineError } from "@trunkline/model";
+import { messageOf, TrunklineError } from "@trunkline/model";
 import type { GuestSigns, HostName, VmId } from "@trunkline/model";
 import { remoteCodeOf } from "./errors.ts";
 import { ioBytesOf } from "./guest-io.ts";
@@ -10,6 +10,18 @@ const agentS = 5;
 export async function guestSignsOf(connection: Connection, vm: VmId, signal: AbortSignal): Promise<GuestSigns> {
   const [agent, ioBytes] = await Promise.all([agentOf(connection, vm, signal), askIo(connection, vm, signal)]);
   return { agent, ioBytes };
+}
+
+export async function isGuestFrozen(connection: Connection, vm: VmId, signal: AbortSignal): Promise<boolean> {
+  const question = { dom: domByUuid(vm), command: '{"execute":"guest-fsfreeze-status"}', timeout: agentS, flags: 0 };
+  try {
+    const { result } = await connection.call("qemuDomainAgentCommand", question, { signal });
+    return /"return"\s*:\s*"frozen"/.test(result ?? "");
+  } catch (error) {
+    // An agent that lacks or forbids this command cannot freeze the guest either.
+    if (/unable to execute QEMU agent command/.test(messageOf(error))) return false;
+    throw error;
+  }
 }
 
 /** Refuses VMs that are configured to stop on a reboot, because a reset would stop them. */

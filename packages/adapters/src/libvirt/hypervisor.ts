@@ -93,7 +93,7 @@ import { hostError, ifPresent, remoteCodeOf } from "./errors.ts";
 import { figuresOf, mibPerS, progressOf } from "./figures.ts";
 import { guestAddressesOf } from "./guest-addresses.ts";
 import { diskWaitsOf } from "./disk-waits.ts";
-import { guestSignsOf, resetVm } from "./guest-signs.ts";
+import { guestSignsOf, isGuestFrozen, resetVm } from "./guest-signs.ts";
 import { guestSystemOf } from "./guest-system.ts";
 import { guestVlansOf } from "./guest-vlans.ts";
 import { imagesInUse } from "./images-in-use.ts";
@@ -112,7 +112,7 @@ import { autostartedVms, storedDefinitionOf } from "./stored-definition.ts";
 import { Surveyor } from "./survey.ts";
 import { versionOf } from "./version.ts";
 import { vmLayouts } from "./vm-figures.ts";
-import { askJob } from "./vm-job.ts";
+import { askJob, askJobName } from "./vm-job.ts";
 import { watchEvents } from "./watch-events.ts";
 import { sharedLimits } from "@trunkline/ports";
 
@@ -207,13 +207,18 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     const assignedBytes = domain.memoryMiB * 1024 * 1024;
     // The resident size leaves out huge pages.
     const residentBytes = rssKiB === undefined ? undefined : domain.hasHugePages ? assignedBytes : rssKiB * 1024;
-    return describe(domain, references, {
+    const jobName =
+      job === "other"
+        ? await this.#on(doing, signal, async (line) => await askJobName(line, dom, { signal }))
+        : undefined;
+    const described = describe(domain, references, {
       snapshotCount: snapshots.ret,
       ...(checkpointCount > 0 ? { hasCheckpoints: true } : {}),
       job,
       memoryInUseBytes: residentBytes === undefined ? undefined : Math.min(residentBytes, assignedBytes),
       ramBlockBytes,
     });
+    return { ...described, ...(jobName !== undefined && { jobName }), ...(domain.hasOpenAgent && { hasAgent: true }) };
   }
 
   async facts(signal: AbortSignal): Promise<HostFacts> {
@@ -366,6 +371,10 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
       signal,
       async (line) => await diskWaitsOf(line, vm, signal),
     );
+  }
+
+  async isGuestFrozen(vm: VmId, signal: AbortSignal): Promise<boolean> {
+    return await this.#on("ask the guest agent", signal, async (line) => await isGuestFrozen(line, vm, signal));
   }
 
   async guestSigns(vm: VmId, signal: AbortSignal): Promise<GuestSigns> {

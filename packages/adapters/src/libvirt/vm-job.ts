@@ -1,4 +1,4 @@
-import { numberParam, remoteErrorCode } from "@trunkline/libvirt";
+import { jobOperation, numberParam, remoteErrorCode } from "@trunkline/libvirt";
 import type { CallOptions, Connection, Dom } from "@trunkline/libvirt";
 import type { JobKind } from "@trunkline/model";
 import { remoteCodeOf } from "./errors.ts";
@@ -14,4 +14,19 @@ export async function askJob(connection: Connection, dom: Dom, options: CallOpti
     if (code === remoteErrorCode.operationInvalid) return "none";
     throw error;
   }
+}
+
+const jobNames: ReadonlyMap<number | undefined, string> = new Map([
+  [jobOperation.backup, "backup"],
+  [jobOperation.snapshot, "snapshot"],
+  [jobOperation.snapshotRevert, "return to a snapshot"],
+  [jobOperation.snapshotDelete, "deletion of a snapshot"],
+  [jobOperation.save, "saving of its memory"],
+  [jobOperation.dump, "memory dump"],
+]);
+
+/** Never rejects, because the name only improves a message. */
+export async function askJobName(connection: Connection, dom: Dom, options: CallOptions): Promise<string | undefined> {
+  const stats = await connection.call("domainGetJobStats", { dom, flags: 0 }, options).catch(() => undefined);
+  return jobNames.get(numberParam(stats?.params ?? [], "operation"));
 }

@@ -23,6 +23,7 @@ export const batchOperations = operationsOf({
       "host.unreachable",
       "host.failed",
       "batch.refused",
+      "host.waking",
       "service.unavailable",
     ],
   },

@@ -31,6 +31,7 @@ export const moveOperations = operationsOf({
       "vm.busy",
       "usage.invalid",
       "move.refused",
+      "host.waking",
       "move.unsettled",
       "host.unknown",
       "host.in-maintenance",

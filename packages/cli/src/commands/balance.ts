@@ -16,6 +16,7 @@ import { batchText } from "../output/batch-text.ts";
 import { printExportedPlan } from "../output/exported-plan.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { savedSnapshot } from "../access/saved-snapshot.ts";
+import { thresholdOf } from "./threshold.ts";
 
 interface BalanceOptions extends GlobalOptions {
   readonly threshold: string;
@@ -120,12 +121,6 @@ function show({ plan, batch }: Balanced, options: BalanceOptions): void {
 async function planOf(client: Client, threshold: BalanceThreshold, maxMoves: number | undefined): Promise<BalancePlan> {
   const query = { threshold, maxMoves };
   return await client.call("balance.show", { query }, { signal: requestTimeout("long") });
-}
-
-function thresholdOf(text: string): BalanceThreshold {
-  const level = ([1, 2, 3, 4, 5] as const).find((known) => String(known) === text);
-  if (level !== undefined) return level;
-  throw new TrunklineError("usage.invalid", `--threshold ${text} is not a level from 1 to 5`);
 }
 
 function countOf(text: string): number {

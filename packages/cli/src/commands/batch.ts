@@ -14,6 +14,7 @@ import { exitCode, note, printJson, printText } from "../output/print.ts";
 import type { BatchOptionTexts } from "./batch-body.ts";
 import { addMoveOptions } from "./move-options.ts";
 import { localTime } from "../output/units.ts";
+import { whenAwake } from "../follow/when-awake.ts";
 
 interface RunOptions extends GlobalOptions, BatchOptionTexts {
   readonly dryRun?: boolean;
@@ -90,7 +91,7 @@ async function runBatch(moves: readonly string[], options: RunOptions): Promise<
         throw new TrunklineError("service.unreachable", "--no-wait needs a running controller", {
           hint: "Leave out --no-wait, or start a controller with: trunkline serve",
         });
-      const begin = async (): Promise<Batch> => await requestBatch(client, body);
+      const begin = async (): Promise<Batch> => await whenAwake(async () => await requestBatch(client, body));
       return await followBatch(client, begin, {
         waits,
         json: isJson,

@@ -7,12 +7,14 @@ import type { GlobalOptions } from "../context.ts";
 import { printExportedPlan } from "../output/exported-plan.ts";
 import { clusterPlanText } from "../output/plan-text.ts";
 import { note, printJson, printText } from "../output/print.ts";
+import { thresholdOf } from "./threshold.ts";
 
 interface PlanCommandOptions extends GlobalOptions {
   readonly hosts?: string;
   readonly cores?: string;
   readonly memory?: string;
   readonly export?: string;
+  readonly threshold: string;
 }
 
 export function addPlanCommand(program: Command): void {
@@ -22,6 +24,7 @@ export function addPlanCommand(program: Command): void {
     .option("--hosts <count>", "plan for this number of equal, new hosts")
     .option("--cores <count>", "processor cores of each new host")
     .option("--memory <gib>", "memory of each new host in GiB")
+    .option("--threshold <1|2|3|4|5>", "migration threshold of load balancing", "3")
     .option("--export <watcher>", "print the migrations for OpenStack as an action plan of Watcher")
     .description("show how another system's VMs would run on libvirt hosts")
     .action((files: readonly string[], _: unknown, command: Command) => {
@@ -34,7 +37,7 @@ function plan(files: readonly string[], options: PlanCommandOptions): void {
   const read = readEstate(files, { needsHosts: newHosts === undefined });
   const { estate, rules } = read;
   const divided = newHosts === undefined ? clustersOf(estate, rules) : onNewHosts(estate, rules, newHosts);
-  const planned = { threshold: 3, nightRatio, takenAt: new Date().toISOString() } as const;
+  const planned = { threshold: thresholdOf(options.threshold), nightRatio, takenAt: new Date().toISOString() } as const;
   const plans = divided.clusters.map((cluster) => planCluster(cluster, planned));
   const [system, notes] = [estate.system, [...read.notes, ...divided.notes]];
   if (options.export !== undefined) {

@@ -66,7 +66,7 @@ function addKind(add: Command, kind: RuleKind, description: string): void {
   const command = add
     .command(fieldTexts[kind] ?? kind)
     .argument("<name>", "name of the rule")
-    .argument("<vms...>", "names or UUIDs")
+    .argument("<vms...>", "names or UUIDs; a pattern such as 'web-*' also includes future VMs")
     .option("--should", "preference only: may be violated for capacity, maintenance or a rule without --should")
     .option("--replace", "replace the rule with this name")
     .option("--dry-run", "show the resulting migrations and conflicting rules only")

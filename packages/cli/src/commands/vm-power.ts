@@ -7,6 +7,7 @@ import type { Access } from "../access/open-client.ts";
 import { requestTimeout } from "../access/request-timeout.ts";
 import type { GlobalOptions } from "../context.ts";
 import { printJson, printText } from "../output/print.ts";
+import { whenAwake } from "../follow/when-awake.ts";
 
 interface StartOptions extends GlobalOptions {
   readonly on?: string;
@@ -67,7 +68,9 @@ async function start(wanted: string, { on, dryRun, ...options }: StartOptions): 
       return;
     }
     const body = { action: "start", ...host } as const;
-    printResult(await opened.client.call("vms.power", { params, body }, { signal: requestTimeout("long") }), options);
+    const request = async () =>
+      await opened.client.call("vms.power", { params, body }, { signal: requestTimeout("long") });
+    printResult(await whenAwake(request), options);
   });
 }
 

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
-import { firstPlaceOf, targetsOf } from "@trunkline/scheduler";
-import { TrunklineError, storageLockOf, vmsNamed } from "@trunkline/model";
+import { firstPlaceOf, targetsOf, withFabric } from "@trunkline/scheduler";
+import { isInStandby, storageLockOf, TrunklineError, vmsNamed } from "@trunkline/model";
 import type { Snapshot, VmDetails, VmObservation, VmPlacement } from "@trunkline/model";
 import { withClient } from "../access/open-client.ts";
 import type { Access } from "../access/open-client.ts";
@@ -60,11 +60,16 @@ interface PlaceOptions extends TargetOptions {
   readonly vcpus?: string;
 }
 
+async function placementSnapshot(options: TargetOptions): Promise<Snapshot> {
+  if (options.from !== undefined) return await savedSnapshot(options.from);
+  return await withClient(options, { acts: false }, async (access) => {
+    const { fabric } = await access.client.call("fabric.show", {}, { signal: requestTimeout("long") });
+    return withFabric(await freshSnapshot(access), fabric);
+  });
+}
+
 async function place(wanted: string | undefined, options: PlaceOptions): Promise<void> {
-  const snapshot =
-    options.from === undefined
-      ? await withClient(options, { acts: false }, freshSnapshot)
-      : await savedSnapshot(options.from);
+  const snapshot = await placementSnapshot(options);
   const answer = firstPlaceOf(wanted === undefined ? sizeOf(options) : stoppedVm(snapshot, wanted), snapshot);
   if (options.json === true) printJson(answer);
   else printText(firstPlaceText(answer, snapshot.hosts));
@@ -94,10 +99,7 @@ function stoppedVm({ vms }: Snapshot, wanted: string): VmObservation {
 }
 
 async function targets(wanted: string, options: TargetOptions): Promise<void> {
-  const snapshot =
-    options.from === undefined
-      ? await withClient(options, { acts: false }, freshSnapshot)
-      : await savedSnapshot(options.from);
+  const snapshot = await placementSnapshot(options);
   const found = vmsNamed(snapshot.vms, wanted);
   const ids = [...new Set(found.map(({ id }) => id))];
   if (ids.length > 1)
@@ -125,6 +127,10 @@ async function list(options: GlobalOptions): Promise<void> {
   printText([vmListText(vms, takenAt, options), ...containerTable(hosts)].join("\n\n"));
   if (isEmbedded && vms.length > 0 && vms.every(({ cpuUsedRatio }) => cpuUsedRatio === null)) note(noCpuUseText);
   for (const { host, why, since } of silent) {
+    if (hosts.some((one) => one.name === host && isInStandby(one))) {
+      note(`${host} is in standby`);
+      continue;
+    }
     const isKnown = !neverRead.has(host) || vms.some((vm) => vm.host === host);
     const itsVms = isKnown ? "shown with their last known state" : "unknown";
     note(`${host} has been unreachable since ${localTime(since)}; its VMs are ${itsVms}: ${why}`);

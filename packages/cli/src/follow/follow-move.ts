@@ -6,6 +6,7 @@ import type { ClusterEvent, MoveId, MoveReport, MoveRequest } from "@trunkline/m
 import { requestTimeout } from "../access/request-timeout.ts";
 import type { MovePrinter } from "../output/progress.ts";
 import { followTask } from "./follow-task.ts";
+import { whenAwake } from "./when-awake.ts";
 
 export type MoveSpec = InputOf<"moves.create">["body"];
 
@@ -26,7 +27,10 @@ export async function requestAndFollow(
 ): Promise<MoveReport> {
   const { report } = await followTask<FollowedMove>(client, {
     begin: async () => {
-      const { id, vmName, source, target, choice } = await requestMove(client, spec);
+      const { id, vmName, source, target, choice } = await whenAwake(
+        async () => await requestMove(client, spec),
+        cancel,
+      );
       const title = `migrating ${vmName} from ${source} to ${target}`;
       if (choice === undefined) printer.begin(title);
       else printer.begin(`${title}, the best target`, choice.why);

@@ -3,13 +3,14 @@ import type { BalancePlan, FirstPlace, HostObservation, HostPressure, VmTarget, 
 import { percent, roughly } from "./units.ts";
 
 export function balanceText(plan: BalancePlan, verbose = false): string {
-  const { score, terms, hosts, moves, held, leftAlone = [], threshold, movesByThreshold } = plan;
+  const { score, terms, network, hosts, moves, held, leftAlone = [], threshold, movesByThreshold } = plan;
   const hasMoves = moves.length > 0;
   const change = (before: number, after: number): string =>
     hasMoves ? `${points(before)}, afterwards ${points(after)}` : points(before);
   const details = [
     `  best possible score: ${points(score.bound)}`,
     ...terms.map(({ name, before, after }) => `  points lost to ${name}: ${change(before, after)}`),
+    ...(network === undefined ? [] : [`  points lost to traffic: ${change(network.before, network.after)}`]),
     `  migrations at the thresholds 1 to 5: ${movesByThreshold.join(", ")}`,
   ];
   const count = hasMoves ? countText(moves.length, "migration") : "no migration";

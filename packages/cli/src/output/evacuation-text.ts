@@ -66,6 +66,9 @@ function evacuationText({ host, state, vms, containers = [] }: Evacuation, snaps
   const next =
     state === "stuck"
       ? [
+          ...(vms.some(({ blockedSince }) => blockedSince !== undefined)
+            ? ["  A running controller continues by itself as soon as a host can take a VM."]
+            : []),
           `  Choose one option for each, then enter maintenance again: trunkline host maintenance enter ${host}`,
           `  Or end maintenance with: trunkline host maintenance exit ${host}`,
         ]

@@ -78,4 +78,7 @@ export function storagePlanText({ moves, stays, problems, requested, removesOld 
 }
 
 export const silentLines = (silent: readonly SilentHost[]): readonly string[] =>
-  silent.map(({ host, why }) => `${host} is missing in this list, because it is unreachable: ${why}`);
+  silent.map(
+    ({ host, why, isInStandby }) =>
+      `${host} is missing in this list, because ${isInStandby === true ? why : `it is unreachable: ${why}`}`,
+  );

@@ -125,10 +125,15 @@ describe("full automation", () => {
     await pass(60);
     const made = await batches();
     expect(made.length).toBeGreaterThan(0);
-    expect(new Set(made.map(({ state, origin }) => `${state} ${origin}`))).toEqual(new Set(["completed drs"]));
+    expect(new Set(made.map(({ origin }) => origin))).toEqual(new Set(["drs"]));
+    const steps = made.flatMap((batch) => batch.steps);
+    // The last migrations of a batch may have lost their gain.
+    const dropped = steps.filter(({ state }) => state !== "moved");
+    expect(dropped.filter(({ state }) => state !== "called-off")).toEqual([]);
+    expect(dropped.length).toBeLessThan(steps.length / 4);
     expect(await scoreNow()).toBeGreaterThan(before + 1);
     // No VM was moved twice within the hour, and the next hour brings no further batch.
-    const moved = made.flatMap(({ steps }) => steps.map(({ vm }) => vm));
+    const moved = steps.flatMap(({ vm, state }) => (state === "moved" ? [vm] : []));
     expect(new Set(moved).size).toBe(moved.length);
     await pass(60);
     expect(await batches()).toHaveLength(made.length);

@@ -5,13 +5,14 @@
  * - Nothing is requested while automation is paused or an earlier batch is running.
  * - A load must be observed for `watchMs` before a VM migrates because of it.
  */
-import { LoadHistory } from "@trunkline/scheduler";
+import { isStillUseful, isWithinHours, LoadHistory } from "@trunkline/scheduler";
 import type { ExpectedLoads } from "@trunkline/scheduler";
 import { countText, messageOf } from "@trunkline/model";
 import type {
   BalanceAutomation,
   BalancePlan,
   BalanceThreshold,
+  MoveRequest,
   Recommendation,
   Rule,
   Snapshot,
@@ -40,6 +41,11 @@ export interface BalanceSettings {
   /** Second threshold that is only logged for comparison, see `BalanceShadow`. 0 disables it. */
   readonly shadowThreshold: BalanceThreshold | 0;
   readonly olderQemu?: boolean;
+  readonly memoryOvercommit?: number;
+  readonly spreadMemory?: boolean;
+  /** Times when VMs migrate automatically for load. Absent or empty: always. */
+  readonly hours?: readonly string[];
+  readonly timeZone?: string;
   /** Time for which a plan considers past loads. Absent or 0: none. */
   readonly forecastMs?: number;
 }
@@ -105,15 +111,41 @@ export class BalanceLoop implements BalancePlane {
     return await this.#planOf(spec, signal, { rules });
   }
 
+  /** True if a migration of this loop no longer helps. The queue asks right before the migration starts. */
+  async isObsolete({ id, vm, target, asked }: MoveRequest): Promise<boolean> {
+    const { batches, unfinished, cluster, settings } = this.#options;
+    const steps =
+      asked.origin === "drs"
+        ? [...batches.values()].find((batch) => batch.steps.some(({ move }) => move === id))?.steps
+        : undefined;
+    // A temporary migration has no gain of its own.
+    if (steps?.filter((step) => step.vm === vm).length !== 1) return false;
+    const expected = await this.#expected(this.#history.smooth(cluster.own()));
+    const arrivals = [...unfinished.running.values()].flatMap(({ request, hasBegun }) => (hasBegun ? [request] : []));
+    const later = steps.flatMap((step) =>
+      step.vm !== vm && step.target !== null && (step.state === "waiting" || step.state === "moving")
+        ? [{ vm: step.vm, target: step.target }]
+        : [],
+    );
+    return !isStillUseful({ ...expected, arrivals, resting: new Map() }, settings.threshold, { vm, target }, later);
+  }
+
   async #planOf(spec: BalanceSpec, signal: AbortSignal, other: Partial<Snapshot> = {}): Promise<BalancePlan> {
     const expected = await this.#expected({ ...this.#history.smooth(this.#options.snapshot()), ...other });
     const { watchMs } = this.#options.settings;
     return await balancePlan({ ...this.#options, ...expected, resting: new Map(), horizonMs: watchMs }, spec, signal);
   }
 
-  async #expected(snapshot: Snapshot): Promise<ExpectedLoads & Pick<BalanceOptions, "bursts" | "diskWaitsMs">> {
+  async #expected(
+    snapshot: Snapshot,
+  ): Promise<ExpectedLoads & Pick<BalanceOptions, "bursts" | "diskWaitsMs" | "spreadMemory">> {
     const expected = await this.#forecast.expected(snapshot, this.#options.settings.forecastMs ?? 0);
-    return { ...expected, bursts: this.#history.bursts(), diskWaitsMs: this.#diskWaits.waitsMs() };
+    return {
+      ...expected,
+      bursts: this.#history.bursts(),
+      diskWaitsMs: this.#diskWaits.waitsMs(),
+      spreadMemory: this.#options.settings.spreadMemory,
+    };
   }
 
   async #watch(): Promise<void> {
@@ -145,7 +177,10 @@ export class BalanceLoop implements BalancePlane {
       current.rules.some(({ kind, isEnabled }) => isEnabled && (kind === "full" || kind === "partial"));
     if (!acts && this.#shadow === undefined) return;
     if (current.automation.paused || batches.isUnderWay("drs")) return;
-    const resting = this.#history.young(current, settings.watchMs);
+    const { hours = [], timeZone = "UTC" } = settings;
+    const resting = isWithinHours(hours, timeZone, current.takenAt)
+      ? this.#history.young(current, settings.watchMs)
+      : new Map(current.vms.map(({ id }) => [id, `load balancing runs only at ${hours.join(", ")} (${timeZone})`]));
     const expected = await this.#expected(this.#history.smooth(current));
     const { snapshot } = expected;
     const automation = acts ? { automation: settings.automation } : {};

@@ -30,6 +30,7 @@ export interface BalanceOptions {
   readonly bursts?: BalanceInput["bursts"];
   readonly diskWaitsMs?: ReadonlyMap<HostName, number>;
   readonly automation?: BalanceAutomation;
+  readonly spreadMemory?: boolean;
   readonly unfinished: UnfinishedMoves;
   readonly dirtyRate: DirtyRateWatch;
   readonly vlanProofs: VlanProofCache;
@@ -58,6 +59,7 @@ export async function balancePlan(
     horizonMs: options.horizonMs,
     rising: options.rising,
     bursts: options.bursts,
+    spreadMemory: options.spreadMemory,
     diskWaitsMs: options.diskWaitsMs,
   };
   let search: BalanceSearch | undefined;

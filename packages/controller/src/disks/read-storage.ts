@@ -1,4 +1,4 @@
-import { messageOf } from "@trunkline/model";
+import { isInStandby, messageOf } from "@trunkline/model";
 import type { HostName, SilentHost, Snapshot } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { VmDisks, World } from "@trunkline/ports";
@@ -24,9 +24,13 @@ export async function readStorage(
   const silent: SilentHost[] = [];
   const waiting = hosts.values();
   const askOneByOne = async (): Promise<void> => {
-    for (const { name, reach } of waiting) {
+    for (const { name, reach, standby } of waiting) {
       if (reach.kind === "unreachable") {
-        silent.push({ host: name, why: reach.why });
+        silent.push(
+          isInStandby({ reach, standby })
+            ? { host: name, why: "it is in standby", isInStandby: true }
+            : { host: name, why: reach.why },
+        );
         continue;
       }
       const bounded = AbortSignal.any([signal, world.clock.deadline(sharedLimits.questionMs)]);

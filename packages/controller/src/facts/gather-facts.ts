@@ -9,10 +9,11 @@ import type {
 } from "@trunkline/migration";
 import { TrunklineError, remembered } from "@trunkline/model";
 import type {
+  DomainState,
+  HostFacts,
   HostName,
   MoveDriver,
   MoveRequest,
-  DomainState,
   StorageCopy,
   VmDescription,
   VmId,
@@ -56,6 +57,7 @@ export interface MoveQuestion {
   readonly placements: Placements;
   readonly vlanProofs: VlanProofCache;
   readonly planView?: PlanView;
+  readonly memoryOvercommit?: number | undefined;
   /** Stored data of the VM, set if its host does not answer. */
   readonly kept?: {
     readonly description: VmDescription;
@@ -95,6 +97,9 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
   const parts = kept === undefined ? await partsOf(world, spec, await described, signal) : undefined;
   const vm = parts?.current ?? (await described);
 
+  const frozen =
+    vm.hasAgent === true && spec.vm.power === "running" ? source?.isGuestFrozen?.(vm.id, signal) : undefined;
+  const isGuestFrozen = frozen && tryRead(frozen);
   const targetFiles = world.files(spec.target);
   const [
     sourceState,
@@ -117,8 +122,8 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
   ] = await Promise.all([
     source === undefined ? ({ kind: "unreachable", why: silence } as const) : observeOn(source, vm.id, signal),
     observeOn(target, vm.id, signal),
-    source === undefined ? unknown(silence) : tryRead(source.facts(signal)),
-    tryRead(target.facts(signal)),
+    source === undefined ? unknown(silence) : hostFactsOf(source, spec.planView, signal),
+    hostFactsOf(target, spec.planView, signal),
     tryRead(target.offers(vm.arch, signal)),
     compareCpu([source, target], vm, signal),
     switches,
@@ -171,6 +176,8 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
     cpu,
     targetMemoryMiB:
       budget === undefined ? (targetHost.known ? known(targetHost.value.memoryMiB) : targetHost) : known(budget),
+    memoryOvercommit: spec.memoryOvercommit,
+    isGuestFrozen: await isGuestFrozen,
     // The target already lists the VM of a move whose copy has begun.
     inFlight: spec.alongside
       .filter((other) => other.target === spec.target && other.vm !== vm.id && !placed.has(other.vm))
@@ -215,6 +222,18 @@ async function descriptionOf(
   const vm = stored ?? (await source?.describeVm(id, signal));
   if (vm === undefined) throw new TrunklineError("vm.unknown", `${name} left ${host} while its data was being read`);
   return vm;
+}
+
+/** A plan lists the VMs of each host once. It asks a host again only after a failure. */
+async function hostFactsOf(
+  host: Hypervisor,
+  planView: PlanView | undefined,
+  signal: AbortSignal,
+): Promise<Known<HostFacts>> {
+  const read = async () => await tryRead(host.facts(signal));
+  const facts = await (planView?.hosts === undefined ? read() : remembered(planView.hosts, host.host, read));
+  if (!facts.known) planView?.hosts?.delete(host.host);
+  return facts;
 }
 
 /** A plan reads the parts of a VM once for all targets. */

@@ -5,7 +5,7 @@
 import type { Fabric } from "@trunkline/fabric";
 import type { Known } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
-import type { HostName, Snapshot, VmDescription, VmId, VmObservation } from "@trunkline/model";
+import type { HostFacts, HostName, Snapshot, VmDescription, VmId, VmObservation } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { readEvpnTables } from "../network/evpn-tables.ts";
 import type { EvpnReading } from "../network/evpn-tables.ts";
@@ -18,6 +18,7 @@ import type { HostReadings } from "../network/read-hosts.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import type { HostImages } from "./host-images.ts";
 import type { VmParts } from "./vm-parts.ts";
+import { fewPerHost } from "../concurrency/few-per-host.ts";
 
 export interface PlanView {
   readonly reading: FabricReading;
@@ -28,6 +29,7 @@ export interface PlanView {
   readonly parts?: Map<string, Promise<VmParts | undefined>>;
   /** The images of hosts that the checks of this plan have read. */
   readonly images?: Map<HostName, Promise<HostImages>>;
+  readonly hosts?: Map<HostName, Promise<Known<HostFacts>>>;
   readonly evpn: () => Promise<EvpnReading>;
 }
 
@@ -65,7 +67,11 @@ export class PlanNetwork {
       this.reading(signal),
       (this.#hosts ??= this.#readHosts(signal)),
       (this.#document ??= tryRead(this.#world.fabricDocument())),
-      Promise.all([...unseen.values()].map(async (vm) => this.#asked.set(vm.id, await this.#describe(vm, signal)))),
+      fewPerHost(
+        [...unseen.values()],
+        ({ host }) => host,
+        async (vm) => void this.#asked.set(vm.id, await this.#describe(vm, signal)),
+      ),
     ]);
     const described = [...this.#asked.values()].filter((one) => one !== undefined);
     const hosts = new Map<string, string>(described.map(({ vm, host }) => [vm.name, host]));
@@ -88,6 +94,7 @@ export class PlanNetwork {
       described: new Map(described.map(({ vm }) => [vm.id, vm])),
       parts: this.#parts,
       images: this.#view?.images ?? new Map(),
+      hosts: this.#view?.hosts ?? new Map(),
       evpn,
     };
     return this.#view;

@@ -6,12 +6,11 @@
  * start the VM unless the host has reported otherwise.
  */
 import { otherManager } from "@trunkline/migration";
-import { messageOf } from "@trunkline/model";
+import { isNamed, messageOf } from "@trunkline/model";
 import type { HostName, LastSeenVm, VmId, VmSummary } from "@trunkline/model";
 import { repeat, sharedLimits } from "@trunkline/ports";
 import { askHosts } from "../facts/ask-hosts.ts";
 import { isOwnVm } from "../hosts/own-vm.ts";
-import { isNamed } from "../state/vm-names.ts";
 import type { FailoverOptions } from "./failover-options.ts";
 import type { LastSeenTracker } from "./last-seen-tracker.ts";
 import { ranksOf } from "./restart-order.ts";

@@ -7,6 +7,7 @@ import type { CurrentIntents } from "../state/current-intents.ts";
 import type { MoveEvents } from "../state/move-events.ts";
 import type { TaskLog } from "../state/task-log.ts";
 import type { RestartRules } from "./restart-order.ts";
+import type { WakeFor } from "../state/wake-for.ts";
 
 export interface FailoverConfig extends RestartRules {
   readonly automation: FailoverAutomation;
@@ -37,8 +38,7 @@ export interface FailoverOptions {
   readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
   /** Why the store cannot be written, or soon cannot. */
   readonly storeProblem: () => string | undefined;
-  /** True if power management wakes hosts in standby without a user. */
-  readonly wakesHosts: () => boolean;
+  readonly wakeFor: WakeFor;
   /** True if other controllers can take over from this one. */
   readonly hasSharedStore: boolean;
   /** True if the controller put the host to sleep, or is suspending or waking it. */

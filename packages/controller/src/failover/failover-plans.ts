@@ -3,7 +3,7 @@
  * and changes nothing. With automatic failover, the plans of all hosts are kept current for the verdict and the alarms.
  */
 import { otherManager } from "@trunkline/migration";
-import { isBlocked, listText, messageOf } from "@trunkline/model";
+import { isBlocked, isNamed, listText, messageOf } from "@trunkline/model";
 import type {
   CheckResult,
   FailoverPlan,
@@ -19,7 +19,6 @@ import type { FailoverDryRun, FailoverInput, MoveVerdict, PlacementQuestion } fr
 import { isOwnMachine } from "../hosts/host-services.ts";
 import { isOwnVm } from "../hosts/own-vm.ts";
 import type { Verdicts } from "../moves/planned-verdict.ts";
-import { isNamed } from "../state/vm-names.ts";
 import type { FailoverOptions } from "./failover-options.ts";
 import type { LastSeenTracker } from "./last-seen-tracker.ts";
 import { observationOf, ran } from "./last-seen.ts";
@@ -82,27 +81,26 @@ export class FailoverPlans {
   }
 
   dryRun(): FailoverDryRun {
-    const { config, snapshot, world, intents, wakesHosts } = this.#options;
+    const { config, snapshot, world } = this.#options;
     if (config.automation !== "automatic") return { unprotected: [], doubt: null };
     const own = snapshot().vms.filter(
       (vm) => ran(vm) && !vm.isLastSeen && otherManager(vm, world.inventory) === undefined,
     );
     const running = new Set(own.map(({ id, host }) => `${id} ${host}`));
-    const hasSpare = wakesHosts() && intents.standbys.all().some(({ phase }) => phase === "asleep");
     const unprotected: UnprotectedVm[] = [];
     const uncertain: string[] = [];
     for (const { host, lost, restarts } of this.#plans.values()) {
-      const held = restarts.flatMap(({ vm, name, held: why }) =>
-        typeof why === "string" ? [{ vm, name, why, lacksRoom: false }] : [],
-      );
-      for (const { vm, name, why, lacksRoom } of [...lost, ...held]) {
-        if (!running.has(`${vm} ${host}`)) continue;
-        if (hasSpare && lacksRoom === true) uncertain.push(name);
-        else unprotected.push({ vm, name, host, why });
-      }
+      const held = restarts.flatMap(({ vm, name, held: why }) => (typeof why === "string" ? [{ vm, name, why }] : []));
+      for (const { vm, name, why } of [...lost, ...held])
+        if (running.has(`${vm} ${host}`)) unprotected.push({ vm, name, host, why });
+      for (const { vm, name, wakesTarget } of restarts)
+        if (wakesTarget === true && running.has(`${vm} ${host}`)) uncertain.push(name);
     }
     if (uncertain.length > 0)
-      return { unprotected, doubt: `${listText(uncertain)} would need a host in standby, which cannot be checked` };
+      return {
+        unprotected,
+        doubt: `${listText(uncertain)} would restart after a host has woken from standby, which cannot be checked before`,
+      };
     const isCurrent = this.#planned?.state === this.#state() && !this.#isUnsettled();
     return { unprotected, doubt: isCurrent ? null : "the restart plans are being checked after a change" };
   }
@@ -181,7 +179,13 @@ export class FailoverPlans {
     const { snapshot, seen, config, intents } = this.#options;
     const { hosts, vms, rules, pools, automation } = snapshot();
     return JSON.stringify([
-      hosts.map(({ name, reach, holds }) => [name, reach.kind, holds?.length, intents.failures.get(name)?.phase]),
+      hosts.map(({ name, reach, holds, standby }) => [
+        name,
+        reach.kind,
+        holds?.length,
+        standby?.canWake,
+        intents.failures.get(name)?.phase,
+      ]),
       vms.map(({ id, host, power, memoryMiB }) => {
         const known = seen.get(id);
         return [id, host, power, memoryMiB, known?.host, known?.power, known?.hostStartsIt];

@@ -1,8 +1,7 @@
 import { nextGuestStep } from "@trunkline/scheduler";
 import type { GuestWatch } from "@trunkline/scheduler";
-import { messageOf } from "@trunkline/model";
+import { isNamed, messageOf } from "@trunkline/model";
 import type { VmId, VmObservation } from "@trunkline/model";
-import { isNamed } from "../state/vm-names.ts";
 import type { FailoverOptions } from "./failover-options.ts";
 import { repeat } from "@trunkline/ports";
 

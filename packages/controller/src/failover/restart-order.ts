@@ -2,8 +2,8 @@
  * Sorts VMs for their restart: configured names first, then the largest, which are hardest to place. Dependencies start
  * first. Pure.
  */
+import { isNamed } from "@trunkline/model";
 import type { VmId, VmRestart } from "@trunkline/model";
-import { vmNamePattern } from "../state/vm-names.ts";
 
 export interface RestartRules {
   /** Names of VMs that start before all others, in order. `*` matches any text. */
@@ -18,10 +18,9 @@ export function restartOrder<T extends Named>(
   restarts: readonly T[],
   { firstVms, startAfter }: RestartRules,
 ): readonly T[] {
-  const patterns = firstVms.map(vmNamePattern);
   const rankOf = ({ name }: T): number => {
-    const rank = patterns.findIndex((pattern) => pattern.test(name));
-    return rank < 0 ? patterns.length : rank;
+    const rank = firstVms.findIndex((pattern) => isNamed(name, [pattern]));
+    return rank < 0 ? firstVms.length : rank;
   };
   const ranked = restarts
     .map((restart) => ({ restart, rank: rankOf(restart) }))
@@ -48,8 +47,8 @@ export function ranksOf(
     ranks.set(one.vm, rank);
     for (const need of needs.get(one) ?? []) give(need, rank);
   };
-  for (const [rank, pattern] of rules.firstVms.map(vmNamePattern).entries())
-    for (const one of vms) if (pattern.test(one.name)) give(one, rank);
+  for (const [rank, pattern] of rules.firstVms.entries())
+    for (const one of vms) if (isNamed(one.name, [pattern])) give(one, rank);
   return ranks;
 }
 
@@ -79,8 +78,7 @@ function neededBy<T extends Named>(
   for (const rule of startAfter) {
     const [later = "", sooner = ""] = rule.split(" after ").map((name) => name.trim());
     const [waiting, needed] = [later, sooner].map((name) => {
-      const pattern = vmNamePattern(name);
-      return restarts.filter((restart) => pattern.test(restart.name));
+      return restarts.filter((restart) => isNamed(restart.name, [name]));
     });
     for (const restart of waiting ?? [])
       needs.set(restart, [...(needs.get(restart) ?? []), ...(needed ?? []).filter((need) => need !== restart)]);

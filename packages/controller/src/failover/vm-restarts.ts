@@ -9,11 +9,10 @@
  */
 import { beginRestart, isWaiting, nextRestartStep, placeRestarts, retriedRestart } from "@trunkline/scheduler";
 import type { RestartPlace, RestartStatus } from "@trunkline/scheduler";
-import { TrunklineError, messageOf, remembered } from "@trunkline/model";
+import { isNamed, messageOf, remembered, TrunklineError } from "@trunkline/model";
 import type { DomainState, HostFailure, HostName, LastSeenVm, VmId, VmObservation, VmRestart } from "@trunkline/model";
 import { observationOf, shouldRun } from "./last-seen.ts";
 import { needsOf, ranksOf, restartOrder } from "./restart-order.ts";
-import { isNamed } from "../state/vm-names.ts";
 import { disksOnlyOn } from "../definitions/second-definitions.ts";
 import { undefineCopy } from "../definitions/start-from-backup.ts";
 import { DiskPlaces } from "./disk-places.ts";
@@ -165,6 +164,7 @@ export class VmRestarts {
       for (const restart of ordered) {
         const place = this.#withDisks(restart, places.get(restart.vm) ?? this.#noPlace(restart.vm), signal);
         try {
+          if (place.wakes !== undefined) await this.#options.wakeFor([place.wakes], restart.name);
           await this.#step(restart, { place, turn }, needs.get(restart) ?? [], signal);
         } catch (error) {
           // An error of one VM must not delay the others.

@@ -1,12 +1,13 @@
 /** The observed cluster. Requests are rejected until all hosts were surveyed once. */
+import { withMatchingVms } from "@trunkline/scheduler";
 import { TrunklineError } from "@trunkline/model";
 import type { Snapshot } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
 import type { ClusterPlane } from "../plane/control-plane.ts";
-import type { Collector } from "./collector.ts";
 import type { HostController } from "./host-controller.ts";
 import { withManagedPart } from "./managed-part.ts";
 import type { ManagedHosts, ManagedPart } from "./managed-part.ts";
+import type { PlacementFacts } from "./placement-facts.ts";
 
 const limits = {
   /** Time between two surveys that measure a load, which is the difference between two readings. */
@@ -14,7 +15,7 @@ const limits = {
 } as const;
 
 export interface ClusterViewOptions {
-  readonly collector: Pick<Collector, "current">;
+  readonly facts: Pick<PlacementFacts, "current" | "readCaches" | "readRoutes">;
   readonly hosts: Pick<HostController, "refresh">;
   readonly managed?: ManagedHosts;
   readonly clock: Clock;
@@ -48,19 +49,25 @@ export class ClusterView implements ClusterPlane {
     if (this.#whole?.own === own && this.#whole.part === part) return this.#whole.snapshot;
     this.#managedChanges += 1;
     const moment = { sequence: own.sequence + this.#managedChanges, takenAt: this.#options.clock.timestamp() };
-    this.#whole = { own, part, snapshot: { ...withManagedPart(own, part), ...moment } };
+    const whole = withManagedPart(own, part);
+    this.#whole = { own, part, snapshot: { ...whole, ...moment, rules: withMatchingVms(whole.rules, whole.vms) } };
     return this.#whole.snapshot;
   }
 
   /** Returns the snapshot without the clusters of managers, for components that need libvirt or a shell. */
   own(): Snapshot {
-    return this.#options.collector.current();
+    return this.#options.facts.current();
+  }
+
+  /** Updates what the snapshot knows about caches and routes. Call it before choosing a host. Never rejects. */
+  async preparePlacement(): Promise<void> {
+    const { facts } = this.#options;
+    await Promise.all([facts.readCaches(), facts.readRoutes()]);
   }
 
   async refresh(signal: AbortSignal): Promise<Snapshot> {
     const { hosts, managed } = this.#options;
-    if (managed?.current() === undefined) return await hosts.refresh(signal);
-    await Promise.all([hosts.refresh(signal), managed.refresh("all", signal)]);
+    await Promise.all([hosts.refresh(signal), managed?.current() && managed.refresh("all", signal)]);
     return this.snapshot();
   }
 
@@ -82,6 +89,7 @@ export class ClusterView implements ClusterPlane {
   /** Also surveys the hosts a second time if the load of a VM is unknown, because a single command has one reading. */
   async refreshLoads(signal: AbortSignal): Promise<void> {
     await this.observe(signal);
+    await this.preparePlacement();
     const { vms } = this.own();
     if (vms.every(({ power, cpuUsedRatio }) => power !== "running" || cpuUsedRatio !== null)) return;
     await this.#options.clock.sleep(limits.secondSurveyMs, signal);

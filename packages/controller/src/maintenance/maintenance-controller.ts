@@ -5,20 +5,22 @@
  * - The state is stored before its migrations are requested. After a restart, queued migrations are reused.
  * - Steps of the same host never run in parallel.
  */
+import { repeat } from "@trunkline/ports";
 import {
-  KnownVerdicts,
   enterMaintenance,
   evacuationQuestions,
   evacuationStepQuestions,
+  KnownVerdicts,
+  networkActor,
   nextEvacuationSteps,
   planEvacuation,
-  networkActor,
+  resumedEvacuation,
   withAwayVms,
   withCutOff,
   withEvacuation,
+  withoutHold,
   withPart,
   withUpdateHold,
-  withoutHold,
 } from "@trunkline/scheduler";
 import type {
   EvacuationInput,
@@ -29,8 +31,9 @@ import type {
   VerdictOf,
   WantedMove,
 } from "@trunkline/scheduler";
-import { assert, evacuationTaskId, messageOf, taskId } from "@trunkline/model";
+import { assert, defined, evacuationTaskId, holdsMemory, messageOf, taskId } from "@trunkline/model";
 import type {
+  EvacuatedVm,
   Evacuation,
   EvacuationPlan,
   HostName,
@@ -62,12 +65,17 @@ import { TaskRunner } from "../tasks/runner.ts";
 import type { Decision } from "../tasks/runner.ts";
 import { notCancellable } from "../tasks/tasks.ts";
 import type { AfterStep } from "../concurrency/reconciler.ts";
+import { withOwnSignal } from "../concurrency/own-signal.ts";
+import type { WakeFor } from "../state/wake-for.ts";
+import type { ClusterView } from "../hosts/cluster-view.ts";
 
 const limits = {
   /** Maximum time to check the migrations of an evacuation in advance. Each migration is checked again before it starts. */
   evacuationJudgeMs: 60_000,
   /** Interval of the steps while guests shut down or start. */
   workMs: 5_000,
+  /** Interval at which VMs without a host are checked again. */
+  retryMs: 30_000,
 } as const;
 
 export interface MaintenanceControllerOptions extends EvacuationWorkOptions, OldDisksOptions {
@@ -77,6 +85,8 @@ export interface MaintenanceControllerOptions extends EvacuationWorkOptions, Old
   readonly snapshot: () => Snapshot;
   readonly moves: MoveQueue;
   readonly unfinished: UnfinishedMoves;
+  readonly cluster: Pick<ClusterView, "preparePlacement">;
+  readonly wakeFor: WakeFor;
   readonly context: () => VerdictOptions;
   readonly log: ServiceLog;
   /** Queued migrations of a service continue after a restart. */
@@ -97,6 +107,7 @@ export class MaintenanceController {
   readonly #runner: TaskRunner<HostName, Evacuation>;
   readonly #verdicts = new Map<HostName, KnownVerdicts>();
   readonly #work: EvacuationWork;
+  readonly #retriedMs = new Map<HostName, number>();
 
   constructor(options: MaintenanceControllerOptions) {
     this.#options = options;
@@ -132,6 +143,7 @@ export class MaintenanceController {
     { lastChoices, verdicts = (of) => of }: PreviewDetails = {},
   ): Promise<EvacuationPlan> {
     const { context, unfinished } = this.#options;
+    await this.#options.cluster.preparePlacement();
     const { movesStopped } = options;
     const asked = (input: PlanInput): EvacuationInput => ({
       ...input,
@@ -175,7 +187,7 @@ export class MaintenanceController {
   }
 
   async emptyForStandby(host: HostName, actor: string, parent: string | undefined): Promise<void> {
-    await this.#begin(host, (record, at) => withEvacuation(record, actor, at, { parent }));
+    await this.#begin(host, (record, at) => withEvacuation(record, actor, at, { parent, isOptional: true }));
   }
 
   /** @param lastChoices hosts that a VM gets only if no other can take it. */
@@ -257,6 +269,43 @@ export class MaintenanceController {
       if (state === "running") this.#runner.wake(host);
   }
 
+  /** Continues stuck evacuations as soon as a VM can leave. An update that has paused waits for a user instead. */
+  async watchStuck(signal: AbortSignal): Promise<void> {
+    const { intents, world, log } = this.#options;
+    const poll = async (): Promise<void> => {
+      for (const evacuation of intents.evacuations.all())
+        if (
+          intents
+            .stateOf(evacuation.host)
+            .holds.some(({ kind, by }) => kind === "maintenance" && (by === "operator" || by === "network"))
+        )
+          await withOwnSignal(signal, async (own) => await this.#resume(evacuation, own));
+    };
+    const onError = (error: unknown): void => log.warn(`could not check a stuck evacuation again: ${messageOf(error)}`);
+    await repeat(poll, { clock: world.clock, signal, pauseMs: limits.retryMs, isLater: true, onError });
+  }
+
+  async #resume(stuck: Evacuation, signal: AbortSignal): Promise<void> {
+    const { world, snapshot } = this.#options;
+    const resumed = resumedEvacuation(stuck, world.clock.timestamp());
+    if (resumed === undefined || snapshot().automation.paused) return;
+    const other = await this.#work.of(resumed);
+    const verdictOf = await this.#judge(resumed, other, signal);
+    const { request, wake } = nextEvacuationSteps(resumed, snapshot(), await this.#movesOf(resumed), verdictOf, other);
+    await this.#wake(wake, stuck);
+    const hasLeft = ({ vm, state }: EvacuatedVm): boolean =>
+      state !== "stuck" || !snapshot().vms.some((one) => one.id === vm && one.host === stuck.host && holdsMemory(one));
+    if (request.length > 0 || stuck.vms.every((entry) => entry.shutDownAt === undefined && hasLeft(entry)))
+      await this.#begin(stuck.host, (record) =>
+        record.evacuation === stuck ? withPart(record, "evacuation", resumed) : record,
+      );
+  }
+
+  async #wake(hosts: readonly HostName[], { host }: Evacuation): Promise<void> {
+    if (hosts.length > 0 && this.#wanted(host) !== undefined)
+      await this.#options.wakeFor(hosts, `the evacuation of ${host}`);
+  }
+
   /** Returns the evacuation of the host, unless only an update holds the host and has released it. */
   #wanted(host: HostName): Evacuation | undefined {
     const { intents, isReleasedByUpdate } = this.#options;
@@ -270,7 +319,7 @@ export class MaintenanceController {
     const verdictOf = await this.#judge(before, other, signal);
     const seen = snapshot();
     const own = await this.#movesOf(before);
-    const { evacuation: next, request, start } = nextEvacuationSteps(before, seen, own, verdictOf, other);
+    const { evacuation: next, request, start, wake } = nextEvacuationSteps(before, seen, own, verdictOf, other);
     const moves = request.flatMap(({ vm, target, copiesDisks, diskMoves, shutsDown }) => {
       if (diskMoves !== undefined || shutsDown === true) return [];
       const spec = {
@@ -284,6 +333,7 @@ export class MaintenanceController {
         origin: "evacuation",
         outlivesProcess,
         parent: evacuationTaskId(before),
+        ...defined({ isOptional: before.isOptional }),
       } as const;
       return [moveRequest(world, seen, spec, asked)];
     });
@@ -296,7 +346,9 @@ export class MaintenanceController {
         if (copyStorage !== undefined) await removeOldDisks(this.#options, target, [vm], before.requestedBy, signal);
       for (const move of moves) if (this.#wanted(before.host) !== undefined) await queue.request(move);
       await this.cancelMoves(before.host);
-      return (await this.#otherWork(evacuation, request, start)) ? { waitMs: limits.workMs } : "rest";
+      await this.#wake(wake, before);
+      const isWaiting = vms.some(({ state, blockedSince }) => state === "waiting" && blockedSince !== undefined);
+      return (await this.#otherWork(evacuation, request, start)) || isWaiting ? { waitMs: limits.workMs } : "rest";
     };
     return { next: evacuation, act };
   }
@@ -325,17 +377,23 @@ export class MaintenanceController {
 
   /** Checks the migrations in advance to avoid useless requests. Each migration is checked again before it starts. */
   async #judge(evacuation: Evacuation, other: OtherWork, signal: AbortSignal): Promise<VerdictOf> {
-    const { world } = this.#options;
+    const { world, cluster } = this.#options;
+    await cluster.preparePlacement();
     const [now, own] = [this.#options.context(), await this.#movesOf(evacuation)];
     const known = this.#verdicts.get(evacuation.host) ?? new KnownVerdicts();
     this.#verdicts.set(evacuation.host, known);
-    const { copiesDisks, vms } = evacuation;
+    const { copiesDisks, vms, isOptional } = evacuation;
+    if (world.clock.nowMs() - (this.#retriedMs.get(evacuation.host) ?? -Infinity) >= limits.retryMs) {
+      this.#retriedMs.set(evacuation.host, world.clock.nowMs());
+      for (const { vm, state, blockedSince } of vms)
+        if (state === "waiting" && blockedSince !== undefined) known.forget(vm);
+    }
     this.#work.forgetChanged(known, evacuation, now.snapshot);
     const ways: EvacuationMethods = {
       shutDown: new Set(evacuation.shutDown),
       keepsDisks: new Set(vms.flatMap(({ vm, keepsDisks }) => (keepsDisks === true ? [vm] : []))),
     };
-    const context = { ...now, copiesDisks, evacuation: ways };
+    const context = { ...now, copiesDisks, isOptional, evacuation: ways };
     const verdicts = moveVerdicts(context, optionsOf(evacuation), "evacuation", known);
     const questions = (): readonly PlacementQuestion[] =>
       evacuationStepQuestions(evacuation, now.snapshot, own, known.of, other);

@@ -6,7 +6,7 @@
  * - The record contains a move's ID before the move is requested. A move that is missing in the journal is requested again.
  * - A cancellation is in the record before it is answered.
  */
-import { batchId, moveId, taskId, taskOfBatch, TrunklineError } from "@trunkline/model";
+import { batchId, listText, moveId, taskId, taskOfBatch, TrunklineError } from "@trunkline/model";
 import type { Batch, BatchId, BatchPlan, MoveId, MoveOrigin, Snapshot } from "@trunkline/model";
 import { refuseReadOnly } from "@trunkline/ports";
 import type { ServiceLog, Store, World } from "@trunkline/ports";
@@ -25,6 +25,7 @@ import type { MoveQueue } from "./move-queue.ts";
 import { moveRequest } from "./move-request.ts";
 import { planMoves } from "./plan-moves.ts";
 import type { VerdictOptions } from "./planned-verdict.ts";
+import type { WakeFor } from "../state/wake-for.ts";
 
 export interface BatchControllerOptions {
   readonly world: World;
@@ -37,6 +38,7 @@ export interface BatchControllerOptions {
   readonly context: () => VerdictOptions;
   readonly taskLog: TaskLog;
   readonly log: ServiceLog;
+  readonly wakeFor: WakeFor;
   /** True for the service, whose batches continue after a restart. A command's batches end with the command. */
   readonly outlivesProcess: boolean;
 }
@@ -92,6 +94,12 @@ export class BatchController implements BatchPlane {
     const placed = placedRequests(world, snapshot(), spec);
     for (const { vm } of placed) refuseReadOnly(world, vm.host);
     const plan = await this.#plan(placed, spec, cause.origin ?? "operator", signal);
+    const waiting = plan.blocked.filter(({ wakes }) => wakes !== undefined);
+    if (waiting.length > 0)
+      throw await this.#options.wakeFor(
+        waiting.flatMap(({ wakes }) => wakes ?? []),
+        listText(waiting.map(({ name }) => name)),
+      );
     const id = batchId(world.random.uuid());
     const request = { ...cause, id, requestedBy: actor, requestedAt: world.clock.timestamp(), outlivesProcess };
     const batch = batchOf(spec, plan, placed, request);
@@ -204,9 +212,17 @@ export class BatchController implements BatchPlane {
     origin: MoveOrigin,
     signal: AbortSignal,
   ): Promise<BatchPlan> {
-    const { context, unfinished } = this.#options;
+    const { context, unfinished, cluster } = this.#options;
+    const chosen = placed.filter(({ target }) => target === undefined);
+    if (chosen.length > 0) await cluster.preparePlacement();
     return await planMoves(
-      { ...context(), arrivals: unfinished.all(), waits: true, copiesDisks },
+      {
+        ...context(),
+        arrivals: unfinished.all(),
+        waits: true,
+        copiesDisks,
+        choosesTarget: chosen.length === placed.length,
+      },
       { options, origin },
       {
         questions: (input) => batchQuestions({ ...input, specs: placed }),

@@ -44,7 +44,7 @@ describe("a migration without a requested target", () => {
     if (choice === undefined) throw new Error("no target was chosen");
     expect(choice.why).toMatch(/^most free capacity of 3 hosts: /);
     expect(choice.others.map(({ host }) => host).toSorted()).toEqual(["barbara", "grace"]);
-    expect(reasonsFor(choice, "grace")).toMatch(/^true: less free capacity: 0 MiB free, memory 100 %/);
+    expect(reasonsFor(choice, "grace")).toMatch(/^true: less free capacity: 0 MiB left, memory 100 %/);
   });
 
   it("does not use a host without the VM's VLAN, however much room the host has", async () => {

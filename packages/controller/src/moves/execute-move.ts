@@ -39,6 +39,7 @@ export interface ExecuteOptions extends Pick<MoveContext, "store"> {
   readonly request: MoveRequest;
   readonly shareBps?: number;
   readonly policy?: AutomationPolicy;
+  readonly isObsolete?: (request: MoveRequest) => Promise<boolean>;
   readonly alongside: () => readonly MoveRequest[];
   readonly planned: () => readonly Arrival[];
   readonly observer: MoveObserver;
@@ -59,6 +60,14 @@ export interface Postponed {
 /** @throws store.failed if the journal cannot be written. If `onBegin` was called before, ask both hosts where the VM runs. */
 export async function executeMove(options: ExecuteOptions): Promise<MoveReport | Postponed> {
   const { world, journal, observer, cancel } = options;
+  if ((await options.isObsolete?.(options.request)) === true) {
+    const report = cancelledReport(
+      options.request,
+      runningOn(options.snapshot(), options.request),
+      "the reason for the migration ended before it started",
+    );
+    return await endBeforeTransfer(journal, { kind: "cancel-requested" }, report);
+  }
   const judged = await judge(options);
   if ("outcome" in judged) return judged;
   const { request } = "postponedMs" in judged ? options : judged;
@@ -97,8 +106,12 @@ export const runningOn = ({ vms }: Snapshot, { vm, source }: MoveRequest): HostN
   vms.some((copy) => copy.id === vm && copy.host === source && copy.power !== "shutoff") ? source : null;
 
 /** @param runsOn null while another move of this VM is running, and if the VM is off. */
-export function cancelledReport(request: MoveRequest, runsOn: HostName | null): MoveReport {
-  const failure = { code: "move.cancelled", message: "the migration was cancelled before it started" };
+export function cancelledReport(
+  request: MoveRequest,
+  runsOn: HostName | null,
+  message = "the migration was cancelled before it started",
+): MoveReport {
+  const failure = { code: "move.cancelled", message };
   return reportOf({ ...bare(request), outcome: "cancelled", runsOn, failure });
 }
 

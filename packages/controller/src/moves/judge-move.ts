@@ -1,4 +1,5 @@
 /** Checks and predicts one move from facts about both hosts, the network and the guest's dirty rate. Changes nothing. */
+import { isRisk } from "@trunkline/model";
 import { setMaxListeners } from "node:events";
 import { acceptBlocks, checkMove, firstSampleMs, memoryTraffic, networkImpact, olderQemu } from "@trunkline/migration";
 import { HostReservations, RuleIndex, whyHeld } from "@trunkline/scheduler";
@@ -57,6 +58,7 @@ export async function judgeMove(
     alongside,
     placements,
     vlanProofs,
+    memoryOvercommit: context.policy?.memoryOvercommit,
     stream: streamOf(world.inventory, { ...asked, source: vm.host }),
     ...storage,
     ...seen,
@@ -82,7 +84,7 @@ export async function judgeMove(
     context.rates.offerBps(linkUserOf(request, links), facts.fabric) ?? context.shareBps ?? request.maxRateBps;
   // A blocked move does not wait for the dirty rate, which takes seconds.
   const accepted = (found: readonly CheckResult[]): readonly CheckResult[] =>
-    acceptBlocks(found, asked.accept, asked.asked.by);
+    acceptBlocks(isOptional(asked) ? found.map(blockRisk) : found, asked.accept, asked.asked.by);
   const ofFacts = checkMove(facts, []);
   const memory = { world, journal, blocks: vlanProofs.blocks };
   const earlier = await holdBlocks(memory, facts, ofFacts, context.begins === true ? asked.accept : []);
@@ -163,6 +165,13 @@ export async function judgeMove(
     })),
   };
 }
+
+const isOptional = ({ asked }: MoveRequest): boolean => asked.origin === "drs" || asked.isOptional === true;
+
+const blockRisk = (check: CheckResult): CheckResult =>
+  isRisk(check)
+    ? { ...check, severity: "block", message: `${check.message}; load balancing and standby do not take this risk` }
+    : check;
 
 /** If this controller runs inside the VM, the source's libvirt controls the move, because the controller is paused with the VM. */
 function withControllerVm({ ownMachine, inventory }: World, facts: MoveFacts): MoveFacts {

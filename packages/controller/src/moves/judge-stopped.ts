@@ -22,7 +22,7 @@ export async function judgeStopped(
   world: World,
   asked: MoveRequest,
   vm: VmSummary,
-  { store, snapshot, alongside, vlanProofs, planView }: MoveContext,
+  { store, snapshot, alongside, vlanProofs, planView, policy }: MoveContext,
   signal: AbortSignal,
 ): Promise<JudgedMove> {
   const { target, copyStorage } = asked;
@@ -33,6 +33,7 @@ export async function judgeStopped(
     vlanProofs,
     planView,
     driver: "client",
+    memoryOvercommit: policy?.memoryOvercommit,
     placements: placementsOf(snapshot),
     ...(copyStorage === undefined ? {} : { copyStorage: { copy: copyStorage, records: store.disks } }),
   } as const;

@@ -52,6 +52,7 @@ export interface MoveContext {
 export interface AutomationPolicy {
   /** Automatic migrations may lead to a host with an older QEMU. */
   readonly olderQemu?: boolean;
+  readonly memoryOvercommit?: number;
 }
 
 export interface RateOffers {

@@ -20,6 +20,7 @@ import { reportOf } from "./report.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import { clusterOfMove, judgeManagedMove } from "./managed/judge-managed.ts";
 import type { TaskLog } from "../state/task-log.ts";
+import type { WakeFor } from "../state/wake-for.ts";
 
 export interface MoveRequestsOptions {
   readonly cluster: ClusterView;
@@ -29,6 +30,7 @@ export interface MoveRequestsOptions {
   readonly taskLog: TaskLog;
   readonly context: () => VerdictOptions;
   readonly outlivesProcess: boolean;
+  readonly wakeFor: WakeFor;
   /** Aborts when the controller stops. */
   readonly stopSignal: AbortSignal;
 }
@@ -45,7 +47,7 @@ export class MoveRequests implements MovePlane {
   async request(spec: MoveSpec, actor: string, signal = this.#options.stopSignal): Promise<MoveView> {
     const { cluster, intents, moves } = this.#options;
     cluster.requireReady();
-    const request = await this.#requestOf(spec, actor, signal);
+    const request = await this.#requestOf(spec, actor, signal, this.#options.wakeFor);
     intents.refuseArrival(request.target);
     this.#refuseUnsettled(request.vm);
     await moves.request(request, spec.queue === true);
@@ -132,10 +134,11 @@ export class MoveRequests implements MovePlane {
     throw new TrunklineError(code, `the migration ${id} of ${move.request.vmName} is ${move.state.phase} and ${why}`);
   }
 
-  async #requestOf(spec: MoveSpec, by: string, signal: AbortSignal): Promise<MoveRequest> {
-    const { context, outlivesProcess } = this.#options;
+  async #requestOf(spec: MoveSpec, by: string, signal: AbortSignal, wakeFor?: WakeFor): Promise<MoveRequest> {
+    const { context, outlivesProcess, cluster } = this.#options;
+    if (spec.target === undefined) await cluster.preparePlacement();
     const asked = { by, origin: "operator", outlivesProcess } as const;
-    return await requestWithTarget({ ...context(), arrivals: this.unfinished.all() }, spec, asked, signal);
+    return await requestWithTarget({ ...context(), arrivals: this.unfinished.all(), wakeFor }, spec, asked, signal);
   }
 
   /** @throws move.unsettled. */

@@ -43,12 +43,13 @@ import type { MoveQuestion } from "../facts/gather-facts.ts";
 import { placementsOf } from "../network/fabric-now.ts";
 import { findDefinitionBackup } from "../definitions/find-definition-backup.ts";
 import { judgeManagedMove } from "./managed/judge-managed.ts";
+import { fewPerHost } from "../concurrency/few-per-host.ts";
 
 /**
  * Checks whether a VM can start on a host, with the checks of a migration. If the VM's own host does not answer, the stored definition provides the VM's
  * requirements and disks.
  */
-type StartContext = Pick<MoveContext, "snapshot" | "alongside" | "vlanProofs" | "planView"> & {
+type StartContext = Pick<MoveContext, "snapshot" | "alongside" | "vlanProofs" | "planView" | "policy"> & {
   readonly world: World;
   readonly store: Pick<Store, "definitions" | "disks">;
 } & Pick<VerdictOptions, "predictsFailure">;
@@ -79,7 +80,7 @@ async function judgeStart(
 
 /** @returns undefined if the VM's host does not answer and no complete definition is stored. */
 async function factsOf(
-  { world, store, snapshot, alongside, vlanProofs, planView, predictsFailure }: StartContext,
+  { world, store, snapshot, alongside, vlanProofs, planView, predictsFailure, policy }: StartContext,
   vm: VmObservation,
   target: HostName,
   signal: AbortSignal,
@@ -90,6 +91,7 @@ async function factsOf(
     driver: "client",
     alongside,
     placements: placementsOf(snapshot),
+    memoryOvercommit: policy?.memoryOvercommit,
     vlanProofs,
     planView,
   };
@@ -141,6 +143,11 @@ export interface VerdictOptions {
   readonly rates: RateLimiter;
   readonly alongside: readonly MoveRequest[];
   readonly snapshot: Snapshot;
+  readonly policy?: MoveContext["policy"];
+  /** The migrations only prepare a standby. */
+  readonly isOptional?: true | undefined;
+  /** Trunkline chooses the target for a user, so it avoids a host that has cut a VM off. */
+  readonly choosesTarget?: boolean;
   readonly waits?: boolean;
   readonly copiesDisks?: boolean;
   readonly evacuation?: EvacuationMethods;
@@ -201,11 +208,13 @@ export class Verdicts {
       this.#view = planView;
       // Now that the VLANs of these VMs are known, the plan may leave out the hosts in question.
       if (isNew && this.#withoutVlans !== undefined) continue;
-      await Promise.all(
-        questions.map(async (question) => {
+      await fewPerHost(
+        questions,
+        ({ vm }) => vm.host,
+        async (question) => {
           const { vm, target } = question;
           this.known.add(vm.id, target, await refusalAsBlock(this.#judge(question, planView, signal), target, signal));
-        }),
+        },
       );
     }
   }
@@ -235,7 +244,7 @@ export function moveVerdicts(
 ): Verdicts {
   const bans = new Map<HostName, Promise<void>>();
   const judge: Judge = async ({ vm, target }, planView, signal) => {
-    if (origin !== "operator" && !bans.has(target))
+    if ((origin !== "operator" || context.choosesTarget === true) && !bans.has(target))
       bans.set(target, refuseCutOff(context.world, context.store.journal, target, signal));
     await bans.get(target);
     const ask = async (how: MoveOptions): Promise<MoveVerdict> =>
@@ -347,7 +356,7 @@ async function judgePlanned(
   signal: AbortSignal,
 ): Promise<MoveVerdict> {
   const { snapshot } = context;
-  const asked = { by: "preview", origin, outlivesProcess: false } as const;
+  const asked = { by: "preview", origin, outlivesProcess: false, isOptional: context.isOptional } as const;
   const request = moveRequest(world, snapshot, wanted, asked);
   const observed = snapshot.vms.find((vm) => vm.id === wanted.vm && vm.host === request.source);
   if (observed === undefined)

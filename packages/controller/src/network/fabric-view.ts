@@ -6,9 +6,10 @@
  * - Either all changes of a request apply or none. After an error, earlier changes are undone. The error names those
  *   that could not be undone.
  */
+import { hasTrafficRoutes } from "@trunkline/scheduler";
 import { isSamePortVlans, withManagedCluster } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
-import { TrunklineError, messageOf, countText, grouped } from "@trunkline/model";
+import { countText, grouped, isInStandby, messageOf, TrunklineError } from "@trunkline/model";
 import type { Snapshot, SwitchStatus, ManagerReading } from "@trunkline/model";
 import type { ServiceLog, VirtualSwitch, World } from "@trunkline/ports";
 import type {
@@ -42,13 +43,17 @@ export interface FabricAccessOptions {
   readonly log: ServiceLog;
 }
 
+interface RecentReading {
+  readonly atMs: number;
+  readonly reading: Promise<NetworkReading>;
+  health?: Promise<NetworkHealth>;
+}
+
 export class FabricAccess implements FabricPlane {
   readonly #options: FabricAccessOptions;
 
   readonly #vms: VmDescriptions;
-  #recent:
-    | { readonly atMs: number; readonly reading: Promise<NetworkReading>; health?: Promise<NetworkHealth> }
-    | undefined;
+  #recent: RecentReading | undefined;
 
   constructor(options: FabricAccessOptions) {
     this.#options = options;
@@ -65,6 +70,19 @@ export class FabricAccess implements FabricPlane {
   }
 
   async health(): Promise<NetworkHealth> {
+    const recent = this.#readRecently();
+    return await (recent.health ??= healthOf(recent.reading));
+  }
+
+  /** Returns a recent fabric with the VMs' NICs, or undefined if it would say nothing about the routes of their traffic. */
+  async withRoutes(): Promise<Fabric | undefined> {
+    const document = await this.#options.world.fabricDocument();
+    return document !== undefined && hasTrafficRoutes(document)
+      ? (await this.#readRecently().reading).fabric
+      : undefined;
+  }
+
+  #readRecently(): RecentReading {
     const { clock, inventory } = this.#options.world;
     const atMs = clock.nowMs();
     if (this.#recent === undefined || atMs - this.#recent.atMs >= limits.healthMs) {
@@ -72,7 +90,7 @@ export class FabricAccess implements FabricPlane {
       const isLarge = inventory.hosts.length > limits.healthHosts;
       this.#recent = { atMs, reading: isLarge ? this.#readSwitches(deadline) : this.#readAll(false, deadline) };
     }
-    return await (this.#recent.health ??= healthOf(this.#recent.reading));
+    return this.#recent;
   }
 
   async #readSwitches(signal: AbortSignal): Promise<NetworkReading> {
@@ -98,10 +116,20 @@ export class FabricAccess implements FabricPlane {
     );
     const placements = { ...placementsOf(snapshot), get: (vm: string) => places.get(vm) };
     const answer = await answerOf(world, { reading: await reading, hosts, vms, placements });
+    // A host in standby runs no VM, and its network is tested when it wakes.
+    const asleep = new Set<string>(
+      cluster
+        .own()
+        .hosts.flatMap((host) => (isInStandby(host) || host.standby?.phase === "turning-off" ? [host.name] : [])),
+    );
+    const awake = (devices: Iterable<readonly [string, string]>) => [...devices].filter(([name]) => !asleep.has(name));
     return {
       ...answer,
-      silent: new Map([...down, ...silent, ...unread, ...answer.silent, ...managedGaps(world, answer.fabric)]),
-      gaps: new Map([...gapsOf("the network of", [...silent, ...unread]), ...gapsOf("switch", answer.silent)]),
+      silent: new Map(awake([...down, ...silent, ...unread, ...answer.silent, ...managedGaps(world, answer.fabric)])),
+      gaps: new Map([
+        ...gapsOf("the network of", awake([...silent, ...unread])),
+        ...gapsOf("switch", awake(answer.silent)),
+      ]),
     };
   }
 

@@ -90,7 +90,9 @@ export class EnergyMeter {
       asked.map(async (host) => {
         const path = world.power(host.name).find(({ can }) => can.includes("tell"));
         const { watts } = path === undefined ? {} : await path.read(signal, "watts");
-        if (watts !== undefined) this.#factors.set(host.name, watts / wattsOf(this.#usual, busyRatio(host)));
+        // Some management controllers report 0 W for a running host.
+        if (watts !== undefined && watts > 0)
+          this.#factors.set(host.name, watts / wattsOf(this.#usual, busyRatio(host)));
       }),
     );
   }

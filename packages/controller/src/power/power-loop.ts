@@ -4,7 +4,7 @@
  *
  * Invariants:
  * - No host is put into standby while automation is paused. Hosts are still woken, because that is safe.
- * - If the VMs of a host cannot move elsewhere, the host is skipped for an hour.
+ * - If the VMs of a host cannot move elsewhere, the host is skipped for an hour, or until one of them has left.
  */
 import {
   DemandHistory,
@@ -25,6 +25,7 @@ import type {
   PowerOverview,
   Snapshot,
   StandbyPreview,
+  VmId,
 } from "@trunkline/model";
 import type { Store, World, ServiceLog } from "@trunkline/ports";
 import type { CurrentIntents } from "../state/current-intents.ts";
@@ -64,7 +65,10 @@ export class PowerLoop {
   readonly #options: PowerLoopOptions;
   readonly #loads = new LoadHistory(controllerLimits.powerWatchMs);
   readonly #abortController = new AbortController();
-  readonly #stuck = new Map<HostName, { readonly why: string; readonly untilMs: number }>();
+  readonly #stuck = new Map<
+    HostName,
+    { readonly why: string; readonly untilMs: number; readonly vms: readonly VmId[] }
+  >();
   #demand = new DemandHistory(demandSettings);
   #meter: EnergyMeter;
   #watching: Promise<void> | undefined;
@@ -137,7 +141,11 @@ export class PowerLoop {
   rested(host: HostName): void {
     const standby = this.#standbyOf(host);
     if (standby?.phase !== "awake" || standby.why === null) return;
-    this.#stuck.set(host, { why: standby.why, untilMs: this.#options.world.clock.nowMs() + limits.powerRetryMs });
+    this.#stuck.set(host, {
+      why: standby.why,
+      vms: this.#vmsOn(host),
+      untilMs: this.#options.world.clock.nowMs() + limits.powerRetryMs,
+    });
   }
 
   async #watch(): Promise<void> {
@@ -201,8 +209,8 @@ export class PowerLoop {
   async #input(): Promise<PowerInput> {
     const { world, moves, config } = this.#options;
     const nowMs = world.clock.nowMs();
-    const stuck = [...this.#stuck].flatMap(([host, { why, untilMs }]) =>
-      untilMs > nowMs ? [[host, why] as const] : [],
+    const stuck = [...this.#stuck].flatMap(([host, { why, untilMs, vms }]) =>
+      untilMs > nowMs && vms.every((vm) => this.#vmsOn(host).includes(vm)) ? [[host, why] as const] : [],
     );
     const gathered = await gatherPower({
       world,
@@ -217,8 +225,25 @@ export class PowerLoop {
       ...gathered,
       arrivals: moves.unfinished.all(),
       resting: new Map(),
+      waiting: this.#waiting(),
       outlook: this.#outlook(gathered.snapshot),
     };
+  }
+
+  /** Otherwise, a host that was woken for a VM could fall asleep and be woken for it again. */
+  #waiting(): string | undefined {
+    const { restarts, evacuations } = this.#options.intents;
+    const leaving = evacuations.all().flatMap(({ vms, isOptional }) => (isOptional === true ? [] : vms));
+    const vm =
+      restarts.all().find(({ phase }) => phase === "lost") ??
+      leaving.find(
+        ({ state, blockedSince }) => blockedSince !== undefined && (state === "waiting" || state === "stuck"),
+      );
+    return vm && `no host enters standby while ${vm.name} waits for a host`;
+  }
+
+  #vmsOn(host: HostName): readonly VmId[] {
+    return this.#options.snapshot().vms.flatMap((vm) => (vm.host === host && vm.power !== "shutoff" ? [vm.id] : []));
   }
 
   #outlook(snapshot: Snapshot): Outlook {

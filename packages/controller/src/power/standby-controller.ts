@@ -17,7 +17,7 @@ import {
   withPart,
 } from "@trunkline/scheduler";
 import type { StandbyAction, StandbyStatus, StandbyStep } from "@trunkline/scheduler";
-import { TrunklineError, defined, messageOf, openStandbyTask } from "@trunkline/model";
+import { defined, listText, messageOf, openStandbyTask, TrunklineError } from "@trunkline/model";
 import type { HostName, HostStandby, PowerAutomation, StandbyPhase, TaskRecord } from "@trunkline/model";
 import type { ServiceLog } from "@trunkline/ports";
 import type { AfterStep } from "../concurrency/reconciler.ts";
@@ -177,6 +177,18 @@ export class StandbyController {
     return after;
   }
 
+  /** See `WakeFor`. */
+  async wakeFor(hosts: readonly HostName[], vmName: string): Promise<TrunklineError> {
+    for (const host of new Set(hosts)) {
+      const { phase, wakesNext } = this.known(host);
+      if (phase !== "asleep" && phase !== "emptying" && (phase !== "turning-off" || wakesNext)) continue;
+      this.#options.log.info(`power: waking ${host}: ${vmName} needs it`, { host });
+      await this.wake(host, powerActor);
+    }
+    const message = `Trunkline is waking ${listText([...new Set(hosts)])} from standby for ${vmName}`;
+    return new TrunklineError("host.waking", message, { details: { hosts } });
+  }
+
   /** Keeps a host on while it is still being emptied. @throws task.not-cancellable, store.failed. */
   async cancelStandby(host: HostName, task: TaskRecord, by: string): Promise<void> {
     const { intents, maintenance, world } = this.#options;
@@ -238,7 +250,8 @@ export class StandbyController {
       const networks = [...(await testNetworks(this.#options, host, signal))].flatMap(([name, why]) =>
         why === null ? [name] : [],
       );
-      return { next: { ...before, networks }, act: () => "again" };
+      const stoppedVms = this.#options.snapshot().vms.filter((vm) => vm.host === host && vm.power === "shutoff");
+      return { next: { ...before, networks, stoppedVms }, act: () => "again" };
     }
     const { standby, action } = await this.#nextStep(before, signal);
     const act = async (): Promise<AfterStep> => {

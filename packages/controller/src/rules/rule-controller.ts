@@ -1,4 +1,4 @@
-import { RuleIndex } from "@trunkline/scheduler";
+import { RuleIndex, withMatchingVms, withMissingVms } from "@trunkline/scheduler";
 import { TrunklineError, assert } from "@trunkline/model";
 import type { Rule, RulePreview, RuleStatus, RuleVm, Snapshot } from "@trunkline/model";
 import { uriOfHost } from "@trunkline/ports";
@@ -54,14 +54,23 @@ export class RuleController implements RulePlane {
       throw new TrunklineError("rule.exists", `a rule named ${name} already exists`);
     if (replaced === undefined && this.#rules.all().length >= limits.rules)
       throw new TrunklineError("rule.invalid", `the limit of ${limits.rules} rules is reached`);
+    // An edited rule names its members by ID. A member that has vanished stands for the new VM with its name.
+    const successorOf = (id: string): string =>
+      seen.vms.some((vm) => vm.id === id) ? id : (replaced?.vms.find((vm) => vm.id === id)?.name ?? id);
+    // The name of a VM may contain a star, too.
+    const patterns = [...new Set(vms)].filter(
+      (wanted) => wanted.includes("*") && seen.vms.every((vm) => vm.name !== wanted),
+    );
     const meant = new Map(
-      vms.map((wanted) => {
-        const { id, name: known } = chooseVm(seen, wanted, undefined);
-        return [id, { id, name: known } satisfies RuleVm] as const;
-      }),
+      vms
+        .filter((wanted) => !patterns.includes(wanted))
+        .map((wanted) => {
+          const { id, name: known } = chooseVm(seen, successorOf(wanted), undefined);
+          return [id, { id, name: known } satisfies RuleVm] as const;
+        }),
     );
     const [least, places] = [kind === "together" || kind === "apart" ? 2 : 1, kind === "on" || kind === "off"];
-    if (meant.size < least)
+    if (meant.size < least && patterns.length === 0)
       throw new TrunklineError("rule.invalid", `a rule of the kind "${kind}" needs at least two VMs`);
     if (places !== hosts.length > 0)
       throw new TrunklineError(
@@ -83,6 +92,7 @@ export class RuleController implements RulePlane {
       kind,
       level,
       vms: [...meant.values()],
+      ...(patterns.length > 0 && { patterns }),
       hosts: [...new Set(hosts)],
       per,
       isEnabled: replaced?.isEnabled ?? true,
@@ -95,10 +105,10 @@ export class RuleController implements RulePlane {
     await this.#options.cluster.observe(signal);
     const rule = this.#ruleOf(spec, "preview");
     const rules = [...this.#rules.all().filter(({ name }) => name !== rule.name), rule];
-    const before = new Map(this.#statusesWith(this.#rules.all()).map((status) => [status.rule, status.state]));
+    const before = new Map(this.#statusesWith(this.#rules.all()).map((status) => [status.rule.name, status.state]));
     const after = this.#statusesWith(rules);
-    const others = after.filter((one) => one.rule !== rule && before.get(one.rule) !== one.state);
-    const status = after.find((one) => one.rule === rule);
+    const others = after.filter((one) => one.rule.name !== rule.name && before.get(one.rule.name) !== one.state);
+    const status = after.find((one) => one.rule.name === rule.name);
     assert(status !== undefined, "a rule has a status");
     // Lowest balance level that applies rules of this kind.
     const wanted = { threshold: spec.level === "must" ? 1 : 2, maxMoves: limits.ruleMoves } as const;
@@ -143,7 +153,9 @@ export class RuleController implements RulePlane {
 
   #warningsOf(rule: Rule): Pick<RuleStatus, "warnings"> {
     const others = this.#rules.all().filter(({ name }) => name !== rule.name);
-    const warnings = rule.isEnabled ? this.#options.warningsOf([...others, rule]) : [];
+    const warnings = rule.isEnabled
+      ? this.#options.warningsOf(withMatchingVms([...others, rule], this.#options.snapshot().vms))
+      : [];
     return warnings.length === 0 ? {} : { warnings };
   }
 
@@ -173,11 +185,12 @@ export class RuleController implements RulePlane {
 
   #withImported(rules: readonly Rule[]): readonly Rule[] {
     const imported = this.#options.snapshot().rules.filter(({ manager }) => manager !== undefined);
-    return imported.length === 0 ? rules : [...imported, ...rules];
+    return withMatchingVms([...imported, ...rules], this.#options.snapshot().vms);
   }
 
   #statusesWith(rules: readonly Rule[]): readonly RuleStatus[] {
     const { snapshot, unfinished } = this.#options;
-    return new RuleIndex({ ...snapshot(), rules: this.#withImported(rules) }, unfinished.all()).statuses();
+    const index = new RuleIndex({ ...snapshot(), rules: this.#withImported(rules) }, unfinished.all());
+    return withMissingVms(index.statuses(), snapshot());
   }
 }

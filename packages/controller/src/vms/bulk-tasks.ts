@@ -9,7 +9,7 @@
 import { bulkMigrationsAtOnce, nextBulkStep, planBulk, withBulkResults } from "@trunkline/scheduler";
 import type { BulkChoice, BulkPace } from "@trunkline/scheduler";
 import {
-  TrunklineError,
+  afterWaking,
   assert,
   countText,
   grouped,
@@ -17,6 +17,7 @@ import {
   moveId,
   taskId,
   taskOfBulk,
+  TrunklineError,
   vmId,
   vmsNamed,
 } from "@trunkline/model";
@@ -56,6 +57,7 @@ const limits = {
 } as const;
 
 export interface BulkTasksOptions {
+  readonly stopSignal: AbortSignal;
   readonly world: Pick<World, "clock" | "random" | "hypervisor" | "inventory" | "managedClusters">;
   readonly store: Pick<Store, "intents" | "journal">;
   readonly cluster: Pick<ClusterView, "requireReady">;
@@ -271,18 +273,30 @@ export class BulkTasks implements BulkPlane {
   async #migrate({ task, options }: BulkRecord, vm: VmId, id: MoveId): Promise<void> {
     if (task.cancelledBy !== undefined) throw new TrunklineError("move.cancelled", "the migration was cancelled");
     const spec = { ...options, id, vm, target: task.target ?? undefined, parent: taskId("bulk", task.id) };
-    await this.#options.moves.request(spec, task.requestedBy);
+    await this.#whenAwake(task, async () => await this.#options.moves.request(spec, task.requestedBy));
   }
 
   async #power({ task, mayVanish }: BulkRecord, vm: VmId): Promise<void> {
     const { vms, world } = this.#options;
     if (task.action === "migrate") return;
     try {
-      const deadline = world.clock.deadline(limits.powerActionMs);
-      await vms.power(vm, { action: task.action, mayVanish }, task.requestedBy, deadline);
+      const request = { action: task.action, mayVanish };
+      await this.#whenAwake(
+        task,
+        async () => await vms.power(vm, request, task.requestedBy, world.clock.deadline(limits.powerActionMs)),
+      );
     } catch (error) {
       if (!(error instanceof TrunklineError) || error.code !== reached[task.action]) throw error;
     }
+  }
+
+  async #whenAwake({ id }: BulkRecord["task"], request: () => Promise<unknown>): Promise<void> {
+    const { world, stopSignal } = this.#options;
+    await afterWaking(request, async (ms) => {
+      await world.clock.sleep(ms, stopSignal);
+      if (this.#running.get(id)?.record.task.cancelledBy !== undefined)
+        throw new TrunklineError("move.cancelled", "the task was cancelled while a host was waking for it");
+    });
   }
 
   async #put(record: BulkRecord): Promise<void> {

@@ -63,7 +63,11 @@ it("a stopped VM starts on the host with the most free capacity, and its definit
   await play([vm("vm1", { isStopped: true }), vm("big", { memoryMiB: 6_144 })], async ({ cluster, service, act }) => {
     await service.vms.setAutostart(cluster.vm("vm1").id, true, "ann", never);
     const done = await act("vm1", "start");
-    expect(done).toMatchObject({ host: "h2", power: "running", why: expect.stringMatching(/^most free capacity: /) });
+    expect(done).toMatchObject({
+      host: "h2",
+      power: "running",
+      why: expect.stringMatching(/^most free capacity of 2 hosts: /),
+    });
     expect(cluster.runningOn("vm1")).toEqual(["h2"]);
     const h2 = service.vms.details(cluster.vm("vm1").id, never);
     await expect(h2).resolves.toMatchObject({ host: "h2", isAutostarted: true });

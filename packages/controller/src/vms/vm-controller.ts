@@ -61,6 +61,7 @@ import { checkDisksOfStart } from "./start-disks.ts";
 import type { SecondDefinitions } from "../definitions/second-definitions.ts";
 import type { VmPlane, VmPowerRequest } from "../plane/vm-plane.ts";
 import { NewerImageSearch } from "../definitions/newer-images.ts";
+import type { WakeFor } from "../state/wake-for.ts";
 
 export interface VmControllerOptions {
   readonly world: World;
@@ -85,6 +86,7 @@ export interface VmControllerOptions {
     | "startedByHand"
   >;
   readonly second: SecondDefinitions;
+  readonly wakeFor: WakeFor;
   readonly startVerdicts: () => Verdicts;
   readonly placements: PlacementTracker;
   readonly diskMoveOf: (vm: VmId) => Pick<DiskMoveRequest, "id" | "vmName" | "disk" | "to"> | undefined;
@@ -206,11 +208,13 @@ export class VmController implements VmPlane {
     throw new TrunklineError("vm.unknown", `${name} is no longer on ${host}`);
   }
 
-  async planStart(vm: VmId, host: HostName | undefined, signal: AbortSignal): Promise<StartPlan> {
+  /** @param wakeFor absent in a dry run. */
+  async planStart(vm: VmId, host: HostName | undefined, signal: AbortSignal, wakeFor?: WakeFor): Promise<StartPlan> {
     const { world, store, snapshot, unfinished, isAsleep, startVerdicts, cluster } = this.#options;
     await cluster.observe(signal);
     this.#refuseManaged(vm, "its power");
     if (host !== undefined) world.hypervisor(host);
+    await cluster.preparePlacement();
     const seen = await this.#withoutOldCopies(vm, snapshot());
     const stranded = this.#strandedCopy(vm, seen);
     const definition =
@@ -243,6 +247,7 @@ export class VmController implements VmPlane {
         const warnings = [...ofDisks, ...this.#options.failover.warningsOfStart(vm)];
         return warnings.length === 0 ? answer.plan : { ...answer.plan, warnings };
       }
+      if (answer.kind === "wake" && wakeFor !== undefined) throw await wakeFor([answer.host], answer.name);
       if (answer.kind !== "ask" || definition === undefined) throw refusalOf(answer, vm);
       known.set(answer.host, await whyNotStart(judged, definition, answer.host, signal));
     }
@@ -318,7 +323,7 @@ export class VmController implements VmPlane {
     const { world, snapshot, refreshHosts, failover } = this.#options;
     // Read the VM's hosts again, because another tool may have started the VM.
     await refreshHosts(snapshot().vms.flatMap((copy) => (copy.id === vm ? [copy.host] : [])));
-    const plan = await this.planStart(vm, host, signal);
+    const plan = await this.planStart(vm, host, signal, this.#options.wakeFor);
     const stranded = snapshot().vms.find(
       ({ id, host: home, isLastSeen }) => id === vm && home === plan.definitionFrom && isLastSeen,
     );
@@ -505,6 +510,10 @@ function refusalOf(answer: Exclude<StartAnswer, { readonly kind: "start" }>, vm:
         },
       );
     }
+    case "wake":
+      return new TrunklineError("host.not-awake", `${answer.name} needs ${answer.host}, which is in standby`, {
+        hint: "A start wakes the host first.",
+      });
     case "nowhere": {
       const lines = answer.others.map(({ host, why }) => `\n  ${host}: ${why}`);
       return new TrunklineError("vm.no-place", `no host can start ${answer.name}:${lines.join("")}`);

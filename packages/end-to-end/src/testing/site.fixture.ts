@@ -1,4 +1,6 @@
 /** A site of three libvirt hosts with automatic failover. The controller runs detached on `adm`, with a small state folder. */
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { labDown, labUp, openLab } from "@trunkline/lab";
@@ -31,7 +33,7 @@ export class Site {
     return new Site(openLab(name));
   }
 
-  async install(): Promise<void> {
+  async install(moreSettings: object = {}, ofHosts: object = {}): Promise<void> {
     const ofController = (host: string, file: string): string =>
       readFileSync(join(this.lab.plan.folder, `${host}-bmc`, file), "utf8").trim();
     const listed = hosts.map((name, at) => ({
@@ -39,6 +41,7 @@ export class Site {
       uri: `qemu+ssh://root@${name}/system`,
       // Lab hosts see all processes of the machine.
       serves: "nothing",
+      ...ofHosts,
       migration: { address: `10.0.20.1${at + 1}` },
       power: [
         {
@@ -55,7 +58,7 @@ export class Site {
       "adm",
       'echo "$1" >/root/cluster.json; echo "$2" >/root/settings.json',
       JSON.stringify({ hosts: listed }),
-      JSON.stringify(settings),
+      JSON.stringify({ ...settings, ...moreSettings }),
     );
     for (const host of hosts)
       await this.sh(
@@ -117,6 +120,12 @@ export class Site {
     await this.untilStatus((status) => status.hosts.length === 0);
     for (const host of hosts) await this.trunkline("host", "quarantine", "exit", host);
     await this.untilStatus(({ verdict }) => verdict?.state === "good");
+  }
+
+  /** Adds or removes the VM network at the host's switch port, also while the host is off. */
+  async setVmNetwork(host: string, isPresent: boolean): Promise<void> {
+    const bridge = isPresent ? ["master", "vlan30"] : ["nomaster"];
+    await promisify(execFile)("ip", ["-n", `tl-${this.lab.name}-sw`, "link", "set", `${host}-vm`, ...bridge]);
   }
 
   /** The links go down first, so that the dying hosts send no last events. */

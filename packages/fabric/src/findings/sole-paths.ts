@@ -12,6 +12,7 @@ import { bridgeName, carryGraph, otherEnd, soleEdges } from "./carry-graph.ts";
 import type { Visit } from "./graph-walk.ts";
 import { walks } from "./graph-walk.ts";
 import { segmentMembers } from "../layer-two/members.ts";
+import { gatewayChoice } from "../gateway/choice.ts";
 
 /** By linkId(): the devices that are cut off if the link fails. */
 export type SolePaths = ReadonlyMap<string, readonly string[]>;
@@ -177,6 +178,12 @@ function memberWeights(index: FabricIndex, segment: string): ReadonlyMap<string,
   for (const [device, count] of endpoints) add(device, count);
   // The side with the gateway always counts as the main part.
   for (const device of infrastructure) add(device, gatewayWeight);
+  // If both sides have a router, the main part has the one that forwards, wherever the VMs are.
+  for (const gateway of index.gatewaysIn(segment))
+    for (const { device } of gateway.members) {
+      const choice = gatewayChoice(index, gateway, device);
+      if (choice.kind === "known") add(choice.device, gatewayWeight);
+    }
   for (const device of plugged) if (!endpoints.has(device)) add(device, 1);
   return weights;
 }

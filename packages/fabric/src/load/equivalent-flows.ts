@@ -18,7 +18,7 @@ interface Prefixes {
   readonly lengths: readonly number[];
 }
 
-function equivalentEndpoint(index: FabricIndex, { name, kind, nics }: Endpoint): string {
+export function equivalentEndpoint(index: FabricIndex, { name, kind, nics }: Endpoint): string {
   const segments = new Set(nics.map(({ segment }) => segment));
   const texts = nics.map((nic) => nicText(index, nic));
   // If several NICs are in the same segment, the choice depends on their MAC addresses.

@@ -29,10 +29,13 @@ export function bridgeFirewall(facts: MoveFacts, nic: VmNic, path: BridgePath): 
   const bridge = bridgeOfNic(nic, facts.targetNetworking);
   if (targetFirewall === undefined || bridge === undefined) return [];
   const about = { rule: "bridge-firewall", subject: `${target}/${bridge.name}` };
-  if (!targetFirewall.known) {
-    const message = `it is unknown whether the firewall of ${target} passes the packets of ${bridge.name}: ${targetFirewall.why}`;
-    return [{ ...about, severity: "unknown", message, fix: `on ${target}: sudo nft list ruleset` }];
-  }
+  const doubt = (why: string): CheckResult => ({
+    ...about,
+    severity: "unknown",
+    message: `it is unknown whether the firewall of ${target} passes the packets of ${bridge.name}: ${why}`,
+    fix: `on ${target}: sudo nft list ruleset`,
+  });
+  if (!targetFirewall.known) return [doubt(targetFirewall.why)];
   const { port = unnamedPort } = nic;
   const nextPort = /^vnet\d+$/.test(port) ? unnamedPort : port;
   const onTarget = sideOf(targetFirewall.value, bridge, nextPort);
@@ -67,7 +70,11 @@ export function bridgeFirewall(facts: MoveFacts, nic: VmNic, path: BridgePath): 
   const untagged = families.flatMap((family) => judge({ family }));
   const tagged = tags.flatMap((guestTag) => families.flatMap((family) => judge({ family, guestTag })).slice(0, 1));
   const isTracked = tracksConnections(onTarget, targetFirewall.value);
-  return [...untagged, ...tagged, ...(isTracked ? [lostConnections(facts, about.subject, "the firewall")] : [])];
+  const found = [...untagged, ...tagged, ...(isTracked ? [lostConnections(facts, about.subject, "the firewall")] : [])];
+  const { whyIncomplete } = targetFirewall.value;
+  return whyIncomplete === undefined || found.some(({ severity }) => severity === "block")
+    ? found
+    : [...found, doubt(whyIncomplete)];
 }
 
 /** libvirt numbers the port on the target. This name matches `vnet*`, but no rule for the port of another VM. */

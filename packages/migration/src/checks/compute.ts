@@ -1,4 +1,4 @@
-import { holdsMemory, ordinaryMemoryMiB } from "@trunkline/model";
+import { holdsMemory, memoryFix, memoryRoom, ordinaryMemoryMiB } from "@trunkline/model";
 import type { CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 
@@ -85,7 +85,10 @@ export function memoryFits(facts: MoveFacts): CheckResult {
     .filter((other) => other.id !== vm.id && holdsMemory(other))
     .reduce((sum, other) => sum + ordinaryMemoryMiB(other), 0);
   const coming = inFlight.reduce((sum, move) => sum + move.memoryMiB, 0);
-  const budget = targetMemoryMiB.value;
+  const { targetAvailableMiB: available, memoryOvercommit } = facts;
+  const memoryFreeMiB = Math.max(targetHost.value.memoryFreeMiB, available.known ? available.value : 0);
+  const room = memoryRoom({ memoryMiB: targetMemoryMiB.value, memoryFreeMiB, memoryOvercommit }, placed, coming);
+  const budget = room.capacityMiB + placed + coming;
   const after = placed + coming + vm.memoryMiB;
   const sum = `${placed} MiB assigned + ${coming} MiB for arriving VMs + ${vm.memoryMiB} MiB for ${vm.name} = ${after} of ${budget} MiB`;
   if (after > budget)
@@ -94,10 +97,9 @@ export function memoryFits(facts: MoveFacts): CheckResult {
       severity: "block",
       subject: target,
       message: `${target} would be ${after - budget} MiB short of memory: ${sum}`,
-      fix: `migrate another VM away from ${target} first, or choose another target`,
+      fix: memoryFix(target, room, vm.memoryMiB),
     };
-  const { targetAvailableMiB: available } = facts;
-  const freeMiB = Math.max(targetHost.value.memoryFreeMiB, available.known ? available.value : 0);
+  const freeMiB = Math.max(0, room.freeMiB);
   if (freeMiB < vm.memoryMiB) {
     const message = `only ${freeMiB} MiB are free on ${target}, but ${vm.name} may use ${vm.memoryMiB} MiB`;
     // libvirt does not count all caches that can be freed, such as the cache of ZFS.

@@ -33,6 +33,10 @@ export interface MoveFacts {
   readonly targetMachines: Known<{ readonly machines: readonly string[]; readonly accelerators: readonly string[] }>;
   readonly cpu: Known<CpuComparison>;
   readonly targetMemoryMiB: Known<number>;
+  /** Absent: 1. */
+  readonly memoryOvercommit?: number | undefined;
+  /** Absent: the guest has no agent, or does not run. */
+  readonly isGuestFrozen?: Known<boolean> | undefined;
   readonly inFlight: readonly { readonly vmName: string; readonly memoryMiB: number }[];
   readonly disks: readonly DiskProof[];
   /** Facts for copying disks. Set if the move copies disks that the target does not share. */

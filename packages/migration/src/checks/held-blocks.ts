@@ -34,13 +34,17 @@ export function rulesInDoubt(facts: MoveFacts): readonly string[] {
   const hasUnreadPorts = nics.some((nic) =>
     bridgeOfNic(nic, facts.targetNetworking)?.uplinks?.some(({ vlans }) => vlans?.kind === "unknown"),
   );
+  const hasUnreadRules = bridgePaths.some(
+    ({ targetFirewall: firewall }) =>
+      firewall !== undefined && (!firewall.known || firewall.value.whyIncomplete !== undefined),
+  );
   return [
     ...(isUnread(facts.sourceNetworking) ? ["bridge-mtu", "frame-size", "guest-vlan", "same-network"] : []),
     ...(hasUnreadPorts ? ["vlan-trunked"] : []),
     ...(vlanProofs.every(isConclusive) ? [] : ["vlan-heard"]),
     ...(guestTraffic.some(({ vlans }) => !vlans.known || vlans.value.some(isOpen)) ? ["guest-vlan"] : []),
     ...(guestTraffic.some(({ fullSize }) => isOpen(fullSize)) ? ["frame-size"] : []),
-    ...(bridgePaths.some(({ targetFirewall }) => targetFirewall?.known === false) ? ["bridge-firewall"] : []),
+    ...(hasUnreadRules ? ["bridge-firewall"] : []),
   ];
 }
 

@@ -78,6 +78,8 @@ const pausesOfJobs: ReadonlySet<PowerReason> = new Set(["migration", "postcopy",
 export function definitionLocation({ vm, source, target, sourceState, targetState }: MoveFacts): CheckResult {
   const known = { rule: "vm-location", subject: vm.name } as const;
   const list = "trunkline vm list shows where the VM is defined";
+  if (sourceState.kind === "unreachable")
+    return { ...known, severity: "block", message: `${source} does not answer: ${sourceState.why}`, fix: list };
   if (sourceState.kind !== "present" || sourceState.power !== "shutoff")
     return { ...known, severity: "block", message: `${vm.name} is no longer off on ${source}`, fix: list };
   if (targetState.kind === "unreachable")
@@ -174,13 +176,26 @@ function renameCommand(other: VmSummary, target: string): string {
   return `on ${target}: ${other.power === "shutoff" ? "" : "once the other VM is off: "}${rename}`;
 }
 
-export function noOtherJob({ vm, source }: MoveFacts): CheckResult {
+export function noOtherJob({ vm, source, isGuestFrozen }: MoveFacts): CheckResult {
   const known = { rule: "job-in-progress", subject: vm.name } as const;
+  if (isGuestFrozen?.known === true && isGuestFrozen.value)
+    return {
+      ...known,
+      severity: "block",
+      message: `the file systems of ${vm.name} are frozen, probably for a backup, which could not thaw them after a migration`,
+      fix: `wait for the backup; if none is running, on ${source}: ${commandLine(["virsh", "domfsthaw", vm.name])}`,
+    };
+  if (vm.job === "none" && isGuestFrozen?.known === false)
+    return {
+      ...known,
+      severity: "unknown",
+      message: `it is unknown whether a backup has frozen the guest: ${isGuestFrozen.why}`,
+    };
   if (vm.job === "none") return { ...known, severity: "pass", message: "no other libvirt job is running for the VM" };
   return {
     ...known,
     severity: "block",
-    message: `libvirt is already running a job for the VM (${vm.job}): wait until it ends, or ask the person who started it`,
+    message: `libvirt is already running a job for the VM (${vm.jobName ?? vm.job}): wait until it ends, or ask the person who started it`,
     fix: `on ${source}: ${commandLine(["virsh", "domjobinfo", vm.name])}`,
   };
 }

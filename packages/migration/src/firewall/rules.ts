@@ -12,6 +12,8 @@ export interface BridgeFirewall {
   readonly seesVlanDevices: boolean;
   /** `nf_conntrack_tcp_loose`: a TCP connection whose start the host has not seen is new, not invalid. */
   readonly adoptsConnections: boolean;
+  /** Why a table could not be read. The other tables can then prove a drop, but no passage. */
+  readonly whyIncomplete?: string;
 }
 
 export interface FirewallChain {

@@ -57,6 +57,8 @@ export const generalTables = {
         "libvirt migrates, backs up or dumps the VM",
         "wait; `virsh domjobinfo` shows the progress. Aborting a backup loses it",
       ),
+      block("the guest agent reports frozen file systems", "wait for the backup, or `virsh domfsthaw`"),
+      unknown("the guest agent is connected, but does not say whether the file systems are frozen"),
     ],
     "stored-definition": [
       warn(

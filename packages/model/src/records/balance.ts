@@ -11,7 +11,9 @@ const points = z.number().describe("0 to 100.");
 
 const pressure = z.object({
   cpuRatio: z.number().describe("Requested threads, divided by the threads of the host."),
-  memoryRatio: z.number().describe("Assigned memory, divided by the memory that the host may assign."),
+  memoryRatio: z
+    .number()
+    .describe("Memory that is assigned to VMs or used outside of them, divided by the memory of the host."),
   memoryDemandRatio: z
     .number()
     .optional()
@@ -50,7 +52,7 @@ const recommendation = z.object({
   cost: z
     .number()
     .describe(
-      "Points for the impact on the VM during the migration, and for longer network paths, slower disks or a split between NUMA nodes afterwards.",
+      "Points for the impact on the VM during the migration, and for slower disks or a split between NUMA nodes afterwards.",
     ),
   mends: z.array(z.string()).describe("Names of the rules that the migration helps to satisfy."),
   level: balanceThresholdSchema.describe("Lowest threshold that recommends the migration."),
@@ -86,6 +88,10 @@ export const balancePlanSchema = record("BalancePlan", {
     bound: z.number().describe("No placement of these VMs on these hosts has a higher score."),
   }),
   terms: z.array(z.object({ name: term, before: points, after: points })),
+  network: z
+    .object({ before: points, after: points })
+    .optional()
+    .describe("Points that the score loses for avoidable traffic. Absent: no gateways, sites or flows are known."),
   hosts: z.array(hostPressure),
   moves: z.array(recommendation).describe("Sorted so that each VM fits on its target when its turn comes."),
   rules: z.array(ruleOutcome).describe("Rules that are broken before or after the migrations, or suspended."),

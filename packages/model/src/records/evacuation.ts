@@ -49,6 +49,9 @@ const evacuatedVm = z.object({
     .array(hostNameText)
     .optional()
     .describe("Hosts whose checks refused the VM. This evacuation does not try them again."),
+  blockedSince: timestamp
+    .optional()
+    .describe("Time since which no host can take the VM. It leaves by itself when one can. Absent: it is not blocked."),
   countedMove: z.string().optional().describe("ID of the last migration that used up an attempt."),
   reached: z
     .literal(false)
@@ -65,7 +68,7 @@ export const evacuationSchema = record("Evacuation", {
   state: z
     .enum(["running", "done", "stuck", "cancelled"])
     .describe(
-      "`stuck`: some VMs remain, and no further attempts are made. `cancelled`: maintenance ended before the host was empty; only in events.",
+      "`stuck`: some VMs remain, and nothing that Trunkline waits for will change this. `cancelled`: maintenance ended before the host was empty; only in events.",
     ),
   vms: z.array(evacuatedVm),
   containers: z
@@ -81,6 +84,10 @@ export const evacuationSchema = record("Evacuation", {
     .array(vmIdText)
     .optional()
     .describe("VMs that are shut down and started on another host if they cannot move while they run."),
+  isOptional: z
+    .literal(true)
+    .optional()
+    .describe("The host is emptied for standby, so its VMs leave only if all of them can. Absent: no."),
   lastChoices: z
     .array(hostNameText)
     .optional()
@@ -91,6 +98,7 @@ export interface Evacuation extends RecordOf<typeof evacuationSchema> {}
 const blockedVm = z.object({
   ...vm,
   candidates: z.array(z.object({ host: hostNameText, checks: z.array(checkSchema) })),
+  wakes: hostNameText.optional().describe("A host in standby that has room for the VM. Absent: none."),
   why: z.string(),
   options: optionsField,
 });

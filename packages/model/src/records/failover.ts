@@ -16,6 +16,10 @@ const restart = z.object({
     .nullable()
     .optional()
     .describe("Why the VM would not restart automatically. null: it would. Absent: not known without a controller."),
+  wakesTarget: z
+    .literal(true)
+    .optional()
+    .describe("The target is in standby. It is woken and checked first. Absent: it is awake."),
   startsAfter: z.array(z.string()).optional().describe("Names of VMs on the same host that must run first."),
   isMonitored: z.boolean().optional().describe("The VM is reset if its guest hangs."),
 });
@@ -24,10 +28,6 @@ export interface PlannedRestart extends RecordOf<typeof restart> {}
 const lost = z.object({
   ...vm,
   why: z.string().describe("Reason for each of the other hosts why it cannot start the VM."),
-  lacksRoom: z
-    .boolean()
-    .optional()
-    .describe("No check of the VM has failed: other hosts are full, unavailable or excluded by rules. Absent: no."),
 });
 export interface LostVm extends RecordOf<typeof lost> {}
 

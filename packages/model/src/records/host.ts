@@ -32,11 +32,14 @@ export const hostFiguresSchema = z.object({
   cpuSpeed: z.number().optional().describe("Speed of a core relative to other hosts, from the inventory. Absent: 1."),
   cpuUsedRatio: z.number().nullable().describe("Mean of all threads since the previous reading. null: first reading."),
   memoryMiB: z.number().describe("Memory for all VMs together: value of the inventory, or memory of the host."),
-  memoryFreeMiB: z.number().describe("Memory that no VM uses at the moment. VMs can use more of their memory later."),
+  memoryFreeMiB: z
+    .number()
+    .describe("Free memory, including caches that the host can release. VMs can use more of their memory later."),
   memoryAssignedMiB: z
     .number()
     .optional()
     .describe("Configured memory of the running and paused VMs. A further VM must fit into the rest of `memoryMiB`."),
+  memoryOvercommit: z.number().optional().describe("VMs may be assigned this multiple of `memoryMiB`. Absent: 1."),
 });
 export interface HostFigures extends RecordOf<typeof hostFiguresSchema> {}
 
@@ -77,6 +80,14 @@ const hostHold = record(
 /** Each owner adds and removes only its own holds. */
 export interface HostHold extends RecordOf<typeof hostHold> {}
 
+export const standbyPhaseSchema = z.enum(["awake", "emptying", "turning-off", "asleep", "waking", "checking", "lost"]);
+
+const hostSleep = z.object({
+  phase: standbyPhaseSchema,
+  canWake: z.boolean().describe("Trunkline wakes the host if a VM needs it."),
+  size: hostFiguresSchema.nullable().describe("Values from before the standby."),
+});
+
 export const hostSchema = record("Host", {
   name: hostNameText,
   uri: z.string(),
@@ -90,6 +101,7 @@ export const hostSchema = record("Host", {
     .optional()
     .describe("Containers of Proxmox VE. Trunkline checks their networks, and never moves them. Absent: none."),
   quarantine: quarantine.optional(),
+  standby: hostSleep.optional().describe("Absent: the host is awake."),
   holds: z
     .array(hostHold)
     .optional()

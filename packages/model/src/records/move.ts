@@ -163,6 +163,7 @@ export const askedSchema = z.object({
     .boolean()
     .describe("true: a restarted controller starts the queued migration. false: it ends with the command."),
   why: z.string().optional().describe("Reason for the migration, from automation. Absent: none given."),
+  isOptional: z.literal(true).optional().describe("The migration only prepares a standby. Absent: no."),
   parent: parentField,
 });
 export interface Asked extends RecordOf<typeof askedSchema> {}

@@ -20,6 +20,10 @@ export const ruleSchema = record("Rule", {
   kind: ruleKindSchema,
   level: ruleLevelSchema,
   vms: z.array(ruleVm),
+  patterns: z
+    .array(z.string())
+    .optional()
+    .describe("Names with `*`. `vms` includes the VMs that match them now. Absent: none."),
   hosts: z.array(hostNameText).describe("Names of the hosts, for `on` and `off`. Empty for other kinds."),
   per: z.literal("domain").optional().describe("For `apart`: the VMs do not share a fault domain either."),
   isEnabled: z.boolean(),
@@ -36,6 +40,7 @@ export const ruleStatusSchema = record("RuleStatus", {
   conflictsWith: z
     .array(z.string())
     .describe("Names of the contradicting rules. If any one of them is removed, this rule can be kept."),
+  missing: z.array(ruleVm).optional().describe("Members that no host has any more. Absent: none."),
   warnings: z.array(z.string()).optional().describe("Harm to failover. Only for a rule that is added or enabled."),
 });
 export interface RuleStatus extends RecordOf<typeof ruleStatusSchema> {}

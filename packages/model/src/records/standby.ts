@@ -1,8 +1,9 @@
 import { z } from "zod";
 import type { PowerMethod } from "../power.ts";
-import { hostFiguresSchema } from "./host.ts";
+import { hostFiguresSchema, standbyPhaseSchema } from "./host.ts";
 import { hostNameText, parentField, record, timestamp } from "./record.ts";
 import type { RecordOf } from "./record.ts";
+import { vmSchema } from "./vm.ts";
 
 export const powerAutomationSchema = z.enum(["off", "manual", "automatic"]);
 /** `off`: the host stays on. `manual`: actions are only recommended. `automatic`: actions are carried out. */
@@ -16,7 +17,7 @@ const powerMethod = z.enum([
   "command",
 ] as const satisfies readonly PowerMethod[]);
 
-const phase = z.enum(["awake", "emptying", "turning-off", "asleep", "waking", "checking", "lost"]);
+const phase = standbyPhaseSchema;
 export type StandbyPhase = z.output<typeof phase>;
 
 export const powerOrderSchema = z.object({
@@ -56,6 +57,7 @@ export const standbySchema = record("HostStandby", {
     .array(z.string())
     .optional()
     .describe("VM networks that passed the packet test before the host slept. None of them may fail it after waking."),
+  stoppedVms: z.array(vmSchema).optional().describe("VMs whose definitions stayed on the host. Absent: none."),
   lastExit: standbyExit.nullable().describe("How the host woke up the last time. null: it never slept."),
   slept: z.array(timestamp).describe("When the host fell asleep in the last 24 hours. This number is limited per day."),
   automation: powerAutomationSchema.nullable().describe("Setting of this host. null: setting of the cluster."),

@@ -39,7 +39,7 @@ export const diskUseSchema = record("DiskUse", {
 });
 export interface DiskUse extends RecordOf<typeof diskUseSchema> {}
 
-const silentHost = z.object({ host: hostNameText, why: z.string() });
+const silentHost = z.object({ host: hostNameText, why: z.string(), isInStandby: z.literal(true).optional() });
 export interface SilentHost extends RecordOf<typeof silentHost> {}
 const silent = z.array(silentHost).describe("Hosts that did not answer. Their pools and disks are missing.");
 

@@ -3,18 +3,19 @@
  * that cannot move counts as fixed load of its host. Pure.
  */
 import { otherManager, otherManagerText } from "@trunkline/migration";
-import { grouped, networkOf, ordinaryMemoryMiB, holdsMemory } from "@trunkline/model";
+import { grouped, holdsMemory, memoryRoom, networkOf, ordinaryMemoryMiB } from "@trunkline/model";
 import type {
   BalanceAutomation,
   HostName,
   HostObservation,
+  MemoryLeft,
   Rule,
   Snapshot,
   VmId,
   VmObservation,
 } from "@trunkline/model";
-import type { MemoryLeft } from "../batch/host-memory.ts";
-import { FreeMemory } from "../evacuation/candidates.ts";
+
+import { Rooms } from "../placement/rooms.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
 import { HostReservations } from "../pools/host-reservations.ts";
 import { demandWeightsOf } from "../pools/demand-weights.ts";
@@ -33,6 +34,8 @@ export interface BalanceHost {
   /** Threads of the cluster's mean speed, like all threads in this file except reserved ones. */
   readonly threads: number;
   readonly memoryMiB: number;
+  /** Memory that its VMs may be assigned, including overcommitment. */
+  readonly assignableMiB: number;
   /** Size of one NUMA node in the host's own threads; infinite if the host has only one node. */
   readonly node: { readonly threads: number; readonly memoryMiB: number };
   /** Why disks are slower here than on other hosts; null: they are not, or it is unknown. */
@@ -107,6 +110,8 @@ export interface BalanceCluster {
   readonly memoryDemandRatio: number;
   readonly assignedMiB: number;
   readonly peakThreads: number;
+  readonly snapshot: Snapshot;
+  readonly spreadMemory: boolean;
 }
 
 export interface ClusterInput {
@@ -123,23 +128,25 @@ export interface ClusterInput {
   readonly bursts?: Bursts;
   /** Mean duration of the disk requests of the VMs on each host. */
   readonly diskWaitsMs?: ReadonlyMap<HostName, number>;
+  /** True: memory is spread evenly. Otherwise, only nearly full hosts are relieved. */
+  readonly spreadMemory?: boolean;
 }
 
 /** Leaves out hosts that never answered. Sorts by name, so that the order in the snapshot has no effect. */
 export function clusterOf(input: ClusterInput): BalanceCluster {
   const { snapshot, arrivals } = input;
-  const freeMemory = new FreeMemory(snapshot, arrivals);
+  const rooms = new Rooms(snapshot, arrivals);
   const known = snapshot.hosts.filter(({ figures }) => figures !== null).toSorted(byName);
   const hostIndexes = new Map(known.map(({ name }, index) => [name, index]));
   const running = snapshot.vms.filter((vm) => holdsMemory(vm) && hostIndexes.has(vm.host)).sort(byName);
-  const { ruleIndex } = freeMemory;
+  const { ruleIndex } = rooms;
   const demand = new Demand(known, running, input.bursts?.ofVms);
   const demandWeights = demandWeightsOf(
     snapshot.pools ?? [],
     running,
     sumOf(known, ({ figures }) => figures?.cpuThreads ?? 0),
   );
-  const { weightOf, minDemandWeight, totals } = weights(running, demand, demandWeights);
+  const { weightOf, minDemandWeight, totals } = demand.weights(running, demandWeights);
   const reservations = new HostReservations(snapshot, arrivals);
   const context = { known, hostIndexes, ruleIndex, demand, weightOf, reservations };
   const { vms, left } = vmsOf(running, input, context);
@@ -148,7 +155,7 @@ export function clusterOf(input: ClusterInput): BalanceCluster {
   const stayingOn = grouped(left, ({ vm }) => vm.host);
   const arrivingOn = arrivingByHost(arrivals, running, demand);
   const slowDisks = slowDisksOf(input.diskWaitsMs ?? new Map());
-  const memory = freeMemory.memory();
+  const memory = rooms.memory();
   const hosts = known.map((host, index) =>
     hostOf(host, context, {
       moved: movedFrom.get(index) ?? [],
@@ -156,7 +163,7 @@ export function clusterOf(input: ClusterInput): BalanceCluster {
       arriving: arrivingOn.get(host.name) ?? [],
       leftMiB: memory.left(host.name),
       uplinks: uplinksOf(linksOn.get(host.name) ?? [], host.name),
-      closed: freeMemory.closed(host.name)?.message ?? null,
+      closed: rooms.closed(host.name)?.message ?? null,
       slowDisks: slowDisks.get(host.name) ?? null,
     }),
   );
@@ -178,6 +185,8 @@ export function clusterOf(input: ClusterInput): BalanceCluster {
     memoryDemandRatio: totals.demandMiB / Math.max(1, memoryMiB),
     assignedMiB: totals.assignedMiB,
     peakThreads: input.bursts?.peakThreads ?? totals.threads,
+    snapshot,
+    spreadMemory: input.spreadMemory === true,
   };
 }
 
@@ -271,27 +280,29 @@ interface HostParts extends Pick<BalanceHost, "closed" | "slowDisks"> {
 }
 
 function hostOf(
-  { name, figures }: HostObservation,
+  host: HostObservation,
   { demand, weightOf, reservations }: Context,
   { moved, staying, arriving, leftMiB, uplinks, closed, slowDisks }: HostParts,
 ): BalanceHost {
-  const { cpuThreads = 1, cpuUsedRatio, memoryMiB = 1, numaNodes = 1 } = figures ?? {};
-  const threads = Math.max(1, cpuThreads) * demand.speedOf(name);
+  const { name, figures } = host;
+  const { cpuThreads = 1, memoryMiB = 1, numaNodes = 1 } = figures ?? {};
+  const threads = demand.capacityOf(host);
   const ofMoved = totalOf(moved);
   const stayingThreads = sumOf(staying, (vm) => demand.threadsOf(vm));
-  const ownThreads = Math.max(0, (cpuUsedRatio ?? 0) * threads - (ofMoved.threads + stayingThreads));
+  const own = demand.ofHost(host, [...moved.map(({ vm }) => vm), ...staying]);
   const arrivingMiB = sumOf(arriving, (arrival) => arrival.memoryMiB);
   const nodeShare = numaNodes > 1 ? 1 / numaNodes : Infinity;
   return {
     name,
     threads,
     memoryMiB: Math.max(1, memoryMiB),
+    assignableMiB: figures === null ? 0 : memoryRoom(figures, 0).capacityMiB,
     node: { threads: cpuThreads * nodeShare, memoryMiB: memoryMiB * nodeShare },
     slowDisks,
-    fixedThreads: ownThreads + stayingThreads + sumOf(arriving, (arrival) => arrival.threads),
+    fixedThreads: own.threads + stayingThreads + sumOf(arriving, (arrival) => arrival.threads),
     fixedBurstThreads: sumOf(staying, (vm) => demand.burstThreadsOf(vm)),
-    fixedMiB: sumOf(staying, ordinaryMemoryMiB) + arrivingMiB,
-    fixedDemandMiB: sumOf(staying, (vm) => demand.memoryMiBOf(vm)) + arrivingMiB,
+    fixedMiB: own.memoryMiB + sumOf(staying, ordinaryMemoryMiB) + arrivingMiB,
+    fixedDemandMiB: own.memoryMiB + sumOf(staying, (vm) => demand.memoryMiBOf(vm)) + arrivingMiB,
     roomMiB: { capacityMiB: leftMiB.capacityMiB + ofMoved.memoryMiB, freeMiB: leftMiB.freeMiB + ofMoved.freesMiB },
     closed,
     unreservedThreads: reservations.left(name) + ofMoved.reservedThreads,
@@ -376,26 +387,6 @@ const stayText = ({ name }: Rule): string => `rule ${name} keeps it on its host`
 
 /** Memory that the guest never used is already free on its host. */
 const freedBy = (vm: VmObservation): number => Math.min(vm.memoryInUseMiB ?? 0, ordinaryMemoryMiB(vm));
-
-function weights(vms: readonly VmObservation[], demand: Demand, demandWeights: ReadonlyMap<VmId, number>) {
-  const demandWeightOf = ({ id }: VmObservation): number => demandWeights.get(id) ?? 1;
-  const totals = { threads: 0, weightedThreads: 0, demandMiB: 0, assignedMiB: 0, leastWeight: Infinity };
-  for (const vm of vms) {
-    totals.threads += demand.threadsOf(vm);
-    totals.weightedThreads += demandWeightOf(vm) * demand.threadsOf(vm);
-    totals.demandMiB += demand.memoryMiBOf(vm);
-    totals.assignedMiB += ordinaryMemoryMiB(vm);
-    totals.leastWeight = Math.min(totals.leastWeight, demandWeightOf(vm));
-  }
-  const threads = Math.max(Number.MIN_VALUE, totals.weightedThreads);
-  const memoryMiB = Math.max(1, totals.demandMiB);
-  return {
-    totals,
-    weightOf: (vm: VmObservation): number =>
-      (vms.length * ((demandWeightOf(vm) * demand.threadsOf(vm)) / threads + demand.memoryMiBOf(vm) / memoryMiB)) / 2,
-    minDemandWeight: demandWeights.size === 0 ? 1 : (totals.leastWeight * totals.threads) / threads,
-  };
-}
 
 function byName(left: { readonly name: string; readonly id?: string }, right: typeof left): number {
   if (left.name !== right.name) return left.name < right.name ? -1 : 1;

@@ -1,5 +1,6 @@
 /** The figures of a cluster as typed arrays, which the search reads millions of times. Pure. */
 import type { BalanceCluster } from "./cluster.ts";
+import { TrafficCosts } from "../placement/traffic-costs.ts";
 
 /** Figures of each VM, or their sums on each host. */
 export interface Loads {
@@ -15,6 +16,7 @@ export interface Loads {
 export interface Columns {
   /** Host of each movable VM, followed by the hosts of the other VMs. */
   readonly places: Int32Array;
+  readonly traffic: TrafficCosts | undefined;
   readonly vms: Loads & {
     readonly freesMiB: Float64Array;
     readonly reservedThreads: Float64Array;
@@ -43,7 +45,7 @@ export function columnsOf(cluster: BalanceCluster): Columns {
   return columns;
 }
 
-function newColumns({ hosts, vms, left }: BalanceCluster): Columns {
+function newColumns({ hosts, vms, left, snapshot }: BalanceCluster): Columns {
   const places = new Int32Array(vms.map(({ host }) => host).concat(left.map(({ host }) => host)));
   const ofVms = {
     threads: new Float64Array(vms.map(({ threads }) => threads)),
@@ -75,8 +77,17 @@ function newColumns({ hosts, vms, left }: BalanceCluster): Columns {
     freeMiB: column(({ roomMiB }) => roomMiB.freeMiB),
     unreserved: column(({ unreservedThreads }) => unreservedThreads),
   };
+  const members = () => [
+    ...vms.map(({ vm, others }) => [vm, ...others]),
+    ...left.map(({ vm }) => (vm.isLastSeen ? [] : [vm])),
+  ];
   return {
     places,
+    traffic: TrafficCosts.of(
+      snapshot,
+      hosts.map(({ name }) => name),
+      members,
+    ),
     vms: ofVms,
     hosts: {
       threads: new Float64Array(column(({ threads }) => threads)),

@@ -75,15 +75,16 @@ describe("a host that has assigned more memory than it has", () => {
   const planWith = (memoryFreeMiB: number) => planOf([hostWith("h1", { memoryFreeMiB }), hostWith("h2")], vms);
 
   it("keeps its VMs while they use little of it", () => {
-    const { moves, hosts } = planWith(40_000);
+    const { moves, hosts } = planWith(40_960);
     expect(moves).toEqual([]);
     expect(hosts[0]?.before).toMatchObject({ memoryRatio: 1.5, memoryDemandRatio: 0.65625, score: 100 });
   });
 
   it("is relieved if its free memory runs out, because the VMs may be swapped out", () => {
-    expect(planWith(1_000).moves.map(({ reason }) => reason)).toEqual([
-      expect.stringMatching(/memory demand on h1 is 150 %; afterwards it is \d+ % on h1 and \d+ % on h2/),
-    ]);
+    // The host itself uses the other 61 %.
+    expect(planWith(1_000).moves[0]?.reason).toMatch(
+      /memory demand on h1 is 211 %; afterwards it is \d+ % on h1 and \d+ % on h2/,
+    );
   });
 });
 

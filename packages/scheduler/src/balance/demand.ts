@@ -1,5 +1,5 @@
 /** Processor time and memory that VMs need, in units that are comparable between hosts. Pure. */
-import { ordinaryMemoryMiB } from "@trunkline/model";
+import { cpuDemandRatio, ordinaryMemoryMiB } from "@trunkline/model";
 import type { HostFigures, HostName, HostObservation, VmId, VmObservation } from "@trunkline/model";
 import { sumOf } from "../sum-of.ts";
 import { reserveThreadsOf } from "./burst-risk.ts";
@@ -21,7 +21,7 @@ export class Demand {
   constructor(hosts: readonly HostObservation[], vms: readonly VmObservation[], bursts?: ReadonlyMap<VmId, number>) {
     this.#speeds = speedsOf(hosts, vms);
     this.#bursts = bursts;
-    const threads = sumOf(hosts, ({ name, figures }) => Math.max(1, figures?.cpuThreads ?? 1) * this.speedOf(name));
+    const threads = sumOf(hosts, (host) => this.capacityOf(host));
     this.#meanHostThreads = threads / hosts.length;
     for (const { name, figures } of hosts)
       if (figures !== null && figures.memoryFreeMiB < figures.memoryMiB * swappingFreeRatio) this.#swapping.add(name);
@@ -29,6 +29,44 @@ export class Demand {
 
   speedOf(host: HostName): number {
     return this.#speeds.size === 0 ? 1 : (this.#speeds.get(host) ?? 1);
+  }
+
+  capacityOf({ name, figures }: HostObservation): number {
+    return Math.max(1, figures?.cpuThreads ?? 1) * this.speedOf(name);
+  }
+
+  /** What the host uses outside of its VMs, for example for containers or Ceph. */
+  ofHost(
+    host: HostObservation,
+    vms: readonly VmObservation[],
+  ): { readonly threads: number; readonly memoryMiB: number } {
+    const { cpuUsedRatio, memoryMiB = 0, memoryFreeMiB = 0 } = host.figures ?? {};
+    const residentMiB = sumOf(vms, (vm) => Math.min(vm.memoryInUseMiB ?? Infinity, ordinaryMemoryMiB(vm)));
+    return {
+      threads: Math.max(0, (cpuUsedRatio ?? 0) * this.capacityOf(host) - sumOf(vms, (vm) => this.threadsOf(vm))),
+      memoryMiB: Math.max(0, memoryMiB - memoryFreeMiB - residentMiB),
+    };
+  }
+
+  /** Weights of the VMs in the score, see `BalanceVm`. */
+  weights(vms: readonly VmObservation[], demandWeights: ReadonlyMap<VmId, number> = new Map()) {
+    const demandWeightOf = ({ id }: VmObservation): number => demandWeights.get(id) ?? 1;
+    const totals = { threads: 0, weightedThreads: 0, demandMiB: 0, assignedMiB: 0, leastWeight: Infinity };
+    for (const vm of vms) {
+      totals.threads += this.threadsOf(vm);
+      totals.weightedThreads += demandWeightOf(vm) * this.threadsOf(vm);
+      totals.demandMiB += this.memoryMiBOf(vm);
+      totals.assignedMiB += ordinaryMemoryMiB(vm);
+      totals.leastWeight = Math.min(totals.leastWeight, demandWeightOf(vm));
+    }
+    const threads = Math.max(Number.MIN_VALUE, totals.weightedThreads);
+    const memoryMiB = Math.max(1, totals.demandMiB);
+    return {
+      totals,
+      weightOf: (vm: VmObservation): number =>
+        (vms.length * ((demandWeightOf(vm) * this.threadsOf(vm)) / threads + this.memoryMiBOf(vm) / memoryMiB)) / 2,
+      minDemandWeight: demandWeights.size === 0 ? 1 : (totals.leastWeight * totals.threads) / threads,
+    };
   }
 
   threadsOf(vm: VmObservation): number {
@@ -49,7 +87,7 @@ export class Demand {
 }
 
 /** An unknown demand counts as full use of all vCPUs. */
-const hostThreadsOf = ({ vcpus, cpuUsedRatio }: VmObservation): number => vcpus * (cpuUsedRatio ?? 1);
+const hostThreadsOf = (vm: VmObservation): number => vm.vcpus * (cpuDemandRatio(vm) ?? 1);
 
 /**
  * The unit is the mean speed of the threads that the VMs use now. So their total demand stays as measured, and can be

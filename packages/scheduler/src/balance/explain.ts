@@ -2,7 +2,7 @@
  * Explains a balance plan: the score and its parts, the load of each host, the reason for each move, and why there are
  * no more. Pure.
  */
-import { countText } from "@trunkline/model";
+import { countText, grouped } from "@trunkline/model";
 import type {
   BalancePlan,
   BalanceTerm,
@@ -15,7 +15,7 @@ import type {
 import { limits } from "../limits.ts";
 import { VmsByHost } from "../search/vms-by-host.ts";
 import type { BalanceCluster } from "./cluster.ts";
-import { add } from "./columns.ts";
+import { add, columnsOf } from "./columns.ts";
 import { boundOf, lossOf, pointsLost } from "./points-lost.ts";
 import type { PressureTable } from "./pressure-table.ts";
 
@@ -41,6 +41,16 @@ export function termsOf(
     return points / Math.max(1, vmCount);
   };
   return terms.map((name) => ({ name, before: lost(before, name), after: lost(after, name) }));
+}
+
+export function networkTermOf(
+  cluster: BalanceCluster,
+  before: PressureTable,
+  after: PressureTable,
+): Pick<BalancePlan, "network"> {
+  if (columnsOf(cluster).traffic === undefined) return {};
+  const lost = (table: PressureTable): number => table.networkPoints() / Math.max(1, cluster.vmCount);
+  return { network: { before: lost(before), after: lost(after) } };
 }
 
 export function hostPressures(
@@ -85,11 +95,14 @@ export function reasonText(
     readonly memoryRatio: number;
     readonly isForecast: boolean;
     readonly burstRatio: number;
+    readonly spreadMemory: boolean;
   },
   target: HostName,
   ratiosAfter: Readonly<Record<"cpu" | "memory", { readonly source: number; readonly target: number }>>,
 ): string {
-  const isMemory = pointsLost(0, loadBefore.memoryRatio) > pointsLost(loadBefore.cpuRatio, 0);
+  const isMemory =
+    (loadBefore.spreadMemory && loadBefore.memoryRatio > loadBefore.cpuRatio) ||
+    pointsLost(0, loadBefore.memoryRatio) > pointsLost(loadBefore.cpuRatio, 0);
   const ratios = isMemory ? ratiosAfter.memory : ratiosAfter.cpu;
   const after = `${percent(ratios.source)} on ${source} and ${percent(ratios.target)} on ${target}`;
   if (isMemory) return `memory demand on ${source} is ${percent(loadBefore.memoryRatio)}; afterwards it is ${after}`;
@@ -109,8 +122,10 @@ export function hostsWithoutImprovement(
 ): readonly HeldMove[] {
   const byHost = new VmsByHost(table);
   let evaluations = 0;
-  return cluster.hosts
-    .map(({ name }, host) => ({ name, host, lost: fullScore - pressureOf(table, host).score }))
+  const worstTraffic = (host: number): number =>
+    Math.max(0, ...[...byHost.of(host)].map((vm) => table.trafficPointsAt(vm, host)));
+  const held = cluster.hosts
+    .map(({ name }, host) => ({ name, host, lost: fullScore - pressureOf(table, host).score + worstTraffic(host) }))
     .filter(({ lost, host }) => lost >= minExplainedLoss && table.weightOf(host) > 0)
     .toSorted((one, other) => other.lost - one.lost)
     .map(({ name, host }) => {
@@ -120,6 +135,40 @@ export function hostsWithoutImprovement(
         return { host: name, move: null, why: "it was not analysed, because too many other hosts are busier" };
       return explainHost(cluster, table, { name, host, movable }, minGain, threshold);
     });
+  return [...held, ...unevenHost(cluster, table).filter(({ host }) => !held.some((other) => other.host === host))];
+}
+
+/** Says why the fullest host keeps its VMs beside a much emptier one, although they lose nothing. */
+function unevenHost({ hosts, spreadMemory }: BalanceCluster, table: PressureTable): readonly HeldMove[] {
+  const open = hosts
+    .flatMap(({ name, closed }, host) => (closed === null ? [{ name, ratio: table.memoryRatioOf(host) }] : []))
+    .toSorted((one, other) => other.ratio - one.ratio);
+  const [fullest, emptiest] = [open[0], open.at(-1)];
+  if (fullest === undefined || emptiest === undefined || fullest.ratio - emptiest.ratio < minExplainedSpread) return [];
+  const why = spreadMemory
+    ? "no migration would even out the memory in use enough"
+    : "its VMs have what they need. To spread memory evenly, set balance.spreadMemory";
+  return [
+    {
+      host: fullest.name,
+      move: null,
+      why: `its memory is ${percent(fullest.ratio)} taken, and that of ${emptiest.name} ${percent(emptiest.ratio)}, but ${why}`,
+    },
+  ];
+}
+
+/** Counts the other hosts by what keeps the smallest VM away. */
+function obstaclesText({ vms, hosts }: BalanceCluster, table: PressureTable, movable: readonly number[]): string {
+  const [vm = 0] = movable.toSorted((one, other) => (vms[one]?.memoryMiB ?? 0) - (vms[other]?.memoryMiB ?? 0));
+  const others = [...hosts.keys()].filter((host) => host !== table.hostOf(vm));
+  const byObstacle = grouped(others, (host) => table.obstacle(vm, host) ?? "too busy");
+  const counts = [...byObstacle].map(
+    ([obstacle, { length }]) => `${countText(length, "host is", "hosts are")} ${obstacle}`,
+  );
+  const hasUnused =
+    byObstacle.get("short of memory")?.some((host) => table.freeMiBOf(host) >= (vms[vm]?.memoryMiB ?? 0)) === true;
+  const setting = hasUnused ? ". Their VMs do not use all of it; to allow more, raise balance.memoryOvercommit" : "";
+  return counts.length === 0 ? "" : `: ${counts.join(", ")}${setting}`;
 }
 
 function explainHost(
@@ -142,7 +191,7 @@ function explainHost(
     return {
       host: name,
       move: null,
-      why: `no other host can take any of the ${countText(movable.length, "VM")} that could leave it`,
+      why: `no other host can take any of the ${countText(movable.length, "VM")} that could leave it${obstaclesText(cluster, table, movable)}`,
     };
   const gain = table.score() - best.score;
   if (gain <= 0)
@@ -171,3 +220,4 @@ const scoreWithout = (points: number): number => Math.max(0, fullScore - points)
 const terms = ["contention", "headroom"] as const satisfies readonly BalanceTerm[];
 const minNamedBurst = 0.1;
 const minExplainedLoss = 5;
+const minExplainedSpread = 0.3;

@@ -7,6 +7,7 @@ import { cpuDemandRatio } from "@trunkline/model";
 import type { HostName, HostObservation, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { sumOf } from "../sum-of.ts";
 import type { Bursts } from "./burst-risk.ts";
+import type { Traffic } from "./uplinks.ts";
 
 interface Mean {
   readonly sinceMs: number;
@@ -21,6 +22,7 @@ export class LoadHistory {
   #takenMs = Number.NEGATIVE_INFINITY;
   #cpuRatios: ReadonlyMap<VmId, Mean> = new Map();
   #ownThreads: ReadonlyMap<HostName, Mean> = new Map();
+  #traffic: ReadonlyMap<VmId, Traffic> = new Map();
   #peakThreads = 0;
 
   /**
@@ -62,17 +64,20 @@ export class LoadHistory {
       return threads === undefined ? [] : [[host.name, meanOf(this.#ownThreads.get(host.name), threads)] as const];
     });
     this.#cpuRatios = new Map(vms);
+    this.#traffic = averagedTraffic(this.#traffic, snapshot.vms, usual);
     this.#ownThreads = new Map(own);
     const threads = sumOf(snapshot.vms, ({ id, vcpus }) => vcpus * (this.#cpuRatios.get(id)?.value ?? 0));
     this.#peakThreads = threads + Math.max(0, this.#peakThreads - threads) * (1 - weightIn(peakMemoryMs));
     this.#takenMs = nowMs;
   }
 
-  /** Replaces the use of processors by the average demand. */
+  /** Replaces the use of processors by the average demand, and traffic by its average. */
   smooth(snapshot: Snapshot): Snapshot {
     const vms = snapshot.vms.map((vm): VmObservation => {
       const mean = this.#cpuRatios.get(vm.id);
-      return vm.cpuUsedRatio === null || mean === undefined ? vm : { ...vm, cpuUsedRatio: mean.value, cpuWaitRatio: 0 };
+      return vm.cpuUsedRatio === null || mean === undefined
+        ? vm
+        : { ...vm, cpuUsedRatio: mean.value, cpuWaitRatio: 0, ...this.#traffic.get(vm.id) };
     });
     const threadsOf = vmThreads(vms);
     const hosts = snapshot.hosts.map((host): HostObservation => {
@@ -107,6 +112,23 @@ export class LoadHistory {
       }),
     );
   }
+}
+
+function averagedTraffic(
+  before: ReadonlyMap<VmId, Traffic>,
+  vms: readonly VmObservation[],
+  weight: number,
+): ReadonlyMap<VmId, Traffic> {
+  const means = new Map<VmId, Traffic>();
+  for (const { id, txBps, rxBps, isLastSeen } of vms) {
+    if (txBps === null || rxBps === null || isLastSeen) continue;
+    const mean = before.get(id) ?? { txBps, rxBps };
+    means.set(id, {
+      txBps: mean.txBps + weight * (txBps - mean.txBps),
+      rxBps: mean.rxBps + weight * (rxBps - mean.rxBps),
+    });
+  }
+  return means;
 }
 
 const urgentWindow = 0.2;

@@ -78,7 +78,7 @@ export class KnownConstraints implements MoveConstraints {
     return this.#targetCost === undefined ? 0 : this.#targetCost(vm, host);
   }
 
-  /** @returns the cost of copying per MiB, without that of longer network paths, which depend on the target. */
+  /** @returns the cost of copying per MiB. */
   #add({ vm: id, target, verdict }: KnownMove, horizonMs: number): number {
     const { vms, vmIndexes, hostIndexes } = this.#cluster;
     const vm = vmIndexes.get(id) ?? Infinity;
@@ -93,8 +93,7 @@ export class KnownConstraints implements MoveConstraints {
       before.isForbidden ||= isForbidden;
       before.cost += cost;
     }
-    if (isForbidden) return 0;
-    return moveCost({ predicted: verdict.predicted, checks: [] }, horizonMs) / Math.max(1, this.#assignedMiB[vm] ?? 1);
+    return cost / Math.max(1, this.#assignedMiB[vm] ?? 1);
   }
 
   #find(vm: number, host: number): CheckedTarget | undefined {

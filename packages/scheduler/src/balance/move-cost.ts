@@ -1,10 +1,8 @@
 /**
  * Cost of a move in points of the score, to compare with its gain. A VM is slower while its memory is copied, and
- * stands still during the switch-over. The gain lasts for `horizonMs`. Longer network paths cost extra, because they
- * last as long as the VM stays on the target. Pure.
+ * stands still during the switch-over. The gain lasts for `horizonMs`. Pure.
  */
-import type { CheckResult } from "@trunkline/model";
-import type { MoveVerdict } from "../evacuation/placement.ts";
+import type { MoveVerdict } from "../placement/place-vms.ts";
 import type { BalanceCluster, BalanceHost, BalanceVm } from "./cluster.ts";
 
 /**
@@ -14,20 +12,15 @@ import type { BalanceCluster, BalanceHost, BalanceVm } from "./cluster.ts";
 const copyPoints = 10;
 const pausePoints = 100;
 
-/**
- * Penalty for traffic that takes a detour through another site after the move. About the difference between two
- * thresholds.
- */
-const trombonePoints = 25;
-
 /** Penalty for a VM that fits into one NUMA node now, but not on the target, where half of its memory is remote. */
 const numaPoints = 15;
 const slowDisksPoints = 25;
 
-export function moveCost({ predicted, checks }: Pick<MoveVerdict, "predicted" | "checks">, horizonMs: number): number {
-  const { totalMs, downtimeMs } = predicted;
-  const worse = (copyPoints * Math.max(0, totalMs - downtimeMs) + pausePoints * downtimeMs) / horizonMs;
-  return worse + trombonePoints * checks.filter(isTrombone).length;
+export function moveCost(
+  { predicted: { totalMs, downtimeMs } }: Pick<MoveVerdict, "predicted">,
+  horizonMs: number,
+): number {
+  return (copyPoints * Math.max(0, totalMs - downtimeMs) + pausePoints * downtimeMs) / horizonMs;
 }
 
 /** Costs of targets on which a VM runs worse than now, whatever their load. undefined: all hosts are equally good. */
@@ -51,6 +44,3 @@ function fitsNode({ vm, others }: BalanceVm, { node }: BalanceHost): boolean {
   if (vm.vcpus > node.threads || vm.memoryMiB > node.memoryMiB) return false;
   return others.every(({ vcpus, memoryMiB }) => vcpus <= node.threads && memoryMiB <= node.memoryMiB);
 }
-
-const isTrombone = ({ rule, severity }: CheckResult): boolean =>
-  severity === "warn" && (rule === "trombone-egress" || rule === "trombone-ingress");

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { vmNumber } from "../admission/cluster.fixture.ts";
 import { host, predicted, snapshot, vm } from "../evacuation/snapshot.fixture.ts";
 import { KnownVerdicts } from "../evacuation/known-verdicts.ts";
-import type { MoveVerdict } from "../evacuation/placement.ts";
+import type { MoveVerdict } from "../placement/place-vms.ts";
 import { ruleOf } from "../rules/rules.fixture.ts";
 import { planBalance } from "./plan.fixture.ts";
 import { balanceSearch } from "./plan.ts";
@@ -157,7 +157,14 @@ describe("no VM is moved", () => {
 
   it("to a host without enough memory", () => {
     const plan = planBalance(input([host("h1", 65_536, idle), host("h2", 1_024, idle)], crowded));
-    expect([plan.moves, names(plan)]).toEqual([[], ["no other host can take any of the 3 VMs that could leave it"]]);
+    expect([plan.moves, names(plan)]).toEqual([
+      [],
+      [
+        expect.stringMatching(
+          /any of the 3 VMs that could leave it: 1 host is short of memory.*balance.memoryOvercommit/,
+        ),
+      ],
+    ]);
   });
 
   it("to a host that is in maintenance, or does not answer", () => {
@@ -218,16 +225,13 @@ describe("results of checks", () => {
     expect(moveTexts(planBalance(answered({ ...passes, checks: [block] }, 1)))).toEqual(["vm2 h1 h2"]);
   });
 
-  it("add costs: a slow move, or a move that makes network paths longer, must gain more", () => {
+  it("add costs: a slow move must gain more", () => {
     // Copying takes five minutes, as long as the gain lasts.
     const slow = { checks: [], predicted: { ...predicted(300_000), downtimeMs: 0 } };
     const [move] = planBalance(answered(slow, 1, 2, 3)).moves;
     expect(move).toMatchObject({ name: "vm1", cost: 10 });
     const endless = { checks: [], predicted: { ...predicted(6_000_000), downtimeMs: 0 } };
     expect(planBalance(answered(endless, 1, 2, 3)).moves).toEqual([]);
-    const trombone: CheckResult = { rule: "trombone-egress", severity: "warn", subject: "vm1", message: "far" };
-    const far = { ...passes, checks: [trombone, trombone, trombone] };
-    expect(moveTexts(planBalance(answered(far, 1)))).toEqual(["vm2 h1 h2"]);
   });
 
   /** Moves of these VMs get the verdict, and all others pass. */

@@ -17,7 +17,7 @@ import type {
   RuleOutcome,
 } from "@trunkline/model";
 import type { KnownVerdicts } from "../evacuation/known-verdicts.ts";
-import type { PlacementQuestion } from "../evacuation/placement.ts";
+import type { PlacementQuestion } from "../placement/place-vms.ts";
 import { limits } from "../limits.ts";
 import { withQuarantineRules, isOfQuarantine } from "../rules/quarantine.ts";
 import type { Placement } from "../search/placement.ts";
@@ -26,7 +26,7 @@ import { sumOf } from "../sum-of.ts";
 import { clusterOf } from "./cluster.ts";
 import type { BalanceCluster, ClusterInput } from "./cluster.ts";
 import { columnsOf } from "./columns.ts";
-import { hostsWithoutImprovement, hostPressures, reasonText, scoresOf, termsOf } from "./explain.ts";
+import { hostPressures, hostsWithoutImprovement, networkTermOf, reasonText, scoresOf, termsOf } from "./explain.ts";
 import { KnownConstraints } from "./move-constraints.ts";
 import { moveCost } from "./move-cost.ts";
 import { PressureTable } from "./pressure-table.ts";
@@ -92,6 +92,7 @@ function searchIn(cluster: BalanceCluster, input: BalanceInput, lastRound?: Roun
       threshold: input.threshold,
       score: scoresOf(cluster, before, after),
       terms: termsOf(cluster, before, after),
+      ...networkTermOf(cluster, before, after),
       hosts: hostPressures(cluster, before, after),
       moves,
       rules: ruleOutcomes(cluster, moves, { before, after }),
@@ -180,11 +181,20 @@ function recommendationsOf(
       memoryRatio: table.memoryDemandRatioOf(source),
       burstRatio: table.burstRatioOf(source),
     };
+    const trafficGain = table.trafficPointsAt(vm, source) - table.trafficPointsAt(vm, target);
+    const detour = table.detourOf(vm, source, target);
     table.place(vm, target);
-    const pressure = reasonText(from.name, { ...loadBefore, isForecast: rising?.has(from.name) === true }, to.name, {
-      cpu: { source: table.cpuRatioOf(source), target: table.cpuRatioOf(target) },
-      memory: { source: table.memoryDemandRatioOf(source), target: table.memoryDemandRatioOf(target) },
-    });
+    const load = reasonText(
+      from.name,
+      { ...loadBefore, spreadMemory: cluster.spreadMemory, isForecast: rising?.has(from.name) === true },
+      to.name,
+      {
+        cpu: { source: table.cpuRatioOf(source), target: table.cpuRatioOf(target) },
+        memory: { source: table.memoryDemandRatioOf(source), target: table.memoryDemandRatioOf(target) },
+      },
+    );
+    const isForTraffic = detour !== undefined && 2 * trafficGain > pressureBefore - table.pressure();
+    const pressure = isForTraffic ? `on ${from.name}, it exchanges ${detour}; ${to.name} is closer` : load;
     const why = mends.length === 0 ? pressure : `${fixText(mends)}; ${pressure}`;
     const reason = isTemporary ? `temporary, until its final target has room; ${pressure}` : why;
     const level = levelOf(scoreBefore - table.score(), threshold);

@@ -22,7 +22,7 @@ interface LossCurve {
  * CPU demand comes in bursts, so points are lost above half of the threads. Assigned memory does not vary, so only the
  * last part is a reserve for new VMs.
  */
-const lossCurves = { cpu: { freeRatio: 0.5, fullLoss: 20 }, memory: { freeRatio: 0.85, fullLoss: 5 } } as const;
+const lossCurves = { cpu: { freeRatio: 0.5, fullLoss: 20 }, memory: { freeRatio: 0.85, fullLoss: 20 } } as const;
 
 /** @param cpuRatio demand divided by capacity. Above 1, demand cannot be met. */
 export function lossOf(cpuRatio: number, memoryRatio: number): Loss {
@@ -33,6 +33,16 @@ export function lossOf(cpuRatio: number, memoryRatio: number): Loss {
 export function pointsLost(cpuRatio: number, memoryRatio: number): number {
   return Math.max(pointsBy(lossCurves.cpu, cpuRatio), pointsBy(lossCurves.memory, memoryRatio));
 }
+
+/** Decides between hosts that cost the same otherwise: the one that keeps most of its scarcer resource wins. */
+export const fullnessPoints = (cpuRatio: number, memoryRatio: number): number => 10 * Math.max(cpuRatio, memoryRatio);
+
+/** Points of a VM on a host with more than its share of the memory, if memory is to be spread evenly. */
+export const unevenPoints = (memoryRatio: number, meanRatio: number): number =>
+  memoryRatio > meanRatio + evenRatio ? (60 * (memoryRatio - meanRatio - evenRatio)) / (meanRatio + evenRatio) : 0;
+
+/** Hosts count as even within this distance from the mean. */
+const evenRatio = 0.05;
 
 /**
  * Lower bound for the loss of any placement: that of evenly spread demand.

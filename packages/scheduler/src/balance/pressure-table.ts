@@ -1,5 +1,5 @@
 /**
- * Score of the cluster for the search: points that all VMs lose by load, points for broken rules, and costs of moves. A
+ * Score of the cluster for the search: points that all VMs lose by load and traffic, points for broken rules, and costs of moves. A
  * host's points are the weight of its VMs times its loss, so a move changes the points of only two hosts.
  */
 import { RuleCounts } from "../rules/rule-counts.ts";
@@ -7,7 +7,9 @@ import type { ScoreTable } from "../search/score-table.ts";
 import { BurstRisk } from "./burst-risk.ts";
 import type { BalanceCluster } from "./cluster.ts";
 import { add, columnsOf } from "./columns.ts";
-import { pointsLost } from "./points-lost.ts";
+import { pointsLost, unevenPoints } from "./points-lost.ts";
+import { maxUplinkRatio } from "./uplinks.ts";
+import type { TrafficCosts } from "../placement/traffic-costs.ts";
 
 export interface MoveConstraints {
   readonly isForbidden: (vm: number, host: number) => boolean;
@@ -15,6 +17,8 @@ export interface MoveConstraints {
   readonly isReturn: (vm: number, host: number) => boolean;
   readonly costOf: (vm: number, host: number) => number;
 }
+
+export const noConstraints: MoveConstraints = { isForbidden: () => false, isReturn: () => false, costOf: () => 0 };
 
 export class PressureTable implements ScoreTable {
   readonly vmCount: number;
@@ -49,6 +53,11 @@ export class PressureTable implements ScoreTable {
   readonly #received: Float64Array;
   readonly #vmSends: Float64Array;
   readonly #vmReceives: Float64Array;
+  readonly #traffic: TrafficCosts | undefined;
+  /** Infinite if memory is not spread evenly. */
+  readonly #meanMemoryRatio: number;
+  #network: number;
+  #removedTraffic = 0;
   #removedVm = -1;
   #removedScore = 0;
   #pressure = 0;
@@ -56,12 +65,18 @@ export class PressureTable implements ScoreTable {
   #movesSinceSum = 0;
 
   constructor(cluster: BalanceCluster, constraints: MoveConstraints) {
-    const { places, vms, hosts, first } = columnsOf(cluster);
+    const { places, vms, hosts, first, traffic } = columnsOf(cluster);
     this.vmCount = cluster.vms.length;
     this.hostCount = cluster.hosts.length;
     this.#constraints = constraints;
     this.#origins = places;
-    this.#hosts = places.slice(0, this.vmCount);
+    this.#hosts = places.slice();
+    this.#traffic = traffic;
+    this.#network = traffic?.total(places) ?? 0;
+    const ofOpen = (values: Float64Array): number => sumOf(values.filter((_, host) => hosts.isClosed[host] === 0));
+    this.#meanMemoryRatio = cluster.spreadMemory
+      ? ofOpen(first.demandMiB) / Math.max(1, ofOpen(hosts.memoryMiB))
+      : Infinity;
     this.#rules = new RuleCounts(cluster.counted, places, this.hostCount);
     this.#isHeldBack = vms.isHeldBack;
     this.#vmThreads = vms.threads;
@@ -79,7 +94,7 @@ export class PressureTable implements ScoreTable {
     this.#uplink = hosts.uplinkBps;
     this.#usedThreads = first.threads.slice();
     this.#bursts = first.burstThreads.slice();
-    const openThreads = Math.max(1, sumOf(hosts.threads.filter((_, host) => hosts.isClosed[host] === 0)));
+    const openThreads = Math.max(1, ofOpen(hosts.threads));
     this.#risk = new BurstRisk({
       cpuRatio: sumOf(first.threads) / openThreads,
       peakRatio: cluster.peakThreads / openThreads,
@@ -102,17 +117,31 @@ export class PressureTable implements ScoreTable {
   }
 
   score(): number {
-    return this.#pressure + this.#rules.points() + this.#costs;
+    return this.#pressure + this.#network + this.#rules.points() + this.#costs;
   }
 
-  /** Points for load and for the risk of bursts. */
+  /** Points for load, traffic and the risk of bursts. */
   pressure(): number {
-    return this.#pressure;
+    return this.#pressure + this.#network;
   }
 
-  /** Points for the present load alone. */
+  /** Points for avoidable traffic. */
+  networkPoints(): number {
+    return Math.max(0, this.#network);
+  }
+
+  /** Describes the traffic of the VM that costs most on `host` compared with `other`. */
+  detourOf(vm: number, host: number, other?: number): string | undefined {
+    return this.#traffic?.worstAt(vm, host, this.#hosts, other);
+  }
+
+  trafficPointsAt(vm: number, host: number): number {
+    return this.#traffic === undefined ? 0 : this.#traffic.pointsAt(vm, host, this.#hosts);
+  }
+
+  /** Points for the present load and traffic alone. */
   lostPoints(): number {
-    let points = 0;
+    let points = this.networkPoints();
     for (let host = 0; host < this.hostCount; host += 1)
       points += this.weightOf(host) * pointsLost(this.cpuRatioOf(host), this.memoryDemandRatioOf(host));
     return points;
@@ -138,7 +167,16 @@ export class PressureTable implements ScoreTable {
     if (ruleChange === Infinity || (this.#isHeldBack[vm] === 1 && ruleChange >= 0)) return Infinity;
     if (this.#constraints.isForbidden(vm, target) || (ruleChange >= 0 && this.#constraints.isReturn(vm, target)))
       return Infinity;
-    return score + ruleChange + this.#cost(vm, target);
+    const traffic = this.trafficPointsAt(vm, target);
+    const isForComfort = traffic < this.#removedTraffic || this.#meanMemoryRatio !== Infinity;
+    if (isForComfort && (ruleChange > 0 || (ruleChange === 0 && this.#wouldCrowd(vm, target)))) return Infinity;
+    return score + traffic + ruleChange + this.#cost(vm, target);
+  }
+
+  #wouldCrowd(vm: number, target: number, leaving = -1): boolean {
+    const threads = (this.#vmThreads[vm] ?? 0) - (leaving < 0 ? 0 : (this.#vmThreads[leaving] ?? 0));
+    const cpuRatio = this.cpuRatioOf(target) + threads / (this.#threads[target] ?? 1);
+    return threads > 0 && cpuRatio > Math.max(comfortCpuRatio, this.cpuRatioOf(this.hostOf(vm)));
   }
 
   /** Score without the VM's load, rules unchanged. Cached, because many targets are evaluated for each VM. */
@@ -146,8 +184,13 @@ export class PressureTable implements ScoreTable {
     if (this.#removedVm !== vm) {
       const source = this.hostOf(vm);
       this.#removedVm = vm;
+      this.#removedTraffic = this.trafficPointsAt(vm, source);
       this.#removedScore =
-        this.score() - (this.#points[source] ?? 0) + this.#pointsWith(vm, source, -1) - this.#cost(vm, source);
+        this.score() -
+        (this.#points[source] ?? 0) +
+        this.#pointsWith(vm, source, -1) -
+        this.#cost(vm, source) -
+        this.#removedTraffic;
     }
     return this.#removedScore;
   }
@@ -164,14 +207,33 @@ export class PressureTable implements ScoreTable {
     if (this.#constraints.isReturn(one, target) || this.#constraints.isReturn(other, source)) return Infinity;
     const costChange =
       this.#cost(one, target) - this.#cost(one, source) + this.#cost(other, source) - this.#cost(other, target);
+    const ruleChange = this.#rulesAfterSwap(one, other);
+    const trafficChange = this.#trafficAfterSwap(one, other);
+    const isForComfort = trafficChange < 0 || this.#meanMemoryRatio !== Infinity;
+    if (
+      isForComfort &&
+      (ruleChange > 0 || this.#wouldCrowd(one, target, other) || this.#wouldCrowd(other, source, one))
+    )
+      return Infinity;
     return (
       this.score() +
-      this.#rulesAfterSwap(one, other) +
+      ruleChange +
+      trafficChange +
       costChange -
       ((this.#points[source] ?? 0) + (this.#points[target] ?? 0)) +
       this.#pointsWith(one, target, 1, other) +
       this.#pointsWith(other, source, 1, one)
     );
+  }
+
+  #trafficAfterSwap(one: number, other: number): number {
+    if (this.#traffic === undefined) return 0;
+    const [source, target] = [this.hostOf(one), this.hostOf(other)];
+    const first = this.trafficPointsAt(one, target) - this.trafficPointsAt(one, source);
+    this.#hosts[one] = target;
+    const second = this.trafficPointsAt(other, source) - this.trafficPointsAt(other, target);
+    this.#hosts[one] = source;
+    return first + second;
   }
 
   /** Tries the swap and reverts it. @returns the change of the rule points; infinite if a must rule would be broken. */
@@ -208,12 +270,13 @@ export class PressureTable implements ScoreTable {
     return this.#rules.moreBreaches(rule, vm, target);
   }
 
-  /** Upper bound. The target host never improves, so the whole gain comes from the source host and from rules. */
+  /** Upper bound. The target host never improves, so the whole gain comes from the source, traffic and rules. */
   mostGain(vm: number): number {
     const source = this.hostOf(vm);
     const byRules = this.#rules.concerns(vm) ? this.#rules.mostGain(vm) : 0;
-    if (byRules === 0 && (this.#points[source] === 0 || this.#isHeldBack[vm] === 1)) return 0;
-    return byRules + (this.#points[source] ?? 0) - this.#pointsWith(vm, source, -1);
+    const traffic = this.trafficPointsAt(vm, source);
+    if (byRules === 0 && ((this.#points[source] === 0 && traffic === 0) || this.#isHeldBack[vm] === 1)) return 0;
+    return byRules + traffic + (this.#points[source] ?? 0) - this.#pointsWith(vm, source, -1);
   }
 
   preference(host: number): number {
@@ -228,6 +291,7 @@ export class PressureTable implements ScoreTable {
     this.#updatePoints(this.hostOf(vm));
     this.#updatePoints(host);
     this.#costs += this.#cost(vm, host) - this.#cost(vm, this.hostOf(vm));
+    this.#network += this.trafficPointsAt(vm, host) - this.trafficPointsAt(vm, this.hostOf(vm));
     this.#hosts[vm] = host;
     this.#rules.place(vm, host);
     // Calculates the sum again, so that rounding errors do not accumulate.
@@ -252,6 +316,10 @@ export class PressureTable implements ScoreTable {
   uplinkRatioOf(host: number): number | null {
     const uplink = this.#uplink[host] ?? Infinity;
     return uplink === Infinity ? null : Math.max(this.#sent[host] ?? 0, this.#received[host] ?? 0) / uplink;
+  }
+
+  freeMiBOf(host: number): number {
+    return this.#freeLeft[host] ?? 0;
   }
 
   weightOf(host: number): number {
@@ -280,7 +348,8 @@ export class PressureTable implements ScoreTable {
     const less = leaving < 0 ? 0 : (this.#vmSends[leaving] ?? 0);
     const fewer = leaving < 0 ? 0 : (this.#vmReceives[leaving] ?? 0);
     const sent = (this.#sent[target] ?? 0) - less + (this.#vmSends[vm] ?? 0);
-    return sent <= most && (this.#received[target] ?? 0) - fewer + (this.#vmReceives[vm] ?? 0) <= most;
+    const busier = Math.max(sent, (this.#received[target] ?? 0) - fewer + (this.#vmReceives[vm] ?? 0));
+    return busier <= most || busier - (this.#traffic?.localBps(vm, target, this.#hosts) ?? 0) <= most;
   }
 
   #cost(vm: number, host: number): number {
@@ -318,11 +387,15 @@ export class PressureTable implements ScoreTable {
       weight -= this.#vmWeight[leaving] ?? 0;
     }
     const capacity = this.#threads[host] ?? 1;
-    return weight * this.#risk.lossOf(threads / capacity, memory / (this.#memory[host] ?? 1), bursts / capacity);
+    return weight * this.#lossOf(threads / capacity, memory / (this.#memory[host] ?? 1), bursts / capacity);
   }
 
   #lossOn(host: number): number {
-    return this.#risk.lossOf(this.cpuRatioOf(host), this.memoryDemandRatioOf(host), this.burstRatioOf(host));
+    return this.#lossOf(this.cpuRatioOf(host), this.memoryDemandRatioOf(host), this.burstRatioOf(host));
+  }
+
+  #lossOf(cpuRatio: number, memoryRatio: number, burstRatio: number): number {
+    return this.#risk.lossOf(cpuRatio, memoryRatio, burstRatio) + unevenPoints(memoryRatio, this.#meanMemoryRatio);
   }
 
   /** On its original host, a VM needs only the memory that it has used. Other hosts need room for all of its memory. */
@@ -331,8 +404,8 @@ export class PressureTable implements ScoreTable {
   }
 }
 
-/** Maximum use of a host's uplinks after a move, as in the network-aware placement of vSphere since 6.5. */
-const maxUplinkRatio = 0.8;
+/** No VM moves to a busier host above this load only for shorter paths or even memory. */
+const comfortCpuRatio = 0.85;
 /**
  * Weight of lost points against free capacity. It is so high that free capacity only decides between hosts with equal
  * loss.

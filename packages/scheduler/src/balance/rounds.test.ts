@@ -1,7 +1,7 @@
 import type { CheckResult, VmObservation } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { KnownVerdicts } from "../evacuation/known-verdicts.ts";
-import type { PlacementQuestion } from "../evacuation/placement.ts";
+import type { PlacementQuestion } from "../placement/place-vms.ts";
 import { host, predicted, snapshot, vm } from "../evacuation/snapshot.fixture.ts";
 import { limits } from "../limits.ts";
 import { balanceSearch } from "./plan.ts";
@@ -50,10 +50,10 @@ describe("a long plan", () => {
     expect(plan.score.after).toBeCloseTo(passing.plan.score.after, 0);
   });
 
-  it("replaces a move whose traffic would take a detour", () => {
+  it("replaces a single move that its checks refuse", () => {
     const [first] = passing.plan.moves;
     const isFirst = (name: string, target: string): boolean => name === first?.name && target === first.target;
-    const { plan } = settle((asked) => (isFirst(asked.vm.name, asked.target) ? check("trombone-egress", "warn") : []));
+    const { plan } = settle((asked) => (isFirst(asked.vm.name, asked.target) ? check("vlan-path", "block") : []));
     expect(plan.moves.filter(({ name, target }) => isFirst(name, target))).toEqual([]);
     expect(plan.moves).toHaveLength(passing.plan.moves.length);
   });

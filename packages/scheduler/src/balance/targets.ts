@@ -7,8 +7,9 @@ import { ruleText } from "../rules/rule-text.ts";
 import { clusterOf } from "./cluster.ts";
 import type { BalanceCluster, ClusterInput } from "./cluster.ts";
 import { pressureOf } from "./explain.ts";
-import { PressureTable } from "./pressure-table.ts";
+import { noConstraints, PressureTable } from "./pressure-table.ts";
 import { withGroups } from "./vm-groups.ts";
+import { fullnessPoints } from "./points-lost.ts";
 
 /**
  * Lists the possible targets of a VM, or returns undefined if no such VM is running. Checks on the hosts may still rule
@@ -22,15 +23,19 @@ export function targetsOf(input: ClusterInput, id: VmId): VmTargets | undefined 
   if (vm === undefined) return undefined;
   // This VM was requested by name, so it may move even if it was moved recently.
   const vms = cluster.vms.map((each, at) => (at === index ? { ...each, resting: null } : each));
-  const table = new PressureTable(
-    { ...cluster, vms },
-    { isForbidden: () => false, isReturn: () => false, costOf: () => 0 },
-  );
+  const table = new PressureTable({ ...cluster, vms }, noConstraints);
   const host = cluster.hosts.findIndex(({ name }) => name === vm.host);
   const targets = index < 0 ? [] : ranked(cluster, table, index);
   const companions = [first, ...others].flatMap((one) => (one === undefined || one.id === id ? [] : [one.name]));
   const groupText = companions.length === 0 ? [] : [`${companions.join(", ")} must migrate together with it`];
-  const reasons = [...obstaclesOf(cluster, id), ...rulesOf(cluster, id), ...groupText, ...bestOf(targets)];
+  const detour = index < 0 ? undefined : table.detourOf(index, host);
+  const reasons = [
+    ...(detour === undefined ? [] : [`it exchanges ${detour}`]),
+    ...obstaclesOf(cluster, id),
+    ...rulesOf(cluster, id),
+    ...groupText,
+    ...bestOf(targets),
+  ];
   return { vm: id, name: vm.name, host: vm.host, here: pressureOf(table, host), why: reasons, targets };
 }
 
@@ -43,8 +48,8 @@ function ranked({ hosts }: BalanceCluster, table: PressureTable, vm: number): re
       const obstacle = table.obstacle(vm, host);
       if (obstacle !== undefined)
         return { host: name, gain: null, after: null, obstacle: closed ?? obstacleText(obstacle) };
-      const gain = before - table.scoreAfter(vm, host);
       table.place(vm, host);
+      const gain = before - table.score();
       const after = pressureOf(table, host);
       table.place(vm, source);
       return { host: name, gain, after, obstacle: null };
@@ -55,7 +60,7 @@ function ranked({ hosts }: BalanceCluster, table: PressureTable, vm: number): re
 
 function byFreeCapacity({ after: one }: VmTarget, { after: other }: VmTarget): number {
   if (one === null || other === null) return 0;
-  return Math.max(one.cpuRatio, one.memoryRatio) - Math.max(other.cpuRatio, other.memoryRatio);
+  return fullnessPoints(one.cpuRatio, one.memoryRatio) - fullnessPoints(other.cpuRatio, other.memoryRatio);
 }
 
 function obstaclesOf({ vms, left }: BalanceCluster, id: VmId): readonly string[] {

@@ -50,3 +50,6 @@ export function withOwnTraffic(staying: Traffic, moved: Traffic, { carried }: Up
     rxBps: most(carried.rxBps, moved.rxBps, staying.rxBps),
   };
 }
+
+/** Maximum use of a host's uplinks after a move, as in the network-aware placement of vSphere since 6.5. */
+export const maxUplinkRatio = 0.8;

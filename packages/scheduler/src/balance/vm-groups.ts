@@ -6,6 +6,7 @@ import type { VmId } from "@trunkline/model";
 import { indexesOf } from "../rules/counted-rules.ts";
 import { totalOf, vmIndexesOf } from "./cluster.ts";
 import type { BalanceCluster, BalanceVm } from "./cluster.ts";
+import { groupLeaders } from "../rules/groups.ts";
 
 /**
  * @param moved VMs that were moved recently. Their groups are not combined yet, so that a new group does not move again
@@ -30,9 +31,8 @@ export function withGroups(cluster: BalanceCluster, moved: ReadonlyMap<VmId, str
 }
 
 function groupsOf({ rules, vms, left }: BalanceCluster): readonly (readonly BalanceVm[])[] {
-  const binding = rules.filter(({ kind, level }) => kind === "together" && level === "must");
-  if (binding.length === 0) return [];
-  const first = firstOfEach(binding.map((rule) => rule.vms.map(({ id }) => id)));
+  const first = groupLeaders(rules);
+  if (first.size === 0) return [];
   const held = new Set(left.flatMap(({ vm }) => first.get(vm.id) ?? []));
   const groups = new Map<VmId, BalanceVm[]>();
   for (const vm of vms) {
@@ -46,19 +46,6 @@ function groupsOf({ rules, vms, left }: BalanceCluster): readonly (readonly Bala
     const isWhole = members.every(({ host }) => host === members[0]?.host);
     return members.length > 1 && isWhole && !held.has(group) ? [members] : [];
   });
-}
-
-/** Merges sets that have a member in common. @returns for each member the VM that represents its set. */
-function firstOfEach(sets: readonly (readonly VmId[])[]): ReadonlyMap<VmId, VmId> {
-  const first = new Map<VmId, VmId>();
-  for (const set of sets) {
-    const [leader] = set;
-    if (leader === undefined) continue;
-    const joined = new Set(set.flatMap((id) => first.get(id) ?? []));
-    for (const [id, of] of first) if (joined.has(of)) first.set(id, leader);
-    for (const id of set) first.set(id, leader);
-  }
-  return first;
 }
 
 function asOne(group: readonly BalanceVm[]): BalanceVm {

@@ -7,10 +7,11 @@ import { grouped, holdsMemory } from "@trunkline/model";
 import type { BulkAction, BulkPlan, HostName, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { withoutRoom } from "../evacuation/arrival.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
-import { FreeMemory } from "../evacuation/candidates.ts";
+import { cheapestFirst, Rooms } from "../placement/rooms.ts";
 import { limits } from "../limits.ts";
 import { BulkDuration } from "./bulk-duration.ts";
 import type { BulkPace } from "./bulk-duration.ts";
+import type { Candidate } from "../placement/rooms.ts";
 
 export interface BulkInput {
   readonly action: BulkAction;
@@ -107,7 +108,7 @@ function spread(
   reasons: Map<VmId, string>,
   duration: BulkDuration | undefined,
 ): readonly HostRow[] {
-  const room = new FreeMemory(snapshot, arrivals);
+  const room = new Rooms(snapshot, arrivals, vms);
   const hosts = new HostsByLoad(
     room,
     snapshot.hosts.map(({ name }) => name),
@@ -117,7 +118,7 @@ function spread(
     void counts.set(host, (counts.get(host) ?? 0) + 1);
   // Large VMs first, because small ones still fit into the gaps.
   for (const vm of vms.map(withoutRoom).toSorted((one, other) => other.memoryMiB - one.memoryMiB)) {
-    const found = target === undefined ? hosts.bestFor(vm) : room.takes(vm, target) ? target : undefined;
+    const found = target === undefined ? hosts.bestFor(vm) : room.candidateOn(vm, target)?.host;
     if (found === undefined) {
       reasons.set(vm.id, `Not enough free memory, or a rule forbids it, on ${target ?? "every other host"}`);
       continue;
@@ -147,10 +148,10 @@ interface Entry {
 
 /** Binary heap with the least loaded host first. Entries become outdated when a load changes, and are then ignored. */
 class HostsByLoad {
-  readonly #room: FreeMemory;
+  readonly #room: Rooms;
   readonly #entries: Entry[] = [];
 
-  constructor(room: FreeMemory, hosts: readonly HostName[]) {
+  constructor(room: Rooms, hosts: readonly HostName[]) {
     this.#room = room;
     for (const host of hosts) this.changed(host);
   }
@@ -162,16 +163,18 @@ class HostsByLoad {
 
   bestFor(vm: VmObservation): HostName | undefined {
     const tried = new Map<HostName, Entry>();
-    let found: HostName | undefined;
-    while (found === undefined && tried.size < limits.bulkTargetsTried) {
+    let found: Candidate | undefined;
+    // A busier host can be cheaper only because of rules or the network.
+    while ((found === undefined || found.ruleCost + found.network > 0) && tried.size < limits.bulkTargetsTried) {
       const entry = this.#pop();
       if (entry === undefined) break;
       if (tried.has(entry.host) || this.#room.loadOf(entry.host) !== entry.load) continue;
       tried.set(entry.host, entry);
-      if (this.#room.takes(vm, entry.host)) found = entry.host;
+      const candidate = this.#room.candidateOn(vm, entry.host);
+      if (candidate !== undefined && (found === undefined || cheapestFirst(candidate, found) < 0)) found = candidate;
     }
     for (const entry of tried.values()) this.#push(entry);
-    return found;
+    return found?.host;
   }
 
   #push(entry: Entry): void {

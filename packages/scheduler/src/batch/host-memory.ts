@@ -2,12 +2,7 @@
  * Memory left on each host while VMs move. The target needs a VM's memory from the start of the move, the source until
  * its end. So callers add arrivals first, and departures when they have ended.
  */
-import type { HostName } from "@trunkline/model";
-
-export interface MemoryLeft {
-  readonly capacityMiB: number;
-  readonly freeMiB: number;
-}
+import type { HostName, MemoryLeft } from "@trunkline/model";
 
 export interface MemoryUse {
   readonly source: HostName;

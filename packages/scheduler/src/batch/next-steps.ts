@@ -72,13 +72,15 @@ export const cancelledBatch = (batch: Batch, by: string): Batch => ({
 const isWaiting = (move: MoveId | null, known: ReadonlyMap<MoveId, BatchMove>): boolean =>
   move !== null && known.get(move)?.isWaiting === true;
 
-function ended(step: BatchStep, known: ReadonlyMap<MoveId, BatchMove>, { calledOff }: Batch): BatchStep {
+function ended(step: BatchStep, known: ReadonlyMap<MoveId, BatchMove>, { calledOff, origin }: Batch): BatchStep {
   const end = step.state !== "moving" || step.move === null ? undefined : known.get(step.move)?.end;
   if (end === undefined || end === null) return step;
   if (end.outcome === "completed" && end.isCutOff !== true) return { ...step, state: "moved" };
   const isTakenBack = calledOff !== null && end.outcome === "cancelled";
   const why = isTakenBack ? calledOff.why : (end.why ?? `its migration was ${end.outcome}`);
-  return { ...step, state: isTakenBack ? "called-off" : "failed", why };
+  // Load balancing drops a migration whose reason has ended.
+  const isDropped = origin === "drs" && end.outcome === "cancelled";
+  return { ...step, state: isTakenBack || isDropped ? "called-off" : "failed", why };
 }
 
 /** Targets on which the network does not reach a VM, with the name of the VM. */
@@ -150,5 +152,5 @@ const isOver = (state: BatchStep["state"] | undefined): boolean => state !== "wa
 function stateOf(steps: readonly BatchStep[], calledOff: Batch["calledOff"]): Batch["state"] {
   if (steps.some(({ state }) => !isOver(state))) return "running";
   if (steps.every(({ state }) => state === "moved")) return "completed";
-  return calledOff?.kind === "cancel" ? "cancelled" : "failed";
+  return calledOff?.kind === "cancel" || steps.every(({ state }) => state !== "failed") ? "cancelled" : "failed";
 }

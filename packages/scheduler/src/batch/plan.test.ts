@@ -4,7 +4,7 @@ import type { BatchPlan, CheckResult, Snapshot } from "@trunkline/model";
 import { star, vmNumber } from "../admission/cluster.fixture.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
 import { host, predicted, snapshot } from "../evacuation/snapshot.fixture.ts";
-import type { MoveVerdict } from "../evacuation/placement.ts";
+import type { MoveVerdict } from "../placement/place-vms.ts";
 import { batchQuestions, planBatch } from "./plan.ts";
 import type { BatchInput } from "./plan.ts";
 

@@ -21,9 +21,9 @@ import type {
 } from "@trunkline/model";
 import { withoutRoom } from "../evacuation/arrival.ts";
 import type { Arrival } from "../evacuation/arrival.ts";
-import { FreeMemory } from "../evacuation/candidates.ts";
-import { placeVms } from "../evacuation/placement.ts";
-import type { MoveVerdict, PlacementQuestion, VerdictOf } from "../evacuation/placement.ts";
+import { Rooms } from "../placement/rooms.ts";
+import { placeVms } from "../placement/place-vms.ts";
+import type { MoveVerdict, PlacementQuestion, VerdictOf } from "../placement/place-vms.ts";
 import { byName, orderOf } from "./order.ts";
 import type { Leg, Ordering } from "./order.ts";
 import { timelineOf } from "./timeline.ts";
@@ -80,9 +80,9 @@ function planned(input: BatchInput): Planned {
   const stays = specs.filter((spec) => spec.vm.host === spec.target && canLeave(spec));
   const blocked = new Blocked();
   const leaving = specs.filter((spec) => !stays.includes(spec));
-  const freeMemory = new FreeMemory(input.snapshot, input.arrivals);
+  const rooms = new Rooms(input.snapshot, input.arrivals);
   for (const spec of leaving) {
-    const why = whyBlocked(spec, input, freeMemory);
+    const why = whyBlocked(spec, input, rooms);
     if (why !== undefined) blocked.add(spec.vm, why.text, why.candidates);
   }
   const { going, questions } = withTargets(
@@ -93,11 +93,11 @@ function planned(input: BatchInput): Planned {
   const openQuestions = [...questions];
   // Each iteration blocks at least one VM, or ends the loop.
   for (;;) {
-    const order = ordered(going, input, freeMemory, blocked, openQuestions);
-    const { waves, never } = wavesOf(stepsOf(order, going, input), freeMemory.memory(), networkOf(input.snapshot));
+    const order = ordered(going, input, rooms, blocked, openQuestions);
+    const { waves, never } = wavesOf(stepsOf(order, going, input), rooms.memory(), networkOf(input.snapshot));
     for (const { step, why } of never) blocked.add({ id: step.vm, name: step.name }, why);
     if (never.length > 0) continue;
-    const plan = planOf(waves, freeMemory, input);
+    const plan = planOf(waves, rooms, input);
     const others = stays.map(({ vm }) => ({
       vm: vm.id,
       name: vm.name,
@@ -110,8 +110,13 @@ function planned(input: BatchInput): Planned {
 class Blocked {
   readonly #vms = new Map<VmId, BlockedVm>();
 
-  add(vm: { readonly id: VmId; readonly name: string }, why: string, candidates: BlockedVm["candidates"] = []): void {
-    if (!this.has(vm.id)) this.#vms.set(vm.id, { vm: vm.id, name: vm.name, candidates, why });
+  add(
+    vm: { readonly id: VmId; readonly name: string },
+    why: string,
+    candidates: BlockedVm["candidates"] = [],
+    wakes?: HostName,
+  ): void {
+    if (!this.has(vm.id)) this.#vms.set(vm.id, { vm: vm.id, name: vm.name, candidates, why, wakes });
   }
 
   has(vm: VmId): boolean {
@@ -137,7 +142,7 @@ const canLeave = ({ vm, mayBeOff = false }: PlacedSpec): boolean =>
 function whyBlocked(
   spec: PlacedSpec,
   { snapshot, arrivals }: BatchInput,
-  freeMemory: FreeMemory,
+  rooms: Rooms,
 ): { readonly text: string; readonly candidates: BlockedVm["candidates"] } | undefined {
   const { vm, target } = spec;
   const withoutCandidates = (text: string) => ({ text, candidates: [] });
@@ -147,7 +152,7 @@ function whyBlocked(
   const source = snapshot.hosts.find(({ name }) => name === vm.host);
   if (source?.reach.kind !== "up")
     return withoutCandidates(`${vm.host} does not answer, so no VM can be migrated away from it`);
-  const closed = target === undefined ? undefined : freeMemory.closed(target);
+  const closed = target === undefined ? undefined : rooms.closed(target);
   if (target === undefined || closed === undefined) return undefined;
   return { text: closed.message, candidates: [{ host: target, checks: [closed] }] };
 }
@@ -175,14 +180,18 @@ function withTargets(
   };
   for (const spec of specs) if (spec.target !== undefined) settle(spec, spec.target, "requested");
   const free = specs.filter(({ target }) => target === undefined);
-  const freeMemoryOf = (): FreeMemory => {
-    const freeMemory = new FreeMemory(snapshot, arrivals);
-    for (const { vm, target } of specs) if (target !== undefined) freeMemory.place(vm, target);
-    return freeMemory;
+  const roomsOf = (): Rooms => {
+    const rooms = new Rooms(
+      snapshot,
+      arrivals,
+      specs.map(({ vm }) => vm),
+    );
+    for (const { vm, target } of specs) if (target !== undefined) rooms.place(vm, target);
+    return rooms;
   };
   const placement = placeVms(
     free.map(({ vm }) => vm),
-    freeMemoryOf,
+    roomsOf,
     verdictOf,
     (_, target) => lastChoices.includes(target),
   );
@@ -192,7 +201,7 @@ function withTargets(
   }
   for (const one of placement.blocked) {
     const spec = free.find(({ vm }) => vm.id === one.vm);
-    if (spec !== undefined) blocked.add(spec.vm, one.why, one.candidates);
+    if (spec !== undefined) blocked.add(spec.vm, one.why, one.candidates, one.wakes);
   }
   for (const { vm: id, target, reason } of placement.moves) {
     const spec = free.find(({ vm }) => vm.id === id);
@@ -208,23 +217,21 @@ const blocksOf = ({ checks }: MoveVerdict): readonly CheckResult[] =>
 function ordered(
   going: readonly MovingVm[],
   { snapshot, verdictOf }: BatchInput,
-  freeMemory: FreeMemory,
+  rooms: Rooms,
   blocked: Blocked,
   questions: PlacementQuestion[],
 ): readonly Leg[] {
   const byVm = new Map(going.map((one) => [one.vm.id, one]));
-  const memory = freeMemory.memory();
+  const memory = rooms.memory();
   const hostsFor = ({ vm: id, target }: Leg): readonly HostName[] => {
     const vm = byVm.get(id)?.vm;
     if (vm === undefined) return [];
-    const best = freeMemory.candidatesFor(vm, "spread").fit.map(({ host }) => host);
+    const best = rooms.candidatesFor([vm], "spread").fit.map(({ host }) => host);
     const others = snapshot.hosts.map(({ name }) => name).toSorted();
     return [...new Set([...best, ...others])].filter((host) => {
       const isEnd = host === vm.host || host === target;
       const verdict = verdictOf(id, host);
-      return (
-        !isEnd && freeMemory.closed(host) === undefined && (verdict === undefined || blocksOf(verdict).length === 0)
-      );
+      return !isEnd && rooms.closed(host) === undefined && (verdict === undefined || blocksOf(verdict).length === 0);
     });
   };
   for (;;) {
@@ -287,10 +294,10 @@ function stepsOf(order: readonly Leg[], going: readonly MovingVm[], { verdictOf 
   });
 }
 
-function planOf(waves: readonly (readonly Step[])[], freeMemory: FreeMemory, { snapshot }: BatchInput): BatchPlan {
+function planOf(waves: readonly (readonly Step[])[], rooms: Rooms, { snapshot }: BatchInput): BatchPlan {
   const numbers = new Map(waves.flat().map(({ step }, at) => [step, at]));
   const numberOf = (step: number): number => numbers.get(step) ?? step;
-  const edges = roomEdges(waves, freeMemory.memory());
+  const edges = roomEdges(waves, rooms.memory());
   const timed = waves.flat().map((one) => ({
     ...one,
     step: numberOf(one.step),

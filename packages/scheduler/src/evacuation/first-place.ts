@@ -1,11 +1,12 @@
 /**
- * Finds the best host to start a stopped or a new VM: the host that keeps the most free capacity. The VM's load is not
+ * Finds the best host to start a stopped or a new VM: the host with the lowest cost. The VM's load is not
  * known, so all of its vCPUs count as busy. Pure. The VM may also be started elsewhere.
  */
 import { hostName, vmId } from "@trunkline/model";
 import type { FirstPlace, HostName, Snapshot, VmObservation } from "@trunkline/model";
-import { candidatesFor } from "./candidates.ts";
+import { candidatesFor } from "../placement/rooms.ts";
 import type { Arrival } from "./arrival.ts";
+import type { Candidates } from "../placement/rooms.ts";
 
 export interface NewVm {
   readonly memoryMiB: number;
@@ -18,9 +19,7 @@ export function firstPlaceOf(
   snapshot: Snapshot,
   arrivals: readonly Arrival[] = [],
 ): FirstPlace {
-  const wanted: VmObservation =
-    "id" in vm ? { ...vm, host: noHost, cpuUsedRatio: null } : { ...newVm, ...vm, observedAt: snapshot.takenAt };
-  const { fit, unfit } = candidatesFor(wanted, snapshot, arrivals);
+  const { fit, unfit } = startCandidates(vm, snapshot, arrivals);
   const shareLeft = ({ memoryRatio, cpuRatio }: { memoryRatio: number; cpuRatio: number }) => ({
     memoryRatio,
     cpuRatio,
@@ -30,6 +29,16 @@ export function firstPlaceOf(
     hosts: fit.map(({ host, ...candidate }) => ({ host, ...shareLeft(candidate) })),
     closed: unfit.map(({ host, check }) => ({ host, why: check.message })),
   };
+}
+
+export function startCandidates(
+  vm: VmObservation | NewVm,
+  snapshot: Snapshot,
+  arrivals: readonly Arrival[],
+): Candidates {
+  const wanted: VmObservation =
+    "id" in vm ? { ...vm, host: noHost, cpuUsedRatio: null } : { ...newVm, ...vm, observedAt: snapshot.takenAt };
+  return candidatesFor(wanted, snapshot, arrivals);
 }
 
 /** Current host of a VM that does not run. It is not a real host, so that all hosts are candidates. */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { candidatesFor } from "./candidates.ts";
+import { candidatesFor } from "../placement/rooms.ts";
 import { host, snapshot, vm } from "./snapshot.fixture.ts";
 
 const hosts = [host("h1", 8192), host("h2", 4096)];

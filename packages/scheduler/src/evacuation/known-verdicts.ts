@@ -1,6 +1,6 @@
 /** Check results of planned moves, collected while the hosts answer. */
 import type { HostName, VmId } from "@trunkline/model";
-import type { MoveVerdict, VerdictOf } from "./placement.ts";
+import type { MoveVerdict, VerdictOf } from "../placement/place-vms.ts";
 
 export interface KnownMove {
   readonly vm: VmId;

@@ -8,6 +8,20 @@ const limits = {
   fixes: 3,
 } as const;
 
+/** A backup, a snapshot or a frozen guest. */
+const jobRule = "job-in-progress";
+
+/** True if the VM is blocked by something that no other host would change, so that waking one is useless. */
+export const isBlockedEverywhere = ({ candidates }: Pick<BlockedVm, "candidates">): boolean =>
+  candidates.some(({ checks }) => checks.some(({ rule }) => [jobRule, "host-device", "vm-location"].includes(rule)));
+
+/** Returns what the VM waits for, if its obstacle ends by itself. */
+export function passingObstacle({ candidates, wakes, why }: BlockedVm): string | undefined {
+  if (wakes !== undefined) return why;
+  return candidates.find(({ checks }) => checks.length > 0 && checks.every(({ rule }) => rule === jobRule))?.checks[0]
+    ?.message;
+}
+
 /** Returns one sentence. Hosts with the same obstacle are named together. */
 export function whyNowhere({ name }: { readonly name: string }, candidates: CandidateChecks): string {
   if (candidates.length === 0) return `no other host could take ${name}`;
@@ -37,9 +51,11 @@ export function stayOptions(
     const [check] = checks;
     if (check?.fix !== undefined) fixes.set(check.fix, check.rule === "host-device" ? "detach" : "fix");
   }
+  // A shutdown would end a backup.
+  const hasJob = candidates.some(({ checks }) => checks.some(({ rule }) => rule === jobRule));
   const next = candidates.find((candidate) => {
     const checks = verdictOf(id, candidate.host)?.afterShutDown;
-    return checks !== undefined && !isBlocked(checks);
+    return !hasJob && checks !== undefined && !isBlocked(checks);
   });
   const enter = commandLine(["trunkline", "host", "maintenance", "enter", host, "--shut-down", name]);
   const end = holdsMemory({ power })

@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
 import type { CheckResult, EvacuationPlan, Snapshot } from "@trunkline/model";
 import { star, vmNumber } from "../admission/cluster.fixture.ts";
-import { candidatesFor } from "./candidates.ts";
+import { candidatesFor } from "../placement/rooms.ts";
 import { evacuationQuestions, planEvacuation } from "./plan.ts";
-import type { MoveVerdict } from "./placement.ts";
+import type { MoveVerdict } from "../placement/place-vms.ts";
 import type { EvacuationInput } from "./plan.ts";
 import { host, predicted, snapshot, vm } from "./snapshot.fixture.ts";
 

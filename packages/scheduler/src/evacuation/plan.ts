@@ -4,7 +4,7 @@ import type { BlockedVm, EvacuationPlan, HostName, PlannedMove, Snapshot, VmObse
 import { batchQuestions, planBatch } from "../batch/plan.ts";
 import type { BatchInput } from "../batch/plan.ts";
 import { stayOptions } from "./obstacle.ts";
-import type { PlacementQuestion } from "./placement.ts";
+import type { PlacementQuestion } from "../placement/place-vms.ts";
 
 export interface EvacuationInput extends Omit<BatchInput, "specs"> {
   readonly host: HostName;

@@ -5,10 +5,14 @@
  *
  * INVARIANT: no host is chosen while the VM runs anywhere, or may run on a silent host.
  */
-import { holdsMemory } from "@trunkline/model";
+import { holdsMemory, isInStandby } from "@trunkline/model";
 import type { HostName, Snapshot, StartPlan, VmId, VmObservation } from "@trunkline/model";
 import type { Arrival } from "./arrival.ts";
-import { firstPlaceOf } from "./first-place.ts";
+import { startCandidates } from "./first-place.ts";
+import { costOf } from "../placement/rooms.ts";
+import type { Candidate } from "../placement/rooms.ts";
+import { choiceText, costText } from "../placement/choice.ts";
+import { fullnessPoints } from "../balance/points-lost.ts";
 
 export interface StartQuestion {
   readonly vm: VmId;
@@ -30,33 +34,47 @@ export type StartAnswer =
   | { readonly kind: "ask"; readonly host: HostName }
   | { readonly kind: "runs"; readonly host: HostName; readonly name: string; readonly sleeps?: true }
   | { readonly kind: "doubt"; readonly name: string; readonly hosts: readonly HostName[] }
+  | { readonly kind: "wake"; readonly host: HostName; readonly name: string }
   | { readonly kind: "unknown" }
   | { readonly kind: "nowhere"; readonly name: string; readonly others: StartPlan["others"] };
 
-/** A definition moves to another host only if that host has this much more left of its scarcest resource. */
-const minAdvantage = 0.1;
+/** A definition moves only to a host that costs this much less: a tenth of its scarcer resource. */
+const minAdvantage = fullnessPoints(0.1, 0);
 
 export function startPlaceOf(question: StartQuestion): StartAnswer {
   const { vm, snapshot, arrivals, host: wanted } = question;
   const copies = snapshot.vms.filter(({ id }) => id === vm);
   const [first] = copies;
   if (first === undefined) return { kind: "unknown" };
+  const isWaking = (host: HostName): boolean =>
+    snapshot.hosts.some((one) => one.name === host && isInStandby(one) && one.standby?.canWake === true);
   const running = runningCopy(question, first.name, copies);
+  // Nothing starts before the host answers, so waiting for it is safe.
+  const [unseen] = running?.kind === "doubt" && running.hosts.every(isWaking) ? running.hosts : [];
+  if (unseen !== undefined) return { kind: "wake", host: unseen, name: first.name };
   if (running !== undefined) return running;
   const defined = copies.filter(({ isLastSeen }) => !isLastSeen);
   const definition = defined[0] ?? copies.find(({ host }) => host === question.failedHome);
+  const sleeping = copies.find(({ host }) => isWaking(host));
+  if (definition === undefined && sleeping !== undefined)
+    return { kind: "wake", host: sleeping.host, name: first.name };
   if (definition === undefined) return { kind: "doubt", name: first.name, hosts: copies.map(({ host }) => host) };
 
-  const place = firstPlaceOf(definition, snapshot, arrivals);
-  const others = new Map(place.closed.map(({ host, why }) => [host, why]));
-  const ranked = place.hosts.filter(({ host }) => wanted === undefined || host === wanted);
-  const fullness = ({ memoryRatio, cpuRatio }: (typeof ranked)[number]): number => Math.max(memoryRatio, cpuRatio);
+  const { fit, unfit, asleep } = startCandidates(definition, snapshot, arrivals);
+  const others = new Map(unfit.map(({ host, check }) => [host, check.message]));
+  const isWanted = ({ host }: Candidate): boolean => wanted === undefined || host === wanted;
+  const ranked = fit.filter(isWanted);
   const own = new Set(defined.map(({ host }) => host));
   const home = ranked.find(({ host }) => own.has(host));
   for (const candidate of ranked) {
     const { host } = candidate;
     const isHome = own.has(host);
-    if (!isHome && home !== undefined && fullness(home) - fullness(candidate) <= minAdvantage) {
+    if (
+      !isHome &&
+      home !== undefined &&
+      home.ruleCost === candidate.ruleCost &&
+      costOf(home) - costOf(candidate) <= minAdvantage
+    ) {
       others.set(host, "hardly more free capacity than the host that has its definition");
       continue;
     }
@@ -70,19 +88,20 @@ export function startPlaceOf(question: StartQuestion): StartAnswer {
       others.set(host, verdict);
       continue;
     }
-    const percent = (ratio: number): string => `${Math.round(ratio * 100)} %`;
-    const room = `memory ${percent(candidate.memoryRatio)}, CPU ${percent(candidate.cpuRatio)} afterwards`;
-    const why = wanted === host ? "the requested host" : isHome ? "its current host" : "most free capacity";
+    const open = ranked.filter((one) => !others.has(one.host));
+    const given = wanted === host ? "the requested host" : isHome ? "its current host" : undefined;
     const plan: StartPlan = {
       vm,
       name: definition.name,
       host,
       definitionFrom: isHome ? null : definition.host,
-      why: `${why}: ${room}`,
+      why: given === undefined ? choiceText(candidate, open) : `${given}: ${costText(candidate)}`,
       others: [...others].flatMap(([other, reason]) => (other === host ? [] : [{ host: other, why: reason }])),
     };
     return { kind: "start", plan };
   }
+  const spare = asleep.find((one) => isWanted(one) && (question.tie === undefined || own.has(one.host)));
+  if (spare !== undefined) return { kind: "wake", host: spare.host, name: first.name };
   if (wanted !== undefined && !others.has(wanted)) others.set(wanted, "the host is unknown");
   const reasons = [...others].map(([host, why]) => ({ host, why }));
   return { kind: "nowhere", name: first.name, others: reasons.filter(({ host }) => (wanted ?? host) === host) };

@@ -8,7 +8,7 @@ import { beginEvacuation, evacuationStepQuestions, nextEvacuationSteps } from ".
 import type { MoveEnd } from "./arrival.ts";
 import type { EvacuationDiskMove, EvacuationMove, EvacuationStep, OtherWork } from "./steps.ts";
 import { planEvacuation } from "./plan.ts";
-import type { VerdictOf } from "./placement.ts";
+import type { VerdictOf } from "../placement/place-vms.ts";
 
 const begun = beginEvacuation(hostName("h1"), "ada", at(0));
 const hosts = [host("h1", 8192, { maintenance: "entering" }), host("h2", 8192), host("h3", 8192)];
@@ -261,7 +261,7 @@ describe("a running evacuation", () => {
   it("changes nothing while its host is silent, and reports no VM as stuck before all hosts have been observed", () => {
     const silent = snapshot([host("h1", 8192, { reach: "unreachable" }), host("h2", 8192)], []);
     const before = nextEvacuationSteps(begun, oneVm, []).evacuation;
-    expect(nextEvacuationSteps(before, silent, [])).toEqual({ evacuation: before, request: [], start: [] });
+    expect(nextEvacuationSteps(before, silent, [])).toEqual({ evacuation: before, request: [], start: [], wake: [] });
     const young = snapshot([host("h1", 8192), host("h2", 8192, { reach: "not-asked-yet" })], ["vm1 h1 1024"]);
     expect(stateText(nextEvacuationSteps(begun, young, []))[0]).toBe("running");
   });
@@ -296,7 +296,7 @@ describe("a running evacuation", () => {
 
   it("does nothing after it is done or stuck, until it is requested again", () => {
     const stuck: Evacuation = { ...begun, state: "stuck" };
-    expect(nextEvacuationSteps(stuck, oneVm, [])).toEqual({ evacuation: stuck, request: [], start: [] });
+    expect(nextEvacuationSteps(stuck, oneVm, [])).toEqual({ evacuation: stuck, request: [], start: [], wake: [] });
     expect(wanted(nextEvacuationSteps(beginEvacuation(hostName("h1"), "ada", at(50)), oneVm, []))).toEqual([
       "vm1 to h2",
     ]);

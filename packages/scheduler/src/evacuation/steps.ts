@@ -14,11 +14,14 @@
  * - No target is silent, in maintenance or too full for everything that is planned.
  * - Each VM is tried at most `limits.attemptsPerVm` times, and coming back counts as an attempt. So the evacuation ends
  *   as `done` or `stuck`.
+ * - A VM waits at most `limits.obstacleMs` for a backup or a waking host.
+ * - An optional evacuation requests nothing while one of its VMs cannot leave.
  * - While the host is silent, the evacuation does not end, and nothing is requested.
  * - While automation is paused, no shutdown and no disk move is requested. Migrations wait in the queue.
  */
 import { isBlocked, holdsMemory } from "@trunkline/model";
 import type {
+  BlockedVm,
   CheckResult,
   EvacuatedVm,
   Evacuation,
@@ -33,11 +36,11 @@ import { longestFirst } from "../batch/order.ts";
 import type { Length } from "../batch/order.ts";
 import { limits } from "../limits.ts";
 import { withoutRoom } from "./arrival.ts";
-import { FreeMemory } from "./candidates.ts";
+import { Rooms } from "../placement/rooms.ts";
 import type { Arrival, MoveEnd } from "./arrival.ts";
-import { stayOptions } from "./obstacle.ts";
-import { noPrediction, placeVms } from "./placement.ts";
-import type { PlacementQuestion, VerdictOf } from "./placement.ts";
+import { passingObstacle, stayOptions, whyNowhere } from "./obstacle.ts";
+import { noPrediction, placeVms } from "../placement/place-vms.ts";
+import type { PlacementQuestion, VerdictOf } from "../placement/place-vms.ts";
 import { whyStays } from "./plan.ts";
 import { hasCurrentData } from "../host/availability.ts";
 
@@ -74,11 +77,13 @@ export interface EvacuationStep {
   /** With `diskMoves` or `shutsDown`, only this is requested. The migration follows in a later step. */
   readonly request: readonly WantedMove[];
   readonly start: readonly WantedMove[];
+  /** Hosts in standby that VMs wait for. */
+  readonly wake: readonly HostName[];
 }
 
 export type EvacuationOptions = Pick<
   Evacuation,
-  "movesStopped" | "copiesDisks" | "shutDown" | "lastChoices" | "parent"
+  "movesStopped" | "copiesDisks" | "shutDown" | "lastChoices" | "parent" | "isOptional"
 >;
 
 const noOtherWork: OtherWork = { diskMoves: [], failedStarts: new Map() };
@@ -114,7 +119,7 @@ export function nextEvacuationSteps(
   verdictOf: VerdictOf = () => undefined,
   other: OtherWork = noOtherWork,
 ): EvacuationStep {
-  if (evacuation.state !== "running") return { evacuation, request: [], start: [] };
+  if (evacuation.state !== "running") return { evacuation, request: [], start: [], wake: [] };
   const { host } = evacuation;
   const current = moves.filter((move) => move.end === null);
   const observer = new Observer(evacuation, snapshot, moves, other);
@@ -123,25 +128,33 @@ export function nextEvacuationSteps(
   const start = known.flatMap(({ vm, name, target, ...entry }) =>
     isToStart(entry) && target !== null ? [{ vm, name, target }] : [],
   );
-  if (!isUp) return { evacuation: { ...evacuation, vms: known }, request: [], start };
+  if (!isUp) return { evacuation: { ...evacuation, vms: known }, request: [], start, wake: [] };
 
   const listed = new Set(known.map((entry) => entry.vm));
   const entries = [...known, ...observer.newEntries(listed)].map((entry) => exhausted(entry));
-  const { lastChoices = [] } = evacuation;
-  const { chosen, obstacles } = chooseTargets(entries, observer, snapshot, { current, verdictOf, lastChoices });
+  const { lastChoices = [], isOptional = false } = evacuation;
+  const placed = chooseTargets(entries, observer, snapshot, { current, verdictOf, lastChoices, isOptional });
+  const { obstacles } = placed;
+  const isCalledOff = isOptional && (obstacles.size > 0 || entries.some(({ state }) => state === "stuck"));
+  const chosen = isCalledOff ? new Map<VmId, PlannedMove>() : placed.chosen;
   const isAnyMoving = entries.some((entry) => entry.state === "moving") || current.some((move) => move.target === host);
   const mayChange = chosen.size > 0 || isAnyMoving || snapshot.hosts.some(isNotAskedYet);
   const isHeldBack = ({ diskMoves, shutsDown }: WantedMove): boolean =>
     snapshot.automation.paused && (diskMoves !== undefined || shutsDown === true);
-  const vms = entries.map((entry): EvacuatedVm => {
+  const vms = entries.map((before): EvacuatedVm => {
+    const { blockedSince = snapshot.takenAt, ...entry } = before;
     const move = chosen.get(entry.vm);
     if (move !== undefined && isHeldBack(move)) return { ...entry, target: move.target, why: "automation is paused" };
     if (move?.shutsDown === true)
       return { ...entry, target: move.target, shutDownAt: snapshot.takenAt, why: "its guest is shutting down" };
-    if (move !== undefined) return { ...entry, target: move.target };
+    if (move !== undefined)
+      return { ...entry, target: move.target, why: before.blockedSince === undefined ? entry.why : null };
     const obstacle = obstacles.get(entry.vm);
-    if (obstacle === undefined) return entry;
-    return { ...entry, ...obstacle, target: null, state: mayChange ? "waiting" : givenUp(entry) };
+    if (obstacle === undefined) return before;
+    const { why, options, passing } = obstacle;
+    const waits = passing !== undefined && Date.parse(snapshot.takenAt) - Date.parse(blockedSince) < limits.obstacleMs;
+    if (waits) return { ...entry, blockedSince, why: passing, target: null, state: "waiting" };
+    return { ...entry, blockedSince, why, options, target: null, state: mayChange ? "waiting" : givenUp(entry) };
   });
   const lengthOf = (move: PlannedMove): Length => {
     const vm = observer.vmOnHost(move.vm);
@@ -158,10 +171,22 @@ export function nextEvacuationSteps(
     shutsDown,
   }));
   return {
-    evacuation: { ...evacuation, vms, state: stateOf(vms, mayChange) },
+    evacuation: { ...evacuation, vms, state: isCalledOff && !mayChange ? "stuck" : stateOf(vms, mayChange) },
     request: [...request, ...observer.shuttingDown(entries)].filter((move) => !isHeldBack(move)),
     start,
+    wake: [...new Set([...obstacles.values()].flatMap(({ wakes }) => wakes ?? []))],
   };
+}
+
+/** Returns a stuck evacuation as a new attempt for the VMs that had no host. Undefined: there are none. */
+export function resumedEvacuation(evacuation: Evacuation, at: string): Evacuation | undefined {
+  const hadNoHost = ({ state, blockedSince }: EvacuatedVm): boolean => state === "stuck" && blockedSince !== undefined;
+  if (evacuation.state !== "stuck" || evacuation.isOptional === true || !evacuation.vms.some(hadNoHost))
+    return undefined;
+  const vms = evacuation.vms.map((entry): EvacuatedVm =>
+    hadNoHost(entry) ? { ...entry, state: "waiting", refusedBy: undefined } : entry,
+  );
+  return { ...evacuation, requestedAt: at, state: "running", vms };
 }
 
 type Restart = Pick<EvacuatedVm, "state" | "shutDownAt" | "startedAgain">;
@@ -385,6 +410,11 @@ function exhausted(entry: EvacuatedVm): EvacuatedVm {
   };
 }
 
+interface Obstacle extends Pick<EvacuatedVm, "why" | "options">, Pick<BlockedVm, "wakes"> {
+  /** Set if the obstacle ends by itself. */
+  readonly passing?: string | undefined;
+}
+
 /** Plans all VMs that wait, like a batch without requested targets. A move without a check result is tried. */
 function chooseTargets(
   entries: readonly EvacuatedVm[],
@@ -394,14 +424,16 @@ function chooseTargets(
     current,
     verdictOf,
     lastChoices,
+    isOptional,
   }: {
+    readonly isOptional: boolean;
     readonly current: readonly EvacuationMove[];
     readonly verdictOf: VerdictOf;
     readonly lastChoices: readonly HostName[];
   },
 ): {
   readonly chosen: ReadonlyMap<VmId, PlannedMove>;
-  readonly obstacles: ReadonlyMap<VmId, Pick<EvacuatedVm, "why" | "options">>;
+  readonly obstacles: ReadonlyMap<VmId, Obstacle>;
 } {
   const busy = new Set(current.map((move) => move.vm));
   const waiting = new Map(
@@ -409,30 +441,41 @@ function chooseTargets(
       .filter((entry) => entry.state === "waiting" && !busy.has(entry.vm) && !observer.isBusy(entry))
       .map((entry) => [entry.vm, entry]),
   );
-  const { moves, blocked } = placeVms(
-    [...waiting].flatMap(([id, { shutDownAt }]) => {
-      const vm = observer.vmOnHost(id);
-      return vm === undefined ? [] : [shutDownAt === undefined ? withoutRoom(vm) : vm];
-    }),
-    () => new FreeMemory(snapshot, current),
+  const leaving = [...waiting].flatMap(([id, { shutDownAt }]) => {
+    const vm = observer.vmOnHost(id);
+    return vm === undefined ? [] : [shutDownAt === undefined ? withoutRoom(vm) : vm];
+  });
+  const { moves, blocked, questions } = placeVms(
+    leaving,
+    () => new Rooms(snapshot, current, leaving),
     (vm, target) => {
-      const checks = verdictOf(vm, target)?.checks ?? [];
-      const isRefused = !isBlocked(checks) && waiting.get(vm)?.refusedBy?.includes(target) === true;
-      return {
-        ...verdictOf(vm, target),
-        checks: isRefused ? [observer.refusal(vm, target)] : checks,
-        predicted: noPrediction,
-      };
+      const verdict = verdictOf(vm, target);
+      const isRefused = !isBlocked(verdict?.checks ?? []) && waiting.get(vm)?.refusedBy?.includes(target) === true;
+      return isRefused ? { checks: [observer.refusal(vm, target)], predicted: noPrediction } : verdict;
     },
     // Another host may do better than the host of the last failed attempt.
     (vm, target) => lastChoices.includes(target) || target === observer.lastTarget(waiting.get(vm)),
   );
+  const unchecked = questions.map(({ vm: { id, name }, target }): PlannedMove => ({
+    vm: id,
+    name,
+    target,
+    predicted: noPrediction,
+    reason: "not checked",
+  }));
   return {
-    chosen: new Map(moves.map((move) => [move.vm, move])),
+    chosen: new Map([...moves, ...unchecked].map((move) => [move.vm, move])),
     obstacles: new Map(
-      blocked.map(({ vm: id, why, candidates }) => {
-        const vm = observer.vmOnHost(id);
-        return [id, { why, options: vm && stayOptions(vm, candidates, verdictOf) }];
+      blocked.map((one): readonly [VmId, Obstacle] => {
+        const vm = observer.vmOnHost(one.vm);
+        const lasting = {
+          why: whyNowhere(one, one.candidates),
+          options: vm && stayOptions(vm, one.candidates, verdictOf),
+        };
+        // No host is woken for a VM that is off, or so that another host can sleep.
+        const waits =
+          !isOptional && vm !== undefined && (holdsMemory(vm) || waiting.get(vm.id)?.shutDownAt !== undefined);
+        return [one.vm, waits ? { ...lasting, wakes: one.wakes, passing: passingObstacle(one) } : lasting];
       }),
     ),
   };

@@ -1,9 +1,9 @@
 /** Chooses hosts for VMs of a failed host. If there is no room for all, VMs with a priority get it first. Pure. */
 import type { Snapshot, VmId, VmObservation } from "@trunkline/model";
 import type { Arrival } from "../evacuation/arrival.ts";
-import { FreeMemory } from "../evacuation/candidates.ts";
-import { placeVms } from "../evacuation/placement.ts";
-import type { Placement, VerdictOf } from "../evacuation/placement.ts";
+import { Rooms } from "../placement/rooms.ts";
+import { placeVms } from "../placement/place-vms.ts";
+import type { Placement, VerdictOf } from "../placement/place-vms.ts";
 
 export interface PriorityPlacement {
   /** The cluster without the VMs to place. */
@@ -16,17 +16,20 @@ export interface PriorityPlacement {
 
 export function placeByPriority(vms: readonly VmObservation[], given: PriorityPlacement): Placement {
   const { snapshot, arrivals, verdictOf, ranks } = given;
-  const together = placeVms(vms, () => new FreeMemory(snapshot, arrivals), verdictOf);
+  const together = placeVms(vms, () => new Rooms(snapshot, arrivals, vms), verdictOf);
   if (together.questions.length > 0 || !together.blocked.some(({ vm }) => ranks?.has(vm) === true)) return together;
   const rankOf = ({ id }: VmObservation): number => ranks?.get(id) ?? Number.MAX_SAFE_INTEGER;
   const memories = new Map(vms.map(({ id, memoryMiB }) => [id, memoryMiB]));
   const placed: Placement[] = [];
   for (const rank of [...new Set(vms.map(rankOf))].toSorted((one, other) => one - other)) {
     const earlier = placed
-      .flatMap(({ moves }) => moves)
+      .flatMap(({ moves, blocked }) => [
+        ...moves,
+        ...blocked.flatMap(({ vm, wakes }) => (wakes === undefined ? [] : [{ vm, target: wakes }])),
+      ])
       .map(({ vm, target }) => ({ vm, target, memoryMiB: memories.get(vm) ?? 0 }));
     const group = vms.filter((vm) => rankOf(vm) === rank);
-    placed.push(placeVms(group, () => new FreeMemory(snapshot, [...arrivals, ...earlier]), verdictOf));
+    placed.push(placeVms(group, () => new Rooms(snapshot, [...arrivals, ...earlier], group), verdictOf));
   }
   return {
     moves: placed.flatMap(({ moves }) => moves),

@@ -4,7 +4,7 @@
  */
 import type { CheckResult, HostName, Snapshot, VmId, VmObservation, VmRestart } from "@trunkline/model";
 import type { Arrival } from "../evacuation/arrival.ts";
-import { noPrediction } from "../evacuation/placement.ts";
+import { noPrediction } from "../placement/place-vms.ts";
 import { limits } from "../limits.ts";
 import { placeByPriority } from "./place-by-priority.ts";
 import { spentHosts } from "./restart-steps.ts";
@@ -27,6 +27,8 @@ export interface RestartPlaces {
 export interface RestartPlace {
   readonly host: HostName | null;
   readonly why: string;
+  /** A host in standby that the VM waits for. */
+  readonly wakes?: HostName | undefined;
 }
 
 export function placeRestarts({
@@ -54,7 +56,7 @@ export function placeRestarts({
     },
   );
   const targets = new Map(moves.map((move) => [move.vm, move]));
-  const places = new Map<VmId, RestartPlace>(blocked.map(({ vm, why }) => [vm, { host: null, why }]));
+  const places = new Map<VmId, RestartPlace>(blocked.map(({ vm, why, wakes }) => [vm, { host: null, why, wakes }]));
   const startsByHost = new Map<HostName, number>();
   const count = (host: HostName): number => startsByHost.get(host) ?? 0;
   for (const { target } of starting) startsByHost.set(target, count(target) + 1);

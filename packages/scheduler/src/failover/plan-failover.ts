@@ -17,9 +17,10 @@ import type {
   VmObservation,
 } from "@trunkline/model";
 import type { Arrival } from "../evacuation/arrival.ts";
-import type { Placement, PlacementQuestion, VerdictOf } from "../evacuation/placement.ts";
+import type { Placement, PlacementQuestion, VerdictOf } from "../placement/place-vms.ts";
 import { placeByPriority } from "./place-by-priority.ts";
 import { RuleIndex, placementRule } from "../rules/rule-index.ts";
+import { whyNowhere } from "../evacuation/obstacle.ts";
 
 export interface FailoverInput {
   readonly host: HostName;
@@ -45,6 +46,22 @@ export function planFailover(input: FailoverInput): FailoverPlan {
     );
     return { vm, name, memoryMiB, target, reason, warnings: [...unpassed.map(({ message }) => message), ...ofRules] };
   });
+  // A check that fails on the awake hosts, such as that of a local disk, would probably fail on a woken one, too.
+  const waking = blocked.flatMap(({ vm, name, why, wakes, candidates }): readonly PlannedRestart[] =>
+    wakes === undefined || candidates.some(({ host }) => isBlocked(input.verdictOf(vm, host)?.checks ?? []))
+      ? []
+      : [
+          {
+            vm,
+            name,
+            memoryMiB: vms.get(vm)?.memoryMiB ?? 0,
+            target: wakes,
+            reason: why,
+            warnings: [`${wakes} is in standby, so the restart takes minutes longer`],
+            wakesTarget: true,
+          },
+        ],
+  );
   const { inventory } = input.snapshot;
   const managed = vmsOfFailedHost(input).flatMap((vm): readonly LostVm[] => {
     const manager = otherManager(vm, inventory);
@@ -54,24 +71,24 @@ export function planFailover(input: FailoverInput): FailoverPlan {
   });
   const lost = [
     ...managed,
-    ...blocked.map(({ vm, name, why, candidates }): LostVm => {
-      const move = input.arrivals.find((arrival) => arrival.vm === vm);
-      const reason = move === undefined ? why : `its migration to ${move.target} is not over yet; meanwhile ${why}`;
-      const isRefused = candidates.some(({ host }) => isBlocked(input.verdictOf(vm, host)?.checks ?? []));
-      return {
-        vm,
-        name,
-        memoryMiB: vms.get(vm)?.memoryMiB ?? 0,
-        why: reason,
-        ...(isRefused ? {} : { lacksRoom: true }),
-      };
-    }),
+    ...blocked
+      .filter(({ vm }) => !waking.some((one) => one.vm === vm))
+      .map(({ vm, name, candidates }): LostVm => {
+        const why = whyNowhere({ name }, candidates);
+        const move = input.arrivals.find((arrival) => arrival.vm === vm);
+        const reason = move === undefined ? why : `its migration to ${move.target} is not over yet; meanwhile ${why}`;
+        return { vm, name, memoryMiB: vms.get(vm)?.memoryMiB ?? 0, why: reason };
+      }),
     ...questions.map(({ vm, target }): LostVm => {
       const why = `it has not been checked yet whether ${target} can start ${vm.name}`;
       return { vm: vm.id, name: vm.name, memoryMiB: vm.memoryMiB, why };
     }),
   ];
-  return { host: input.host, restarts: restarts.toSorted(largestFirst), lost: lost.toSorted(largestFirst) };
+  return {
+    host: input.host,
+    restarts: [...restarts, ...waking].toSorted(largestFirst),
+    lost: lost.toSorted(largestFirst),
+  };
 }
 
 export const failoverQuestions = (input: FailoverInput): readonly PlacementQuestion[] => placed(input).questions;
@@ -88,7 +105,12 @@ function brokenRules({ host, snapshot }: FailoverInput, moves: Placement["moves"
 }
 
 function placed(input: FailoverInput): Placement {
-  const { host, snapshot, arrivals, verdictOf, ranks } = input;
+  const { host, snapshot, arrivals, ranks } = input;
+  // A real failover does not check further hosts because of a doubt.
+  const verdictOf: VerdictOf = (vm, target) => {
+    const verdict = input.verdictOf(vm, target);
+    return verdict && { ...verdict, checks: verdict.checks.filter(({ severity }) => severity === "block") };
+  };
   const restartable = vmsOfFailedHost(input).filter((vm) => otherManager(vm, snapshot.inventory) === undefined);
   const ids = new Set(restartable.map(({ id }) => id));
   // The failed host stays in the list, as in a real failover. Without it, rules that need it would be suspended.

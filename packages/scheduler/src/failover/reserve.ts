@@ -14,10 +14,19 @@ import {
   notChecked,
   ordinaryMemoryMiB,
 } from "@trunkline/model";
-import type { FailoverReserve, HostName, Rule, Snapshot, Verdict, VmId, VmObservation } from "@trunkline/model";
+import type {
+  FailoverReserve,
+  HostName,
+  HostObservation,
+  Rule,
+  Snapshot,
+  Verdict,
+  VmId,
+  VmObservation,
+} from "@trunkline/model";
 import type { Arrival } from "../evacuation/arrival.ts";
-import { FreeMemory } from "../evacuation/candidates.ts";
-import { noPrediction } from "../evacuation/placement.ts";
+import { Rooms } from "../placement/rooms.ts";
+import { noPrediction } from "../placement/place-vms.ts";
 import { whyUnavailable } from "../host/availability.ts";
 import { planFailover } from "./plan-failover.ts";
 
@@ -40,11 +49,41 @@ interface Failure {
   readonly spareMiB: number;
 }
 
+interface Shortage {
+  readonly lost: number;
+  readonly why: string;
+}
+
 /** @param failing number of hosts that may fail together. Checks each single host, and that many of the largest. */
 export function failoverReserve(current: Snapshot, failing: number, change: ReserveChange = {}): FailoverReserve {
+  const { spareMiB, shortages } = reserveOf(current, failing, change);
+  const verdictOf = (): Verdict => {
+    if (current.hosts.length < 2) return notChecked("a failover needs at least two libvirt hosts");
+    if (failing === 0) return notChecked("no memory is reserved, because power.failoverHosts is 0");
+    const [shortage] = shortages;
+    if (shortage !== undefined) return badVerdict(shortage.why);
+    const unknown = hostsWithUnknownVms(current);
+    if (unknown.length > 0) return notChecked(`there is no current data of ${listText(unknown)}`);
+    return goodVerdict(`all VMs find enough memory if ${failing === 1 ? "one host fails" : `${failing} hosts fail`}`);
+  };
+  const verdict = verdictOf();
+  return { hosts: failing, spareMiB, warning: verdict.state === "bad" ? verdict.summary : null, verdict };
+}
+
+/** Adds up the VMs that find no room in each of the failures, and describes the worst failure. */
+export function reserveShortage(current: Snapshot, failing: number, change: ReserveChange): Shortage {
+  const all = failing === 0 ? [] : [...reserveOf(current, failing, change).shortages];
+  return { lost: sum(all.map(({ lost }) => lost)), why: all[0]?.why ?? "" };
+}
+
+function reserveOf(
+  current: Snapshot,
+  failing: number,
+  change: ReserveChange,
+): { readonly spareMiB: number; readonly shortages: Iterable<Shortage> } {
   const { arrivals = [], rules = [] } = change;
   const snapshot = changed(current, change);
-  const memory = new FreeMemory(snapshot, arrivals);
+  const memory = new Rooms(snapshot, arrivals);
   const open = snapshot.hosts.filter((host) => whyUnavailable(host) === undefined);
   const left = new Map(open.map(({ name }) => [name, Math.max(0, memory.leftMiBOf(name))]));
   const restartable = snapshot.vms.filter((vm) => otherManager(vm, snapshot.inventory) === undefined);
@@ -61,25 +100,20 @@ export function failoverReserve(current: Snapshot, failing: number, change: Rese
     .toSorted((one, other) => one.spareMiB - other.spareMiB || (one.hosts[0] < other.hosts[0] ? -1 : 1));
   const [first, ...others] = singles.slice(0, failing).map(({ hosts }) => hosts[0]);
   const failures = first === undefined || others.length === 0 ? singles : [failureOf([first, ...others]), ...singles];
-  const verdictOf = (): Verdict => {
-    if (current.hosts.length < 2) return notChecked("a failover needs at least two libvirt hosts");
-    if (failing === 0) return notChecked("no memory is reserved, because power.failoverHosts is 0");
+  function* shortages(): Iterable<Shortage> {
+    // The memory must be free on awake hosts. A VM that only a rule keeps from them may wait for a host in standby.
+    const awake = { ...snapshot, hosts: snapshot.hosts.map(({ standby: _, ...host }) => host) };
     for (const failure of failures) {
-      const lost = surelyFits(failure, left) ? 0 : vmsWithoutRoom(failure, snapshot, change);
-      if (lost > 0) return badVerdict(shortageText(failure, lost, snapshot));
+      const lost = surelyFits(failure, left) ? 0 : vmsWithoutRoom(failure, awake, change);
+      if (lost > 0) yield { lost, why: shortageText(failure, lost, snapshot) };
     }
     const bound = new Set(rules.flatMap(({ level, vms }) => (level === "must" ? vms.map(({ id }) => id) : [])));
     for (const failure of singles.filter(({ vms }) => vms.some(({ id }) => bound.has(id)))) {
       const lost = vmsWithoutRoom(failure, { ...snapshot, rules }, change);
-      if (lost > 0) return badVerdict(`${lossText(failure, lost)}: the rules allow no host with enough memory`);
+      if (lost > 0) yield { lost, why: `${lossText(failure, lost)}: the rules allow no host with enough memory` };
     }
-    const unknown = hostsWithUnknownVms(current);
-    if (unknown.length > 0) return notChecked(`there is no current data of ${listText(unknown)}`);
-    return goodVerdict(`all VMs find enough memory if ${failing === 1 ? "one host fails" : `${failing} hosts fail`}`);
-  };
-  const verdict = verdictOf();
-  const spareMiB = failing === 0 ? allLeftMiB : (failures[0]?.spareMiB ?? 0);
-  return { hosts: failing, spareMiB, warning: verdict.state === "bad" ? verdict.summary : null, verdict };
+  }
+  return { spareMiB: failing === 0 ? allLeftMiB : (failures[0]?.spareMiB ?? 0), shortages: shortages() };
 }
 
 /** Returns the unreachable hosts that may run VMs. */
@@ -94,16 +128,32 @@ export function hostsWithUnknownVms({ hosts, vms }: Snapshot): readonly HostName
 
 /** Returns the cluster after the change, with only the VMs that use memory. */
 function changed(snapshot: Snapshot, { arrivals = [], starts, without }: ReserveChange): Snapshot {
-  const targets = new Map(without?.moves.map(({ vm, target }) => [vm, target]));
   const started = snapshot.vms.map((vm): VmObservation => (vm.id === starts ? { ...vm, power: "running" } : vm));
-  const vms = withoutOldCopies(started, arrivals).map((vm) => {
-    const target = targets.get(vm.id);
-    return target === undefined ? vm : { ...vm, host: target };
+  const plain = { ...snapshot, vms: withoutOldCopies(started, arrivals), rules: [], pools: [] };
+  return without === undefined ? plain : afterEvacuation(plain, without);
+}
+
+export function afterEvacuation(
+  snapshot: Snapshot,
+  { host: emptied, moves }: NonNullable<ReserveChange["without"]>,
+): Snapshot {
+  const targets = new Map(moves.map(({ vm, target }) => [vm, target]));
+  const takenMiB = new Map<HostName, number>();
+  const vms = snapshot.vms.map((vm) => {
+    const host = holdsMemory(vm) ? targets.get(vm.id) : undefined;
+    if (host === undefined) return vm;
+    takenMiB.set(host, (takenMiB.get(host) ?? 0) + Math.min(vm.memoryInUseMiB ?? Infinity, ordinaryMemoryMiB(vm)));
+    return { ...vm, host };
   });
-  const hosts = snapshot.hosts.map((host) =>
-    host.name === without?.host ? { ...host, maintenance: "in" as const, holds: undefined } : host,
-  );
-  return { ...snapshot, hosts, vms, rules: [], pools: [] };
+  const hosts = snapshot.hosts.map((host): HostObservation => {
+    const { name, figures } = host;
+    if (name === emptied) return { ...host, maintenance: "in", holds: undefined, standby: undefined };
+    return {
+      ...host,
+      figures: figures && { ...figures, memoryFreeMiB: figures.memoryFreeMiB - (takenMiB.get(name) ?? 0) },
+    };
+  });
+  return { ...snapshot, hosts, vms };
 }
 
 /** Keeps one copy of each VM that uses memory, and the copies on the targets of migrations. */

@@ -105,5 +105,7 @@ export function planVerdict(
     return notChecked("all VMs have a new host, but only a running controller restarts them");
   if (storeProblem !== undefined) return badVerdict(storeText(storeProblem));
   if (confirmation !== null) return badVerdict("all VMs restart after confirmation");
+  const asleep = new Set(restarts.flatMap(({ target, wakesTarget }) => (wakesTarget === true ? [target] : [])));
+  if (asleep.size > 0) return notChecked(`all VMs restart if ${listText([...asleep])} can be woken from standby`);
   return isUnknown ? notChecked(`the plan uses the last data of ${host}`) : goodVerdict("all VMs restart");
 }

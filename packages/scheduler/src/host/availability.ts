@@ -1,17 +1,35 @@
 /** Decides if a host accepts VMs, and if not, why and what ends this. Pure. */
-import { TrunklineError } from "@trunkline/model";
+import { isInStandby, TrunklineError } from "@trunkline/model";
 import type { CheckResult, HostHold, HostObservation } from "@trunkline/model";
 import { maintenanceHold, quarantineHold } from "./record.ts";
 
 type Held = Pick<HostObservation, "name" | "maintenance" | "quarantine" | "holds">;
 
-/** @returns the reason why the host accepts no VMs, or undefined. */
 /** False also if the host's manager is silent, because the host's data is then old. */
 export const hasCurrentData = ({ reach, manager }: HostObservation): boolean =>
   reach.kind === "up" && manager?.silentSince === undefined;
 
+/** Returns a host in standby as it will be after waking. */
+export function asIfAwake({ standby, ...host }: HostObservation): HostObservation {
+  const known = host.figures ?? standby?.size ?? null;
+  const holds = host.holds?.filter(({ by }) => by !== "power");
+  return {
+    ...host,
+    reach: { kind: "up" },
+    maintenance: holds?.some(({ kind }) => kind === "maintenance") === true ? host.maintenance : "no",
+    holds,
+    figures:
+      known === null || host.reach.kind === "up"
+        ? known
+        : { ...known, cpuUsedRatio: 0, memoryFreeMiB: known.memoryMiB },
+  };
+}
+
+/** @returns the reason why the host accepts no VMs, or undefined. */
 export function whyUnavailable(host: HostObservation): CheckResult | undefined {
   const { name, reach, figures, manager } = host;
+  const asleep = isInStandby(host) ? whyHeld(host) : undefined;
+  if (asleep !== undefined) return asleep;
   if (manager !== undefined && (manager.silentSince !== undefined || reach.kind === "unreachable"))
     return {
       rule: "target-reachable",
@@ -51,7 +69,8 @@ export function refuseHeld(host: Held): void {
   });
 }
 
-const textOf = (name: string, { kind, why }: HostHold): string => `${name} is in ${kind} and accepts no VMs: ${why}`;
+const textOf = (name: string, { by, kind, why }: HostHold): string =>
+  by === "power" ? `${name} accepts no VMs: ${why}` : `${name} is in ${kind} and accepts no VMs: ${why}`;
 
 /** Snapshots that earlier versions have saved contain no holds. */
 function holdsOf({ name, maintenance, quarantine, holds }: Held): readonly HostHold[] {

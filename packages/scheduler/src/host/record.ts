@@ -11,7 +11,8 @@ import type {
   StandbyPhase,
 } from "@trunkline/model";
 
-export type HostState = Required<Pick<HostObservation, "maintenance" | "holds">> & Pick<HostObservation, "quarantine">;
+export type HostState = Required<Pick<HostObservation, "maintenance" | "holds">> &
+  Pick<HostObservation, "quarantine" | "standby">;
 
 export const openHost: HostState = { maintenance: "no", holds: [] };
 
@@ -29,14 +30,22 @@ export function withoutHold(record: HostRecord, by: HostHold["by"], kind: HostHo
   return { ...record, holds, evacuation: isEmptied ? record.evacuation : undefined };
 }
 
-export function hostStateOf({ host, holds, evacuation }: HostRecord, at: string): HostState {
+export function hostStateOf({ host, holds, evacuation, standby }: HostRecord, at: string): HostState {
   const current = holds.filter(({ until }) => until === null || at < until);
   return {
     maintenance: evacuation === undefined ? "no" : evacuation.state === "done" ? "in" : "entering",
     quarantine: quarantineIn(host, current),
     holds: current,
+    ...(standby !== undefined &&
+      standby.phase !== "awake" && {
+        standby: { phase: standby.phase, canWake: canWake(standby), size: standby.size },
+      }),
   };
 }
+
+/** A host that is late, or has failed its network test, has a reason in `why`. VMs then do not wait for it. */
+const canWake = ({ phase, why, automation, staysInMaintenance, lastExit }: HostStandby): boolean =>
+  phase !== "lost" && why === null && automation !== "off" && !staysInMaintenance && lastExit?.outcome !== "failed";
 
 export function quarantineIn(host: HostName, holds: readonly HostHold[]): Quarantine | undefined {
   const hold = holds.find(({ kind }) => kind === "quarantine");

@@ -106,14 +106,17 @@ export function withUpdateHold(
   parent?: string,
 ): HostRecord {
   const held = withHold(record, updateHold(actor, at));
-  return held.evacuation?.state === "running"
+  return held.evacuation?.state === "running" && held.evacuation.isOptional !== true
     ? held
     : withNewEvacuation(held, actor, at, { copiesDisks: true, lastChoices, parent });
 }
 
 export function withCutOff(record: HostRecord, loss: NetworkLoss, at: string): HostRecord {
   const held = withPart(record, "networkLoss", loss);
-  return held.evacuation === undefined ? withNewEvacuation(held, networkActor, at, { copiesDisks: true }) : held;
+  const isOnlyForStandby = held.evacuation?.isOptional === true && held.evacuation.state !== "done";
+  return held.evacuation === undefined || isOnlyForStandby
+    ? withNewEvacuation(held, networkActor, at, { copiesDisks: true })
+    : held;
 }
 
 function withNewEvacuation(record: HostRecord, actor: string, at: string, options: EvacuationOptions): HostRecord {

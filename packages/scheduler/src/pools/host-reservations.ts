@@ -41,15 +41,16 @@ export class HostReservations {
     if (threads > 0) this.#left.set(target, this.left(target) - threads);
   }
 
-  forbids(vm: Pick<VmObservation, "id" | "name">, target: HostName): CheckResult | undefined {
-    const check = this.check(vm, target);
+  /** @param takenThreads reservations of VMs that arrive together with this one. */
+  forbids(vm: Pick<VmObservation, "id" | "name">, target: HostName, takenThreads = 0): CheckResult | undefined {
+    const check = this.check(vm, target, takenThreads);
     return check?.severity === "block" ? check : undefined;
   }
 
-  check({ id, name }: Pick<VmObservation, "id" | "name">, target: HostName): CheckResult | undefined {
+  check({ id, name }: Pick<VmObservation, "id" | "name">, target: HostName, takenThreads = 0): CheckResult | undefined {
     const threads = this.of(id);
     if (threads === 0) return undefined;
-    const left = this.left(target);
+    const left = this.left(target) - takenThreads;
     const what = `${countText(threads, "thread")} ${threads === 1 ? "is" : "are"} reserved for ${name}`;
     if (left >= threads)
       return {

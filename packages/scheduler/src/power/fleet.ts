@@ -107,7 +107,7 @@ export class Fleet {
   }
 
   #memoryOf(host: number): number {
-    return this.#hosts[host]?.memoryMiB ?? 0;
+    return this.#hosts[host]?.assignableMiB ?? 0;
   }
 }
 
@@ -117,4 +117,4 @@ const percent = (ratio: number): string => `${Math.round(ratio * 100)} %`;
 const gib = (mib: number): string => `${Math.round(Math.max(0, mib) / 1_024)} GiB`;
 
 /** Maximum memory use that leaves room for new VMs. The balance score starts to fall slightly below it. */
-const maxMemoryRatio = 0.9;
+export const maxMemoryRatio = 0.9;

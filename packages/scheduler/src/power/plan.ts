@@ -23,7 +23,7 @@ import type {
 import { clusterOf } from "../balance/cluster.ts";
 import type { BalanceCluster, ClusterInput } from "../balance/cluster.ts";
 import { limits } from "../limits.ts";
-import { Fleet } from "./fleet.ts";
+import { Fleet, maxMemoryRatio } from "./fleet.ts";
 import type { FleetDemand } from "./fleet.ts";
 import { isExpectedAwake } from "./expected-awake.ts";
 import type { Outlook } from "./outlook.ts";
@@ -32,6 +32,10 @@ import type { PoweredHost, PowerFigures, PowerSettings } from "./settings.ts";
 import { WhatIf } from "./what-if.ts";
 import { whyAwake, whyNotWoken } from "./why-not.ts";
 import { worthOf } from "./worth.ts";
+import { RestartRoom } from "./restart-room.ts";
+import { withGroups } from "../balance/vm-groups.ts";
+import { asIfAwake } from "../host/availability.ts";
+import { minGainByThreshold } from "../balance/rounds.ts";
 
 export interface PowerInput extends ClusterInput {
   readonly settings: PowerSettings;
@@ -39,6 +43,8 @@ export interface PowerInput extends ClusterInput {
   readonly hosts: ReadonlyMap<HostName, PoweredHost>;
   /** Reason to keep all hosts awake, such as the schedule; null: none. */
   readonly allAwake: string | null;
+  /** Set while VMs wait for a host. No host enters standby then. */
+  readonly waiting?: string | undefined;
 }
 
 export function planPower(input: PowerInput): PowerPlan {
@@ -63,6 +69,7 @@ class Planner {
   readonly #input: PowerInput;
   readonly #cluster: BalanceCluster;
   readonly #fleet: Fleet;
+  readonly #restarts: RestartRoom;
   readonly #nowMs: number;
   readonly #actions: PowerAction[] = [];
   readonly #held = new Map<HostName, StandbyReason>();
@@ -74,7 +81,8 @@ class Planner {
     this.#nowMs = Date.parse(input.snapshot.takenAt);
     this.#managed = managedHosts(input.snapshot);
     const hosts = input.snapshot.hosts.map((host) => this.#asIfAwake(host));
-    this.#cluster = clusterOf({ ...input, snapshot: { ...input.snapshot, hosts } });
+    this.#cluster = withGroups(clusterOf({ ...input, snapshot: { ...input.snapshot, hosts } }), new Map());
+    this.#restarts = new RestartRoom(input.snapshot, input.arrivals, input.settings.failoverHosts);
     const awake = this.#cluster.hosts.map(({ name, closed }) => closed === null && this.#phaseOf(name) === "awake");
     this.#fleet = new Fleet(this.#cluster.hosts, awake, input.settings);
   }
@@ -131,6 +139,7 @@ class Planner {
       if (!isExpectedAwake(this.#input.hosts.get(name), this.#nowMs)) continue;
       this.#fleet.set(host, true);
       trial.fill(host);
+      this.#restarts.wake(name);
     }
     const able = asleep.filter((host) => this.#canWake(host)).toSorted((one, other) => this.#byWake(one, other));
     let count = 0;
@@ -138,6 +147,7 @@ class Planner {
       const reason = this.#whyNeeded(host) ?? this.#whyWake(demand, trial, host, allAwake);
       if (reason === undefined) continue;
       this.#fleet.set(host, true);
+      this.#restarts.wake(this.#nameOf(host));
       const vms = trial.fill(host);
       const { figures } = this.#poweredAt(host);
       const costsJ = (wattsOf(figures, 1) * figures.wakeMs) / msPerS;
@@ -158,7 +168,7 @@ class Planner {
     if (allAwake !== null) return { kind: "schedule", message: allAwake };
     const shortage = this.#fleet.shortage(demand);
     if (shortage !== undefined) return shortage;
-    return this.#whyRelieve(trial, host);
+    return this.#restarts.whyWake(this.#nameOf(host)) ?? this.#whyRelieve(trial, host);
   }
 
   /**
@@ -197,7 +207,7 @@ class Planner {
       for (const { name } of this.#cluster.hosts) if (this.#phaseOf(name) === "awake") this.#held.set(name, woken);
       return undefined;
     }
-    const demand = this.#demand(outlook.laterThreads);
+    const demand = this.#demand(outlook.laterThreads + sleepMargin * outlook.riseThreads);
     const busyRatio = demand.threads / Math.max(1, this.#fleet.threads);
     const open = this.#cluster.hosts.flatMap(({ name }, host) => {
       if (this.#fleet.awake[host] !== 1) return [];
@@ -220,7 +230,8 @@ class Planner {
 
   /** Rising demand may continue to rise, so no host enters standby for a while after another one woke. */
   #justWoken(): StandbyReason | undefined {
-    const { hosts, settings } = this.#input;
+    const { hosts, settings, waiting } = this.#input;
+    if (waiting !== undefined) return { kind: "under-way", message: waiting };
     for (const { host, standby } of hosts.values()) {
       // A failed network check lasts until a person repairs the network, so the plan does not wait for that host.
       if (standby?.phase === "waking" || (standby?.phase === "checking" && standby.why === null))
@@ -259,10 +270,9 @@ class Planner {
       steps: outlook.steps,
       leastMs: limits.shortestSleepMs,
     });
-    const why = whyNotWorth(worth, outlook.laterThreads);
+    const why = whyNotWorth(worth, this.#fleet.threads) ?? this.#restarts.tryToSleep(this.#nameOf(host), emptied.moves);
     if (why !== undefined) {
-      // Mark the host as awake again. Its VMs stay on their new hosts in the simulation, which does not affect the next
-      // candidates.
+      emptied.undo();
       this.#fleet.set(host, true);
       return why;
     }
@@ -271,7 +281,7 @@ class Planner {
       kind: "idle",
       message: `without it, the others are ${busy} busy with the expected demand`,
     } as const;
-    this.#actions.push({ host: this.#nameOf(host), action: "standby", reason, vms: emptied.vms, ...worth });
+    this.#actions.push({ host: this.#nameOf(host), action: "standby", reason, vms: emptied.moves.length, ...worth });
     return undefined;
   }
 
@@ -320,7 +330,7 @@ class Planner {
 
   #whatIf(threads: number): WhatIf {
     const factor = threads / Math.max(epsilon, this.#input.outlook.nowThreads);
-    return new WhatIf(this.#cluster, this.#fleet.awake, Math.max(1, factor), this.#maxHostCpuRatio);
+    return new WhatIf(this.#cluster, this.#fleet.awake, Math.max(1, factor), this.#maxHostCpuRatio, maxMemoryRatio);
   }
 
   /** Maximum CPU use of a single host. It may be far above the mean. */
@@ -344,18 +354,21 @@ class Planner {
 
   /**
    * Sorts hosts to wake: first those that wake without an operator, then those that slept least often today, then those
-   * with the most threads per watt.
+   * with the most threads per watt. Equal hosts take turns.
    */
   #byWake(one: number, other: number): number {
     const manual = (host: number): number =>
       Number(this.#input.hosts.get(this.#nameOf(host))?.automation !== "automatic");
     const slept = (host: number): number => this.#input.hosts.get(this.#nameOf(host))?.standby?.slept.length ?? 0;
+    const sinceMs = (host: number): number =>
+      Date.parse(this.#input.hosts.get(this.#nameOf(host))?.standby?.since ?? longAgo);
     const threadsPerWatt = (host: number): number =>
       (this.#cluster.hosts[host]?.threads ?? 0) / Math.max(1, this.#poweredAt(host).figures.peakWatts);
     return (
       manual(one) - manual(other) ||
       slept(one) - slept(other) ||
       threadsPerWatt(other) - threadsPerWatt(one) ||
+      sinceMs(one) - sinceMs(other) ||
       one - other
     );
   }
@@ -377,14 +390,7 @@ class Planner {
     const standby = powered?.standby;
     if (host.figures === null || standby === undefined) return host;
     if (standby.phase !== "asleep" && !isExpectedAwake(powered, this.#nowMs)) return host;
-    const { figures } = host;
-    return {
-      ...host,
-      reach: { kind: "up" },
-      maintenance: standby.staysInMaintenance ? host.maintenance : "no",
-      holds: host.holds?.filter(({ by }) => by !== "power"),
-      figures: { ...figures, cpuUsedRatio: 0, memoryFreeMiB: figures.memoryMiB },
-    };
+    return standby.staysInMaintenance ? { ...asIfAwake(host), maintenance: host.maintenance } : asIfAwake(host);
   }
 }
 
@@ -410,9 +416,9 @@ function whyNotWorth(
       kind: "worth",
       message: `it would be needed again in ${minutes} min; standby saves ${kilojoules(savesJ)} and costs ${kilojoules(costsJ)}`,
     };
-  const maxRiskThreadS = (threads * sleepMs * maxUnmetShare) / msPerS;
+  const maxRiskThreadS = (threads * Math.min(sleepMs, limits.sleepRiskMs) * maxUnmetShare) / msPerS;
   if (riskThreadS <= maxRiskThreadS) return undefined;
-  const message = `during its standby (${minutes} min), VMs might lack ${riskThreadS.toFixed(1)} thread-seconds of CPU time; the maximum is ${maxRiskThreadS.toFixed(1)}`;
+  const message = `before it could be woken again, VMs might lack ${riskThreadS.toFixed(1)} thread-seconds of CPU time; the maximum is ${maxRiskThreadS.toFixed(1)}`;
   return { kind: "forecast", message };
 }
 
@@ -436,6 +442,8 @@ const longAgo = "1970-01-01T00:00:00.000Z";
 const msPerS = 1_000;
 const epsilon = 1e-9;
 /** Minimum gain of the score. Load balancing requires the same gain for a move at its default threshold. */
-const minReliefGain = 42;
+const minReliefGain = minGainByThreshold[3];
+/** Share of a sudden rise that must not wake the host again. The more the demand jumps, the later hosts sleep (`bench traces`). */
+const sleepMargin = 0.25;
 const minSavingsRatio = 2;
 const maxUnmetShare = 0.0001;

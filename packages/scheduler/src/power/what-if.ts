@@ -6,9 +6,18 @@ import type { BalanceCluster } from "../balance/cluster.ts";
 import { PressureTable } from "../balance/pressure-table.ts";
 import { limits } from "../limits.ts";
 import { VmsByHost } from "../search/vms-by-host.ts";
+import { fullnessPoints } from "../balance/points-lost.ts";
+import { minGainByThreshold } from "../balance/rounds.ts";
+import { sumOf } from "../sum-of.ts";
+import type { Arrival } from "../evacuation/arrival.ts";
 
 export type Emptied =
-  | { readonly kind: "emptied"; readonly vms: number; readonly memoryMiB: number }
+  | {
+      readonly kind: "emptied";
+      readonly moves: readonly Pick<Arrival, "vm" | "target">[];
+      readonly memoryMiB: number;
+      readonly undo: () => void;
+    }
   | { readonly kind: "held"; readonly vm: string; readonly why: string };
 
 export class WhatIf {
@@ -18,15 +27,18 @@ export class WhatIf {
   /** Awake hosts, as 1 at the index of the host. The caller owns this array and changes it between calls. */
   readonly #awake: Uint8Array;
   readonly #maxCpuRatio: number;
+  readonly #maxMemoryRatio: number;
 
   /**
    * @param factor expected demand divided by current demand.
    * @param maxCpuRatio maximum CPU use of a host, 0 to 1. No VM moves to a host that would exceed it.
+   * @param maxMemoryRatio the same for its memory demand, because load balancing would relieve a fuller host at once.
    */
-  constructor(cluster: BalanceCluster, awake: Uint8Array, factor: number, maxCpuRatio: number) {
+  constructor(cluster: BalanceCluster, awake: Uint8Array, factor: number, maxCpuRatio: number, maxMemoryRatio: number) {
     this.#cluster = cluster;
     this.#awake = awake;
     this.#maxCpuRatio = maxCpuRatio;
+    this.#maxMemoryRatio = maxMemoryRatio;
     const vms = cluster.vms.map((vm) => ({ ...vm, threads: vm.threads * factor, resting: null }));
     this.#table = new PressureTable(
       { ...cluster, vms },
@@ -44,22 +56,38 @@ export class WhatIf {
     return this.#table.cpuRatioOf(host);
   }
 
-  /** Moves all VMs of the host to the hosts with the most room. If one VM does not fit, all of them return. */
+  /** Moves each VM of the host to its cheapest target. If one VM cannot leave, all of them return. */
   empty(host: number): Emptied {
+    const { vms, hosts } = this.#cluster;
     const done: { readonly vm: number; readonly target: number }[] = [];
-    let memoryMiB = 0;
-    for (const vm of this.#vmsOf(host)) {
-      const target = this.#mostRoom(vm, host);
-      const moved = this.#cluster.vms[vm];
-      if (target < 0) {
-        for (const back of done.toReversed()) this.#move(back.vm, back.target, host);
-        return { kind: "held", vm: moved?.vm.name ?? "a VM", why: "no other awake host has room for it" };
-      }
+    const undo = (): void => {
+      for (const { vm, target } of done.toReversed()) this.#move(vm, target, host);
+    };
+    const held = (vm: number, why: string): Emptied => {
+      undo();
+      return { kind: "held", vm: vms[vm]?.vm.name ?? "a VM", why };
+    };
+    const traffic = new Map(this.#vmsOf(host).map((vm) => [vm, this.#table.trafficPointsAt(vm, host)]));
+    for (const vm of traffic.keys()) {
+      const target = this.#cheapest(vm, host);
+      if (target < 0) return held(vm, "no other awake host has room for it");
       this.#move(vm, host, target);
       done.push({ vm, target });
-      memoryMiB += moved?.memoryMiB ?? 0;
     }
-    return { kind: "emptied", vms: done.length, memoryMiB };
+    // Standby must not cause a detour that load balancing would end.
+    for (const { vm, target } of done)
+      if (this.#table.trafficPointsAt(vm, target) - (traffic.get(vm) ?? 0) >= minGainByThreshold[3])
+        return held(
+          vm,
+          `on ${hosts[target]?.name}, it would exchange ${this.#table.detourOf(vm, target) ?? "more traffic over the switches"}`,
+        );
+    const moves = done.flatMap(({ vm, target }) => {
+      const [moved, name] = [vms[vm], hosts[target]?.name];
+      return moved === undefined || name === undefined
+        ? []
+        : [moved.vm, ...moved.others].map(({ id }) => ({ vm: id, target: name }));
+    });
+    return { kind: "emptied", moves, memoryMiB: sumOf(done, ({ vm }) => vms[vm]?.memoryMiB ?? 0), undo };
   }
 
   /**
@@ -100,16 +128,18 @@ export class WhatIf {
     return busiest;
   }
 
-  /** Calculates the score only for hosts with more room than the best one so far, because this is slow. */
-  #mostRoom(vm: number, source: number): number {
-    const asks = this.#cluster.vms[vm]?.threads ?? 0;
+  #cheapest(vm: number, source: number): number {
+    const { threads: asks = 0, demandMiB = 0 } = this.#cluster.vms[vm] ?? {};
     let [best, least] = [-1, Infinity];
     for (let host = 0; host < this.#table.hostCount; host += 1) {
       if (host === source || this.#awake[host] !== 1) continue;
       const cpuRatio = this.cpuRatioOf(host) + asks / (this.#cluster.hosts[host]?.threads ?? 1);
-      const fill = Math.max(cpuRatio / this.#maxCpuRatio, this.#table.memoryRatioOf(host));
-      if (cpuRatio > this.#maxCpuRatio || fill >= least || this.#table.scoreAfter(vm, host) === Infinity) continue;
-      [best, least] = [host, fill];
+      const memoryRatio =
+        this.#table.memoryDemandRatioOf(host) + demandMiB / (this.#cluster.hosts[host]?.memoryMiB ?? 1);
+      if (cpuRatio > this.#maxCpuRatio || memoryRatio > this.#maxMemoryRatio) continue;
+      const fullness = fullnessPoints(cpuRatio, this.#table.memoryRatioOf(host));
+      const cost = this.#table.scoreAfter(vm, host, least - fullness) + fullness;
+      if (cost < least) [best, least] = [host, cost];
     }
     return best;
   }

@@ -31,7 +31,7 @@ export function worthOf({ figures, movedMiB, leftThreads, highRatio, steps, leas
     savesJ: ((idleWatts - asleepWatts) * sleepMs) / msPerS,
     costsJ: switchingJ + (movedMiB / copiedMiBps) * moveWatts,
     riskThreadS: riskOf(
-      steps.filter(({ afterMs }) => afterMs <= sleepMs),
+      steps.filter(({ afterMs }) => afterMs <= Math.min(sleepMs, limits.sleepRiskMs)),
       leftThreads,
       wakeMs,
     ),

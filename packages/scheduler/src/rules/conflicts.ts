@@ -40,6 +40,8 @@ export function effectsOf(
 
 function byPrecedence(one: Rule, other: Rule): number {
   if (one.level !== other.level) return one.level === "must" ? -1 : 1;
+  // Trunkline cannot suspend the rule of a manager.
+  if ((one.manager === undefined) !== (other.manager === undefined)) return one.manager === undefined ? 1 : -1;
   if (one.createdAt !== other.createdAt) return one.createdAt < other.createdAt ? -1 : 1;
   return one.name < other.name ? -1 : Number(one.name > other.name);
 }

@@ -2,8 +2,12 @@
  * Counts how far a placement breaks rules. Each move updates only the rules of its VM. A breach is a VM that would have
  * to move for the rule to hold. `together`: all VMs except those on the host with most of them. `apart`: all but one VM
  * on each host. `on`, `off`: each VM on a forbidden host. Pure.
+ *
+ * A should rule `apart` costs points for each pair of VMs on one host, so that it spreads them as far as it can. It is
+ * kept if they are spread evenly over all hosts.
  */
 import type { PlaceRuleKind, RuleLevel } from "@trunkline/model";
+import { sumOf } from "../sum-of.ts";
 
 export interface CountedRule {
   readonly kind: PlaceRuleKind;
@@ -33,6 +37,8 @@ export class RuleCounts {
   readonly #rulesOf: Int32Array;
   readonly #counts: Int32Array;
   readonly #breaches: Int32Array;
+  /** What the points of each rule are counted for: breaches, or pairs of VMs. */
+  readonly #charged: Int32Array;
   #points = 0;
   #mustBreaches = 0;
 
@@ -46,6 +52,7 @@ export class RuleCounts {
     this.#rulesOf = new Int32Array(this.#first.at(-1) ?? 0);
     this.#counts = new Int32Array(rules.length * hostCount);
     this.#breaches = new Int32Array(rules.length);
+    this.#charged = new Int32Array(rules.length);
     const next = this.#first.slice();
     for (const [rule, { vms }] of rules.entries())
       for (const vm of vms) {
@@ -96,7 +103,10 @@ export class RuleCounts {
     let most = 0;
     for (let at = this.#first[vm] ?? 0; at < (this.#first[vm + 1] ?? 0); at += 1) {
       const rule = this.#rulesOf[at] ?? 0;
-      if (this.breaches(rule) > 0) most += rulePoints[this.#rule(rule).level];
+      const { kind, level } = this.#rule(rule);
+      const isSpread = kind === "apart" && level === "should";
+      const steps = isSpread ? Math.max(0, this.#count(rule, this.#hosts[vm] ?? -1) - 1) : 1;
+      if (this.breaches(rule) > 0) most += steps * rulePoints[level];
     }
     return most;
   }
@@ -104,10 +114,11 @@ export class RuleCounts {
   moreBreaches(rule: number, vm: number, target: number): number {
     const source = this.#hosts[vm] ?? -1;
     if (source === target) return 0;
-    const { kind, isOpen } = this.#rule(rule);
+    const { kind, level, isOpen } = this.#rule(rule);
     if (kind === "on" || kind === "off") return (source < 0 ? 1 : (isOpen[source] ?? 0)) - (isOpen[target] ?? 0);
     if (kind === "apart") {
       if (source >= 0 && this.#placeOf(rule, source) === this.#placeOf(rule, target)) return 0;
+      if (level === "should") return this.#count(rule, target) - Math.max(0, this.#count(rule, source) - 1);
       return Number(this.#count(rule, target) >= 1) - Number(this.#count(rule, source) >= 2);
     }
     return this.#together(rule, vm, target) - this.breaches(rule);
@@ -119,7 +130,7 @@ export class RuleCounts {
     for (let at = this.#first[vm] ?? 0; at < (this.#first[vm + 1] ?? 0); at += 1) {
       const rule = this.#rulesOf[at] ?? 0;
       if (source >= 0) add(this.#counts, rule * this.#hostCount + this.#placeOf(rule, source), -1);
-      add(this.#counts, rule * this.#hostCount + this.#placeOf(rule, host), 1);
+      if (host >= 0) add(this.#counts, rule * this.#hostCount + this.#placeOf(rule, host), 1);
       this.#recount(rule);
     }
   }
@@ -127,22 +138,25 @@ export class RuleCounts {
   #recount(rule: number): void {
     const { kind, vms, level, isOpen } = this.#rule(rule);
     let breaches = 0;
+    let pairs: number | undefined;
     if (kind === "together") breaches = this.#together(rule, -1, -1);
     else if (kind === "apart") {
-      const taken = new Set<number>();
+      const counts = new Map<number, number>();
       for (const vm of vms) {
         const host = this.#hosts[vm] ?? -1;
-        if (host < 0) continue;
-        const place = this.#placeOf(rule, host);
-        breaches += Number(taken.has(place));
-        taken.add(place);
+        if (host >= 0) counts.set(this.#placeOf(rule, host), this.#count(rule, host));
       }
+      const { places } = this.#rule(rule);
+      const placeCount = level === "must" ? Infinity : places === undefined ? this.#hostCount : new Set(places).size;
+      breaches = movesToSpread([...counts.values()], placeCount);
+      if (level === "should") pairs = sumOf([...counts.values()], (count) => (count * (count - 1)) / 2);
     } else
       for (const vm of vms) {
         const host = this.#hosts[vm] ?? -1;
         breaches += Number(host >= 0 && isOpen[host] !== 1);
       }
-    this.#points += (breaches - this.breaches(rule)) * rulePoints[level];
+    this.#points += ((pairs ?? breaches) - (this.#charged[rule] ?? 0)) * rulePoints[level];
+    this.#charged[rule] = pairs ?? breaches;
     if (level === "must") this.#mustBreaches += breaches - this.breaches(rule);
     this.#breaches[rule] = breaches;
   }
@@ -174,6 +188,14 @@ export class RuleCounts {
     if (found === undefined) throw new RangeError(`there is no rule ${rule}`);
     return found;
   }
+}
+
+/** Number of VMs that must move until no two places differ by more than one VM. */
+function movesToSpread(counts: readonly number[], places: number): number {
+  const vms = sumOf(counts, (count) => count);
+  const each = Math.floor(vms / places);
+  const above = (most: number): number => sumOf(counts, (count) => Math.max(0, count - most));
+  return Math.max(above(each + 1), above(each) - (vms % places));
 }
 
 function accumulate(counts: Int32Array): void {

@@ -68,7 +68,9 @@ export class RuleIndex {
         if (emptied.has(vm.host)) this.#leaving.set(vm.id, vm);
         else this.#hostOf.set(vm.id, vm.host);
       }
-      for (const { vm, target } of arrivals) this.#depart(vm, target);
+      // A VM that is off arrives without memory, unless it starts there.
+      for (const { vm, target, memoryMiB } of arrivals)
+        if (memoryMiB > 0 || this.#hostOf.has(vm) || this.#leaving.has(vm)) this.#depart(vm, target);
     }
     const places = Int32Array.from(ids, (id) => this.#hostIndex(this.#hostOf.get(id)));
     const counted = countedRules(this.#counted, this.#vmIndexes, this.#hostNames, this.domains);
@@ -105,7 +107,10 @@ export class RuleIndex {
       severity: rule.level === "must" && (isAutomatic || !isOfVmsOnly(rule)) ? "block" : "warn",
       subject: name,
       message: breakingText(rule, { id, name }, target, this.#view),
-      fix: `trunkline rule disable ${rule.name}${isOfVmsOnly(rule) ? ", or move the others first" : ""}`,
+      fix:
+        rule.manager !== undefined
+          ? `change the rule in ${rule.createdBy}`
+          : `trunkline rule disable ${rule.name}${isOfVmsOnly(rule) ? ", or move the others first" : ""}`,
     }));
     for (const rule of this.#excluding(id, target))
       if (!broken.includes(rule))
@@ -122,7 +127,21 @@ export class RuleIndex {
   }
 
   forbids(vm: { readonly id: VmId; readonly name: string }, target: HostName): CheckResult | undefined {
+    if (this.costOf(vm.id, target) !== Infinity) return undefined;
     return this.checks(vm, target, true).find(({ severity }) => severity === "block");
+  }
+
+  /** Runs `judge` as if these VMs had no host, so that VMs that move together do not hold each other back. */
+  without(vms: readonly { readonly id: VmId }[], judge: () => void): void {
+    const placeAll = (hostOf: (id: VmId) => number): void => {
+      for (const { id } of vms) {
+        const index = this.#vmIndexes.get(id);
+        if (index !== undefined) this.#counts.place(index, hostOf(id));
+      }
+    };
+    placeAll(() => -1);
+    judge();
+    placeAll((id) => this.#hostIndex(this.#hostOf.get(id)));
   }
 
   /** Change of the rule points if the VM moves, see `rulePoints`; infinite: a must rule forbids it. */
@@ -190,7 +209,6 @@ export class RuleIndex {
   }
 
   #depart(vm: VmId, target: HostName): void {
-    if (!this.#hostOf.has(vm) && !this.#leaving.has(vm)) return;
     this.#leaving.delete(vm);
     this.#hostOf.set(vm, target);
   }

@@ -1,3 +1,4 @@
+import { ruleMembers } from "@trunkline/model";
 import type { BalanceAutomation, HostName, Rule, RuleKind, RuleVm, VmId } from "@trunkline/model";
 import { limits } from "../limits.ts";
 import { placesOf } from "./domains.ts";
@@ -22,8 +23,9 @@ export function ruleText({
   vms,
   hosts,
   per,
-}: Pick<Rule, "kind" | "level" | "vms" | "hosts" | "per">): string {
-  const vmNames = listed(vms.map(({ name }) => name));
+  patterns,
+}: Pick<Rule, "patterns" | "kind" | "level" | "vms" | "hosts" | "per">): string {
+  const vmNames = listed(ruleMembers({ vms, patterns }));
   if (kind === "together") return `${vmNames} ${level} share one host`;
   if (kind === "apart")
     return `${vmNames} ${level} run ${per === "domain" ? "in separate fault domains" : "on separate hosts"}`;

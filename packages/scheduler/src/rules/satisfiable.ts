@@ -33,7 +33,8 @@ export function satisfiable(
     }
     if (kind !== "apart") continue;
     if (new Set(concerned).size < concerned.length) return false;
-    apart.push({ groups: concerned, placeOf: placesOf(rule, domains) });
+    // A should rule spreads its VMs over as many hosts as there are.
+    if (rule.level === "must") apart.push({ groups: concerned, placeOf: placesOf(rule, domains) });
   }
   for (const group of new Set([...choices.keys(), ...apart.flatMap(({ groups: concerned }) => concerned)]))
     if (choicesOf(group).size === 0) return false;
@@ -46,11 +47,14 @@ export function satisfiable(
  * Decides without a search whether a rule that shares no VM with another rule can be satisfied. Returns undefined if
  * the rule needs a search.
  */
-function satisfiableAlone({ kind, per, vms, hosts: named }: Rule, hosts: ReadonlySet<HostName>): boolean | undefined {
+function satisfiableAlone(
+  { kind, level, per, vms, hosts: named }: Rule,
+  hosts: ReadonlySet<HostName>,
+): boolean | undefined {
   if (vms.length === 0) return true;
   if (kind === "on") return named.some((host) => hosts.has(host));
   if (kind === "off") return named.length < hosts.size ? true : undefined;
-  if (kind !== "apart") return true;
+  if (kind !== "apart" || level === "should") return true;
   const isEachOnce = new Set(vms.map(({ id }) => id)).size === vms.length;
   return per === "domain" ? undefined : isEachOnce && vms.length <= hosts.size;
 }

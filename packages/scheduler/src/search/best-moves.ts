@@ -39,6 +39,7 @@ export class BestMoves {
    * target is tried first.
    */
   readonly #hasTriedAll: Uint8Array;
+  #emptiest: number | undefined;
 
   constructor(table: ScoreTable, minGain = 0) {
     this.#table = table;
@@ -105,6 +106,7 @@ export class BestMoves {
     this.#hosts[vm] = host;
     this.#likely?.changed(left, host);
     this.#isFresh.fill(0);
+    this.#emptiest = undefined;
     this.#hasTriedAll[vm] = 0;
     for (let other = this.#byHost.first(left); other >= 0; other = this.#byHost.next(other)) {
       const most = table.mostGain(other);
@@ -128,6 +130,7 @@ export class BestMoves {
     this.#targets.set(targets);
     this.#isFresh.set(isFresh);
     this.#likely?.allChanged();
+    this.#emptiest = undefined;
     for (let vm = 0; vm < this.#table.vmCount; vm += 1) {
       const host = this.#table.hostOf(vm);
       if (host !== this.#hosts[vm]) this.#byHost.move(vm, this.#hosts[vm] ?? 0, host);
@@ -189,8 +192,21 @@ export class BestMoves {
     this.#hasTriedAll[vm] = 1;
     const source = this.#table.hostOf(vm);
     const score = this.#table.score();
+    // Of equally good targets, the first one wins.
+    const first = (this.#emptiest ??= this.#mostAttractive());
+    if (first >= 0 && first !== source && this.#offer(vm, first, score)) return;
     for (let target = 0; target < this.#table.hostCount; target += 1)
       if (target !== source && this.#offer(vm, target, score)) return;
+  }
+
+  #mostAttractive(): number {
+    if (this.#likely !== undefined) return this.#likely.at(0);
+    let [best, most] = [-1, -Infinity];
+    for (let host = 0; host < this.#table.hostCount; host += 1) {
+      const preference = this.#table.preference?.(host) ?? -Infinity;
+      if (preference > most) [best, most] = [host, preference];
+    }
+    return best;
   }
 
   /** @returns true if no other target can be better. With much free capacity, this saves evaluating most hosts. */

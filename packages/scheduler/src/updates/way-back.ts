@@ -1,7 +1,7 @@
 /** QEMU versions during a run: Trunkline moves no VM to an older QEMU, and old ones lack new machine types. */
 import { isOlder } from "@trunkline/model";
 import type { CheckResult, HostName, Snapshot, Version, WaitingUpdate } from "@trunkline/model";
-import type { VerdictOf } from "../evacuation/placement.ts";
+import type { VerdictOf } from "../placement/place-vms.ts";
 
 /** The cluster after the updates of a host. */
 export function withNewQemu(snapshot: Snapshot, host: HostName, updates: readonly WaitingUpdate[]): Snapshot {

@@ -30,6 +30,17 @@ export const fieldSpecs: Readonly<Record<string, FieldSpec>> = {
     unit: "min",
     help: "Plans also consider the usual load of this period, as it was last week or yesterday. 0: only the current load",
   },
+  "balance.hours": {
+    label: "Balancing hours",
+    help: "Such as mon-fri 19:00-07:00. Empty: always. Rules apply at all times.",
+  },
+  "balance.timeZone": { label: "Zone of the balancing hours" },
+  "balance.spreadMemory": { label: "Spread memory evenly", help: "Otherwise, only nearly full hosts are relieved." },
+  "balance.memoryOvercommit": {
+    label: "Assignable memory",
+    unit: "%",
+    help: "Above 100 %, hosts swap or end VMs if the guests use all of their memory.",
+  },
   "storage.automation": {
     label: "Disks of full pools",
     choices: { manual: "Recommend moves", automatic: "Move automatically" },

@@ -12,8 +12,10 @@ export interface Power {
 
 /** Changes the power state of one VM and reports the result. */
 export function usePower(): Power {
-  const power = useAct("vms.power");
   const notify = useNotices();
+  const power = useAct("vms.power", (why) =>
+    notify({ variant: "info", title: why, text: "The VM starts when the host is ready. Keep this tab open." }),
+  );
   return {
     pending: power.isPending ? power.variables.body.action : undefined,
     act: ({ id, name, persistent }, action) =>

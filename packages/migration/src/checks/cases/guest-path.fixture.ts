@@ -1,5 +1,5 @@
 import type { NetworkFilter, VmNic } from "@trunkline/model";
-import type { FirewallRule } from "../../firewall/rules.ts";
+import type { BridgeFirewall, FirewallRule } from "../../firewall/rules.ts";
 import type { MoveFacts } from "../facts.ts";
 import { fabric, networking, nic, noNeeds, vm } from "../facts.fixture.ts";
 import { known, unknown } from "../known.ts";
@@ -28,14 +28,17 @@ const sized = (bytes: number, test: FrameTest, mtu?: number): Change => ({
 const lost = { arrives: known(false), worksOnSource: true };
 const untested = { arrives: unknown("no tcpdump") };
 
-const firewall = (policy: "accept" | "drop", ...rules: readonly FirewallRule[]) =>
-  known({
-    chains: [{ program: "iptables", family: "ip", table: "filter", name: "FORWARD", hook: "forward", policy, rules }],
-    calledBy: { ipv4: ["*"], ipv6: ["*"] },
-    seesVlans: false,
-    seesVlanDevices: false,
-    adoptsConnections: true,
-  });
+const tables = (policy: "accept" | "drop", ...rules: readonly FirewallRule[]): BridgeFirewall => ({
+  chains: [{ program: "iptables", family: "ip", table: "filter", name: "FORWARD", hook: "forward", policy, rules }],
+  calledBy: { ipv4: ["*"], ipv6: ["*"] },
+  seesVlans: false,
+  seesVlanDevices: false,
+  adoptsConnections: true,
+});
+const firewall = (...own: Parameters<typeof tables>) => known(tables(...own));
+const incomplete = (...rules: readonly FirewallRule[]) =>
+  known({ ...tables("drop", ...rules), whyIncomplete: "nft failed" });
+const acceptsAll: FirewallRule = { matches: [], action: { kind: "accept" } };
 const acceptsPort = (["inPort", "outPort"] as const).map((field): FirewallRule => ({
   matches: [{ field, values: ["vnet0"], isNegated: false, text: "" }],
   action: { kind: "accept" },
@@ -86,6 +89,19 @@ export const guestPathCases = (): readonly CheckCase[] => [
   ],
   ["bridge-firewall", "both hosts drop", dropping({ sourceFirewall: firewall("drop") }), "silent"],
   ["bridge-firewall", "the target's rules are unknown", path({ targetFirewall: unknown("no sudo") }), "unknown"],
+  [
+    "bridge-firewall",
+    "a rule accepts everything",
+    dropping({ targetFirewall: firewall("drop", acceptsAll) }),
+    "silent",
+  ],
+  [
+    "bridge-firewall",
+    "one table accepts, another is unread",
+    dropping({ targetFirewall: incomplete(acceptsAll) }),
+    "unknown",
+  ],
+  ["bridge-firewall", "one table drops, another is unread", dropping({ targetFirewall: incomplete() }), "block"],
   ["spanning-tree", "on", path({ portDelayMs: 30_000 }), "warn"],
   ["spanning-tree", "off", path({}), "silent"],
   ["network-filter", "the same rules", filtered(), "pass"],

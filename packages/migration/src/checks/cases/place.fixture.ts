@@ -65,6 +65,9 @@ export const placeCases = (): readonly CheckCase[] => [
   ["job-in-progress", "none", {}, "pass"],
   ["job-in-progress", "a migration", { vm: vm({ job: "migration-out" }) }, "block"],
   ["job-in-progress", "a backup", { vm: vm({ job: "other" }) }, "block"],
+  ["job-in-progress", "a frozen guest", { isGuestFrozen: known(true) }, "block"],
+  ["job-in-progress", "a thawed guest", { isGuestFrozen: known(false) }, "pass"],
+  ["job-in-progress", "a silent guest agent", { isGuestFrozen: unknown("no answer") }, "unknown"],
 ];
 
 const silent = unknown("connection refused");

@@ -3,11 +3,12 @@ import type { ReactNode } from "react";
 import { useNavigate, useParams } from "react-router";
 import {
   hostName,
-  versionText,
+  isInStandby,
   managerProductNames,
   memoryAssignedRatio,
   memoryLeftMiB,
   memoryUsedRatio,
+  versionText,
 } from "@trunkline/model";
 import type { HostObservation, HostSystem } from "@trunkline/model";
 import { LoadCurves, spanOf } from "../../charts/load-curves.tsx";
@@ -177,10 +178,11 @@ function capacityOf(host: HostObservation): readonly (readonly [string, string])
 }
 
 function factsOf(
-  { uri, reach, figures, manager }: HostObservation,
+  { uri, reach, figures, manager, standby }: HostObservation,
   system: HostSystem | undefined,
 ): readonly (readonly [string, ReactNode])[] {
-  const problem = reach.kind === "unreachable" ? [["Unreachable", reach.why] as const] : [];
+  const problem =
+    reach.kind === "unreachable" && !isInStandby({ reach, standby }) ? [["Unreachable", reach.why] as const] : [];
   if (manager !== undefined)
     return [...problem, ["Manager", `${manager.name} (${managerProductNames[manager.product]})`], ["Address", uri]];
   return [

@@ -1,6 +1,6 @@
 import { Button } from "@patternfly/react-core";
 import { useNavigate } from "react-router";
-import { listText, verdictSubjects } from "@trunkline/model";
+import { isInStandby, listText, verdictSubjects } from "@trunkline/model";
 import type { Alarm, ClusterVerdict, HostObservation } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
 import { Panel } from "../../controls/panel.tsx";
@@ -36,8 +36,12 @@ const pageOf = ({ kind, move, vm, host }: Alarm): string => {
 export function ProblemsPanel({ hosts }: { readonly hosts: readonly HostObservation[] }) {
   const alarms = useAnswer("alarms.list", {}, { everyMs: limits.slowRefreshMs });
   const up = hosts.filter(({ reach, manager }) => reach.kind === "up" && manager?.silentSince === undefined).length;
+  const asleep = hosts.filter(isInStandby).length;
   return (
-    <Panel title="Needs attention" beside={`${up} of ${plural(hosts.length, "host")} connected`}>
+    <Panel
+      title="Needs attention"
+      beside={`${up} of ${plural(hosts.length, "host")} connected${asleep === 0 ? "" : `, ${asleep} in standby`}`}
+    >
       <AnswerView answer={alarms} name="alarms">
         {({ items, verdicts = [] }) =>
           items.length === 0 ? (

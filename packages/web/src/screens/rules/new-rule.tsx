@@ -1,4 +1,5 @@
 /** Form for a new or changed rule. Its preview shows the migrations that the rule would cause, and conflicts with other rules. */
+import { ruleMembers } from "@trunkline/model";
 import { Button, Form, FormGroup, FormSelect, FormSelectOption, Alert } from "@patternfly/react-core";
 import { useState } from "react";
 import type { HostName, Rule, RuleKind, RuleLevel, RulePreview } from "@trunkline/model";
@@ -36,7 +37,7 @@ export function NewRule({ vms: picked, edited, onClose }: NewRuleProps) {
   const [name, setName] = useState(edited?.name ?? "");
   const [kind, setKind] = useState<RuleKind>(edited?.kind ?? "apart");
   const [level, setLevel] = useState<RuleLevel>(edited?.level ?? "must");
-  const [vms, setVms] = useState<readonly string[]>(edited?.vms.map((vm) => vm.name) ?? picked);
+  const [vms, setVms] = useState<readonly string[]>(edited === undefined ? picked : ruleMembers(edited));
   const [hosts, setHosts] = useState<readonly HostName[]>(edited?.hosts ?? []);
   const preview = useAct("rules.add");
   const add = useAct("rules.add");

@@ -1,3 +1,4 @@
+import { ruleMembers } from "@trunkline/model";
 import { useNavigate } from "react-router";
 import type { RuleState, RuleStatus } from "@trunkline/model";
 import { ActButton } from "../../controls/act-button.tsx";
@@ -71,8 +72,8 @@ const columns: readonly Column<RuleStatus>[] = [
   { title: "State", cell: ({ state }) => <RuleStateLabel state={state} /> },
   {
     title: "Rule",
-    cell: ({ rule: { vms, kind, level, hosts } }) =>
-      `${vms.map(({ name }) => name).join(", ")} ${level} ${kindTexts[kind]} ${hosts.join(", ")}`.trim(),
+    cell: ({ rule: { vms, patterns, kind, level, hosts } }) =>
+      `${ruleMembers({ vms, patterns }).join(", ")} ${level} ${kindTexts[kind]} ${hosts.join(", ")}`.trim(),
   },
   { title: "Reason", cell: ({ why }) => why.join("; ") },
   {

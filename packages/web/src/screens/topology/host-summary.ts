@@ -1,4 +1,4 @@
-import { memoryUsedRatio } from "@trunkline/model";
+import { isInStandby, memoryUsedRatio } from "@trunkline/model";
 import type { HostObservation } from "@trunkline/model";
 import { percent, plural } from "../../show/units.ts";
 
@@ -15,14 +15,18 @@ const reachTexts = { unreachable: "Unreachable", "not-asked-yet": "Connecting" }
 
 export function hostSummary(host: HostObservation, vms?: readonly unknown[]): HostSummary {
   const { reach, maintenance, figures } = host;
-  const known = reach.kind === "up" ? maintenanceTexts[maintenance] : reachTexts[reach.kind];
+  const known = isInStandby(host)
+    ? "Standby"
+    : reach.kind === "up"
+      ? maintenanceTexts[maintenance]
+      : reachTexts[reach.kind];
   const state = host.manager?.silentSince === undefined ? known : "Data is old";
   const cpuRatio = figures?.cpuUsedRatio ?? null;
   const memoryRatio = memoryUsedRatio(host);
   const count = vms === undefined ? "" : `, ${plural(vms.length, "VM")}`;
   return {
     state,
-    hasProblem: reach.kind === "unreachable",
+    hasProblem: reach.kind === "unreachable" && !isInStandby(host),
     cpuRatio,
     memoryRatio,
     text: `${state}, CPU ${percent(cpuRatio)}, memory ${percent(memoryRatio)}${count}`,

@@ -1,6 +1,6 @@
 import { Button, FormSelect, FormSelectOption, SearchInput, Alert } from "@patternfly/react-core";
 import type { VmSortKey } from "@trunkline/api";
-import { hostName } from "@trunkline/model";
+import { hostName, isInStandby } from "@trunkline/model";
 import type { PowerState, HostObservation, VmEntry, VmPowerAction } from "@trunkline/model";
 import { useRef, useState } from "react";
 import { Link, useSearchParams } from "react-router";
@@ -235,7 +235,9 @@ function Pages({ nextCursor, count, total }: PagesProps) {
 }
 
 function SilentHosts({ hosts }: { readonly hosts: readonly HostObservation[] }) {
-  const silent = hosts.filter(({ reach }) => reach.kind === "unreachable").map(({ name }) => name);
+  const silent = hosts
+    .filter((host) => host.reach.kind === "unreachable" && !isInStandby(host))
+    .map(({ name }) => name);
   if (silent.length === 0) return null;
   return (
     <Alert

@@ -20,9 +20,11 @@ export async function readFirewall(shell: HostShell, signal: AbortSignal): Promi
     const isCalled = Object.values(firewall.calledBy).some((bridges) => bridges.length > 0);
     // Without br_netfilter, only the rare rules for frames apply. They do not justify a doubt about every login without root.
     const isUnread = lacksPermission(answer.stderr) ? isCalled : sections.has("failed");
+    if (!isUnread) return known(firewall);
     // A table that could not be read cannot undo the drop of another table.
     const drops = firewall.chains.some(({ hook, policy }) => hook === "forward" && policy === "drop");
-    return isUnread && !drops ? unknown(errorOutputOf(answer)) : known(firewall);
+    const why = errorOutputOf(answer);
+    return drops ? known({ ...firewall, whyIncomplete: why }) : unknown(why);
   });
 }
 

@@ -1,0 +1,76 @@
+/**
+ * Adds to the snapshot what placement needs and libvirt's surveys lack: caches, overcommitment, the members of rules
+ * with patterns, the stopped VMs of hosts in standby, and the routes of the VMs' traffic.
+ */
+import type { Fabric } from "@trunkline/fabric";
+import { isInStandby } from "@trunkline/model";
+import type { HostName, Snapshot, VmObservation } from "@trunkline/model";
+import { repeat } from "@trunkline/ports";
+import type { World } from "@trunkline/ports";
+import { withFabric, withMatchingVms } from "@trunkline/scheduler";
+import { HostCaches } from "./host-caches.ts";
+
+const pollMs = 30_000;
+
+export interface PlacementFactsOptions {
+  readonly world: World;
+  readonly surveyed: () => Snapshot;
+  readonly memoryOvercommit: () => number;
+  readonly stoppedVmsOf: (host: HostName) => readonly VmObservation[];
+  /** Resolves to undefined if no gateways, sites or flows are known. */
+  readonly readFabric: () => Promise<Fabric | undefined>;
+}
+
+export class PlacementFacts {
+  readonly #options: PlacementFactsOptions;
+  readonly #caches: HostCaches;
+  #fabric: Fabric | undefined;
+  #last: { readonly sources: readonly unknown[]; readonly snapshot: Snapshot } | undefined;
+
+  constructor(options: PlacementFactsOptions) {
+    this.#options = options;
+    this.#caches = new HostCaches(options.world);
+  }
+
+  /** Returns the same object until something changes. */
+  current(): Snapshot {
+    const { surveyed, memoryOvercommit, stoppedVmsOf } = this.#options;
+    const [seen, ratio] = [surveyed(), memoryOvercommit()];
+    const sources = [seen, ratio, this.#caches.readings, this.#fabric];
+    if (this.#last?.sources.every((source, at) => source === sources[at]) === true) return this.#last.snapshot;
+    const { hosts } = this.#caches.addTo(seen);
+    // A controller that started during the standby has never seen these VMs.
+    const asleep = hosts.flatMap((host) => (host.figures === null && isInStandby(host) ? stoppedVmsOf(host.name) : []));
+    const vms = asleep.length === 0 ? seen.vms : [...seen.vms, ...asleep.map((vm) => ({ ...vm, isLastSeen: true }))];
+    const snapshot = withFabric(
+      {
+        ...seen,
+        hosts:
+          ratio === 1
+            ? hosts
+            : hosts.map((host) => ({ ...host, figures: host.figures && { ...host.figures, memoryOvercommit: ratio } })),
+        vms,
+        rules: withMatchingVms(seen.rules, vms),
+      },
+      this.#fabric,
+    );
+    this.#last = { sources, snapshot };
+    return snapshot;
+  }
+
+  /** Never rejects. */
+  async readCaches(): Promise<void> {
+    await this.#caches.read(this.#options.surveyed());
+  }
+
+  /** Never rejects: if the network cannot be read, its last routes apply. */
+  async readRoutes(): Promise<void> {
+    this.#fabric = await this.#options.readFabric().catch(() => this.#fabric);
+  }
+
+  /** Keeps the facts current for decisions that cannot wait for them, such as a failover. */
+  async watch(signal: AbortSignal): Promise<void> {
+    const poll = async (): Promise<void> => void (await Promise.all([this.readCaches(), this.readRoutes()]));
+    await repeat(poll, { clock: this.#options.world.clock, signal, pauseMs: pollMs, onError: () => undefined });
+  }
+}

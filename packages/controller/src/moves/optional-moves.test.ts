@@ -1,0 +1,34 @@
+import { expect, test } from "vitest";
+import { TrunklineError, hostName } from "@trunkline/model";
+import type { World } from "@trunkline/ports";
+import { never, phasesOf } from "../failover/failover.fixture.ts";
+
+const h1 = hostName("h1");
+
+function withUnknownCpus(world: World): World {
+  for (const { name } of world.inventory.hosts)
+    world.hypervisor(name).compareCpu = async () => {
+      throw new TrunklineError("host.failed", "the comparison is not supported");
+    };
+  return world;
+}
+
+test.each([
+  ["known", undefined, 1],
+  ["unknown", withUnknownCpus, 0],
+])(
+  "with %s CPUs, maintenance migrates a VM, and load balancing and standby take no risk",
+  async (_, worldOf, optional) => {
+    await phasesOf(
+      async ({ service, clock, cluster }) => {
+        expect((await service.hosts.previewEvacuation(h1, never)).waves.flat()).toHaveLength(1);
+        await service.rules.add({ name: "away", kind: "off", level: "should", vms: ["web1"], hosts: [h1] }, "ann");
+        expect((await service.balance.plan({ threshold: 3, maxMoves: 10 }, never)).moves).toHaveLength(optional);
+        await service.hosts.changePower(h1, "standby", "ann");
+        await clock.sleep(120_000, never);
+        expect(cluster.runningOn("web1").filter((host) => host !== h1)).toHaveLength(optional);
+      },
+      { worldOf },
+    );
+  },
+);
