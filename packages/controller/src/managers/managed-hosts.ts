@@ -118,7 +118,6 @@ const vmOf = (vm: ManagedVm, manager: HostManager, observedAt: string, isLastSee
   isLastSeen,
 });
 
-/** The rules count as older than all others, because the manager enforces them whatever Trunkline does. */
 export function managedRules({ added, reading }: Cluster): readonly Rule[] {
   if (reading === undefined || reading.rules.length === 0) return [];
   const names = new Map(
@@ -132,7 +131,7 @@ export function managedRules({ added, reading }: Cluster): readonly Rule[] {
     isEnabled,
     name: `${added.name}.${rule.name}`,
     vms: rule.vms.flatMap((id) => (names.has(id) ? [{ id, name: names.get(id) ?? id }] : [])),
-    createdAt: new Date(0).toISOString(),
+    createdAt: added.addedAt,
     createdBy: managerProductNames[reading.product],
     manager: added.name,
   }));

@@ -211,6 +211,18 @@ describe("an evacuation", () => {
   });
 });
 
+it.each([
+  ["pass", "h2"],
+  ["unknown", "h3"],
+] as const)("if the VLAN check of the emptiest host says %s, an evacuation takes %s", (severity, expected) => {
+  const check: CheckResult = { rule: "vlan-trunked", severity, subject: "h2", message: "VLAN 10" };
+  const { waves } = planEvacuation({
+    ...inputOf(snapshot(hosts(3), ["vm1 h1 4096", "vm2 h3 16000"])),
+    verdictOf: (_vm, target) => ({ ...verdictOf(), checks: target === "h2" ? [check] : [] }),
+  });
+  expect(waves[0]?.[0]?.target).toBe(expected);
+});
+
 it("a failover restarts a group on a host with room for all of it", () => {
   const cluster = snapshot([...hosts(2), host("h3", 6_000)], ["vm1 h1 4096", "vm2 h1 4096", "vm3 h2 24000"]);
   const { restarts } = planFailover(inputOf({ ...cluster, rules: rulesOf("together must 1,2") }));
@@ -239,6 +251,14 @@ describe("load balancing", () => {
       held: [{ why: expect.stringContaining("balance.spreadMemory") }],
     });
     expect(balanced(crowded(8, 3_000), { spreadMemory: true }).moves.length).toBeGreaterThanOrEqual(3);
+  });
+
+  it.each([
+    [16_000, false],
+    [500, true],
+  ])("counts memory outside of VMs, such as that of containers: %i MiB are free", (memoryFreeMiB, isRelieved) => {
+    const own = [host("h1", 32_768, { cpuUsedRatio: null, memoryFreeMiB }), ...hosts(2).slice(1)];
+    expect(balanced({ ...crowded(4, 4_000), hosts: own }).moves.length > 0).toBe(isRelieved);
   });
 
   it("spreads a should rule with more VMs than hosts", () => {
