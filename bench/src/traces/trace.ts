@@ -16,7 +16,7 @@ export interface TracedVm {
 
 export const stepMinutes = 5;
 export const stepsPerDay = 288;
-export const tracedDays = 28;
+const tracedDays = 28;
 
 interface TraceIndex {
   readonly stepS: number;

@@ -90,7 +90,7 @@ export { doubtText, faultText } from "./findings/nic-texts.ts";
 export { gatewayDetour } from "./findings/gateway-detour.ts";
 export type { GatewayDetour } from "./findings/gateway-detour.ts";
 export { memberDevices, segmentMembers } from "./layer-two/members.ts";
-export { gatewaysOfNic } from "./findings/nic-gateway.ts";
+export { gatewaysOfNic } from "./gateway/nic-gateway.ts";
 export { bridgeTable } from "./layer-two/bridges.ts";
 export { importError, noteList, sortedBy, sortedFabric } from "./imports/import-result.ts";
 export { disjointSets } from "./layer-two/cycles.ts";

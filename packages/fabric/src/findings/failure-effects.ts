@@ -16,7 +16,7 @@ import type { Path } from "../traffic-path.ts";
 import { isRouter, routersIn } from "../path/routers.ts";
 import { countText, listText } from "../words.ts";
 import type { FindingSeverity } from "./finding.ts";
-import { gatewaysOfNic } from "./nic-gateway.ts";
+import { gatewaysOfNic } from "../gateway/nic-gateway.ts";
 import { ordered } from "./ordered.ts";
 import { peerLinkState } from "./peer-link.ts";
 import { reachBetween } from "./gaps.ts";

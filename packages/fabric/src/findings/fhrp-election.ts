@@ -8,7 +8,7 @@ import { electGateway } from "../gateway/election.ts";
 import { frameReach } from "../gateway/frame-reach.ts";
 import { priorityOf } from "../gateway/priority.ts";
 import type { Finding } from "./finding.ts";
-import { groupText } from "./nic-gateway.ts";
+import { groupText } from "../gateway/nic-gateway.ts";
 import { bothText, listText } from "../words.ts";
 import { ordered } from "./ordered.ts";
 

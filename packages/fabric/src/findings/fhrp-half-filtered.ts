@@ -10,7 +10,7 @@ import type { GatewayBarrier } from "../gateway/barriers.ts";
 import { gatewayBarriers } from "../gateway/barriers.ts";
 import { electGateway } from "../gateway/election.ts";
 import type { Finding } from "./finding.ts";
-import { groupText, macText } from "./nic-gateway.ts";
+import { groupText, macText } from "../gateway/nic-gateway.ts";
 import { listText } from "../words.ts";
 import { endsOf, ordered } from "./ordered.ts";
 

@@ -12,7 +12,7 @@ import type { Break } from "../traffic-path.ts";
 import { countText, figureText, listText } from "../words.ts";
 import { brokenFlows } from "./broken-flows.ts";
 import type { Finding } from "./finding.ts";
-import { gatewaysOfNic } from "./nic-gateway.ts";
+import { gatewaysOfNic } from "../gateway/nic-gateway.ts";
 import { ordered } from "./ordered.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
 

@@ -19,7 +19,7 @@ import { bridgeName, carryGraph, otherEnd, overlayHub } from "./carry-graph.ts";
 import type { CarryEdge } from "./carry-graph.ts";
 import type { Finding } from "./finding.ts";
 import { hiddenBypass } from "./hidden-bypass.ts";
-import { gatewaysOfNic } from "./nic-gateway.ts";
+import { gatewaysOfNic } from "../gateway/nic-gateway.ts";
 import { ordered } from "./ordered.ts";
 
 interface SitePair {

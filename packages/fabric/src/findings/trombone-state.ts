@@ -8,7 +8,7 @@ import type { FabricIndex } from "../fabric-index.ts";
 import type { Endpoint, Gateway, HostRoutePolicy } from "../fabric.ts";
 import type { Finding } from "./finding.ts";
 import { gatewayDetour } from "./gateway-detour.ts";
-import { gatewaysOfNic, gatewayText, siteText } from "./nic-gateway.ts";
+import { gatewaysOfNic, gatewayText, siteText } from "../gateway/nic-gateway.ts";
 import { countText, listText } from "../words.ts";
 import { ordered } from "./ordered.ts";
 

@@ -14,7 +14,7 @@ import { interconnectsOf } from "./announce.ts";
 import { filterChanges } from "./fhrp-half-filtered.ts";
 import type { Finding, FindingFigure } from "./finding.ts";
 import { gatewayDetour } from "./gateway-detour.ts";
-import { gatewaysOfNic, gatewayText, siteText } from "./nic-gateway.ts";
+import { gatewaysOfNic, gatewayText, siteText } from "../gateway/nic-gateway.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
 import { figureText, latencyText, listText, rateText } from "../words.ts";
 import { ordered } from "./ordered.ts";

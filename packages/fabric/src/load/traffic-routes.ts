@@ -7,7 +7,7 @@
 import { remembered } from "@trunkline/model";
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Endpoint, Flow } from "../fabric.ts";
-import { gatewaysOfNic } from "../findings/nic-gateway.ts";
+import { gatewaysOfNic } from "../gateway/nic-gateway.ts";
 import { gatewayChoice } from "../gateway/choice.ts";
 import { knownPath } from "../layer-two/known-path.ts";
 import { flowPaths } from "../path/flow-path.ts";

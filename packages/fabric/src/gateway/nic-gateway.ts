@@ -1,7 +1,7 @@
 import { parseInterfaceAddress } from "../address/ip.ts";
 import type { FabricIndex } from "../fabric-index.ts";
 import type { Gateway, Nic } from "../fabric.ts";
-import { virtualMac } from "../gateway/virtual-mac.ts";
+import { virtualMac } from "./virtual-mac.ts";
 
 /**
  * Returns the gateway that the NIC names, or the only gateway of its segment. Otherwise returns the only gateway of
