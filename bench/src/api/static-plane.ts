@@ -92,7 +92,7 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
       find: refuse,
       list: async () => [],
     },
-    hostPlans: { compatibility: refuse, failover: refuse, standby: refuse },
+    hostPlans: { compatibility: refuse, cpuBaseline: refuse, failover: refuse, standby: refuse },
     fabric: {
       read: refuse,
       readWithHosts: refuse,

@@ -41,7 +41,8 @@ async function movesIn(lab: Lab, count: number, { args, log, signal }: BenchOpti
   await lab.loadGuest(vm, { bufferMiB: 164, workingSetMiB: 8, rateMiBps: 1 });
   const state = join(lab.plan.folder, "bench-distance");
   mkdirSync(state, { recursive: true });
-  const chosen = args["connections"] === undefined ? [] : ["--connections", args["connections"]];
+  const chosen =
+    args["connections"] === undefined ? ["--transport", "parallel"] : ["--connections", args["connections"]];
   const moves: FarMove[] = [];
   while (moves.length < count) {
     const source = (await lab.status()).vms.find(({ name }) => name === vm)?.host;

@@ -28,3 +28,4 @@ export type { VmPlane } from "./plane/vm-plane.ts";
 export { controllerLimits } from "./limits.ts";
 export type { CollectorStats } from "./metrics/collector-stats.ts";
 export type { HostLag } from "./metrics/collector-stats.ts";
+export { readProcessors } from "./host-requests/cpu-baseline.ts";

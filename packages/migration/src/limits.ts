@@ -28,7 +28,7 @@ export const limits = {
   connections: 8,
   predictedRounds: 10_000,
   /**
-   * A copy is cancelled after sending its memory this many times, but not before `endlessMs`: a small guest that is
+   * A copy is cancelled after sending its memory this many times at one throttle, but not before `endlessMs`: a small guest that is
    * throttled step by step can take that long.
    */
   endlessCopies: 10,
@@ -40,8 +40,6 @@ export const limits = {
    * rate.
    */
   stalledMs: 120_000,
-  /** Maximum number of samples of a copy that later predictions use: four hours, four per second. */
-  tracedSamples: 57_600,
   /** Maximum number of points in the stored curve of a copy: a few kilobytes. */
   curvePoints: 64,
   /** Interval between queries for the progress of a disk copy, and while its host does not answer. */

@@ -3,6 +3,10 @@ export interface HostEquipment {
   /** libvirt's TPM backends that the host supports: `emulator`, `passthrough`. */
   readonly tpmBackends: readonly string[];
   readonly cpus?: readonly number[];
+  /** Running VMs that have a vCPU pinned to one of the VM's dedicated processors. */
+  readonly pinnedVms?: readonly string[];
+  /** Frequency of the time stamp counter, if the processor cannot scale it. */
+  readonly fixedTscHz?: number | undefined;
   readonly numaNodes?: readonly HostNumaNode[];
   readonly secrets?: readonly HostSecret[];
   readonly networkFilters?: readonly string[];

@@ -7,6 +7,14 @@ export interface VmNeeds {
   readonly hasSerialPort?: boolean;
   /** Host processors that the VM is pinned to; empty: not pinned. */
   readonly hostCpus: readonly number[];
+  /** Host processors to which a vCPU is pinned alone. Absent: none. */
+  readonly dedicatedCpus?: readonly number[];
+  /** The hardware clock starts with the local time of the host. */
+  readonly hasLocalTime?: boolean;
+  /** Fixed frequency of the time stamp counter. */
+  readonly tscHz?: number;
+  /** Hyper-V in the guest may ask to be notified of migrations. */
+  readonly hasReenlightenment?: boolean;
   /** NUMA nodes of the host that must provide the memory; an empty list allows all nodes. */
   readonly hostNumaNodes: readonly number[];
   /** Size of the VM's huge pages; 0: the host's default size. */

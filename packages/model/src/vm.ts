@@ -26,6 +26,8 @@ export type DomainState =
       readonly power: PowerState;
       readonly reason: PowerReason;
       readonly job: JobKind;
+      /** The VM is off after an orderly shutdown. Absent: no, or unknown. */
+      readonly hasShutDown?: boolean;
     }
   | { readonly kind: "unreachable"; readonly why: string };
 
@@ -102,6 +104,8 @@ export interface GuestCpu {
   readonly mode: string;
   readonly threadsPerSocket: number;
   readonly features: readonly string[];
+  /** Features that the definition turns off. */
+  readonly hiddenFeatures?: readonly string[];
 }
 
 export interface HostFacts {

@@ -9,10 +9,11 @@
  *    migration.
  * 5. Queries work during a transfer of the same host.
  */
-import type { CpuComparison } from "@trunkline/migration";
+import type { CpuComparison, HostProcessor, RunningEmulator } from "@trunkline/migration";
 import type {
   ConsoleKind,
   CpuControl,
+  CpuDefinition,
   DirtySample,
   DiskBacking,
   GuestSigns,
@@ -56,6 +57,12 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
   facts(signal: AbortSignal): Promise<HostFacts>;
   offers(arch: string, signal: AbortSignal): Promise<EmulatorOffer>;
   compareCpu(vm: VmDescription, signal: AbortSignal): Promise<CpuComparison>;
+  /** Undefined if the hypervisor has no model for the host's processor. */
+  processor?(guests: GuestKind, signal: AbortSignal): Promise<HostProcessor | undefined>;
+  /** Returns the best CPU that this host and the given processors, which have its vendor, can all offer. */
+  commonCpu?(guests: GuestKind, processors: readonly HostProcessor[], signal: AbortSignal): Promise<CpuDefinition>;
+  /** Asks the VM's QEMU process. Do not call this for a VM that is off or has a job. */
+  runningEmulator?(vm: VmId, signal: AbortSignal): Promise<RunningEmulator>;
 
   networks(signal: AbortSignal): Promise<readonly VirtualNetwork[]>;
   equipment(vm: VmDescription, signal: AbortSignal): Promise<HostEquipment>;
@@ -165,6 +172,9 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
 
   close(): Promise<void>;
 }
+
+/** An empty `emulator` stands for the default of the host. */
+export type GuestKind = Pick<VmDescription, "arch" | "accelerator" | "emulator">;
 
 export interface RegisteredVlans {
   /** The NIC's current address, which the guest may have changed. */
@@ -276,6 +286,8 @@ export interface TransferProgress {
   readonly rateBps: number | undefined;
   readonly round: number;
   readonly dirtyRateBps: number | undefined;
+  /** Percentage of CPU time that auto-converge takes from the guest. Absent: none. */
+  readonly throttle?: number | undefined;
   readonly disks?: { readonly totalBytes: number; readonly remainingBytes: number };
 }
 

@@ -362,6 +362,7 @@ const checkingOperations: ReadonlySet<OperationId> = new Set<OperationId>([
   "batches.create",
   "maintenance.change",
   "compatibility.show",
+  "compatibility.baseline",
   "managers.add",
   "managers.record",
 ]);

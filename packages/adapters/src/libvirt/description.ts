@@ -41,6 +41,7 @@ const guestCpuOf = ({ mode, threadsPerSocket = 1, features }: DomainCpu): GuestC
   mode,
   threadsPerSocket,
   features: features.flatMap(({ name, policy }) => (policy === "disable" || policy === "forbid" ? [] : [name])),
+  hiddenFeatures: features.flatMap(({ name, policy }) => (policy === "disable" ? [name] : [])),
 });
 
 function nicOf(nic: DomainNic): VmNic {

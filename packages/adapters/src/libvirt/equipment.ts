@@ -2,10 +2,20 @@
  * Reads the host resources that a VM requires, as listed by `virsh domcapabilities`, `capabilities`, `freepages --all`,
  * `secret-list` and `nwfilter-list`. Only resources used by the VM are queried.
  */
-import { parseCapabilities, parseDomainCapabilities } from "@trunkline/libvirt";
+import {
+  attribute,
+  find,
+  listDomainsFlags,
+  parseCapabilities,
+  parseDomain,
+  parseDomainCapabilities,
+  parseXml,
+  remoteErrorCode,
+} from "@trunkline/libvirt";
 import type { Connection, NumaCell } from "@trunkline/libvirt";
 import { messageOf } from "@trunkline/model";
 import type { HostEquipment, HostNumaNode, VmDescription } from "@trunkline/model";
+import { eachOf } from "./each-of.ts";
 import { remoteCodeOf } from "./errors.ts";
 import { readFilters } from "./network-filters.ts";
 
@@ -18,12 +28,14 @@ export async function equipmentFor(
   const isTied = (needs?.hostCpus.length ?? 0) > 0 || (needs?.hostNumaNodes.length ?? 0) > 0;
   const filterNames = needs?.references?.flatMap(({ kind, value }) => (kind === "network-filter" ? [value] : [])) ?? [];
   const nothing: Partial<HostEquipment> = {};
-  const [tpmBackends, topology, secrets, filters, security] = await Promise.all([
+  const [tpmBackends, topology, secrets, filters, security, pins, counter] = await Promise.all([
     needs?.tpmBackend === undefined ? [] : tpmBackendsFor(connection, vm, signal),
     isTied || needs?.hugePageKiB !== undefined ? topologyOf(connection, signal) : {},
     needs === undefined || needs.secrets.length === 0 ? nothing : orWhy("secrets", secretsOf(connection, signal)),
     filterNames.length > 0 ? orWhy("networkFilters", readFilters(connection, filterNames, signal)) : nothing,
     needs?.securityLabels === undefined ? nothing : securityModelsOf(connection, signal),
+    needs?.dedicatedCpus === undefined ? nothing : pinnedVmsOf(connection, vm, signal),
+    needs?.tscHz === undefined ? nothing : counterOf(connection, signal),
   ]);
   const unanswered = { ...secrets.unanswered, ...filters.unanswered };
   return {
@@ -32,6 +44,8 @@ export async function equipmentFor(
     ...secrets,
     ...filters,
     ...security,
+    ...pins,
+    ...counter,
     ...(Object.keys(unanswered).length === 0 ? {} : { unanswered }),
   };
 }
@@ -49,6 +63,34 @@ async function tpmBackendsFor(
 async function securityModelsOf(connection: Connection, signal: AbortSignal): Promise<Partial<HostEquipment>> {
   const { xml } = await connection.call("connectGetCapabilities", undefined, { signal });
   return { securityModels: parseCapabilities(xml).securityModels };
+}
+
+/** Asks only running VMs, because libvirt may not describe a VM that is arriving. */
+async function pinnedVmsOf(
+  connection: Connection,
+  vm: VmDescription,
+  signal: AbortSignal,
+): Promise<Partial<HostEquipment>> {
+  const args = { needResults: 1, flags: listDomainsFlags.running };
+  const { domains } = await connection.call("connectListAllDomains", args, { signal });
+  const pinnedVms = await eachOf(
+    domains.filter(({ uuid }) => uuid !== vm.id),
+    async (dom) => {
+      const found = await connection.call("domainGetXmlDesc", { dom, flags: 0 }, { signal }).catch((error: unknown) => {
+        if (remoteCodeOf(error) === remoteErrorCode.noDomain) return undefined;
+        throw error;
+      });
+      const cpus = found?.xml.includes("<vcpupin") === true ? (parseDomain(found.xml).needs.dedicatedCpus ?? []) : [];
+      return cpus.some((cpu) => vm.needs?.dedicatedCpus?.includes(cpu) === true) ? [dom.name] : [];
+    },
+  );
+  return { pinnedVms };
+}
+
+async function counterOf(connection: Connection, signal: AbortSignal): Promise<Partial<HostEquipment>> {
+  const { xml } = await connection.call("connectGetCapabilities", undefined, { signal });
+  const counter = find(parseXml(xml), "host", "cpu", "counter");
+  return attribute(counter, "scaling") === "no" ? { fixedTscHz: Number(attribute(counter, "frequency")) } : {};
 }
 
 async function topologyOf(

@@ -17,6 +17,7 @@ export function progressOf(params: readonly TypedParam[]): TransferProgress {
     rateBps: rate === undefined ? undefined : rate * bitsPerByte,
     round: numberParam(params, "memory_iteration") ?? 0,
     dirtyRateBps: dirtyPages === undefined ? undefined : dirtyPages * pageSize * bitsPerByte,
+    throttle: numberParam(params, "auto_converge_throttle"),
     ...disksOf(params),
   };
 }

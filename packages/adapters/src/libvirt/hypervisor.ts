@@ -9,15 +9,17 @@ import {
   readReferences,
   parseDomainCapabilities,
   remoteErrorCode,
+  shutoffReason,
   statsGroups,
 } from "@trunkline/libvirt";
 import type { Connection, Dom, ProcedureArgs, ProcedureName, ProcedureResult } from "@trunkline/libvirt";
 import { firstWith } from "@trunkline/migration";
-import type { CpuComparison } from "@trunkline/migration";
+import type { CpuComparison, HostProcessor, RunningEmulator } from "@trunkline/migration";
 import { TrunklineError, isOlder, messageOf, vmSummaryOf } from "@trunkline/model";
 import type {
   ConsoleKind,
   CpuControl,
+  CpuDefinition,
   DirtySample,
   GuestSigns,
   GuestSupport,
@@ -41,6 +43,7 @@ import type {
   DiskPlaces,
   DiskSize,
   EmulatorOffer,
+  GuestKind,
   HostSurvey,
   DiskWaits,
   Hypervisor,
@@ -65,9 +68,9 @@ import type {
 } from "@trunkline/ports";
 import type { SshConnections } from "../ssh/ssh-connections.ts";
 import { systemClock } from "../system/system-clock.ts";
-import { withoutAutomaticPorts } from "./automatic-ports.ts";
+import { withoutTargetChoices } from "./target-choices.ts";
 import { checkpointsOf, countCheckpoints, restoreCheckpoint } from "./checkpoints.ts";
-import { compareCpu, hostCpuOf } from "./compare-cpu.ts";
+import { commonCpu, compareCpu, hostCpuOf, processorOf } from "./compare-cpu.ts";
 import { ConnectionHolder } from "./connection-holder.ts";
 import { openConsole } from "./consoles.ts";
 import type { ConsoleHost } from "./consoles.ts";
@@ -107,6 +110,7 @@ import { createVolume, diskSizes, removeVolume, roomFor } from "./storage.ts";
 import { forgetSnapshots, restoreSnapshot, snapshotsOf } from "./snapshots.ts";
 import { diskErrorsOf, imageUsersOf, storagePoolsOf, vmDisksOf } from "./storage-pools.ts";
 import { resumeVm } from "./resume-vm.ts";
+import { runningEmulatorOf } from "./running-emulator.ts";
 import { startVm } from "./start-timeout.ts";
 import { autostartedVms, storedDefinitionOf } from "./stored-definition.ts";
 import { Surveyor } from "./survey.ts";
@@ -172,7 +176,14 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
       const state = await connection.call("domainGetState", { dom, flags: 0 }, { signal: bounded });
       const power = powerOf(state.state);
       const job = power === "shutoff" ? "none" : await askJob(connection, dom, { signal: bounded });
-      return { kind: "present", power, reason: reasonOf(state.state, state.reason), job };
+      const hasShutDown = power === "shutoff" && state.reason === shutoffReason.shutdown;
+      return {
+        kind: "present",
+        power,
+        reason: reasonOf(state.state, state.reason),
+        job,
+        ...(hasShutDown && { hasShutDown }),
+      };
     } catch (error) {
       if (remoteCodeOf(error) === remoteErrorCode.noDomain) return { kind: "absent" };
       return { kind: "unreachable", why: messageOf(error) };
@@ -197,7 +208,7 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     const domain = parseDomain(document);
     const args = { dom, needResults: 0, flags: 0 };
     const [references, snapshots, checkpointCount, stats, ramBlockBytes] = await Promise.all([
-      this.#on(doing, signal, async (line) => await withoutAutomaticPorts(line, dom, readReferences(document), signal)),
+      this.#on(doing, signal, async (line) => await withoutTargetChoices(line, dom, readReferences(document), signal)),
       this.#ask(doing, "domainListAllSnapshots", args, signal),
       this.#on(doing, signal, async (line) => await countCheckpoints(line, vm, signal)),
       this.#ask(doing, "connectGetAllDomainStats", { doms: [dom], stats: statsGroups.balloon, flags: 0 }, signal),
@@ -265,6 +276,23 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   async compareCpu(vm: VmDescription, signal: AbortSignal): Promise<CpuComparison> {
     const doing = "compare the guest's CPU";
     return await this.#on(doing, signal, async (connection) => await compareCpu(connection, vm, signal));
+  }
+
+  async processor(guests: GuestKind, signal: AbortSignal): Promise<HostProcessor | undefined> {
+    return await this.#on("describe its processor", signal, async (line) => await processorOf(line, guests, signal));
+  }
+
+  async commonCpu(
+    guests: GuestKind,
+    processors: readonly HostProcessor[],
+    signal: AbortSignal,
+  ): Promise<CpuDefinition> {
+    const doing = "compute a common CPU model";
+    return await this.#on(doing, signal, async (line) => await commonCpu(line, guests, processors, signal));
+  }
+
+  async runningEmulator(vm: VmId, signal: AbortSignal): Promise<RunningEmulator> {
+    return await runningEmulatorOf(this.#asking("query the emulator", signal), domByUuid(vm));
   }
 
   async networks(signal: AbortSignal): Promise<readonly VirtualNetwork[]> {

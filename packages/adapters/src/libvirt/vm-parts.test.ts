@@ -14,7 +14,7 @@ import {
 } from "@trunkline/libvirt";
 import type { Connection, EndpointAnswers } from "@trunkline/libvirt";
 import { holdsMemory, vmId } from "@trunkline/model";
-import { withoutAutomaticPorts } from "./automatic-ports.ts";
+import { withoutTargetChoices } from "./target-choices.ts";
 import { diskOf } from "./describe-disks.ts";
 import { powerOf, reasonOf } from "./domain-state.ts";
 import { resumeVm } from "./resume-vm.ts";
@@ -70,7 +70,7 @@ it.each([
   const screen = (websocket: string) => `<devices><graphics type='vnc' websocket='${websocket}'/></devices>`;
   const { connection } = await connected(defined(screen(port), screen("5700")));
   const references = readReferences(parseXml(domain(screen("5700"))));
-  const found = await withoutAutomaticPorts(connection, domByUuid(vm), references, never);
+  const found = await withoutTargetChoices(connection, domByUuid(vm), references, never);
   expect(found.map(({ value }) => value)).toEqual(needed);
 });
 

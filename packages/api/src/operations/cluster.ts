@@ -2,6 +2,7 @@ import { z } from "zod";
 import {
   automationSchema,
   compatibilitySchema,
+  cpuBaselineSchema,
   hostProfileSchema,
   hostSystemSchema,
   hostUpdatesSchema,
@@ -12,11 +13,13 @@ import { pauseBody } from "../automation.ts";
 import { hostListSchema, newHostSchema, quarantineBody } from "../hosts.ts";
 import { hostLoadsSchema, loadsQuery, vmLoadsSchema } from "../loads.ts";
 import { maintenanceAnswer, maintenanceBody, maintenanceSchema } from "../maintenance.ts";
-import { hostRef, vmRef } from "../names.ts";
+import { hostRef, plainText, vmRef } from "../names.ts";
 import { operationsOf } from "../operation.ts";
 import { snapshotQuery } from "../snapshot.ts";
 import { vmCopiesSchema, vmListQuery, vmListSchema } from "../vms.ts";
 
+/** Fits into the request line that HTTP servers accept. */
+const hostListChars = 8_000;
 const hostParams = z.strictObject({ name: hostRef });
 const vmParams = z.strictObject({ id: vmRef });
 
@@ -111,6 +114,20 @@ export const clusterOperations = operationsOf({
     params: z.strictObject({ name: hostRef, other: hostRef }),
     answers: { 200: compatibilitySchema },
     errors: ["host.unknown", "usage.invalid", "service.unavailable"],
+  },
+  "compatibility.baseline": {
+    method: "GET",
+    path: "/api/v1/cpu-baseline",
+    role: "viewer",
+    acts: "no",
+    summary: "Finds the best CPU model that hosts share, and the VMs that are tied to some of them. Reads the hosts.",
+    query: z.strictObject({
+      hosts: plainText(hostListChars)
+        .optional()
+        .describe("Names, separated by commas. Default: all hosts with libvirt."),
+    }),
+    answers: { 200: cpuBaselineSchema },
+    errors: ["host.unknown", "service.unavailable"],
   },
   "maintenance.show": {
     method: "GET",

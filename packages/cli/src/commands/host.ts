@@ -24,6 +24,7 @@ import { addAddCommand } from "./add-hosts.ts";
 import { addConfirmOffCommand } from "./confirm-off.ts";
 import { endMaintenance } from "./end-maintenance.ts";
 import type { ExitOptions } from "./end-maintenance.ts";
+import { addBaselineCommand } from "./host-baseline.ts";
 import { addUpdateCommands } from "./host-update.ts";
 import { addStandbyCommands } from "./standby.ts";
 import { savedSnapshot } from "../access/saved-snapshot.ts";
@@ -68,6 +69,7 @@ export function addHostCommands(program: Command): void {
       await remove(name, command.optsWithGlobals<GlobalOptions>());
     });
   addCompareCommand(host);
+  addBaselineCommand(host);
   addMaintenanceCommands(host);
   addQuarantineCommands(host);
   addStandbyCommands(host);

@@ -21,7 +21,7 @@ import type { GlobalOptions } from "../context.ts";
 import { limits } from "../limits.ts";
 import { areas, askAll } from "./finding.ts";
 import type { Finding } from "./finding.ts";
-import { compareUuids, compareVersions, examineHost } from "./hosts.ts";
+import { compareUuids, compareVersions, examineHost, processorQuestions } from "./hosts.ts";
 import { leaseQuestions } from "./leases.ts";
 import { machineQuestions } from "./machine.ts";
 import type { Machine } from "./machine.ts";
@@ -70,6 +70,7 @@ export async function examine(
       ...answers.flat(),
       ...inventoryFindings,
       ...compareVersions(observed),
+      ...(world === undefined ? [] : await askAll(processorQuestions(world, observed), deadlineMs)),
       ...compareUuids(observed),
     ];
     return all.toSorted((a, b) => areas.indexOf(a.area) - areas.indexOf(b.area));

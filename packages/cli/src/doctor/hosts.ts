@@ -1,3 +1,4 @@
+import { readProcessors } from "@trunkline/controller";
 import { unknown } from "@trunkline/migration";
 import { countText, isOlder, messageOf, versionText } from "@trunkline/model";
 import type { HostFacts, HostName, InventoryHost } from "@trunkline/model";
@@ -73,6 +74,33 @@ export function compareVersions(observed: readonly HostFacts[]): readonly Findin
       fix: `upgrade ${first.host} to QEMU ${newest}`,
     },
   ];
+}
+
+/** Has no finding if fewer than two hosts report a processor. */
+export function processorQuestions(
+  world: Pick<World, "inventory" | "hypervisor">,
+  observed: readonly Pick<HostFacts, "host">[],
+): readonly Question[] {
+  const about = { area: "hosts", name: "processors", isNeeded: false } as const;
+  const ask = async (signal: AbortSignal): Promise<readonly Finding[]> => {
+    const { groups, read, unchecked } = await readProcessors(
+      world,
+      observed.map(({ host }) => host).toSorted(),
+      signal,
+    );
+    if (read.length < 2) return [];
+    const message = [
+      ...groups.map(
+        ({ processor, hosts }) =>
+          `${processor} on ${groups.length === 1 ? countText(hosts.length, "host") : hosts.join(", ")}`,
+      ),
+      ...unchecked.map(({ name }) => `unknown on ${name}`),
+    ].join("; ");
+    if (groups.length === 1) return [{ ...about, state: unchecked.length === 0 ? "ok" : "unknown", message }];
+    const consequence = "the features differ, so VMs with the CPU of their host cannot migrate to all other hosts";
+    return [{ ...about, state: "degraded", message, consequence, fix: "find a common model: trunkline host baseline" }];
+  };
+  return observed.length < 2 ? [] : [{ ...about, ask }];
 }
 
 /**

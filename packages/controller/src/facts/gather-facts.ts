@@ -1,12 +1,5 @@
-import { known, openEndedCpuModes, unknown } from "@trunkline/migration";
-import type {
-  CpuComparison,
-  DiskProof,
-  Known,
-  MigrationNetworkFacts,
-  MoveFacts,
-  StreamFacts,
-} from "@trunkline/migration";
+import { known, unknown } from "@trunkline/migration";
+import type { DiskProof, MigrationNetworkFacts, MoveFacts, StreamFacts } from "@trunkline/migration";
 import { TrunklineError, remembered } from "@trunkline/model";
 import type {
   DomainState,
@@ -20,6 +13,7 @@ import type {
   VmSummary,
 } from "@trunkline/model";
 import type { Hypervisor, World } from "@trunkline/ports";
+import { compareCpu } from "./compare-cpu.ts";
 import { tryDisk } from "./disk-proofs.ts";
 import { fabricNow } from "../network/fabric-now.ts";
 import type { Placements } from "../network/fabric-now.ts";
@@ -119,13 +113,14 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
     snapshots,
     nextStart,
     variablesUsers,
+    emulator,
   ] = await Promise.all([
     source === undefined ? ({ kind: "unreachable", why: silence } as const) : observeOn(source, vm.id, signal),
     observeOn(target, vm.id, signal),
     source === undefined ? unknown(silence) : hostFactsOf(source, spec.planView, signal),
     hostFactsOf(target, spec.planView, signal),
     tryRead(target.offers(vm.arch, signal)),
-    compareCpu([source, target], vm, signal),
+    compareCpu([source, target], vm, signal, spec.planView),
     switches,
     spec.planView?.document ?? tryRead(world.fabricDocument()),
     kept?.disks ?? Promise.all(vm.disks.map(async (disk) => await tryDisk(sourceFiles, targetFiles, disk, signal))),
@@ -139,6 +134,7 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
       : inspectSnapshots(parts, [sourceFiles, targetFiles], signal),
     parts && inspectNextStart(world, parts, [sourceName, spec.target], signal),
     variablesUsersOf(world, spec, vm, signal),
+    spec.vm.power === "shutoff" ? undefined : emulatorOf(source, vm, signal),
   ]);
 
   const storage =
@@ -170,7 +166,11 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
     manageVmsOf: world.inventory.manageVmsOf ?? [],
     sourceState,
     targetState,
-    sourceHost,
+    emulator,
+    sourceHost:
+      sourceHost.known && emulator?.known === true
+        ? known({ ...sourceHost.value, hypervisorVersion: emulator.value.version })
+        : sourceHost,
     targetHost,
     targetMachines: offer,
     cpu,
@@ -265,23 +265,18 @@ async function observeOn(host: Hypervisor, vm: VmId, signal: AbortSignal): Promi
 const hostOf = (world: World, name: HostName): World["inventory"]["hosts"][number] | undefined =>
   world.inventory.hosts.find((host) => host.name === name);
 
-async function compareCpu(
-  [source, target]: readonly [source: Hypervisor | undefined, target: Hypervisor],
+/** A plan describes each VM once, and so asks its QEMU once for all targets. */
+const emulators = new WeakMap<VmDescription, Promise<MoveFacts["emulator"]>>();
+
+async function emulatorOf(
+  source: Hypervisor | undefined,
   vm: VmDescription,
   signal: AbortSignal,
-): Promise<Known<CpuComparison>> {
-  const mode = vm.cpuModel ?? "";
-  if (!openEndedCpuModes.includes(mode)) return await tryRead(target.compareCpu(vm, signal));
-  const [own, other] = await Promise.all(
-    [source, target].map(async (host) => {
-      const offer = host && (await tryRead(host.offers(vm.arch, signal)));
-      return offer?.known === true ? offer.value.hostCpu : undefined;
-    }),
-  );
-  if (own !== undefined && own === other) return known({ verdict: "compatible", why: "both hosts have the same CPU" });
-  const why =
-    own === undefined || other === undefined ? "a host did not report its CPU" : "the hosts have different CPUs";
-  return unknown(`the CPU mode ${mode} gives the guest all features of its first host, and ${why}`);
+): Promise<MoveFacts["emulator"]> {
+  if (source?.runningEmulator === undefined || vm.job !== "none") return undefined;
+  const answer = emulators.get(vm) ?? tryRead(source.runningEmulator(vm.id, signal));
+  emulators.set(vm, answer);
+  return await answer;
 }
 
 const noMigrationNetwork = (why: string): MigrationNetworkFacts => ({

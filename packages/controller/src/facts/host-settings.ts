@@ -15,11 +15,25 @@ export async function hostSettings(
   stream: StreamFacts | undefined,
   signal: AbortSignal,
 ): Promise<HostSettings> {
-  const [imageMounts, userfaultfd] = await Promise.all([
+  const offsetOf = async (host: HostName) => (await world.system(host)?.utcOffset(signal)) ?? unknown(noShell);
+  const [imageMounts, userfaultfd, avoidsRekeying, utcOffsets] = await Promise.all([
     imageMountsOf(world, [source, target], vm, signal),
     stream?.mayPostCopy === true ? (world.system(target)?.userfaultfd(signal) ?? unknown(noShell)) : undefined,
+    stream?.isEncrypted === true ? forbidsAes(world, [source, target], signal) : undefined,
+    vm.needs?.hasLocalTime === true && source !== undefined
+      ? Promise.all([offsetOf(source), offsetOf(target)])
+      : undefined,
   ]);
-  return { imageMounts, userfaultfd };
+  return { imageMounts, userfaultfd, avoidsRekeying, utcOffsets };
+}
+
+/** TLS 1.3 renews only the keys of AES. One host is enough to rule it out. */
+async function forbidsAes(world: SettingsWorld, ends: Ends, signal: AbortSignal): Promise<boolean> {
+  const configs = await Promise.all(ends.map(async (host) => host && (await world.system(host)?.qemuConfig(signal))));
+  return configs.some((config) => {
+    const words = config?.known === true ? (config.value.tlsPriority?.split(":") ?? []) : [];
+    return ["-AES-256-GCM", "-AES-128-GCM", "-AES-128-CCM"].every((word) => words.includes(word));
+  });
 }
 
 /**

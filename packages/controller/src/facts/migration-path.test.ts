@@ -80,12 +80,13 @@ describe("without migration addresses in the inventory", () => {
   });
 
   /** Two networks with 1 and 10 Gbit/s. @param reached the largest packet that each address answers. */
-  const choosePlain = async (reached: Readonly<Record<string, number>>, mtu = 1500) => {
+  const choosePlain = async (reached: Readonly<Record<string, number>>, mtu = 1500, qemuConf = "") => {
     const run =
       (host: string): Run =>
       async (command) => {
         if (command[0] === "timeout") return { status: 124, stdout: "", stderr: "" };
         const text = command.join(" ");
+        if (text.includes("qemu.conf")) return { status: 0, stdout: qemuConf, stderr: "" };
         const last = host === "h1" ? 1 : 2;
         const devices = [device("eno1", `192.0.2.${last}`), device("eno2", `198.51.100.${last}`, mtu)];
         const size = Number(command[command.indexOf("-s") + 1]);
@@ -100,6 +101,16 @@ describe("without migration addresses in the inventory", () => {
       };
     return await chooseMigrationPath(worldOf(plain, run), h1, h2, [], new AbortController().signal);
   };
+
+  test.each([
+    ['migration_host = "192.0.2.2"', "192.0.2.2"],
+    ['migration_address = "192.0.2.2"', "192.0.2.2"],
+    ['migration_address = "0.0.0.0"\n#migration_host = "192.0.2.2"', "198.51.100.2"],
+  ])("with %j in qemu.conf, a migration goes to %s", async (setting, targetAddress) => {
+    expect(await choosePlain({ "192.0.2.2": 1500, "198.51.100.2": 1500 }, 1500, setting)).toMatchObject({
+      targetAddress,
+    });
+  });
 
   test("a migration uses the faster common network, or the other one if the target does not answer in the faster one", async () => {
     expect(await choosePlain({ "192.0.2.2": 1500, "198.51.100.2": 1500 })).toMatchObject({

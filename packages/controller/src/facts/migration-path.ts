@@ -45,11 +45,22 @@ async function findPath(
   alongside: readonly MoveRequest[],
   signal: AbortSignal,
 ): Promise<MigrationNetworkFacts> {
-  const [source, target] = await Promise.all([from, to].map(async (host) => await networkOfHost(world, host, signal)));
-  if (source?.known !== true || target?.known !== true)
-    return noPath(declared, [source, target].flatMap((one) => (one?.known === false ? one.why : []))[0] ?? "");
+  const [source, target, ports] = await Promise.all([
+    networkOfHost(world, from, signal),
+    networkOfHost(world, to, signal),
+    world.system(to)?.migrationPorts(signal),
+  ]);
+  const shared = source.known && target.known ? sharedNetworks(source.value, target.value) : [];
+  const address = ports?.known === true ? (ports.value.host ?? ports.value.listenAddress) : undefined;
+  if (address !== undefined) {
+    const network = shared.find(({ targetAddress }) => targetAddress === address);
+    const path = await tryPath(world, [from, to], network && { address: network.sourceAddress }, { address }, signal);
+    const [tested = path] = await withTcpTests(world, [from, to], [path], alongside, signal);
+    return { ...tested, isConfigured: true, rateBps: network?.speedBps };
+  }
+  if (!source.known || !target.known)
+    return noPath(declared, [source, target].flatMap((one) => (one.known ? [] : one.why))[0] ?? "");
   const vlan = world.inventory.hosts.find(({ name }) => name === to)?.migration?.vlan;
-  const shared = sharedNetworks(source.value, target.value);
   const wanted = shared.filter(({ sourceAddress }) => sourceAddress === declared?.address);
   const pinged = await Promise.all(
     (wanted.length === 0 ? shared : wanted).slice(0, controllerLimits.sharedNetworks).map(async (network) => {

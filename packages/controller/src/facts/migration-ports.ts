@@ -8,7 +8,9 @@ import type { HostName, MoveRequest } from "@trunkline/model";
 import { defaultMigrationPorts, noShell } from "@trunkline/ports";
 import type { PortRange, World } from "@trunkline/ports";
 
-type PortResult = Pick<MigrationNetworkFacts, "arePortsAssumed"> & { readonly isPortOpen: Known<boolean> };
+type PortResult = Pick<MigrationNetworkFacts, "arePortsAssumed" | "listenAddress"> & {
+  readonly isPortOpen: Known<boolean>;
+};
 
 export type PortTest = (address: string, timeout: "brief" | "long") => Promise<PortResult>;
 
@@ -40,5 +42,6 @@ export async function migrationPortTest(
     return await packets.isPortOpen(address, firstFree, "brief", signal);
   };
   const assumption = range.known && range.value.isAssumed === true ? { arePortsAssumed: true } : {};
-  return async (address, timeout) => ({ isPortOpen: await test(address, timeout), ...assumption });
+  const listenAddress = range.known ? range.value.listenAddress : undefined;
+  return async (address, timeout) => ({ listenAddress, isPortOpen: await test(address, timeout), ...assumption });
 }

@@ -1,4 +1,4 @@
-import type { FailoverPlan, HostCompatibility, HostName, StandbyPreview } from "@trunkline/model";
+import type { CpuBaseline, FailoverPlan, HostCompatibility, HostName, StandbyPreview } from "@trunkline/model";
 import { failoverQuestions, planFailover, planVerdict } from "@trunkline/scheduler";
 import type { Arrival, FailoverInput } from "@trunkline/scheduler";
 import { startVerdicts } from "../moves/planned-verdict.ts";
@@ -6,6 +6,7 @@ import type { VerdictOptions } from "../moves/planned-verdict.ts";
 import type { Failover } from "../failover/failover.ts";
 import type { PowerLoop } from "../power/power-loop.ts";
 import { compatibilityOf } from "./compatibility.ts";
+import { cpuBaselineOf } from "./cpu-baseline.ts";
 
 export interface HostPlansOptions {
   readonly context: (signal: AbortSignal) => Promise<VerdictOptions>;
@@ -24,6 +25,11 @@ export class HostPlans {
 
   async compatibility(host: HostName, other: HostName, signal: AbortSignal): Promise<HostCompatibility> {
     return await compatibilityOf(await this.#options.context(signal), host, other, signal);
+  }
+
+  async cpuBaseline(hosts: readonly string[], signal: AbortSignal): Promise<CpuBaseline> {
+    const { world, snapshot } = await this.#options.context(signal);
+    return await cpuBaselineOf(world, snapshot, hosts, signal);
   }
 
   async standby(host: HostName, action: StandbyPreview["action"], signal: AbortSignal): Promise<StandbyPreview> {

@@ -1,7 +1,15 @@
 /** Checks and predicts one move from facts about both hosts, the network and the guest's dirty rate. Changes nothing. */
 import { isRisk } from "@trunkline/model";
 import { setMaxListeners } from "node:events";
-import { acceptBlocks, checkMove, firstSampleMs, memoryTraffic, networkImpact, olderQemu } from "@trunkline/migration";
+import {
+  acceptBlocks,
+  checkMove,
+  firstSampleMs,
+  memoryTraffic,
+  networkImpact,
+  olderQemu,
+  withoutOwnRisks,
+} from "@trunkline/migration";
 import { HostReservations, RuleIndex, whyHeld } from "@trunkline/scheduler";
 import type { IdleProcessors, MoveFacts, StreamFacts } from "@trunkline/migration";
 import type {
@@ -121,19 +129,24 @@ export async function judgeMove(
   const held = targetHost === undefined ? undefined : whyHeld(targetHost);
   const tls = securityOf(world.inventory, request);
   const stream = { ...question.stream, isSingleConnection: plan.connections === undefined };
+  const chooses = { target: isAutomatic, transport: request.connections === undefined };
   const allChecks = (convergence: CheckResult): readonly CheckResult[] =>
     accepted(
-      checkMove({ ...facts, stream }, [
-        convergence,
-        ...earlier,
-        ...checks,
-        ...files,
-        ...kept,
-        ...downgrade,
-        ...counted.checks,
-        ...(reserved === undefined ? [] : [reserved]),
-        ...(held === undefined ? [] : [held]),
-      ]),
+      withoutOwnRisks(
+        facts,
+        checkMove({ ...facts, stream }, [
+          convergence,
+          ...earlier,
+          ...checks,
+          ...files,
+          ...kept,
+          ...downgrade,
+          ...counted.checks,
+          ...(reserved === undefined ? [] : [reserved]),
+          ...(held === undefined ? [] : [held]),
+        ]),
+        chooses,
+      ),
     );
   const found = allChecks(check);
   const isBlockedByCount = found.every(({ rule, severity }) => severity !== "block" || rule === "evpn-moves");

@@ -234,6 +234,7 @@ export function finished({ request, report }: JournalMove, runsOn?: HostName): r
       ...(request.plan?.downtimeRises === false ? { maxDowntimeMs: request.plan.maxDowntimeMs } : {}),
       isLatest: request.target === runsOn,
       copy,
+      memoryMiB: request.memoryMiB,
       connections: request.plan?.connections,
     },
   ];

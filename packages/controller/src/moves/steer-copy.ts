@@ -4,10 +4,10 @@
  */
 import {
   DowntimeLadder,
+  EndlessWatch,
   StallWatch,
   heldDowntimeMs,
   holdLeftMs,
-  isEndless,
   usualDowntimeMs,
 } from "@trunkline/migration";
 import type { CopyCurve, CopyTracer } from "@trunkline/migration";
@@ -52,6 +52,7 @@ export async function steerCopy(copy: SteeredCopy, watch: CopyWatch, signal: Abo
   const { world, request, observer } = copy;
   const source = world.hypervisor(request.source);
   const steer = new Steering(source, copy, watch.nearEnd);
+  const endless = new EndlessWatch();
   const stall = new StallWatch();
   // A peer-to-peer migration reports no progress until the target has started QEMU.
   let last = request.driver === "client" ? { atMs: world.clock.nowMs(), elapsedMs: 0, sentBytes: 0 } : undefined;
@@ -67,7 +68,7 @@ export async function steerCopy(copy: SteeredCopy, watch: CopyWatch, signal: Abo
       watch.curve.observe(progress);
       observer.progress(progress);
       await (copy.mustWait?.() === true ? steer.hold(bounded) : steer.observe(progress, bounded));
-      if (isEndless(progress, watch.tracer.firstRoundBytes)) copy.endCopy("endless");
+      if (endless.observe(progress, watch.tracer.firstRoundBytes)) copy.endCopy("endless");
       last = { atMs: world.clock.nowMs(), elapsedMs: progress.elapsedMs, sentBytes: sentBytes(progress) };
     }
     // A source whose last pass is blocked answers no query, so its silence counts as a stall too.

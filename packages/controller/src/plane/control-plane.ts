@@ -21,6 +21,7 @@ import type {
   EvacuationPlan,
   FailoverPlan,
   FailoverStatus,
+  CpuBaseline,
   HostCompatibility,
   HostName,
   HostObservation,
@@ -172,6 +173,8 @@ export interface MoveView extends JournalMove, MoveQueueStatus {}
 
 export interface HostPlansPlane {
   compatibility(host: HostName, other: HostName, signal: AbortSignal): Promise<HostCompatibility>;
+  /** @param hosts empty: all hosts with libvirt. @throws host.unknown. */
+  cpuBaseline(hosts: readonly string[], signal: AbortSignal): Promise<CpuBaseline>;
   failover(host: HostName, signal: AbortSignal): Promise<FailoverPlan>;
   /** @throws host.unknown. */
   standby(host: HostName, action: StandbyPreview["action"], signal: AbortSignal): Promise<StandbyPreview>;

@@ -24,7 +24,7 @@ export async function releaseLab({ name, topology, folder, hosts: fields }: Rele
   const release = process.env["TRUNKLINE_LAB_RELEASE"];
   const { hosts, ...rest } = parse(readFileSync(topology, "utf8")) as { readonly hosts: readonly object[] };
   const file = join(folder, "topology.yaml");
-  writeFileSync(file, JSON.stringify({ ...rest, hosts: hosts.map((host) => ({ ...host, ...fields, release })) }));
+  writeFileSync(file, JSON.stringify({ ...rest, hosts: hosts.map((host) => ({ ...host, release, ...fields })) }));
   await labUp({ name, topology: file });
   return openLab(name);
 }

@@ -7,6 +7,14 @@ import { integerOf, present } from "./values.ts";
 export interface DomainNeeds {
   /** Host processors to which vCPUs, emulator or I/O threads are pinned. Empty if nothing is pinned. */
   readonly hostCpus: readonly number[];
+  /** Host processors to which a vCPU is pinned alone. Absent: none. */
+  readonly dedicatedCpus?: readonly number[];
+  /** The hardware clock starts with the local time of the host. */
+  readonly hasLocalTime?: boolean;
+  /** Fixed frequency of the time stamp counter. */
+  readonly tscHz?: number;
+  /** Hyper-V in the guest may ask to be notified of migrations. */
+  readonly hasReenlightenment?: boolean;
   /** NUMA nodes of the host that must provide the memory. Empty if any node is allowed. */
   readonly hostNumaNodes: readonly number[];
   /** Size of the huge pages. 0 means the host's default size. Undefined if the domain uses ordinary pages. */
@@ -38,7 +46,17 @@ export function readNeeds(domain: XmlElement): DomainNeeds {
   const memory = find(domain, "numatune", "memory");
   // The modes "preferred" and "interleave" also work without the node (formatdomain, "NUMA Node Tuning").
   const isBound = ["strict", "restrictive", undefined].includes(attribute(memory, "mode"));
+  const dedicated = findAll(domain, "cputune", "vcpupin")
+    .map((pin) => numbersOf([attribute(pin, "cpuset")]))
+    .filter((cpus) => cpus.length === 1);
+  const clock = find(domain, "clock");
+  const isLocal = [attribute(clock, "offset"), attribute(clock, "basis")].includes("localtime");
+  const isNotified = attribute(find(domain, "features", "hyperv", "reenlightenment"), "state") === "on";
   return {
+    ...(dedicated.length > 0 && { dedicatedCpus: dedicated.flat() }),
+    ...(isLocal && { hasLocalTime: true }),
+    ...(isNotified && { hasReenlightenment: true }),
+    ...present("tscHz", tscHzOf(domain)),
     hostCpus: numbersOf([attribute(find(domain, "vcpu"), "cpuset"), ...pins]),
     hostNumaNodes: isBound ? numbersOf([attribute(memory, "nodeset")]) : [],
     ...present("hugePageKiB", hugePageOf(find(domain, "memoryBacking", "hugepages"))),
@@ -63,6 +81,11 @@ function securityLabelsOf(domain: XmlElement): readonly DomainSecurityLabel[] | 
     return model === "none" || model === "dac" ? [] : [{ model, isGenerated }];
   });
   return labels.length === 0 ? undefined : labels;
+}
+
+function tscHzOf(domain: XmlElement): number | undefined {
+  const tsc = findAll(domain, "clock", "timer").find((timer) => attribute(timer, "name") === "tsc");
+  return integerOf(attribute(tsc, "frequency"), "The frequency of the TSC");
 }
 
 const labelsIn = (parent: XmlElement | undefined): readonly XmlElement[] =>
@@ -123,9 +146,7 @@ function blockersOf(domain: XmlElement): readonly string[] {
   const hasInvariantTsc = findAll(domain, "cpu", "feature").some(
     (feature) => attribute(feature, "name") === "invtsc" && attribute(feature, "policy") !== "disable",
   );
-  const hasFrequency = findAll(domain, "clock", "timer").some(
-    (timer) => attribute(timer, "name") === "tsc" && attribute(timer, "frequency") !== undefined,
-  );
+  const hasFrequency = tscHzOf(domain) !== undefined;
   const security = find(domain, "launchSecurity");
   return [
     ...transient.map((disk) => `the disk ${attribute(find(disk, "target"), "dev") ?? ""} is transient`),

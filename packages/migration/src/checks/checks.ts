@@ -4,11 +4,12 @@
  */
 import type { CheckResult, Severity } from "@trunkline/model";
 import { bridgesForward } from "./bridge-path.ts";
-import { cpuCompatible, machineOffered, memoryFits, openEndedCpuModes } from "./compute.ts";
+import { cpuCompatible, emulatorAgrees, machineOffered, memoryFits, openEndedCpuModes } from "./compute.ts";
 import { controllerVm } from "./controller-vm.ts";
 import { disksCopied, disksNotShared, encryptedDisksCopied } from "./disk-copy.ts";
 import { distance } from "./distance.ts";
 import type { MoveFacts } from "./facts.ts";
+import { clockKept, reenlightenment } from "./guest-clock.ts";
 import { guestTrafficPasses } from "./guest-traffic.ts";
 import { equipmentOnTarget } from "./host-equipment.ts";
 import { hostBoundParts } from "./host-needs.ts";
@@ -32,7 +33,12 @@ export function checkMove(facts: MoveFacts, others: readonly CheckResult[] = [])
   const results = [vmLocation(facts), ...checkPlace(facts), ...checkTransfer(facts)];
   return withOthers(
     facts,
-    [...results, ...nextStartPossible(facts, "warn", results), ...notChecked(facts, results)],
+    [
+      ...results,
+      ...emulatorAgrees(facts, results),
+      ...nextStartPossible(facts, "warn", results),
+      ...notChecked(facts, results),
+    ],
     others,
   );
 }
@@ -82,6 +88,7 @@ const checkPlace = (facts: MoveFacts): readonly CheckResult[] => [
   ...hostPathsOnTarget(facts),
   ...listenersOpen(facts),
   ...equipmentOnTarget(facts),
+  ...clockKept(facts),
   ...sharedFoldersOnTarget(facts),
   ...nicsAttachable(facts),
   ...vlansReachTarget({ ...facts, vm: withConnectedNics(facts.vm) }),
@@ -94,6 +101,7 @@ const checkTransfer = (facts: MoveFacts): readonly CheckResult[] => [
   noOtherJob(facts),
   ...snapshotsTravel(facts),
   cpuCompatible(facts),
+  ...reenlightenment(facts),
   ...knownProblems(facts),
   ...disksCopied(facts),
   ...encryptedDisksCopied(facts),

@@ -1,4 +1,4 @@
-import { holdsMemory, memoryFix, memoryRoom, ordinaryMemoryMiB } from "@trunkline/model";
+import { commandLine, holdsMemory, memoryFix, memoryRoom, ordinaryMemoryMiB } from "@trunkline/model";
 import type { CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 
@@ -25,8 +25,30 @@ export function cpuCompatible(facts: MoveFacts): CheckResult {
     severity: "block",
     subject,
     message: `${target} cannot offer the guest's CPU ${vm.cpuModel ?? ""}: ${cpu.value.why}`,
-    fix: "use a CPU model that both hosts offer; virsh hypervisor-cpu-baseline finds one from the domcapabilities of both hosts",
+    fix: cpuFix(facts),
   };
+}
+
+export const cpuFix = ({ source, target }: MoveFacts): string =>
+  `give the VM a CPU model that both hosts offer: ${commandLine(["trunkline", "host", "baseline", source, target])}`;
+
+/** Checks whose blocks explain a refusal of QEMU better than its own words. */
+const rulesOfBlockers: ReadonlySet<string> = new Set(["not-migratable", "host-device", "virtiofs", "shared-memory"]);
+
+export function emulatorAgrees({ vm, emulator }: MoveFacts, others: readonly CheckResult[]): readonly CheckResult[] {
+  if (emulator === undefined || others.some(({ rule, severity }) => severity === "block" && rulesOfBlockers.has(rule)))
+    return [];
+  const about = { rule: "not-migratable", subject: vm.name };
+  if (!emulator.known)
+    return [
+      { ...about, severity: "unknown", message: `QEMU did not say whether it can migrate the VM: ${emulator.why}` },
+    ];
+  return emulator.value.blockers.map((blocker) => ({
+    ...about,
+    severity: "block",
+    message: `QEMU cannot migrate this VM while it runs: ${blocker}`,
+    fix: `migrate it while it is off, or change its definition for the next start: ${commandLine(["virsh", "edit", vm.name])}`,
+  }));
 }
 
 export function machineOffered(facts: MoveFacts): readonly CheckResult[] {

@@ -11,6 +11,7 @@ import type {
   ImageContents,
   MoveDriver,
   NetworkFilter,
+  Version,
   VmDescription,
   VmSnapshot,
 } from "@trunkline/model";
@@ -28,6 +29,9 @@ export interface MoveFacts {
   readonly manageVmsOf?: readonly string[];
   readonly sourceState: DomainState;
   readonly targetState: DomainState;
+  /** The QEMU process of the VM. Absent if the VM is off or has a job. */
+  readonly emulator?: Known<RunningEmulator> | undefined;
+  /** Has the version of `emulator` if that is known, because an upgrade does not replace running processes. */
   readonly sourceHost: Known<HostFacts>;
   readonly targetHost: Known<HostFacts>;
   readonly targetMachines: Known<{ readonly machines: readonly string[]; readonly accelerators: readonly string[] }>;
@@ -108,12 +112,24 @@ export interface Virtiofsd {
 export interface CpuComparison {
   readonly verdict: "compatible" | "incompatible";
   readonly why: string;
+  /** The features that the host lacks, if they are the reason. */
+  readonly missing?: readonly string[] | undefined;
+}
+
+export interface RunningEmulator {
+  readonly version: Version;
+  /** QEMU's own reasons to refuse a migration. */
+  readonly blockers: readonly string[];
 }
 
 export interface HostSettings {
   readonly imageMounts: readonly ImageMount[];
   /** Whether QEMU on the target may use userfaultfd. `by-device`: only through /dev/userfaultfd. Absent: not read. */
   readonly userfaultfd?: Known<"allowed" | "by-device" | "denied">;
+  /** True if the qemu.conf of a host forbids the ciphers whose keys are renewed. Absent: not read. */
+  readonly avoidsRekeying?: boolean | undefined;
+  /** The hosts' offsets from UTC, such as "+0900". Read only if the VM's clock has local time. */
+  readonly utcOffsets?: readonly [source: Known<string>, target: Known<string>] | undefined;
 }
 
 export interface ImageMount {
@@ -154,6 +170,10 @@ export interface MigrationNetworkFacts {
   readonly isPortOpen?: Known<boolean>;
   /** True if the tested port is from libvirt's default range, because the target's qemu.conf cannot be read. */
   readonly arePortsAssumed?: boolean;
+  /** The only address at which the target accepts migrations (`migration_address` in qemu.conf). */
+  readonly listenAddress?: string | undefined;
+  /** True if `targetAddress` is from the target's qemu.conf. */
+  readonly isConfigured?: boolean;
   readonly roundTripMs?: number;
   /** Set if the round-trip times vary so much that load explains them better than distance. */
   readonly longestRoundTripMs?: number;

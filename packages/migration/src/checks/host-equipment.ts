@@ -71,8 +71,18 @@ function securityDriversActive({ target }: MoveFacts, needs: VmNeeds, { security
   };
 }
 
-function cpusOnTarget({ vm, target }: MoveFacts, { hostCpus }: VmNeeds, { cpus = [] }: HostEquipment): Verdict {
+function cpusOnTarget(
+  { vm, target }: MoveFacts,
+  { hostCpus }: VmNeeds,
+  { cpus = [], pinnedVms = [] }: HostEquipment,
+): Verdict {
   const missing = hostCpus.filter((cpu) => !cpus.includes(cpu));
+  if (missing.length === 0 && pinnedVms.length > 0)
+    return {
+      severity: "warn",
+      message: `on ${target}, the VM would share the processors that it is pinned to with ${pinnedVms.join(", ")}`,
+      fix: `pin it to free processors: virsh vcpupin ${vm.name} VCPU CPULIST --live --config`,
+    };
   if (missing.length === 0)
     return {
       severity: "pass",

@@ -8,7 +8,7 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
   const { source, target } = facts;
   const { sourceAddress, targetAddress, vlan, reaches, isPortOpen, lostBytes, isFound, avoided } =
     facts.migrationNetwork;
-  const { pingFailure, untestedBytes } = facts.migrationNetwork;
+  const { pingFailure, untestedBytes, listenAddress, isConfigured } = facts.migrationNetwork;
   const subject = `${source} to ${target}`;
   // The migration address is unknown because the target does not answer.
   if (targetAddress === undefined && !facts.targetHost.known)
@@ -21,6 +21,17 @@ export function migrationNetwork(facts: MoveFacts): readonly CheckResult[] {
         subject,
         message: `${target} has no separate migration address: memory would be sent to the address of its host name`,
         fix: "add migration.address of the host to the inventory",
+      },
+    ];
+  // Names and IPv6 addresses have several spellings, so only IPv4 addresses are compared.
+  if (isConfigured !== true && /^[\d.]+$/.test(listenAddress ?? "") && listenAddress !== targetAddress)
+    return [
+      {
+        rule,
+        severity: "block",
+        subject,
+        message: `${target} accepts migrations only at ${listenAddress}, but its migration address in Trunkline is ${targetAddress}`,
+        fix: `use the same address as migration.address of the inventory, and as migration_address in /etc/libvirt/qemu.conf on ${target}`,
       },
     ];
   const results: CheckResult[] = [];

@@ -13,7 +13,7 @@ export function vmLocation(facts: MoveFacts): CheckResult {
       severity: "block",
       subject,
       message: `${source} does not answer: ${sourceState.why}`,
-      fix: nextStep(facts.sourceHost, `start libvirtd on ${source}, then try again`),
+      fix: nextStep(facts.sourceHost, `start libvirtd or virtqemud on ${source}, then try again`),
     };
   if (sourceState.kind === "absent")
     return {
@@ -57,7 +57,7 @@ export function vmLocation(facts: MoveFacts): CheckResult {
       severity: "unknown",
       subject,
       message: `${vm.name} runs on ${source}, but it is unknown whether ${target} has a copy`,
-      fix: nextStep(facts.targetHost, `start libvirtd on ${target}`),
+      fix: nextStep(facts.targetHost, `start libvirtd or virtqemud on ${target}`),
     };
   const message = `${vm.name} ${isIdle ? "is paused" : "runs"} on ${source}, and ${target} has no copy`;
   if (sourceState.reason === "io-error")
@@ -101,7 +101,10 @@ export function targetReachable(facts: MoveFacts): CheckResult {
       severity: "block",
       subject: target,
       message: `libvirt on ${target} does not answer: ${targetHost.why}`,
-      fix: nextStep(targetHost, `check that libvirtd runs on ${target} and that its URI opens: virsh -c URI list`),
+      fix: nextStep(
+        targetHost,
+        `check that libvirtd or virtqemud runs on ${target} and that its URI opens: virsh -c URI list`,
+      ),
     };
   if (sourceHost.known && sourceHost.value.hostUuid === targetHost.value.hostUuid)
     return {
@@ -109,7 +112,7 @@ export function targetReachable(facts: MoveFacts): CheckResult {
       severity: "block",
       subject: target,
       message: `${facts.source} and ${target} report the same host UUID, so libvirt treats them as one host`,
-      fix: "give each host its own host_uuid in /etc/libvirt/libvirtd.conf and restart libvirtd",
+      fix: "give each host its own host_uuid in /etc/libvirt/libvirtd.conf (or virtqemud.conf) and restart the daemon",
     };
   const version = targetHost.value.libvirtVersion;
   if (sourceHost.known && isOlder(targetHost.value.hypervisorVersion, sourceHost.value.hypervisorVersion))

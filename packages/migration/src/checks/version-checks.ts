@@ -46,7 +46,8 @@ function judge(facts: MoveFacts, row: VersionRule): Omit<CheckResult, "rule" | "
 
 function versionOn(facts: MoveFacts, { end, program }: AffectedReleases): Version | undefined {
   const host = end === "source" ? facts.sourceHost : facts.targetHost;
-  if (!host.known) return undefined;
+  const isUnread = end === "source" && program === "QEMU" && facts.emulator?.known === false;
+  if (!host.known || isUnread) return undefined;
   return program === "QEMU" ? host.value.hypervisorVersion : host.value.libvirtVersion;
 }
 

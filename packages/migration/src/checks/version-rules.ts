@@ -100,15 +100,20 @@ export const versionRules: readonly VersionRule[] = [
   },
   {
     rule: "tls-rekey",
-    releases: [{ end: "source", program: "QEMU", fixedIn: release(10, 1) }],
+    // The fault is in GnuTLS. The workaround that was written for QEMU 10.1 was disabled before its release.
+    releases: [],
     // GnuTLS renews its keys after 2^24 records (GNUTLS_NO_AUTO_REKEY in gnutls.h): about 32 GiB, because QEMU sends
     // each 4 KiB page as two records. A busy guest with half as much memory reaches this.
-    applies: ({ vm, stream }) => stream?.isEncrypted === true && stream.isSingleConnection && vm.memoryMiB >= 16 * gib,
+    applies: ({ vm, stream, settings }) =>
+      settings?.avoidsRekeying !== true &&
+      stream?.isEncrypted === true &&
+      stream.isSingleConnection &&
+      vm.memoryMiB >= 16 * gib,
     severity: "warn",
     problem:
       "an encrypted copy over one connection can fail or crash the source's QEMU after about 32 GiB, when GnuTLS renews its keys",
     fix: ({ source }) =>
-      `use QEMU 10.1 on ${source}, or a package of your distribution with this correction; or --connections 2, with which a failed migration can crash the VM`,
+      `on ${source}, set migrate_tls_priority = "NORMAL:-AES-256-GCM:-AES-128-GCM:-AES-128-CCM" if /etc/libvirt/qemu.conf explains this setting, and restart libvirt; or use QEMU 11.0, which can use several connections; --connections 1 takes the risk`,
     source: "https://gitlab.com/qemu-project/qemu/-/issues/1937, https://gitlab.com/gnutls/gnutls/-/issues/1717",
   },
   {

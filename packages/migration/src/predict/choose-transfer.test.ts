@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import { chooseTransfer } from "./choose-transfer.ts";
 import type { TransferChoice, TransferSpec } from "./choose-transfer.ts";
 import type { MoveMode, MoveOptions } from "@trunkline/model";
-import { facts as factsOf } from "../checks/facts.fixture.ts";
+import { facts as factsOf, host } from "../checks/facts.fixture.ts";
+import { known } from "../checks/known.ts";
 import { chooseTransport } from "./choose-transport.ts";
 
 const MiB = 1024 * 1024;
@@ -31,7 +32,8 @@ const chosen = (
     ...path,
   };
   const mayPostCopy = mode === "postcopy" || spec.allowPostCopy === true || spec.postCopyPolicy === "allowed";
-  const facts = factsOf({ stream: { mayPostCopy, isEncrypted: false, isSingleConnection: true } });
+  const sourceHost = known(host({ hypervisorVersion: { major: 11, minor: 0, patch: 0 } }));
+  const facts = factsOf({ sourceHost, stream: { mayPostCopy, isEncrypted: false, isSingleConnection: true } });
   const options = { ...spec, transport: "plain" } as const;
   const transport = chooseTransport({ options, facts, input, onPath: [], fromSource: [], idle: [] });
   return chooseTransfer({ mode, ...spec, transport }, "vm1", input);

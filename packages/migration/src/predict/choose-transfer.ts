@@ -106,7 +106,7 @@ export function chooseTransfer(
       "warn",
       `${tooLate(plain, deadlineMs)}; if the guest is slowed down, it finishes in time`,
     );
-  if (throttled.verdict !== "does-not-converge") {
+  if (throttled.converges) {
     const why = plain.verdict === "uncertain" ? mayNotEnd : doesNotEnd;
     // On a slow link, the source has enough CPU time to send only the changes of repeated pages.
     const isSlow = (asked.rateBps ?? Infinity) <= slowBps && kind === "plain" && compress !== false;

@@ -151,7 +151,7 @@ describe("parallel connections", () => {
 
 it.each([
   { qemu: 10, memoryMiB: 32, connections: 1 },
-  { qemu: 10, memoryMiB: 4096, connections: 3 },
+  { qemu: 10, memoryMiB: 4096, connections: 1 },
   { qemu: 11, memoryMiB: 32, connections: 3 },
 ])("a small TCP window gives $connections connections for $memoryMiB MiB from QEMU $qemu", (one) => {
   const { connections } = chosen({
@@ -160,4 +160,31 @@ it.each([
     input: { memoryInUseBytes: one.memoryMiB * MiB, windowBps: 4e8 },
   });
   expect(connections).toBe(one.connections);
+});
+
+it.each([
+  [10, 1],
+  [11, 2],
+])("a large encrypted copy from QEMU %i gets %i connections", (qemu, connections) => {
+  const vm = { ...facts().vm, memoryMiB: 65_536 };
+  const encrypted = { vm, sourceHost: hostWith(11, qemu), stream: { ...stream, isEncrypted: true } };
+  expect(chosen({ facts: encrypted, idle: idle(0) })).toMatchObject({ connections });
+});
+
+it("one connection does not fill 100 Gbit/s, unless an earlier one did", () => {
+  const large = { ...guest, memoryMiB: 262_144, memoryInUseBytes: 262_144 * MiB, rateBps: 100e9 };
+  const seconds = (change: Partial<PredictionInput>): number => predict({ ...large, ...change }).totalMs / 1000;
+  expect(seconds({})).toBeCloseTo(222, -1);
+  expect(seconds({ connections: 8 })).toBeCloseTo(29, -1);
+  expect(seconds({ pace: paceOf([moved(262_144, 100)]) })).toBeCloseTo(101, -1);
+});
+
+it.each([5, 81, 300])("an empty guest of 64 GiB that took %i s teaches no rate", (seconds) => {
+  const taught = (memoryMiB: number): number => paceOf([{ ...moved(144, seconds), memoryMiB }]).unboundMoves;
+  expect([taught(65_536), taught(256)]).toEqual([0, 1]);
+});
+
+it("the scan of empty memory takes time", () => {
+  const { ranges } = predict({ ...guest, memoryMiB: 65_536, memoryInUseBytes: 40 * MiB });
+  expect(ranges?.totalMs.high).toBeGreaterThan(81_000);
 });

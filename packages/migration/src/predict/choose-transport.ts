@@ -46,9 +46,11 @@ export function chooseTransport(question: TransportQuestion): ChosenTransport {
   if (connections !== undefined) return plain(connections, "as requested");
   const usual = (why: string): ChosenTransport => {
     const needed = connectionsNeeded(input);
-    if (needed === 1) return plain(1, why);
+    const mayCrash = knownProblems(facts).some(({ rule }) => rule === "tls-rekey");
+    if (needed === 1 && !mayCrash) return plain(1, why);
     const problem = problemOfParallelConnections(facts);
-    if (problem !== undefined && isShortWithOneConnection(input)) return plain(1, problem);
+    if (problem !== undefined) return plain(1, problem);
+    if (needed === 1) return plain(2, "a large encrypted copy over one connection can crash the VM");
     return plain(needed, `one TCP window is too small for the round-trip time; ${why}`);
   };
   if (transport === "plain") return usual("as requested");
@@ -131,11 +133,6 @@ function processorsOf(idle: readonly IdleProcessors[], needed: number): { readon
   return { threads };
 }
 
-function isShortWithOneConnection(input: PredictionInput): boolean {
-  const { converges, totalMs } = predict({ ...input, connections: 1 });
-  return converges && totalMs < shortMigrationMs;
-}
-
 function problemOfParallelConnections(facts: MoveFacts): string | undefined {
   const { stream } = facts;
   if (stream === undefined) return undefined;
@@ -179,8 +176,6 @@ const rateText = (bps: number): string =>
   bps < 1e9 ? `${Math.round(bps / 1e6)} Mbit/s` : `${Number((bps / 1e9).toFixed(1))} Gbit/s`;
 
 const leastSavedMs = 500;
-/** A shorter migration gains too little from connections with which QEMU can crash. */
-const shortMigrationMs = 5_000;
 const leastTrialMs = 2_000;
 /** Idle processors that round to two threads. */
 const leastIdleForTwo = 1.5;

@@ -6,7 +6,6 @@
  * together are one sample. Shorter rounds are combined until they last a second.
  */
 import type { CopyTrace, DirtySample } from "@trunkline/model";
-import { limits } from "../limits.ts";
 
 export interface CopySample {
   readonly elapsedMs: number;
@@ -19,7 +18,6 @@ export interface CopySample {
 
 export class CopyTracer {
   readonly #isCompressed: boolean;
-  #samples = 0;
   #started: { readonly bytes: number; readonly ms: number } | undefined;
   #round = 0;
   #sumsSinceMs = 0;
@@ -32,15 +30,14 @@ export class CopyTracer {
 
   observe({ elapsedMs, memorySentBytes, pageBytes, round, dirtyRateBps }: CopySample): void {
     const bytes = this.#isCompressed ? (pageBytes ?? memorySentBytes) : memorySentBytes;
-    this.#samples += 1;
-    if (round < 1 || this.#samples > limits.tracedSamples) return;
+    if (round < 1) return;
     if (this.#started === undefined) [this.#started, this.#sumsSinceMs] = [{ bytes, ms: elapsedMs }, elapsedMs];
     const isNewRound = round > this.#round && this.#round > 0;
     this.#round = Math.max(this.#round, round);
     if (!isNewRound) return;
     this.#first ??= { bytes, sentBytes: memorySentBytes, ms: roundMs(this.#started, bytes, elapsedMs) };
     const overMs = elapsedMs - this.#sumsSinceMs;
-    if (overMs < sumsMs || dirtyRateBps === undefined) return;
+    if (overMs < sumsMs || dirtyRateBps === undefined || this.#dirtied.length >= maxSamples) return;
     this.#dirtied.push({ overMs, bytes: Math.round((dirtyRateBps / bitsPerByte / msPerS) * overMs) });
     this.#sumsSinceMs = elapsedMs;
   }
@@ -55,7 +52,7 @@ export class CopyTracer {
       firstRoundBytes: this.#first.bytes,
       ...(this.#isCompressed && { compressedBytes: this.#first.sentBytes }),
       firstRoundMs: this.#first.ms,
-      dirtied: this.#dirtied.slice(0, maxSamples),
+      dirtied: [...this.#dirtied],
     };
   }
 }

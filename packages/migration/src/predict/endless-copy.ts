@@ -6,11 +6,23 @@
  */
 import { limits } from "../limits.ts";
 
-/** @param firstRoundBytes memory that is not empty; undefined during the first round. */
-export const isEndless = (
-  { elapsedMs, memorySentBytes }: { readonly elapsedMs: number; readonly memorySentBytes: number },
-  firstRoundBytes: number | undefined,
-): boolean =>
-  firstRoundBytes !== undefined &&
-  elapsedMs > limits.endlessMs &&
-  memorySentBytes > firstRoundBytes * limits.endlessCopies;
+interface CopyProgress {
+  readonly elapsedMs: number;
+  readonly memorySentBytes: number;
+  readonly throttle?: number | undefined;
+}
+
+/** Watches running copies and predicted ones. The count starts again with each step of the throttle, which ends at 99 %. */
+export class EndlessWatch {
+  #step = { throttle: 0, sentBytes: 0 };
+
+  /** @param firstRoundBytes memory that is not empty; undefined during the first round. */
+  observe({ elapsedMs, memorySentBytes, throttle = 0 }: CopyProgress, firstRoundBytes: number | undefined): boolean {
+    if (throttle > this.#step.throttle) this.#step = { throttle, sentBytes: memorySentBytes };
+    return (
+      firstRoundBytes !== undefined &&
+      elapsedMs > limits.endlessMs &&
+      memorySentBytes - this.#step.sentBytes > firstRoundBytes * limits.endlessCopies
+    );
+  }
+}

@@ -1,5 +1,5 @@
 /** Learns from finished migrations how well a VM's memory compresses, and how fast hosts compress and send. */
-import { median } from "./pace.ts";
+import { assumedPace, median, wasMostlyEmpty } from "./pace.ts";
 import type { FinishedMove } from "./pace.ts";
 
 /** In smaller copies, the start of the threads and the guest's kernel decide the result. */
@@ -10,7 +10,7 @@ const leastMs = 500;
  * Programs, texts and databases compress by 2.5 to 3.5 with zstd at level 1, and one thread handles about 150 MB/s
  * (bench transfer), or half of that if both hosts share two cores.
  */
-const assumed = { ratio: 2, threadBps: 1.2e9, connectionBps: 10e9 } as const;
+const assumed = { ratio: 2, threadBps: 1.2e9 } as const;
 /** No processor is this slow, so a slower connection was limited by the network. */
 const leastConnectionBps = 1e9;
 /** A smaller gain is within the scatter of the measurements. */
@@ -33,6 +33,9 @@ function firstRoundOf({ copy, connections = 1, maxRateBps = Infinity }: Finished
   return [{ ...rates, connections, boundBps: maxRateBps, isCompressed: compressedBytes !== undefined }];
 }
 
+const timedRounds = (moves: readonly FinishedMove[]): readonly FirstRound[] =>
+  moves.filter((move) => !wasMostlyEmpty(move)).flatMap(firstRoundOf);
+
 /** @param history migrations of the VM, newest first. The newest counts, because the memory of a VM changes. */
 export function compressionRatioOf(history: readonly FinishedMove[]): {
   readonly ratio: number;
@@ -49,7 +52,7 @@ export function compressionRatioOf(history: readonly FinishedMove[]): {
  * that the host is at least this fast.
  */
 export function compressionSpeedOf(moves: readonly FinishedMove[], linkBps: number): number {
-  const rounds = moves.flatMap(firstRoundOf).filter(({ isCompressed }) => isCompressed);
+  const rounds = timedRounds(moves).filter(({ isCompressed }) => isCompressed);
   const speedOf = ({ memoryBps, connections }: FirstRound): number => memoryBps / connections;
   const isLimitedByHost = ({ wireBps, boundBps }: FirstRound): boolean =>
     wireBps < Math.min(boundBps, linkBps) * saturatedShare;
@@ -64,12 +67,12 @@ export function compressionSpeedOf(moves: readonly FinishedMove[], linkBps: numb
 export function oneConnectionOf(
   moves: readonly FinishedMove[],
 ): { readonly bps: number; readonly isLearned: boolean } | undefined {
-  const unbounded = moves
-    .flatMap(firstRoundOf)
-    .filter(({ isCompressed, wireBps, boundBps }) => !isCompressed && wireBps < boundBps * saturatedShare);
+  const unbounded = timedRounds(moves).filter(
+    ({ isCompressed, wireBps, boundBps }) => !isCompressed && wireBps < boundBps * saturatedShare,
+  );
   const [bps, parallelBps = Infinity] = [true, false].map((isSingle) =>
     median(unbounded.filter(({ connections }) => (connections === 1) === isSingle).map(({ wireBps }) => wireBps)),
   );
-  if (bps === undefined) return { bps: assumed.connectionBps, isLearned: false };
+  if (bps === undefined) return { bps: assumedPace.connectionBps, isLearned: false };
   return bps < leastConnectionBps || parallelBps < bps * leastGain ? undefined : { bps, isLearned: true };
 }

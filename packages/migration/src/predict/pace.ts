@@ -18,6 +18,8 @@ export interface FinishedMove {
   /** True if the VM is still on the target of this move, as far as Trunkline knows. */
   readonly isLatest?: boolean;
   readonly copy?: CopyTrace;
+  /** All memory of the VM, used or not. */
+  readonly memoryMiB?: number;
   /** Default 1. */
   readonly connections?: number | undefined;
 }
@@ -31,6 +33,8 @@ export interface Pace {
   readonly closeMs: number;
   /** Rate of the copy if no limit is set. */
   readonly rateBps: number;
+  /** Highest rate of one connection, which one thread of QEMU feeds. */
+  readonly connectionBps: number;
   /** Rate while the guest is paused. The rate limit does not apply then. */
   readonly stoppedBps: number;
   readonly boundShare: number;
@@ -48,6 +52,7 @@ export const assumedPace: Pace = {
   stopMs: 100,
   closeMs: 200,
   rateBps: 1e9,
+  connectionBps: 10e9,
   stoppedBps: 1e9,
   boundShare: 1,
   moves: 0,
@@ -71,6 +76,10 @@ export function paceOf(moves: readonly FinishedMove[]): Pace {
       median(moves.flatMap(({ phases, downtimeMs }) => closing(phases["switching"], downtimeMs))) ??
       assumedPace.closeMs,
     rateBps: Math.max(rateBps, ...rates.map(({ bps }) => bps)),
+    connectionBps: Math.max(
+      assumedPace.connectionBps,
+      ...moves.flatMap((move) => rateOf(move).map(({ bps }) => bps / (move.connections ?? 1))),
+    ),
     boundShare: median(bound) ?? 1,
     moves: moves.length,
     unboundMoves: unbound.length,
@@ -117,10 +126,30 @@ function leftOf({ copy, maxRateBps, maxDowntimeMs }: FinishedMove): number | und
 }
 
 /** Uses only the first round, because it sends each page once and does not pause the guest. */
-function rateOf({ copy, maxRateBps }: FinishedMove): readonly { readonly bps: number; readonly boundBps: number }[] {
-  if (copy === undefined || copy.firstRoundMs < shortestMs || copy.firstRoundBytes < fewestBytes) return [];
+function rateOf(move: FinishedMove): readonly { readonly bps: number; readonly boundBps: number }[] {
+  const { copy, maxRateBps } = move;
+  if (
+    copy === undefined ||
+    copy.firstRoundMs < shortestMs ||
+    copy.firstRoundBytes < fewestBytes ||
+    wasMostlyEmpty(move)
+  )
+    return [];
   const bps = ((copy.compressedBytes ?? copy.firstRoundBytes) * bitsPerByte * msPerS) / copy.firstRoundMs;
   return [{ bps, boundBps: maxRateBps ?? Number.POSITIVE_INFINITY }];
+}
+
+/** Time in which QEMU finds that the unused memory of a VM is empty. */
+export const scanMs = (memoryMiB: number, usedBytes: number): number =>
+  Math.max(0, memoryMiB * 2 ** 20 - usedBytes) / scannedBytesPerMs;
+
+/** True if empty pages may have taken much of the first round, which then does not show the rate of the path. */
+export function wasMostlyEmpty({ copy, memoryMiB = 0 }: FinishedMove): boolean {
+  if (copy === undefined) return false;
+  const { firstRoundBytes, firstRoundMs } = copy;
+  return (
+    firstRoundBytes < memoryMiB * 2 ** 20 * leastUsedShare || scanMs(memoryMiB, firstRoundBytes) > firstRoundMs / 2
+  );
 }
 
 const closing = (switchingMs: number | undefined, downtimeMs: number): readonly number[] =>
@@ -141,5 +170,9 @@ const reachedShare = 0.9;
 const shortestMs = 500;
 /** A round with less data spends its time on scanning empty pages, so it does not show the rate of the path. */
 const fewestBytes = 8 * 2 ** 20;
+/** An empty page is sent as 9 bytes. Below this share of used memory, these are over a tenth of the round. */
+const leastUsedShare = 0.02;
+/** Assumed for an idle host. QEMU 7.2 scanned 64 GiB at 0.85 GB/s on two busy cores. */
+const scannedBytesPerMs = 2e6;
 const bitsPerByte = 8;
 const msPerS = 1000;

@@ -17,6 +17,7 @@ import { limits } from "../limits.ts";
 import { dirtiedWithin } from "./dirty-curve.ts";
 import type { DirtyCurve } from "./dirty-curve.ts";
 import { DowntimeLadder } from "./downtime-ladder.ts";
+import { EndlessWatch } from "./endless-copy.ts";
 import { RateShares } from "./rate-shares.ts";
 
 /**
@@ -73,6 +74,8 @@ const negligible = 1e-4;
 export interface PreCopyInput {
   /** The memory that the first round sends: pages that are not empty. */
   readonly memoryBytes: number;
+  /** The same memory before compression. Default: `memoryBytes`. */
+  readonly usedBytes?: number;
   readonly dirty: DirtyCurve;
   readonly bytesPerMs: number;
   /** Rate while the guest is paused. The rate limit does not apply then. */
@@ -103,6 +106,8 @@ export function runPreCopy(input: PreCopyInput): PreCopyRun {
   const cpu = new CpuThrottle(input.autoConverge, input.cpuShare);
   const memory = new CopiedMemory(memoryBytes, input.dirty);
   const shares = new RateShares(bytesPerMs, stoppedBytesPerMs);
+  const endless = new EndlessWatch();
+  let isCancelled = false;
   let [sent, copyMs, rounds] = [0, 0, 1];
   let [leastDirty, leastAt] = [Number.POSITIVE_INFINITY, rounds];
   while (memory.dirtyBytes > bytesPerMs * limitMs() && rounds < limits.predictedRounds) {
@@ -111,6 +116,11 @@ export function runPreCopy(input: PreCopyInput): PreCopyRun {
     sent += round.bytes;
     copyMs += round.ms;
     rounds += 1;
+    isCancelled = endless.observe(
+      { elapsedMs: copyMs, memorySentBytes: sent, throttle: cpu.throttle },
+      input.usedBytes ?? memoryBytes,
+    );
+    if (isCancelled) break;
     const hasSlowed = cpu.observe(round.ms, dirtied, round.bytes);
     const hasStepped = downtimeRises && ladder.observe(copyMs, rounds, memory.dirtyBytes);
     const mayChange = hasSlowed || cpu.canGrow || hasStepped || (downtimeRises && ladder.canGrow);
@@ -120,7 +130,7 @@ export function runPreCopy(input: PreCopyInput): PreCopyRun {
     if (rounds - leastAt > roundsWithoutProgress) break;
   }
   return {
-    converges: memory.dirtyBytes <= bytesPerMs * limitMs(),
+    converges: !isCancelled && memory.dirtyBytes <= bytesPerMs * limitMs(),
     copyMs,
     stoppedMs: memory.dirtyBytes / stoppedBytesPerMs,
     bytes: sent + memory.dirtyBytes,

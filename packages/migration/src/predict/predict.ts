@@ -11,7 +11,7 @@ import { limits } from "../limits.ts";
 import { dirtiedWithin, dirtyCurve, scaledCurve, withPulse } from "./dirty-curve.ts";
 import type { DirtyCurve } from "./dirty-curve.ts";
 import { firstDowntimeMs } from "./downtime-ladder.ts";
-import { assumedPace } from "./pace.ts";
+import { assumedPace, scanMs } from "./pace.ts";
 import type { FinishedMove, Pace } from "./pace.ts";
 import { runPostCopy, runPreCopy } from "./pre-copy.ts";
 import type { PreCopyRun } from "./pre-copy.ts";
@@ -68,6 +68,7 @@ export function predict(input: PredictionInput): Prediction {
     const first = firstRoundOf(memoryBytes, input.compression, rate.bps, off);
     const copy = (input.postCopy === true ? runPostCopy : runPreCopy)({
       memoryBytes: first.timedBytes,
+      usedBytes: memoryBytes,
       dirty: scaledCurve(dirty.curve, 1 + off * dirty.doubt),
       bytesPerMs: bytesPerMs(rate.bps * (1 - off * rate.doubt)),
       stoppedBytesPerMs: bytesPerMs(Math.max(pace.stoppedBps, rate.bps) * (1 - off * uncertainty.stoppedRate)),
@@ -77,7 +78,13 @@ export function predict(input: PredictionInput): Prediction {
       autoConverge: input.autoConverge,
       cpuShare: cpuShareOf(input),
     });
-    const run = { ...copy, bytes: copy.bytes - (first.timedBytes - first.sentBytes) };
+    // The first round lasts at least as long as the scan of the empty pages.
+    const waitMs = Math.max(0, scanMs(input.memoryMiB, memory.bytes) - first.timedBytes / bytesPerMs(rate.bps));
+    const run = {
+      ...copy,
+      copyMs: copy.copyMs + waitMs * uncertainty.scan ** off,
+      bytes: copy.bytes - (first.timedBytes - first.sentBytes),
+    };
     const farMs = pace.moves > 0 ? 0 : (input.roundTripMs ?? 0);
     return outcomeOf(withDisks(run, input.disks, rate.bps * (1 - off * rate.doubt), off), pace, 1 + off * fixed, farMs);
   };
@@ -244,11 +251,19 @@ export function knownRateBps(input: PredictionInput): number | undefined {
 }
 
 function rateOf(pace: Pace, input: PredictionInput): KnownRate {
-  const rate = rateWithin(pace, input);
+  const rate = withinThreads(rateWithin(pace, input), pace, input);
   const windowBps = (input.windowBps ?? Infinity) * (input.connections ?? 1);
   if (windowBps >= rate.bps) return rate;
   const basis = `${mbit(windowBps)} Mbit/s, the limit of ${countText(input.connections ?? 1, "TCP window")} per round trip`;
   return { bps: windowBps, doubt: uncertainty.window, basis, limitedBy: "window" };
+}
+
+function withinThreads(rate: KnownRate, { connectionBps }: Pace, { connections = 1 }: PredictionInput): KnownRate {
+  const bps = connectionBps * connections;
+  // A rate limit is not kept exactly, so a link of the same speed stays the limit.
+  if (bps * (1 + uncertainty.givenBound) >= rate.bps) return rate;
+  const basis = `${mbit(bps)} Mbit/s, as much as QEMU sends over ${countText(connections, "connection")}`;
+  return { bps, doubt: uncertainty.connection, basis, limitedBy: "way" };
 }
 
 function rateWithin(pace: Pace, { rateBps: boundBps, isShare = false }: PredictionInput): KnownRate {
@@ -298,7 +313,9 @@ const uncertainty = {
   learnedRate: 0.15,
   assumedRate: 0.6,
   window: 0.3,
-  /** These two are factors in both directions. */
+  connection: 0.4,
+  /** These three are factors in both directions. */
+  scan: 2.5,
   learnedRatio: 1.1,
   assumedRatio: 2,
   stoppedRate: 0.5,

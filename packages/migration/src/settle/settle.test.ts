@@ -263,3 +263,10 @@ describe("for every pair of answers in every context", () => {
     expect(violationsOf(invariant)).toEqual([]);
   });
 });
+
+it("a guest that shut down during the copy does not read like a crash", () => {
+  const stopped = { kind: "present", power: "shutoff", reason: "other", job: "none" } as const;
+  const early = { mayRunOnTarget: false, ranOnTarget: false, transferIsOurs: true, attempt: 0 };
+  expect(settle({ ...stopped, hasShutDown: true }, { kind: "absent" }, early).why).toContain("the guest shut down");
+  expect(settle(stopped, { kind: "absent" }, early).why).toContain("the QEMU process is gone");
+});

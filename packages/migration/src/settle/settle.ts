@@ -55,6 +55,8 @@ export function settle(source: DomainState, target: DomainState, context: Settle
       };
     return waitFor("target", target.why);
   }
+  if (source.kind === "present" && source.hasShutDown === true && !holdsVm(target))
+    return { kind: "nowhere", why: "the guest shut down during the migration, and the VM is off on the source" };
   if (!holdsVm(source)) return withoutSource(target);
   if (source.power === "running") return withLiveSource(source, target, context);
   if (source.power === "paused") return withPausedSource(source, target, context);

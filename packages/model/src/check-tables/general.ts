@@ -137,11 +137,14 @@ export const generalTables = {
     "cpu-compatible": [
       block(
         "the target lacks a CPU feature that the running guest has; the message names it",
-        "a model that both hosts offer: `virsh hypervisor-cpu-baseline` with the domain capabilities of both",
+        "[a common CPU model](processors.md)",
       ),
-      unknown(
-        "the guest has `host-passthrough` or `maximum`, which list no features, and the hosts differ in CPU model, features or microcode",
+      block(
+        "the guest has `host-passthrough` or `maximum`, and the target's processor has another vendor or lacks a feature of the source's",
+        "the same",
       ),
+      block("Trunkline moves such a guest by itself, and the processors cannot be compared", "migrate it yourself"),
+      unknown("a host does not report its processor, or libvirt has no model for processors that differ"),
     ],
     "machine-type": [
       block(
@@ -175,10 +178,11 @@ export const generalTables = {
       ),
     ],
     "tls-rekey": [
-      warn(
-        "encrypted copy of a VM with 16 GiB or more over one connection, from QEMU before 10.1, which may crash",
-        "QEMU 10.1 on the source; `--connections 2`, but see `parallel-failure`",
+      block(
+        "encrypted copy of a VM with 16 GiB or more over one connection, which may crash QEMU when GnuTLS renews its keys. The release of GnuTLS is not read",
+        "`migrate_tls_priority` without AES in `qemu.conf`; or QEMU 11.0 on the source, with which Trunkline uses two connections",
       ),
+      warn("the same with `--connections 1`"),
     ],
     "parallel-failure": [
       warn(

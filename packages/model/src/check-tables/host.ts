@@ -45,6 +45,15 @@ export const hostTables = {
         "the VM is pinned to processors that are missing or offline on the target",
         "`virsh vcpupin VM VCPU CPULIST --live --config`",
       ),
+      warn("a vCPU is pinned to the same single processor as one of a running VM on the target", "the same"),
+    ],
+    "guest-clock": [
+      block("the VM has a fixed TSC frequency that the target neither has nor can scale to", "another target"),
+      warn(
+        "the VM's clock has local time, and the hosts differ in their offset from UTC",
+        "the same time zone on both",
+      ),
+      warn("the VM has Hyper-V `reenlightenment` without a TSC frequency", "a `frequency` for the timer `tsc`"),
     ],
     "numa-nodes": [
       block(
@@ -117,6 +126,7 @@ export const hostTables = {
         "a transient disk, shared memory without `role='master'`, the CPU feature `invtsc` without a `tsc` frequency, or encrypted memory (SEV)",
         "migrate the VM while it is off, or change its definition",
       ),
+      block("the VM's QEMU names another reason, as for a CPU with `migratable='off'`", "the same"),
     ],
     "block-job": [
       block(

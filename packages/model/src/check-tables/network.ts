@@ -158,6 +158,10 @@ export const networkTables = {
         "the target's firewall filters the last and the first free one of libvirt's migration ports",
         "open them, by default TCP 49152 to 49215",
       ),
+      block(
+        "the inventory names another IPv4 address than `migration_address` in the target's `qemu.conf`",
+        "the same address in both",
+      ),
       block("a port lacks the migration VLAN, and no packet has proven otherwise", "the command for that port"),
       warn("the same, but packets get through", "correct the description of the port"),
       warn(

@@ -7,6 +7,7 @@ export * from "./balance.ts";
 export * from "./batch.ts";
 export * from "./bulk-task.ts";
 export * from "./check.ts";
+export * from "./cpu-baseline.ts";
 export * from "./disk-move.ts";
 export * from "./evacuation.ts";
 export * from "./failover.ts";

@@ -33,6 +33,8 @@ export interface HostResources extends Partial<ResourceFacts> {
 export interface QemuConfig {
   readonly sharedFolders: readonly string[];
   readonly runsAsRoot: boolean;
+  /** GnuTLS priority string for migrations. */
+  readonly tlsPriority?: string | undefined;
 }
 
 export interface PortRange {
@@ -40,6 +42,10 @@ export interface PortRange {
   readonly last: number;
   /** True if the host's qemu.conf cannot be read, so that the range is libvirt's default. */
   readonly isAssumed?: boolean;
+  /** `migration_address`, unless QEMU listens at all addresses. */
+  readonly listenAddress?: string | undefined;
+  /** `migration_host`: the name or address to which libvirt lets the source connect. */
+  readonly host?: string | undefined;
 }
 
 /** libvirt's default (qemu.conf, migration_port_min and migration_port_max). */
@@ -55,6 +61,8 @@ export interface OperatingSystem {
   bootId(signal: AbortSignal): Promise<Known<string>>;
   /** Reads what a VM needs on a host in one round trip, because sshd limits parallel sessions. Never rejects. */
   resources(request: ResourceRequest, signal: AbortSignal): Promise<HostResources>;
+  /** Returns the current offset of the local time, such as "+0900". */
+  utcOffset(signal: AbortSignal): Promise<Known<string>>;
   qemuConfig(signal: AbortSignal): Promise<Known<QemuConfig>>;
   /** Returns the TCP ports on which QEMU accepts migrations. */
   migrationPorts(signal: AbortSignal): Promise<Known<PortRange>>;

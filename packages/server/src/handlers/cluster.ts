@@ -57,6 +57,10 @@ export function clusterHandlers({
         },
       };
     },
+    "compatibility.baseline": async ({ query: { hosts }, signal }) => ({
+      status: 200,
+      body: await plane.hostPlans.cpuBaseline(hosts?.split(",").filter((name) => name !== "") ?? [], signal),
+    }),
     "compatibility.show": async ({ params: { name, other }, signal }) => ({
       status: 200,
       body: await plane.hostPlans.compatibility(name, other, signal),

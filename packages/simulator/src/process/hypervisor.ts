@@ -1,6 +1,7 @@
-import type { CpuComparison } from "@trunkline/migration";
+import type { CpuComparison, HostProcessor } from "@trunkline/migration";
 import type {
   ConsoleKind,
+  CpuDefinition,
   DirtySample,
   GuestSigns,
   HostEquipment,
@@ -15,7 +16,7 @@ import type {
   VmSnapshot,
   VmSummary,
 } from "@trunkline/model";
-import { messageOf } from "@trunkline/model";
+import { TrunklineError, messageOf } from "@trunkline/model";
 import type {
   DiskCopyOrder,
   DiskJobs,
@@ -161,6 +162,26 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
         };
       return { verdict: "incompatible", why: `the CPU model ${cpuModel} is not among ${cpuModels.join(", ")}` };
     });
+  }
+
+  /** The CPU models of a simulated host stand for its features. */
+  async processor(_guests: unknown, signal: AbortSignal): Promise<HostProcessor> {
+    return await this.#ask(
+      { name: "offers", doing: "describe its processor", signal },
+      ({ spec: { cpuModels = ["qemu64"] } }) => ({
+        model: cpuModels.at(-1) ?? "",
+        features: cpuModels.toSorted(),
+      }),
+    );
+  }
+
+  async commonCpu(guests: unknown, processors: readonly HostProcessor[], signal: AbortSignal): Promise<CpuDefinition> {
+    const own = await this.processor(guests, signal);
+    const model = [own.model, ...own.features].find((name) =>
+      processors.every(({ features }) => features.includes(name)),
+    );
+    if (model === undefined) throw new TrunklineError("host.failed", "the hosts share no CPU model");
+    return { model, required: [], disabled: [], xml: `<cpu mode='custom' match='exact'><model>${model}</model></cpu>` };
   }
 
   async networks(signal: AbortSignal): Promise<readonly VirtualNetwork[]> {

@@ -101,6 +101,7 @@ export class PreCopy {
       pageBytes: Math.round(sentBytes + savedBytes),
       rateBps,
       round,
+      ...(this.#cpuThrottle.throttle > 0 && { throttle: this.#cpuThrottle.throttle }),
       dirtyRateBps: round < 2 ? undefined : this.#dirtied(msPerS) * bitsPerByte,
     };
   }

@@ -15,6 +15,8 @@ export const shellSystem = (shell: HostShell): OperatingSystem => ({
   bootId: async (signal) =>
     await askShell(shell, bootIdCommand, signal, ({ stdout }) => /^[\da-f-]{36}$/m.exec(stdout)?.[0]),
   resources: async (request, signal) => await readResources(shell, request, signal),
+  utcOffset: async (signal) =>
+    await askShell(shell, ["env", "-u", "TZ", "date", "+%z"], signal, ({ stdout }) => /^[+-]\d{4}$/m.exec(stdout)?.[0]),
   qemuConfig: async (signal) => await qemuConfigOf(shell, signal),
   migrationPorts: async (signal) => await migrationPortsOf(shell, signal),
   userfaultfd: async (signal) => await userfaultfdOf(shell, signal),
@@ -54,7 +56,12 @@ const migrationPortsOf = async (shell: HostShell, signal: AbortSignal): Promise<
   await unknownOnError<PortRange>(async () => {
     const { status, stdout, stderr } = await runAllowed(shell, qemuConfigCommand, signal);
     if (status !== 0 && !isAbsent(stderr)) return known({ ...defaultMigrationPorts, isAssumed: true });
+    const [address, host] = ["migration_address", "migration_host"].map((name) =>
+      textSetting(stdout, name)?.replace(/^\[(.*)\]$/, "$1"),
+    );
     return known({
+      listenAddress: address === "0.0.0.0" || address === "::" ? undefined : address,
+      host,
       first: Number(/^ *migration_port_min *= *(\d+)/m.exec(stdout)?.[1] ?? defaultMigrationPorts.first),
       last: Number(/^ *migration_port_max *= *(\d+)/m.exec(stdout)?.[1] ?? defaultMigrationPorts.last),
     });
@@ -69,9 +76,13 @@ const qemuConfigOf = async (shell: HostShell, signal: AbortSignal): Promise<Know
 export function readQemuConfig(text: string): QemuConfig {
   const settings = text.replaceAll(/^\s*#.*$/gm, "");
   const [, folders = ""] = /^\s*shared_filesystems\s*=\s*\[([^\]]*)\]/m.exec(settings) ?? [];
-  const [, user = ""] = /^\s*user\s*=\s*"([^"]*)"/m.exec(settings) ?? [];
+  const user = textSetting(settings, "user");
   return {
     sharedFolders: [...folders.matchAll(/"([^"]+)"/g)].flatMap(([, folder]) => folder ?? []),
     runsAsRoot: user === "root" || user === "+0" || user === "0",
+    tlsPriority: textSetting(settings, "migrate_tls_priority") ?? textSetting(settings, "default_tls_priority"),
   };
 }
+
+const textSetting = (text: string, name: string): string | undefined =>
+  new RegExp(`^\\s*${name}\\s*=\\s*["']([^"']+)`, "m").exec(text)?.[1];

@@ -21,6 +21,29 @@ export const hostEquipmentCases = (): readonly CheckCase[] => [
 
   ["cpu-pinning", "any processor", needing({}), "silent"],
   ["cpu-pinning", "processors that exist", needing({ hostCpus: [0, 3] }, { cpus: [0, 1, 2, 3] }), "pass"],
+  [
+    "cpu-pinning",
+    "the processor of another VM",
+    needing({ hostCpus: [1] }, { cpus: [0, 1], pinnedVms: ["db"] }),
+    "warn",
+  ],
+  [
+    "guest-clock",
+    "the same time zone",
+    { settings: { imageMounts: [], utcOffsets: [known("+0100"), known("+0100")] } },
+    "silent",
+  ],
+  [
+    "guest-clock",
+    "another time zone",
+    { settings: { imageMounts: [], utcOffsets: [known("+0100"), known("+0900")] } },
+    "warn",
+  ],
+  ["guest-clock", "nearly the same TSC", withTsc(2.0004e9), "silent"],
+  ["guest-clock", "another TSC", withTsc(2.1e9), "block"],
+  ["guest-clock", "a TSC that scales", withTsc(undefined), "silent"],
+  ["guest-clock", "reenlightenment", needing({ hasReenlightenment: true }), "warn"],
+  ["guest-clock", "reenlightenment with a frequency", needing({ hasReenlightenment: true, tscHz: 2e9 }), "silent"],
   ["cpu-pinning", "a processor that does not exist", needing({ hostCpus: [0, 4] }, { cpus: [0, 1, 2, 3] }), "block"],
 
   ["numa-nodes", "a node that exists", needing({ hostNumaNodes: [0] }, { numaNodes: [node(0, 0)] }), "pass"],
@@ -104,6 +127,8 @@ export const hostEquipmentCases = (): readonly CheckCase[] => [
     "silent",
   ],
   ["not-migratable", "no such part", needing({}), "silent"],
+  ["not-migratable", "QEMU has no objection", blockedBy(), "silent"],
+  ["not-migratable", "QEMU objects", blockedBy("State blocked by non-migratable CPU device (invtsc flag)"), "block"],
   ["not-migratable", "a transient disk", needing({ blockers: ["the disk vda is transient"] }), "block"],
   ["block-job", "none", needing({}), "silent"],
   ["block-job", "a disk is copied", needing({ blockJobs: ["vda"] }), "block"],
@@ -172,3 +197,12 @@ function shared(change: Partial<MoveFacts>): Partial<MoveFacts> {
     ...change,
   };
 }
+
+function withTsc(fixedTscHz: number | undefined): Partial<MoveFacts> {
+  const change = needing({ tscHz: 2e9 }, { fixedTscHz });
+  return { ...change, vm: vm({ ...change.vm, accelerator: "kvm" }) };
+}
+
+const blockedBy = (...blockers: readonly string[]): Partial<MoveFacts> => ({
+  emulator: known({ version: { major: 10, minor: 0, patch: 0 }, blockers }),
+});

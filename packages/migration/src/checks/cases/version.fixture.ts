@@ -29,7 +29,14 @@ export const versionCases = (): readonly CheckCase[] => [
   ["tls-rekey", "16 GiB over one connection", encrypted(16), "warn"],
   ["tls-rekey", "a smaller guest", encrypted(8), "silent"],
   ["tls-rekey", "over several connections", encrypted(16, { isSingleConnection: false }), "silent"],
-  ["tls-rekey", "from QEMU 10.1", { ...encrypted(16), ...from("11.6.0", "10.1.0") }, "silent"],
+  ["tls-rekey", "from QEMU 10.1", { ...encrypted(16), ...from("11.6.0", "10.1.0") }, "warn"],
+  ["tls-rekey", "without AES", { ...encrypted(16), settings: { imageMounts: [], avoidsRekeying: true } }, "silent"],
+  [
+    "parallel-failure",
+    "QEMU 11.0 is installed, but the running version is unknown",
+    { ...encrypted(1, { isSingleConnection: false }), ...from("11.6.0", "11.0.0"), emulator: unknown("no answer") },
+    "unknown",
+  ],
   [
     "parallel-failure",
     "from QEMU 10.2",

@@ -23,6 +23,7 @@ export const simulatedSystem = (line: HostLine): OperatingSystem => ({
     const host = await line.ask(signal, known);
     return host.known ? resourcesOf(host.value, request) : unknownResources(request, host.why);
   },
+  utcOffset: async (signal) => await line.ask(signal, () => known("+0000")),
   qemuConfig: async (signal) => await line.lacks("qemu.conf", signal),
   migrationPorts: async (signal) => await line.ask(signal, () => known(defaultMigrationPorts)),
   userfaultfd: async (signal) => await line.lacks("kernel settings", signal),

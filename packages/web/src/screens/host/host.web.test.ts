@@ -22,6 +22,15 @@ test("a host shows on request where its VMs can run", async () => {
   expect(faults).toEqual([]);
 });
 
+test("the list of hosts shows their common CPU model on request", async () => {
+  await using open = await stage.openAsAdmin("/hosts");
+  const panel = open.page.getByRole("region", { name: "Common CPU model" });
+  await panel.getByRole("button", { name: "Compare processors" }).click();
+  await panel.getByText("These hosts share the model qemu64.").waitFor();
+  await expectAccessible(open.page);
+  expect(open.faults).toEqual([]);
+});
+
 test("a VM shows compatible hosts, which link to the migration", async () => {
   await using open = await stage.openAsAdmin("/vms?name=db-03");
   const { page, faults } = open;

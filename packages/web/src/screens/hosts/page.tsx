@@ -3,6 +3,7 @@ import { versionText, memoryAssignedRatio, memoryLeftMiB, memoryUsedRatio } from
 import type { HostObservation } from "@trunkline/model";
 import { LoadBar } from "../../controls/load-bar.tsx";
 import { ActButton } from "../../controls/act-button.tsx";
+import { Stack } from "../../controls/columns.tsx";
 import { ScreenHead } from "../../controls/screen-head.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAddress } from "../../data/use-address.ts";
@@ -15,6 +16,7 @@ import { DataTable } from "../../table/data-table.tsx";
 import type { Column } from "../../table/data-table.tsx";
 import { HostState } from "../../controls/host-state.tsx";
 import { AddHost } from "./add-host.tsx";
+import { CommonCpu } from "./cpu-baseline.tsx";
 import { HostActions } from "./host-actions.tsx";
 
 const addCommand = "trunkline host add root@HOST";
@@ -24,6 +26,7 @@ export function Page() {
   const address = useAddress();
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
   const rows = useMemo(() => hosts.data?.items.toSorted(byProblem) ?? [], [hosts.data]);
+  const own = rows.flatMap(({ name, manager }) => (manager === undefined ? [name] : []));
   return (
     <>
       <ScreenHead title="Hosts" beside={hosts.data?.items.length}>
@@ -35,29 +38,32 @@ export function Page() {
         </ActButton>
       </ScreenHead>
       {address.get("add") !== undefined && <AddHost onClose={() => address.set({ add: undefined })} />}
-      <AnswerView answer={hosts} name="hosts">
-        {({ items }) =>
-          items.length === 0 ? (
-            <StateView
-              kind="empty"
-              title="No hosts"
-              what="A host is a machine with libvirt that the controller can reach. Add the first one:"
-              command={addCommand}
-            />
-          ) : (
-            <DataTable
-              caption="Hosts"
-              exportAs="hosts"
-              columns={columns}
-              rows={rows}
-              keyOf={({ name }) => name}
-              pageOf={pageOf}
-              actionsOf={actionsOf}
-              selection={{ chosen, change: setChosen }}
-            />
-          )
-        }
-      </AnswerView>
+      <Stack>
+        <AnswerView answer={hosts} name="hosts">
+          {({ items }) =>
+            items.length === 0 ? (
+              <StateView
+                kind="empty"
+                title="No hosts"
+                what="A host is a machine with libvirt that the controller can reach. Add the first one:"
+                command={addCommand}
+              />
+            ) : (
+              <DataTable
+                caption="Hosts"
+                exportAs="hosts"
+                columns={columns}
+                rows={rows}
+                keyOf={({ name }) => name}
+                pageOf={pageOf}
+                actionsOf={actionsOf}
+                selection={{ chosen, change: setChosen }}
+              />
+            )
+          }
+        </AnswerView>
+        {own.length > 1 && <CommonCpu hosts={own.filter((name) => chosen.has(name))} />}
+      </Stack>
     </>
   );
 }
