@@ -10,4 +10,4 @@ it("VMs come back after failures, power cuts and restores, as the verdict has pr
 
 it("a VM that virsh has migrated without its definition comes back after a power cut", async () => {
   expect((await crashRuns(62_728_805, 1, "recover-anywhere")).violations).toEqual([]);
-}, 60_000);
+});

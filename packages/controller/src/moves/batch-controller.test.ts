@@ -285,5 +285,5 @@ describe("a batch on simulated hosts", () => {
     // After a kill between two migrations, the batch continues. After a kill during a copy, the migration fails and the batch stops.
     expect(outcomes.get("completed")).toBeGreaterThan(4);
     expect(outcomes.get("failed")).toBeGreaterThan(4);
-  }, 120_000);
+  });
 });

@@ -29,7 +29,7 @@ const harmless = new Set(
     "net-info net-list nodedev-list nwfilter-dumpxml nwfilter-list pool-info pool-list secret-dumpxml secret-list snapshot-list vol-info",
     "vol-list capabilities nwfilter-define",
     "domrename edit net-autostart net-define net-edit net-start pool-define-as pool-start secret-define secret-set-value",
-    "allocpages numatune vcpupin",
+    "allocpages domfsthaw numatune vcpupin",
   ].flatMap((line) => line.split(" ")),
 );
 
