@@ -1,5 +1,5 @@
 import { known, unknown } from "@trunkline/migration";
-import type { DiskProof, MigrationNetworkFacts, MoveFacts, StreamFacts } from "@trunkline/migration";
+import type { DiskProof, Known, MigrationNetworkFacts, MoveFacts, StreamFacts } from "@trunkline/migration";
 import { TrunklineError, remembered } from "@trunkline/model";
 import type {
   DomainState,

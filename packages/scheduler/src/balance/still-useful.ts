@@ -20,10 +20,11 @@ export function isStillUseful(
   later: readonly Planned[],
 ): boolean {
   const { snapshot, arrivals } = input;
-  // Running migrations count as done. A VM that has just arrived has no reading yet, and must not count as fully busy.
+  const source = snapshot.vms.find(({ id, power }) => id === move.vm && power === "running")?.host;
+  // Running migrations count as done. A VM without a reading counts as busy only on the source, so it ends no move.
   const vms = snapshot.vms
     .filter(({ id, power }) => power === "running" || !arrivals.some(({ vm }) => vm === id))
-    .map((vm) => (vm.cpuUsedRatio === null ? { ...vm, cpuUsedRatio: 0 } : vm));
+    .map((vm) => (vm.cpuUsedRatio === null && vm.host !== source ? { ...vm, cpuUsedRatio: 0 } : vm));
   const cluster = clusterOf({ ...input, arrivals: [], snapshot: withQuarantineRules({ ...snapshot, vms }) });
   const indexOf = ({ vm }: Planned): number => cluster.vmIndexes.get(vm) ?? Infinity;
   const scoreAfter = (moves: readonly Planned[]): number => {
@@ -34,7 +35,6 @@ export function isStillUseful(
     }
     return table.score();
   };
-  const source = cluster.vms[indexOf(move)]?.vm.host;
   const makesRoom = later.some(({ target }) => target === source);
   const alone = scoreAfter([]) - scoreAfter([move]);
   const together = scoreAfter(makesRoom ? [] : later) - scoreAfter([move, ...later]);
