@@ -35,8 +35,9 @@ function placed(change: Partial<StartQuestion> = {}, refusing: Readonly<Record<s
         return `doubt: ${answer.hosts.join(", ")}`;
       case "nowhere":
         return `nowhere: ${answer.others.map((other) => `${other.host}: ${other.why}`).join("; ")}`;
+      case "wake":
       case "unknown":
-        return "unknown";
+        return answer.kind;
     }
   }
   throw new Error("startPlaceOf repeats its questions");

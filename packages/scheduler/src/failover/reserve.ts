@@ -102,7 +102,7 @@ function reserveOf(
   const failures = first === undefined || others.length === 0 ? singles : [failureOf([first, ...others]), ...singles];
   function* shortages(): Iterable<Shortage> {
     // The memory must be free on awake hosts. A VM that only a rule keeps from them may wait for a host in standby.
-    const awake = { ...snapshot, hosts: snapshot.hosts.map(({ standby: _, ...host }) => host) };
+    const awake = { ...snapshot, hosts: snapshot.hosts.map(({ standby: _standby, ...host }) => host) };
     for (const failure of failures) {
       const lost = surelyFits(failure, left) ? 0 : vmsWithoutRoom(failure, awake, change);
       if (lost > 0) yield { lost, why: shortageText(failure, lost, snapshot) };
