@@ -10,7 +10,8 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
   };
   return {
     cluster: { snapshot: () => snapshot, refresh: async () => snapshot },
-    alarms: { list: async () => [], acknowledge: refuse, test: refuse },
+    slowdowns: { of: async () => [] },
+    alarms: { channels: () => [], list: async () => [], acknowledge: refuse, test: refuse },
     verdicts: { list: async () => [] },
     tasks: { open: async () => [], stored: async () => [], find: refuse, children: refuse, cancel: refuse },
     loads: { of: () => [], vms: { of: () => [] } },

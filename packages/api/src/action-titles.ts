@@ -34,6 +34,7 @@ const titles: Readonly<Record<ActionId, string>> = {
   "vms.console": "Open console",
   "alarms.acknowledge": "Acknowledge alarm",
   "alarms.test": "Send test alarm",
+  "alarms.change-webhook": "Change the webhook of alarms",
   "alarms.change-mail": "Change mail settings of alarms",
   "fabric.change": "Change switch ports",
   "moves.create": "Migrate",

@@ -50,6 +50,34 @@ export const alarmMailSchema = z.object({
   isChangeable: z.boolean().describe("false: the configuration file sets the mail server."),
 });
 
+export const alarmWebhookBody = z.strictObject({
+  webhook: z
+    .strictObject({
+      url: z
+        .url({ protocol: /^https?$/, normalize: false })
+        .max(limits.uriChars)
+        .regex(/^[^/]*\/\/[^/@]+(?:\/.*)?$/, "expected an address without a user and password")
+        .describe("Receives a POST of `{raised, ended}`."),
+      token: z
+        .string()
+        .max(limits.passwordCharsMax)
+        .regex(/^[!-~]+$/)
+        .optional()
+        .describe("Bearer token. Default: none."),
+    })
+    .nullable()
+    .describe("null: call no webhook."),
+});
+
+export const alarmWebhookSchema = z.object({
+  origin: z
+    .string()
+    .nullable()
+    .describe("Scheme and host of the stored address, whose path may be a secret. null: none is stored."),
+  hasToken: z.boolean(),
+  isChangeable: z.boolean().describe("false: the configuration file sets the webhook."),
+});
+
 export const alarmListSchema = z.object({
   items: z.array(alarmSchema),
   verdicts: z

@@ -64,6 +64,10 @@ export const commandGroups: readonly CommandGroup[] = [
     { commands: ["setting"], load: async () => (await import("./commands/setting.ts")).addSettingCommands },
     { commands: ["user", "token"], load: async () => (await import("./commands/account.ts")).addAccountCommands },
     {
+      commands: ["power-control"],
+      load: async () => (await import("./commands/power-control.ts")).addPowerControlCommands,
+    },
+    {
       commands: ["power-account"],
       load: async () => (await import("./commands/power-account.ts")).addPowerAccountCommands,
     },

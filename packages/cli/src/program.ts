@@ -6,6 +6,7 @@ import { commandGroups } from "./command-groups.ts";
 import type { CommandGroup } from "./command-groups.ts";
 import { commandIn } from "./command-line.ts";
 import { version } from "./version.ts";
+import { refuseServer } from "./access/local-commands.ts";
 
 /** @param args command line. Without a command in the line, the tree contains all commands. */
 export async function buildProgram(args: readonly string[] = []): Promise<Command> {
@@ -30,6 +31,7 @@ export async function programOf(groups: readonly Pick<CommandGroup, "load">[]): 
     .configureHelp({ showGlobalOptions: true, subcommandTerm })
     .addHelpText("after", firstSteps)
     .exitOverride()
+    .hook("preAction", refuseServer)
     .hook("preAction", chooseOwnHosts)
     .hook("preAction", chooseServiceFolder)
     .hook("preAction", chooseSimulation);

@@ -127,7 +127,7 @@ export const configSchema = z
           .enum(["manual", "partial", "full"])
           .default("manual")
           .describe(
-            "`manual`: only recommends migrations. `partial`: makes those for rules. `full`: makes all, on libvirt hosts. Rules can set another level for some VMs.",
+            "`manual`: only recommends migrations. `partial`: makes those for rules. `full` or `automatic`: makes all, on libvirt hosts. Rules can set another level for some VMs.",
           ),
         threshold: z
           .literal([1, 2, 3, 4, 5])

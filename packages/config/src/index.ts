@@ -8,7 +8,7 @@ export type { HostDestination } from "./inventory/host-destination.ts";
 export { parseHost, readInventory } from "./inventory/read-inventory.ts";
 export { isSameDaemon } from "./inventory/same-daemon.ts";
 export { LiveConfig } from "./live-config.ts";
-export type { AlarmMail } from "./live-config.ts";
+export type { AlarmMail, AlarmWebhook } from "./live-config.ts";
 export { createLogger, serviceLogOf } from "./log/logger.ts";
 export type { Logger } from "./log/logger.ts";
 export { textWithoutSecrets, withoutSecrets } from "./log/without-secrets.ts";

@@ -89,3 +89,28 @@ it("refuses mail settings that cannot work, and those of the configuration file"
   expect(fixed.storedMail).toBeUndefined();
   await expect(fixed.changeMail(mail)).rejects.toMatchObject({ code: "setting.fixed" });
 });
+
+it("accepts units and the level automatic, in changes and in the file", async () => {
+  const { config } = await openConfig("power: { sleepWindowMs: 1.5h }");
+  await config.change("alarms.hostCpuRatio", "80%");
+  await config.change("balance.automation", "automatic");
+  await config.change("updates.hours", ["sat 02:00-06:00"]);
+  expect([
+    config.power.sleepWindowMs,
+    config.alarms.hostCpuRatio,
+    config.balance.automation,
+    config.updates.hours,
+  ]).toEqual([5_400_000, 0.8, "full", ["sat 02:00-06:00"]]);
+  await expect(config.change("alarms.holdMs", "5 weeks")).rejects.toMatchObject({ code: "setting.invalid" });
+});
+
+it("a stored webhook survives a restart, gives its token to no other address, and yields to the file", async () => {
+  const stored = { "alarms.webhook.url": "https://a.example.org", "alarms.webhook.token": "t" };
+  const { config } = await openConfig("", [], stored);
+  expect(config.storedWebhook).toEqual({ url: "https://a.example.org", token: "t" });
+  await config.changeWebhook({ url: "https://b.example.org" });
+  expect(config.storedWebhook).toEqual({ url: "https://b.example.org" });
+  const fixed = await openConfig("alarms: { webhook: { url: 'https://c.example.org' } }", [], stored);
+  expect(fixed.config.storedWebhook).toBeUndefined();
+  await expect(fixed.config.changeWebhook(null)).rejects.toMatchObject({ code: "setting.fixed" });
+});

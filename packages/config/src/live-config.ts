@@ -11,6 +11,7 @@ import type { ServiceConfig } from "./config-schema.ts";
 import { explainIssue } from "./explain-issue.ts";
 import { configInForce } from "./in-force.ts";
 import type { ConfigValue } from "./in-force.ts";
+import { plainValue } from "./plain-value.ts";
 
 export type SettingValue = string | number | boolean | readonly string[];
 export type Settings = Readonly<Record<string, SettingValue>>;
@@ -20,7 +21,7 @@ export interface LiveValue extends ConfigValue {
   readonly isChangeable: boolean;
 }
 
-const groups = ["balance", "power", "failover", "storage", "pools"] as const;
+const groups = ["balance", "power", "failover", "storage", "pools", "alarms", "updates"] as const;
 type Group = (typeof groups)[number];
 
 /** Settings that can change while the controller runs. All other fields are read only when it starts. */
@@ -47,6 +48,11 @@ export const changeable: ReadonlySet<string> = new Set([
   "storage.fullRatio",
   "storage.removeOld",
   "pools.enforceCpu",
+  "alarms.hostCpuRatio",
+  "alarms.hostMemoryRatio",
+  "alarms.holdMs",
+  "updates.hours",
+  "updates.timeZone",
   "failover.automation",
   "failover.firstVms",
   "failover.startAfter",
@@ -64,6 +70,13 @@ export interface AlarmMail {
   readonly password?: string;
 }
 
+/** The address of a webhook is often a secret too, so the list of settings does not have the stored one. */
+export interface AlarmWebhook {
+  readonly url: string;
+  readonly token?: string;
+}
+
+const webhookPaths = { url: "alarms.webhook.url", token: "alarms.webhook.token" } as const;
 const mailPrefix = "alarms.mail.";
 const isOfMail = ([path]: readonly [string, unknown]): boolean => path.startsWith(mailPrefix);
 
@@ -104,6 +117,8 @@ export class LiveConfig {
   readonly failover: ServiceConfig["failover"] = this.#view("failover");
   readonly storage: ServiceConfig["storage"] = this.#view("storage");
   readonly pools: ServiceConfig["pools"] = this.#view("pools");
+  readonly alarms: ServiceConfig["alarms"] = this.#view("alarms");
+  readonly updates: ServiceConfig["updates"] = this.#view("updates");
 
   list(): readonly LiveValue[] {
     return configInForce(this.#now).map((field) => {
@@ -124,7 +139,7 @@ export class LiveConfig {
         hint: "Change it in the file and restart the controller, or remove it from the file and repeat the command.",
       });
     const { [path]: _, ...others } = this.#stored;
-    const stored = value === null ? others : { ...others, [path]: value };
+    const stored = value === null ? others : { ...others, [path]: plainValue(path, value) };
     const now = this.#with(stored);
     if (now === undefined) {
       const why = this.#problemWith(stored, path) ?? `expected ${field.takes}`;
@@ -184,6 +199,33 @@ export class LiveConfig {
     [this.#stored, this.#now] = [stored, now];
   }
 
+  get isWebhookFixed(): boolean {
+    return this.#file.alarms.webhook !== undefined;
+  }
+
+  /** undefined: there is none, or the configuration file overrides it. */
+  get storedWebhook(): AlarmWebhook | undefined {
+    const { [webhookPaths.url]: url, [webhookPaths.token]: token } = this.#stored;
+    if (typeof url !== "string" || this.isWebhookFixed) return undefined;
+    return typeof token === "string" ? { url, token } : { url };
+  }
+
+  /** @param webhook null removes the webhook. @throws setting.fixed */
+  async changeWebhook(webhook: AlarmWebhook | null): Promise<void> {
+    if (this.isWebhookFixed)
+      throw new TrunklineError("setting.fixed", "the configuration file sets the webhook for alarms", {
+        hint: "Change `alarms.webhook` in the file and restart the controller.",
+      });
+    const { [webhookPaths.url]: _url, [webhookPaths.token]: _token, ...others } = this.#stored;
+    const stored = {
+      ...others,
+      ...(webhook !== null && { [webhookPaths.url]: webhook.url }),
+      ...(webhook?.token !== undefined && { [webhookPaths.token]: webhook.token }),
+    };
+    await this.#store.putSettings(stored);
+    this.#stored = stored;
+  }
+
   #with(settings: Settings): ServiceConfig | undefined {
     const read = this.#read(settings);
     return read.success ? read.data : undefined;
@@ -210,12 +252,12 @@ export class LiveConfig {
     const fields = Object.entries(mail).map(([path, value]) => [path.slice(mailPrefix.length), value] as const);
     const alarms =
       fields.length === 0 || this.isMailFixed
-        ? this.#file.alarms
-        : { ...this.#file.alarms, mail: Object.fromEntries(fields) };
+        ? groupWith("alarms")
+        : { ...groupWith("alarms"), mail: Object.fromEntries(fields) };
     return configSchema.safeParse({
       ...this.#file,
-      alarms,
       ...Object.fromEntries(groups.map((group) => [group, groupWith(group)])),
+      alarms,
     });
   }
 

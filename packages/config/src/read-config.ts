@@ -3,7 +3,7 @@
  * defaults apply.
  */
 import { dirname, resolve } from "node:path";
-import { LineCounter, parseDocument } from "yaml";
+import { LineCounter, parseDocument, isScalar } from "yaml";
 import type { Document } from "yaml";
 import { fitToSchema, writtenSchema } from "@trunkline/fabric";
 import { TrunklineError, messageOf } from "@trunkline/model";
@@ -15,6 +15,8 @@ import type { Explained } from "./explain-issue.ts";
 import { offsetOf } from "./offset-of.ts";
 import { readTextFile } from "./read-text-file.ts";
 import { configLimits } from "./limits.ts";
+import { plainValue } from "./plain-value.ts";
+import { configFields } from "./config-field.ts";
 
 /** Converts relative paths, which start at the file's folder, to absolute paths. @throws config.invalid. */
 export function readConfig(path?: string): ServiceConfig {
@@ -48,6 +50,10 @@ export function parseConfig(text: string, path: string): ServiceConfig {
       document.errors.map((error) => `${at(error.pos[0])}${error.message}`),
     );
   const schema = writtenSchema(configSchema);
+  for (const { path: setting } of configFields()) {
+    const node = document.getIn(setting.split("."), true);
+    if (isScalar(node)) node.value = plainValue(setting, node.value);
+  }
   fitToSchema(document, schema);
   const content: unknown = contentOf(document, path) ?? {};
   const result = configSchema.safeParse(content);

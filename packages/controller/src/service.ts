@@ -81,6 +81,7 @@ import type { Parts } from "./components.ts";
 import type { ProcessRole } from "./concurrency/component.ts";
 import { AlarmList } from "./alarms/alarm-list.ts";
 import { AlarmWatch } from "./alarms/alarm-watch.ts";
+import { Slowdowns } from "./alarms/slowdowns.ts";
 import { ClusterVerdicts } from "./alarms/cluster-verdicts.ts";
 import { ObservedMoves } from "./moves/managed/observed-moves.ts";
 import { PlacementFacts } from "./hosts/placement-facts.ts";
@@ -112,6 +113,7 @@ export class Service implements ControlPlane {
   readonly powerControls: PowerControlRequests;
   readonly tasks: Tasks;
   readonly alarms: AlarmWatch;
+  readonly slowdowns: Slowdowns;
   readonly verdicts: ClusterVerdicts;
   readonly loads = new LoadRecord();
   readonly #parts: Parts;
@@ -297,7 +299,16 @@ export class Service implements ControlPlane {
       },
       onUpdated: options.onHostUpdated,
       power: async (...words) => await vms.power(...words),
-      settings: { ...manualUpdates, ...options.updates },
+      settings: {
+        ...manualUpdates,
+        ...options.updates,
+        get hours() {
+          return options.updates?.hours ?? manualUpdates.hours;
+        },
+        get timeZone() {
+          return options.updates?.timeZone ?? manualUpdates.timeZone;
+        },
+      },
     });
     this.updates = updates;
     const powerControls = new PowerControlRequests({ ...shared, hosts, standby: power.controller });
@@ -378,9 +389,11 @@ export class Service implements ControlPlane {
     const alarmLoads = { of: (host: HostName) => loads.of(host), thresholds: sending ?? noThresholds };
     const list = new AlarmList(this, alarmLoads, storeProblem);
     const hasManagers = (): boolean => cluster.snapshot().hosts.some(({ manager }) => manager !== undefined);
-    const alarms = new AlarmWatch({ list, store: store.intents, clock, log, sending, hasManagers });
+    const publish = (events: readonly ClusterEvent[]): void => void eventWriter.add(events);
+    const alarms = new AlarmWatch({ publish, list, store: store.intents, clock, log, sending, hasManagers });
     this.tasks = tasks;
     this.alarms = alarms;
+    this.slowdowns = new Slowdowns(world, this);
     this.verdicts = new ClusterVerdicts(this);
     this.#parts = {
       ...withTasks,

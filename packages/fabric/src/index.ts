@@ -102,3 +102,4 @@ export { hostAdapters } from "./connection/host-adapters.ts";
 export { lostPaths } from "./findings/repair/kept-paths.ts";
 export { objectionText } from "./findings/repair/objection.ts";
 export { vlanPortOf } from "./fix/target.ts";
+export { gatewayChoice } from "./gateway/choice.ts";

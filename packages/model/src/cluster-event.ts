@@ -2,6 +2,7 @@
  * Events of the whole cluster, in one sequence. Clients that missed events request them by the number of the last
  * event received.
  */
+import type { Alarm } from "./records/alarm.ts";
 import type { Batch } from "./records/batch.ts";
 import type { BulkTask } from "./records/bulk-task.ts";
 import type { CheckResult } from "./records/check.ts";
@@ -128,6 +129,7 @@ type Occurrence =
     }
   /** A task has ended. Migrations, disk moves, batches, bulk tasks and evacuations have their own events instead. */
   | { readonly kind: "task"; readonly task: TaskRecord }
+  | { readonly kind: "alarm"; readonly change: "raised" | "ended"; readonly alarm: Alarm; readonly raisedAt: string }
   | { readonly kind: "automation"; readonly automation: Automation }
   /** A request that has ended with its answer. Requests that start longer tasks have other events. */
   | {

@@ -485,7 +485,7 @@ export const errorTable = {
   },
   "listen.refused": {
     meaning: "The service cannot listen on that address.",
-    hint: "Choose a free port; addresses other than loopback need TLS in the configuration.",
+    hint: "Choose a free port with --port; addresses other than loopback need TLS in the configuration.",
   },
   "store.locked": {
     meaning: "Another Trunkline process uses this store.",

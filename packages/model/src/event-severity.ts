@@ -41,6 +41,8 @@ function isProblem(event: ClusterEvent): boolean {
       return event.why !== null;
     case "host-update":
       return event.phase === "failed" || event.state === "stopped";
+    case "alarm":
+      return event.change === "raised";
     case "guest-reset":
       return true;
     case "move-remark":

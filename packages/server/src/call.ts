@@ -72,7 +72,17 @@ export interface HandlerContext {
   readonly about: About;
   readonly configuration?: readonly ConfigValue[];
   /** Replaces `configuration` if some settings can change while the controller runs. */
-  readonly settings?: Pick<LiveConfig, "list" | "change" | "isMailFixed" | "storedMail" | "changeMail">;
+  readonly settings?: Pick<
+    LiveConfig,
+    | "list"
+    | "change"
+    | "isMailFixed"
+    | "storedMail"
+    | "changeMail"
+    | "isWebhookFixed"
+    | "storedWebhook"
+    | "changeWebhook"
+  >;
   readonly mailInFile?: Omit<AlarmMail, "password"> & { readonly passwordFile?: string };
   readonly trials?: PolicyTrials;
   readonly readiness: () => Readiness;

@@ -1,20 +1,24 @@
 import { readFileSync } from "node:fs";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { AlarmSender, Clock } from "@trunkline/ports";
-import type { AlarmMail, ServiceConfig } from "@trunkline/config";
+import type { LiveConfig, ServiceConfig } from "@trunkline/config";
 import { mailSender } from "./mail.ts";
 import { alertmanagerSender, webhookSender } from "./web.ts";
 
-/** @param storedMail mail settings that were changed while the controller runs. They apply to the next message. */
+/** @param stored settings that were changed while the controller runs. They apply to the next message. */
 export function liveAlarmSenders(
   config: ServiceConfig["alarms"],
   clock: Clock,
-  storedMail: () => AlarmMail | undefined,
+  stored: Pick<LiveConfig, "storedMail" | "storedWebhook"> | undefined,
 ): () => readonly AlarmSender[] {
   const fixed = alarmSenders(config, clock);
   return () => {
-    const mail = storedMail();
-    return mail === undefined ? fixed : [mailSender(mail), ...fixed];
+    const { storedMail: mail, storedWebhook: webhook } = stored ?? {};
+    return [
+      ...(mail === undefined ? [] : [mailSender(mail)]),
+      ...(webhook === undefined ? [] : [webhookSender(webhook)]),
+      ...fixed,
+    ];
   };
 }
 

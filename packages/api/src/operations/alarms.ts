@@ -1,5 +1,13 @@
 import { alarmSchema } from "@trunkline/model/records";
-import { acknowledgeBody, alarmListSchema, alarmMailBody, alarmMailSchema, alarmTestSchema } from "../alarms.ts";
+import {
+  acknowledgeBody,
+  alarmListSchema,
+  alarmMailBody,
+  alarmMailSchema,
+  alarmTestSchema,
+  alarmWebhookBody,
+  alarmWebhookSchema,
+} from "../alarms.ts";
 import { operationsOf } from "../operation.ts";
 
 export const alarmOperations = operationsOf({
@@ -49,5 +57,24 @@ export const alarmOperations = operationsOf({
     body: alarmMailBody,
     answers: { 200: alarmMailSchema },
     errors: ["setting.invalid", "setting.fixed"],
+  },
+  "alarms.webhook": {
+    method: "GET",
+    path: "/api/v1/alarms/webhook",
+    role: "admin",
+    acts: "no",
+    summary: "Returns the server of the webhook for alarms.",
+    answers: { 200: alarmWebhookSchema },
+    errors: [],
+  },
+  "alarms.change-webhook": {
+    method: "PUT",
+    path: "/api/v1/alarms/webhook",
+    role: "admin",
+    acts: "without-key",
+    summary: "Changes the webhook for alarms. Refused if the configuration file sets it.",
+    body: alarmWebhookBody,
+    answers: { 200: alarmWebhookSchema },
+    errors: ["setting.fixed"],
   },
 });

@@ -8,6 +8,7 @@ import {
   hostUpdatesSchema,
   hostSchema,
   snapshotSchema,
+  automationStepSchema,
 } from "@trunkline/model/records";
 import { pauseBody } from "../automation.ts";
 import { hostListSchema, newHostSchema, quarantineBody } from "../hosts.ts";
@@ -202,6 +203,15 @@ export const clusterOperations = operationsOf({
     query: snapshotQuery,
     answers: { 200: snapshotSchema },
     errors: ["service.unavailable"],
+  },
+  "automation.checklist": {
+    method: "GET",
+    path: "/api/v1/automation/checklist",
+    role: "viewer",
+    acts: "no",
+    summary: "Lists the steps to automatic balancing, failover and standby, in their order and with their state.",
+    answers: { 200: z.object({ items: z.array(automationStepSchema) }) },
+    errors: [],
   },
   "automation.show": {
     method: "GET",

@@ -6,6 +6,7 @@ import {
   vmDetailsSchema,
   vmPlacementsSchema,
   vmPowerResultSchema,
+  slowdownSchema,
 } from "@trunkline/model/records";
 import { vmRef } from "../names.ts";
 import { operationsOf } from "../operation.ts";
@@ -15,6 +16,16 @@ import { vmNamesQuery, vmNamesSchema } from "../vms.ts";
 const vmParams = z.strictObject({ id: vmRef });
 
 export const vmOperations = operationsOf({
+  "vms.slowdowns": {
+    method: "GET",
+    path: "/api/v1/vms/:id/slowdowns",
+    role: "viewer",
+    acts: "no",
+    summary: "Lists what can slow a running VM, likely causes first. Measures its disks for a second.",
+    params: vmParams,
+    answers: { 200: z.object({ items: z.array(slowdownSchema) }) },
+    errors: ["vm.unknown", "vm.ambiguous"],
+  },
   "vms.details": {
     method: "GET",
     path: "/api/v1/vms/:id/details",

@@ -66,7 +66,7 @@ export async function assemble(options: AssembleOptions): Promise<Controller> {
     failover: settings?.failover ?? config.failover,
     storage: settings?.storage ?? config.storage,
     pools: settings?.pools ?? config.pools,
-    updates: config.updates,
+    updates: settings?.updates ?? config.updates,
     retention: config.retention,
     alarms: options.as === "service" && following === undefined ? alarmsOf(options, world) : undefined,
     storeProblem: options.storeProblem,
@@ -125,13 +125,22 @@ export async function assemble(options: AssembleOptions): Promise<Controller> {
   return { service, app };
 }
 
-/** The threshold of storage pools and the mail server can change while the controller runs. */
+/** Thresholds, the hold time, the mail server and the webhook can change while the controller runs. */
 function alarmsOf({ config, settings }: AssembleOptions, { clock }: World): ServiceOptions["alarms"] {
-  const senders = liveAlarmSenders(config.alarms, clock, () => settings?.storedMail);
+  const senders = liveAlarmSenders(config.alarms, clock, settings);
   return {
     ...config.alarms,
     get storageRatio() {
       return (settings ?? config).storage.fullRatio;
+    },
+    get hostCpuRatio() {
+      return (settings ?? config).alarms.hostCpuRatio;
+    },
+    get hostMemoryRatio() {
+      return (settings ?? config).alarms.hostMemoryRatio;
+    },
+    get holdMs() {
+      return (settings ?? config).alarms.holdMs;
     },
     get senders() {
       return senders();

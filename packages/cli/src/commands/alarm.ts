@@ -1,12 +1,12 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, durationText, table } from "@trunkline/model";
 import type { Alarm } from "@trunkline/model";
 import { readPassword } from "../access/read-password.ts";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
-import { exitCode, printJson, printText } from "../output/print.ts";
+import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { verdictLine } from "../output/verdict-text.ts";
 import { localTime } from "../output/units.ts";
 
@@ -25,6 +25,13 @@ export function addAlarmCommands(program: Command): void {
       const alarms = items.length === 0 ? ["no alarms"] : items.map(alarmText);
       if (options.json === true) printJson({ alarms: items, verdicts });
       else printText([...alarms, "", ...verdicts.map((one) => verdictLine(one.subject, one))].join("\n").trimEnd());
+    });
+  alarm
+    .command("history")
+    .option("--about <name>", "only alarms of this VM, host or switch")
+    .description("list the latest starts and ends of alarms")
+    .action(async (_: unknown, command: Command) => {
+      await history(command.optsWithGlobals<GlobalOptions>());
     });
   alarm
     .command("acknowledge")
@@ -58,6 +65,15 @@ export function addAlarmCommands(program: Command): void {
       await mail(command.optsWithGlobals<MailOptions>());
     });
   alarm
+    .command("webhook")
+    .argument("[url]", "address that receives the alarms")
+    .option("--token", "read a bearer token from standard input")
+    .option("--off", "call no webhook")
+    .description("show or change the webhook of alarms")
+    .action(async (url: string | undefined, _: unknown, command: Command) => {
+      await webhook(url, command.optsWithGlobals<WebhookOptions>());
+    });
+  alarm
     .command("test")
     .description("send a test alarm to every configured receiver: mail, webhook, Alertmanager")
     .action(async (_: unknown, command: Command) => {
@@ -72,13 +88,66 @@ export function addAlarmCommands(program: Command): void {
       else
         printText(
           items.length === 0
-            ? "no receiver is configured: set one up with trunkline alarm mail, or in the configuration file (trunkline help alarms)"
+            ? "no receiver is configured: set one up with trunkline alarm mail or alarm webhook, or in the configuration file (trunkline help alarms)"
             : items
                 .map(({ name, problem }) => `${name}: ${problem === null ? "taken" : `not sent, ${problem}`}`)
                 .join("\n"),
         );
       if (items.length === 0 || items.some(({ problem }) => problem !== null)) process.exitCode = exitCode.failed;
     });
+}
+
+async function history({ about, ...options }: GlobalOptions & { readonly about?: string }): Promise<void> {
+  const query = { words: "alarm", about };
+  const { items, nextCursor } = await withClient(
+    options,
+    { acts: false, needsInventory: false },
+    async ({ client }) => await client.call("events.list", { query }, { signal: requestTimeout("long") }),
+  );
+  const changes = items.flatMap(({ at, event }) =>
+    event.kind === "alarm" ? [{ at, change: event.change, raisedAt: event.raisedAt, alarm: event.alarm }] : [],
+  );
+  if (options.json === true) printJson({ changes, hasMore: nextCursor !== null });
+  else if (changes.length === 0) printText("no alarms were found");
+  else
+    printText(
+      table(changes, [
+        { title: "TIME", value: ({ at }) => localTime(at) },
+        {
+          title: "CHANGE",
+          value: ({ at, change, raisedAt }) =>
+            change === "raised" ? change : `ended after ${durationText(Date.parse(at) - Date.parse(raisedAt))}`,
+        },
+        { title: "SEVERITY", value: ({ alarm }) => alarm.severity },
+        { title: "ALARM", value: ({ alarm }) => alarm.title },
+      ]),
+    );
+  if (options.json !== true && nextCursor !== null) note("find older alarms with: trunkline task list --problems");
+}
+
+interface WebhookOptions extends GlobalOptions {
+  readonly token?: boolean;
+  readonly off?: boolean;
+}
+
+async function webhook(
+  url: string | undefined,
+  { token: hasToken = false, off = false, ...options }: WebhookOptions,
+): Promise<void> {
+  if (url === undefined ? hasToken : off)
+    throw new TrunklineError("usage.invalid", "give either an address, with or without --token, or --off");
+  const token = hasToken ? await readPassword("trunkline alarm webhook URL --token < token-file") : undefined;
+  const acts = url !== undefined || off;
+  const body = { webhook: url === undefined ? null : { url, token } };
+  const now = await withClient(options, { acts, needsService: true }, async ({ client }) =>
+    acts
+      ? await client.call("alarms.change-webhook", { body }, { signal: requestTimeout() })
+      : await client.call("alarms.webhook", {}, { signal: requestTimeout() }),
+  );
+  if (options.json === true) printJson(now);
+  else if (now.origin === null)
+    printText(now.isChangeable ? "no webhook is set" : "the configuration file sets the webhook");
+  else printText(`alarms are sent to a webhook at ${now.origin}`);
 }
 
 interface MailOptions extends GlobalOptions {

@@ -6,9 +6,27 @@ import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
 import { printJson, printText } from "../output/print.ts";
 import { localTime } from "../output/units.ts";
+import { titledVerdict } from "../output/verdict-text.ts";
 
 export function addAutomationCommands(program: Command): void {
-  const automation = program.command("automation").description("pause and resume automatic migrations");
+  const automation = program.command("automation").description("set up, pause and resume automatic migrations");
+  automation
+    .command("checklist")
+    .description("list the steps to automatic balancing, failover and standby")
+    .action(async (_: unknown, command: Command) => {
+      const options = command.optsWithGlobals<GlobalOptions>();
+      const { items } = await withClient(
+        options,
+        { acts: false, needsService: true },
+        async ({ client }) => await client.call("automation.checklist", {}, { signal: requestTimeout("long") }),
+      );
+      const lines = items.flatMap((step) => [
+        titledVerdict(step),
+        ...(step.state === "good" ? [] : [`  ${step.command}`]),
+      ]);
+      if (options.json === true) printJson({ steps: items });
+      else printText(lines.join("\n"));
+    });
   automation
     .command("show")
     .description("show whether automation is paused, since when, by whom and why")

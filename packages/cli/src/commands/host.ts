@@ -36,6 +36,7 @@ import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { findingLines } from "../output/text.ts";
 import { localTime } from "../output/units.ts";
 import { noCpuUseText, vmListText, containerTable } from "../output/vm-text.ts";
+import { objectAlarms, withAlarms } from "../access/object-alarms.ts";
 
 interface MaintenanceOptions extends GlobalOptions {
   readonly dryRun?: boolean;
@@ -174,11 +175,12 @@ async function list(options: GlobalOptions): Promise<void> {
 }
 
 async function show(name: string, options: GlobalOptions): Promise<void> {
-  const { states, profile } = await withClient(options, { acts: false }, async (access) => {
+  const { states, profile, alarms } = await withClient(options, { acts: false }, async (access) => {
     const read = await readHostStates(access);
     const known = hostNamed(read.snapshot.hosts, name);
     return {
       states: read,
+      alarms: await objectAlarms(access, [known?.name ?? name]),
       profile:
         known?.reach.kind === "up" && known.manager === undefined ? await profileOf(access.client, known.name) : null,
     };
@@ -191,13 +193,13 @@ async function show(name: string, options: GlobalOptions): Promise<void> {
     });
   const vms = snapshot.vms.filter((vm) => vm.host === host.name);
   if (options.json === true) {
-    printJson({ host: { ...rowOf(host, states), figures: host.figures }, vms, containers: host.containers, profile });
+    printJson({ host: { ...rowOf(host, states), figures: host.figures }, vms, containers: host.containers, profile, alarms });
     return;
   }
   const { verbose } = options;
   const equipment = profile === null ? [] : [hostProfileLines(profile, verbose).join("\n")];
   const vmList = host.figures === null ? [] : [vmListText(vms, snapshot.takenAt, { verbose, showsHost: false })];
-  printText([[hostText(host, states), ...equipment].join("\n"), ...vmList, ...containerTable([host])].join("\n\n"));
+  printText(withAlarms([[hostText(host, states), ...equipment].join("\n"), ...vmList, ...containerTable([host])].join("\n\n"), alarms));
 }
 
 /** Returns null on errors, for example if the controller's version does not support the request. */

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, parseDuration } from "@trunkline/model";
 import type { MoveMode, MoveOptions, StorageCopy, StreamSecurity } from "@trunkline/model";
 
 export interface MoveOptionTexts {
@@ -117,12 +117,9 @@ export function rateOf(what: string, text: string): number {
   return rate;
 }
 
-const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1e3, m: 6e4, min: 6e4, h: 3.6e6 };
-
 /** @param unit of a number without a unit. @returns milliseconds. */
 export function durationOf(option: string, text: string, unit: "ms" | "s"): number {
-  const [, count, typed = unit] = /^(\d+(?:\.\d+)?) ?(ms|s|min|m|h)?$/.exec(text) ?? [];
-  const ms = Math.round(Number(count) * (unitsMs[typed] ?? 0));
+  const ms = parseDuration(text, unit) ?? 0;
   if (ms > 0) return ms;
   throw new TrunklineError("usage.invalid", `${option} ${text} is not a duration such as 300ms, 30s or 10m`);
 }

@@ -2,17 +2,18 @@ import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
 import type { AnswerOf, Client, DiskMove } from "@trunkline/api";
 import { isCancellable, isDiskMoveCancellable } from "@trunkline/migration";
-import { TrunklineError, hostName, table } from "@trunkline/model";
+import { TrunklineError, hostName, table, listText } from "@trunkline/model";
 import type { WaitReason } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import { journalPath } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { diskMovePlanText, diskMoveReportText } from "../output/disk-move-text.ts";
-import { printJson, printText } from "../output/print.ts";
+import { printJson, printText, note } from "../output/print.ts";
 import { rateOf } from "./move-options.ts";
 import { accuracyText, checkLines, phaseText, reportText, shortId } from "../output/text.ts";
 import { duration, localTime, percent, rate as rateText } from "../output/units.ts";
+import { confirm } from "../access/confirm.ts";
 
 type Move = AnswerOf<"moves.show">;
 
@@ -56,6 +57,7 @@ export function addMoveCommands(program: Command): void {
   move
     .command("cancel")
     .argument("<migration>", "ID of the migration, or its first characters")
+    .option("--yes", "without a controller: also cancel the other migrations of the same command")
     .description("cancel a migration before its switch-over")
     .action(async (id: string, _: unknown, command: Command) => {
       await cancel(id, command.optsWithGlobals<GlobalOptions>());
@@ -217,7 +219,9 @@ async function cancel(text: string, options: GlobalOptions): Promise<void> {
     const move = await findMove(client, text);
     const { id } = move.request;
     if (isEmbedded) {
-      await interruptHolder(move, options);
+      const { items } = await client.call("moves.list", { query: { isOver: false } }, { signal: requestTimeout() });
+      const others = items.filter(({ request }) => request.id !== id).map(({ request }) => request.vmName);
+      await interruptHolder(move, others, options);
       return;
     }
     const callOptions = { signal: requestTimeout(), idempotencyKey: randomUUID() };
@@ -232,7 +236,7 @@ async function cancel(text: string, options: GlobalOptions): Promise<void> {
 }
 
 /** Cancels a move that another command runs without a service, by interrupting that command. */
-async function interruptHolder(move: AnyMove, options: GlobalOptions): Promise<void> {
+async function interruptHolder(move: AnyMove, otherVms: readonly string[], options: GlobalOptions): Promise<void> {
   const { request, state } = move;
   const { id, vmName } = request;
   if (!(isOfDisk(move) ? isDiskMoveCancellable(move.state) : isCancellable(move.state)))
@@ -250,6 +254,15 @@ async function interruptHolder(move: AnyMove, options: GlobalOptions): Promise<v
         hint: "The next trunkline migrate or trunkline serve checks both hosts, and finishes or undoes the migration.",
       },
     );
+  if (otherVms.length > 0 || ("parent" in request && request.parent !== undefined)) {
+    note(
+      `without a controller, this interrupts process ${holder.pid} with all its migrations${otherVms.length === 0 ? "" : `, also those of ${listText(otherVms)}`}`,
+    );
+    await confirm(options, "Cancel all of them?");
+    // The process may have ended during the question.
+    if (journalHolder(journalPath(options))?.pid !== holder.pid)
+      throw new TrunklineError("move.too-late", `process ${holder.pid} has already ended`);
+  }
   process.kill(holder.pid, "SIGINT");
   if (options.json === true) printJson({ moveId: id, cancelRequested: true, pid: holder.pid });
   else

@@ -7,6 +7,7 @@ import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
 import { poolListText } from "../output/pool-text.ts";
 import { printJson, printText } from "../output/print.ts";
+import { memoryOf } from "./move-options.ts";
 
 interface ClaimOptions extends GlobalOptions {
   readonly cpuShares?: string;
@@ -130,5 +131,6 @@ const levelOf = (text: string): ShareLevel | undefined =>
 
 function numberOf(option: string, text: string): number {
   if (/^\d{1,9}(\.\d{1,3})?$/.test(text)) return Number(text);
+  if (/^--memory-(?:reservation|limit)$/.test(option)) return memoryOf(option, text);
   throw new TrunklineError("usage.invalid", `${option} ${text} is not a valid amount`);
 }

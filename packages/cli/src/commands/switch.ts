@@ -17,6 +17,7 @@ import { interruptSignal, stateFolder } from "../context.ts";
 import type { GlobalOptions } from "../context.ts";
 import { exitCode, note, printJson, printText } from "../output/print.ts";
 import { remarkLines, switchStatusText, switchListText, switchText } from "../output/switch-text.ts";
+import { objectAlarms, withAlarms } from "../access/object-alarms.ts";
 
 type ReadOptions = GlobalOptions & LoginOptions;
 type AddOptions = ReadOptions & { readonly address?: string; readonly check: boolean };
@@ -121,8 +122,9 @@ async function show(name: string, options: GlobalOptions): Promise<void> {
       ? (await localSwitchStatuses(options)).find((one) => one.name === name)
       : await running.client.call("switches.show", { params: { name } }, { signal: requestTimeout() });
   if (status === undefined) throw new TrunklineError("switch.unknown", `there is no switch "${name}"`);
-  if (options.json === true) printJson(status);
-  else printText(switchStatusText(status, systemClock.timestamp()));
+  const alarms = running === undefined ? null : await objectAlarms({ ...running, isEmbedded: false }, [name]);
+  if (options.json === true) printJson({ ...status, alarms });
+  else printText(withAlarms(switchStatusText(status, systemClock.timestamp()), alarms));
 }
 
 async function add(name: string, options: AddOptions): Promise<void> {

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { firstPlaceOf, targetsOf, withFabric } from "@trunkline/scheduler";
 import { isInStandby, storageLockOf, TrunklineError, vmsNamed } from "@trunkline/model";
-import type { Snapshot, VmDetails, VmObservation, VmPlacement } from "@trunkline/model";
+import type { Slowdown, Snapshot, VmDetails, VmObservation, VmPlacement } from "@trunkline/model";
 import { withClient } from "../access/open-client.ts";
 import type { Access } from "../access/open-client.ts";
 import { freshSnapshot } from "../access/fresh-snapshot.ts";
@@ -16,6 +16,8 @@ import { addMigrateCommand } from "./migrate.ts";
 import { memoryOf, positiveInteger } from "./move-options.ts";
 import { addVmDefinitionCommand } from "./vm-definition.ts";
 import { addVmPowerCommands } from "./vm-power.ts";
+import { objectAlarms, withAlarms } from "../access/object-alarms.ts";
+import { titledVerdict } from "../output/verdict-text.ts";
 
 export function addVmCommands(program: Command): void {
   const vm = program.command("vm").description("virtual machines: list, migrate, start, stop");
@@ -26,7 +28,7 @@ export function addVmCommands(program: Command): void {
     });
   vm.command("show")
     .argument("<vm>", "name or UUID")
-    .description("show a VM with its load, disks and networks")
+    .description("show a VM with its load, disks, networks, alarms and what may slow it")
     .action(async (wanted: string, _: unknown, command: Command) => {
       await show(wanted, command.optsWithGlobals<GlobalOptions>());
     });
@@ -112,10 +114,14 @@ async function targets(wanted: string, options: TargetOptions): Promise<void> {
 }
 
 async function list(options: GlobalOptions): Promise<void> {
-  const { vms, hosts, takenAt, isEmbedded } = await withClient(options, { acts: false }, async (access) => ({
-    ...(await freshSnapshot(access)),
-    isEmbedded: access.isEmbedded,
-  }));
+  const { vms, hosts, takenAt, isEmbedded, alarms } = await withClient(options, { acts: false }, async (access) => {
+    const snapshot = await freshSnapshot(access);
+    return {
+      ...snapshot,
+      isEmbedded: access.isEmbedded,
+      alarms: options.json === true ? null : await objectAlarms(access, snapshot.vms),
+    };
+  });
   const neverRead = new Set(hosts.filter(({ figures }) => figures === null).map(({ name }) => name));
   const silent = hosts.flatMap(({ name, reach }) =>
     reach.kind === "unreachable" ? [{ host: name, why: reach.why, since: reach.since }] : [],
@@ -124,7 +130,7 @@ async function list(options: GlobalOptions): Promise<void> {
     printJson({ takenAt, vms, silent, containers: containersOf(hosts) });
     return;
   }
-  printText([vmListText(vms, takenAt, options), ...containerTable(hosts)].join("\n\n"));
+  printText(withAlarms([vmListText(vms, takenAt, options), ...containerTable(hosts)].join("\n\n"), alarms));
   if (isEmbedded && vms.length > 0 && vms.every(({ cpuUsedRatio }) => cpuUsedRatio === null)) note(noCpuUseText);
   for (const { host, why, since } of silent) {
     if (hosts.some((one) => one.name === host && isInStandby(one))) {
@@ -138,21 +144,36 @@ async function list(options: GlobalOptions): Promise<void> {
 }
 
 async function show(wanted: string, options: GlobalOptions): Promise<void> {
-  const { found, ...facts } = await withClient(options, { acts: false }, async (access) => {
+  const { found, alarms, slowdowns, ...facts } = await withClient(options, { acts: false }, async (access) => {
     const copies = vmsNamed((await freshSnapshot(access)).vms, wanted);
-    const [details, placement] = await Promise.all([detailsOf(access, copies[0]), lastPlacement(access, copies[0])]);
-    return { found: copies, details, placement };
+    const [details, placement, own, causes] = await Promise.all([
+      detailsOf(access, copies[0]),
+      lastPlacement(access, copies[0]),
+      objectAlarms(access, copies),
+      slowdownsOf(access, copies[0]),
+    ]);
+    return { found: copies, details, placement, alarms: own, slowdowns: causes };
   });
   if (found.length === 0) throw new TrunklineError("vm.unknown", `no reachable host has a VM "${wanted}"`);
   if (options.json === true) {
     const disks = facts.details?.disks.map((disk) => ({ target: disk.target, ...storageLockOf(disk) })) ?? null;
-    printJson({ vm: found[0], copies: found, disks, placement: facts.placement });
+    printJson({ vm: found[0], copies: found, disks, placement: facts.placement, alarms, slowdowns });
     return;
   }
   const texts = found.map((vm, at) =>
     vmText(vm, at === 0 ? facts : { details: null, placement: null }, options.verbose),
   );
-  printText(texts.join("\n\n"));
+  printText(withAlarms([...texts, slowdowns?.map(titledVerdict).join("\n")].filter(Boolean).join("\n\n"), alarms));
+}
+
+/** Only a running controller has the two readings that CPU figures need. */
+async function slowdownsOf(
+  { client, isEmbedded }: Access,
+  vm: VmObservation | undefined,
+): Promise<readonly Slowdown[] | null> {
+  if (vm === undefined || isEmbedded) return null;
+  const call = client.call("vms.slowdowns", { params: { id: vm.id } }, { signal: requestTimeout() });
+  return (await call.catch(() => undefined))?.items ?? null;
 }
 
 async function lastPlacement({ client }: Access, vm: VmObservation | undefined): Promise<VmPlacement | null> {

@@ -5,5 +5,8 @@ import type { ClusterVerdict, Verdict } from "@trunkline/model";
 const colors = { good: pc.green, bad: pc.yellow, "not-checked": pc.bold } as const;
 
 /** For example "Network: Not checked: could not read sw1". */
-export const verdictLine = (subject: ClusterVerdict["subject"], { state, summary }: Verdict): string =>
-  `${verdictSubjects[subject]}: ${colors[state](verdictLabels[state])}: ${summary}`;
+export const titledVerdict = ({ title, state, summary }: Verdict & { readonly title: string }): string =>
+  `${title}: ${colors[state](verdictLabels[state])}: ${summary}`;
+
+export const verdictLine = (subject: ClusterVerdict["subject"], verdict: Verdict): string =>
+  titledVerdict({ ...verdict, title: verdictSubjects[subject] });

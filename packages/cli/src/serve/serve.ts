@@ -148,7 +148,11 @@ async function run(serving: Serving): Promise<void> {
     ...(store.keyOf === undefined ? {} : { peers: async (controller) => await store.keyOf?.(controller) }),
   });
   try {
-    const url = await listen(app, config.listen);
+    const url = await listen(app, config.listen).catch(async (error: unknown) => {
+      // A simulation is a trial beside other controllers, and prints its address.
+      if (options.simulated !== true || options.port !== undefined || options.config !== undefined) throw error;
+      return await listen(app, { ...config.listen, port: 0 });
+    });
     writeLocalToken(folder, local.secret);
     const adminToken = await firstToken(store, folder);
     await service.start();

@@ -2,7 +2,7 @@
  * Finds new and ended alarms, and selects those to send. Pure. Both are sent only after a hold time, so that a short
  * restart of libvirt causes no message.
  */
-import type { Acknowledgement, Alarm, AlarmRecord } from "@trunkline/model";
+import type { Acknowledgement, Alarm, AlarmRecord, ClusterEvent } from "@trunkline/model";
 import type { AlarmNotification, AlarmSender } from "@trunkline/ports";
 
 /** Drops a record if its alarm is over and was never sent. */
@@ -23,6 +23,17 @@ export function recordsAfter(
     .filter(({ alarm, sentTo }) => !ids.has(alarm.id) && sentTo.length > 0)
     .map((record) => ({ ...record, endedAt: record.endedAt ?? at }));
   return [...standing, ...gone];
+}
+
+/** Returns the events of the history. They have no hold time, so the history also has alarms that nobody was told of. */
+export function alarmEvents(before: readonly AlarmRecord[], after: readonly AlarmRecord[]): readonly ClusterEvent[] {
+  const onlyIn = (some: readonly AlarmRecord[], others: readonly AlarmRecord[], change: "raised" | "ended") => {
+    const active = new Set(others.filter(({ endedAt }) => endedAt === null).map(({ alarm }) => alarm.id));
+    return some
+      .filter(({ alarm, endedAt }) => endedAt === null && !active.has(alarm.id))
+      .map(({ alarm, raisedAt }): ClusterEvent => ({ kind: "alarm", change, alarm, raisedAt }));
+  };
+  return [...onlyIn(before, after, "ended"), ...onlyIn(after, before, "raised")];
 }
 
 export function notificationFor(

@@ -81,6 +81,7 @@ export class AlarmList {
       storage: plane.storage.observed(),
       storeProblem: this.#storeProblem(),
       findings: network.findings,
+      network: network.index,
       gaps: network.gaps,
       ofManagers,
     });

@@ -1,7 +1,7 @@
 import { TrunklineError, messageOf } from "@trunkline/model";
-import type { Alarm, AlarmRecord } from "@trunkline/model";
+import type { Alarm, AlarmRecord, ClusterEvent } from "@trunkline/model";
 import type { AlarmSender, Clock, Intents, ServiceLog } from "@trunkline/ports";
-import { acknowledgedRecord, notificationFor, recordAfterSending, recordsAfter } from "./alarm-changes.ts";
+import { acknowledgedRecord, alarmEvents, notificationFor, recordAfterSending, recordsAfter } from "./alarm-changes.ts";
 import type { AlarmList } from "./alarm-list.ts";
 import { repeat, sharedLimits } from "@trunkline/ports";
 
@@ -15,6 +15,7 @@ export interface AlarmWatchOptions {
   readonly log: Pick<ServiceLog, "warn">;
   readonly sending: AlarmSending | undefined;
   readonly hasManagers?: () => boolean;
+  readonly publish?: (events: readonly ClusterEvent[]) => void;
 }
 
 export interface AlarmSending {
@@ -31,6 +32,8 @@ export class AlarmWatch {
   #last: Promise<unknown> = Promise.resolve();
   /** Alarm records that could not be stored. Prevents repeated messages about a failed store. */
   #unwritten: readonly AlarmRecord[] | undefined;
+  /** Time of the first failure of each channel whose last notification failed. */
+  readonly #failingSince = new Map<string, string>();
 
   constructor(options: AlarmWatchOptions) {
     this.#options = options;
@@ -46,8 +49,8 @@ export class AlarmWatch {
   }
 
   async list(signal: AbortSignal): Promise<readonly Alarm[]> {
-    const { list, store } = this.#options;
-    const [seen, records] = await Promise.all([list.list(signal), store.alarms()]);
+    const { store } = this.#options;
+    const [seen, records] = await Promise.all([this.#current(signal), store.alarms()]);
     const known = new Map(records.map(({ alarm }) => [alarm.id, alarm.acknowledged]));
     return seen.map((alarm) => {
       const acknowledged = known.get(alarm.id);
@@ -60,7 +63,8 @@ export class AlarmWatch {
     return await this.#oneByOne(async () => {
       const { store, clock } = this.#options;
       const at = clock.timestamp();
-      const records = recordsAfter(await store.alarms(), await this.#options.list.list(signal), at);
+      const before = await store.alarms();
+      const records = recordsAfter(before, await this.#current(signal), at);
       const record = records.find(({ alarm, endedAt }) => alarm.id === id && endedAt === null);
       if (record === undefined)
         throw new TrunklineError("alarm.unknown", `there is no active alarm ${id}`, {
@@ -68,6 +72,10 @@ export class AlarmWatch {
         });
       const acknowledged = acknowledgedRecord(record, { by, at, comment });
       await store.putAlarm(acknowledged);
+      this.#publish(
+        before.filter(({ alarm }) => alarm.id === id),
+        [acknowledged],
+      );
       return acknowledged.alarm;
     });
   }
@@ -100,15 +108,16 @@ export class AlarmWatch {
   }
 
   async observe(): Promise<void> {
-    const { list, store, clock, sending, log } = this.#options;
+    const { store, clock, sending, log } = this.#options;
     const { senders = [], holdMs = 0 } = sending ?? {};
     const written = await store.alarms();
     const at = clock.timestamp();
     let records = recordsAfter(
       this.#unwritten ?? written,
-      await list.list(clock.deadline(sharedLimits.questionMs)),
+      await this.#current(clock.deadline(sharedLimits.questionMs)),
       at,
     );
+    this.#publish(this.#unwritten ?? written, records);
     for (const sender of senders) {
       const notification = notificationFor(sender, records, at, holdMs);
       if (notification.raised.length + notification.ended.length === 0) continue;
@@ -116,12 +125,37 @@ export class AlarmWatch {
         await this.#send(sender, notification);
         records = records.flatMap((record) => recordAfterSending(record, notification, sender.name) ?? []);
       } catch (error) {
+        if (!this.#failingSince.has(sender.name)) this.#failingSince.set(sender.name, at);
         log.warn(`could not send alarms through ${sender.name}, trying again later: ${messageOf(error)}`);
       }
     }
     this.#unwritten = records;
     await this.#write(written, records);
     this.#unwritten = undefined;
+  }
+
+  channels(): readonly string[] {
+    return this.#options.sending?.senders.map(({ name }) => name) ?? [];
+  }
+
+  async #current(signal: AbortSignal): Promise<readonly Alarm[]> {
+    const channels = this.channels();
+    for (const name of this.#failingSince.keys()) if (!channels.includes(name)) this.#failingSince.delete(name);
+    const failed = [...this.#failingSince].map(([name, since]): Alarm => ({
+      id: `notification-failed:${name}`,
+      kind: "notification-failed",
+      severity: "warning",
+      title: `alarms could not be sent by ${name}`,
+      // Every viewer reads alarms, and an error can quote the secret address of a webhook.
+      why: "an administrator sees the reason with: trunkline alarm test",
+      since,
+    }));
+    return [...(await this.#options.list.list(signal)), ...failed];
+  }
+
+  #publish(before: readonly AlarmRecord[], after: readonly AlarmRecord[]): void {
+    const events = alarmEvents(before, after);
+    if (events.length > 0) this.#options.publish?.(events);
   }
 
   async #write(before: readonly AlarmRecord[], after: readonly AlarmRecord[]): Promise<void> {
@@ -135,6 +169,7 @@ export class AlarmWatch {
   async #send(sender: AlarmSender, notification: Parameters<AlarmSender["send"]>[0]): Promise<undefined> {
     const deadline = this.#options.clock.deadline(sharedLimits.alarmSendMs);
     await sender.send(notification, AbortSignal.any([deadline, this.#abortController.signal]));
+    this.#failingSince.delete(sender.name);
     return undefined;
   }
 

@@ -1,5 +1,5 @@
 import { isCriticalFinding } from "@trunkline/fabric";
-import type { Finding } from "@trunkline/fabric";
+import type { FabricIndex, Finding } from "@trunkline/fabric";
 import { commandLine, listText } from "@trunkline/model";
 import type { JournalDiskMove } from "@trunkline/ports";
 import { isOffByOrder } from "@trunkline/scheduler";
@@ -64,6 +64,7 @@ export interface AlarmSources {
   readonly rules: readonly RuleStatus[];
   readonly storage: { readonly pools: readonly StoragePool[]; readonly stopped: readonly StoppedByDisk[] };
   readonly findings: readonly Finding[];
+  readonly network?: FabricIndex | undefined;
   readonly storeProblem?: StoreProblem | undefined;
   readonly ofManagers?: readonly Alarm[];
   readonly gaps: readonly { readonly subject: string; readonly why: string }[];
@@ -112,7 +113,9 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
     ...busyHosts(sources),
     ...fillingPools(sources),
     ...quarantinedHosts(snapshot),
-    ...findings.filter((one) => isCriticalFinding(one) && !repeatsCutOff(one, sources.ofManagers)).map(networkFault),
+    ...findings
+      .filter((one) => isCriticalFinding(one) && !repeatsCutOff(one, sources.ofManagers))
+      .map((finding) => ({ ...networkFault(finding), ...objectsOf(sources.network, finding) })),
     ...rules.filter(({ state }) => state === "broken" || state === "suspended").map(brokenRule),
     ...gaps.map(({ subject, why }) => ({
       ...warning("not-known", subject),
@@ -121,7 +124,14 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
       since: null,
     })),
   ];
-  return [...found.map(named), ...(sources.ofManagers ?? [])].toSorted((one, other) => rank(one) - rank(other));
+  const names = new Map(snapshot.vms.map(({ id, name }) => [id, name]));
+  const withVmName = (alarm: Alarm): Alarm => {
+    const name = alarm.vm === undefined ? undefined : names.get(alarm.vm);
+    return name === undefined ? alarm : { ...alarm, vms: [name] };
+  };
+  return [...found.map(named), ...(sources.ofManagers ?? [])]
+    .map(withVmName)
+    .toSorted((one, other) => rank(one) - rank(other));
 }
 
 /** Returns the only alarms of a controller that does not lead. */
@@ -460,9 +470,27 @@ const networkFault = ({ rule, subjects, message, advice, fix }: Finding): Untitl
   ...(fix === undefined ? {} : { hasFix: true }),
 });
 
+/** A finding names devices, ports, links and segments. It concerns the VMs that are in such a segment on such a host. */
+function objectsOf(index: FabricIndex | undefined, { subjects }: Finding): Pick<Alarm, "vms" | "devices"> {
+  if (index === undefined) return {};
+  const names = subjects.flatMap((subject) => {
+    const link = index.link(subject);
+    return link === undefined ? subject.split("/", 1) : [link.a.device, link.b.device];
+  });
+  const devices = [...new Set(names)].filter((name) => index.device(name) !== undefined);
+  const vms = [
+    ...subjects.flatMap((name) => index.endpoint(name) ?? []),
+    ...devices
+      .flatMap((name) => index.endpointsAt(name))
+      .filter(({ nics }) => nics.some(({ segment }) => subjects.includes(segment))),
+  ];
+  return { devices, vms: [...new Set(vms.filter(({ kind }) => kind === "vm").map(({ name }) => name))] };
+}
+
 const brokenRule = ({ rule, state, why }: RuleStatus): Untitled => ({
   ...warning("rule-broken", rule.name),
   title: `rule ${rule.name} is ${state}`,
   why: why.join("; "),
   since: null,
+  vms: rule.vms.map(({ name }) => name),
 });

@@ -24,6 +24,7 @@ export async function healthOf(reading: Promise<NetworkReading>): Promise<Networ
           ? notChecked("the hosts of a large cluster are checked only on request: trunkline fabric check")
           : verdict,
       findings: checkFabric(index),
+      index,
       gaps: [...[...gaps].map(([subject, why]) => ({ subject, why })), ...document],
     };
   } catch (error) {

@@ -2,7 +2,7 @@
  * Interface of the controller for the HTTP API, the command line and tests. Errors are TrunklineErrors with the codes
  * of model/errors.ts and leave no partial changes.
  */
-import type { Fabric, Finding, Observation, PortVlans } from "@trunkline/fabric";
+import type { Fabric, Finding, Observation, PortVlans, FabricIndex } from "@trunkline/fabric";
 import type {
   Accuracy,
   Alarm,
@@ -54,6 +54,7 @@ import type {
   Verdict,
   VmId,
   WaitReason,
+  Slowdown,
 } from "@trunkline/model";
 import type { JournalMove, MovePage, TransferProgress, Transition } from "@trunkline/ports";
 import type { DiskMovePlane } from "./disk-move-plane.ts";
@@ -74,6 +75,8 @@ export interface FabricAnswer {
 export interface NetworkHealth {
   readonly verdict: Verdict;
   readonly findings: readonly Finding[];
+  /** Absent if the network could not be read. */
+  readonly index?: FabricIndex;
   /** Parts that could not be read. Omits hosts and managers, which have their own alarms. */
   readonly gaps: readonly { readonly subject: string; readonly why: string }[];
 }
@@ -392,6 +395,8 @@ export interface AlarmPlane {
   list(signal: AbortSignal): Promise<readonly Alarm[]>;
   /** @throws alarm.unknown, store.failed. */
   acknowledge(id: string, by: string, comment: string, signal: AbortSignal): Promise<Alarm>;
+  /** Names of the configured notification channels. */
+  channels(): readonly string[];
   /** Sends a test alarm to every receiver. */
   test(): Promise<readonly { readonly name: string; readonly problem: string | null }[]>;
 }
@@ -400,7 +405,13 @@ export interface VerdictPlane {
   list(): Promise<readonly ClusterVerdict[]>;
 }
 
+export interface SlowdownPlane {
+  /** Likely causes first. Empty if the VM does not run. @throws vm.unknown */
+  of(vm: VmId, signal: AbortSignal): Promise<readonly Slowdown[]>;
+}
+
 export interface ControlPlane {
+  readonly slowdowns: SlowdownPlane;
   readonly verdicts: VerdictPlane;
   readonly alarms: AlarmPlane;
   readonly tasks: TaskPlane;

@@ -135,6 +135,11 @@ export const alarmTable = [
     severity: "warning",
     when: "a manager is unreachable, refuses the login, has another certificate or has no quorum",
   },
+  {
+    kind: "notification-failed",
+    severity: "warning",
+    when: "the mail server, webhook or Alertmanager did not accept the last notification",
+  },
   { kind: "rule-broken", severity: "warning", when: "a [rule](rules.md) is broken or suspended" },
   {
     kind: "not-known",

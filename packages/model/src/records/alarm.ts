@@ -17,6 +17,8 @@ export const alarmSchema = record("Alarm", {
   since: timestamp.nullable().describe("Start of the condition. null: unknown."),
   host: hostNameText.optional(),
   vm: vmIdText.optional(),
+  vms: z.array(z.string()).optional().describe("Names of the VMs that the alarm concerns. Absent: none."),
+  devices: z.array(z.string()).optional().describe("Hosts and switches of a network fault. Absent: none."),
   move: moveIdText.optional(),
   hasFix: z
     .boolean()

@@ -15,3 +15,18 @@ export const clusterVerdictSchema = record("ClusterVerdict", {
   ...fields,
 });
 export interface ClusterVerdict extends RecordOf<typeof clusterVerdictSchema> {}
+
+export const slowdownSchema = record("Slowdown", {
+  cause: z.enum(["cpu-wait", "cpu-use", "disk-latency", "host-load", "detour"]),
+  title: z.string(),
+  ...fields,
+});
+export interface Slowdown extends RecordOf<typeof slowdownSchema> {}
+
+export const automationStepSchema = record("AutomationStep", {
+  title: z.string(),
+  ...fields,
+  command: z.string().describe("Command that does the step, or shows what is missing."),
+  page: z.string().describe("Path of the web page for the step."),
+});
+export interface AutomationStep extends RecordOf<typeof automationStepSchema> {}

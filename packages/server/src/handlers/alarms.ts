@@ -17,6 +17,18 @@ export function alarmHandlers({
     const hasPassword = password !== "" || "password" in known || "passwordFile" in known;
     return { mail: { server, from, to: [...to], hasPassword }, isChangeable };
   };
+  const webhook = (): AnswerOf<"alarms.webhook"> => {
+    const { url, token } = settings?.storedWebhook ?? {};
+    return {
+      origin: url === undefined ? null : new URL(url).origin,
+      hasToken: token !== undefined,
+      isChangeable: settings?.isWebhookFixed === false,
+    };
+  };
+  const changeable = (): NonNullable<typeof settings> => {
+    if (settings !== undefined) return settings;
+    throw new TrunklineError("setting.fixed", "this controller was started without changeable settings");
+  };
   return {
     "alarms.list": async ({ signal }) => ({
       status: 200,
@@ -27,13 +39,18 @@ export function alarmHandlers({
       body: await alarms.acknowledge(id, caller.actor, comment, signal),
     }),
     "alarms.test": async () => ({ status: 200, body: { items: await alarms.test() } }),
+    "alarms.webhook": async () => ({ status: 200, body: webhook() }),
+    "alarms.change-webhook": async ({ body, note }) => {
+      note({ subject: "alarms.webhook" });
+      await changeable().changeWebhook(body.webhook);
+      note({ changes: [secretChange("alarms.webhook")] });
+      return { status: 200, body: webhook() };
+    },
     "alarms.mail": async () => ({ status: 200, body: mail() }),
     "alarms.change-mail": async ({ body, note }) => {
       note({ subject: "alarms.mail" });
-      if (settings === undefined)
-        throw new TrunklineError("setting.fixed", "this controller was started without changeable settings");
       const before = mail();
-      await settings.changeMail(body.mail);
+      await changeable().changeMail(body.mail);
       const after = mail();
       const secret = body.mail?.password === undefined ? [] : [secretChange("alarms.mail.password")];
       note({ changes: [...changesOf(fieldsOf(before), fieldsOf(after), "alarms.mail."), ...secret] });

@@ -2,9 +2,12 @@ import { TrunklineError } from "@trunkline/model";
 import type { Batch, HostName, HostObservation } from "@trunkline/model";
 import type { HandlersOf, HandlerContext } from "../call.ts";
 import { requireRightsFor } from "../auth/host-rights.ts";
+import { automationChecklist } from "../automation-checklist.ts";
 
 export function clusterHandlers({
   plane,
+  settings,
+  configuration = [],
   store,
   clock,
 }: HandlerContext): HandlersOf<"hosts" | "compatibility" | "maintenance" | "quarantine" | "snapshot" | "automation"> {
@@ -96,6 +99,10 @@ export function clusterHandlers({
     "snapshot.show": async ({ query, signal }) => ({
       status: 200,
       body: query.fresh ? await plane.cluster.refresh(signal) : plane.cluster.snapshot(),
+    }),
+    "automation.checklist": async () => ({
+      status: 200,
+      body: { items: await automationChecklist(plane, settings?.list() ?? configuration) },
     }),
     "automation.show": async () => ({ status: 200, body: plane.automation.current() }),
     "automation.pause": async ({ body, caller }) => ({

@@ -35,6 +35,10 @@ export function vmHandlers({ plane, consoles, store, clock }: HandlerContext): H
         body: { id, items: span === "hour" ? plane.loads.vms.of(id) : await history.of({ vm: id }, span, now()) },
       };
     },
+    "vms.slowdowns": async ({ params, signal }) => ({
+      status: 200,
+      body: { items: await plane.slowdowns.of(params.id, signal) },
+    }),
     "vms.details": async ({ params, signal }) => ({ status: 200, body: await vms.details(params.id, signal) }),
     "vms.definitions": async () => ({ status: 200, body: { items: await vms.definitions() } }),
     "vms.definition": async ({ params }) => ({ status: 200, body: await vms.definition(params.id) }),

@@ -118,6 +118,12 @@ function partOf(event: Exclude<ClusterEvent, EventOf<"move-reported">>): Part | 
     }
     case "vm-restart":
       return restartPart(event);
+    case "alarm": {
+      const { vm, vms: [name] = [], host, title } = event.alarm;
+      const object =
+        vm !== undefined && name !== undefined ? vmObject(vm, name) : host === undefined ? null : hostObject(host);
+      return { title: `Alarm ${event.change}`, object, result: title };
+    }
     case "guest-reset": {
       const object = vmObject(event.vm, event.vmName);
       return { title: "Reset unresponsive guest", object, result: asSentence(event.why), ...byTrunkline };

@@ -59,7 +59,7 @@ export function LevelSwitch({ feature, known }: { readonly feature: Feature; rea
         label={switchLabel}
         isChecked={level !== undefined && automatic.includes(level)}
         isDisabled={level === undefined || why !== undefined}
-        onChange={(_, isOn) => choose(isOn ? automatic[0]?.value : offLevel)}
+        onChange={(_, isOn) => choose(isOn ? automatic.at(-1)?.value : offLevel)}
       />
     </span>
   );

@@ -41,6 +41,11 @@ export const fieldSpecs: Readonly<Record<string, FieldSpec>> = {
     unit: "%",
     help: "Above 100 %, hosts swap or end VMs if the guests use all of their memory.",
   },
+  "alarms.hostCpuRatio": { label: "Host CPU above", unit: "%", help: "On average for five minutes" },
+  "alarms.hostMemoryRatio": { label: "Host memory above", unit: "%", help: "On average for five minutes" },
+  "alarms.holdMs": { label: "Notify after", unit: "min", help: "Shorter alarms appear only in the history." },
+  "updates.hours": { label: "Update hours", help: "Such as: sat 02:00-06:00. Empty: at any time" },
+  "updates.timeZone": { label: "Zone of these hours", help: "Such as Europe/Vienna" },
   "storage.automation": {
     label: "Disks of full pools",
     choices: { manual: "Recommend moves", automatic: "Move automatically" },

@@ -13,7 +13,7 @@ export const verdictStatuses: Readonly<Record<Verdict["state"], Status>> = {
 };
 
 export interface VerdictTextProps {
-  readonly subject: ClusterVerdict["subject"];
+  readonly subject?: ClusterVerdict["subject"];
   readonly verdict: Verdict;
 }
 

@@ -39,6 +39,8 @@ export function invalidatedBy(event: ClusterEvent): readonly string[] {
     case "host-failure":
     case "vm-restart":
       return ["failover", "hosts", "vms", "alarms"];
+    case "alarm":
+      return ["alarms", "tasks"];
     case "guest-reset":
       return ["vms"];
     case "task":

@@ -15,6 +15,7 @@ import { PauseSwitch } from "./pause-switch.tsx";
 import { TaskBar } from "./task-bar.tsx";
 import { ThemeChoice } from "./theme-choice.tsx";
 import { UserMenu } from "./user-menu.tsx";
+import { ActiveAlarms, AlarmCount } from "../alarms/active-alarms.tsx";
 import "./frame.css";
 
 const contentId = "content";
@@ -35,6 +36,7 @@ const masthead = (
     </MastheadMain>
     <MastheadContent>
       <ModeBadge />
+      <AlarmCount />
       <SearchButton />
       <PauseSwitch />
       <div className="tl-account">
@@ -60,18 +62,20 @@ export function Frame() {
   useHeadingFocus(screen);
   return (
     <div className="tl-frame" data-connection={isLost ? "lost" : "live"} onClick={followLinks}>
-      <Page
-        masthead={masthead}
-        sidebar={sidebar}
-        isManagedSidebar
-        mainContainerId={contentId}
-        skipToContent={<SkipToContent href={`#${contentId}`}>Skip to content</SkipToContent>}
-      >
-        <ConnectionBanner />
-        <div className="tl-screen" ref={screen}>
-          <Outlet />
-        </div>
-      </Page>
+      <ActiveAlarms>
+        <Page
+          masthead={masthead}
+          sidebar={sidebar}
+          isManagedSidebar
+          mainContainerId={contentId}
+          skipToContent={<SkipToContent href={`#${contentId}`}>Skip to content</SkipToContent>}
+        >
+          <ConnectionBanner />
+          <div className="tl-screen" ref={screen}>
+            <Outlet />
+          </div>
+        </Page>
+      </ActiveAlarms>
       <TaskBar />
     </div>
   );

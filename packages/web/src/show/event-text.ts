@@ -129,6 +129,12 @@ export function eventText(event: ClusterEvent): EventText {
       const text = `Restart of ${event.vmName} after the failure of ${event.from}: ${restartTexts[event.phase]}${where}${why}`;
       return { text, tone, page: vmPage(event.vm) };
     }
+    case "alarm":
+      return {
+        text: `Alarm ${event.change}: ${event.alarm.title}`,
+        tone: event.change === "raised" ? "bad" : "plain",
+        page: "/",
+      };
     case "guest-reset":
       return { text: `${event.vmName} on ${event.host} was reset: ${event.why}`, tone: "bad", page: vmPage(event.vm) };
     case "task": {

@@ -1,5 +1,6 @@
 import { useState } from "react";
 import type { VmEntry, VmObservation, VmPowerAction } from "@trunkline/model";
+import { AlarmMark } from "../alarms/active-alarms.tsx";
 import { LoadBar } from "../controls/load-bar.tsx";
 import { PowerLabel } from "../controls/power-label.tsx";
 import { ScreenLink } from "../controls/screen-link.tsx";
@@ -84,7 +85,16 @@ const firstOf = (values: readonly string[] | undefined): string => {
 
 export const vmColumns = {
   name: { title: "Name", sort: "name", cell: (vm) => <ScreenLink to={pageOf(vm)}>{vm.name}</ScreenLink> },
-  power: { title: "State", sort: "power", cell: (vm) => <PowerLabel vm={vm} /> },
+  power: {
+    title: "State",
+    sort: "power",
+    cell: (vm) => (
+      <>
+        <PowerLabel vm={vm} />
+        <AlarmMark of={vm} />
+      </>
+    ),
+  },
   host: {
     title: "Host",
     sort: "host",

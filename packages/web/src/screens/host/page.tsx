@@ -11,6 +11,7 @@ import {
   versionText,
 } from "@trunkline/model";
 import type { HostObservation, HostSystem } from "@trunkline/model";
+import { ObjectAlarms } from "../../alarms/alarm-list.tsx";
 import { LoadCurves, spanOf } from "../../charts/load-curves.tsx";
 import { ActButton } from "../../controls/act-button.tsx";
 import { Facts } from "../../controls/facts.tsx";
@@ -76,6 +77,7 @@ export function Page() {
           {manager?.allows.length === 0 ? "Check evacuation" : "Maintenance mode"}
         </ActButton>
       </ScreenHead>
+      <ObjectAlarms of={name} />
       {maintenance.data !== undefined && <VmReturn status={maintenance.data} />}
       <AnswerView answer={host} name={`host ${name}`}>
         {(observed) => (

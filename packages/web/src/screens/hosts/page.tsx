@@ -18,6 +18,7 @@ import { HostState } from "../../controls/host-state.tsx";
 import { AddHost } from "./add-host.tsx";
 import { CommonCpu } from "./cpu-baseline.tsx";
 import { HostActions } from "./host-actions.tsx";
+import { AlarmMark } from "../../alarms/active-alarms.tsx";
 
 const addCommand = "trunkline host add root@HOST";
 
@@ -95,7 +96,15 @@ const problemRank = ({ reach, quarantine, maintenance }: HostObservation): numbe
 
 const columns: readonly Column<HostObservation>[] = [
   { title: "Name", cell: (host) => <ScreenLink to={pageOf(host)}>{host.name}</ScreenLink> },
-  { title: "State", cell: (host) => <HostState host={host} /> },
+  {
+    title: "State",
+    cell: (host) => (
+      <>
+        <HostState host={host} />
+        <AlarmMark of={host.name} />
+      </>
+    ),
+  },
   {
     title: "CPU",
     cell: ({ name, figures }) => <LoadBar name={`CPU of ${name}`} ratio={figures?.cpuUsedRatio ?? null} />,

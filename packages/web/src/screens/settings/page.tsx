@@ -15,6 +15,8 @@ import { moment } from "../../show/time.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
 import { AlarmMail } from "./alarm-mail.tsx";
+import { AlarmWebhook } from "./alarm-webhook.tsx";
+import { AutomationChecklist } from "./automation-checklist.tsx";
 import { Configuration } from "./configuration.tsx";
 import { OwnPassword } from "./own-password.tsx";
 import { Tokens } from "./tokens.tsx";
@@ -55,11 +57,13 @@ export function Page() {
             )}
           </AnswerView>
         </Panel>
+        <AutomationChecklist />
         {isAdmin ? (
           <>
             <Users />
             <Tokens />
             <AlarmMail />
+            <AlarmWebhook />
           </>
         ) : (
           <StateView
@@ -71,7 +75,9 @@ export function Page() {
         {[drs, ha, dpm].map((feature) => (
           <FeatureSettings key={feature.path} feature={feature} />
         ))}
-        <StorageSettings />
+        <GroupSettings title="Storage pools (Storage DRS)" group="storage" />
+        <GroupSettings title="Alarm thresholds" group="alarms" />
+        <GroupSettings title="Update window" group="updates" />
         {isAdmin && <Configuration />}
       </Panels>
     </>
@@ -94,13 +100,13 @@ function FeatureSettings({ feature }: { readonly feature: Feature }) {
   );
 }
 
-function StorageSettings() {
+function GroupSettings({ title, group }: { readonly title: string; readonly group: string }) {
   const settings = useSettings();
   return (
-    <Panel title="Storage pools (Storage DRS)" isWide>
+    <Panel title={title} isWide>
       <AnswerView answer={settings} name="settings">
         {({ items }) => (
-          <SettingForm settings={items.filter(({ path }) => path.startsWith("storage.") && path in fieldSpecs)} />
+          <SettingForm settings={items.filter(({ path }) => path.startsWith(`${group}.`) && path in fieldSpecs)} />
         )}
       </AnswerView>
     </Panel>

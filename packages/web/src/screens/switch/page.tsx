@@ -2,6 +2,7 @@ import { Alert } from "@patternfly/react-core";
 import { useNavigate, useParams } from "react-router";
 import type { AnswerOf } from "@trunkline/api";
 import type { SwitchStatus, TrunklineError } from "@trunkline/model";
+import { ObjectAlarms } from "../../alarms/alarm-list.tsx";
 import { ActButton } from "../../controls/act-button.tsx";
 import { Stack } from "../../controls/columns.tsx";
 import { ConfirmButton } from "../../controls/confirm-button.tsx";
@@ -62,6 +63,7 @@ export function Page() {
           </>
         )}
       </ScreenHead>
+      <ObjectAlarms of={name} />
       <AnswerView answer={fabric} name="network">
         {({ fabric: known }) => {
           if (!isKnown)

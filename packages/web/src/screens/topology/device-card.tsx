@@ -5,9 +5,10 @@ import type { DragEvent } from "react";
 import { useNavigate } from "react-router";
 import { useMay } from "../../session/session.ts";
 import { powerTexts } from "../../show/power-text.ts";
-import { percent } from "../../show/units.ts";
+import { percent, plural } from "../../show/units.ts";
 import type { Placed } from "./layout.ts";
 import { selectEnd, useMapView, useLayerMarks } from "./map-view.ts";
+import { useAlarmsOf } from "../../alarms/active-alarms.tsx";
 import { hostSummary } from "./host-summary.ts";
 import { useTopology } from "./topology-data.ts";
 
@@ -59,6 +60,8 @@ export const DeviceCard = memo(function DeviceCard({ data: { placed } }: NodePro
   const note = useLayerMarks()?.devices.get(placed.name);
   const host = hosts.get(placed.name);
   const kind = index.device(placed.name)?.kind ?? "device";
+  const alarms = useAlarmsOf(placed.name);
+  const alarmText = alarms.length === 0 ? undefined : plural(alarms.length, "alarm");
   const summary = host === undefined ? undefined : hostSummary(host, vmsOf.get(placed.name));
   return (
     <>
@@ -69,7 +72,11 @@ export const DeviceCard = memo(function DeviceCard({ data: { placed } }: NodePro
         className="tl-device"
         data-device={placed.name}
         data-tier={placed.tier}
-        data-trouble={past === undefined && summary?.hasProblem === true ? "yes" : undefined}
+        data-trouble={
+          past === undefined && (summary?.hasProblem === true || alarms.some(({ severity }) => severity === "critical"))
+            ? "yes"
+            : undefined
+        }
         aria-pressed={get("at") === placed.name}
         onClick={({ target }) => {
           const chip = target instanceof HTMLElement ? target.closest<HTMLElement>("[data-vm]") : null;
@@ -82,7 +89,11 @@ export const DeviceCard = memo(function DeviceCard({ data: { placed } }: NodePro
       >
         <span className="tl-device__head">
           <strong>{placed.name}</strong>
-          <span className="tl-subtle">{note ?? (past === undefined ? summary?.state : undefined) ?? kind}</span>
+          <span className="tl-subtle">
+            {note ??
+              (past === undefined ? [summary?.state, alarmText].filter(Boolean).join(", ") || undefined : undefined) ??
+              kind}
+          </span>
         </span>
         {summary !== undefined && (
           <>

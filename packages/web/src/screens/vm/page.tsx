@@ -1,6 +1,7 @@
 import type { AnswerOf } from "@trunkline/api";
 import type { VmEntry, VmId } from "@trunkline/model";
 import { managedFacts } from "@trunkline/model";
+import { ObjectAlarms } from "../../alarms/alarm-list.tsx";
 import { LoadCurves, spanOf } from "../../charts/load-curves.tsx";
 import { Stack } from "../../controls/columns.tsx";
 import { Facts } from "../../controls/facts.tsx";
@@ -23,6 +24,7 @@ import { PlacementLine } from "../../vms/placement-line.tsx";
 import { uptimeText } from "../../vms/uptime-text.ts";
 import { VmActions } from "../../vms/vm-actions.tsx";
 import { Devices, Guest } from "./details.tsx";
+import { Slowdowns } from "./slowdowns.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import { OnRequest } from "../../controls/on-request.tsx";
 import { CockpitLink } from "../../hosts/cockpit-link.tsx";
@@ -77,6 +79,7 @@ export function Page() {
         {first !== undefined && !isManaged && <CockpitLink host={first.host} vm={first.name} />}
         {first !== undefined && <VmActions vm={first} />}
       </ScreenHead>
+      {first !== undefined && <ObjectAlarms of={first} />}
       {first !== undefined && <PlacementLine vm={first} />}
       <AnswerView answer={vm} name="VM">
         {({ copies }) => (
@@ -130,6 +133,7 @@ export function Page() {
                 </Panel>
               </Stack>
             </Panels>
+            {first?.power === "running" && <Slowdowns id={first.id} />}
             {details.data !== undefined && <Devices vm={details.data} />}
             <LoadCurves loads={loads} span={span} network="Network" />
             <Targets vm={id} name={first?.name ?? id} source={first?.host} isOff={first?.power === "shutoff"} />

@@ -1,0 +1,17 @@
+import { alarmsAbout } from "@trunkline/model";
+import type { Alarm, AlarmObject } from "@trunkline/model";
+import type { Access } from "./open-client.ts";
+import { requestTimeout } from "./request-timeout.ts";
+
+/** Returns null if the alarms are unknown. Without a running controller, they would need a reading of the whole network. */
+export async function objectAlarms(
+  { client, isEmbedded }: Pick<Access, "client" | "isEmbedded">,
+  objects: readonly AlarmObject[],
+): Promise<readonly Alarm[] | null> {
+  if (isEmbedded) return null;
+  const list = await client.call("alarms.list", {}, { signal: requestTimeout() }).catch(() => undefined);
+  return list?.items.filter((alarm) => objects.some((object) => alarmsAbout([alarm], object).length > 0)) ?? null;
+}
+
+export const withAlarms = (text: string, alarms: readonly Alarm[] | null): string =>
+  [text, "", ...(alarms ?? []).map(({ severity, title }) => `${severity} alarm: ${title}`)].join("\n").trimEnd();

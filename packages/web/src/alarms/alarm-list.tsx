@@ -1,0 +1,104 @@
+import type { Alarm, AlarmObject } from "@trunkline/model";
+import { Button } from "@patternfly/react-core";
+import { useNavigate } from "react-router";
+import { ActButton } from "../controls/act-button.tsx";
+import { ScreenLink } from "../controls/screen-link.tsx";
+import { StateLabel } from "../controls/state-label.tsx";
+import { useAct } from "../data/use-act.ts";
+import { refusalNotice, useNotices } from "../notices/notices.tsx";
+import { Age } from "../show/age.tsx";
+import { sentence } from "../show/error-text.ts";
+import { Panel } from "../controls/panel.tsx";
+import { useAlarmsOf } from "./active-alarms.tsx";
+import "./alarm-list.css";
+
+const severities = {
+  critical: { status: "danger", text: "Critical" },
+  warning: { status: "warning", text: "Warning" },
+} as const;
+
+const pageOf = ({ kind, move, vm, host }: Alarm): string => {
+  if (kind === "move-failed" && move !== undefined) return `/moves/${move}`;
+  if (kind === "update-paused" || kind === "update-failed") return "/updates";
+  if (kind === "failover-reserve" || kind === "failover-unprotected") return "/high-availability";
+  if (kind === "storage-filling") return "/storage";
+  if (kind === "notification-failed") return "/settings";
+  if (vm !== undefined) return `/vms/${vm}`;
+  if (host !== undefined)
+    return `/hosts/${encodeURIComponent(host)}${kind === "evacuation-stuck" ? "/maintenance" : ""}`;
+  return kind === "rule-broken" ? "/rules" : "/fabric";
+};
+
+export function ObjectAlarms({ of }: { readonly of: AlarmObject }) {
+  const items = useAlarmsOf(of);
+  if (items.length === 0) return null;
+  const about = typeof of === "string" ? of : of.name;
+  const history = `/events?${new URLSearchParams({ about, find: "alarm" }).toString()}`;
+  return (
+    <div className="tl-object-alarms">
+      <Panel title="Alarms" beside={<ScreenLink to={history}>Alarm history</ScreenLink>}>
+        <AlarmList {...{ items }} />
+      </Panel>
+    </div>
+  );
+}
+
+export function AlarmList({ items }: { readonly items: readonly Alarm[] }) {
+  return (
+    <ul className="tl-troubles">
+      {items.map((alarm) => (
+        <li key={alarm.id} data-severity={alarm.severity}>
+          <StateLabel status={severities[alarm.severity].status}>{severities[alarm.severity].text}</StateLabel>
+          <ScreenLink to={pageOf(alarm)}>{sentence(alarm.title)}</ScreenLink>
+          <span className="tl-subtle">
+            {alarm.hasFix === true ? "Trunkline can fix this." : sentence(alarm.why)}
+            {alarm.since !== null && (
+              <>
+                {" "}
+                (<Age at={alarm.since} />)
+              </>
+            )}
+          </span>
+          <span className="tl-troubles__actions">
+            {alarm.hasFix === true && <FixButton alarm={alarm} />}
+            <Acknowledgement alarm={alarm} />
+          </span>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function FixButton({ alarm: { id, title } }: { readonly alarm: Alarm }) {
+  const navigate = useNavigate();
+  const fix = id.slice(id.indexOf(":") + 1);
+  return (
+    <Button
+      size="sm"
+      variant="secondary"
+      aria-label={`Fix: ${title}`}
+      onClick={() => void navigate(`/fabric?${new URLSearchParams({ fix }).toString()}`)}
+    >
+      Fix …
+    </Button>
+  );
+}
+
+function Acknowledgement({ alarm: { id, title, acknowledged } }: { readonly alarm: Alarm }) {
+  const acknowledge = useAct("alarms.acknowledge");
+  const notify = useNotices();
+  if (acknowledged !== undefined) {
+    const { by, comment } = acknowledged;
+    return <span className="tl-subtle">{`Acknowledged by ${by}${comment === "" ? "" : `: ${comment}`}`}</span>;
+  }
+  const act = (): void =>
+    acknowledge.mutate(
+      { body: { id } },
+      { onError: (error) => notify(refusalNotice(`Could not acknowledge “${title}”`, error)) },
+    );
+  return (
+    <ActButton needs="operator" variant="link" isPending={acknowledge.isPending} onAct={act}>
+      Acknowledge
+    </ActButton>
+  );
+}
