@@ -49,6 +49,8 @@ export function policyInput(observed: Snapshot, history: LoadHistory, cluster: M
   const resting = new Map(history.young(observed, watchMs));
   for (const { vm } of cluster.departedWithin(controllerLimits.balanceCooldownMs / 60_000))
     resting.set(vmNumber(vm), "it was moved a moment ago");
-  const departures = cluster.departedWithin(controllerLimits.balanceReturnMs / 60_000);
+  const departures = cluster.departedWithin(
+    (controllerLimits.balanceReturnRests * controllerLimits.balanceCooldownMs) / 60_000,
+  );
   return { snapshot: history.smooth(observed), resting, departures, bursts: history.bursts() };
 }

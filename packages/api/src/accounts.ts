@@ -21,6 +21,7 @@ export const tokenLoginBody = z.strictObject({ token: z.string().min(1).max(limi
 
 export const loginWaysSchema = z.object({
   provider: z.string().nullable().describe("Name of the OpenID provider for logins. null: no provider is configured."),
+  acceptsLink: z.literal(true).optional().describe("The pages accept a token in the link. Only `trunkline demo` does."),
   hasUsers: z.boolean().optional().describe("false: no user exists yet, so only a token or the provider can log in."),
 });
 

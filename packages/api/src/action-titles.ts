@@ -7,6 +7,7 @@ type ActionId = {
 }[OperationId];
 
 const titles: Readonly<Record<ActionId, string>> = {
+  "stories.play": "Play story",
   "service.set": "Change setting",
   "hosts.add": "Add host",
   "hosts.remove": "Remove host",

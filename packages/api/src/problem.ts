@@ -121,6 +121,8 @@ export const statusOfCode: Readonly<Record<ErrorCode, number>> = {
   "rule.exists": 409,
   "rule.invalid": 400,
   "scenario.unknown": 404,
+  "story.unknown": 404,
+  "story.playing": 409,
   "queue.full": 409,
   "request.invalid": 400,
   "request.unknown-path": 404,

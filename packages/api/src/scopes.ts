@@ -37,6 +37,7 @@ const scopeOfGroup: Readonly<Record<GroupOf<OperationId>, Scope | null>> = {
   rules: "policies",
   pools: "policies",
   scenarios: "policies",
+  stories: "hosts",
   alarms: "alarms",
   accounts: null,
   users: null,

@@ -17,6 +17,7 @@ const under = (heading: string, groups: readonly Omit<CommandGroup, "heading">[]
 
 export const commandGroups: readonly CommandGroup[] = [
   ...under("Get started:", [
+    { commands: ["demo"], load: async () => (await import("./demo/demo-command.ts")).addDemoCommand },
     { commands: ["serve"], load: async () => (await import("./commands/serve.ts")).addServeCommand },
     { commands: ["doctor"], load: async () => (await import("./commands/doctor.ts")).addDoctorCommand },
     { commands: ["help"], load: async () => (await import("./commands/help.ts")).addHelpCommand },

@@ -42,7 +42,7 @@ export async function programOf(groups: readonly Pick<CommandGroup, "load">[]): 
 
 const firstSteps = `
 First steps:
-  trunkline serve --simulated --detach   try Trunkline without hosts
+  trunkline demo                         try Trunkline without hosts
   trunkline host add root@kvm1           or add your own hosts
   trunkline vm list                      list the VMs
   trunkline migrate VM --dry-run         check a migration; changes nothing

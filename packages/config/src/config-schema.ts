@@ -140,6 +140,12 @@ export const configSchema = z
           sharedLimits.balanceWatchMs,
           "Time to observe a VM before migrating it automatically for load.",
         ),
+        restMs: whole(
+          1_000,
+          86_400_000,
+          600_000,
+          "Time after a migration in which the VM does not migrate for load. For six times as long, it does not return.",
+        ),
         maxMoves: whole(1, 500, sharedLimits.balanceMoves, "Maximum number of VMs that an automatic plan migrates."),
         forecastMs: whole(
           0,

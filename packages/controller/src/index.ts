@@ -29,3 +29,4 @@ export { controllerLimits } from "./limits.ts";
 export type { CollectorStats } from "./metrics/collector-stats.ts";
 export type { HostLag } from "./metrics/collector-stats.ts";
 export { readProcessors } from "./host-requests/cpu-baseline.ts";
+export { defaultMoveOptions } from "./moves/planned-verdict.ts";

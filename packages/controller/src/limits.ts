@@ -17,7 +17,7 @@ export const controllerLimits = {
   emptiedAtOnce: 4,
   /** Minimum time between two balancing migrations of a VM, so that its load on the new host is measured first. */
   balanceCooldownMs: 600_000,
-  /** Time during which balancing does not return a VM to a host that it has left. */
-  balanceReturnMs: 3_600_000,
+  /** For this many such times, balancing does not return a VM to a host that it has left. */
+  balanceReturnRests: 6,
   definitionRoundMs: 60_000,
 } as const;

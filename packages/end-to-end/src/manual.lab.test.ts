@@ -21,7 +21,7 @@ interface Example {
 /** The reasons why a command cannot run on the simulated cluster, with the pattern of such commands. */
 const cannotRun = {
   "names the reader's own machines or files": /\b(?:kvm\d|web1|vm1|pve\d|vcenter|leaf\d|ID)\b|</,
-  "starts, stops or replaces a controller": /^(?:serve|lab|store) /,
+  "starts, stops or replaces a controller": /^(?:serve|lab|store) |^demo$/,
   "needs what an omitted command has set up": /^(?:alarm test|manager test|token remove|host update (?:continue|show))/,
   "takes many minutes": /^host update run --pause/,
   "needs a cluster with spare hosts": /^host test-wake/,

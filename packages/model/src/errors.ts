@@ -329,6 +329,11 @@ export const errorTable = {
     meaning: "The reservations would exceed the available resources. Nothing was changed.",
     hint: "Reserve less, or see the reservations with: trunkline pool list",
   },
+  "story.unknown": {
+    meaning: "This controller has no such story.",
+    hint: "List the stories with: trunkline demo --help",
+  },
+  "story.playing": { meaning: "The demo plays one story at a time.", hint: "Wait until the story has ended." },
   "scenario.unknown": {
     meaning: "There is no scenario with that name.",
     hint: "GET /api/v1/scenarios lists the scenarios. The command accepts any folder with a cluster.yaml.",

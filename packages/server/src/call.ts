@@ -12,6 +12,7 @@ import type { EventHub } from "./events/event-hub.ts";
 import type { HttpLimits } from "./limits.ts";
 import type { PolicyTrials } from "./policy-trials.ts";
 import type { SocketAnswer } from "./sockets.ts";
+import type { Stories } from "./stories.ts";
 
 export interface ProviderAccess {
   readonly provider: LoginProvider;
@@ -85,6 +86,7 @@ export interface HandlerContext {
   >;
   readonly mailInFile?: Omit<AlarmMail, "password"> & { readonly passwordFile?: string };
   readonly trials?: PolicyTrials;
+  readonly stories?: Stories;
   readonly readiness: () => Readiness;
   readonly metrics: { readonly contentType: string; text(now: { readonly eventClients: number }): Promise<string> };
   readonly document: () => { readonly openapi: string };

@@ -11,3 +11,4 @@ export type { ComparisonSpec, PolicyTrials } from "./policy-trials.ts";
 export { ServedCertificate } from "./served-certificate.ts";
 export { buildServer } from "./server.ts";
 export type { ServerOptions } from "./server-options.ts";
+export type { Stories, StoryStatus } from "./stories.ts";

@@ -41,6 +41,7 @@ const groups: Readonly<Record<GroupOf<OperationId>, string>> = {
   rules: "Placement rules for VMs.",
   pools: "Resource pools: shares, reservations and limits.",
   storage: "Storage pools, disks of VMs, and files that moves left behind.",
+  stories: "Stories of the demo.",
   scenarios: "Comparison of policies on simulated clusters.",
   accounts: "Login, logout and the current user.",
   users: "Users who can log in.",

@@ -22,6 +22,7 @@ export interface ServerOptions {
   readonly settings?: NonNullable<HandlerContext["settings"]>;
   readonly mailInFile?: NonNullable<HandlerContext["mailInFile"]>;
   readonly trials?: NonNullable<HandlerContext["trials"]>;
+  readonly stories?: HandlerContext["stories"];
   readonly readiness: () => Readiness;
   /** PEM texts. Without them, the server uses plain HTTP, and `listen` allows only loopback addresses. */
   readonly tls?: TlsFiles;

@@ -64,6 +64,7 @@ import { unknownPath } from "./unknown-path.ts";
 import { validatorCompiler } from "./validator.ts";
 import type { ServerOptions } from "./server-options.ts";
 import { managerHandlers } from "./handlers/managers.ts";
+import { storyHandlers } from "./handlers/stories.ts";
 
 interface RequestState {
   identity: Identity;
@@ -142,6 +143,7 @@ export async function buildServer(options: ServerOptions): Promise<FastifyInstan
     ...poolHandlers(context),
     ...storageHandlers(context),
     ...scenarioHandlers(context),
+    ...storyHandlers(context),
     ...accountHandlers(context),
   };
 

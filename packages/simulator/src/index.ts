@@ -15,3 +15,4 @@ export type { Watched } from "./process/store-of-process.ts";
 export type { SimulatedPowerControl } from "./host/spec.ts";
 export { SimulatedManager, simulatedManagerUrl } from "./manager/simulated-manager.ts";
 export type { ManagerFault, ManagerSpec } from "./manager/simulated-manager.ts";
+export { storyCluster } from "./demo/story-cluster.ts";

@@ -21,6 +21,7 @@ import { switchOperations } from "./switches.ts";
 import { taskOperations } from "./tasks.ts";
 import { updateOperations } from "./updates.ts";
 import { vmOperations } from "./vms.ts";
+import { storyOperations } from "./stories.ts";
 
 export const operations = {
   ...serviceOperations,
@@ -45,6 +46,7 @@ export const operations = {
   ...poolOperations,
   ...storageOperations,
   ...scenarioOperations,
+  ...storyOperations,
   ...accountOperations,
 } as const;
 

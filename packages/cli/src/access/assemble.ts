@@ -35,6 +35,7 @@ export interface AssembleOptions {
   readonly peers?: ServerOptions["peers"];
   /** Policy trials for the web pages. Without this field, the pages offer no scenarios. */
   readonly trials?: NonNullable<ServerOptions["trials"]>;
+  readonly storiesOf?: (service: Service) => ServerOptions["stories"];
   readonly readiness: () => Readiness;
   readonly storeProblem?: ServiceOptions["storeProblem"];
   readonly onReport?: (report: MoveReport) => void;
@@ -118,6 +119,7 @@ export async function assemble(options: AssembleOptions): Promise<Controller> {
     peers,
     tls,
     trials,
+    stories: options.storiesOf?.(service),
     subscribeProgress: (listener) => service.moveEvents.progress.listen(listener),
     memoryCredentials,
     onAnswered: (answered) => metrics.requestAnswered(answered),

@@ -4,7 +4,7 @@ import type { GlobalOptions } from "../context.ts";
 import { note } from "../output/print.ts";
 
 const ofStateFolder = /^(?:power-account|store|switch (?:add|test|remove)) /;
-const withoutController = /^(?:serve|lab|plan|simulate|switch read|fabric (?:report|import)) /;
+const withoutController = /^(?:serve|demo|lab|plan|simulate|switch read|fabric (?:report|import)) /;
 
 const pathOf = (command: Command): string =>
   command.parent === null ? "" : `${pathOf(command.parent)}${command.name()} `;

@@ -193,13 +193,24 @@ async function show(name: string, options: GlobalOptions): Promise<void> {
     });
   const vms = snapshot.vms.filter((vm) => vm.host === host.name);
   if (options.json === true) {
-    printJson({ host: { ...rowOf(host, states), figures: host.figures }, vms, containers: host.containers, profile, alarms });
+    printJson({
+      host: { ...rowOf(host, states), figures: host.figures },
+      vms,
+      containers: host.containers,
+      profile,
+      alarms,
+    });
     return;
   }
   const { verbose } = options;
   const equipment = profile === null ? [] : [hostProfileLines(profile, verbose).join("\n")];
   const vmList = host.figures === null ? [] : [vmListText(vms, snapshot.takenAt, { verbose, showsHost: false })];
-  printText(withAlarms([[hostText(host, states), ...equipment].join("\n"), ...vmList, ...containerTable([host])].join("\n\n"), alarms));
+  printText(
+    withAlarms(
+      [[hostText(host, states), ...equipment].join("\n"), ...vmList, ...containerTable([host])].join("\n\n"),
+      alarms,
+    ),
+  );
 }
 
 /** Returns null on errors, for example if the controller's version does not support the request. */

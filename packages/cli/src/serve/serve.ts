@@ -15,7 +15,7 @@ import type { Logger, ServiceConfig } from "@trunkline/config";
 import { StoreWatch } from "@trunkline/controller";
 import type { Collector, Service } from "@trunkline/controller";
 import { ServedCertificate, createAdminToken, listen, mintCredential } from "@trunkline/server";
-import type { MintedCredential } from "@trunkline/server";
+import type { MintedCredential, Stories } from "@trunkline/server";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { Inventory } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
@@ -46,8 +46,17 @@ export interface ServeOptions extends GlobalOptions {
 
 export type OpenWorld = (options: ServeOptions, config: ServiceConfig, folder: string) => Promise<World>;
 
-export async function serve(options: ServeOptions, openWorld: OpenWorld = worldOf): Promise<void> {
-  const written = configOf(options);
+/** What `trunkline demo` adds to a controller with a simulated cluster. */
+export interface Demo {
+  adjust(config: ServiceConfig): ServiceConfig;
+  /** Fills the new store before the controller opens it. */
+  prepare(path: string, stop: AbortSignal): Promise<void>;
+  storiesOf(service: Service, settings: LiveConfig, stop: AbortSignal): Stories;
+  printStart(url: string, token: string, folder: string): void;
+}
+
+export async function serve(options: ServeOptions, openWorld: OpenWorld = worldOf, demo?: Demo): Promise<void> {
+  const written = demo?.adjust(configOf(options)) ?? configOf(options);
   const { folder, path } = servedJournal(options);
   // Delete the data of the last simulation, unless a running service still uses it. Opening the store then fails
   // because of its lease.
@@ -62,6 +71,8 @@ export async function serve(options: ServeOptions, openWorld: OpenWorld = worldO
   const stopping = stopSignals(logger);
   const undoLogging = usesPrettyLog(written.log) ? () => undefined : logProcessErrors(logger);
   try {
+    await demo?.prepare(path, stopping.first);
+    if (stopping.first.aborted) return;
     const lead = await takeLead({
       config: written,
       folder,
@@ -80,7 +91,7 @@ export async function serve(options: ServeOptions, openWorld: OpenWorld = worldO
     const takesOver = world !== undefined;
     try {
       world ??= await openWorld(options, config, folder);
-      await run({ options, config, folder, logger, store, world, takesOver, collector, local, stopping });
+      await run({ options, config, folder, logger, store, world, takesOver, collector, local, stopping, demo });
     } finally {
       await collector?.stop();
       await world?.close();
@@ -109,10 +120,11 @@ interface Serving {
   readonly collector: Collector | undefined;
   readonly local: MintedCredential;
   readonly stopping: StopSignals;
+  readonly demo: Demo | undefined;
 }
 
 async function run(serving: Serving): Promise<void> {
-  const { options, config, folder, logger, store, world, takesOver, collector, local, stopping } = serving;
+  const { options, config, folder, logger, store, world, takesOver, collector, local, stopping, demo } = serving;
   let state = { isReady: false, why: "the controller is finishing the interrupted work of an earlier process" };
   const tls = tlsOf(config);
   const abortController = new AbortController();
@@ -139,6 +151,7 @@ async function run(serving: Serving): Promise<void> {
     logger,
     memoryCredentials: [local.record],
     trials: policyTrials(),
+    storiesOf: (own) => demo?.storiesOf(own, settings, stopping.first),
     readiness: () => {
       const { problem } = storeWatch;
       return problem === undefined || !state.isReady ? state : { isReady: false, why: problem.why };
@@ -173,7 +186,9 @@ async function run(serving: Serving): Promise<void> {
     }
     announceFile(folder, url, announce.certificate);
     const storedIn = store.keyOf === undefined ? folder : (config.store?.url ?? folder);
-    printStart({ options, config, folder, storedIn, url, adminToken, world, logger });
+    if (demo === undefined || adminToken === undefined)
+      printStart({ options, config, folder, storedIn, url, adminToken, world, logger });
+    else demo.printStart(url, adminToken.secret, folder);
     logger.info(
       {
         url,

@@ -37,6 +37,7 @@ export interface BalanceSettings {
   readonly intervalMs: number;
   /** Minimum time to observe a load before a VM migrates. The averaging periods follow from it. */
   readonly watchMs: number;
+  readonly restMs?: number;
   readonly maxMoves: number;
   /** Second threshold that is only logged for comparison, see `BalanceShadow`. 0 disables it. */
   readonly shadowThreshold: BalanceThreshold | 0;

@@ -26,6 +26,7 @@ export interface BalanceOptions {
   readonly resting: ReadonlyMap<VmId, string>;
   /** Assumed time for which a migration is beneficial. */
   readonly horizonMs: number;
+  readonly settings?: { readonly restMs?: number };
   readonly rising?: ReadonlySet<HostName>;
   readonly bursts?: BalanceInput["bursts"];
   readonly diskWaitsMs?: ReadonlyMap<HostName, number>;
@@ -44,6 +45,7 @@ export async function balancePlan(
 ): Promise<BalancePlan> {
   const { world, store, snapshot, unfinished } = options;
   const recent = await store.journal.pageMoves({ isOver: true, limit: sharedLimits.journalRows });
+  const restMs = options.settings?.restMs;
   const context = { ...options, alongside: unfinished.admitted() };
   const verdicts = moveVerdicts(context, defaultMoveOptions, "drs");
   const input: BalanceInput = {
@@ -52,8 +54,8 @@ export async function balancePlan(
     maxMoves,
     arrivals: unfinished.all(),
     automation: options.automation,
-    leftHosts: leftHosts(recent, world.clock.timestamp()),
-    resting: new Map([...options.resting, ...vmsInCooldown(recent, world.clock.timestamp())]),
+    leftHosts: leftHosts(recent, world.clock.timestamp(), restMs),
+    resting: new Map([...options.resting, ...vmsInCooldown(recent, world.clock.timestamp(), restMs)]),
     verdicts: verdicts.known,
     isApart: withinClusters(snapshot, await apartNow(world, snapshot, verdicts, signal)),
     horizonMs: options.horizonMs,
@@ -110,18 +112,17 @@ async function apartNow(
 }
 
 /** Recently migrated VMs stay where they are, because their measured load may come from the migration. */
-export function vmsInCooldown(recent: readonly JournalMove[], now: string): ReadonlyMap<VmId, string> {
+export function vmsInCooldown(
+  recent: readonly JournalMove[],
+  now: string,
+  restMs: number = controllerLimits.balanceCooldownMs,
+): ReadonlyMap<VmId, string> {
   const resting = new Map<VmId, string>();
   for (const { request, changedAt, report } of recent) {
     const sinceChangeMs = Date.parse(now) - Date.parse(changedAt);
-    if (
-      report?.outcome !== "completed" ||
-      sinceChangeMs >= controllerLimits.balanceCooldownMs ||
-      resting.has(request.vm)
-    )
-      continue;
+    if (report?.outcome !== "completed" || sinceChangeMs >= restMs || resting.has(request.vm)) continue;
     const minutes = Math.max(1, Math.round(sinceChangeMs / 60_000));
-    const cooldownMinutes = Math.round(controllerLimits.balanceCooldownMs / 60_000);
+    const cooldownMinutes = Math.ceil(restMs / 60_000);
     resting.set(
       request.vm,
       `the VM was migrated ${minutes} min ago; the balancer waits ${cooldownMinutes} min after a migration`,
@@ -131,10 +132,17 @@ export function vmsInCooldown(recent: readonly JournalMove[], now: string): Read
 }
 
 /** Balancing does not return a VM to a host that it has recently left, to avoid repeated migrations. */
-export function leftHosts(recent: readonly JournalMove[], now: string): ReadonlyMap<VmId, readonly HostName[]> {
+export function leftHosts(
+  recent: readonly JournalMove[],
+  now: string,
+  restMs: number = controllerLimits.balanceCooldownMs,
+): ReadonlyMap<VmId, readonly HostName[]> {
   const left = new Map<VmId, readonly HostName[]>();
   for (const { request, changedAt, report } of recent)
-    if (report?.outcome === "completed" && Date.parse(now) - Date.parse(changedAt) < controllerLimits.balanceReturnMs)
+    if (
+      report?.outcome === "completed" &&
+      Date.parse(now) - Date.parse(changedAt) < restMs * controllerLimits.balanceReturnRests
+    )
       left.set(request.vm, [...(left.get(request.vm) ?? []), request.source]);
   return left;
 }

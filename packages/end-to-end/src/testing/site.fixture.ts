@@ -167,7 +167,8 @@ export class Site {
 
   /** Returns the number and the guest's uptime of each record in an image. A record that is written again differs. */
   async recordsIn(image: string): Promise<readonly string[]> {
-    const reader = hosts.find((host) => this.lab.hostPower(host) === "on") ?? "";
+    // Any other host may be entering or leaving standby, and then has not mounted the storage.
+    const [reader = hosts.find((host) => this.lab.hostPower(host) === "on") ?? ""] = await this.copiesOf("db");
     const script =
       'qemu-img dd -U -f qcow2 -O raw bs=1M count=4 if="$1" of=/tmp/records; od -An -tx8 -w512 /tmp/records | cut -c1-51';
     return (await this.sh(reader, script, image)).match(/[\da-f]{16} (?!0{16})[\da-f]{16} [\da-f]{16}/g) ?? [];

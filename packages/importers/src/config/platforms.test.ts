@@ -164,6 +164,9 @@ describe("NX-OS", () => {
       );
     const { devices } = imported({ a: leaf("a", "1", "5010-5020"), b: leaf("b", "2", "5010") }).fabric;
     expect(devices.map(({ vtep }) => vtep)).toEqual([{ address: "10.9.9.1" }, { address: "10.9.9.2", vlans: [10] }]);
+    const extended = `${leaf("b", "2", "5010")}\ninterface nve1\n  member vni 5020\n`;
+    const later = imported({ a: leaf("a", "1", "5010-5020"), b: extended }).fabric;
+    expect(later.devices[1]?.vtep).toEqual({ address: "10.9.9.2" });
   });
 });
 

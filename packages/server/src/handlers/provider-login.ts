@@ -16,7 +16,7 @@ export const isFromProvider = ({ passwordHash }: Pick<UserRecord, "passwordHash"
   passwordHash.startsWith(mark);
 
 export function providerLoginHandlers(
-  { store: { accounts }, clock, limits, login }: HandlerContext,
+  { store: { accounts }, clock, limits, login, stories }: HandlerContext,
   logins: Logins,
   refuseMore: () => Promise<void>,
 ): Pick<Handlers, "accounts.login-ways" | "accounts.begin-login" | "accounts.login-by-provider"> {
@@ -27,7 +27,11 @@ export function providerLoginHandlers(
   return {
     "accounts.login-ways": async () => ({
       status: 200,
-      body: { provider: login?.provider.name ?? null, hasUsers: (await accounts.users()).length > 0 },
+      body: {
+        provider: login?.provider.name ?? null,
+        hasUsers: (await accounts.users()).length > 0,
+        ...(stories !== undefined && { acceptsLink: true }),
+      },
     }),
     "accounts.begin-login": async ({ query }) => ({
       status: 200,

@@ -25,7 +25,7 @@ interface Timer {
 }
 
 export class VirtualClock implements Clock, Timers {
-  readonly #epochMs: number;
+  #epochMs: number;
   readonly #turn: () => Promise<void>;
   readonly #heap: Timer[] = [];
   #nowMs = 0;
@@ -47,6 +47,12 @@ export class VirtualClock implements Clock, Timers {
     const ms = Math.floor(this.#nowMs);
     if (ms !== this.#stamp.ms) this.#stamp = { ms, text: new Date(this.#epochMs + ms).toISOString() };
     return this.#stamp.text;
+  }
+
+  /** Moves the time of day forward, as after a suspend. Timers and `nowMs` do not notice it. */
+  skip(ms: number): void {
+    this.#epochMs += ms;
+    this.#stamp = { ms: -1, text: "" };
   }
 
   async sleep(ms: number, signal: AbortSignal): Promise<void> {

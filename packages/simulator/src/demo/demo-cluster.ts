@@ -44,7 +44,7 @@ export function demoCluster(seed: number): ClusterSpec {
   };
 }
 
-const siteOf = (device: string): string => (["ada", "grace", "rack-a"].includes(device) ? "north" : "south");
+export const siteOf = (device: string): string => (["ada", "grace", "rack-a"].includes(device) ? "north" : "south");
 
 interface Kind {
   readonly name: string;

@@ -5,7 +5,7 @@
  *   npm run pictures -w @trunkline/web -- FOLDER [/hosts ...]  writes pictures of whole pages, and without addresses also
  *                                                            of dialogs, in three widths and both themes to FOLDER
  */
-import { copyFileSync, mkdirSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { everyScreen } from "./addresses.fixture.ts";
@@ -60,7 +60,13 @@ for (const { name, address, open: openDialog } of places) {
 for (const fault of faults) process.stderr.write(`${fault}\n`);
 
 // The README shows this picture.
-if (folder === undefined) copyFileSync(join(target, "topology-light.png"), join(target, "../topology.png"));
+if (folder === undefined || addresses.includes("/migrate")) {
+  await page.setViewportSize({ width: 1_280, height: 800 });
+  await page.emulateMedia({ colorScheme: "light" });
+  await page.goto("/migrate?vm=db-01&target=edsger");
+  const flows = page.getByRole("listitem").filter({ has: page.locator(".tl-flow") });
+  await flows.first().screenshot({ path: join(target, "../path.png") });
+}
 
 /** Waits until link loads are measured, because the predictions in the pictures depend on them. */
 async function portsCounted(): Promise<void> {

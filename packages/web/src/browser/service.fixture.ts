@@ -38,7 +38,7 @@ globalThis.Date = class extends Today {
 };
 process.on("SIGUSR2", () => { behindMs = 0; });`;
 
-export type ServedCluster = "simulated" | "without hosts" | { readonly lab: string };
+export type ServedCluster = "demo" | "simulated" | "without hosts" | { readonly lab: string };
 
 export async function startService(
   cluster: ServedCluster = "simulated",
@@ -56,7 +56,16 @@ export async function startService(
   const file = join(folder, "trunkline.yaml");
   if (config !== undefined) await writeFile(file, config);
   const configured = config === undefined ? [] : ["--config", file];
-  const options = ["serve", ...world, ...configured, "--json", "--port", "0", "--state", folder];
+  const options = [
+    cluster === "demo" ? "demo" : "serve",
+    ...world,
+    ...configured,
+    "--json",
+    "--port",
+    "0",
+    "--state",
+    folder,
+  ];
   const child = spawn(launcher, options, { env, stdio: ["ignore", "pipe", "pipe"] });
   const output: string[] = [];
   child.stderr.on("data", (chunk: Buffer) => output.push(chunk.toString()));

@@ -77,6 +77,13 @@ function takeWaiting(): WaitingLogin | undefined {
   return text === null ? undefined : (JSON.parse(text) as WaitingLogin);
 }
 
+/** Reads the token in the link of `trunkline demo`, and removes it from the address. */
+function takeLinkToken(): string | null {
+  const { hash, pathname, search } = window.location;
+  window.history.replaceState(null, "", `${pathname}${search}`);
+  return new URLSearchParams(hash.slice(1)).get("token");
+}
+
 interface LoginPageProps {
   readonly hasEnded: boolean;
   /** Called before a login with a token while no user exists. */
@@ -102,12 +109,23 @@ export function LoginPage({ hasEnded, onFirstLogin }: LoginPageProps) {
     if (isToken) byToken.mutate({ body: { token: secret.trim() } }, { onSuccess });
     else byPassword.mutate({ body: { name, password: secret } }, { onSuccess });
   };
+  const acceptsLink = ways.data?.acceptsLink === true;
+  const { mutate: logIn } = byToken;
+  useEffect(() => {
+    const token = acceptsLink ? takeLinkToken() : null;
+    if (token !== null) logIn({ body: { token } });
+  }, [acceptsLink, logIn]);
   if (ways.isPending) return null;
   return (
     <LoginCard title={isFirst ? "Welcome to Trunkline" : "Trunkline"}>
       {hasEnded && <Alert component="p" variant="info" isInline title="Your session has expired. Log in again." />}
       <ProviderLogin />
-      {isFirst && (
+      {acceptsLink && (
+        <p>
+          Open the link that <code>trunkline demo</code> has printed.
+        </p>
+      )}
+      {isFirst && !acceptsLink && (
         <p>
           No user exists yet. Paste the token from the file <code>first-admin-token</code> in the state folder of the
           controller. For the installed service, that is <code>/var/lib/trunkline</code>.

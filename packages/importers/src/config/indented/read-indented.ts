@@ -1,7 +1,7 @@
 /** Reads a configuration of Cisco IOS, Cisco NX-OS, Arista EOS, Aruba AOS-CX or Dell OS10. */
 import { bareAddress, macText, parseVlan, parseVlans, vlanRange, vlansIn } from "@trunkline/fabric";
 import type { VlanBits } from "@trunkline/fabric";
-import { append } from "@trunkline/model";
+import { append, grouped } from "@trunkline/model";
 import { descriptionOf, emptyConfig, isIpv4, prefixedAddress, vlanOf, wholeNumber } from "../switch-config.ts";
 import type { InterfaceConfig, SwitchConfig } from "../switch-config.ts";
 import type { IndentedPlatform } from "../text/platform.ts";
@@ -31,9 +31,9 @@ export function readIndented(platform: IndentedPlatform, file: string, lines: re
   for (const block of blocks) {
     readGlobal(config, block);
     readPair(config, block, find);
-    readVxlan(config, block, find);
     readFilters(config, block);
   }
+  for (const block of vxlanBlocks(blocks)) readVxlan(config, block, find);
   const has = (pattern: RegExp): boolean => blocks.some(({ text }) => pattern.test(text));
   const isSwitch = [...config.interfaces.values()].some(({ vlans }) => vlans.kind !== "routed");
   if (platform === "ios") {
@@ -205,6 +205,22 @@ function readPair(config: SwitchConfig, { text, children }: Block, find: FindInt
   };
 }
 
+const tunnelHead = /^interface (?:vxlan|nve) ?\d+$/i;
+
+/** Typed commands may enter the tunnel interface again, to add to it. */
+function vxlanBlocks(blocks: readonly Block[]): readonly Block[] {
+  const tunnels = grouped(
+    blocks.filter(({ text }) => tunnelHead.test(text)),
+    ({ text }) => /\d+$/.exec(text)?.[0],
+  );
+  return [
+    ...blocks.filter(({ text }) => text.startsWith("vlan configuration ")),
+    ...[...tunnels.values()].flatMap((parts) =>
+      parts.slice(0, 1).map((first) => ({ ...first, children: parts.flatMap(({ children }) => children) })),
+    ),
+  ];
+}
+
 function readVxlan(config: SwitchConfig, { text, children }: Block, find: FindInterface): void {
   const setVni = (vlan: number | undefined, vni: number | undefined): void => {
     const known = config.vlans.get(vlan ?? 0);
@@ -213,7 +229,8 @@ function readVxlan(config: SwitchConfig, { text, children }: Block, find: FindIn
   // IOS XE maps a VLAN under `vlan configuration`.
   if (text.startsWith("vlan configuration "))
     setVni(parseVlan(text.split(" ")[2]), wholeNumber(valueIn(children, /^member .*vni (\d+)/)));
-  if (!/^interface (?:vxlan|nve) ?\d+$/i.test(text) || children.some((child) => child.text === "shutdown")) return;
+  const isShutDown = children.findLast((child) => /^(?:no )?shut(?:down)?$/.test(child.text))?.text.startsWith("shut");
+  if (!tunnelHead.test(text) || isShutDown === true) return;
   const source = find(valueIn(children, /^(?:vxlan )?source-interface (.*)$/));
   // The switches of a vPC share the secondary address of the loopback.
   const shared = config.platform === "nx-os" ? source?.addresses[1] : undefined;

@@ -12,6 +12,7 @@ import { LatestPanel } from "./latest-panel.tsx";
 import { LoadPanel } from "./load-panel.tsx";
 import { SizePanel } from "./size-panel.tsx";
 import { ProblemsPanel } from "./problems-panel.tsx";
+import { StoriesPanel } from "./stories-panel.tsx";
 
 export function Page() {
   const hosts = useAnswer("hosts.list", {});
@@ -38,6 +39,7 @@ export function Page() {
             <FirstSteps />
           ) : (
             <Stack>
+              <StoriesPanel />
               <FailoverPanel />
               <RemainingSteps hosts={items} />
               <Columns>

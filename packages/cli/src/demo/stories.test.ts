@@ -1,0 +1,27 @@
+import { expect, it } from "vitest";
+import { runCaptured } from "../access/fake-controller.fixture.ts";
+
+const points: Readonly<Record<string, RegExp>> = {
+  vlan: /does not carry VLAN 40.*has migrated to barbara/,
+  uplink: /db-01 has migrated.*\d Gbit\/s on average/,
+  trombone: /warns.*The balancer has migrated app-01 to (?:ada|grace)/,
+  night: /has emptied .*has woken/,
+  failure: /with 5 VMs.*all run again.*rejoins/,
+};
+
+it("every story makes its point, also for the second time and in another order", async () => {
+  const names = [...Object.keys(points), ...Object.keys(points).toReversed()];
+  const { output } = await runCaptured(["demo", ...names, "--json"]);
+  expect(JSON.parse(output)).not.toHaveProperty("error");
+  const { stories } = JSON.parse(output) as { stories: { lines: string[] }[] };
+  expect(stories.map(({ lines }) => lines.join(" "))).toEqual(
+    names.map((name) => expect.stringMatching(points[name] ?? name)),
+  );
+});
+
+it("an unknown story is refused", async () => {
+  expect(await runCaptured(["demo", "vlan", "moon"])).toEqual({
+    exitCode: 1,
+    output: expect.stringContaining('no story "moon"'),
+  });
+});
