@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { systemClock } from "@trunkline/adapters";
+import { systemClock, systemRandom } from "@trunkline/adapters";
 import { makeFolder } from "@trunkline/config";
 import { commandLine } from "@trunkline/model";
 import { note, printJson, printText } from "../output/print.ts";
@@ -29,8 +29,10 @@ export async function printStories(names: readonly string[], { json }: ServeOpti
 export async function serveDemo(options: ServeOptions): Promise<void> {
   const state = options.state ?? mkdtempSync(join(tmpdir(), "trunkline-demo-"));
   const cluster = newCluster(systemClock);
+  // The seeded numbers would repeat the IDs of yesterday's migrations.
+  const world = Object.assign(cluster.connect("controller").world, { random: systemRandom });
   try {
-    await serve({ port: "0", ...options, state, simulated: true }, async () => cluster.connect("controller").world, {
+    await serve({ port: "0", ...options, state, simulated: true }, async () => world, {
       adjust: (config) => ({ ...impatient(config), log: { level: "error", pretty: true } }),
       prepare: async (path, stop) => {
         note("Simulating the last 24 hours …");

@@ -60,9 +60,8 @@ for (const { name, address, open: openDialog } of places) {
 for (const fault of faults) process.stderr.write(`${fault}\n`);
 
 // The README shows this picture.
-if (folder === undefined || addresses.includes("/migrate")) {
-  await page.setViewportSize({ width: 1_280, height: 800 });
-  await page.emulateMedia({ colorScheme: "light" });
+if (folder === undefined) {
+  await page.setViewportSize({ width: 1_280, height: 1_400 });
   await page.goto("/migrate?vm=db-01&target=edsger");
   const flows = page.getByRole("listitem").filter({ has: page.locator(".tl-flow") });
   await flows.first().screenshot({ path: join(target, "../path.png") });

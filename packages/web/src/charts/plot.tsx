@@ -114,7 +114,7 @@ function optionsOf(latest: { readonly current: ChartProps }, width: number): UPl
         // The lowest mark of the other axis is beside the first mark of this one.
         gap: 10,
         size: 34,
-        space: 64,
+        space: (_plot, _axis, _min, max) => Math.max(64, 8 * latest.current.x.format(max).length),
         ...(x.steps === undefined ? {} : { incrs: [...x.steps] }),
         values: (_, splits) => splits.map((value) => latest.current.x.format(value - (x.shift ?? 0))),
       },
