@@ -6,9 +6,9 @@ import { wholeNumber } from "./paging.ts";
 export const balanceQuery = z.strictObject({
   threshold: wholeNumber(1, 5)
     .pipe(balanceThresholdSchema)
-    .default(3)
+    .optional()
     .describe(
-      "Minimum benefit of a recommended migration. 1: only migrations that `must` rules require. 5: every migration with a small benefit.",
+      "Minimum benefit of a recommended migration. 1: only migrations that `must` rules require. 5: every migration with a small benefit. Default: the setting `balance.threshold`.",
     ),
   maxMoves: wholeNumber(0, limits.batchMoves).default(limits.batchMoves).describe("Maximum number of migrations."),
 });

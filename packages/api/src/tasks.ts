@@ -15,6 +15,7 @@ const taskSchema = record("Task", {
   by: z.string().nullable().describe("User or automation. null: unknown, or nobody."),
   state: taskStateSchema.nullable().describe("null: an event, which has no course."),
   isProblem: z.boolean(),
+  isRefused: z.literal(true).optional().describe("A failed migration or disk move was refused, and changed nothing."),
   result: z.string().describe("Result, progress or cause."),
   progress: z.number().nullable().describe("Completed share from 0 to 1. null: unknown, or not running."),
   at: timestamp.describe("When the task ended or the event occurred. For running tasks: when it was requested."),

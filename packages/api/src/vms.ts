@@ -25,6 +25,7 @@ export const vmNamesSchema = z.object({ items: z.array(vmNameSchema) });
 
 export const vmListQuery = z.strictObject({
   ...vmFilters,
+  migrating: z.enum(["once"]).optional().describe("`once`: list a migrating VM only on the host where it runs."),
   sort: z.enum(vmSortKeys).default("name"),
   order: z.enum(["ascending", "descending"]).default("ascending"),
   ...pageQuery,

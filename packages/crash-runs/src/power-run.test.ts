@@ -105,6 +105,10 @@ describe("hosts that sleep", () => {
         expect((await phases()).toSorted()).toEqual(["asleep", "asleep", "awake", "awake"]);
         const { energy, plan } = await service.hosts.planPower(never);
         expect(energy.savedWh).toBeGreaterThan(20);
+        for (const parts of [energy.savedByDay, energy.savedByHost])
+          expect(parts?.reduce((sum, { savedWh }) => sum + savedWh, 0)).toBeCloseTo(energy.savedWh);
+        const standbys = await Promise.all(names.map(async (name) => await service.hosts.standby(hostName(name))));
+        expect(standbys.find(({ phase }) => phase === "asleep")?.asked?.reason).toMatch(/\w/);
         expect(plan.held.map(({ reason }) => reason.kind)).toEqual(["reserve", "reserve", "not-needed", "not-needed"]);
         for (const { name } of cluster.vms) cluster.setCpuDemand(name, busyThreads);
         await clock.sleep(900_000, never);

@@ -55,6 +55,32 @@ it("the tasks and events of a VM have its alarms", async () => {
   await eventually("task list --about build-02").toContain("Alarm raised");
 });
 
+it("recommendations use the saved threshold, unless the command names another", async () => {
+  await output("setting set balance.threshold 2");
+  expect(await output("balance")).toContain("at threshold 2;");
+  expect(await output("balance --threshold 1")).toContain("at threshold 1;");
+});
+
+it("the dry run of an update names a window that is closed", async () => {
+  const dryRun = "host update run ada --dry-run";
+  expect(await output(dryRun)).not.toContain("would wait");
+  const day = new Date(Date.now() + 3 * 86_400_000).toUTCString().slice(0, 3).toLowerCase();
+  await output(`setting set updates.hours [${day}]`);
+  expect(await output(dryRun)).toContain(`the run would wait: hosts are updated only at ${day} (UTC)`);
+});
+
+it("a refused migration is also refused in the list of tasks", async () => {
+  await output("migrate build-01 --to barbara");
+  await eventually("task list --about build-01").toMatch(/Migrate .* refused +From/);
+});
+
+it("a restart plan sums up the warnings about network paths", async () => {
+  const [brief, verbose] = [await output("failover explain grace"), await output("failover explain grace --verbose")];
+  expect(brief).toContain("a worse network path");
+  expect(verbose.split("\n").length).toBeGreaterThan(brief.split("\n").length);
+  expect(verbose).not.toContain("in the same batch");
+});
+
 it("a command of the checklist completes its step", async () => {
   const command = /^Automatic balancing: Attention.*\n +trunkline (.*)/m.exec(
     await output("automation checklist"),

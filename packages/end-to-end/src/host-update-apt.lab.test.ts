@@ -114,7 +114,7 @@ describe.runIf(process.getuid?.() === 0)("host updates with apt", { timeout: con
       return !ended.stdout.includes("repeat the dry run") && ended;
     }, longPoll);
     expect([plan.exitCode, plan.stdout]).toEqual([1, expect.stringMatching(/REMOVES +ct1: ifenslave\n +BLOCKED/)]);
-    expect(plan.stdout).toContain("while it is away: if ct2 fails, 1 of 1 VM cannot restart");
+    expect(plan.stdout).toContain("during its update, if ct2 fails, 1 of 1 VM cannot restart");
     const run = await update("run", "ct1");
     expect([run.exitCode, run.stdout]).toEqual([1, expect.stringContaining("would remove ifenslave")]);
     expect([await hosts.versionOn("ct1", "ifenslave"), await hosts.vmsOn("ct1")]).toEqual([

@@ -20,6 +20,7 @@ export * from "./event-severity.ts";
 export * from "./list-text.ts";
 export * from "./tables.ts";
 export * from "./alarms-about.ts";
+export * from "./migration-copies.ts";
 export * from "./verdict.ts";
 export type * from "./host-processes.ts";
 export * from "./after-waking.ts";

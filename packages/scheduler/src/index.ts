@@ -72,7 +72,7 @@ export { fullAt, growthPerDay } from "./storage/growth.ts";
 export * from "./storage/plan.ts";
 export { isOffByOrder } from "./host/off-by-order.ts";
 export { updateDurationMs } from "./updates/duration.ts";
-export { whyNoNextHost } from "./updates/hold-back.ts";
+export { updateWindowText, whyNoNextHost } from "./updates/hold-back.ts";
 export * from "./updates/host-steps.ts";
 export { isUpdateDue, unconfirmedRemovals, whyRefused } from "./updates/need.ts";
 export { hostUpdatesVerdict, updatesVerdict } from "./updates/verdict.ts";

@@ -5,6 +5,7 @@
  */
 import { z } from "zod";
 import type { ReadInputOf, Settled, VmSortKey } from "@trunkline/api";
+import { withoutMigrationCopies } from "@trunkline/model";
 import type { Snapshot, VmEntry, VmId, VmName, VmObservation } from "@trunkline/model";
 import { cursorOf, placeOf } from "./cursors.ts";
 import { asMac } from "./find-anything.ts";
@@ -38,7 +39,7 @@ export function vmPage(snapshot: Snapshot, sources: VmSources, query: Settled<Vm
   const comes = order === "ascending" ? compare : (one: Place, other: Place) => compare(other, one);
   const first: { readonly vm: VmObservation; readonly place: Place }[] = [];
   let total = 0;
-  for (const vm of snapshot.vms) {
+  for (const vm of query.migrating === "once" ? withoutMigrationCopies(snapshot.vms) : snapshot.vms) {
     if (!isWanted(vm)) continue;
     total += 1;
     const place: Place = [valueOf(vm), vm.id, vm.host];

@@ -19,7 +19,7 @@ import { savedSnapshot } from "../access/saved-snapshot.ts";
 import { thresholdOf } from "./threshold.ts";
 
 interface BalanceOptions extends GlobalOptions {
-  readonly threshold: string;
+  readonly threshold?: string;
   readonly maxMoves?: string;
   readonly from?: string;
   readonly apply?: boolean;
@@ -31,6 +31,9 @@ interface Balanced {
   readonly batch?: Batch;
 }
 
+/** A saved snapshot has no settings. */
+const snapshotThreshold = 3;
+
 export function addBalanceCommand(program: Command): void {
   program
     .command("balance")
@@ -38,8 +41,7 @@ export function addBalanceCommand(program: Command): void {
     .description("recommend migrations that spread the load")
     .option(
       "--threshold <1|2|3|4|5>",
-      "migration threshold, from 1 (only migrations for rules) to 5 (also those with a small gain)",
-      "3",
+      "migration threshold, from 1 (only migrations for rules) to 5 (also those with a small gain) (default: the setting balance.threshold; with --from 3)",
     )
     .option("--max-moves <count>", "maximum number of migrations")
     .option("--from <file>", "use a saved snapshot")
@@ -56,7 +58,7 @@ export function addBalanceCommand(program: Command): void {
 }
 
 async function balance(options: BalanceOptions): Promise<void> {
-  const threshold = thresholdOf(options.threshold);
+  const threshold = options.threshold === undefined ? undefined : thresholdOf(options.threshold);
   const maxMoves = options.maxMoves === undefined ? undefined : countOf(options.maxMoves);
   if (options.export !== undefined) {
     await exportPlan(options, options.export, threshold, maxMoves);
@@ -67,7 +69,10 @@ async function balance(options: BalanceOptions): Promise<void> {
       throw new TrunklineError("usage.invalid", "--apply needs current data from the hosts, not a saved snapshot", {
         hint: "Leave out --from, or --apply.",
       });
-    show({ plan: balanceOfSnapshot(await savedSnapshot(options.from), threshold, maxMoves) }, options);
+    show(
+      { plan: balanceOfSnapshot(await savedSnapshot(options.from), threshold ?? snapshotThreshold, maxMoves) },
+      options,
+    );
     return;
   }
   const interrupt = interruptSignal(() => {
@@ -94,21 +99,22 @@ async function balance(options: BalanceOptions): Promise<void> {
 async function exportPlan(
   options: BalanceOptions,
   format: ExportFormat,
-  threshold: BalanceThreshold,
+  threshold: BalanceThreshold | undefined,
   maxMoves: number | undefined,
 ): Promise<void> {
   if (options.apply === true)
     throw new TrunklineError("usage.invalid", "--export only prints commands, so it cannot be combined with --apply");
-  const observed =
+  const [observed, used] =
     options.from === undefined
       ? await withClient(options, { acts: false }, async ({ client }) => {
           // A new process knows the loads of VMs only after it has planned.
-          await planOf(client, threshold, maxMoves);
-          return await client.call("snapshot.show", { query: { fresh: false } }, { signal: requestTimeout() });
+          const plan = await planOf(client, threshold, maxMoves);
+          const current = await client.call("snapshot.show", { query: { fresh: false } }, { signal: requestTimeout() });
+          return [current, plan.threshold] as const;
         })
-      : await savedSnapshot(options.from);
+      : ([await savedSnapshot(options.from), threshold ?? snapshotThreshold] as const);
   const snapshot = withManagedVms(observed, format);
-  const exported = exportMoves(snapshot, balanceOfSnapshot(snapshot, threshold, maxMoves), format);
+  const exported = exportMoves(snapshot, balanceOfSnapshot(snapshot, used, maxMoves), format);
   printExportedPlan(format, exported, options.json === true);
 }
 
@@ -118,7 +124,11 @@ function show({ plan, batch }: Balanced, options: BalanceOptions): void {
   if (batch !== undefined && batch.state !== "completed") process.exitCode = exitCode.failed;
 }
 
-async function planOf(client: Client, threshold: BalanceThreshold, maxMoves: number | undefined): Promise<BalancePlan> {
+async function planOf(
+  client: Client,
+  threshold: BalanceThreshold | undefined,
+  maxMoves: number | undefined,
+): Promise<BalancePlan> {
   const query = { threshold, maxMoves };
   return await client.call("balance.show", { query }, { signal: requestTimeout("long") });
 }

@@ -72,7 +72,7 @@ async function explain(name: string | undefined, options: GlobalOptions): Promis
   });
   if (options.json === true) printJson({ hosts: plans });
   else if (plans.length === 0) printText("there are no libvirt hosts, and Trunkline restarts only their VMs");
-  else printText(plans.map(failoverText).join("\n\n"));
+  else printText(plans.map((plan) => failoverText(plan, options.verbose)).join("\n\n"));
 }
 
 /** Proxmox VE and vSphere restart the VMs of their hosts themselves. */

@@ -233,6 +233,8 @@ async function remove(name: string, options: GlobalOptions): Promise<void> {
 
 async function enter(name: string, options: MaintenanceOptions): Promise<void> {
   if (options.from !== undefined) {
+    if (options.shutDown !== undefined)
+      note("warning: --shut-down has no effect with --from, because it needs the checks of the hosts");
     showOutcome({ plan: evacuationOfSnapshot(await savedSnapshot(options.from), name) }, options);
     return;
   }

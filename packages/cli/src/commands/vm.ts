@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { firstPlaceOf, targetsOf, withFabric } from "@trunkline/scheduler";
-import { isInStandby, storageLockOf, TrunklineError, vmsNamed } from "@trunkline/model";
+import { isInStandby, storageLockOf, TrunklineError, vmsNamed, withoutMigrationCopies } from "@trunkline/model";
 import type { Slowdown, Snapshot, VmDetails, VmObservation, VmPlacement } from "@trunkline/model";
 import { withClient } from "../access/open-client.ts";
 import type { Access } from "../access/open-client.ts";
@@ -130,7 +130,12 @@ async function list(options: GlobalOptions): Promise<void> {
     printJson({ takenAt, vms, silent, containers: containersOf(hosts) });
     return;
   }
-  printText(withAlarms([vmListText(vms, takenAt, options), ...containerTable(hosts)].join("\n\n"), alarms));
+  printText(
+    withAlarms(
+      [vmListText(withoutMigrationCopies(vms), takenAt, options), ...containerTable(hosts)].join("\n\n"),
+      alarms,
+    ),
+  );
   if (isEmbedded && vms.length > 0 && vms.every(({ cpuUsedRatio }) => cpuUsedRatio === null)) note(noCpuUseText);
   for (const { host, why, since } of silent) {
     if (hosts.some((one) => one.name === host && isInStandby(one))) {

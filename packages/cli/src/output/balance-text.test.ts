@@ -57,3 +57,7 @@ it("the text of a balance plan contains the score with its parts, the hosts, eac
     "grace   20 %   65 %    25 %   25 %  100.0   97.5  grace is in maintenance",
   ]);
 });
+
+it("a cluster without hosts has no score", () => {
+  expect(balanceText({ ...plan, hosts: [], moves: [] })).toBe("there are no hosts to balance");
+});

@@ -4,6 +4,7 @@ import { percent, roughly } from "./units.ts";
 
 export function balanceText(plan: BalancePlan, verbose = false): string {
   const { score, terms, network, hosts, moves, held, leftAlone = [], threshold, movesByThreshold } = plan;
+  if (hosts.length === 0) return "there are no hosts to balance";
   const hasMoves = moves.length > 0;
   const change = (before: number, after: number): string =>
     hasMoves ? `${points(before)}, afterwards ${points(after)}` : points(before);

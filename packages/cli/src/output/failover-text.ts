@@ -1,4 +1,4 @@
-import { countText, failoverVerdicts, table } from "@trunkline/model";
+import { countText, failoverVerdicts, listText, table } from "@trunkline/model";
 import type {
   Column,
   FailoverPlan,
@@ -19,7 +19,10 @@ const columns: readonly Column<PlannedRestart>[] = [
   { title: "WHY", value: ({ reason }) => reason },
 ];
 
-export function failoverText({ host, restarts, lost, protection, confirmation, verdict }: FailoverPlan): string {
+export function failoverText(
+  { host, restarts, lost, protection, confirmation, verdict }: FailoverPlan,
+  verbose = false,
+): string {
   const summary =
     verdict?.summary ?? `${restarts.length} of ${countText(restarts.length + lost.length, "VM")} have a new host`;
   const head = `if ${host} fails: ${verdict?.state === "not-checked" ? "not checked: " : ""}${summary}`;
@@ -27,11 +30,23 @@ export function failoverText({ host, restarts, lost, protection, confirmation, v
   return [
     head,
     ...(restarts.length === 0 ? [] : ["restart order:", table(restarts, columns)]),
-    ...restarts.flatMap(({ name, warnings }) => warnings.map((text) => `  warn   ${name}: ${text}`)),
+    ...warningsOf(restarts, verbose).map((text) => `  warn   ${text}`),
     ...lost.map(({ name, why }) => `  block  ${name}: ${why}`),
     ...(typeof confirmation === "string" && protection?.by !== "person" ? [`  warn   ${confirmation}`] : []),
     ...(protection === undefined ? [] : [protectionText(protection), ...leaseLines(protection)]),
   ].join("\n");
+}
+
+function warningsOf(restarts: readonly PlannedRestart[], verbose: boolean): readonly string[] {
+  const shown = restarts.flatMap(({ name, warnings, pathWarnings = [] }) =>
+    warnings.filter((text) => verbose || !pathWarnings.includes(text)).map((text) => `${name}: ${text}`),
+  );
+  const names = restarts.filter(({ pathWarnings }) => pathWarnings !== undefined).map(({ name }) => name);
+  if (verbose || names.length === 0) return shown;
+  return [
+    ...shown,
+    `${listText(names)} would have a worse network path; details: trunkline failover explain --verbose`,
+  ];
 }
 
 const protectionText = ({ host, by, withinS, why }: HostProtection): string =>

@@ -43,6 +43,8 @@ export function powerText({ plan, energy }: PowerOverview, verbose = false): str
   const [now, soon, later] = [outlook.nowThreads, outlook.soonThreads, outlook.laterThreads].map((one) => decimal(one));
   const kwh = (wattHours: number): string => `${decimal(wattHours / 1_000)} kWh`;
   const details = [
+    ...(energy.savedByDay ?? []).map(({ day, savedWh }) => [`Saved on ${day}`, kwh(savedWh)] as const),
+    ...(energy.savedByHost ?? []).map(({ host, savedWh }) => [`Saved by ${host}`, kwh(savedWh)] as const),
     ["Balance score", change(({ score }) => score.toFixed(1))],
     ["CPU demand", `${now} threads now, ${soon} soon, ${later} later`],
     ["Forecast", outlook.basis],

@@ -47,7 +47,8 @@ export function taskText({ children, ...task }: TaskDetails, verbose = false): s
   ].join("\n");
 }
 
-function stateText({ state, isProblem, progress }: Task): string {
+function stateText({ state, isProblem, isRefused, progress }: Task): string {
+  if (isRefused === true) return "refused";
   if (state === null) return isProblem ? "problem" : "";
   return progress === null ? state : `${state} ${Math.floor(progress * 100)} %`;
 }

@@ -11,7 +11,7 @@ import { updateDurationMs } from "@trunkline/scheduler";
 import type { Progress } from "./progress-bar.ts";
 import { roughly } from "./units.ts";
 
-export function updatePlanText({ hosts, leftOut }: UpdatePlan, atOnce = 1, verbose = false): string {
+export function updatePlanText({ hosts, leftOut, closedWindow }: UpdatePlan, atOnce = 1, verbose = false): string {
   const due = hosts.filter(({ isDue }) => isDue);
   const pace = atOnce === 1 ? "one after the other" : `up to ${atOnce} at a time; the table is for one at a time`;
   const overview = `${due.length} of ${countText(hosts.length, "host")} would be updated, ${pace}`;
@@ -45,6 +45,7 @@ export function updatePlanText({ hosts, leftOut }: UpdatePlan, atOnce = 1, verbo
   );
   return [
     atOnce === 1 ? overview + total : overview,
+    ...(closedWindow === undefined ? [] : [`the run would wait: ${closedWindow}`]),
     rows,
     ...removals,
     ...problems,

@@ -26,7 +26,7 @@ import { BalanceShadow } from "./balance-shadow.ts";
 import { DiskWaitWatch } from "./disk-wait-watch.ts";
 import { LoadForecast } from "./load-forecast.ts";
 import type { ClusterView } from "../hosts/cluster-view.ts";
-import type { BalancePlane, BalanceSpec, BatchSpec } from "../plane/control-plane.ts";
+import type { BalancePlane, BalanceRequest, BalanceSpec, BatchSpec } from "../plane/control-plane.ts";
 import { defaultMoveOptions } from "../moves/planned-verdict.ts";
 import type { ServiceLog } from "@trunkline/ports";
 import { repeat } from "@trunkline/ports";
@@ -97,7 +97,8 @@ export class BalanceLoop implements BalancePlane {
     this.#soon.abort();
   }
 
-  async plan(spec: BalanceSpec, signal: AbortSignal): Promise<BalancePlan> {
+  async plan(request: BalanceRequest, signal: AbortSignal): Promise<BalancePlan> {
+    const spec = { ...request, threshold: request.threshold ?? this.#options.settings.threshold };
     await this.#options.cluster.refreshLoads(signal);
     // Plans are shared, because every open balance page requests one after each migration.
     return await this.#asked.ask(

@@ -297,9 +297,12 @@ export interface BulkPlane {
   list(limit: number): Promise<readonly BulkTask[]>;
 }
 
+/** Without a threshold, the setting `balance.threshold` applies. */
+export type BalanceRequest = Pick<BalanceSpec, "maxMoves"> & Partial<BalanceSpec>;
+
 export interface BalancePlane {
   /** Changes nothing. */
-  plan(spec: BalanceSpec, signal: AbortSignal): Promise<BalancePlan>;
+  plan(request: BalanceRequest, signal: AbortSignal): Promise<BalancePlan>;
 }
 
 export interface RulePlane {

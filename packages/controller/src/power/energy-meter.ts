@@ -9,6 +9,8 @@ const limits = {
   /** Interval between writes of the power record: about 60 kB for 28 days. */
   powerLedgerMs: 900_000,
   wattsAskedAtOnce: 16,
+  /** Days whose savings are kept. */
+  days: 31,
 } as const;
 
 export class EnergyMeter {
@@ -16,6 +18,8 @@ export class EnergyMeter {
   readonly #since: string;
   /** Measured watts divided by the watts of the model. */
   readonly #factors = new Map<HostName, number>();
+  readonly #savedWhByDay: Map<string, number>;
+  readonly #savedWhByHost: Map<HostName, number>;
   #usedJ: number;
   #savedJ: number;
   #readMs: number | undefined;
@@ -27,10 +31,18 @@ export class EnergyMeter {
     this.#since = since;
     this.#usedJ = (before?.usedWh ?? 0) * joulesPerWh;
     this.#savedJ = (before?.savedWh ?? 0) * joulesPerWh;
+    this.#savedWhByDay = new Map(before?.savedByDay?.map(({ day, savedWh }) => [day, savedWh]));
+    this.#savedWhByHost = new Map(before?.savedByHost?.map(({ host, savedWh }) => [host, savedWh]));
   }
 
   figures(): EnergyFigures {
-    return { since: this.#since, usedWh: this.#usedJ / joulesPerWh, savedWh: this.#savedJ / joulesPerWh };
+    return {
+      since: this.#since,
+      usedWh: this.#usedJ / joulesPerWh,
+      savedWh: this.#savedJ / joulesPerWh,
+      savedByDay: [...this.#savedWhByDay].map(([day, savedWh]) => ({ day, savedWh })),
+      savedByHost: [...this.#savedWhByHost].map(([host, savedWh]) => ({ host, savedWh })),
+    };
   }
 
   figuresOf(host: HostObservation | undefined, standby: HostStandby | undefined): PowerFigures {
@@ -78,8 +90,16 @@ export class EnergyMeter {
       const figures = this.figuresOf(host, standby);
       const isAsleep = standby?.phase === "asleep";
       this.#usedJ += passedS * (isAsleep ? figures.asleepWatts : wattsOf(figures, busyRatio(host)));
-      if (isAsleep) this.#savedJ += passedS * (figures.idleWatts - figures.asleepWatts);
+      if (isAsleep) this.#addSaving(host.name, snapshot.takenAt, passedS * (figures.idleWatts - figures.asleepWatts));
     }
+  }
+
+  #addSaving(host: HostName, at: string, joules: number): void {
+    const [days, hosts, day] = [this.#savedWhByDay, this.#savedWhByHost, at.slice(0, "YYYY-MM-DD".length)];
+    this.#savedJ += joules;
+    days.set(day, (days.get(day) ?? 0) + joules / joulesPerWh);
+    hosts.set(host, (hosts.get(host) ?? 0) + joules / joulesPerWh);
+    for (const old of [...days.keys()].slice(0, -limits.days)) days.delete(old);
   }
 
   async #measure(world: World, { hosts }: Snapshot, signal: AbortSignal): Promise<void> {

@@ -184,8 +184,8 @@ export class PowerLoop {
       if (action === "standby" && (isPaused || emptying >= controllerLimits.emptiedAtOnce)) continue;
       log.info(`power: ${action === "wake" ? "waking" : "putting to sleep"} ${host}: ${reason.message}`, { host });
       try {
-        if (action === "wake") await controller.wake(host, powerActor);
-        else await controller.putToSleep(host, powerActor);
+        if (action === "wake") await controller.wake(host, powerActor, undefined, reason.message);
+        else await controller.putToSleep(host, powerActor, { reason: reason.message });
       } catch (error) {
         log.info(`power: could not change ${host}: ${messageOf(error)}`, { host });
         continue;

@@ -63,6 +63,7 @@ interface SleepOptions {
   /** Ignores services that the host provides to other machines. */
   readonly isForced?: boolean;
   readonly parent?: string;
+  readonly reason?: string;
 }
 
 const laterAgain = { waitMs: limits.powerAskMs } as const;
@@ -115,7 +116,7 @@ export class StandbyController {
   async putToSleep(
     host: HostName,
     by: string,
-    { wakesNext = false, isForced = false, parent }: SleepOptions = {},
+    { wakesNext = false, isForced = false, parent, reason }: SleepOptions = {},
   ): Promise<HostStandby> {
     const before = this.known(host);
     if (before.phase !== "awake")
@@ -140,7 +141,7 @@ export class StandbyController {
       ...before,
       phase: "emptying",
       since: at,
-      asked: { by, at, ...defined({ parent }) },
+      asked: { by, at, ...defined({ parent, reason }) },
       wakesNext,
       isForced,
       why: null,
@@ -158,12 +159,12 @@ export class StandbyController {
   }
 
   /** Wakes a host or cancels its standby. Idempotent. */
-  async wake(host: HostName, by: string, parent?: string): Promise<HostStandby> {
+  async wake(host: HostName, by: string, parent?: string, reason?: string): Promise<HostStandby> {
     const { intents, maintenance, world, snapshot } = this.#options;
     const { after, isCancelled } = await this.#runner.change(async () => {
       const before = this.known(host);
       const seen = snapshot().hosts.find(({ name }) => name === host);
-      const asked = { by, at: world.clock.timestamp(), ...defined({ parent }) };
+      const asked = { by, at: world.clock.timestamp(), ...defined({ parent, reason }) };
       // A host that reboots for an update is silent, but needs no wake-up.
       const isRebooting = before.phase === "awake" && this.#options.isOffByOrder(host);
       const next = askedToWake(before, asked, seen?.reach.kind === "unreachable" && !isRebooting);

@@ -1,9 +1,11 @@
 import {
   hostsWithoutWayBack,
   isUpdateDue,
+  isWithinHours,
   qemuOf,
   unconfirmedRemovals,
   updateDurationMs,
+  updateWindowText,
   verdictsAfterUpdates,
   whyRefused,
   withNewQemu,
@@ -24,6 +26,7 @@ import type { MaintenanceController } from "../maintenance/maintenance-controlle
 import type { StandbyController } from "../power/standby-controller.ts";
 import { whyNotOwnHost } from "./own-host.ts";
 import type { UpdateChecks } from "./update-checks.ts";
+import type { UpdateConfig } from "./update-config.ts";
 import type { ChosenHosts } from "./update-hosts.ts";
 
 interface PlanOptions {
@@ -32,6 +35,7 @@ interface PlanOptions {
   readonly snapshot: () => Snapshot;
   readonly standby: Pick<StandbyController, "phaseOf">;
   readonly whyNeeded: (host: HostName, moves: readonly PlannedMove[]) => Promise<string | null>;
+  readonly settings: UpdateConfig;
   readonly checks: UpdateChecks;
   readonly last: UpdateRun | undefined;
 }
@@ -70,7 +74,13 @@ export async function planUpdates(
   });
   const timed = (host: PlannedHostUpdate): PlannedHostUpdate =>
     host.isDue ? { ...host, takesMs: updateDurationMs(host.emptyingMs, options, given.last) } : host;
-  return { hosts: (await Promise.all(planned)).map(timed), leftOut };
+  const { hours, timeZone } = given.settings;
+  const isOpen = isWithinHours(hours, timeZone, snapshot().takenAt);
+  return {
+    hosts: (await Promise.all(planned)).map(timed),
+    leftOut,
+    ...(!isOpen && { closedWindow: updateWindowText(hours, timeZone) }),
+  };
 }
 
 /** @returns the message of an error, unless the caller has given up. */
@@ -142,7 +152,7 @@ async function planHost(
       : `the run pauses until an operator confirms the removal of ${unconfirmed.join(", ")}`,
     keptBack.length === 0 ? null : `kept back, so not updated: ${keptBack.join(", ")}`,
     inhibitors.length === 0 ? null : `a reboot is blocked at the moment by ${inhibitors.join(", ")}`,
-    needed === null ? null : `while it is away: ${needed}`,
+    needed === null ? null : `during its update, ${needed}`,
     warning,
     unknownsText(plan.unknowns ?? []) || null,
   ].filter((one) => one !== null);

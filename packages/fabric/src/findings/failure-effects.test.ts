@@ -37,7 +37,7 @@ describe("predicted effects of a failure", () => {
       "block 1 endpoint of web on h1 would be cut off from h2: vm1",
       "block 2 endpoints of web on h2 and h3 would be cut off from r1: vm2 and vm3",
       "block storage traffic would stop: disk1 -> filer",
-      "warn h1 would lose the connection to h2 in the migration network mig",
+      "warn h1 would lose the connection to h2 in the migration network (segment mig)",
     ]);
   });
 

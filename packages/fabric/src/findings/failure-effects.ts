@@ -354,14 +354,14 @@ function lostHostNetworks(index: FabricIndex, { segment, devices, main }: Segmen
   const effect = (kind: "migration-lost" | "network-lost", lost: readonly Device[]): readonly FailureEffect[] => {
     const names = lost.map(({ name }) => name);
     if (names.length === 0) return [];
-    const what = kind === "migration-lost" ? "migration network" : "network";
+    const what = kind === "migration-lost" ? `migration network (segment ${segment})` : `network ${segment}`;
     return [
       {
         kind,
         severity: isCertain && kind === "network-lost" ? "block" : "warn",
         certainty: isCertain ? "yes" : "unknown",
         subjects: [...names, segment],
-        message: `${listText(names)} would lose the connection to ${main} in the ${what} ${segment}`,
+        message: `${listText(names)} would lose the connection to ${main} in the ${what}`,
       },
     ];
   };

@@ -43,7 +43,7 @@ function egress(index: FabricIndex, gateway: Gateway): readonly Finding[] {
         severity: "info",
         certainty: "yes",
         subjects: [gateway.name, site, ...devices],
-        message: `${countText(endpoints.length, "endpoint")} of ${gateway.segment} in ${site} ${endpoints.length === 1 ? "uses" : "use"} a gateway in another site: ${gatewayText(gateway, listText(devices.map((device) => siteText(index, device))))}`,
+        message: `${countText(endpoints.length, "endpoint")} of segment ${gateway.segment} in site ${site} ${endpoints.length === 1 ? "uses" : "use"} a gateway in another site: ${gatewayText(gateway, listText(devices.map((device) => siteText(index, device))))}`,
         figures: [{ name: "endpoints with a gateway in another site", before: endpoints.length, unit: "count" }],
         evidence: [`endpoints: ${listText(endpoints.toSorted())}`],
         advice: hasMember
@@ -72,7 +72,7 @@ function ingress(index: FabricIndex, policy: HostRoutePolicy): readonly Finding[
       severity: "info",
       certainty: "yes",
       subjects: [policy.segment, site],
-      message: `traffic to ${countText(endpoints.length, "endpoint")} of ${policy.segment} in ${site} arrives through ${from}, because no other site advertises the prefix`,
+      message: `traffic to ${countText(endpoints.length, "endpoint")} of segment ${policy.segment} in site ${site} arrives through ${from}, because no other site advertises the prefix`,
       figures: [{ name: "endpoints reached through another site", before: endpoints.length, unit: "count" }],
       evidence: [`endpoints: ${listText(endpoints.toSorted())}`],
       advice: `advertise host routes (LISP, injected host routes, EVPN with ingress optimisation), or advertise the prefix from ${site} too`,

@@ -32,6 +32,13 @@ describe("the requirements of a domain", () => {
     expect([bound("strict"), bound("preferred"), bound("interleave")]).toEqual([[1], [], []]);
   });
 
+  it("contain the NUMA nodes of single cells, unless other cells take huge pages from any node", () => {
+    const cells = `<cpu><numa><cell id="0"/><cell id="1"/></numa></cpu>`;
+    const bound = `${cells}<numatune><memnode cellid="0" mode="strict" nodeset="2"/></numatune>`;
+    expect(needs(bound).hostNumaNodes).toEqual([2]);
+    expect(needs(`${bound}<memoryBacking><hugepages/></memoryBacking>`).hostNumaNodes).toEqual([]);
+  });
+
   it("contain the configured size of huge pages, or 0 for the host's default", () => {
     const backed = (pages: string) => needs(`<memoryBacking>${pages}</memoryBacking>`).hugePageKiB;
     expect(backed("<hugepages/>")).toBe(0);

@@ -43,9 +43,6 @@ export interface DomainSecret {
 export function readNeeds(domain: XmlElement): DomainNeeds {
   const tuning = elementsOf(find(domain, "cputune"));
   const pins = tuning.filter(({ name }) => name.endsWith("pin")).map((pin) => attribute(pin, "cpuset"));
-  const memory = find(domain, "numatune", "memory");
-  // The modes "preferred" and "interleave" also work without the node (formatdomain, "NUMA Node Tuning").
-  const isBound = ["strict", "restrictive", undefined].includes(attribute(memory, "mode"));
   const dedicated = findAll(domain, "cputune", "vcpupin")
     .map((pin) => numbersOf([attribute(pin, "cpuset")]))
     .filter((cpus) => cpus.length === 1);
@@ -58,7 +55,7 @@ export function readNeeds(domain: XmlElement): DomainNeeds {
     ...(isNotified && { hasReenlightenment: true }),
     ...present("tscHz", tscHzOf(domain)),
     hostCpus: numbersOf([attribute(find(domain, "vcpu"), "cpuset"), ...pins]),
-    hostNumaNodes: isBound ? numbersOf([attribute(memory, "nodeset")]) : [],
+    hostNumaNodes: boundNodesOf(domain),
     ...present("hugePageKiB", hugePageOf(find(domain, "memoryBacking", "hugepages"))),
     secrets: secretsIn(find(domain, "devices")),
     blockJobs: findAll(domain, "devices", "disk")
@@ -205,3 +202,15 @@ const managers: readonly { readonly name: string; readonly namespace: string; re
 ];
 
 export const domainManagers: readonly string[] = managers.map(({ name }) => name);
+
+function boundNodesOf(domain: XmlElement): readonly number[] {
+  // The modes "preferred" and "interleave" also work without the node (formatdomain, "NUMA Node Tuning").
+  const bindings = elementsOf(find(domain, "numatune")).filter((one) =>
+    ["strict", "restrictive", undefined].includes(attribute(one, "mode")),
+  );
+  const isAllBound =
+    bindings.some(({ name }) => name === "memory") || bindings.length >= findAll(domain, "cpu", "numa", "cell").length;
+  // Free huge pages are counted on the bound nodes only, which is too few if some cells may use any node.
+  if (!isAllBound && find(domain, "memoryBacking", "hugepages") !== undefined) return [];
+  return numbersOf(bindings.map((one) => attribute(one, "nodeset")));
+}

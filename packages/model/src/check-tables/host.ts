@@ -57,7 +57,7 @@ export const hostTables = {
     ],
     "numa-nodes": [
       block(
-        "the VM's memory is bound to NUMA nodes that the target lacks. Bindings by `<memnode>` are not checked",
+        "the VM's memory is bound to NUMA nodes that the target lacks",
         "`virsh numatune --config`, for the next start",
       ),
     ],

@@ -11,6 +11,7 @@ const restart = z.object({
   target: hostNameText,
   reason: z.string(),
   warnings: z.array(z.string()).describe("Unknown facts, and differences between the hosts."),
+  pathWarnings: z.array(z.string()).optional().describe("Those warnings that are about detours and single links."),
   held: z
     .string()
     .nullable()

@@ -42,7 +42,14 @@ export const standbySchema = record("HostStandby", {
     "`emptying`: the VMs are leaving. `turning-off`: power-off was requested. `asleep`: the host was confirmed off. `waking`: libvirt does not answer yet. `checking`: libvirt answers, and the network is being checked. `lost`: the last action failed, and the state is unknown.",
   ),
   since: timestamp,
-  asked: z.object({ by: z.string(), at: timestamp, parent: parentField }).nullable(),
+  asked: z
+    .object({
+      by: z.string(),
+      at: timestamp,
+      parent: parentField,
+      reason: z.string().optional().describe("Why the automation asked."),
+    })
+    .nullable(),
   wakesNext: z
     .boolean()
     .describe("The host wakes up as soon as it sleeps, because this is a test or the host is needed again."),
@@ -170,7 +177,16 @@ const plan = z.object({
 });
 export interface PowerPlan extends RecordOf<typeof plan> {}
 
-const energy = z.object({ since: timestamp, usedWh: z.number(), savedWh: z.number() });
+const energy = z.object({
+  since: timestamp,
+  usedWh: z.number(),
+  savedWh: z.number(),
+  savedByDay: z
+    .array(z.object({ day: z.string(), savedWh: z.number() }))
+    .optional()
+    .describe("The last 31 days with savings, in UTC, oldest first."),
+  savedByHost: z.array(z.object({ host: hostNameText, savedWh: z.number() })).optional(),
+});
 export interface EnergyFigures extends RecordOf<typeof energy> {}
 
 export const powerOverviewSchema = record("PowerOverview", { plan, energy, hosts: z.array(standbySchema) });

@@ -37,6 +37,7 @@ export const taskRecordSchema = record("TaskRecord", {
   object: taskObjectSchema.nullable(),
   state: taskStateSchema,
   isProblem: z.boolean(),
+  isRefused: z.literal(true).optional().describe("A failed migration or disk move was refused, and changed nothing."),
   result: z.string().describe("Result, progress or cause."),
   progress: z.number().nullable().describe("Completed share from 0 to 1. null: unknown, or not running."),
   requestedAt: timestamp,

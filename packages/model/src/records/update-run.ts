@@ -182,5 +182,6 @@ export interface PlannedHostUpdate extends RecordOf<typeof plannedHost> {}
 export const updatePlanSchema = record("UpdatePlan", {
   hosts: z.array(plannedHost).describe("In their order."),
   leftOut,
+  closedWindow: z.string().optional().describe("The update window, for which the run would wait. Absent: it is open."),
 });
 export interface UpdatePlan extends RecordOf<typeof updatePlanSchema> {}

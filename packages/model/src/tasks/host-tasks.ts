@@ -61,7 +61,7 @@ export function openStandbyTask(standby: HostStandby | undefined): TaskRecord | 
       title: isEntering ? "Enter standby" : "Exit standby",
       object: hostObject(host),
       isProblem: why !== null,
-      result: withReason(standbyTexts[phase], why),
+      result: withReason(standbyTexts[phase], why ?? asked.reason),
       requestedAt: asked.at,
     },
     since,
@@ -143,7 +143,8 @@ function standbyTasks({ before, after, at, by }: HostChange): readonly TaskRecor
   const wasEntering = before.standby?.phase === "emptying" || before.standby?.phase === "turning-off";
   const result = asSentence(why ?? "");
   return changed(openStandbyTask(before.standby), openStandbyTask(after.standby), (task) => {
-    if (phase === (wasEntering ? "asleep" : "awake")) return end(task, { state: "completed", result }, at);
+    if (phase === (wasEntering ? "asleep" : "awake"))
+      return end(task, { state: "completed", result: result || asSentence(before.standby?.asked?.reason ?? "") }, at);
     if (by === undefined) return end(task, { state: "failed", result }, at);
     return end(task, { state: "cancelled", result: "", cancelledBy: by }, at);
   });

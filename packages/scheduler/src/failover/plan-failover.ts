@@ -39,12 +39,17 @@ export function planFailover(input: FailoverInput): FailoverPlan {
     const unpassed =
       input
         .verdictOf(vm, target)
-        ?.checks.filter(({ severity, rule }) => severity !== "pass" && rule !== placementRule) ?? [];
+        ?.checks.filter(({ severity, rule }) => severity !== "pass" && rule !== placementRule && rule !== peerRule) ??
+      [];
     const memoryMiB = vms.get(vm)?.memoryMiB ?? 0;
     const ofRules = broken.flatMap(({ rule, why }) =>
       rule.vms.some(({ id }) => id === vm) ? `rule ${rule.name} would be broken: ${why.join("; ")}` : [],
     );
-    return { vm, name, memoryMiB, target, reason, warnings: [...unpassed.map(({ message }) => message), ...ofRules] };
+    const warnings = [...unpassed.map(({ message }) => message), ...ofRules];
+    const pathWarnings = unpassed
+      .filter(({ rule, severity }) => severity === "warn" && pathRules.has(rule))
+      .map(({ message }) => message);
+    return { vm, name, memoryMiB, target, reason, warnings, ...(pathWarnings.length > 0 && { pathWarnings }) };
   });
   // A check that fails on the awake hosts, such as that of a local disk, would probably fail on a woken one, too.
   const waking = blocked.flatMap(({ vm, name, why, wakes, candidates }): readonly PlannedRestart[] =>
@@ -131,3 +136,7 @@ const largestFirst = (
   one: { readonly memoryMiB: number; readonly name: string },
   next: { readonly memoryMiB: number; readonly name: string },
 ): number => next.memoryMiB - one.memoryMiB || (one.name < next.name ? -1 : 1);
+
+/** This finding assumes that the VM's peers stay on their hosts, and advises a batch. Neither fits a failover. */
+const peerRule = "chatty-peers";
+const pathRules: ReadonlySet<string> = new Set(["trombone-egress", "trombone-ingress", "single-point"]);

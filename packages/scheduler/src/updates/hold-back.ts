@@ -34,7 +34,7 @@ export function whyNoNextHost({
   if (automation.paused) return `automation is paused by ${automation.by}: ${automation.reason}`;
   const isOpenIn = (ms: number): boolean =>
     isWithinHours(hours, timeZone, new Date(Date.parse(snapshot.takenAt) + ms).toISOString());
-  const window = `hosts are updated only at ${hours.join(", ")} (${timeZone})`;
+  const window = updateWindowText(hours, timeZone);
   if (!isOpenIn(0)) return window;
   if (!isOpenIn(hostMs(run)) && isOpenIn(-limits.windowStartMs)) return `${window}, and it would not be ready in time`;
   const silent = hosts.find(({ name, reach }) => reach.kind === "unreachable" && !isOffByOrder(name));
@@ -60,3 +60,6 @@ function hostMs({ hosts }: Pick<UpdateRun, "hosts">): number {
     .map(({ tookMs }) => Object.values({ ...tookMs, waiting: 0, failed: 0 }).reduce((sum, ms) => sum + ms, 0));
   return durations.length === 0 ? assumedHostMs : Math.min(...durations);
 }
+
+export const updateWindowText = (hours: readonly string[], timeZone: string): string =>
+  `hosts are updated only at ${hours.join(", ")} (${timeZone})`;

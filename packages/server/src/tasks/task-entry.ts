@@ -26,6 +26,7 @@ export function entryOf(task: TaskRecord): Task {
     by: actorName(actor),
     state,
     isProblem,
+    isRefused: task.isRefused,
     result: [task.result, cancellation].filter((part) => part !== "").join(". "),
     progress,
     at: endedAt ?? requestedAt,

@@ -162,7 +162,7 @@ test.each(["by keyboard alone", "by mouse"])(
     await choose(page.getByLabel("Show", { exact: true }), "Problems");
     await write(page.getByLabel("Host or VM"), "monitor");
     await choose(page.getByLabel("Time", { exact: true }), "Yesterday");
-    const ofYesterday = page.getByRole("row", { name: /Migrate monitor first-admin Failed/ });
+    const ofYesterday = page.getByRole("row", { name: /Migrate monitor first-admin Refused/ });
     await press(ofYesterday.getByRole("link", { name: "Migrate" }).first());
     await heading(/^monitor: .* → barbara$/);
     await page.getByText("Refused", { exact: true }).first().waitFor();

@@ -9,6 +9,7 @@ import { offerFile } from "../show/offer-file.ts";
 import { unknown } from "../show/units.ts";
 import type { Column } from "./column.ts";
 import { csvOf } from "./csv.ts";
+import { withPlainNumbers } from "./plain-numbers.ts";
 
 interface CsvExportProps<T> {
   readonly name: string;
@@ -25,7 +26,9 @@ export function CsvExport<T>({ name, caption, columns, readRows }: CsvExportProp
   });
   const withData = columns.filter(({ title }) => title !== "Actions" && title !== "");
   const save = (cells: readonly (readonly string[])[]): void => {
-    offerFile(`trunkline-${name}.csv`, "text/csv", [csvOf([withData.map(({ title }) => title), ...cells])]);
+    offerFile(`trunkline-${name}.csv`, "text/csv", [
+      csvOf(withPlainNumbers([withData.map(({ title }) => title), ...cells])),
+    ]);
     read.reset();
   };
   return (

@@ -107,10 +107,10 @@ function BalanceFacts() {
   );
   return (
     <AnswerView answer={plan} name="recommendations">
-      {({ score, moves }) => (
+      {({ score, moves, hosts }) => (
         <Facts
           rows={[
-            ["Balance score", `${score.before.toFixed(1)} of 100`],
+            ["Balance score", hosts.length === 0 ? "No hosts" : `${score.before.toFixed(1)} of 100`],
             ["Recommendations", moves.length === 0 ? "None" : plural(moves.length, "migration")],
           ]}
         />

@@ -119,10 +119,14 @@ function NestedTitle({ of: { task, depth } }: { readonly of: NestedTask }) {
   );
 }
 
-function State({ of: { state, isProblem } }: { readonly of: Task }) {
+function State({ of: { state, isProblem, isRefused } }: { readonly of: Task }) {
   if (state === null) return isProblem ? <StateLabel status="danger">Problem</StateLabel> : null;
   const [text, status] = states[state];
-  return <StateLabel status={isProblem && state === "completed" ? "danger" : status}>{text}</StateLabel>;
+  return (
+    <StateLabel status={isProblem && state === "completed" ? "danger" : status}>
+      {isRefused === true ? "Refused" : text}
+    </StateLabel>
+  );
 }
 
 /** Links to the page that shows the progress and the report of the task. */

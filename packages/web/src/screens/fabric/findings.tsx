@@ -9,8 +9,8 @@ import { sentence } from "../../show/error-text.ts";
 import { withLinkNames } from "../../show/short-text.ts";
 import { duration, megabits, percent, unknown } from "../../show/units.ts";
 import { StateView } from "../../states/state-view.tsx";
-import { findingKey, isNamed } from "./compare-findings.ts";
-import { FixDialog } from "./fix-dialog.tsx";
+import { findingKey, isNamed } from "../../network/compare-findings.ts";
+import { FixDialog } from "../../network/fix-dialog.tsx";
 import type { PartProps } from "./part.ts";
 import { StateLabel } from "../../controls/state-label.tsx";
 

@@ -31,6 +31,7 @@ import { useMay, useCaller } from "../../session/session.ts";
 import { useCommand } from "../../commands/commands.tsx";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { AdvancedOptions } from "./advanced-options.tsx";
+import { FixNetwork } from "./fix-network.tsx";
 import { optionTexts, optionsOf } from "./move-spec.ts";
 import { useClose } from "./use-close.ts";
 import type { Options } from "../../moves/options.ts";
@@ -113,7 +114,8 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
     );
   };
   const onKeyDown = (event: KeyboardEvent): void => {
-    if (event.key !== "Escape") return;
+    // Keys in a dialog arrive here too, although its elements are outside of the form.
+    if (event.key !== "Escape" || !event.currentTarget.contains(document.activeElement)) return;
     event.preventDefault();
     close();
   };
@@ -172,6 +174,9 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
                     {isOnTarget && <p>{`${name} is already on ${target}. Select another host.`}</p>}
                     {checks.length === 0 && failure !== null && <p>{failure.message}</p>}
                     <FoldedChecks checks={checks} />
+                    {checks.some(({ severity }) => severity === "block") && (
+                      <FixNetwork endpoint={name} target={target} />
+                    )}
                     <AcceptBlocks checks={checks} />
                   </Panel>
                 )}

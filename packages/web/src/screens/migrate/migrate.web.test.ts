@@ -198,3 +198,20 @@ test("a VM that is off migrates from its page, alone or with running VMs, and st
     .waitFor();
   expect(faults).toEqual([]);
 });
+
+test("a missing VLAN can be fixed on the page, which starts no migration", async () => {
+  const before = await hostOf("build-01");
+  await using open = await stage.openAsAdmin("/migrate?vm=build-01&target=barbara");
+  const { page, faults } = open;
+  const fix = page.getByRole("button", { name: "Fix the network" });
+  await fix.click({ timeout: timeoutMs });
+  await expectAccessible(page);
+  await page.keyboard.press("Escape");
+  await fix.click();
+  await page
+    .getByRole("dialog")
+    .getByRole("button", { name: /^Apply/ })
+    .click();
+  await page.getByRole("button", { name: "Migrate to barbara", disabled: false }).waitFor({ timeout: timeoutMs });
+  expect([await hostOf("build-01"), faults]).toEqual([before, []]);
+});

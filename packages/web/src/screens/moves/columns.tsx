@@ -49,7 +49,7 @@ export const currentColumns: readonly Column<Move>[] = [
 
 export const pastColumns: readonly Column<Move>[] = [
   ...both,
-  { title: "Duration", isNumber: true, cell: ({ report }) => duration(report?.measured?.totalMs) },
+  { title: "Duration", isNumber: true, cell: ({ report }) => duration(report?.measured?.moveMs) },
   { title: "Predicted", isNumber: true, cell: ({ report }) => duration(report?.predicted?.totalMs) },
   { title: "Downtime", isNumber: true, cell: ({ report }) => duration(report?.measured?.downtimeMs) },
   { title: "Client outage", isNumber: true, cell: ({ report }) => duration(report?.measured?.clientGapMs) },

@@ -18,10 +18,11 @@ export function BalancePanel({ balance }: { readonly balance: Answer<AnswerOf<"b
       beside={hasScreen("/recommendations") && <ScreenLink to="/recommendations">Recommendations</ScreenLink>}
     >
       <AnswerView answer={balance} name="balance">
-        {({ score, moves, held }) =>
+        {({ score, moves, held, hosts }) =>
           moves.length === 0 ? (
             <p className="tl-score">
-              {held[0]?.why ?? "No migration is recommended"} ({points(score.before)} of 100)
+              {held[0]?.why ?? "No migration is recommended"}
+              {hosts.length > 0 && ` (${points(score.before)} of 100)`}
             </p>
           ) : (
             <div className="tl-score">

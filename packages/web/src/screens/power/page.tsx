@@ -99,7 +99,26 @@ function Overview({ overview: { plan, energy, hosts } }: { readonly overview: An
       <Panel title="Hosts" isWide>
         <PowerHosts plan={plan} known={hosts} />
       </Panel>
+      <Savings
+        title="Energy saved by day (UTC)"
+        rows={energy.savedByDay?.map(({ day, savedWh }) => [day, savedWh] as const).toReversed()}
+      />
+      <Savings title="Energy saved by host" rows={energy.savedByHost?.map(({ host, savedWh }) => [host, savedWh])} />
     </Panels>
+  );
+}
+
+interface SavingsProps {
+  readonly title: string;
+  readonly rows: readonly (readonly [name: string, savedWh: number])[] | undefined;
+}
+
+function Savings({ title, rows }: SavingsProps) {
+  if (rows === undefined || rows.length === 0) return null;
+  return (
+    <Panel title={title}>
+      <Facts rows={rows.map(([name, savedWh]) => [name, kilowattHours(savedWh)])} />
+    </Panel>
   );
 }
 

@@ -3,6 +3,8 @@ import type { LeftoverStatus } from "@trunkline/model";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { Panel } from "../../controls/panel.tsx";
 import { StateLabel } from "../../controls/state-label.tsx";
+import { allPages } from "../../data/all-pages.ts";
+import { useService } from "../../data/service.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { diskPhaseStatuses, diskPhaseTexts } from "../../disks/disk-phase.ts";
 import { DiskTask } from "../../disks/disk-task.tsx";
@@ -22,6 +24,11 @@ export function DiskMoves() {
     { query: { limit: limits.historyPageSize } },
     { everyMs: limits.migrationRefreshMs },
   );
+  const { call } = useService();
+  const allEnded = async (): Promise<readonly DiskMove[]> =>
+    (await allPages(async (query) => await call("disk-moves.list", { query }))).filter(({ state }) =>
+      isDiskMoveOver(state),
+    );
   const leftovers = useAnswer("storage.leftovers", {}, { everyMs: limits.slowRefreshMs }).data?.items ?? [];
   const oldImage: Column<DiskMove> = { title: "Old image", cell: (move) => <OldImage {...{ move, leftovers }} /> };
   return (
@@ -51,6 +58,7 @@ export function DiskMoves() {
               <DataTable
                 caption="Ended disk moves"
                 exportAs="disk-moves"
+                allRows={allEnded}
                 columns={[...columns, oldImage]}
                 rows={ended}
                 keyOf={({ request }) => request.id}

@@ -55,8 +55,8 @@ test("the search leads to the disks of a pool, which are listed and exported lar
   const download = page.waitForEvent("download");
   await page.getByRole("button", { name: "Export CSV" }).click();
   const [head, ...lines] = (await readFile(await (await download).path(), "utf8")).trim().split("\r\n");
-  expect(head).toMatch(/^"VM","Disk","Pool","Size","Allocated",/);
-  const allocated = lines.map((line) => Number(/"san","[^"]+","([\d.,]+) GiB"/.exec(line)?.[1]?.replace(",", "")));
+  expect(head).toMatch(/^"VM","Disk","Pool","Size \(GiB\)","Allocated \(GiB\)",/);
+  const allocated = lines.map((line) => Number(/"san",[\d.]+,([\d.]+),/.exec(line)?.[1]));
   expect(allocated.length).toBeGreaterThan(10);
   expect(allocated[0]).toBeGreaterThan(allocated.at(-1) ?? Infinity);
   expect(allocated).toEqual(allocated.toSorted((one, other) => other - one));

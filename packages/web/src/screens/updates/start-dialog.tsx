@@ -102,6 +102,7 @@ export function StartDialog({ close }: { readonly close: () => void }) {
           <p role="status">
             Duration: {atOnce === "1" ? "about" : "at most about"} {roughly(totalMs)}
             {pause !== "none" && hosts.length > 1 && ", plus the pauses"}.
+            {plan.data?.closedWindow !== undefined && ` The run waits first: ${plan.data.closedWindow}.`}
           </p>
           <CodeLine text={command} curl={curlOf("updates.create", { body })} />
         </>

@@ -69,7 +69,7 @@ export function Page() {
   };
   const cursor = typed.isSettled ? address.get("cursor") : undefined;
   const order = isDescending ? "descending" : "ascending";
-  const query = { ...filters, sort, order, cursor, limit: limits.vmsPerPage } as const;
+  const query = { ...filters, migrating: "once", sort, order, cursor, limit: limits.vmsPerPage } as const;
   const vms = useAnswer("vms.list", { query });
   const { call } = useService();
   const filterBar = useRef<HTMLElement>(null);

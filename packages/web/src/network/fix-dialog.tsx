@@ -1,13 +1,14 @@
 /** Preview of a fix: commands that Trunkline applies, commands to run manually, and changes of the findings. */
+import "./fix-dialog.css";
 import { useMemo } from "react";
 import { applyChanges, indexFabric, mergedByPort, portRepairs, renderChanges } from "@trunkline/fabric";
 import type { ConfigChange, FabricIndex } from "@trunkline/fabric";
-import { CodeLine } from "../../controls/code-line.tsx";
-import { Dialog } from "../../controls/dialog.tsx";
-import { useAct } from "../../data/use-act.ts";
-import { refusalNotice, useNotices } from "../../notices/notices.tsx";
-import { findingsOf } from "../../network/findings-of.ts";
-import { plural } from "../../show/units.ts";
+import { CodeLine } from "../controls/code-line.tsx";
+import { Dialog } from "../controls/dialog.tsx";
+import { useAct } from "../data/use-act.ts";
+import { refusalNotice, useNotices } from "../notices/notices.tsx";
+import { findingsOf } from "./findings-of.ts";
+import { plural } from "../show/units.ts";
 import { compareFindings } from "./compare-findings.ts";
 
 interface FixDialogProps {
