@@ -26,7 +26,7 @@ export async function run({ quick, log, signal }: BenchOptions): Promise<BenchRe
       bars: [
         atMost("hosts that were not up in the end", figures.hostsNotUp, "", 0),
         atMost("one cycle, median", figures.cycleS.median, "s", 2),
-        atMost("resident memory in the end", figures.residentMiB, "MiB", 400),
+        atMost("growth of the resident memory", figures.residentMiB - figures.residentBeforeMiB, "MiB", growthMiB),
       ],
       table: pageOf(figures),
     };
@@ -143,6 +143,11 @@ function pageOf(figures: Figures): string {
 
 const residentMiB = (): number => process.memoryUsage().rss / 2 ** 20;
 
+/**
+ * The target of 400 MiB, less the 70 MiB that this benchmark takes at its start when it is bundled like the program.
+ * Run from source, it starts with about 170 MiB more, which belong to the TypeScript loader.
+ */
+const growthMiB = 330;
 const hosts = 1_000;
 const vmsPerHost = 20;
 const automation = { paused: false } as const;
