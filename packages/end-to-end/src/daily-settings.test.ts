@@ -70,7 +70,7 @@ it("the dry run of an update names a window that is closed", async () => {
 });
 
 it("a refused migration is also refused in the list of tasks", async () => {
-  await output("migrate build-01 --to barbara");
+  expect(await output("migrate build-01 --to barbara --json")).toContain('"refused"');
   await eventually("task list --about build-01").toMatch(/Migrate .* refused +From/);
 });
 

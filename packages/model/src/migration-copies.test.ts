@@ -2,7 +2,12 @@ import { expect, it } from "vitest";
 import { vmId } from "./ids.ts";
 import { withoutMigrationCopies } from "./migration-copies.ts";
 
-const running = { id: vmId("00000000-0000-4000-8000-000000000001"), power: "running", reason: "booted", isLastSeen: false } as const;
+const running = {
+  id: vmId("00000000-0000-4000-8000-000000000001"),
+  power: "running",
+  reason: "booted",
+  isLastSeen: false,
+} as const;
 const arriving = { ...running, power: "paused", reason: "migration" } as const;
 
 it("lists a migrating VM where it runs", () => {

@@ -25,6 +25,11 @@ export function Dialog(props: DialogProps) {
       variant={isWide === true ? "medium" : "small"}
       isOpen
       onClose={close}
+      onEscapePress={(event) => {
+        // Keeps the page's own shortcut for this key from running too.
+        event.preventDefault();
+        close();
+      }}
       aria-label={title}
       elementToFocus={isForm === true ? `[id="${id}"] :is(input, select)` : undefined}
     >

@@ -115,7 +115,8 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
   };
   const onKeyDown = (event: KeyboardEvent): void => {
     // Keys in a dialog arrive here too, although its elements are outside of the form.
-    if (event.key !== "Escape" || !event.currentTarget.contains(document.activeElement)) return;
+    const isInForm = event.target instanceof Node && event.currentTarget.contains(event.target);
+    if (event.key !== "Escape" || !isInForm) return;
     event.preventDefault();
     close();
   };
