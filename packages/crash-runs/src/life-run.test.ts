@@ -8,3 +8,10 @@ test("load balancing, standby and failover work together", { timeout: 300_000 },
     expect.arrayContaining(["host in standby", "maintenance", "backup", "failure after a good verdict"]),
   );
 });
+
+test.each([
+  ["a migrated VM has no load reading yet", 692_111_423],
+  ["load balancing has just migrated a VM", 692_110_538],
+])("standby sends no VM back and forth if %s", async (_, seed) => {
+  expect((await crashRuns(seed, 1, "live-anywhere")).violations).toEqual([]);
+});

@@ -53,6 +53,7 @@ it("a new webhook gets alarms at once, its failure is an alarm, and its path sta
 
 it("the tasks and events of a VM have its alarms", async () => {
   await eventually("task list --about build-02").toContain("Alarm raised");
+  expect(await output("task list --about vpn")).not.toContain("Alarm raised");
 });
 
 it("recommendations use the saved threshold, unless the command names another", async () => {

@@ -39,9 +39,13 @@ import type { PowerConfig } from "./power-plan.ts";
 import { controllerLimits } from "../limits.ts";
 import { repeat } from "@trunkline/ports";
 import type { VlanProofCache } from "../facts/vlan-proof-cache.ts";
+import { vmsInCooldown } from "../balance/balance-plan.ts";
+import type { BalanceSettings } from "../balance/balance-loop.ts";
 
 const limits = {
   powerRetryMs: 3_600_000,
+  /** Ten automatic plans with the default number of migrations. */
+  recentMoves: 100,
 } as const;
 
 export interface PowerLoopOptions {
@@ -53,6 +57,7 @@ export interface PowerLoopOptions {
   readonly maintenance: MaintenanceController;
   readonly vlanProofs: VlanProofCache;
   readonly config: PowerConfig;
+  readonly policy?: Pick<BalanceSettings, "restMs">;
   readonly log: ServiceLog;
   readonly isUpdating: () => boolean;
   readonly isOffByOrder: (host: HostName) => boolean;
@@ -108,7 +113,10 @@ export class PowerLoop {
 
   async overview(): Promise<PowerOverview> {
     await this.#askServices();
-    const plan = { ...planPower(await this.#input()), assumptions: this.#meter.assumptions() };
+    const plan = {
+      ...planPower(await this.#input(await this.#justBalanced())),
+      assumptions: this.#meter.assumptions(),
+    };
     const { intents, world } = this.#options;
     const known = new Set(world.inventory.hosts.map(({ name }) => name));
     return { plan, energy: this.energy(), hosts: intents.standbys.all().filter(({ host }) => known.has(host)) };
@@ -176,7 +184,7 @@ export class PowerLoop {
     const { controller } = this;
     if (config.automation === "off") return;
     await this.#askServices();
-    const input = await this.#input();
+    const input = await this.#input(await this.#justBalanced());
     const isPaused = input.snapshot.automation.paused || this.#options.isUpdating();
     let emptying = input.snapshot.hosts.filter(({ name }) => controller.phaseOf(name) === "emptying").length;
     for (const { host, action, reason } of planPower(input).actions) {
@@ -206,7 +214,18 @@ export class PowerLoop {
     );
   }
 
-  async #input(): Promise<PowerInput> {
+  /** Returns the hosts to which load balancing has just brought a VM. Standby would often send it straight back. */
+  async #justBalanced(): Promise<readonly (readonly [HostName, string])[]> {
+    const { store, world, policy, snapshot } = this.#options;
+    const recent = await store.journal.pageMoves({ isOver: true, limit: limits.recentMoves });
+    const balanced = recent.filter(({ request }) => request.asked.origin === "drs");
+    const resting = vmsInCooldown(balanced, world.clock.timestamp(), policy?.restMs);
+    return snapshot().vms.flatMap(({ id, name, host, power }) =>
+      power === "running" && resting.has(id) ? [[host, `load balancing has just migrated ${name}`] as const] : [],
+    );
+  }
+
+  async #input(held: readonly (readonly [HostName, string])[] = []): Promise<PowerInput> {
     const { world, moves, config } = this.#options;
     const nowMs = world.clock.nowMs();
     const stuck = [...this.#stuck].flatMap(([host, { why, untilMs, vms }]) =>
@@ -219,7 +238,7 @@ export class PowerLoop {
       standbyOf: (host) => this.#standbyOf(host),
       figuresOf: (host) => this.#meter.figuresOf(host, this.#standbyOf(host.name)),
       servicesOf: (host) => this.services.of(host),
-      stuck: new Map(stuck),
+      stuck: new Map([...held, ...stuck]),
     });
     return {
       ...gathered,

@@ -72,7 +72,12 @@ export async function ensureSystem(context: LabContext, system: SystemPlan): Pro
     role: "keeper",
     command: inNamespace(node.namespace, ["unshare", "--mount", "--uts", "sh", SCRIPT, ...words]),
     logFile: join(node.folder, "keeper.log"),
-    isReady: async () => existsSync(`/proc/${state.process(node.name, "keeper")?.pid ?? 0}/root/.lab-system`),
+    // Until the script has ended in `sleep`, the machine's root may still cover the new one.
+isReady: async () => {
+const keeper = `/proc/${state.process(node.name, "keeper")?.pid ?? 0}`;
+return existsSync(`${keeper}/root/.lab-system`) && readFileSync(`${keeper}/comm`, "utf8") === "sleep\n";
+},
+,
   });
   if (ssh === "server") await ensureSshd(context, { node, ssh });
 }

@@ -1,3 +1,4 @@
+import { hostName } from "@trunkline/model";
 import type { Snapshot } from "@trunkline/model";
 import { describe, expect, it } from "vitest";
 import { vmNumber } from "../admission/cluster.fixture.ts";
@@ -81,6 +82,18 @@ describe("average loads", () => {
     expect(history.young(reading(120, 0.5), 120_000).size).toBe(0);
     history.add(reading(121, null));
     expect(history.young(reading(121, null), 120_000).size).toBe(1);
+  });
+
+  it("follow a VM that has just migrated, until its new host should have a reading", () => {
+    const history = new LoadHistory(300_000);
+    const loadAt = (second: number) => {
+      const unread = reading(second, null);
+      const migrated = { ...unread, vms: unread.vms.map((one) => ({ ...one, host: hostName("other") })) };
+      history.add(migrated);
+      return history.smooth(migrated).vms[0]?.cpuUsedRatio;
+    };
+    history.add(reading(0, 0.5));
+    expect([loadAt(10), loadAt(400)]).toEqual([0.5, null]);
   });
 
   it("ignore a silent host, so a VM that starts elsewhere has no history", () => {

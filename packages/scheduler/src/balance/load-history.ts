@@ -16,11 +16,17 @@ interface Mean {
   readonly burst: number;
 }
 
+interface VmMean extends Mean {
+  /** Place and time of the last reading. */
+  readonly host: HostName;
+  readonly readMs: number;
+}
+
 export class LoadHistory {
   readonly #windowMs: number;
   readonly #urgentMs: number;
   #takenMs = Number.NEGATIVE_INFINITY;
-  #cpuRatios: ReadonlyMap<VmId, Mean> = new Map();
+  #cpuRatios: ReadonlyMap<VmId, VmMean> = new Map();
   #ownThreads: ReadonlyMap<HostName, Mean> = new Map();
   #traffic: ReadonlyMap<VmId, Traffic> = new Map();
   #peakThreads = 0;
@@ -54,9 +60,12 @@ export class LoadHistory {
     };
     const vms = snapshot.vms.flatMap((vm) => {
       const demand = cpuDemandRatio(vm);
+      const before = this.#cpuRatios.get(vm.id);
+      if (before !== undefined && this.#hasJustMigrated(vm, before)) return [[vm.id, before] as const];
       if (demand === null || vm.isLastSeen) return [];
       const isWaiting = (vm.cpuWaitRatio ?? 0) > notableWait;
-      return [[vm.id, meanOf(this.#cpuRatios.get(vm.id), demand, isWaiting)] as const];
+      const { sinceMs, value, burst } = meanOf(before, demand, isWaiting);
+      return [[vm.id, { sinceMs, value, burst, host: vm.host, readMs: nowMs }] as const];
     });
     const threadsOf = vmThreads(snapshot.vms);
     const own = snapshot.hosts.flatMap((host) => {
@@ -75,7 +84,7 @@ export class LoadHistory {
   smooth(snapshot: Snapshot): Snapshot {
     const vms = snapshot.vms.map((vm): VmObservation => {
       const mean = this.#cpuRatios.get(vm.id);
-      return vm.cpuUsedRatio === null || mean === undefined
+      return mean === undefined || (vm.cpuUsedRatio === null && !this.#hasJustMigrated(vm, mean))
         ? vm
         : { ...vm, cpuUsedRatio: mean.value, cpuWaitRatio: 0, ...this.#traffic.get(vm.id) };
     });
@@ -88,6 +97,12 @@ export class LoadHistory {
       return { ...host, figures: { ...figures, cpuUsedRatio } };
     });
     return { ...snapshot, vms, hosts };
+  }
+
+  /** The new host needs two polls for a reading. Without its average, the VM would count with all its vCPUs until then. */
+  #hasJustMigrated({ cpuUsedRatio, power, isLastSeen, host }: VmObservation, mean: VmMean): boolean {
+    const isUnread = cpuUsedRatio === null && power === "running" && !isLastSeen;
+    return isUnread && host !== mean.host && this.#takenMs - mean.readMs <= this.#windowMs;
   }
 
   /** Each VM counts with at least the usual burst of the cluster, because its own history contains only a few bursts. */
