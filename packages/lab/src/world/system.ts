@@ -73,11 +73,10 @@ export async function ensureSystem(context: LabContext, system: SystemPlan): Pro
     command: inNamespace(node.namespace, ["unshare", "--mount", "--uts", "sh", SCRIPT, ...words]),
     logFile: join(node.folder, "keeper.log"),
     // Until the script has ended in `sleep`, the machine's root may still cover the new one.
-isReady: async () => {
-const keeper = `/proc/${state.process(node.name, "keeper")?.pid ?? 0}`;
-return existsSync(`${keeper}/root/.lab-system`) && readFileSync(`${keeper}/comm`, "utf8") === "sleep\n";
-},
-,
+    isReady: async () => {
+      const keeper = `/proc/${state.process(node.name, "keeper")?.pid ?? 0}`;
+      return existsSync(`${keeper}/root/.lab-system`) && readFileSync(`${keeper}/comm`, "utf8") === "sleep\n";
+    },
   });
   if (ssh === "server") await ensureSshd(context, { node, ssh });
 }
