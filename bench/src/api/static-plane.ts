@@ -14,7 +14,8 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
     alarms: { channels: () => [], list: async () => [], acknowledge: refuse, test: refuse },
     verdicts: { list: async () => [] },
     tasks: { open: async () => [], stored: async () => [], find: refuse, children: refuse, cancel: refuse },
-    loads: { of: () => [], vms: { of: () => [] } },
+    traffic: { status: () => ({ isOn: false, hosts: [], gateways: [] }), ofVm: refuse },
+    loads: { ofLink: () => [], of: () => [], vms: { of: () => [] } },
     moves: {
       request: refuse,
       preview: refuse,

@@ -41,7 +41,7 @@ export async function optimumOf({ vmKinds, hostKinds }: SmallCluster): Promise<O
   return { score: scoreOf(solution.ObjectiveValue, vmKinds), columns: columns.length };
 }
 
-const loadHighs = highsLoader as unknown as (typeof highsLoader)["default"];
+export const loadHighs = highsLoader as unknown as (typeof highsLoader)["default"];
 const timeLimitS = 60;
 
 /** Returns all combinations of VMs that fit into the memory. */

@@ -45,6 +45,7 @@ export class ShareClock {
       amend: async (id, request) => await journal.amend(id, request),
       pageMoves: async (page) => await journal.pageMoves(page),
       addReport: async (id, report) => await journal.addReport(id, report),
+      addEffect: async (id, effect) => await journal.addEffect(id, effect),
       listMoves: async (limit) => await journal.listMoves(limit),
       findMove: async (id) => await journal.findMove(id),
       transitions: async (id) => await journal.transitions(id),

@@ -15,3 +15,8 @@ export const loadsQuery = z.strictObject({
       "`hour`: all samples, for VMs only of the last 30 minutes. `day`: averages of 15 minutes. `week`: averages of 2 hours. `month`: averages of 8 hours.",
     ),
 });
+
+export const linkHistoryQuery = z.strictObject({
+  port: z.string().min(1).max(600).describe("Either end of the link, such as `sw1/eth48`."),
+  ...loadsQuery.shape,
+});

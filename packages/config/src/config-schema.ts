@@ -10,6 +10,7 @@ import { parseHours } from "@trunkline/scheduler";
 import { sharedLimits } from "@trunkline/ports";
 import { alarmConfig } from "./alarm-config.ts";
 import { nearestName } from "./nearest-name.ts";
+import { capacityOfEntry } from "@trunkline/fabric";
 
 const text = z.string().min(1).max(1_024);
 const values = (role: string, usual: readonly string[]) =>
@@ -192,6 +193,41 @@ export const configSchema = z
       })
       .prefault({})
       .describe("Storage pools; trunkline help storage explains the rules."),
+    network: z
+      .strictObject({
+        measureTraffic: z
+          .boolean()
+          .default(false)
+          .describe(
+            "Sample packet headers on the hosts, to find the peers and gateways of VMs. Needs tcpdump, and root or sudo.",
+          ),
+        sampleIntervalMs: whole(5_000, 600_000, 60_000, "Time between the starts of two samples, each of up to 10 s."),
+        sites: z
+          .array(
+            z
+              .string()
+              .max(320)
+              .regex(/^[^=]+=[A-Za-z\d][\w.-]*$/, "expected a device and its site, such as `sw1=north`"),
+          )
+          .max(1_000)
+          .default([])
+          .describe("Sites of switches and hosts, such as `sw1=north`. A host is in the site of its switches."),
+        capacities: z
+          .array(
+            z
+              .string()
+              .max(320)
+              .refine(
+                (entry) => capacityOfEntry(entry) !== undefined,
+                "expected a port and at least 1M, such as `sw1/eth48=1G`",
+              ),
+          )
+          .max(1_000)
+          .default([])
+          .describe("Capacities of the links at these ports, such as `sw1/eth48=1G`. Default: the speed of the port."),
+      })
+      .prefault({})
+      .describe("Traffic, sites and links; trunkline help traffic explains them."),
     pools: z
       .strictObject({
         enforceCpu: z

@@ -21,7 +21,7 @@ export interface LiveValue extends ConfigValue {
   readonly isChangeable: boolean;
 }
 
-const groups = ["balance", "power", "failover", "storage", "pools", "alarms", "updates"] as const;
+const groups = ["balance", "power", "failover", "storage", "network", "pools", "alarms", "updates"] as const;
 type Group = (typeof groups)[number];
 
 /** Settings that can change while the controller runs. All other fields are read only when it starts. */
@@ -47,6 +47,10 @@ export const changeable: ReadonlySet<string> = new Set([
   "storage.automation",
   "storage.fullRatio",
   "storage.removeOld",
+  "network.measureTraffic",
+  "network.sampleIntervalMs",
+  "network.sites",
+  "network.capacities",
   "pools.enforceCpu",
   "alarms.hostCpuRatio",
   "alarms.hostMemoryRatio",
@@ -115,6 +119,7 @@ export class LiveConfig {
   readonly balance: ServiceConfig["balance"] = this.#view("balance");
   readonly power: ServiceConfig["power"] = this.#view("power");
   readonly failover: ServiceConfig["failover"] = this.#view("failover");
+  readonly network: ServiceConfig["network"] = this.#view("network");
   readonly storage: ServiceConfig["storage"] = this.#view("storage");
   readonly pools: ServiceConfig["pools"] = this.#view("pools");
   readonly alarms: ServiceConfig["alarms"] = this.#view("alarms");

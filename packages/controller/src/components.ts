@@ -35,6 +35,7 @@ import type { BulkTasks } from "./vms/bulk-tasks.ts";
 import type { PlacementTracker } from "./vms/placement-tracker.ts";
 import type { VmController } from "./vms/vm-controller.ts";
 import type { PlacementFacts } from "./hosts/placement-facts.ts";
+import type { TrafficLoop } from "./traffic/traffic-loop.ts";
 
 export interface Parts {
   readonly eventWriter: ClusterEventWriter;
@@ -45,6 +46,7 @@ export interface Parts {
   readonly cluster: ClusterView;
   readonly facts: PlacementFacts;
   readonly network: NetworkLoop;
+  readonly traffic: TrafficLoop;
   /** Aborts all questions to hosts that are still open. */
   readonly questions: AbortController;
   readonly rates: RateLimiter;
@@ -176,7 +178,13 @@ export function componentsOf(parts: Parts, options: ServiceOptions): readonly Co
         cluster.open();
       },
     },
-    { name: "observation of switches", startsIn: "service", start: () => network.start() },
+    { name: "observation of switches", startsIn: "service", start: () => network.start(() => cluster.own()) },
+    {
+      name: "sampling of traffic",
+      startsIn: "service",
+      start: (stopped) => parts.traffic.start(stopped),
+      stop: () => parts.traffic.store(),
+    },
     { name: "observation of managers", startsIn: "service", start: () => void managed.watch(questions.signal) },
     {
       name: "caches of hosts and routes of traffic",

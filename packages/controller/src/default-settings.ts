@@ -5,6 +5,7 @@ import type { StorageSettings } from "./disks/storage-plans.ts";
 import type { PowerConfig } from "./power/power-plan.ts";
 import type { UpdateConfig } from "./updates/update-config.ts";
 import { sharedLimits } from "@trunkline/ports";
+import type { NetworkSettings } from "./network/measurements.ts";
 
 /** Hosts enter and leave standby only on request. */
 export const manualPower: PowerConfig = { ...readConfig().power, automation: "manual" };
@@ -26,3 +27,10 @@ export const restartsNothing: FailoverConfig = { automation: "off", firstVms: []
 
 /** Only a full host or storage pool raises an alarm. */
 export const noThresholds = { hostCpuRatio: 1, hostMemoryRatio: 1, storageRatio: 1 } as const;
+
+export const noSampling: NetworkSettings = {
+  measureTraffic: false,
+  sampleIntervalMs: 60_000,
+  sites: [],
+  capacities: [],
+};

@@ -30,3 +30,4 @@ export type { CollectorStats } from "./metrics/collector-stats.ts";
 export type { HostLag } from "./metrics/collector-stats.ts";
 export { readProcessors } from "./host-requests/cpu-baseline.ts";
 export { defaultMoveOptions } from "./moves/planned-verdict.ts";
+export { linkHistory } from "./traffic/link-history.ts";

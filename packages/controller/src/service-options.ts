@@ -10,6 +10,7 @@ import type { PowerConfig } from "./power/power-plan.ts";
 import type { PoolSettings } from "./rules/cpu-enforcer.ts";
 import type { RetentionSettings } from "./tasks/retention.ts";
 import type { UpdateConfig } from "./updates/update-config.ts";
+import type { NetworkSettings } from "./network/measurements.ts";
 
 export interface ServiceOptions {
   readonly world: World;
@@ -33,6 +34,8 @@ export interface ServiceOptions {
   readonly storage?: StorageSettings;
   /** If absent, resource pools affect only placement. */
   readonly pools?: PoolSettings;
+  /** If absent, traffic is not sampled. */
+  readonly network?: NetworkSettings;
   readonly updates?: Partial<UpdateConfig>;
   /** Receivers and load thresholds of alarms. If absent, alarms are only listed on request. */
   readonly alarms?: AlarmSending & LoadThresholds;

@@ -22,6 +22,7 @@ import {
   manualPower,
   manualStorage,
   manualUpdates,
+  noSampling,
   noThresholds,
   restartsNothing,
 } from "./default-settings.ts";
@@ -55,7 +56,7 @@ import { RateLimiter } from "./moves/rate-limiter.ts";
 import { RunningBatches } from "./state/running-batches.ts";
 import { UnfinishedMoves } from "./state/unfinished-moves.ts";
 import { FabricAccess } from "./network/fabric-view.ts";
-import { withReadingsOf } from "./network/last-readings.ts";
+import { learn, withReadingsOf } from "./network/last-readings.ts";
 import { NetworkLoop } from "./network/network-loop.ts";
 import { StorageController } from "./disks/storage-controller.ts";
 import { CpuEnforcer } from "./rules/cpu-enforcer.ts";
@@ -86,6 +87,8 @@ import { ClusterVerdicts } from "./alarms/cluster-verdicts.ts";
 import { ObservedMoves } from "./moves/managed/observed-moves.ts";
 import { PlacementFacts } from "./hosts/placement-facts.ts";
 import type { WakeFor } from "./state/wake-for.ts";
+import { EffectWatch } from "./traffic/effect-watch.ts";
+import { TrafficLoop } from "./traffic/traffic-loop.ts";
 
 export class Service implements ControlPlane {
   readonly collector: Collector;
@@ -105,6 +108,7 @@ export class Service implements ControlPlane {
   readonly failover: Failover;
   readonly updates: UpdateController;
   readonly fabric: FabricAccess;
+  readonly traffic: TrafficLoop;
   readonly storage: StorageController;
   readonly automation: AutomationSwitch;
   readonly managers: ManagerRequests;
@@ -141,6 +145,7 @@ export class Service implements ControlPlane {
     const parentTasks = new ParentTasks({ store: store.tasks, clock, log, taskLog });
     const intents = new CurrentIntents({ store: store.intents, clock, taskLog, log });
     const network = new NetworkLoop(world, store);
+    learn(world, { settings: options.network });
     const isReadOnly = store.journal.readOnly;
     const eventWriter = new ClusterEventWriter({
       clock: world.clock,
@@ -227,6 +232,9 @@ export class Service implements ControlPlane {
       readDefinition: async (host, vm, signal) => await this.vms.readDefinition(host, vm, signal),
     });
     const cutOffVms = new CutOffVms(shared);
+    const isMigrating = (): boolean => unfinished.admitted().length > 0;
+    const effects = new EffectWatch({ journal: store.journal, isMigrating, now: () => clock.timestamp(), log });
+    network.observed.listen((links) => void effects.observe(links));
     const queue = new MoveQueue({
       ...shared,
       ...withManaged,
@@ -241,6 +249,7 @@ export class Service implements ControlPlane {
       onReport: (report, request) => {
         if (request.manager === undefined) void failover.moved(report, request);
         cutOffVms.note(report, request);
+        effects.note(report);
         options.onReport?.(report);
       },
     });
@@ -357,6 +366,12 @@ export class Service implements ControlPlane {
     this.power = power;
     this.failover = failover;
     this.fabric = new FabricAccess({ world, cluster, log });
+    this.traffic = new TrafficLoop({
+      ...shared,
+      settings: options.network ?? noSampling,
+      fabric: this.fabric,
+      publish: async (events) => await eventWriter.add(events),
+    });
     this.storage = new StorageController({
       ...shared,
       isMoving: (vm) => diskQueue.ofVm(vm) !== undefined || unfinished.all().some((move) => move.vm === vm),
@@ -408,6 +423,7 @@ export class Service implements ControlPlane {
       storage,
       alarms,
       enforcer,
+      traffic: this.traffic,
     };
     this.#role = isReadOnly ? "reader" : options.as;
     this.#lifecycle = new Lifecycle(componentsOf(this.#parts, options), log);

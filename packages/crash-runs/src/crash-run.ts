@@ -474,6 +474,7 @@ function watchedStore(
         watch.record("step" in state ? `${state.phase}/${state.step}` : state.phase);
         if (!process.isAlive) await process.whileAlive(Promise.resolve());
       },
+      addEffect: async (id, effect) => await process.whileAlive(journal.addEffect(id, effect)),
       addReport: async (id, report) => {
         const { runsOn, source, target } = report;
         const reported = lies ? { ...report, runsOn: runsOn === source ? target : source } : report;

@@ -10,7 +10,7 @@
  *
  * Units: bits per second per direction, microseconds one way, MTU in bytes without the Ethernet header.
  */
-import type { LinkOrigin, MeasuredLoad } from "@trunkline/model";
+import type { FoundGateway, LinkOrigin, MeasuredLoad, PeerIdentity, Rates } from "@trunkline/model";
 import type { FabricEnd, PortVlans } from "./ports.ts";
 
 export type Tri = "yes" | "no" | "unknown";
@@ -26,10 +26,53 @@ export interface Fabric {
   readonly endpoints: readonly Endpoint[];
   readonly flows: readonly Flow[];
   readonly clusters: readonly Cluster[];
+  /** `withTraffic` turns the measurements into flows, gateways and links. Documents do not contain them. */
+  readonly measured?: Measurements;
+}
+
+export interface Measurements {
+  /** All running VMs. */
+  readonly vms: readonly MeasuredVm[];
+  readonly gateways: readonly FoundGateway[];
+  readonly cards: readonly HostCard[];
+  /** The lists of the fabric already contain the measurements. */
+  readonly isMerged?: true;
+}
+
+export interface MeasuredVm {
+  readonly name: string;
+  readonly host: string;
+  /** From the hypervisor's counters. null: unknown. */
+  readonly rates: Rates | null;
+  /** The NICs whose VLAN is known. */
+  readonly nics?: readonly MeasuredNic[];
+  /** Absent: the VM is not sampled. */
+  readonly peers?: readonly MeasuredPeer[] | undefined;
+}
+
+export interface MeasuredNic extends Pick<Nic, "network" | "attachment"> {
+  readonly mac: string;
+  readonly vlan: number;
+}
+
+export interface MeasuredPeer extends PeerIdentity, Rates {
+  readonly steady: Rates;
+  /** The device at which the next hop is attached. Absent: unknown, or several. */
+  readonly device?: string | undefined;
+}
+
+/** A connected network card of a host. */
+export interface HostCard extends FabricEnd {
+  readonly capacityBps?: number | undefined;
+  readonly carriesVms: boolean;
+  readonly carriesMigrations: boolean;
+  readonly load?: MeasuredLoad | undefined;
 }
 
 export interface Site {
   readonly name: string;
+  /** Only the settings name the site. They say nothing about its VLANs and latencies. */
+  readonly isFromSettings?: true;
 }
 
 /** An intended broadcast domain. The ports that it reaches are computed from the VLANs of devices and links. */
@@ -321,6 +364,8 @@ export interface Gateway {
   readonly peerGateway?: Tri;
   /** Router that should be active. Only used for findings. */
   readonly intendedActive?: string;
+  /** Found in sampled traffic. Its members are the devices at which the active routers are attached. */
+  readonly isFound?: true;
 }
 
 export interface GatewayMember {
@@ -375,6 +420,8 @@ export interface Endpoint {
   readonly port?: string;
   readonly nics: readonly Nic[];
   readonly memoryMiB?: number;
+  /** For a sampled VM: its steady routed traffic that no flow contains. */
+  readonly toGateway?: Rates;
 }
 
 export interface Nic {
@@ -404,6 +451,8 @@ export interface Flow {
   /** Services or service clusters that the flow passes, in order from `from` to `to`. */
   readonly via?: readonly string[];
   readonly trafficClass?: TrafficClass["name"];
+  /** For a sampled flow. `steady` is its average without bursts, from the view of `from`. */
+  readonly measured?: { readonly steady: Rates; readonly isRouted: boolean };
 }
 
 /** Hosts between which VMs move. All of them need the same VLANs. */

@@ -103,3 +103,8 @@ export { lostPaths } from "./findings/repair/kept-paths.ts";
 export { objectionText } from "./findings/repair/objection.ts";
 export { vlanPortOf } from "./fix/target.ts";
 export { gatewayChoice } from "./gateway/choice.ts";
+export { gatewayAddressText, trafficIndex, uplinkOf, withTraffic } from "./measured/with-traffic.ts";
+export { addedRates, noRates } from "./measured/measured-flows.ts";
+export { linkEffects } from "./load/link-effect.ts";
+export { measuredTromboneOf, peersOf } from "./findings/traffic-peers.ts";
+export * from "./network-settings.ts";

@@ -26,19 +26,25 @@ export interface PathLink {
   readonly link: NetworkLink;
   /** The sending device. Each direction of a link has its own budget. */
   readonly from: string;
+  /** Number of links before this one. Links with the same number are alternatives. */
+  readonly hop: number;
 }
 
 /** Finds paths in one network and caches them. Create a new finder if the network changes. */
 export type PathFinder = (source: string, target: string) => MigrationPath;
 
-interface Hop extends Omit<PathLink, "from"> {
+interface Hop extends Omit<PathLink, "from" | "hop"> {
   readonly to: string;
 }
 
 type Hops = ReadonlyMap<string, readonly Hop[]>;
 type Distances = ReadonlyMap<string, number>;
 
-export function pathFinder({ hosts, links }: Network): PathFinder {
+interface Cabling extends Pick<Network, "links"> {
+  readonly hosts: readonly Pick<Network["hosts"][number], "name" | "migration">[];
+}
+
+export function pathFinder({ hosts, links }: Network | Cabling): PathFinder {
   const vlans = new Map<string, number | undefined>(hosts.map(({ name, migration }) => [name, migration?.vlan]));
   const tables = new Map<number | undefined, { readonly hops: Hops; readonly distances: Map<string, Distances> }>();
   const paths = new Map<string, Map<string, MigrationPath>>();
@@ -83,7 +89,7 @@ function linksDownhill(source: string, hops: Hops, distances: Distances): Migrat
       for (const { id, link, to } of hops.get(device) ?? []) {
         if (distances.get(to) !== left - 1) continue;
         if (!found.has(id)) choices += 1;
-        found.set(id, { id, link, from: device });
+        found.set(id, { id, link, from: device, hop: (distances.get(source) ?? 0) - left });
         next.add(to);
       }
     isAmbiguous ||= choices > 1;

@@ -1,22 +1,9 @@
-export { countText, listText } from "@trunkline/model";
+import { figureText } from "@trunkline/model";
 
-const multiples = [
-  { from: 1e9, text: "Gbit/s" },
-  { from: 1e6, text: "Mbit/s" },
-  { from: 1e3, text: "kbit/s" },
-] as const;
-
-export function rateText(bps: number): string {
-  const { from, text } = multiples.find((multiple) => Math.abs(bps) >= multiple.from) ?? { from: 1, text: "bit/s" };
-  return `${figureText(bps / from)} ${text}`;
-}
+export { countText, figureText, listText, rateText, ratioText } from "@trunkline/model";
 
 export function latencyText(us: number): string {
   return Math.abs(us) >= 1_000 ? `${figureText(us / 1_000)} ms` : `${figureText(us)} µs`;
 }
-
-export const ratioText = (ratio: number): string => `${Math.round(ratio * 100)} %`;
-
-export const figureText = (value: number): string => String(Number(value.toPrecision(3)));
 
 export const bothText = (count: number): string => (count === 2 ? "both" : "all");

@@ -130,6 +130,8 @@ type Occurrence =
   /** A task has ended. Migrations, disk moves, batches, bulk tasks and evacuations have their own events instead. */
   | { readonly kind: "task"; readonly task: TaskRecord }
   | { readonly kind: "alarm"; readonly change: "raised" | "ended"; readonly alarm: Alarm; readonly raisedAt: string }
+  /** A gateway has another active router. */
+  | { readonly kind: "gateway"; readonly gateway: string; readonly change: string }
   | { readonly kind: "automation"; readonly automation: Automation }
   /** A request that has ended with its answer. Requests that start longer tasks have other events. */
   | {

@@ -51,6 +51,7 @@ function isProblem(event: ClusterEvent): boolean {
     case "batch":
     case "rule":
     case "pool":
+    case "gateway":
       return false;
   }
 }

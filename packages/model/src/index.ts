@@ -64,3 +64,6 @@ export * from "./vm-needs.ts";
 export * from "./vm-references.ts";
 export type * from "./vm-snapshot.ts";
 export * from "./vm.ts";
+export type * from "./traffic-history.ts";
+export * from "./traffic-text.ts";
+export * from "./rate-text.ts";

@@ -12,7 +12,12 @@ export interface Network {
   readonly links: readonly NetworkLink[];
 }
 
-export const networkOf = ({ inventory, links }: Pick<Snapshot, "inventory" | "links">): Network => ({
-  hosts: inventory.hosts,
-  links: links ?? inventory.links,
-});
+/** Stands for all switches that Trunkline does not read. The uplinks of hosts without a known cable end there. */
+export const unreadSwitches = "unread-switches";
+
+const isCable = ({ b }: NetworkLink): boolean => b.device !== unreadSwitches;
+
+/** Omits the links to `unreadSwitches`, because they prove no path. */
+export function networkOf({ inventory, links = inventory.links }: Pick<Snapshot, "inventory" | "links">): Network {
+  return { hosts: inventory.hosts, links: links.every(isCable) ? links : links.filter(isCable) };
+}

@@ -2,6 +2,8 @@ import type { LossRatios, PhysicalPortCounters, PortLoad } from "@trunkline/mode
 
 export interface Counted {
   readonly atMs: number;
+  /** The same moment as a timestamp. */
+  readonly at?: string;
   readonly counters: readonly PhysicalPortCounters[];
 }
 

@@ -1,9 +1,9 @@
 /**
- * Load of hosts and VMs over a month, with lower resolution for older data. Part of the store, with the same duties.
+ * Load of hosts, VMs and links over a month, with lower resolution for older data. Part of the store, with the same duties.
  */
 import type { HostName, LoadSample, PastLoad, SpaceHistory, StoredSpan, VmId } from "@trunkline/model";
 
-export type LoadSubject = { readonly host: HostName } | { readonly vm: VmId };
+export type LoadSubject = { readonly host: HostName } | { readonly vm: VmId } | { readonly link: string };
 
 /** Averages over one time slot. Null if the value is unknown for the whole slot. */
 export interface LoadAverage extends Omit<LoadSample, "at"> {

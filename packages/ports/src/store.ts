@@ -28,6 +28,7 @@ import type {
   KeptDefinitionEntry,
   BackedUpVm,
   LastSeenVm,
+  LinkEffect,
   LoggedEvent,
   MoveId,
   MoveReport,
@@ -38,6 +39,7 @@ import type {
   Role,
   Rule,
   Scope,
+  TrafficHistory,
   UpdateRun,
   ValueChange,
   VmId,
@@ -77,6 +79,8 @@ export interface Journal {
   amend(id: MoveId, request: MoveRequest): Promise<void>;
   append(id: MoveId, event: MoveEvent, state: MoveState): Promise<void>;
   addReport(id: MoveId, report: MoveReport): Promise<void>;
+  /** Replaces the lasting effect in the report. Writes no event, because the migration ended long before. */
+  addEffect(id: MoveId, effect: LinkEffect): Promise<void>;
   listMoves(limit: number): Promise<readonly JournalMove[]>;
   pageMoves(page: MovePage): Promise<readonly JournalMove[]>;
   findMove(id: MoveId): Promise<JournalMove | undefined>;
@@ -140,6 +144,8 @@ export interface DeviceReading {
   readonly network?: ManagedHostNetwork;
   /** The cables that a switch has reported by LLDP or CDP. */
   readonly cables?: readonly Link[];
+  /** The sampled traffic of the VMs on a host. */
+  readonly traffic?: readonly TrafficHistory[];
   /** Blocks about the network of a host, by the ID of the VM that was checked. */
   readonly blocks?: Readonly<Record<string, EarlierChecks>>;
 }

@@ -39,6 +39,8 @@ export const limits = {
   explanationEvaluations: 2_000_000,
   /** Moves evaluated in one search for pairs of moves. Clusters with more VMs × hosts skip this search. */
   pairEvaluations: 30_000,
+  /** Evaluated moves for bringing VMs to their peers in groups: about a hundred applications. */
+  gatherEvaluations: 300_000,
   /**
    * Random perturbations, only for clusters with at most this many VMs × hosts. The other two values limit their number
    * per round and their evaluated moves.

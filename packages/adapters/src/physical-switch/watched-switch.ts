@@ -155,11 +155,12 @@ export class WatchedSwitch implements PhysicalSwitch {
     try {
       const answer = await ask(this.#abortController.signal);
       const counters = answer.reading.counters.map((one) => withFaults(one, answer.portFaults?.[one.port]));
-      const counted = { atMs: this.#clock.nowMs(), counters };
+      const readAt = this.#clock.timestamp();
+      const counted = { atMs: this.#clock.nowMs(), at: readAt, counters };
+      const loadsSince = isExtra ? this.#status.loadsSince : this.#counted?.at;
       const loads = isExtra || this.#counted === undefined ? this.#status.loads : loadsBetween(this.#counted, counted);
       if (!isExtra) this.#counted = counted;
-      const readAt = this.#clock.timestamp();
-      this.#status = { ...this.#status, state: "answers", readAt, why: null, fix: null, answer, loads };
+      this.#status = { ...this.#status, state: "answers", readAt, why: null, fix: null, answer, loads, loadsSince };
     } catch (error) {
       if (this.#abortController.signal.aborted) return;
       const fix = error instanceof TrunklineError ? error.hint : null;

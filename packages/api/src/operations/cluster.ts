@@ -9,6 +9,7 @@ import {
   hostSchema,
   snapshotSchema,
   automationStepSchema,
+  vmTrafficSchema,
 } from "@trunkline/model/records";
 import { pauseBody } from "../automation.ts";
 import { hostListSchema, newHostSchema, quarantineBody } from "../hosts.ts";
@@ -193,6 +194,16 @@ export const clusterOperations = operationsOf({
     query: loadsQuery,
     answers: { 200: vmLoadsSchema },
     errors: ["vm.unknown", "vm.ambiguous"],
+  },
+  "vms.traffic": {
+    method: "GET",
+    path: "/api/v1/vms/:id/traffic",
+    role: "viewer",
+    acts: "no",
+    summary: "Lists the peers of a VM with their rates, paths and detours.",
+    params: vmParams,
+    answers: { 200: vmTrafficSchema },
+    errors: ["vm.unknown", "vm.ambiguous", "fabric.invalid", "fabric.missing", "service.unavailable"],
   },
   "snapshot.show": {
     method: "GET",

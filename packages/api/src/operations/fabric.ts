@@ -2,6 +2,8 @@
 import { fabricAnswer, fabricChangeAnswer, fabricChangeBody, observationAnswer, observationQuery } from "../fabric.ts";
 import { unknownSwitchesAnswer } from "../switches.ts";
 import { operationsOf } from "../operation.ts";
+import { linkHistorySchema, trafficStatusSchema } from "@trunkline/model/records";
+import { linkHistoryQuery } from "../loads.ts";
 
 export const fabricOperations = operationsOf({
   "fabric.show": {
@@ -32,6 +34,25 @@ export const fabricOperations = operationsOf({
     summary: "Lists switches that were discovered through LLDP or CDP but have not been added.",
     answers: { 200: unknownSwitchesAnswer },
     errors: [],
+  },
+  "fabric.traffic": {
+    method: "GET",
+    path: "/api/v1/fabric/traffic",
+    role: "viewer",
+    acts: "no",
+    summary: "Shows on which hosts traffic is measured, and the gateways that were found.",
+    answers: { 200: trafficStatusSchema },
+    errors: [],
+  },
+  "fabric.history": {
+    method: "GET",
+    path: "/api/v1/fabric/link-history",
+    role: "viewer",
+    acts: "no",
+    summary: "Returns the measured load of a link over the last hour, day, week or month, and its migrations.",
+    query: linkHistoryQuery,
+    answers: { 200: linkHistorySchema },
+    errors: ["fabric.unknown"],
   },
   "fabric.change": {
     method: "POST",

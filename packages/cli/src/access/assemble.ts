@@ -65,6 +65,7 @@ export async function assemble(options: AssembleOptions): Promise<Controller> {
     balance: settings?.balance ?? config.balance,
     power: settings?.power ?? config.power,
     failover: settings?.failover ?? config.failover,
+    network: settings?.network ?? config.network,
     storage: settings?.storage ?? config.storage,
     pools: settings?.pools ?? config.pools,
     updates: settings?.updates ?? config.updates,

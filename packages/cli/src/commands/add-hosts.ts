@@ -16,6 +16,7 @@ interface AddOptions extends GlobalOptions {
   readonly name?: string;
   readonly peerUri?: string;
   readonly memory?: string;
+  readonly cpuThreads?: string;
   readonly migrationAddress?: string;
   readonly dryRun?: boolean;
 }
@@ -33,6 +34,7 @@ export function addAddCommand(host: Command): void {
     )
     .option("--peer-uri <uri>", "libvirt URI by which other hosts reach this host in peer-to-peer migrations")
     .option("--memory <MiB>", "total memory for VMs (default: all)")
+    .option("--cpu-threads <n>", "processor threads for VMs; other load of the host is then ignored (default: all)")
     .option("--migration-address <ip>", "address of the host in the migration network")
     .option("--dry-run", "show what was detected, without adding the hosts")
     .description("add hosts by name, address or libvirt URI")
@@ -150,7 +152,7 @@ function otherMachine(destination: string, knownUri: string): string | undefined
   return isOther && own.split(".")[0] === known.split(".")[0] ? own : undefined;
 }
 
-function bodyOf(destination: string, { name, peerUri, memory, migrationAddress }: AddOptions) {
+function bodyOf(destination: string, { name, peerUri, memory, cpuThreads, migrationAddress }: AddOptions) {
   const { uri } = hostDestination(destination);
   const called = name ?? typedName(destination);
   return {
@@ -158,12 +160,15 @@ function bodyOf(destination: string, { name, peerUri, memory, migrationAddress }
     ...(called === undefined ? {} : { name: hostName(called) }),
     peerUri,
     ...(memory === undefined ? {} : { memoryMiB: Number(memory) }),
+    ...(cpuThreads === undefined ? {} : { cpuThreads: Number(cpuThreads) }),
     ...(migrationAddress === undefined ? {} : { migration: { address: migrationAddress } }),
   };
 }
 
 function refuseForSeveral(destinations: readonly string[], options: AddOptions): void {
-  const { name, peerUri, memory, migrationAddress } = options;
+  const { name, peerUri, memory, cpuThreads, migrationAddress } = options;
+  if (cpuThreads !== undefined && !/^[1-9]\d*$/.test(cpuThreads))
+    throw new TrunklineError("usage.invalid", `--cpu-threads ${cpuThreads} is not a number of threads`);
   if (memory !== undefined && !/^[1-9]\d*$/.test(memory))
     throw new TrunklineError("usage.invalid", `--memory ${memory} is not a number of MiB`);
   if (destinations.length === 1) return;

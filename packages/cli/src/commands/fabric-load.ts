@@ -60,7 +60,7 @@ async function load(options: LoadOptions): Promise<void> {
           : `${move.endpoint} to ${move.target}: ${rate(move.bps)}${move.kind === "estimate" ? " at most" : ""}, limited by ${limitText(move.limitedBy)}`,
       ),
       ...(timeline === null ? [] : timelineLines(timeline)),
-      ...links.flatMap(({ afterUnknown }) => afterUnknown ?? []),
+      ...new Set(links.flatMap(({ afterUnknown }) => afterUnknown ?? [])),
       ...uncounted(report.uncountedFlows.before.length),
       ...(options.top === undefined ? [] : [talkerText(talkers)]),
     ].join("\n"),
@@ -126,20 +126,34 @@ const loadTable = (
       { title: "FROM", value: ({ from }) => from },
       { title: "TO", value: ({ to }) => to },
       { title: "CAPACITY", value: ({ capacityBps }) => rate(capacityBps), isNumber: true },
-      { title: hasMoves ? "BEFORE" : "LOAD", value: ({ baseBps }) => rate(baseBps), isNumber: true },
+      {
+        title: hasMoves ? "BEFORE" : "LOAD",
+        value: ({ baseBps, isBaseUnknown }) => (isBaseUnknown === true ? "unknown" : rate(baseBps)),
+        isNumber: true,
+      },
       { title: "DURING", value: ({ duringBps }) => rate(duringBps), isNumber: true, isDetail: !hasMoves },
       {
         title: "AFTER",
-        value: ({ afterBps, afterUnknown }) => (afterUnknown === undefined ? rate(afterBps) : "unknown"),
+        value: ({ afterBps, afterUnknown, isBaseUnknown }) =>
+          afterUnknown === undefined && isBaseUnknown !== true ? rate(afterBps) : "unknown",
         isNumber: true,
         isDetail: !hasMoves,
       },
       {
         title: hasMoves ? "PEAK" : "USED",
-        value: ({ utilisation: { during } }) => percent(during.known ? during.value : undefined),
+        value: ({ utilisation: { during, after }, isBaseUnknown, moves }) =>
+          percent(
+            during.known && (isBaseUnknown !== true || moves.length > 0)
+              ? Math.max(during.value, after.known ? after.value : 0)
+              : undefined,
+          ),
         isNumber: true,
       },
-      { title: "SOURCE", value: ({ baseFrom }) => baseFrom, isDetail: hasMoves },
+      {
+        title: "SOURCE",
+        value: ({ baseFrom, isBaseUnknown }) => (isBaseUnknown === true ? "–" : baseFrom),
+        isDetail: hasMoves,
+      },
       { title: "LINK", value: ({ link }) => link, isDetail: !hasParallelLinks(links) },
     ],
     verbose,

@@ -1,6 +1,8 @@
 import type { Command } from "commander";
 import {
   flowPath,
+  gatewayAddressText,
+  withTraffic,
   indexFabric,
   networkVerdict,
   placementOf,
@@ -26,6 +28,7 @@ import { withClient } from "../access/open-client.ts";
 import { requestTimeout } from "../access/request-timeout.ts";
 import type { GlobalOptions } from "../context.ts";
 import { writeDocument } from "../fabric/write-document.ts";
+import { addFabricTrafficCommands } from "./fabric-traffic.ts";
 
 interface CheckOptions extends FabricOptions {
   readonly move?: string;
@@ -96,15 +99,17 @@ export function addFabricCommands(program: Command): void {
     });
   addFabricVlanCommand(fabric);
   addFabricLoadCommand(fabric);
+  addFabricTrafficCommands(fabric);
   addFabricReportCommand(fabric);
   addFabricSourceCommands(fabric);
   addFoundCommands(fabric);
 }
 
 async function show(options: FabricOptions): Promise<void> {
-  const fabric = await openFabric(options);
+  const described = await openFabric(options);
+  const fabric = withTraffic(described);
   if (options.json === true) {
-    printJson({ ...fabric, document: writeFabricDocument(fabric) });
+    printJson({ ...fabric, document: writeFabricDocument(described) });
     return;
   }
   const ports = fabric.devices.reduce((sum, device) => sum + device.ports.length, 0);
@@ -137,7 +142,7 @@ const vmsAt = (fabric: Fabric, device: string): number =>
 const gatewaysIn = (fabric: Fabric, segment: string): string =>
   fabric.gateways
     .filter((gateway) => gateway.segment === segment)
-    .map((gateway) => `${gateway.address} (${gateway.kind})`)
+    .map((gateway) => `${gatewayAddressText(gateway)} (${gateway.kind})`)
     .join(", ") || "–";
 
 async function check(options: CheckOptions): Promise<void> {
@@ -159,7 +164,7 @@ async function check(options: CheckOptions): Promise<void> {
 }
 
 async function path(from: string, to: string, options: PathOptions): Promise<void> {
-  const fabric = await openFabric(options);
+  const fabric = withTraffic(await openFabric(options));
   const index = indexFabric(fabric);
   const flow: Flow = {
     name: `${from} to ${to}`,

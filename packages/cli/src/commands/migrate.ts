@@ -16,6 +16,7 @@ import { choiceText } from "../output/choice-text.ts";
 import { cheaperLine, checkLines, predictionLines, readyText, reportText, shortId } from "../output/text.ts";
 import { addMoveOptions, moveOptionsOf } from "./move-options.ts";
 import type { MoveOptionTexts } from "./move-options.ts";
+import { effectLines } from "../output/traffic-text.ts";
 
 interface MigrateOptions extends GlobalOptions, MoveOptionTexts {
   readonly to?: string;
@@ -124,6 +125,7 @@ function previewText(preview: MovePreview, verbose: boolean): string {
     ...(checks.length === 0 ? [] : [checkLines(checks, verbose)]),
     ...(predicted === null || (isRefused && !verbose) ? [] : predictionLines(predicted, verbose)),
     ...(predicted?.transport === undefined || isRefused ? [] : [`  transport: ${transportText(predicted.transport)}`]),
+    ...(isRefused ? [] : effectLines(preview.network)),
     ...(freeMemory === undefined ? [] : [`  ${freeMemoryText(freeMemory, source)}`, `    ${freeMemory.fix}`]),
     ...(cheaper === undefined ? [] : [cheaperLine(cheaper)]),
     ...(choice === undefined ? [] : [choiceText(target, choice, verbose || isRefused)]),

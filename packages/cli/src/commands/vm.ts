@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { firstPlaceOf, targetsOf, withFabric } from "@trunkline/scheduler";
 import { isInStandby, storageLockOf, TrunklineError, vmsNamed, withoutMigrationCopies } from "@trunkline/model";
-import type { Slowdown, Snapshot, VmDetails, VmObservation, VmPlacement } from "@trunkline/model";
+import type { Slowdown, Snapshot, VmDetails, VmObservation, VmPlacement, VmTraffic } from "@trunkline/model";
 import { withClient } from "../access/open-client.ts";
 import type { Access } from "../access/open-client.ts";
 import { freshSnapshot } from "../access/fresh-snapshot.ts";
@@ -18,6 +18,7 @@ import { addVmDefinitionCommand } from "./vm-definition.ts";
 import { addVmPowerCommands } from "./vm-power.ts";
 import { objectAlarms, withAlarms } from "../access/object-alarms.ts";
 import { titledVerdict } from "../output/verdict-text.ts";
+import { peersText } from "../output/traffic-text.ts";
 
 export function addVmCommands(program: Command): void {
   const vm = program.command("vm").description("virtual machines: list, migrate, start, stop");
@@ -149,26 +150,28 @@ async function list(options: GlobalOptions): Promise<void> {
 }
 
 async function show(wanted: string, options: GlobalOptions): Promise<void> {
-  const { found, alarms, slowdowns, ...facts } = await withClient(options, { acts: false }, async (access) => {
+  const { found, alarms, slowdowns, traffic, ...facts } = await withClient(options, { acts: false }, async (access) => {
     const copies = vmsNamed((await freshSnapshot(access)).vms, wanted);
-    const [details, placement, own, causes] = await Promise.all([
+    const [details, placement, own, causes, peers] = await Promise.all([
       detailsOf(access, copies[0]),
       lastPlacement(access, copies[0]),
       objectAlarms(access, copies),
       slowdownsOf(access, copies[0]),
+      trafficOf(access, copies[0]),
     ]);
-    return { found: copies, details, placement, alarms: own, slowdowns: causes };
+    return { found: copies, details, placement, alarms: own, slowdowns: causes, traffic: peers };
   });
   if (found.length === 0) throw new TrunklineError("vm.unknown", `no reachable host has a VM "${wanted}"`);
   if (options.json === true) {
     const disks = facts.details?.disks.map((disk) => ({ target: disk.target, ...storageLockOf(disk) })) ?? null;
-    printJson({ vm: found[0], copies: found, disks, placement: facts.placement, alarms, slowdowns });
+    printJson({ vm: found[0], copies: found, disks, placement: facts.placement, alarms, slowdowns, traffic });
     return;
   }
   const texts = found.map((vm, at) =>
     vmText(vm, at === 0 ? facts : { details: null, placement: null }, options.verbose),
   );
-  printText(withAlarms([...texts, slowdowns?.map(titledVerdict).join("\n")].filter(Boolean).join("\n\n"), alarms));
+  const parts = [...texts, slowdowns?.map(titledVerdict).join("\n"), traffic && peersText(traffic, options.verbose)];
+  printText(withAlarms(parts.filter(Boolean).join("\n\n"), alarms));
 }
 
 /** Only a running controller has the two readings that CPU figures need. */
@@ -179,6 +182,11 @@ async function slowdownsOf(
   if (vm === undefined || isEmbedded) return null;
   const call = client.call("vms.slowdowns", { params: { id: vm.id } }, { signal: requestTimeout() });
   return (await call.catch(() => undefined))?.items ?? null;
+}
+
+async function trafficOf({ client }: Access, vm: VmObservation | undefined): Promise<VmTraffic | null> {
+  if (vm === undefined || vm.power === "shutoff") return null;
+  return await client.call("vms.traffic", { params: { id: vm.id } }, { signal: requestTimeout() }).catch(() => null);
 }
 
 async function lastPlacement({ client }: Access, vm: VmObservation | undefined): Promise<VmPlacement | null> {

@@ -1,4 +1,4 @@
-import { countText, table } from "@trunkline/model";
+import { countText, effectText, table } from "@trunkline/model";
 import type { BalancePlan, FirstPlace, HostObservation, HostPressure, VmTarget, VmTargets } from "@trunkline/model";
 import { percent, roughly } from "./units.ts";
 
@@ -28,7 +28,7 @@ export function balanceText(plan: BalancePlan, verbose = false): string {
 }
 
 export function movesText({ moves }: BalancePlan): readonly string[] {
-  return moves.flatMap(({ name, source, target, gain, cost, mends, level, predicted, reason }) => {
+  return moves.flatMap(({ name, source, target, gain, cost, mends, level, predicted, reason, effect }) => {
     const gains = [
       ...(mends.length === 0 || gain !== 0 ? [`${points(gain)} points`] : []),
       ...mends.map((rule) => `rule ${rule}`),
@@ -36,6 +36,7 @@ export function movesText({ moves }: BalancePlan): readonly string[] {
     return [
       `  ${name} from ${source} to ${target}: gains ${gains.join(" and ")} (level ${level}), costs ${points(cost)}, takes ${roughly(predicted.totalMs)}`,
       `      ${reason}`,
+      ...(effect === undefined ? [] : [`      ${effectText(effect)}`]),
     ];
   });
 }

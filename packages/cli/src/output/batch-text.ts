@@ -3,6 +3,7 @@ import { countText } from "@trunkline/model";
 import type { Batch, BatchPlan, BatchStep, CheckResult, PlannedStep } from "@trunkline/model";
 import { checkLines, findingLines, shortId, unknownLines, withoutFix } from "./text.ts";
 import { roughly } from "./units.ts";
+import { busiestLinkLines } from "./traffic-text.ts";
 
 /** Lists blockers right after the result, because they need action. */
 export function batchPlanText(plan: BatchPlan, verbose = false): string {
@@ -22,7 +23,12 @@ export function batchPlanText(plan: BatchPlan, verbose = false): string {
     }
   }
   for (const vm of stays) lines.push(`  stays    ${vm.name}: ${vm.why}`);
-  return [...lines, ...networkCheckLines(network, verbose), ...unknownLines(unknowns)].join("\n");
+  return [
+    ...lines,
+    ...busiestLinkLines(plan.links),
+    ...networkCheckLines(network, verbose),
+    ...unknownLines(unknowns),
+  ].join("\n");
 }
 
 /** Effects of several migrations on the network. Only verbose output repeats a kind of warning. */

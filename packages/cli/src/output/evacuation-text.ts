@@ -7,6 +7,7 @@ import { batchLines, batchText, networkCheckLines, vmStateText } from "./batch-t
 import { progressText } from "./progress-bar.ts";
 import { unknownLines } from "./text.ts";
 import { roughly, size } from "./units.ts";
+import { busiestLinkLines } from "./traffic-text.ts";
 
 /** Lists blockers right after the result, because they need action. */
 export function planText(plan: EvacuationPlan, verbose = false): string {
@@ -20,7 +21,12 @@ export function planText(plan: EvacuationPlan, verbose = false): string {
     lines.push(`  wave ${at + 1}`, ...wave.map((move) => `    ${moveText(move)}${verbose ? ` (${move.reason})` : ""}`));
   if (count > 0) lines.push("  the targets are chosen for the present load, and may still change");
   for (const vm of stays) lines.push(`  stays    ${vm.name}: ${vm.why}`, ...optionLines(vm));
-  return [...lines, ...networkCheckLines(network, verbose), ...unknownLines(unknowns)].join("\n");
+  return [
+    ...lines,
+    ...busiestLinkLines(plan.links),
+    ...networkCheckLines(network, verbose),
+    ...unknownLines(unknowns),
+  ].join("\n");
 }
 
 const moveText = (move: PlannedMove): string =>

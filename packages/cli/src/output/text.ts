@@ -13,6 +13,7 @@ import type {
   Unknown,
 } from "@trunkline/model";
 import { duration, factLines, percent, roughly, size } from "./units.ts";
+import { effectLines } from "./traffic-text.ts";
 
 const marks: Readonly<Record<Severity, string>> = {
   pass: pc.green("pass   "),
@@ -121,6 +122,7 @@ export function reportText(report: MoveReport, verbose = false): string {
     ...cutOffLines(report),
     ...(isRefused ? [checkLines(checks, false)] : failure === null ? [] : [`  ${failure.message}`]),
     ...figureLines(report, verbose),
+    ...(outcome === "completed" ? effectLines(network) : []),
     ...(verbose && network !== undefined ? networkLines(network) : []),
     ...(evidence.length === 0 ? [] : verificationLines(report, verbose)),
     ...(!verbose && wasRecorded(report)

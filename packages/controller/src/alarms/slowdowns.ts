@@ -1,5 +1,5 @@
 /** Answers "why is this VM slow?" from its CPU figures, its disks, its host and the path to its gateways. */
-import { gatewayChoice, gatewayDetour, gatewaysOfNic } from "@trunkline/fabric";
+import { gatewayChoice, gatewayDetour, gatewaysOfNic, measuredTromboneOf } from "@trunkline/fabric";
 import type { FabricIndex } from "@trunkline/fabric";
 import {
   TrunklineError,
@@ -106,8 +106,10 @@ function hostLoad(host: HostObservation): Verdict {
 }
 
 function detour(index: FabricIndex | undefined, { name, host }: VmObservation): Verdict {
+  const trombone = index && measuredTromboneOf(index, name);
+  if (trombone !== undefined) return badVerdict(trombone);
   const site = index?.siteOf(host);
-  if (index === undefined || site === undefined) return notChecked("no fabric document names the site of the host");
+  if (index === undefined || site === undefined) return notChecked("the site of the host is not set");
   const uses = (index.endpoint(name)?.nics ?? []).flatMap((nic) =>
     gatewaysOfNic(index, nic).map((gateway) => ({ nic, gateway })),
   );

@@ -2,7 +2,8 @@ import { setImmediate as turn } from "node:timers/promises";
 import { loadGrains } from "@trunkline/model";
 import type { HostName, LoadSample, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import type { LoadAverage, LoadHistory, LoadSubject } from "@trunkline/ports";
-import { hostSampleOf } from "./load-record.ts";
+import { hostSampleOf, linkSampleOf } from "./load-record.ts";
+import { linkId } from "@trunkline/fabric";
 
 const limits = {
   vmsPerTurn: 2_000,
@@ -16,6 +17,7 @@ export class LoadAverages {
   readonly #onFailure: (error: unknown) => void;
   readonly #hosts = new Map<HostName, Sums>();
   readonly #vms = new Map<VmId, Sums>();
+  readonly #links = new Map<string, Sums>();
   #startMs: number | undefined;
 
   constructor(history: LoadHistory, onFailure: (error: unknown) => void) {
@@ -36,6 +38,8 @@ export class LoadAverages {
       byHost.get(vm.host)?.push(vm);
       if (vm.power === "running" && !vm.isLastSeen) count(this.#vms, vm.id, vmFigures(vm));
     }
+    for (const link of snapshot.links ?? [])
+      if (link.measured !== undefined) count(this.#links, linkId(link), linkSampleOf(snapshot.takenAt, link));
     for (const host of snapshot.hosts)
       count(this.#hosts, host.name, hostSampleOf(snapshot.takenAt, host, byHost.get(host.name) ?? []));
   }
@@ -44,7 +48,9 @@ export class LoadAverages {
     const averages = [
       ...[...this.#hosts].map(([host, sums]) => averageOf({ host }, sums)),
       ...[...this.#vms].map(([vm, sums]) => averageOf({ vm }, sums)),
+      ...[...this.#links].map(([link, sums]) => averageOf({ link }, sums)),
     ];
+    this.#links.clear();
     this.#hosts.clear();
     this.#vms.clear();
     try {

@@ -1,7 +1,16 @@
 import { grouped } from "@trunkline/model";
-import type { HostName, HostObservation, LoadSample, Snapshot, VmObservation, VmId } from "@trunkline/model";
+import type {
+  HostName,
+  HostObservation,
+  LoadSample,
+  NetworkLink,
+  Snapshot,
+  VmObservation,
+  VmId,
+} from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
 import { hostLimits } from "./limits.ts";
+import { endName, linkId } from "@trunkline/fabric";
 
 /** Values per VM: processor, memory, received, sent. NaN means unknown. */
 const width = 4;
@@ -70,6 +79,8 @@ export class LoadRecord {
   readonly vms = new VmLoads();
   readonly #samples = new Map<HostName, LoadSample[]>();
 
+  #links = new Map<string, readonly LoadSample[]>();
+
   async watch(clock: Clock, snapshot: () => Snapshot, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       this.add(snapshot());
@@ -77,7 +88,13 @@ export class LoadRecord {
     }
   }
 
-  add({ takenAt, hosts, vms }: Snapshot): void {
+  add({ takenAt, hosts, vms, links = [] }: Snapshot): void {
+    this.#links = new Map(
+      links.map((link) => [
+        linkId(link),
+        [...this.ofLink(linkId(link)), linkSampleOf(takenAt, link)].slice(-hostLimits.loadSamples),
+      ]),
+    );
     this.vms.add({ takenAt, vms });
     const byHost = grouped(vms, ({ host }) => host);
     for (const host of hosts) {
@@ -93,6 +110,17 @@ export class LoadRecord {
   of(host: HostName): readonly LoadSample[] {
     return this.#samples.get(host) ?? [];
   }
+
+  ofLink(link: string): readonly LoadSample[] {
+    return this.#links.get(link) ?? [];
+  }
+}
+
+/** `txBps` leaves the end that the link's ID names first, because either end may report the link. */
+export function linkSampleOf(at: string, { a, b, measured }: NetworkLink): LoadSample {
+  const { fromABps = null, fromBBps = null } = measured ?? {};
+  const [txBps, rxBps] = endName(a) < endName(b) ? [fromABps, fromBBps] : [fromBBps, fromABps];
+  return { at, cpuRatio: null, memoryRatio: null, rxBps, txBps };
 }
 
 export function hostSampleOf(

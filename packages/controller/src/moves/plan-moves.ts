@@ -1,7 +1,7 @@
 /** Plans the moves of a batch or an evacuation with the checks of the hosts that they involve. Changes nothing. */
 import { batchImpact, isLeftToManager, planLinks } from "@trunkline/migration";
 import type { ScheduledMove } from "@trunkline/migration";
-import { unknownsOf } from "@trunkline/model";
+import { holdsMemory, unknownsOf } from "@trunkline/model";
 import type { BatchPlan, MoveOptions, MoveOrigin, Snapshot } from "@trunkline/model";
 import type { Arrival, PlacementQuestion, VerdictOf } from "@trunkline/scheduler";
 import { clusterOfHost } from "@trunkline/ports";
@@ -40,6 +40,12 @@ export async function planMoves<Plan>(
   const network = batchImpact(fabric, moves).filter((check) => !isManaged || !isLeftToManager(check));
   // Nobody reads the plans of the automation.
   const isRead = origin === "operator" || origin === "evacuation";
-  const links = isRead ? planLinks(fabric, snapshot.vms, moves) : undefined;
+  const sources = new Map(isRead ? snapshot.vms.filter(holdsMemory).map(({ id, host }) => [id, host]) : []);
+  const links = isRead
+    ? planLinks(
+        fabric,
+        moves.map((move) => ({ ...move, source: sources.get(move.vm) })),
+      )
+    : undefined;
   return { ...plan, network, links, unknowns: unknownsOf(judged) };
 }

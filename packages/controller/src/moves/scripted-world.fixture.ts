@@ -286,6 +286,7 @@ const emptyJournal = {
   addMove: async () => undefined,
   amend: async () => undefined,
   pageMoves: async () => [],
+  addEffect: async () => undefined,
   addReport: async () => undefined,
   listMoves: async () => [],
   findMove: async () => undefined,

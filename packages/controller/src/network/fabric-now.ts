@@ -1,5 +1,5 @@
 /**
- * Merges the fabric document, the inventory, the data of switches and hosts, and the current hosts of VMs. Pure.
+ * Merges the fabric document, the inventory, the data of switches and hosts, the hosts of VMs and their traffic. Pure.
  *
  * Data from a switch takes precedence for its ports. Everything that cannot be queried comes from the document, such as
  * sites and gateways. Without a document, the inventory's hosts, switches and links form the fabric.
@@ -16,11 +16,11 @@ import type { FabricReading } from "./read-fabric.ts";
 import type { HostReadings } from "./read-hosts.ts";
 import { placedNics } from "./vm-endpoints.ts";
 import type { PlacedNic } from "./vm-endpoints.ts";
+import { withLearned } from "./measurements.ts";
+import type { Counters } from "./measurements.ts";
 
-/** Current host of each VM by name, and the measured load of links. */
-export interface Placements extends Pick<ReadonlyMap<string, string>, "get"> {
-  readonly loadOf?: LoadOfLink | undefined;
-}
+/** Current host of each VM by name, and the measured traffic of links and VMs. */
+export interface Placements extends Pick<ReadonlyMap<string, string>, "get">, Counters {}
 
 export interface FabricParts {
   readonly document: Fabric | undefined;
@@ -56,7 +56,11 @@ export function fabricNow(parts: FabricParts): Fabric {
     return host === undefined || host === endpoint.device ? endpoint : movedTo(endpoint, host);
   });
   const endpoints = vms.length === 0 ? placed : withDescribed(placed, described, devices, segments);
-  return withManagedClusters({ ...document, devices: withMigrationInterfaces, links, segments, endpoints }, parts);
+  const fabric = withManagedClusters(
+    { ...document, devices: withMigrationInterfaces, links, segments, endpoints },
+    parts,
+  );
+  return withLearned(fabric, reading.learned ?? {}, placements, vms);
 }
 
 /** A VM that was just read from libvirt takes precedence over a managed VM with the same name. */
@@ -76,7 +80,12 @@ export function placementsOf(snapshot: Snapshot): Placements {
     const running = snapshot.vms.filter((vm) => vm.power === "running" && !vm.isLastSeen);
     const hosts = new Map<string, string>(running.map((vm) => [vm.name, vm.host]));
     const loads = new Map(snapshot.links?.map((link) => [linkId(link), link.measured]));
-    placements = { get: (vm) => hosts.get(vm), loadOf: (link) => loads.get(linkId(link)) };
+    const vms = running.map(({ name, host, txBps, rxBps }) => ({
+      name,
+      host,
+      rates: txBps === null || rxBps === null ? null : { sentBps: txBps, receivedBps: rxBps },
+    }));
+    placements = { vms, get: (vm) => hosts.get(vm), loadOf: (link) => loads.get(linkId(link)) };
     knownPlacements.set(snapshot, placements);
   }
   return placements;

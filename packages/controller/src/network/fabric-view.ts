@@ -7,7 +7,7 @@
  *   that could not be undone.
  */
 import { hasTrafficRoutes } from "@trunkline/scheduler";
-import { isSamePortVlans, withManagedCluster } from "@trunkline/fabric";
+import { emptyFabric, isSamePortVlans, withManagedCluster } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
 import { countText, grouped, isInStandby, messageOf, TrunklineError } from "@trunkline/model";
 import type { Snapshot, SwitchStatus, ManagerReading } from "@trunkline/model";
@@ -29,12 +29,15 @@ import { readFabric } from "./read-fabric.ts";
 import { readLinuxHosts } from "./read-hosts.ts";
 import { VmDescriptions } from "./vm-descriptions.ts";
 import { sharedLimits } from "@trunkline/ports";
+import { learnedOf } from "./last-readings.ts";
 
 const limits = {
   /** Maximum age of the reading on which alarms are based. */
   healthMs: 30_000,
   /** Largest cluster whose hosts are read for alarms. Each reading runs a command on every host. */
   healthHosts: 64,
+  /** Interval at which the hosts of a larger cluster are read while traffic is measured. */
+  wholeMs: 600_000,
 } as const;
 
 export interface FabricAccessOptions {
@@ -54,6 +57,7 @@ export class FabricAccess implements FabricPlane {
 
   readonly #vms: VmDescriptions;
   #recent: RecentReading | undefined;
+  #whole: { readonly atMs: number; readonly fabric: Fabric } | undefined;
 
   constructor(options: FabricAccessOptions) {
     this.#options = options;
@@ -76,10 +80,27 @@ export class FabricAccess implements FabricPlane {
 
   /** Returns a recent fabric with the VMs' NICs, or undefined if it would say nothing about the routes of their traffic. */
   async withRoutes(): Promise<Fabric | undefined> {
-    const document = await this.#options.world.fabricDocument();
-    return document !== undefined && hasTrafficRoutes(document)
-      ? (await this.#readRecently().reading).fabric
-      : undefined;
+    const { world } = this.#options;
+    const { traffic, settings } = learnedOf(world);
+    const isLearned = traffic !== undefined || (settings?.sites.length ?? 0) > 0;
+    if (!isLearned && !hasTrafficRoutes((await world.fabricDocument()) ?? emptyFabric)) return undefined;
+    return (await this.#readRecently().reading).fabric;
+  }
+
+  /** Returns a fabric with the VMs' NICs. In a large cluster, it may be some minutes old. */
+  async withVms(): Promise<Fabric> {
+    const { clock, inventory } = this.#options.world;
+    if (inventory.hosts.length <= limits.healthHosts) return (await this.#readRecently().reading).fabric;
+    if (this.#whole === undefined || clock.nowMs() - this.#whole.atMs >= limits.wholeMs) {
+      const { fabric } = await this.#readAll(false, clock.deadline(limits.wholeMs));
+      this.#whole = { atMs: clock.nowMs(), fabric };
+    }
+    return this.#whole.fabric;
+  }
+
+  /** Makes the next question read the network again, because new samples have arrived. */
+  outdate(): void {
+    if (this.#options.world.inventory.hosts.length <= limits.healthHosts) this.#recent = undefined;
   }
 
   #readRecently(): RecentReading {

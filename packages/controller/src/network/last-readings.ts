@@ -5,8 +5,9 @@
 import { endName } from "@trunkline/fabric";
 import type { FabricDevice, FabricPort, Link } from "@trunkline/fabric";
 import type { EarlierChecks, Known } from "@trunkline/migration";
-import type { ManagedHost, ManagedHostNetwork, SwitchStatus } from "@trunkline/model";
+import type { ManagedHost, ManagedHostNetwork, SwitchStatus, TrafficHistory } from "@trunkline/model";
 import type { DeviceReading, HostLink, Store, World } from "@trunkline/ports";
+import type { Learned } from "./measurements.ts";
 
 const limits = {
   /** Number of VMs whose blocks are kept for each host. */
@@ -21,6 +22,15 @@ function readingsOf(world: World): Map<string, DeviceReading> {
   return last;
 }
 
+const learned = new WeakMap<object, Learned>();
+
+/** Returns the settings and measurements that every fabric of this world contains. */
+export const learnedOf = (world: World): Learned => learned.get(readingsOf(world)) ?? {};
+
+export function learn(world: World, news: Learned): void {
+  learned.set(readingsOf(world), { ...learnedOf(world), ...news });
+}
+
 /** Makes `view`, a wrapper of `world`, use the same readings. */
 export function withReadingsOf(world: World, view: World): World {
   readings.set(view, readingsOf(world));
@@ -32,6 +42,7 @@ export class StoredReadings {
   readonly #last: Map<string, DeviceReading>;
   readonly #world: World;
   readonly #store: Store;
+  readonly #compared = new WeakSet<DeviceReading>();
   readonly #written = new Map<string, string>();
 
   constructor(world: World, store: Store) {
@@ -67,9 +78,10 @@ export class StoredReadings {
   async save(): Promise<void> {
     if (this.#store.journal.readOnly) return;
     for (const [device, reading] of this.#last) {
+      if (this.#compared.has(reading)) continue;
       const text = JSON.stringify(reading);
-      if (this.#written.get(device) === text) continue;
-      await this.#store.intents.putDeviceReading(reading);
+      if (this.#written.get(device) !== text) await this.#store.intents.putDeviceReading(reading);
+      this.#compared.add(reading);
       this.#written.set(device, text);
     }
   }
@@ -140,4 +152,13 @@ export function recordBlocks(world: World, host: string, vm: string, found: Earl
   if (found.checks.length === 0 && (before?.checks.length ?? 0) === 0) return;
   const blocks = Object.fromEntries([...Object.entries(others), [vm, found] as const].slice(-limits.blockedVms));
   last.set(host, { ...last.get(host), device: host, blocks });
+}
+
+export const recordedTraffic = (world: World): readonly TrafficHistory[] =>
+  [...readingsOf(world).values()].flatMap(({ traffic = [] }) => traffic);
+
+export function recordTraffic(world: World, host: string, traffic: readonly TrafficHistory[]): void {
+  const last = readingsOf(world);
+  if (traffic.length > 0 || last.get(host)?.traffic !== undefined)
+    last.set(host, { ...last.get(host), device: host, traffic });
 }

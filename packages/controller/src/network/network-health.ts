@@ -1,4 +1,4 @@
-import { checkFabric, indexFabric, networkVerdict } from "@trunkline/fabric";
+import { checkFabric, indexFabric, networkVerdict, trafficIndex } from "@trunkline/fabric";
 import { messageOf, notChecked } from "@trunkline/model";
 import type { FabricAnswer, NetworkHealth } from "../plane/control-plane.ts";
 
@@ -24,7 +24,7 @@ export async function healthOf(reading: Promise<NetworkReading>): Promise<Networ
           ? notChecked("the hosts of a large cluster are checked only on request: trunkline fabric check")
           : verdict,
       findings: checkFabric(index),
-      index,
+      index: trafficIndex(index),
       gaps: [...[...gaps].map(([subject, why]) => ({ subject, why })), ...document],
     };
   } catch (error) {

@@ -4,24 +4,31 @@
  */
 import type { Fabric } from "@trunkline/fabric";
 import { networkLinks } from "@trunkline/fabric";
-import type { NetworkLink } from "@trunkline/model";
+import type { NetworkLink, Snapshot } from "@trunkline/model";
 import type { Store, World } from "@trunkline/ports";
 import { repeat, unlessAborted } from "@trunkline/ports";
 import { fabricNow } from "./fabric-now.ts";
-import { StoredReadings } from "./last-readings.ts";
+import { learn, StoredReadings } from "./last-readings.ts";
 import { PortMeter } from "./port-loads.ts";
 import { readFabric } from "./read-fabric.ts";
 import { tryRead } from "../concurrency/try-read.ts";
+import { Signal } from "../concurrency/signal.ts";
+import { lastNetworkOf, networkOfHost } from "../discovery/known-networks.ts";
+import { hostCards } from "./measurements.ts";
 
 const limits = {
   networkCycleMs: 15_000,
   networkPollMs: 20_000,
   /** Timeout of the first reading. Until then, only the inventory's links are known. */
   networkFirstMs: 2_000,
+  /** Interval at which new hosts are asked for their cards. `networkOfHost` asks known hosts less often. */
+  cardsMs: 30_000,
 } as const;
 
 export class NetworkLoop {
   readonly readings: StoredReadings;
+  /** Emits the links after each regular reading. */
+  readonly observed = new Signal<readonly NetworkLink[]>();
   readonly #world: World;
   readonly #meter: PortMeter;
   readonly #abortController = new AbortController();
@@ -45,12 +52,19 @@ export class NetworkLoop {
     await this.#observe(limits.networkFirstMs);
   }
 
-  start(): void {
+  start(snapshot: () => Snapshot): void {
     const cycle = async (): Promise<void> => {
       await this.#observe(limits.networkPollMs);
+      this.observed.emit(this.#links ?? []);
       await this.readings.prune();
       await this.readings.save();
     };
+    void repeat(async () => await this.#readCards(snapshot()), {
+      clock: this.#world.clock,
+      signal: this.#abortController.signal,
+      pauseMs: limits.cardsMs,
+      onError: () => undefined,
+    });
     this.#cycles ??= repeat(cycle, {
       clock: this.#world.clock,
       signal: this.#abortController.signal,
@@ -84,6 +98,29 @@ export class NetworkLoop {
       placements: { get: () => undefined, loadOf },
     });
     this.#links = networkLinks(fabric);
+  }
+
+  /** Omits hosts whose cables and migration network the inventory describes. */
+  async #readCards(snapshot: Snapshot): Promise<void> {
+    const up = new Set(snapshot.hosts.flatMap(({ name, reach }) => (reach.kind === "up" ? [name] : [])));
+    const world = this.#world;
+    const cabled = new Set(world.inventory.links.flatMap(({ a, b }) => [a.device, b.device]));
+    const asked = world.inventory.hosts.filter(
+      ({ name, migration }) => !cabled.has(name) || migration?.vlan === undefined,
+    );
+    const hosts = await Promise.all(
+      asked.map(async (host) => {
+        if (up.has(host.name))
+          await networkOfHost(
+            world,
+            host.name,
+            AbortSignal.any([this.#abortController.signal, world.clock.deadline(limits.networkPollMs)]),
+          );
+        const network = lastNetworkOf(world, host.name);
+        return network === undefined ? [] : [{ host, network }];
+      }),
+    );
+    learn(world, { cards: hostCards(hosts.flat()) });
   }
 
   /** Never rejects. */

@@ -13,6 +13,7 @@ import { loadsBetween } from "@trunkline/ports";
 interface DeviceLoads {
   readonly device: string;
   readonly at: string;
+  readonly since?: string | undefined;
   readonly loads: readonly PortLoad[];
 }
 
@@ -42,8 +43,10 @@ export class PortMeter {
         return reader && (await this.#count(name, async () => await reader.counters(signal)));
       }),
       ...(world.physicalSwitches?.() ?? []).map(async (device): Promise<DeviceLoads | undefined> => {
-        const { name, readAt, loads } = await device.status(signal);
-        return readAt === null || switched.has(name) ? undefined : { device: name, at: readAt, loads };
+        const { name, readAt, loads, loadsSince } = await device.status(signal);
+        return readAt === null || switched.has(name)
+          ? undefined
+          : { device: name, at: readAt, since: loadsSince, loads };
       }),
     ]);
     return loadOfLink(found.flatMap((one) => one ?? []));
@@ -54,9 +57,9 @@ export class PortMeter {
     const before = this.#counted.get(device);
     this.#counted.delete(device);
     try {
-      const now = { counters: await ask(), atMs: clock.nowMs() };
+      const now = { counters: await ask(), atMs: clock.nowMs(), at: clock.timestamp() };
       this.#counted.set(device, now);
-      return before && { device, at: clock.timestamp(), loads: loadsBetween(before, now) };
+      return before && { device, at: now.at, since: before.at, loads: loadsBetween(before, now) };
     } catch {
       return undefined;
     }
@@ -66,23 +69,30 @@ export class PortMeter {
 /** If both ends measure the same direction, the later reading counts. */
 export function loadOfLink(devices: readonly DeviceLoads[]): LoadOfLink {
   const ports = new Map(
-    devices.flatMap(({ device, at, loads }) =>
-      loads.map((load) => [endKey({ device, port: load.port }), { ...load, at }] as const),
+    devices.flatMap(({ device, at, since, loads }) =>
+      loads.map((load) => [endKey({ device, port: load.port }), { ...load, at, since }] as const),
     ),
   );
   const lossOf = (end: PortRef): LossRatios => ports.get(endKey(end)) ?? {};
-  const direction = (from: PortRef, to: PortRef): { readonly bps: number; readonly at: string } | undefined => {
+  const direction = (from: PortRef, to: PortRef) => {
     const [sender, receiver] = [ports.get(endKey(from)), ports.get(endKey(to))];
     if (sender !== undefined && (receiver === undefined || receiver.at <= sender.at))
-      return { bps: sender.sentBps, at: sender.at };
-    return receiver && { bps: receiver.receivedBps, at: receiver.at };
+      return { ...sender, bps: sender.sentBps };
+    return receiver && { ...receiver, bps: receiver.receivedBps };
   };
   return ({ a, b }) => {
     const [there, back] = [direction(a, b), direction(b, a)];
     const [measuredAt] = [there, back].flatMap((one) => one?.at ?? []).toSorted();
+    const [since] = [there, back].flatMap((one) => one?.since ?? []).toSorted();
     return measuredAt === undefined
       ? undefined
-      : { fromABps: there?.bps ?? null, fromBBps: back?.bps ?? null, measuredAt, ...worse(lossOf(a), lossOf(b)) };
+      : {
+          fromABps: there?.bps ?? null,
+          fromBBps: back?.bps ?? null,
+          measuredAt,
+          since,
+          ...worse(lossOf(a), lossOf(b)),
+        };
   };
 }
 

@@ -7,7 +7,8 @@ import type { SwitchBridge, VirtualSwitch, World } from "@trunkline/ports";
 import { foundLinks, physicalDevice } from "./physical-fabric.ts";
 import type { PhysicalDevice } from "./physical-fabric.ts";
 import { controllerLimits } from "../limits.ts";
-import { recordCables, recordPorts } from "./last-readings.ts";
+import { learnedOf, recordCables, recordPorts } from "./last-readings.ts";
+import type { Learned } from "./measurements.ts";
 
 export interface FabricReading {
   readonly devices: readonly FabricDevice[];
@@ -19,6 +20,7 @@ export interface FabricReading {
   readonly earlierPorts?: ReadonlyMap<string, readonly FabricPort[]>;
   /** The last readings of Proxmox VE and vCenter. */
   readonly managed?: readonly ManagerReading[];
+  readonly learned?: Learned;
 }
 
 export const emptyReading: FabricReading = {
@@ -80,7 +82,7 @@ export async function readFabric(
     );
   const earlierPorts = new Map(everything.map((device) => [device.name, recordPorts(world, device)]));
   const found = recordCables(world, statuses, foundLinks(statuses, known), known);
-  return { devices: everything, earlierPorts, found, bridges, silent, physical, managed };
+  return { devices: everything, earlierPorts, found, bridges, silent, physical, managed, learned: learnedOf(world) };
 }
 
 /** Omits switches that are also an Open vSwitch of the inventory, which provides more data. */

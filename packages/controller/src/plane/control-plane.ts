@@ -52,7 +52,9 @@ import type {
   StandbyPreview,
   SwitchStatus,
   Verdict,
+  TrafficStatus,
   VmId,
+  VmTraffic,
   WaitReason,
   Slowdown,
 } from "@trunkline/model";
@@ -382,6 +384,11 @@ export interface FabricPlane {
   changePorts(changes: readonly PortChange[], actor: string, signal: AbortSignal): Promise<readonly PortChange[]>;
 }
 
+export interface TrafficPlane {
+  status(): TrafficStatus;
+  ofVm(vm: { readonly id: VmId; readonly name: string }): Promise<VmTraffic>;
+}
+
 export interface AutomationPlane {
   current(): Automation;
   pause(reason: string, actor: string): Promise<Automation>;
@@ -391,6 +398,8 @@ export interface AutomationPlane {
 /** Samples of the last hour, oldest first. */
 export interface LoadPlane {
   of(host: HostName): readonly LoadSample[];
+  /** `txBps` leaves the end that the ID names first. */
+  ofLink(link: string): readonly LoadSample[];
   readonly vms: { of(vm: VmId): readonly LoadSample[] };
 }
 
@@ -433,6 +442,7 @@ export interface ControlPlane {
   readonly failover: FailoverPlane;
   readonly updates: UpdatePlane;
   readonly fabric: FabricPlane;
+  readonly traffic: TrafficPlane;
   readonly storage: StoragePlane;
   readonly automation: AutomationPlane;
   readonly managers: ManagerPlane;

@@ -46,6 +46,8 @@ import { trunkSymmetry } from "./trunk-symmetry.ts";
 import { undefinedVlanState } from "./undefined-vlan.ts";
 import { vlanPathMoves, vlanPathState } from "./vlan-path.ts";
 import { vlanSprawl } from "./vlan-sprawl.ts";
+import { trafficIndex } from "../measured/with-traffic.ts";
+import { measuredTrombones, newTrombones } from "./traffic-peers.ts";
 
 type StateRule = (index: FabricIndex) => readonly Finding[];
 type MoveRule = (index: FabricIndex, situation: MoveSituation) => readonly Finding[];
@@ -54,7 +56,8 @@ const stateRules: readonly StateRule[] = [
   vlanPathState,
   portGroupState,
   clusterVlans,
-  tromboneState,
+  (index) => tromboneState(trafficIndex(index)),
+  (index) => measuredTrombones(trafficIndex(index)),
   statefulAsymmetryState,
   mtuPathState,
   gatewayAtTargetState,
@@ -79,20 +82,19 @@ const moveRules: readonly MoveRule[] = [
   unknownMoves,
   vlanPathMoves,
   portGroupMoves,
-  tromboneMoves,
-  moveBandwidth,
   statefulAsymmetryMoves,
   mtuPathMoves,
   gatewayAtTargetMoves,
   moveLimits,
   moveNetworkMoves,
-  chattyPeers,
-  batchOrder,
   announceMoves,
   singlePointMoves,
   storageTraffic,
   onThePath,
 ];
+
+/** The rules that also use measured traffic. None of them blocks. */
+const trafficRules: readonly MoveRule[] = [tromboneMoves, newTrombones, moveBandwidth, chattyPeers, batchOrder];
 
 const checks = memoTable<readonly Finding[]>("findings about the fabric");
 
@@ -118,11 +120,16 @@ export function checkMoves(
   moves: readonly PlannedMove[],
   options: FindingOptions = {},
 ): readonly Finding[] {
-  const situation = situationOf(index, moves, options);
-  return withProvenFixes(
-    index,
-    inOrder(moveRules.flatMap((rule) => rule(index, situation)).map((finding) => withAssumedLinks(index, finding))),
-  );
+  const isJudged = ({ endpoint }: PlannedMove): boolean =>
+    options.skipsUndescribed !== true || index.endpoint(endpoint) !== undefined;
+  const situation = situationOf(index, moves.filter(isJudged), options);
+  const whole = trafficIndex(index);
+  const withTraffic = whole === index ? situation : situationOf(whole, moves, options);
+  const findings = [
+    ...moveRules.flatMap((rule) => rule(index, situation)),
+    ...trafficRules.flatMap((rule) => rule(whole, withTraffic)),
+  ];
+  return withProvenFixes(index, inOrder(findings.map((finding) => withAssumedLinks(index, finding))));
 }
 
 /** Returns the findings of the moves, and then the other findings of the current fabric. */

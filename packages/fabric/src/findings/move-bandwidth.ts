@@ -104,10 +104,11 @@ function memoryText(index: FabricIndex, endpoint: string): string {
 }
 
 function fullAfterwards(load: LinkLoad, utilisationRatio: number): readonly Finding[] {
-  const { base, after } = load.utilisation;
+  const { base } = load.utilisation;
   const { capacityBps } = load;
-  if (!base.known || !after.known || capacityBps === undefined) return [];
-  if (after.value < utilisationRatio || after.value <= base.value || base.value >= utilisationRatio) return [];
+  if (!base.known || capacityBps === undefined) return [];
+  const afterRatio = load.afterBps / capacityBps;
+  if (afterRatio < utilisationRatio || afterRatio <= base.value || base.value >= utilisationRatio) return [];
   return [
     {
       rule: "move-bandwidth",
@@ -117,7 +118,7 @@ function fullAfterwards(load: LinkLoad, utilisationRatio: number): readonly Find
       message: `after the migration, ${load.link} from ${load.from} needs ${rateText(load.afterBps)} of its ${rateText(capacityBps)}; before, it needs ${rateText(load.baseBps)}`,
       figures: [
         { name: "load", before: load.baseBps, after: load.afterBps, unit: "bps" },
-        { name: "utilisation", before: base.value, after: after.value, unit: "ratio" },
+        { name: "utilisation", before: base.value, after: afterRatio, unit: "ratio" },
       ],
       evidence: load.doubts,
       advice: "choose another target, or leave the VM where it is",

@@ -9,6 +9,7 @@ import type { Crossing, Path } from "../traffic-path.ts";
 import type { Finding } from "./finding.ts";
 import type { JudgedMove, MoveSituation } from "./situation.ts";
 import { countText, figureText, latencyText, listText } from "../words.ts";
+import { describedSite } from "../layer-two/vlan-domain.ts";
 
 export function moveLimits(index: FabricIndex, situation: MoveSituation): readonly Finding[] {
   return [...tooFar(index, situation), ...tooNarrow(index, situation)];
@@ -29,7 +30,7 @@ function tooFar(index: FabricIndex, { moves, policy }: MoveSituation): readonly 
     }, 0);
     const base = { rule: "move-limits", subjects: [...endpoints, source, target] } as const;
     const isLatencyMissing =
-      paths.every(({ kind }) => kind === "known") && index.siteOf(source) !== index.siteOf(target);
+      paths.every(({ kind }) => kind === "known") && describedSite(index, source) !== describedSite(index, target);
     if (roundTripUs === undefined)
       return !isLatencyMissing
         ? []
@@ -74,7 +75,8 @@ function tooNarrow(index: FabricIndex, { moves, policy }: MoveSituation): readon
     const path = memoryPath(index, source, target);
     if (path.kind !== "known") continue;
     for (const crossing of path.legs.flatMap(({ crossings }) => crossings)) {
-      if (!crossing.isBetweenSites) continue;
+      const isOnlySet = [crossing.from, crossing.to].some((end) => describedSite(index, end) !== index.siteOf(end));
+      if (!crossing.isBetweenSites || isOnlySet) continue;
       const key = `${crossing.link}\u0000${crossing.from}`;
       remembered(crossed, key, () => ({ crossing, endpoints: new Set() })).endpoints.add(endpoint.name);
     }

@@ -23,6 +23,8 @@ export interface FindingPolicy {
    * reported.
    */
   readonly movesGiveWay?: boolean;
+  /** The caller checks the VLANs of VMs that the fabric does not describe. Only their measured traffic is judged. */
+  readonly skipsUndescribed?: boolean;
   /** The moves are restarts after a failure of this host, so its other VMs do not run. */
   readonly failedHost?: string;
   /** Total rate of migrations on a link between sites that has no budget of its own. */

@@ -18,6 +18,7 @@ import { gatewaysOfNic, gatewayText, siteText } from "../gateway/nic-gateway.ts"
 import type { JudgedMove, MoveSituation } from "./situation.ts";
 import { figureText, latencyText, listText, rateText } from "../words.ts";
 import { ordered } from "./ordered.ts";
+import { gatewayAddressText } from "../measured/with-traffic.ts";
 
 interface Detour {
   readonly flow: Flow;
@@ -70,7 +71,7 @@ function gatewayFindings(index: FabricIndex, situation: MoveSituation, move: Jud
         severity: "warn",
         certainty: after.doubt === undefined ? "yes" : "unknown",
         subjects: [endpoint.name, ...after.routers, gateway.name],
-        message: `after the migration to ${siteText(index, target)}, ${endpoint.name} would reach its gateway ${gateway.address} in another site (${routers}): routed traffic crosses between sites, and twice if it returns to ${index.siteOf(target) ?? target}`,
+        message: `after the migration to ${siteText(index, target)}, ${endpoint.name} would reach its gateway ${gatewayAddressText(gateway)} in another site (${routers}): routed traffic crosses between sites, and twice if it returns to ${index.siteOf(target) ?? target}`,
         evidence: [
           `no described flow of ${endpoint.name} uses gateway ${gateway.name}, so the amount of traffic is unknown`,
           ...(after.doubt === undefined ? [] : [after.doubt]),
@@ -256,6 +257,10 @@ function localGatewayRepair(
   target: string,
   vms: string,
 ): Pick<Finding, "fix" | "advice"> {
+  if (gateway.isFound === true)
+    return {
+      advice: `let a router in ${index.siteOf(target) ?? "that site"} forward too, or leave ${vms} where it is`,
+    };
   const isLocalised = frameReach(index, gateway, "hello").barriers.length > 0;
   if (!hasMemberIn(index, gateway, target) || isLocalised || (gateway.kind !== "hsrp" && gateway.kind !== "vrrp"))
     return {

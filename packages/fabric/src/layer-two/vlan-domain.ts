@@ -31,13 +31,19 @@ export function domainAt(index: FabricIndex, vlan: number, device: string, prefe
   if (preferred?.vlanAt(device) === vlan) return preferred;
   const [segment] = index.segmentsOfVlan(vlan, device);
   if (segment !== undefined) return domainOfSegment(index, segment.name);
-  const site = index.siteOf(device);
+  const site = describedSite(index, device);
   const key = site === undefined ? `number ${vlan}` : `number ${vlan} ${site}`;
   return index.remember(numberDomains, key, () => ({
     key,
     name: site === undefined ? `VLAN ${vlan}` : `VLAN ${vlan} in ${site}`,
-    vlanAt: (other) => (index.siteOf(other) === site && index.device(other) !== undefined ? vlan : undefined),
+    vlanAt: (other) => (describedSite(index, other) === site && index.device(other) !== undefined ? vlan : undefined),
   }));
+}
+
+/** Ignores sites that only the settings name, so that setting a site changes no verdict about a healthy network. */
+export function describedSite(index: FabricIndex, device: string): string | undefined {
+  const site = index.siteOf(device);
+  return site === undefined || index.site(site)?.isFromSettings === true ? undefined : site;
 }
 
 /** Cached by site, because the number is requested for every port. */

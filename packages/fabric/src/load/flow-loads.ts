@@ -10,14 +10,18 @@ import type { FabricIndex, Placement } from "../fabric-index.ts";
 import { directionAt } from "./flow-track.ts";
 import type { FlowTrack, LostTrack, Track } from "./flow-track.ts";
 import { sharedTracks } from "./flow-tracks.ts";
-import type { TrackFinder } from "./flow-tracks.ts";
 import { trafficClasses } from "./host-shaping.ts";
 import { linkTable } from "./link-table.ts";
 import type { LinkTable } from "./link-table.ts";
 import type { Paths } from "./paths.ts";
+import type { Rates } from "@trunkline/model";
+import { addedRates, noRates } from "../measured/measured-flows.ts";
+import { measuredVm } from "../measured/with-traffic.ts";
+import { leavingRates, noticeableBps, onUplinks } from "./vm-uplinks.ts";
 
 export interface FlowLoads {
-  readonly isMeasured: boolean;
+  /** The directions whose load comes from counters of ports or VMs. */
+  readonly measured?: ReadonlySet<number>;
   readonly bps: Float64Array;
   /** Load of the described flows alone. Absent if `bps` contains no measurements. */
   readonly describedBps?: Float64Array;
@@ -39,7 +43,6 @@ export class LoadSums implements FlowLoads {
   readonly byClassBps: Float64Array;
   readonly uncertain: Int32Array;
   readonly uncounted: Map<string, UncountedFlow>;
-  readonly isMeasured: boolean;
   readonly #isTouched: Uint8Array;
   #touched: number[] = [];
 
@@ -49,7 +52,6 @@ export class LoadSums implements FlowLoads {
     this.byClassBps = from?.byClassBps.slice() ?? new Float64Array(links * trafficClasses.length);
     this.uncertain = from?.uncertain.slice() ?? new Int32Array(links);
     this.uncounted = new Map(from?.uncounted);
-    this.isMeasured = from?.isMeasured ?? false;
     this.#isTouched = new Uint8Array(links);
   }
 
@@ -57,6 +59,17 @@ export class LoadSums implements FlowLoads {
     this.#addTrack(flow, "forward", forward, flow.rateBps, sign);
     const reverseBps = flow.reverseRateBps ?? 0;
     if (reverseBps > 0) this.#addTrack(flow, "reverse", reverse, reverseBps, sign);
+  }
+
+  set(at: number, bps: number): void {
+    this.bps[at] = bps;
+    this.#touch(at);
+  }
+
+  #touch(at: number): void {
+    if (this.#isTouched[at] === 1) return;
+    this.#isTouched[at] = 1;
+    this.#touched.push(at);
   }
 
   touchedSinceLastCall(): readonly number[] {
@@ -76,10 +89,7 @@ export class LoadSums implements FlowLoads {
       this.bps[at] = (this.bps[at] ?? 0) + more;
       this.byClassBps[inClass] = (this.byClassBps[inClass] ?? 0) + more;
       if (isUnsure) this.uncertain[at] = (this.uncertain[at] ?? 0) + sign;
-      if (this.#isTouched[at] === 0) {
-        this.#isTouched[at] = 1;
-        this.#touched.push(at);
-      }
+      this.#touch(at);
     }
     if (lost === undefined) return;
     const key = `${flow.name} ${direction}`;
@@ -109,22 +119,45 @@ export function flowLoads(
 
 /** Measured traffic without a described flow counts as VM traffic. */
 function withMeasured(index: FabricIndex, described: FlowLoads): FlowLoads {
-  const { directions } = linkTable(index);
-  if (directions.every(({ measuredBps }) => measuredBps === undefined)) return described;
+  const counters = new Map<number, number>();
+  for (const [host, rates] of hostRates(index))
+    if (index.fabric.flows.length === 0 || rates.sentBps + rates.receivedBps >= noticeableBps)
+      for (const [at, bps] of onUplinks(index, host, rates)) counters.set(at, bps);
+  for (const [at, { measuredBps }] of linkTable(index).directions.entries())
+    if (measuredBps !== undefined) counters.set(at, measuredBps);
+  if (counters.size === 0) return described;
   const [bps, byClassBps, uncertain] = [
     described.bps.slice(),
     described.byClassBps.slice(),
     described.uncertain.slice(),
   ];
   const vmClass = trafficClasses.indexOf("vm");
-  for (const [at, { measuredBps }] of directions.entries()) {
-    if (measuredBps === undefined) continue;
+  for (const [at, measuredBps] of counters) {
     const ofVms = at * trafficClasses.length + vmClass;
     byClassBps[ofVms] = Math.max(0, (byClassBps[ofVms] ?? 0) + measuredBps - (bps[at] ?? 0));
     bps[at] = measuredBps;
     uncertain[at] = 0;
   }
-  return { isMeasured: true, bps, describedBps: described.bps, byClassBps, uncertain, uncounted: described.uncounted };
+  return {
+    measured: new Set(counters.keys()),
+    bps,
+    describedBps: described.bps,
+    byClassBps,
+    uncertain,
+    uncounted: described.uncounted,
+  };
+}
+
+/** Sums up the VMs of hosts whose uplinks have no port counters. Omits hosts with a VM whose traffic is unknown. */
+function hostRates(index: FabricIndex): ReadonlyMap<string, Rates> {
+  const uncounted = index.fabric.links.filter(({ measured }) => measured === undefined);
+  const hosts = new Set(uncounted.flatMap(({ a, b }) => [a.device, b.device]));
+  const vms = index.fabric.measured?.vms.filter(({ host }) => hosts.has(host)) ?? [];
+  const hostOf = (name: string): string | undefined => measuredVm(index, name)?.host;
+  const sums = new Map<string, Rates>();
+  for (const vm of vms) sums.set(vm.host, addedRates(sums.get(vm.host) ?? noRates, leavingRates(vm, hostOf)));
+  for (const { host, rates } of vms) if (rates === null) sums.delete(host);
+  return sums;
 }
 
 /**
@@ -140,6 +173,10 @@ export function loadAt(
   return Math.max(0, load + (changeBps < 0 && described > load ? (changeBps * load) / described : changeBps));
 }
 
+/** True if neither counters nor flows say anything about the load of a direction. */
+export const isUnknownAt = (index: FabricIndex, loads: FlowLoads, at: number, flows = index.fabric.flows): boolean =>
+  flows.length === 0 && loads.measured?.has(at) !== true;
+
 export function tracksInOrder(index: FabricIndex, paths: Paths): readonly FlowTrack[] {
   return index.remember(tracksOfTheFabric, "", () => flowsInOrder(index).map(sharedTracks(index, paths, undefined)));
 }
@@ -151,36 +188,6 @@ function summed(index: FabricIndex, flows: readonly Flow[], tracks: readonly Flo
     if (track !== undefined) sums.add(flow, track, 1);
   }
   return sums;
-}
-
-export interface LoadChange {
-  readonly bps: ReadonlyMap<number, number>;
-  readonly uncertain: ReadonlyMap<number, number>;
-  readonly uncounted: { readonly before: readonly UncountedFlow[]; readonly after: readonly UncountedFlow[] };
-}
-
-/** @param flows flows of moved endpoints. Other flows keep their paths. */
-export function loadChange(flows: readonly Flow[], before: TrackFinder, after: TrackFinder): LoadChange {
-  const [bps, uncertain] = [new Map<number, number>(), new Map<number, number>()];
-  const uncounted = { before: [] as UncountedFlow[], after: [] as UncountedFlow[] };
-  const add = (flow: Flow, direction: keyof FlowTrack, track: Track, rateBps: number, sign: 1 | -1): void => {
-    const { shares, isUnsure, lost } = track;
-    for (let place = 0; place < shares.length; place += 1) {
-      const at = directionAt(track, place);
-      bps.set(at, (bps.get(at) ?? 0) + rateBps * (shares[place] ?? 0) * sign);
-      if (isUnsure) uncertain.set(at, (uncertain.get(at) ?? 0) + sign);
-    }
-    if (lost !== undefined)
-      (sign === 1 ? uncounted.after : uncounted.before).push({ flow: flow.name, direction, ...lost });
-  };
-  for (const flow of flows)
-    for (const [finder, sign] of [[before, -1] as const, [after, 1] as const]) {
-      const { forward, reverse } = finder(flow);
-      add(flow, "forward", forward, flow.rateBps, sign);
-      const reverseBps = flow.reverseRateBps ?? 0;
-      if (reverseBps > 0) add(flow, "reverse", reverse, reverseBps, sign);
-    }
-  return { bps, uncertain, uncounted };
 }
 
 const sortedFlows = memoTable<readonly Flow[]>("flows by name");

@@ -12,9 +12,9 @@
  */
 import type { Flow } from "../fabric.ts";
 import type { FabricIndex, Placement } from "../fabric-index.ts";
-import type { Known } from "../traffic-path.ts";
-import { flowLoads, flowsInOrder, flowsOfEndpoints, inOrder, loadAt, loadChange, tracksInOrder } from "./flow-loads.ts";
-import type { FlowLoads, LoadChange, UncountedFlow } from "./flow-loads.ts";
+import type { Known, PlannedMove } from "../traffic-path.ts";
+import { flowLoads, flowsInOrder, inOrder, isUnknownAt, tracksInOrder } from "./flow-loads.ts";
+import type { FlowLoads, UncountedFlow } from "./flow-loads.ts";
 import { sharedTracks } from "./flow-tracks.ts";
 import type { TrackFinder } from "./flow-tracks.ts";
 import { hashSpread, pathOfStream } from "./hash-spread.ts";
@@ -32,6 +32,8 @@ import { directionAt } from "./flow-track.ts";
 import type { FlowTrack, Track } from "./flow-track.ts";
 import { maxMin } from "./max-min.ts";
 import type { FairFlow } from "./max-min.ts";
+import { trafficIndex } from "../measured/with-traffic.ts";
+import { LastingLoads } from "./lasting-loads.ts";
 
 /**
  * Calculates flows that get less than their requested rate: max-min sharing among all flows over overloaded links.
@@ -110,6 +112,8 @@ export interface LinkLoadRequest {
   /** Concurrent moves, at most one per endpoint. */
   readonly moves?: readonly MoveLoad[];
   readonly seed?: number;
+  /** Moves that send no memory any more. They change only `afterBps`. */
+  readonly arrived?: readonly PlannedMove[];
   /**
    * "changed" returns only links that the moves affect, only uncounted flows of moved VMs, and no slowed flows. Default
    * "all".
@@ -134,10 +138,12 @@ export interface LinkLoad {
   readonly capacityBps?: number;
   readonly baseBps: number;
   readonly baseFrom: "measured" | "flows";
+  /** No counter and no flow is known, so all loads of the link are lower bounds. */
+  readonly isBaseUnknown?: true;
   /** Load of flows and moves. Undefined if a move without a known limit uses the link. */
   readonly duringBps?: number;
   readonly afterBps: number;
-  /** Why `afterBps` is only a lower bound. Absent: it is a prediction. */
+  /** Why `afterBps` is incomplete. Absent: it is a prediction. */
   readonly afterUnknown?: string;
   readonly spread?: Spread;
   readonly utilisation: {
@@ -170,7 +176,8 @@ export interface BundleLoad extends Bundle {
 }
 
 export function linkLoads(index: FabricIndex, request: LinkLoadRequest): LinkLoadReport {
-  return linkLoadsOver(index, pathsOf(index), request);
+  const whole = trafficIndex(index);
+  return linkLoadsOver(whole, pathsOf(whole), request);
 }
 
 /** @param paths must always be the same for an index, because the results are cached in the index. */
@@ -179,17 +186,18 @@ export function linkLoadsOver(index: FabricIndex, paths: Paths, request: LinkLoa
   const table = linkTable(index);
   const base = flowLoads(index, paths, request.flows, placement);
   const targets = moves.map(({ endpoint, target }) => [endpoint, target] as const);
-  const [tracksBefore, tracksAfter] = [
-    sharedTracks(index, paths, placement),
-    sharedTracks(index, paths, new Map([...(placement ?? []), ...targets])),
-  ];
-  const change = loadChange(movingFlows(index, request.flows, moves), tracksBefore, tracksAfter);
+  const tracksAfter = sharedTracks(index, paths, new Map([...(placement ?? []), ...targets]));
+  const change = new LastingLoads(index, paths, request);
+  const changed = change.arrive([...(request.arrived ?? []), ...moves]);
   const laid = moves.map((move) => routeMove(index, paths, move, placement));
   const during = duringMoves(index, table, base, laid, seed);
-  const shown = scope === "all" ? table.directions.keys() : changedDirections(change, during);
+  const shown = scope === "all" ? table.directions.keys() : changedDirections(changed, during);
   const { spread } = during;
   return {
-    links: [...shown].map((at) => linkLoad(table, at, base, change, during)),
+    links: [...shown].map((at) => ({
+      ...linkLoad(table, at, base, change, during),
+      ...(isUnknownAt(index, base, at, request.flows) && { isBaseUnknown: true }),
+    })),
     moves: laid.map((move) => moveRate(move, during)),
     bundles: (spread?.byBundle ?? []).map(({ bundle, members, load }) => ({
       ...bundle,
@@ -206,8 +214,8 @@ export function linkLoadsOver(index: FabricIndex, paths: Paths, request: LinkLoa
   };
 }
 
-function changedDirections(change: LoadChange, during: DuringMoves): readonly number[] {
-  const moved = [...change.bps].filter(([, bps]) => tidy(bps) !== 0).map(([at]) => at);
+function changedDirections(changed: ReadonlyMap<number, number>, during: DuringMoves): readonly number[] {
+  const moved = [...changed].filter(([, bps]) => tidy(bps) !== 0).map(([at]) => at);
   const all = new Set([...moved, ...during.streamsByDirection.keys(), ...(during.spread?.byDirection.keys() ?? [])]);
   return [...all].toSorted((left, right) => left - right);
 }
@@ -217,7 +225,7 @@ function wholeFlows(
   paths: Paths,
   request: LinkLoadRequest,
   base: FlowLoads,
-  change: LoadChange,
+  change: LastingLoads,
   tracksAfter: TrackFinder,
 ): Pick<LinkLoadReport, "slowedFlows" | "uncountedFlows"> {
   const { placement, moves = [] } = request;
@@ -229,9 +237,9 @@ function wholeFlows(
   const uncounted = [...base.uncounted.values()];
   if (moves.length === 0)
     return { slowedFlows: { before, after: before }, uncountedFlows: { before: uncounted, after: uncounted } };
-  const moving = new Set(movingFlows(index, request.flows, moves).map(({ name }) => name));
+  const moving = new Set(change.flowsOf(moves.map(({ endpoint }) => endpoint)).map(({ name }) => name));
   const moved = flows.flatMap((flow, at) => (moving.has(flow.name) ? tracksAfter(flow) : (tracks[at] ?? [])));
-  const after = slowedFlows(table, flows, moved, (at) => loadAt(base, at, change.bps.get(at)));
+  const after = slowedFlows(table, flows, moved, (at) => change.bpsAt(base, at));
   const stayed = uncounted.filter(({ flow }) => !moving.has(flow));
   return {
     slowedFlows: { before, after },
@@ -241,17 +249,6 @@ function wholeFlows(
 
 const byFlow = (left: UncountedFlow, right: UncountedFlow): number =>
   `${left.flow} ${left.direction}` < `${right.flow} ${right.direction}` ? -1 : 1;
-
-function movingFlows(
-  index: FabricIndex,
-  flows: readonly Flow[] | undefined,
-  moves: readonly MoveLoad[],
-): readonly Flow[] {
-  if (moves.length === 0) return [];
-  const endpoints = new Set(moves.map(({ endpoint }) => endpoint));
-  if (flows === undefined) return flowsOfEndpoints(index, endpoints);
-  return inOrder(flows.filter(({ from, to }) => endpoints.has(from) || endpoints.has(to)));
-}
 
 interface DuringMoves {
   readonly rates: ReadonlyMap<RoutedStream, StreamRate>;
@@ -293,10 +290,10 @@ function duringMoves(
   };
 }
 
-function linkLoad(table: LinkTable, at: number, base: FlowLoads, change: LoadChange, during: DuringMoves): LinkLoad {
-  const { link = "", from = "", to = "", capacityBps, measuredBps } = table.directions[at] ?? {};
+function linkLoad(table: LinkTable, at: number, base: FlowLoads, change: LastingLoads, during: DuringMoves): LinkLoad {
+  const { link = "", from = "", to = "", capacityBps } = table.directions[at] ?? {};
   const baseBps = tidy(base.bps[at] ?? 0);
-  const afterBps = tidy(loadAt(base, at, change.bps.get(at)));
+  const afterBps = tidy(change.bpsAt(base, at));
   const streams = during.streamsByDirection.get(at) ?? [];
   const movesBps = streams.reduce((sum, stream) => sum + (during.rates.get(stream)?.bps ?? 0), 0);
   const duringBps = tidy(baseBps + movesBps);
@@ -313,18 +310,14 @@ function linkLoad(table: LinkTable, at: number, base: FlowLoads, change: LoadCha
   const uncertain = base.uncertain[at] ?? 0;
   const isUncertain = uncertain > 0 || uncertain + (change.uncertain.get(at) ?? 0) > 0;
   if (isUncertain) uncertainties.add("the path of some flows is uncertain");
-  // All described flows leave, and the measurement is too low to show what other traffic stays.
-  const afterUnknown =
-    afterBps === 0 && baseBps > 0 && tidy(base.describedBps?.[at] ?? 0) > baseBps
-      ? `the load that stays on ${link} from ${from} is unknown, because the described flows exceed the measured load`
-      : undefined;
+  const afterUnknown = change.whyUnknownAt(base, at);
   return {
     link,
     from,
     to,
     capacityBps,
     baseBps,
-    baseFrom: base.isMeasured && measuredBps !== undefined ? "measured" : "flows",
+    baseFrom: base.measured?.has(at) === true ? "measured" : "flows",
     ...(isBounded ? { duringBps } : {}),
     afterBps,
     ...(afterUnknown === undefined ? {} : { afterUnknown }),

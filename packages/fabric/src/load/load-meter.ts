@@ -11,6 +11,9 @@ export interface LinkOverTime {
   readonly capacityBps?: number;
   readonly baseBps: number;
   readonly afterBps: number;
+  /** As in `LinkLoad`. */
+  readonly isBaseUnknown?: true;
+  readonly afterUnknown?: string;
   readonly peakBps: number;
   readonly peakAtMs: number;
   readonly peakUtilisation: Known<number>;

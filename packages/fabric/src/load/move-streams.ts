@@ -20,6 +20,8 @@ export interface MoveLoad extends PlannedMove {
   readonly windowBytes?: number;
   /** Weight of a stream in the sharing. Use 1/RTT if round-trip times differ much. Default 1. */
   readonly weight?: number;
+  /** The host of a VM that is no endpoint of the fabric. */
+  readonly source?: string;
 }
 
 export type RoutedMove =
@@ -40,7 +42,7 @@ export function routeMove(
   placement: Placement | undefined,
 ): RoutedMove {
   const unplaced = (why: string): RoutedMove => ({ kind: "unplaced", move, why });
-  const source = attachedTo(index, placement, move.endpoint);
+  const source = attachedTo(index, placement, move.endpoint) ?? move.source;
   if (source === undefined) return unplaced(`the fabric has no endpoint ${move.endpoint}`);
   if (source === move.target) return unplaced(`${move.endpoint} is already on ${move.target}`);
   const path = paths.memoryPath(source, move.target);

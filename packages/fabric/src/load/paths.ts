@@ -4,6 +4,7 @@ import type { FabricIndex, Placement } from "../fabric-index.ts";
 import { flowPaths } from "../path/flow-path.ts";
 import { memoryPath } from "../path/memory-path.ts";
 import type { FlowPath, Path } from "../traffic-path.ts";
+import { cabledPath } from "./cabled-path.ts";
 
 export interface Paths {
   readonly flowPaths: (flow: Flow, placement?: Placement) => Pick<FlowPath, "forward" | "reverse">;
@@ -12,5 +13,8 @@ export interface Paths {
 
 export const pathsOf = (index: FabricIndex): Paths => ({
   flowPaths: (flow, placement) => flowPaths(index, flow, placement === undefined ? {} : { placement }),
-  memoryPath: (source, target) => memoryPath(index, source, target),
+  memoryPath: (source, target) => {
+    const path = memoryPath(index, source, target);
+    return path.kind === "unknown" ? (cabledPath(index, source, target) ?? path) : path;
+  },
 });

@@ -8,7 +8,7 @@ import { assert } from "@trunkline/model";
 import type { Flow } from "../fabric.ts";
 import type { FabricIndex, Placement } from "../fabric-index.ts";
 import { limits } from "../limits.ts";
-import { LoadSums, flowLoads, flowsOfEndpoints, inOrder } from "./flow-loads.ts";
+import { LoadSums, flowLoads, isUnknownAt } from "./flow-loads.ts";
 import { singleTracks } from "./flow-tracks.ts";
 import { pathOfStream } from "./hash-spread.ts";
 import { linkTable } from "./link-table.ts";
@@ -22,6 +22,10 @@ import { routeMove } from "./move-streams.ts";
 import type { MoveLoad } from "./move-streams.ts";
 import { pathsOf } from "./paths.ts";
 import type { Paths } from "./paths.ts";
+import { trafficIndex } from "../measured/with-traffic.ts";
+import type { FlowLoads } from "./flow-loads.ts";
+import { LastingLoads } from "./lasting-loads.ts";
+import type { PlannedMove } from "../traffic-path.ts";
 
 export interface TimedMove extends MoveLoad {
   /** Milliseconds from the start of the simulation. Default 0. Cannot be combined with `wave`. */
@@ -70,7 +74,8 @@ export type MoveOverTime =
   | { readonly kind: "unknown"; readonly endpoint: string; readonly target: string; readonly why: string };
 
 export function loadOverTime(index: FabricIndex, request: TimelineRequest): LoadTimeline {
-  return loadOverTimeOver(index, pathsOf(index), request);
+  const whole = trafficIndex(index);
+  return loadOverTimeOver(whole, pathsOf(whole), request);
 }
 
 /** @param paths must always be the same for an index, because the results are cached in the index. */
@@ -93,6 +98,8 @@ class Simulation {
   readonly #paths: Paths;
   readonly #request: TimelineRequest;
   readonly #table: LinkTable;
+  readonly #base: FlowLoads;
+  readonly #lasting: LastingLoads;
   readonly #loads: LoadSums;
   readonly #meter: LoadMeter;
   readonly #placement: Map<string, string>;
@@ -108,7 +115,9 @@ class Simulation {
     this.#request = request;
     this.#table = linkTable(index);
     this.#placement = new Map(request.placement);
-    this.#loads = new LoadSums(this.#table, flowLoads(index, paths, request.flows, request.placement));
+    this.#base = flowLoads(index, paths, request.flows, request.placement);
+    this.#lasting = new LastingLoads(index, paths, request);
+    this.#loads = new LoadSums(this.#table, this.#base);
     this.#meter = new LoadMeter(this.#table, this.#loads.bps, request.threshold ?? defaultThreshold);
     this.#waiting = new Set(request.moves.keys());
   }
@@ -138,7 +147,15 @@ class Simulation {
     return {
       makespanMs: this.#nowMs,
       moves: moves.flatMap((_, at) => this.#results.get(at) ?? []),
-      links: this.#meter.links(),
+      links: this.#meter.links().map((load) => {
+        const at = this.#table.numberOf(load.link, load.from) ?? 0;
+        const afterUnknown = this.#lasting.whyUnknownAt(this.#base, at);
+        return {
+          ...load,
+          ...(isUnknownAt(this.#index, this.#base, at, this.#request.flows) && { isBaseUnknown: true }),
+          ...(afterUnknown !== undefined && { afterUnknown }),
+        };
+      }),
     };
   }
 
@@ -182,7 +199,11 @@ class Simulation {
     const bytes = move.bytes ?? (memoryMiB === undefined ? undefined : memoryMiB * bytesPerMiB);
     if (bytes === undefined) return unknown("its memory size is unknown");
     const laid = routeMove(this.#index, this.#paths, move, this.#placement);
-    if (laid.kind === "unplaced") return unknown(laid.why);
+    if (laid.kind === "unplaced") {
+      // The VM's traffic moves even if the path of its memory is unknown.
+      if (this.#index.fabric.measured !== undefined) this.#arrive(move);
+      return unknown(laid.why);
+    }
     const streams = Array.from({ length: laid.streams }, (_, number): RoutedStream => ({
       move: laid,
       path: pathOfStream(laid, number, this.#request.seed ?? 0),
@@ -248,18 +269,19 @@ class Simulation {
     const averageBps = tookMs === 0 ? 0 : (bytes * bitsPerByte * millisecondsPerSecond) / tookMs;
     const times = { bytes, startMs, endMs: this.#nowMs, averageBps };
     this.#results.set(at, { ...name, kind: "ended", ...times, doubts: [...doubts].toSorted() });
-    const flows = this.#flowsOf(name.endpoint);
+    this.#arrive(name);
+  }
+
+  /** The sums of the traffic classes follow the flows. The total of a link comes from `LastingLoads`. */
+  #arrive(name: PlannedMove): void {
+    const flows = this.#lasting.flowsOf([name.endpoint]);
     const trackOf = singleTracks(this.#index, this.#paths, this.#placement);
     for (const flow of flows) this.#loads.add(flow, trackOf(flow), -1);
     // Change the VM's host between the two calls of `trackOf`, which reads the current placement.
     this.#placement.set(name.endpoint, name.target);
     for (const flow of flows) this.#loads.add(flow, trackOf(flow), 1);
-  }
-
-  #flowsOf(endpoint: string): readonly Flow[] {
-    const { flows } = this.#request;
-    if (flows === undefined) return flowsOfEndpoints(this.#index, [endpoint]);
-    return inOrder(flows.filter(({ from, to }) => from === endpoint || to === endpoint));
+    for (const at of [...this.#lasting.arrive([name]).keys(), ...this.#loads.touchedSinceLastCall()])
+      this.#loads.set(at, this.#lasting.bpsAt(this.#base, at));
   }
 
   #nameOf(at: number): { readonly endpoint: string; readonly target: string } {

@@ -14,6 +14,8 @@ import { flowPaths } from "../path/flow-path.ts";
 import type { Crossing, Path } from "../traffic-path.ts";
 import { equivalentEndpoint } from "./equivalent-flows.ts";
 import { equivalentHost } from "./equivalent-hosts.ts";
+import { trafficIndex } from "../measured/with-traffic.ts";
+import { linkWeight, linkWeights } from "./link-effect.ts";
 
 export interface RouteCost {
   /** Sum of weight divided by capacity over the links, for each direction. 0: the traffic stays in the host. */
@@ -25,8 +27,11 @@ export interface RouteCost {
 export type FlowRoutes = (fromDevice: string, toDevice: string) => RouteCost;
 export type GatewayRoutes = (host: string) => RouteCost;
 
-/** A link weighs more, the more hosts depend on it. */
-const linkWeights = { ofHost: 1, betweenSwitches: 3, betweenSites: 8 } as const;
+/**
+ * Further weight of links between switches for a sampled flow. Its steady rate is proven to last, so a migration pays for
+ * longer. Without this weight, the default threshold removes less than half of the avoidable traffic (`bench traffic`).
+ */
+const sampledWeight = 3;
 const assumedCapacityBps = 10e9;
 
 type Way = readonly Pick<Crossing, "link" | "from" | "to" | "share" | "isBetweenSites">[];
@@ -35,13 +40,13 @@ export class TrafficRoutes {
   readonly index: FabricIndex;
   readonly #zones = new Map<string, number>();
   readonly #zoneOfDevice = new Map<string, number>();
-  readonly #kinds = new Map<Endpoint, string>();
-  readonly #ofKinds = new Map<string, FlowRoutes>();
-  readonly #ofFlows = new Map<Flow, FlowRoutes | undefined>();
-  readonly #ofGateways = new Map<string, GatewayRoutes | undefined>();
+  readonly #kinds = new Map<string, number>();
+  readonly #kindOfEndpoint = new Map<string, number>();
+  readonly #ofKinds = new Map<string | number, FlowRoutes>();
+  readonly #ofGateways = new Map<number | undefined, GatewayRoutes | undefined>();
 
   constructor(index: FabricIndex) {
-    this.index = index;
+    this.index = trafficIndex(index);
   }
 
   /** Devices with the same number have routes of the same cost. */
@@ -57,18 +62,17 @@ export class TrafficRoutes {
 
   /** @returns the same function for equivalent flows, and undefined if an end is unknown. */
   ofFlow(flow: Flow): FlowRoutes | undefined {
-    return remembered(this.#ofFlows, flow, () => {
-      const [from, to] = [this.index.endpoint(flow.from), this.index.endpoint(flow.to)];
-      if (from === undefined || to === undefined || from === to) return undefined;
-      const key = [this.#kindOf(from), this.#kindOf(to), ...(flow.via ?? [])].join("\0");
-      return remembered(this.#ofKinds, key, () => this.#flowRoutes({ ...flow, state: "new" }));
-    });
+    const [from, to] = [this.#kindOf(flow.from), this.#kindOf(flow.to)];
+    if (from === undefined || to === undefined || flow.from === flow.to) return undefined;
+    const pair = (from * this.index.fabric.endpoints.length + to) * 2 + Number(flow.measured !== undefined);
+    const key = flow.via === undefined ? pair : [pair, ...flow.via].join("\0");
+    return remembered(this.#ofKinds, key, () => this.#flowRoutes({ ...flow, state: "new" }));
   }
 
   /** @returns the route to the router that forwards for the VM's first NIC with a gateway, or undefined. */
   toGateway(vm: string): GatewayRoutes | undefined {
-    const endpoint = this.index.endpoint(vm);
-    return endpoint && remembered(this.#ofGateways, this.#kindOf(endpoint), () => this.#gatewayRoutes(endpoint));
+    const endpoint = this.index.fabric.gateways.length === 0 ? undefined : this.index.endpoint(vm);
+    return endpoint && remembered(this.#ofGateways, this.#kindOf(vm), () => this.#gatewayRoutes(endpoint));
   }
 
   /** Estimates a route whose links are unknown, from the sites of its ends. */
@@ -84,8 +88,14 @@ export class TrafficRoutes {
     return linkWeights.ofHost / (this.index.linksOf(device)[0]?.capacityBps ?? assumedCapacityBps);
   }
 
-  #kindOf(endpoint: Endpoint): string {
-    return remembered(this.#kinds, endpoint, () => equivalentEndpoint(this.index, endpoint));
+  /** Equivalent endpoints have the same number. */
+  #kindOf(name: string): number | undefined {
+    const known = this.#kindOfEndpoint.get(name);
+    const endpoint = known === undefined ? this.index.endpoint(name) : undefined;
+    if (endpoint === undefined) return known;
+    const kind = remembered(this.#kinds, equivalentEndpoint(this.index, endpoint), () => this.#kinds.size);
+    this.#kindOfEndpoint.set(name, kind);
+    return kind;
   }
 
   #flowRoutes(flow: Flow): FlowRoutes {
@@ -98,7 +108,10 @@ export class TrafficRoutes {
           [flow.to, to],
         ]);
         const { forward, reverse } = flowPaths(this.index, flow, { placement });
-        return this.#costOf(wayOf(forward), wayOf(reverse)) ?? this.assumed(from, to);
+        return (
+          this.#costOf(wayOf(forward), wayOf(reverse), flow.measured === undefined ? 1 : sampledWeight) ??
+          this.assumed(from, to)
+        );
       });
   }
 
@@ -125,16 +138,20 @@ export class TrafficRoutes {
       });
   }
 
-  #costOf(forward: Way | undefined, reverse: Way | undefined): RouteCost | undefined {
+  #costOf(forward: Way | undefined, reverse: Way | undefined, coreWeight = 1): RouteCost | undefined {
     if (forward === undefined || reverse === undefined) return undefined;
     const isBetweenSites = [...forward, ...reverse].some((crossing) => crossing.isBetweenSites);
-    return { forward: this.#scarcityOf(forward), reverse: this.#scarcityOf(reverse), isBetweenSites };
+    return {
+      forward: this.#scarcityOf(forward, coreWeight),
+      reverse: this.#scarcityOf(reverse, coreWeight),
+      isBetweenSites,
+    };
   }
 
-  #scarcityOf(way: Way): number {
+  #scarcityOf(way: Way, coreWeight: number): number {
     return way.reduce((sum, { link, from, to, share, isBetweenSites }) => {
-      const isOfHost = [from, to].some((device) => this.index.device(device)?.kind === "host");
-      const weight = linkWeights[isBetweenSites ? "betweenSites" : isOfHost ? "ofHost" : "betweenSwitches"];
+      const own = linkWeight(this.index, [from, to], isBetweenSites);
+      const weight = own === linkWeights.ofHost ? own : own * coreWeight;
       return sum + (share * weight) / (this.index.linkFrom(link, from)?.capacityBps ?? assumedCapacityBps);
     }, 0);
   }

@@ -224,15 +224,23 @@ const routersBySegmentTable = memoTable<ReadonlyMap<string, readonly string[]>>(
 
 function memberships(index: FabricIndex): ReadonlyMap<string, readonly string[]> {
   return index.remember(membershipTable, "", () =>
-    gathered(
-      index.fabric.gateways.flatMap((gateway) =>
+    gathered([
+      ...foundMemberships(index),
+      ...index.fabric.gateways.flatMap((gateway) =>
         // If the redundancy protocol is down on a router, the router still has its own address in the segment.
         gateway.members
           .filter((member) => isMemberUp(member) || member.address !== undefined)
           .map((member) => [member.device, gateway.segment] as const),
       ),
-    ),
+    ]),
   );
+}
+
+/** Standby routers of VRRP are silent. A router that was found in one segment is assumed to deliver to the others too. */
+function foundMemberships({ fabric }: FabricIndex): readonly (readonly [string, string])[] {
+  const found = fabric.gateways.filter(({ isFound }) => isFound === true);
+  const routers = new Set(found.flatMap(({ members }) => members.map(({ device }) => device)));
+  return [...routers].flatMap((device) => found.map(({ segment }) => [device, segment] as const));
 }
 
 function routersBySegment(index: FabricIndex): ReadonlyMap<string, readonly string[]> {

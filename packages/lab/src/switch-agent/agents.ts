@@ -98,6 +98,26 @@ async function ensureSnmpd(context: LabContext, node: NodePlan): Promise<void> {
     environment: { SNMPCONFPATH: folder, SNMP_PERSISTENT_DIR: join(folder, "kept"), MIBS: "" },
     isReady: async () => existsSync(socket),
   });
+  await startBridgeProgram(plan, Number(port));
+}
+
+/** GetNextRequest for the Bridge MIB, 1.3.6.1.2.1.17 (RFC 3416, section 3). */
+const nextInBridgeMib = Buffer.from("a117020101020100020100300c300a06062b06010201110500", "hex");
+
+/**
+ * snmpd starts the program at the first request, and answers nobody meanwhile. On a busy machine, lldpd would then lose
+ * its connection to snmpd for good.
+ */
+async function startBridgeProgram(plan: LabPlan, port: number): Promise<void> {
+  const community = Buffer.from(readFileSync(communityFile(plan), "utf8").trim());
+  const body = Buffer.concat([Buffer.of(2, 1, 1, 4, community.length), community, nextInBridgeMib]);
+  const socket = createSocket("udp4");
+  try {
+    socket.send([Buffer.of(0x30, body.length), body], port, loopback);
+    await once(socket, "message", { signal: AbortSignal.timeout(BUILD_TIMEOUT_MS) });
+  } finally {
+    socket.close();
+  }
 }
 
 /** Prefers the port of the last start, because controllers may use it to connect to this switch. */
@@ -123,8 +143,12 @@ function snmpdConfiguration(plan: LabPlan, node: NodePlan, folder: string): stri
   const isBridge = sourceOf(plan, node) !== undefined;
   const ports = portsOf(plan, node);
   const words = [...ownProgram("bridge"), join(folder, "bridge.json")];
+  // Machines of the lab cannot reach the loopback address of the machine that runs it.
+  const managed = plan.routers
+    .flatMap((router) => (router.node.name === node.name ? router.interfaces : []))
+    .flatMap(({ segment, address }) => (segment.name === "management" ? [`,udp:${address}:161`] : []));
   return [
-    `agentAddress udp:${loopback}:${port}`,
+    `agentAddress udp:${loopback}:${port}${managed.join("")}`,
     `rocommunity ${readFileSync(communityFile(plan), "utf8").trim()}`,
     `sysName ${node.name}`,
     "master agentx",

@@ -91,6 +91,13 @@ export async function ensureCompleteRoot(options: BuildOptions = {}): Promise<st
   return ensureRoot("trixie", cachePath("complete", ...COMPLETE_PACKAGES), COMPLETE_PACKAGES, options);
 }
 
+/** Returns a root folder with the tcpdump of a release, and little else. */
+export async function ensureCaptureRoot(release: string): Promise<string> {
+  return release === ownRelease()
+    ? "/"
+    : ensureRoot(release, cachePath(`capture-${release}`), ["tcpdump", "iproute2"], {});
+}
+
 async function ensureRoot(
   release: string,
   folder: string,

@@ -2,10 +2,20 @@
  * Effects of one move on the network: the links that carry its memory, the flows whose path changes, and the problems
  * that they cause.
  */
-import { checkMoves, flowImpact, indexFabric, memoryPath, renderChanges } from "@trunkline/fabric";
+import {
+  checkMoves,
+  flowImpact,
+  indexFabric,
+  linkEffects,
+  memoryPath,
+  renderChanges,
+  trafficIndex,
+  withTraffic,
+} from "@trunkline/fabric";
 import type { Crossing, Fabric, FabricIndex, Finding, FlowImpact, Path } from "@trunkline/fabric";
 import type { CheckResult, FlowChange, LinkTraffic, NetworkReport, Prediction } from "@trunkline/model";
 import type { MoveFacts } from "../checks/facts.ts";
+import { planLinks } from "./plan-links.ts";
 
 export interface NetworkImpact {
   readonly checks: readonly CheckResult[];
@@ -19,7 +29,7 @@ type NetworkFacts = Pick<MoveFacts, "fabric" | "fabricProblem" | "source" | "tar
 /** @param hasSourceFailed True for a restart of a VM whose host has failed. */
 export function networkImpact(
   facts: NetworkFacts,
-  predicted: Pick<Prediction, "bytes">,
+  { bytes, totalMs = 0 }: Pick<Prediction, "bytes"> & Partial<Pick<Prediction, "totalMs">>,
   hasSourceFailed = false,
 ): NetworkImpact {
   const { fabric, fabricProblem, vm, source, target } = facts;
@@ -28,17 +38,24 @@ export function networkImpact(
   const isKnown = fabric.endpoints.some((endpoint) => endpoint.name === vm.name);
   const options = hasSourceFailed ? { ...asMade, failedHost: source } : asMade;
   const findings = isKnown ? checkMoves(index, [move], options) : [];
-  const flows = fabric.flows
+  const whole = trafficIndex(index);
+  const flows = whole.fabric.flows
     .filter((flow) => flow.from === vm.name || flow.to === vm.name)
-    .map((flow) => flowImpact(index, flow, [move]));
+    .map((flow) => ({ isMeasured: flow.measured !== undefined, ...flowImpact(whole, flow, [move]) }))
+    .filter(
+      ({ isMeasured, before, after }) =>
+        !isMeasured || (before.forward.kind === "known" && after.forward.kind === "known"),
+    );
+  const loads = planLinks(fabric, [{ name: vm.name, source, target, predicted: { bytes, totalMs } }]);
   return {
     checks: [
       ...(fabricProblem === undefined ? [] : [documentUnread(fabricProblem)]),
       ...findings.map((finding) => checkOf(fabric, finding)),
     ],
     network: {
-      links: memoryLinks(index, source, target).map((one) => withBytes(one, predicted.bytes)),
+      links: memoryLinks(index, source, target).map((one) => withBytes(one, bytes)),
       flows: flows.flatMap(changeOf),
+      ...(loads.length > 0 && { loads, ...linkEffects(index, [move])[0] }),
     },
   };
 }
@@ -47,7 +64,7 @@ export function batchImpact(
   fabric: Fabric,
   moves: readonly { readonly name: string; readonly target: string; readonly predicted: Prediction }[],
 ): readonly CheckResult[] {
-  const known = new Set(fabric.endpoints.map((endpoint) => endpoint.name));
+  const known = new Set(withTraffic(fabric).endpoints.map((endpoint) => endpoint.name));
   const planned = moves
     .filter(({ name }) => known.has(name))
     .map(({ name, target, predicted }) => ({ endpoint: name, target, bytes: predicted.bytes }));
@@ -55,7 +72,7 @@ export function batchImpact(
   return checkMoves(indexFabric(fabric), planned, asMade).map((finding) => checkOf(fabric, finding));
 }
 
-const asMade = { movesGiveWay: true } as const;
+const asMade = { movesGiveWay: true, skipsUndescribed: true } as const;
 
 const documentUnread = (why: string): CheckResult => ({
   rule: "fabric-document",

@@ -1,6 +1,5 @@
 import { emptyFabric } from "@trunkline/fabric";
 import type { Device, Fabric, Link } from "@trunkline/fabric";
-import { hostName, vmId } from "@trunkline/model";
 import { expect, it } from "vitest";
 import { planLinks } from "./plan-links.ts";
 
@@ -8,6 +7,7 @@ const trunk = { kind: "trunk", trunks: "all" } as const;
 const hosts = ["h1", "h2"];
 const fabricWith = (measured: Link["measured"]): Fabric => ({
   ...emptyFabric,
+  measured: measured && { vms, gateways: [], cards: [] },
   segments: [{ name: "migration", vlan: 20, subnets: ["10.20.0.0/24"] }],
   devices: [
     ...hosts.map((name, at): Device => ({
@@ -26,21 +26,13 @@ const fabricWith = (measured: Link["measured"]): Fabric => ({
   })),
 });
 
-const vms = [1, 2].map((at) => ({
-  id: vmId(`00000000-0000-4000-8000-00000000000${at}`),
-  name: `vm${at}`,
-  host: hostName("h1"),
-  power: "running" as const,
-  txBps: 0.25e9,
-  rxBps: 0.1e9,
-}));
+const vms = [1, 2].map((at) => ({ name: `vm${at}`, host: "h1", rates: { sentBps: 0.25e9, receivedBps: 0.1e9 } }));
 /** 2 Gbit/s for ten seconds. */
 const predicted = { totalMs: 10_000, bytes: 2.5e9, downtimeMs: 0, rounds: 1, converges: true, basis: "" };
 const loadsOf = (fabric: Fabric, waves: readonly number[]) =>
   planLinks(
     fabric,
-    vms,
-    vms.map(({ id, name }, at) => ({ vm: id, name, target: hostName("h2"), predicted, wave: waves[at] })),
+    vms.map(({ name }, at) => ({ name, source: "h1", target: "h2", predicted, wave: waves[at] })),
   ).map(({ from, to, beforeBps, peakBps, afterBps }) => [`${from} ${to}`, beforeBps, peakBps, afterBps]);
 
 it("adds concurrent migrations to the measured load, and moves the traffic of the VMs to the target's uplink", () => {

@@ -3,6 +3,7 @@ import { predictionSchema } from "./prediction.ts";
 import { hostNameText, record, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 import { ruleLevelSchema, ruleStateSchema, ruleStatusSchema } from "./rule.ts";
+import { linkEffectSchema } from "./traffic.ts";
 
 export const balanceThresholdSchema = z.literal([1, 2, 3, 4, 5]);
 export type BalanceThreshold = z.output<typeof balanceThresholdSchema>;
@@ -58,6 +59,9 @@ const recommendation = z.object({
   level: balanceThresholdSchema.describe("Lowest threshold that recommends the migration."),
   predicted: predictionSchema,
   reason: z.string(),
+  effect: linkEffectSchema
+    .optional()
+    .describe("After the earlier migrations of the plan. Absent: none, or no flows are known."),
 });
 export interface Recommendation extends RecordOf<typeof recommendation> {}
 

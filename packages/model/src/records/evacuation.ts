@@ -4,6 +4,7 @@ import { predictionSchema } from "./prediction.ts";
 import { hostNameText, moveIdText, parentField, record, timestamp, vmIdText } from "./record.ts";
 import type { RecordOf } from "./record.ts";
 import { verdictSchema } from "./verdict.ts";
+import { plannedLinkSchema } from "./traffic.ts";
 
 const vm = { vm: vmIdText, name: z.string() };
 
@@ -125,20 +126,9 @@ export const plannedMoveSchema = z.object({
 });
 export interface PlannedMove extends RecordOf<typeof plannedMoveSchema> {}
 
-const plannedLink = z.object({
-  link: z.string(),
-  from: z.string().describe("The device that sends."),
-  to: z.string(),
-  capacityBps: z.number().nullable(),
-  beforeBps: z.number().nullable().describe("null: the link is not measured, and no flows are described."),
-  peakBps: z.number().describe("Highest load during the migrations. A lower bound if `beforeBps` is null."),
-  afterBps: z.number().nullable().describe("null: it is unknown where the traffic of the VMs goes."),
-});
-export interface PlannedLink extends RecordOf<typeof plannedLink> {}
-
 export const planFields = {
   links: z
-    .array(plannedLink)
+    .array(plannedLinkSchema)
     .optional()
     .describe("Directions of links whose load changes, the busiest first. Absent: not calculated."),
   blocked: z.array(blockedVm),

@@ -34,6 +34,7 @@ export * from "./standby.ts";
 export * from "./storage.ts";
 export * from "./switch.ts";
 export * from "./task.ts";
+export * from "./traffic.ts";
 export * from "./verdict.ts";
 export * from "./vm.ts";
 export * from "./vm-details.ts";

@@ -3,6 +3,7 @@ import { checkSchema, unknownsField } from "./check.ts";
 import { cheaperTimeSchema, freeMemorySchema, predictionSchema } from "./prediction.ts";
 import { errorDetailsSchema, hostNameText, moveIdText, record } from "./record.ts";
 import type { RecordOf } from "./record.ts";
+import { linkEffectSchema, plannedLinkSchema } from "./traffic.ts";
 
 const linkTraffic = z.object({
   link: z.string().describe("Both ends in alphabetical order: `h1/up0--sw1/p-h1`."),
@@ -28,7 +29,16 @@ export interface FlowChange extends RecordOf<typeof flowChange> {}
 
 const networkReport = record(
   "NetworkReport",
-  { links: z.array(linkTraffic), flows: z.array(flowChange) },
+  {
+    links: z.array(linkTraffic),
+    flows: z.array(flowChange),
+    loads: z
+      .array(plannedLinkSchema)
+      .optional()
+      .describe("Directions of links whose load changes, the busiest first. Absent: not calculated."),
+    effect: linkEffectSchema.optional().describe("Absent: no known load changes by 1 Mbit/s or more."),
+    effectUnknown: z.string().optional().describe("Why the lasting effect is not known completely."),
+  },
   "Links that carry the VM's memory, and network flows whose path changes.",
 );
 export interface NetworkReport extends RecordOf<typeof networkReport> {}

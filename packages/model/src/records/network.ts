@@ -39,6 +39,7 @@ const measuredLoad = z.object({
   fromABps: bitsPerSecond,
   fromBBps: bitsPerSecond,
   measuredAt: timestamp.describe("Time of the older reading of both directions."),
+  since: timestamp.optional().describe("The rates contain no traffic from before this time."),
   ...lossRatios,
 });
 /** All traffic between two readings of the port counters. */

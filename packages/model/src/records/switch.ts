@@ -22,6 +22,7 @@ export const switchSchema = record("PhysicalSwitch", {
   why: z.string().nullable().describe("Reason why the switch does not answer."),
   fix: z.string().nullable(),
   answer: answer.nullable().describe("Last answer of the switch, even if the switch does not answer now."),
+  loadsSince: timestamp.optional().describe("Time of the first of the two readings behind `loads`."),
   loads: z.array(portLoad).describe("Traffic between the last two readings. Empty before the second reading."),
 });
 export interface SwitchStatus extends RecordOf<typeof switchSchema> {}

@@ -129,6 +129,7 @@ export const hostPortsContract: readonly HostPortsClause[] = [
         openVSwitchMacTable: await network.openVSwitchMacTable("br0", never),
         bridgeFirewall: await network.bridgeFirewall(never),
         countFrames: await packets.countFrames({ device: "lo", direction: "in", seconds: 1 }, never),
+        sampleTraffic: await packets.sampleTraffic([], 1, never),
         teachBridge: await packets.teachBridge({ name: "br0", make: "linux" }, "vnet0", [], never),
         ping: (await packets.ping(route, 1, never)).reaches,
         isAlive: await packets.isAlive(route, never),

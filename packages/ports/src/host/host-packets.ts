@@ -1,5 +1,6 @@
 /** Tests networks from one host: sends and captures packets. Configures nothing, and each test ends by itself. */
 import type { AddressFamily, HostBridge, Known } from "@trunkline/migration";
+import type { GatewayHello } from "@trunkline/fabric";
 
 export interface PingRoute {
   /** An address of this host. Undefined: the routing table decides. */
@@ -72,7 +73,47 @@ export interface GuestAddress {
   readonly tag: number;
 }
 
+export interface SampledNic {
+  readonly mac: string;
+  /** A power of two. On average, one header is read for this many bytes. */
+  readonly bytesPerSample: number;
+  /** Also listens for the hellos of VRRP, HSRP and GLBP that reach the NIC. */
+  readonly hearsHellos: boolean;
+}
+
+/** The traffic of a NIC with one address, in one direction. */
+export interface SampledFlow {
+  readonly isSent: boolean;
+  readonly peerMac: string;
+  /** The addresses are empty in the sum of small flows, and for protocols other than IP. */
+  readonly ownAddress: string;
+  readonly peerAddress: string;
+  /** The hop limit of the packets shows that a router has forwarded them. */
+  readonly wasRouted: boolean;
+  readonly bps: number;
+}
+
+export interface RouterHello extends Pick<GatewayHello, "protocol" | "group" | "source" | "addresses"> {
+  /** A MAC address for which the router forwards. */
+  readonly mac: string;
+  /** The protocol has reserved the address for router groups. */
+  readonly isVirtual: boolean;
+}
+
+export interface NicSample {
+  /** At most 520. */
+  readonly flows: readonly SampledFlow[];
+  /** Of active routers, oldest first. */
+  readonly hellos: readonly RouterHello[];
+}
+
 export interface HostPackets {
+  /** Samples packet headers at the NICs of running VMs. Returns the sums in the order of the NICs. Never rejects. */
+  sampleTraffic(
+    nics: readonly SampledNic[],
+    seconds: number,
+    signal: AbortSignal,
+  ): Promise<Known<readonly Known<NicSample>[]>>;
   /** Measures the round trip. Never rejects. */
   ping(route: PingRoute, count: number, signal: AbortSignal): Promise<PingResult>;
   /** Stricter than `ping`, for a host that may have failed: false only if requests were sent and none was answered. */

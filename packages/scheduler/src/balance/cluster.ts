@@ -3,7 +3,7 @@
  * that cannot move counts as fixed load of its host. Pure.
  */
 import { otherManager, otherManagerText } from "@trunkline/migration";
-import { grouped, holdsMemory, memoryRoom, networkOf, ordinaryMemoryMiB } from "@trunkline/model";
+import { grouped, holdsMemory, memoryRoom, ordinaryMemoryMiB } from "@trunkline/model";
 import type {
   BalanceAutomation,
   HostName,
@@ -150,7 +150,7 @@ export function clusterOf(input: ClusterInput): BalanceCluster {
   const reservations = new HostReservations(snapshot, arrivals);
   const context = { known, hostIndexes, ruleIndex, demand, weightOf, reservations };
   const { vms, left } = vmsOf(running, input, context);
-  const linksOn = linksByHost(networkOf(snapshot).links);
+  const linksOn = linksByHost(snapshot.links ?? snapshot.inventory.links);
   const movedFrom = grouped(vms, ({ host }) => host);
   const stayingOn = grouped(left, ({ vm }) => vm.host);
   const arrivingOn = arrivingByHost(arrivals, running, demand);

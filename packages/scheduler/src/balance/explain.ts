@@ -183,7 +183,7 @@ function explainHost(
   for (const vm of movable)
     for (let target = 0; target < table.hostCount; target += 1) {
       if (target === host) continue;
-      const score = table.scoreAfter(vm, target);
+      const score = table.scoreAfter(vm, target, best?.score);
       if (score < (best?.score ?? Infinity)) best = { vm, target, score };
     }
   const [vm, target] = [cluster.vms[best?.vm ?? -1]?.vm, cluster.hosts[best?.target ?? -1]?.name];

@@ -34,6 +34,7 @@ import { minGainByThreshold, nextRound, thresholds } from "./rounds.ts";
 import type { Round } from "./rounds.ts";
 import { withGroups } from "./vm-groups.ts";
 import { ruleText } from "../rules/rule-text.ts";
+import { withLinkEffects } from "../placement/traffic-costs.ts";
 
 export interface BalanceInput extends ClusterInput {
   readonly threshold: BalanceThreshold;
@@ -94,7 +95,7 @@ function searchIn(cluster: BalanceCluster, input: BalanceInput, lastRound?: Roun
       terms: termsOf(cluster, before, after),
       ...networkTermOf(cluster, before, after),
       hosts: hostPressures(cluster, before, after),
-      moves,
+      moves: withLinkEffects(input.snapshot, moves),
       rules: ruleOutcomes(cluster, moves, { before, after }),
       held: hostsWithoutImprovement(cluster, after, minGainByThreshold[input.threshold], input.threshold),
       ...leftAlone(input.snapshot),

@@ -3,13 +3,14 @@
  * host's points are the weight of its VMs times its loss, so a move changes the points of only two hosts.
  */
 import { RuleCounts } from "../rules/rule-counts.ts";
-import type { ScoreTable } from "../search/score-table.ts";
+import type { Affinities, ScoreTable } from "../search/score-table.ts";
 import { BurstRisk } from "./burst-risk.ts";
 import type { BalanceCluster } from "./cluster.ts";
 import { add, columnsOf } from "./columns.ts";
 import { pointsLost, unevenPoints } from "./points-lost.ts";
 import { maxUplinkRatio } from "./uplinks.ts";
-import type { TrafficCosts } from "../placement/traffic-costs.ts";
+import { TrafficPoints } from "./traffic-points.ts";
+import { hasManyHosts } from "../search/likely-targets.ts";
 
 export interface MoveConstraints {
   readonly isForbidden: (vm: number, host: number) => boolean;
@@ -23,6 +24,7 @@ export const noConstraints: MoveConstraints = { isForbidden: () => false, isRetu
 export class PressureTable implements ScoreTable {
   readonly vmCount: number;
   readonly hostCount: number;
+  readonly affinities: Affinities | undefined;
   readonly #hosts: Int32Array;
   readonly #origins: Int32Array;
   readonly #isClosed: Uint8Array;
@@ -53,10 +55,9 @@ export class PressureTable implements ScoreTable {
   readonly #received: Float64Array;
   readonly #vmSends: Float64Array;
   readonly #vmReceives: Float64Array;
-  readonly #traffic: TrafficCosts | undefined;
+  readonly #traffic: TrafficPoints | undefined;
   /** Infinite if memory is not spread evenly. */
   readonly #meanMemoryRatio: number;
-  #network: number;
   #removedTraffic = 0;
   #removedVm = -1;
   #removedScore = 0;
@@ -71,8 +72,8 @@ export class PressureTable implements ScoreTable {
     this.#constraints = constraints;
     this.#origins = places;
     this.#hosts = places.slice();
-    this.#traffic = traffic;
-    this.#network = traffic?.total(places) ?? 0;
+    this.#traffic = traffic && new TrafficPoints(traffic, this.#hosts, this.hostCount);
+    this.affinities = this.#traffic;
     const ofOpen = (values: Float64Array): number => sumOf(values.filter((_, host) => hosts.isClosed[host] === 0));
     this.#meanMemoryRatio = cluster.spreadMemory
       ? ofOpen(first.demandMiB) / Math.max(1, ofOpen(hosts.memoryMiB))
@@ -117,26 +118,26 @@ export class PressureTable implements ScoreTable {
   }
 
   score(): number {
-    return this.#pressure + this.#network + this.#rules.points() + this.#costs;
+    return this.pressure() + this.#rules.points() + this.#costs;
   }
 
   /** Points for load, traffic and the risk of bursts. */
   pressure(): number {
-    return this.#pressure + this.#network;
+    return this.#pressure + (this.#traffic?.total ?? 0);
   }
 
   /** Points for avoidable traffic. */
   networkPoints(): number {
-    return Math.max(0, this.#network);
+    return Math.max(0, this.#traffic?.total ?? 0);
   }
 
   /** Describes the traffic of the VM that costs most on `host` compared with `other`. */
   detourOf(vm: number, host: number, other?: number): string | undefined {
-    return this.#traffic?.worstAt(vm, host, this.#hosts, other);
+    return this.#traffic?.costs.worstAt(vm, host, this.#hosts, other);
   }
 
   trafficPointsAt(vm: number, host: number): number {
-    return this.#traffic === undefined ? 0 : this.#traffic.pointsAt(vm, host, this.#hosts);
+    return this.#traffic === undefined ? 0 : this.#traffic.at(vm, host);
   }
 
   /** Points for the present load and traffic alone. */
@@ -159,7 +160,10 @@ export class PressureTable implements ScoreTable {
   scoreAfter(vm: number, target: number, below = Infinity): number {
     if (this.#isClosed[target] === 1) return Infinity;
     const hasRules = this.#rules.concerns(vm);
-    const score = this.#scoreWithout(vm) - (this.#points[target] ?? 0) + this.#pointsWith(vm, target, 1);
+    const traffic = this.#traffic === undefined ? 0 : this.#traffic.atTarget(vm, target);
+    const atLeast = this.#scoreWithout(vm) + traffic;
+    if (!hasRules && traffic > 0 && atLeast >= below) return Infinity;
+    const score = atLeast - (this.#points[target] ?? 0) + this.#pointsWith(vm, target, 1);
     // Without rules, only costs are added, so the other checks are not needed.
     if (!hasRules && (score >= below || this.#isHeldBack[vm] === 1)) return Infinity;
     if (!this.#hasRoom(vm, target) || !this.#hasUplink(vm, target)) return Infinity;
@@ -167,10 +171,9 @@ export class PressureTable implements ScoreTable {
     if (ruleChange === Infinity || (this.#isHeldBack[vm] === 1 && ruleChange >= 0)) return Infinity;
     if (this.#constraints.isForbidden(vm, target) || (ruleChange >= 0 && this.#constraints.isReturn(vm, target)))
       return Infinity;
-    const traffic = this.trafficPointsAt(vm, target);
     const isForComfort = traffic < this.#removedTraffic || this.#meanMemoryRatio !== Infinity;
     if (isForComfort && (ruleChange > 0 || (ruleChange === 0 && this.#wouldCrowd(vm, target)))) return Infinity;
-    return score + traffic + ruleChange + this.#cost(vm, target);
+    return score + ruleChange + this.#cost(vm, target);
   }
 
   #wouldCrowd(vm: number, target: number, leaving = -1): boolean {
@@ -208,7 +211,7 @@ export class PressureTable implements ScoreTable {
     const costChange =
       this.#cost(one, target) - this.#cost(one, source) + this.#cost(other, source) - this.#cost(other, target);
     const ruleChange = this.#rulesAfterSwap(one, other);
-    const trafficChange = this.#trafficAfterSwap(one, other);
+    const trafficChange = this.#traffic?.afterSwap(one, other) ?? 0;
     const isForComfort = trafficChange < 0 || this.#meanMemoryRatio !== Infinity;
     if (
       isForComfort &&
@@ -224,16 +227,6 @@ export class PressureTable implements ScoreTable {
       this.#pointsWith(one, target, 1, other) +
       this.#pointsWith(other, source, 1, one)
     );
-  }
-
-  #trafficAfterSwap(one: number, other: number): number {
-    if (this.#traffic === undefined) return 0;
-    const [source, target] = [this.hostOf(one), this.hostOf(other)];
-    const first = this.trafficPointsAt(one, target) - this.trafficPointsAt(one, source);
-    this.#hosts[one] = target;
-    const second = this.trafficPointsAt(other, source) - this.trafficPointsAt(other, target);
-    this.#hosts[one] = source;
-    return first + second;
   }
 
   /** Tries the swap and reverts it. @returns the change of the rule points; infinite if a must rule would be broken. */
@@ -270,11 +263,14 @@ export class PressureTable implements ScoreTable {
     return this.#rules.moreBreaches(rule, vm, target);
   }
 
-  /** Upper bound. The target host never improves, so the whole gain comes from the source, traffic and rules. */
+  /**
+   * Upper bound. The target host never improves, so the whole gain comes from the source, traffic and rules. With many
+   * hosts, the part of the traffic is an estimate.
+   */
   mostGain(vm: number): number {
     const source = this.hostOf(vm);
     const byRules = this.#rules.concerns(vm) ? this.#rules.mostGain(vm) : 0;
-    const traffic = this.trafficPointsAt(vm, source);
+    const traffic = hasManyHosts(this) ? (this.#traffic?.likelyGain(vm) ?? 0) : this.trafficPointsAt(vm, source);
     if (byRules === 0 && ((this.#points[source] === 0 && traffic === 0) || this.#isHeldBack[vm] === 1)) return 0;
     return byRules + traffic + (this.#points[source] ?? 0) - this.#pointsWith(vm, source, -1);
   }
@@ -291,7 +287,7 @@ export class PressureTable implements ScoreTable {
     this.#updatePoints(this.hostOf(vm));
     this.#updatePoints(host);
     this.#costs += this.#cost(vm, host) - this.#cost(vm, this.hostOf(vm));
-    this.#network += this.trafficPointsAt(vm, host) - this.trafficPointsAt(vm, this.hostOf(vm));
+    this.#traffic?.willMove(vm, host);
     this.#hosts[vm] = host;
     this.#rules.place(vm, host);
     // Calculates the sum again, so that rounding errors do not accumulate.
@@ -349,7 +345,7 @@ export class PressureTable implements ScoreTable {
     const fewer = leaving < 0 ? 0 : (this.#vmReceives[leaving] ?? 0);
     const sent = (this.#sent[target] ?? 0) - less + (this.#vmSends[vm] ?? 0);
     const busier = Math.max(sent, (this.#received[target] ?? 0) - fewer + (this.#vmReceives[vm] ?? 0));
-    return busier <= most || busier - (this.#traffic?.localBps(vm, target, this.#hosts) ?? 0) <= most;
+    return busier <= most || busier - (this.#traffic?.costs.localBps(vm, target, this.#hosts) ?? 0) <= most;
   }
 
   #cost(vm: number, host: number): number {

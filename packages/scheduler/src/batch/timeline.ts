@@ -1,15 +1,18 @@
 /**
  * Calculates how long several moves take together. Simulates admission and the links from one end of a move to the
- * next. Each move has its predicted rate, or less if it shares links with a budget (weighted max-min fairness, as for
- * running moves) or the migration interface of a host. Pure.
+ * next. Each move has its predicted rate, or less if it shares the budget or the free capacity of a link (weighted
+ * max-min fairness, as for running moves) or the migration interface of a host. Pure.
  */
 import { maxMin, pathFinder } from "@trunkline/fabric";
-import type { PathFinder } from "@trunkline/fabric";
+import type { PathFinder, PathLink } from "@trunkline/fabric";
 import type { Network, Prediction } from "@trunkline/model";
 import { admit } from "../admission/admit.ts";
 import type { MoveInFlight } from "../admission/admit.ts";
 import { queued } from "./queued-step.ts";
 import type { QueuedStep } from "./queued-step.ts";
+import { grouped } from "@trunkline/model";
+import { LinkYield } from "../rates/link-yield.ts";
+import { sumOf } from "../sum-of.ts";
 
 export interface TimedStep extends QueuedStep {
   readonly predicted: Prediction;
@@ -103,7 +106,7 @@ const roundingMs = 1e-6;
 function speedsOf(flying: readonly Flying[], network: Network, pathOf: PathFinder): readonly number[] {
   const links = new Map<string, { readonly at: number; readonly rateBps: number }>();
   const numbersOf = (direction: string, rateBps: number | undefined): readonly number[] => {
-    if (rateBps === undefined) return [];
+    if (rateBps === undefined || rateBps === Infinity) return [];
     const known = links.get(direction) ?? { at: links.size, rateBps };
     links.set(direction, known);
     return [known.at];
@@ -115,6 +118,9 @@ function speedsOf(flying: readonly Flying[], network: Network, pathOf: PathFinde
       ...(flowPath?.kind === "known" ? flowPath.links : []).flatMap(({ id, from, link }) =>
         numbersOf(`${id} from ${from}`, link.moveBudget?.rateBps),
       ),
+      ...[...grouped(flowPath?.kind === "known" ? flowPath.links : [], ({ hop }) => hop).values()].flatMap((parallel) =>
+        numbersOf(parallel.map(({ id, from }) => `room of ${id} from ${from}`).join(), sumOf(parallel, roomBps)),
+      ),
       ...numbersOf(`sent by ${source}`, interfaceBps.get(source)),
       ...numbersOf(`received by ${target}`, interfaceBps.get(target)),
     ];
@@ -125,6 +131,13 @@ function speedsOf(flying: readonly Flying[], network: Network, pathOf: PathFinde
     [...links.values()].map(({ rateBps }) => rateBps),
   );
   return flows.map(({ capBps }, at) => Math.min(1, (ratesBps[at] ?? capBps) / capBps));
+}
+
+/** The rate that the limiter of running moves will allow beside the measured traffic. */
+function roomBps({ link: { a, capacityBps, measured }, from }: PathLink): number {
+  if (capacityBps === undefined) return Infinity;
+  const carriedBps = Math.min(capacityBps, (a.device === from ? measured?.fromABps : measured?.fromBBps) ?? 0);
+  return new LinkYield(capacityBps, undefined).observe({ carriedBps, movesBps: 0 });
 }
 
 const aloneBps = ({ bytes, totalMs }: Prediction): number => Math.max(1, (bytes * 8 * 1000) / Math.max(1, totalMs));

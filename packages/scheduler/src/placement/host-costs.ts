@@ -2,7 +2,7 @@
  * What it costs to put VMs on a host, in the points of load balancing: the loss of all VMs there by load, avoidable
  * traffic, and full uplinks. Pure.
  */
-import { grouped, holdsMemory, networkOf } from "@trunkline/model";
+import { grouped, holdsMemory } from "@trunkline/model";
 import type { HostName, HostObservation, Snapshot, VmId, VmObservation } from "@trunkline/model";
 import { Demand } from "../balance/demand.ts";
 import { fullnessPoints, pointsLost } from "../balance/points-lost.ts";
@@ -54,7 +54,7 @@ export class HostCosts {
     this.#demand = demand;
     this.#weightOf = demand.weights(all).weightOf;
     const vmsOn = grouped(running, ({ host }) => host);
-    const linksOn = linksByHost(networkOf(snapshot).links);
+    const linksOn = linksByHost(snapshot.links ?? snapshot.inventory.links);
     for (const [index, host] of hosts.entries()) {
       const { name, figures } = host;
       const vms = vmsOn.get(name) ?? [];

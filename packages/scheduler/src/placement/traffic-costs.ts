@@ -4,11 +4,11 @@
  *
  * VMs and hosts are indexes, so that load balancing can evaluate millions of moves.
  */
-import { TrafficRoutes, indexFabric } from "@trunkline/fabric";
-import type { Fabric, FlowRoutes, RouteCost } from "@trunkline/fabric";
-import { remembered } from "@trunkline/model";
-import type { HostName, Snapshot, VmObservation } from "@trunkline/model";
-import type { Traffic } from "../balance/uplinks.ts";
+import { TrafficRoutes, indexFabric, linkEffects, withTraffic } from "@trunkline/fabric";
+import type { Fabric, RouteCost } from "@trunkline/fabric";
+import type { HostName, Recommendation, Snapshot, VmObservation } from "@trunkline/model";
+import { Devices, none, streamsOf } from "./traffic-streams.ts";
+import type { Stream } from "./traffic-streams.ts";
 
 /** A symbol, so that copies of a snapshot keep the routes and its JSON omits them. */
 const routesKey = Symbol("routes of the traffic");
@@ -23,11 +23,27 @@ export const hasTrafficRoutes = ({ gateways, flows, sites }: Fabric): boolean =>
 
 /** Returns a snapshot with which every placement knows the network. */
 export function withFabric(snapshot: Snapshot, fabric: Fabric | undefined): Snapshot {
-  if (fabric === undefined || !hasTrafficRoutes(fabric)) return snapshot;
+  if (fabric === undefined || !hasTrafficRoutes(withTraffic(fabric))) return snapshot;
   const routes = knownRoutes.get(fabric) ?? new TrafficRoutes(indexFabric(fabric));
   knownRoutes.set(fabric, routes);
   const routed: RoutedSnapshot = { ...snapshot, [routesKey]: routes };
   return routed;
+}
+
+/** Recommendations beyond this number get no effect, because each needs the paths of its flows. */
+const maxEffects = 100;
+
+/** Adds to each migration the link that it relieves or loads most. */
+export function withLinkEffects(snapshot: RoutedSnapshot, moves: readonly Recommendation[]): readonly Recommendation[] {
+  const index = snapshot[routesKey]?.index;
+  if (index === undefined || moves.length === 0) return moves;
+  // The fabric may be older than the last migrations.
+  const ended = snapshot.vms.flatMap(({ name, host, power }) =>
+    power === "running" && (index.endpoint(name)?.device ?? host) !== host ? [[name, host] as const] : [],
+  );
+  const planned = moves.slice(0, maxEffects).map(({ name, target }) => ({ endpoint: name, target }));
+  const effects = linkEffects(index, planned, new Map(ended));
+  return moves.map((move, at) => (effects[at]?.effect === undefined ? move : { ...move, effect: effects[at].effect }));
 }
 
 /** Points for filling one direction of a host's uplink. */
@@ -37,26 +53,12 @@ const farGatewayPoints = 25;
 /** Above this, the points of one stream grow slowly, because a VM cannot lose more than its score. */
 const saturation = { points: 80, slope: 0.01 } as const;
 
-interface Stream {
-  /** Index of the VM at each end. -1: the end stays at `device`. */
-  readonly from: number;
-  readonly to: number;
-  readonly device: string;
-  readonly forwardBps: number;
-  readonly reverseBps: number;
-  readonly routes: FlowRoutes;
-  readonly best: RouteCost;
-  readonly sitePoints: number;
-  /** Names of the ends, for explanations. */
-  readonly names: readonly [from: string, to: string];
-}
-
 /** The host of each VM. -1: it has none yet, so that its traffic does not count. */
 type Places = ArrayLike<number>;
 
 export class TrafficCosts {
-  readonly #hosts: readonly HostName[];
-  readonly #streams: Stream[] = [];
+  readonly #devices: Devices;
+  readonly #streams: readonly Stream[];
   readonly #ofVms: Stream[][];
 
   /**
@@ -73,25 +75,52 @@ export class TrafficCosts {
   }
 
   private constructor(routes: TrafficRoutes, hosts: readonly HostName[], vms: readonly (readonly VmObservation[])[]) {
-    this.#hosts = hosts;
+    this.#devices = new Devices(routes, hosts);
+    this.#streams = streamsOf(routes, this.#devices, vms);
     this.#ofVms = vms.map(() => []);
-    const oneOfEachZone = [...new Map(hosts.map((host) => [routes.zoneOf(host), host])).values()];
-    const bests = new Map<FlowRoutes, Map<string, RouteCost>>();
-    for (const stream of streamsOf(routes, vms)) {
-      const { from, to, device } = stream;
-      const best = remembered(
-        remembered(bests, stream.routes, () => new Map()),
-        from < 0 ? `from ${device}` : device,
-        () =>
-          oneOfEachZone
-            .map((host) => stream.routes(from < 0 ? device : host, to < 0 ? device : host))
-            .reduce((least, cost) => (cost.forward + cost.reverse < least.forward + least.reverse ? cost : least)),
-      );
-      const whole = Object.assign(stream, { best });
-      this.#streams.push(whole);
-      this.#ofVms[from]?.push(whole);
-      if (to !== from) this.#ofVms[to]?.push(whole);
+    for (const stream of this.#streams) {
+      const { from, to } = stream;
+      if (from >= 0) this.#ofVms[from]?.push(stream);
+      if (to >= 0 && to !== from) this.#ofVms[to]?.push(stream);
     }
+  }
+
+  /** Hosts with the same number are equally far from all other hosts. */
+  zoneOf(host: number): number {
+    return this.#devices.zones[host] ?? 0;
+  }
+
+  hostsBeside(host: number): readonly number[] {
+    return this.#devices.hostsByZone.get(this.zoneOf(host)) ?? [];
+  }
+
+  /** @param share leaves out peers with less than this share of the VM's largest stream. */
+  peersOf(vm: number, share = 0): readonly number[] {
+    const peers: number[] = [];
+    for (const { from, to } of this.#largest(vm, share))
+      if (from >= 0 && to >= 0 && from !== to) peers.push(from === vm ? to : from);
+    return peers;
+  }
+
+  /** The hosts of the VM's peers, and hosts beside its gateways. */
+  nearHosts(vm: number, places: Places, share = 0): readonly number[] {
+    const hosts: number[] = [];
+    for (const { from, to, best } of this.#largest(vm, share)) {
+      const peer = from < 0 || to < 0 ? none : (places[from === vm ? to : from] ?? none);
+      if (peer >= 0) hosts.push(peer);
+      if (best.host >= 0 && !hosts.includes(best.host)) hosts.push(best.host);
+    }
+    return hosts;
+  }
+
+  #largest(vm: number, share: number): readonly Stream[] {
+    const streams = this.#ofVms[vm] ?? [];
+    if (share === 0) return streams;
+    let mostBps = 0;
+    for (const { forwardBps, reverseBps } of streams) mostBps = Math.max(mostBps, forwardBps + reverseBps);
+    return streams.filter(
+      ({ forwardBps, reverseBps, isToGateway }) => isToGateway || forwardBps + reverseBps >= share * mostBps,
+    );
   }
 
   total(places: Places): number {
@@ -124,77 +153,28 @@ export class TrafficCosts {
     const [worst] = (this.#ofVms[vm] ?? []).toSorted((one, next) => excess(next) - excess(one));
     if (worst === undefined || excess(worst) < 1) return undefined;
     const megabits = Math.round(Math.max(worst.forwardBps, worst.reverseBps) / 1e6);
-    const peer = worst.names[worst.from === vm ? 1 : 0];
+    const peer = worst.from === vm ? worst.names.to : worst.names.from;
     const where =
       this.#routeOf(worst, places, vm, host)?.isBetweenSites === true ? "between the sites" : "over the switches";
     return `${megabits === 0 ? "traffic" : `${megabits} Mbit/s`} with ${peer} ${where}`;
   }
 
   #routeOf({ from, to, device, routes }: Stream, places: Places, vm: number, host: number): RouteCost | undefined {
-    const here = from < 0 ? device : this.#hosts[from === vm ? host : (places[from] ?? none)];
-    const there = to < 0 ? device : this.#hosts[to === vm ? host : (places[to] ?? none)];
-    return here === undefined || there === undefined ? undefined : routes(here, there);
+    const source = from < 0 ? device : from === vm ? host : (places[from] ?? none);
+    const target = to < 0 ? device : to === vm ? host : (places[to] ?? none);
+    return source < 0 || target < 0 ? undefined : routes.between(source, target);
   }
 
   #pointsOf(stream: Stream, places: Places, vm: number, host: number): number {
     const route = this.#routeOf(stream, places, vm, host);
     if (route === undefined) return 0;
-    const { best, forwardBps, reverseBps, sitePoints } = stream;
+    const { best, forwardBps, reverseBps, isToGateway } = stream;
     const share = forwardBps * (route.forward - best.forward) + reverseBps * (route.reverse - best.reverse);
     const points =
-      Math.max(0, fullLinkPoints * share) + (route.isBetweenSites && !best.isBetweenSites ? sitePoints : 0);
-    return Math.min(points, saturation.points + saturation.slope * (points - saturation.points));
+      Math.max(0, fullLinkPoints * share) +
+      (isToGateway && route.isBetweenSites && !best.isBetweenSites ? farGatewayPoints : 0);
+    // A detour through a distant router ends only when both VMs have moved, so it must be worth two migrations.
+    const most = saturation.points * (stream.from >= 0 && stream.to >= 0 && best.host >= 0 ? 2 : 1);
+    return Math.min(points, most + saturation.slope * (points - most));
   }
-}
-
-const none = -1;
-
-function* streamsOf(routes: TrafficRoutes, vms: readonly (readonly VmObservation[])[]): Iterable<Omit<Stream, "best">> {
-  const { index } = routes;
-  const indexes = new Map(vms.flatMap((members, at) => members.map(({ name }) => [name, at] as const)));
-  const explained = new Map<string, Traffic>();
-  const explain = (name: string, txBps: number, rxBps: number): void => {
-    const before = explained.get(name);
-    explained.set(name, { txBps: txBps + (before?.txBps ?? 0), rxBps: rxBps + (before?.rxBps ?? 0) });
-  };
-  for (const flow of index.fabric.flows) {
-    const [from = none, to = none] = [indexes.get(flow.from), indexes.get(flow.to)];
-    const fixed = from >= 0 && to >= 0 ? undefined : index.endpoint(from < 0 ? flow.from : flow.to);
-    const ofFlow = from < 0 && to < 0 ? undefined : routes.ofFlow(flow);
-    if (ofFlow === undefined) continue;
-    const { rateBps: forwardBps, reverseRateBps: reverseBps = 0 } = flow;
-    explain(flow.from, forwardBps, reverseBps);
-    explain(flow.to, reverseBps, forwardBps);
-    yield {
-      from,
-      to,
-      device: fixed?.device ?? "",
-      forwardBps,
-      reverseBps,
-      routes: ofFlow,
-      sitePoints: 0,
-      names: [flow.from, flow.to],
-    };
-  }
-  const toOwnSite: FlowRoutes = (host, home) => {
-    const route = routes.assumed(host, home);
-    return route.isBetweenSites ? route : { forward: 0, reverse: 0, isBetweenSites: false };
-  };
-  for (const [from, members] of vms.entries())
-    for (const { name, host, txBps, rxBps } of members) {
-      const toGateway = routes.toGateway(name);
-      const known = explained.get(name);
-      // A VM without a known gateway or peer probably talks to its present site.
-      if (toGateway === undefined && (known !== undefined || index.siteOf(host) === undefined)) continue;
-      yield {
-        from,
-        to: none,
-        device: toGateway === undefined ? host : "",
-        forwardBps: Math.max(0, (txBps ?? 0) - (known?.txBps ?? 0)),
-        reverseBps: Math.max(0, (rxBps ?? 0) - (known?.rxBps ?? 0)),
-        routes: toGateway ?? toOwnSite,
-        sitePoints: farGatewayPoints,
-        names: [name, toGateway === undefined ? "its neighbours" : "its gateway"],
-      };
-    }
 }

@@ -117,6 +117,10 @@ export class BestMoves {
       this.#most[other] = table.mostGain(other);
       this.#evaluateLater(other);
     }
+    for (const peer of table.affinities?.peersOf(vm) ?? []) {
+      this.#most[peer] = table.mostGain(peer);
+      this.#evaluateLater(peer);
+    }
     if (this.#likely?.includes(left) !== false) this.#offerAll(left);
   }
 
@@ -176,6 +180,8 @@ export class BestMoves {
     const hasTriedAll = this.#hasTriedAll[vm] === 1;
     const last = this.#targets[vm] ?? source;
     if (hasTriedAll && last !== source && this.#offer(vm, last, score)) return;
+    for (const target of this.#table.affinities?.closeHosts(vm) ?? [])
+      if (target !== source && this.#offer(vm, target, score)) return;
     for (let rank = 0; rank < this.#likely.count; rank += 1) {
       const target = this.#likely.at(rank);
       if (target !== source && this.#offer(vm, target, score)) return;

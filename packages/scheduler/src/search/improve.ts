@@ -1,5 +1,5 @@
 /**
- * Searches for a better placement. Repeats the move that helps most, then tries pairs of moves that help only together.
+ * Searches for a better placement. Repeats the move that helps most, then tries groups and pairs of moves that help only together.
  * If the number of moves is limited, it replaces moves by better ones. In small clusters it also perturbs the placement: it puts a VM on a random host and lets the others adapt. Changes
  * that gain too little for their number of moves are reverted. Pure, and the same for the same input.
  */
@@ -9,6 +9,9 @@ import { bestPair } from "./pair-moves.ts";
 import { placementOf } from "./placement.ts";
 import type { Placement } from "./placement.ts";
 import type { ScoreTable } from "./score-table.ts";
+import { sumOf } from "../sum-of.ts";
+import { bestGathering, circlesOf } from "./gather-moves.ts";
+import type { Move } from "./gather-moves.ts";
 
 export interface SearchGoals {
   /** Minimum gains of a move in points of the score, in descending order. Each has its own placement. */
@@ -44,6 +47,7 @@ class Search {
   #minGain: number;
   readonly #moved = new Set<number>();
   #pairEvaluations: number;
+  #gatherEvaluations: number = limits.gatherEvaluations;
   #maxEvaluations: number;
   #undo: { readonly vm: number; readonly host: number }[] = [];
 
@@ -81,7 +85,7 @@ class Search {
       this.#takeBest();
       if (this.#moved.size >= this.#maxMoves || this.#isOver) return;
       this.#moves.evaluateAll();
-      if ((this.#moves.best()?.gain ?? 0) < this.#minGain && !this.#takePair()) return;
+      if ((this.#moves.best()?.gain ?? 0) < this.#minGain && !this.#gather() && !this.#takePair()) return;
     }
   }
 
@@ -212,6 +216,30 @@ class Search {
       this.#table.place(vm, host);
       this.#count(vm, host);
     }
+  }
+
+  /** Tries the circles that lose most first. @returns false if none is worth its moves. */
+  #gather(): boolean {
+    const table = this.#table;
+    const { affinities } = table;
+    if (affinities === undefined || this.#gatherEvaluations <= 0) return false;
+    const priceOf = (moves: readonly Move[]): number => {
+      const added = sumOf(moves, (move) => this.#added(move));
+      return this.#moved.size + added > this.#maxMoves ? Infinity : this.#minGain * Math.max(1, added);
+    };
+    const circles = circlesOf(table, affinities)
+      .map((circle) => ({ circle, lost: sumOf(circle, (vm) => affinities.at(vm, table.hostOf(vm))) }))
+      .filter(({ lost }) => lost >= 2 * this.#minGain)
+      .toSorted((one, other) => other.lost - one.lost);
+    let hasMoved = false;
+    for (const { circle } of circles) {
+      if (this.#gatherEvaluations <= 0 || this.#moved.size >= this.#maxMoves) break;
+      const { moves, evaluations } = bestGathering(table, affinities, circle, priceOf);
+      this.#gatherEvaluations -= evaluations;
+      for (const { vm, target } of moves) this.#place(vm, target);
+      hasMoved ||= moves.length > 0;
+    }
+    return hasMoved;
   }
 
   #takePair(): boolean {

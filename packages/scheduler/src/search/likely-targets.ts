@@ -12,7 +12,7 @@ export class LikelyTargets {
 
   static of(table: ScoreTable): LikelyTargets | undefined {
     const { hostCount } = table;
-    if (table.preference === undefined || hostCount < 2 * likelyCount) return undefined;
+    if (table.preference === undefined || !hasManyHosts(table)) return undefined;
     return new LikelyTargets(hostCount, (host) => table.preference?.(host) ?? 0);
   }
 
@@ -66,3 +66,5 @@ export class LikelyTargets {
 }
 
 const likelyCount = 48;
+
+export const hasManyHosts = ({ hostCount }: Pick<ScoreTable, "hostCount">): boolean => hostCount >= 2 * likelyCount;

@@ -6,6 +6,8 @@
 export interface ScoreTable {
   readonly vmCount: number;
   readonly hostCount: number;
+  /** Absent: the score of a VM does not depend on how far other VMs are. */
+  readonly affinities?: Affinities | undefined;
   hostOf(vm: number): number;
   score(): number;
   /** @param below may return infinity if the score is not below this value, which saves checks. */
@@ -20,4 +22,15 @@ export interface ScoreTable {
    */
   scoreAfterSwap?(vm: number, other: number): number;
   place(vm: number, host: number): void;
+}
+
+export interface Affinities {
+  /** Points that the VM loses on this host for the distance to its peers. */
+  at(vm: number, host: number): number;
+  /** The VMs that attract this one most. */
+  peersOf(vm: number): readonly number[];
+  /** The hosts that attract the VM most. */
+  closeHosts(vm: number): readonly number[];
+  /** Returns the same list for all hosts at one switch. */
+  hostsBeside(host: number): readonly number[];
 }

@@ -1,9 +1,10 @@
 import { TrunklineError } from "@trunkline/model";
-import { switchRow, unknownSwitches } from "@trunkline/controller";
+import { linkHistory, switchRow, unknownSwitches } from "@trunkline/controller";
 import { vlanChanges } from "../changed-values.ts";
 import type { HandlersOf, HandlerContext } from "../call.ts";
 
-export function fabricHandlers({ plane }: HandlerContext): HandlersOf<"fabric"> {
+export function fabricHandlers(context: HandlerContext): HandlersOf<"fabric"> {
+  const { plane } = context;
   return {
     "fabric.show": async ({ signal }) => {
       const { fabric, silent, documentProblem } = await plane.fabric.readWithHosts(signal);
@@ -22,6 +23,8 @@ export function fabricHandlers({ plane }: HandlerContext): HandlersOf<"fabric"> 
       );
       return { status: 200, body: { items: unknownSwitches(statuses, fabric), silent } };
     },
+    "fabric.traffic": async () => ({ status: 200, body: plane.traffic.status() }),
+    "fabric.history": async ({ query }) => ({ status: 200, body: await linkHistory(context, query) }),
     "fabric.change": async ({ body, caller, signal, note }) => {
       const ports = body.changes.map(({ device, port }) => `${device}/${port}`);
       note({ subject: ports.join(", ") });

@@ -39,6 +39,12 @@ export function vmHandlers({ plane, consoles, store, clock }: HandlerContext): H
       status: 200,
       body: { items: await plane.slowdowns.of(params.id, signal) },
     }),
+    "vms.traffic": async ({ params }) => {
+      const id = vmId(params.id);
+      const found = plane.cluster.snapshot().vms.find((vm) => vm.id === id);
+      if (found === undefined) throw noVm(id);
+      return { status: 200, body: await plane.traffic.ofVm(found) };
+    },
     "vms.details": async ({ params, signal }) => ({ status: 200, body: await vms.details(params.id, signal) }),
     "vms.definitions": async () => ({ status: 200, body: { items: await vms.definitions() } }),
     "vms.definition": async ({ params }) => ({ status: 200, body: await vms.definition(params.id) }),

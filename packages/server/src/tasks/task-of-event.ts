@@ -128,6 +128,8 @@ function partOf(event: Exclude<ClusterEvent, EventOf<"move-reported">>): Part | 
       const object = vmObject(event.vm, event.vmName);
       return { title: "Reset unresponsive guest", object, result: asSentence(event.why), ...byTrunkline };
     }
+    case "gateway":
+      return { title: `Router change of gateway ${event.gateway}`, result: asSentence(event.change), ...byTrunkline };
     case "host-update":
       return updatePart(event);
     case "automation": {

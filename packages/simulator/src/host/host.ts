@@ -408,6 +408,10 @@ export class Host {
 
   #countTraffic(): void {
     const running = [...this.copies.values()].filter((copy) => copy.power === "running");
+    this.shared.network.flows.setRunning(
+      this.name,
+      running.map(({ vm }) => vm),
+    );
     this.shared.network.setTraffic(
       this.name,
       running.reduce((sum, { vm }) => sum + vm.trafficBps, 0),
@@ -429,7 +433,8 @@ export class Host {
       copy.cpuTimeNs += copy.vm.cpuDemand * granted * passedMs * nsPerMs;
       copy.cpuWaitNs += copy.vm.cpuDemand * (1 - granted) * passedMs * nsPerMs;
       if (copy.isHung) continue;
-      copy.trafficBytes += (copy.vm.trafficBps / bitsPerByte / msPerS) * passedMs;
+      copy.trafficBytes +=
+        ((copy.vm.trafficBps + this.shared.network.flows.bpsOf(copy.vm)) / bitsPerByte / msPerS) * passedMs;
     }
   }
 

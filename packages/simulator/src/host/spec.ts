@@ -83,6 +83,8 @@ export interface VmSpec {
   readonly vcpus?: number;
   readonly cpuDemand?: number;
   readonly trafficBps?: number;
+  /** Further traffic with other VMs by their names, at the same rate in both directions. Only one VM of a pair lists it. */
+  readonly peersBps?: Readonly<Record<string, number>>;
   readonly nics?: readonly Pick<VmNic, "vlans" | "bridge">[];
   readonly persistent?: boolean;
   readonly pool?: string;

@@ -21,6 +21,7 @@ export interface Vm {
   readonly vcpus: number;
   cpuDemand: number;
   trafficBps: number;
+  readonly peersBps: Readonly<Record<string, number>>;
   readonly nics: readonly Required<Pick<VmNic, "mac" | "bridge" | "vlans">>[];
   readonly persistent: boolean;
   /** Names of the VM's disks by target. VMs that share a disk have the same name for it. */
@@ -48,6 +49,7 @@ export function vmOf(spec: VmSpec, random: SeededRandom): Vm {
     vcpus,
     cpuDemand: Math.min(vcpus, spec.cpuDemand ?? vcpus / 10),
     trafficBps: spec.trafficBps ?? 0,
+    peersBps: spec.peersBps ?? {},
     nics: (spec.nics ?? [{ vlans: [10] }]).map(({ vlans, bridge = "br0" }) => ({
       mac: macOf(random),
       bridge,

@@ -8,6 +8,7 @@ import { assert } from "@trunkline/model";
 import type { MacEntry } from "@trunkline/ports";
 import { limits } from "../limits.ts";
 import type { Wire } from "./wire.ts";
+import { VmFlows } from "./vm-flows.ts";
 
 export interface Device {
   readonly name: string;
@@ -36,12 +37,14 @@ export class LayerTwo {
   readonly links: Link[] = [];
   /** Device of the VMs' clients; undefined: VM traffic uses no links. */
   clientsAt: string | undefined;
+  readonly flows: VmFlows;
   readonly #wire: Wire;
   readonly #traffic = new Map<string, { readonly wires: readonly number[]; readonly bps: number }>();
   readonly #paths = new Map<string, { readonly from: End; readonly to: End; readonly link: Link }[]>();
 
   constructor(wire: Wire) {
     this.#wire = wire;
+    this.flows = new VmFlows(this, wire);
   }
 
   addDevice(name: string, bridges: readonly { name: string; mtu?: number; ports: readonly FabricPort[] }[]): void {

@@ -7,7 +7,7 @@ import type { Selectable } from "kysely";
 import { isOver } from "@trunkline/migration";
 import type { MoveEvent, MoveState } from "@trunkline/migration";
 import { TrunklineError, assert, taskOfMove } from "@trunkline/model";
-import type { CarriedDescriptions, ClusterEvent, MoveId, MoveReport, MoveRequest } from "@trunkline/model";
+import type { CarriedDescriptions, ClusterEvent, LinkEffect, MoveId, MoveReport, MoveRequest } from "@trunkline/model";
 import type { Journal, JournalMove, MovePage, Transition } from "@trunkline/ports";
 import { first, run } from "./access.ts";
 import type { Access, Steps } from "./access.ts";
@@ -92,6 +92,15 @@ export class SqlJournal implements Journal {
       // The task does not change with the later phases, so the switch-over needs no further write.
       if (move.state.phase === "queued") yield* run(taskOf({ ...move, state }));
       yield* log(moveEvent(request, state), at);
+    });
+  }
+
+  async addEffect(id: MoveId, effect: LinkEffect): Promise<void> {
+    await this.#access.write(function* () {
+      const { report } = yield* moveOf(id);
+      if (report?.network === undefined) return;
+      const text = JSON.stringify({ ...report, network: { ...report.network, effect } });
+      yield* run(sqlOf.updateTable("move").set({ report: text }).where("id", "=", id));
     });
   }
 

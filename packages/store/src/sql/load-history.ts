@@ -227,6 +227,6 @@ const riseOf = (load: PastLoad | undefined): number => (load === undefined ? 0 :
 
 const vmPrefix = "vm ";
 const nameOf = (subject: LoadSubject): string =>
-  "host" in subject ? `host ${subject.host}` : `${vmPrefix}${subject.vm}`;
+  "host" in subject ? `host ${subject.host}` : "link" in subject ? `link ${subject.link}` : `${vmPrefix}${subject.vm}`;
 const rounded = (value: number | null, by: number): number | null => (value === null ? null : Math.round(value * by));
 const scaled = (value: number | null, by: number): number | null => (value === null ? null : value * by);

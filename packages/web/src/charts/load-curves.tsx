@@ -10,7 +10,7 @@ import { megabits, percent } from "../show/units.ts";
 import { AnswerView } from "../states/answer-view.tsx";
 import { Chart } from "./chart.tsx";
 import { summaryOf } from "./summary.ts";
-import type { Line, Tone } from "./plot.tsx";
+import type { ChartProps, Line, Tone } from "./plot.tsx";
 
 export interface LoadCurvesProps {
   readonly loads: Answer<{ readonly items: readonly LoadSample[] }>;
@@ -34,7 +34,7 @@ export function LoadCurves({ loads, span, network }: LoadCurvesProps) {
   );
 }
 
-const waitsFor = {
+export const waitsFor = {
   hour: "The chart needs two samples. The second one arrives within 30 seconds.",
   day: "One sample every 15 minutes. The chart starts 30 minutes after the first start of the controller.",
   week: "One sample every 2 hours. The chart starts 4 hours after the first start of the controller.",
@@ -44,7 +44,7 @@ const waitsFor = {
 export const spanOf = ({ get }: Pick<Address, "get">): LoadSpan =>
   loadSpans.find((span) => span === get("span")) ?? "hour";
 
-function SpanChoice({ span }: { readonly span: LoadSpan }) {
+export function SpanChoice({ span }: { readonly span: LoadSpan }) {
   const address = useAddress();
   return (
     <ToggleGroup isCompact aria-label="Time range">
@@ -60,16 +60,25 @@ function SpanChoice({ span }: { readonly span: LoadSpan }) {
   );
 }
 
-type CurvesProps = Pick<LoadCurvesProps, "network" | "span"> & { readonly samples: readonly LoadSample[] };
-
-function Curves({ samples, network, span }: CurvesProps) {
-  const x = {
+export function timeAxis(samples: readonly { readonly at: string }[], span: LoadSpan): ChartProps["x"] {
+  return {
     title: zone,
     format: (seconds: number) => (span === "hour" ? timeOfDay : dayAndTime)(seconds * msPerS),
     shift: -new Date().getTimezoneOffset() * 60,
     steps: steps[span],
     values: samples.map(({ at }) => Date.parse(at) / msPerS),
   };
+}
+
+export function rateAxis(lines: readonly Line[]): ChartProps["y"] {
+  const isQuiet = lines.every(({ values }) => values.every((bps) => (bps ?? 0) <= leastScaleBps));
+  return { title: "Rate", format: megabits, ...(isQuiet ? { max: leastScaleBps } : {}) };
+}
+
+type CurvesProps = Pick<LoadCurvesProps, "network" | "span"> & { readonly samples: readonly LoadSample[] };
+
+function Curves({ samples, network, span }: CurvesProps) {
+  const x = timeAxis(samples, span);
   const line = (title: string, tone: Tone, of: (sample: LoadSample) => number | null): Line => ({
     title,
     tone,
@@ -80,7 +89,6 @@ function Curves({ samples, network, span }: CurvesProps) {
   const memory = line("Memory", "second", ({ memoryRatio }) => memoryRatio);
   const received = line("Network in", "main", ({ rxBps }) => rxBps);
   const sent = line("Network out", "second", ({ txBps }) => txBps);
-  const isQuiet = [...received.values, ...sent.values].every((bps) => (bps ?? 0) <= leastScaleBps);
   return (
     <Panels>
       <Chart
@@ -94,7 +102,7 @@ function Curves({ samples, network, span }: CurvesProps) {
         title={network}
         summary={`Network in ${summaryOf(received.values, megabits)}; network out ${summaryOf(sent.values, megabits)}.`}
         x={x}
-        y={{ title: "Rate", format: megabits, ...(isQuiet ? { max: leastScaleBps } : {}) }}
+        y={rateAxis([received, sent])}
         lines={[received, sent]}
       />
     </Panels>

@@ -43,6 +43,8 @@ export function invalidatedBy(event: ClusterEvent): readonly string[] {
       return ["alarms", "tasks"];
     case "guest-reset":
       return ["vms"];
+    case "gateway":
+      return ["fabric", "balance"];
     case "task":
       return ["tasks"];
     case "automation":

@@ -1,6 +1,7 @@
 /** Effects of a migration on the network: load of the links during the copy, and changed paths of flows afterwards. */
 import "./network-impact.css";
-import type { FlowChange, LinkTraffic, NetworkReport } from "@trunkline/model";
+import { busiestLinkText, lastingEffectText } from "@trunkline/model";
+import type { FlowChange, LinkTraffic, NetworkReport, PlannedLink } from "@trunkline/model";
 import type { ReactNode } from "react";
 import { duration, megabits, percent, plural, dataSize } from "../show/units.ts";
 import { flowLanes } from "./flow-lanes.ts";
@@ -93,20 +94,17 @@ const laneHeight = 44;
 
 export interface NetworkImpactProps {
   readonly network: NetworkReport;
-  readonly overMs: number | null;
-  /** Capacity by link, in bits per second. Links with unknown capacity are missing. */
-  readonly capacities?: ReadonlyMap<string, number>;
   /** Returns the site of a device. Flows through devices without a known site are described as text. */
   readonly siteOf?: (device: string) => string | undefined;
 }
 
-export function NetworkImpact({
-  network: { links, flows },
-  overMs,
-  capacities = new Map(),
-  siteOf = () => undefined,
-}: NetworkImpactProps) {
-  if (links.length === 0 && flows.length === 0)
+export function NetworkImpact({ network, siteOf = () => undefined }: NetworkImpactProps) {
+  const { links, flows, loads = [] } = network;
+  const summary = [
+    ["Busiest link", busiestLinkText(loads)],
+    ["Lasting effect", lastingEffectText(network)],
+  ];
+  if (links.length === 0 && loads.length === 0 && flows.length === 0)
     return (
       <p className="tl-subtle">
         The effect on the network is unknown, because no link on the path is known. Add the switches of both hosts.
@@ -114,12 +112,23 @@ export function NetworkImpact({
     );
   return (
     <ul className="tl-impact">
+      {summary.map(
+        ([title, text]) =>
+          text !== undefined && (
+            <li key={title}>
+              <strong>{title}:</strong> {text}
+            </li>
+          ),
+      )}
       {links.map((link) => (
         <li key={`${link.link} ${link.from}`}>
           <strong>
             {link.from} → {link.to}
           </strong>{" "}
-          {linkSentence(link, overMs, capacities.get(link.link))}
+          {linkSentence(
+            link,
+            loads.find((load) => load.link === link.link && load.from === link.from),
+          )}
         </li>
       ))}
       {flows.map((flow) => (
@@ -136,25 +145,16 @@ export function NetworkImpact({
   );
 }
 
-function linkSentence(
-  { predictedBytes, measuredBytes }: LinkTraffic,
-  overMs: number | null,
-  capacityBps: number | undefined,
-): string {
-  const bytes = measuredBytes ?? predictedBytes;
-  if (bytes === null) return "load unknown";
-  const amount =
-    measuredBytes === null
-      ? `carries ${dataSize(bytes)}`
-      : `carried ${dataSize(bytes)} including other traffic (predicted: ${dataSize(predictedBytes)})`;
-  if (overMs === null || overMs <= 0) return amount;
-  const rateBps = (bytes * bitsPerByte * msPerS) / overMs;
-  const share = capacityBps === undefined ? "" : `, ${percent(rateBps / capacityBps)} of its capacity`;
-  return `${amount}: ${megabits(rateBps)} for ${duration(overMs)}${share}`;
+function linkSentence({ predictedBytes, measuredBytes }: LinkTraffic, load: PlannedLink | undefined): string {
+  if (measuredBytes !== null)
+    return `carried ${dataSize(measuredBytes)} including other traffic (predicted: ${dataSize(predictedBytes)})`;
+  if (predictedBytes === null) return "load unknown";
+  const amount = `carries ${dataSize(predictedBytes)}`;
+  if (load === undefined) return amount;
+  const { beforeBps, peakBps, capacityBps } = load;
+  const share = capacityBps === null ? "" : `, ${percent(peakBps / capacityBps)} of its capacity`;
+  return `${amount}: ${megabits(peakBps)} ${beforeBps === null ? "without" : "with"} other traffic${share}`;
 }
-
-const bitsPerByte = 8;
-const msPerS = 1000;
 
 function flowSentence({ roundTripDeltaUs, siteCrossingsBefore, siteCrossingsAfter }: FlowChange): string {
   const delta = roundTripDeltaUs === null ? "different path" : roundTripText(roundTripDeltaUs / 1_000);

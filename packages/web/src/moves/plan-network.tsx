@@ -31,7 +31,7 @@ export function PlanNetwork({ links = [], checks }: PlanNetworkProps) {
         )}
         {shown.some(({ afterBps }) => afterBps === null) && (
           <p className="tl-plan-note">
-            Unknown: the link is not measured, or the fabric document does not describe the flows of all these VMs.
+            Unknown: the link is not measured, or the flows of these VMs are neither measured nor described.
           </p>
         )}
         {links.length > shown.length && (

@@ -135,6 +135,8 @@ export function eventText(event: ClusterEvent): EventText {
         tone: event.change === "raised" ? "bad" : "plain",
         page: "/",
       };
+    case "gateway":
+      return { text: `Gateway ${event.gateway}: ${event.change}`, tone: "plain" };
     case "guest-reset":
       return { text: `${event.vmName} on ${event.host} was reset: ${event.why}`, tone: "bad", page: vmPage(event.vm) };
     case "task": {

@@ -13,9 +13,10 @@ import { runNetworkTool } from "../../shell/privileges.ts";
 
 const limits = {
   vlanUplinks: 8,
-  /** Time that tcpdump may need to start on a busy host. */
-  captureStartS: 30,
 } as const;
+
+/** Time that tcpdump may need to start on a busy host. */
+export const captureStartS = 30;
 
 export async function captureFrame(
   shell: HostShell,
@@ -67,8 +68,8 @@ async function captureOn(
     device,
     ...expressionOf(filter),
   ];
-  const longestS = seconds + limits.captureStartS;
-  const command = ["sh", "-c", script, "trunkline-listen", String(seconds), String(longestS), ...listen];
+  const longestS = seconds + captureStartS;
+  const command = ["sh", "-c", timedCapture, "trunkline-listen", String(seconds), String(longestS), ...listen];
   try {
     const { status, stdout, stderr } = await runNetworkTool(shell, command, {
       timeoutMs: longestS * 1000 + sharedLimits.shellMs,
@@ -93,8 +94,8 @@ export async function countFrames(
 ): Promise<Known<readonly FrameCount[]>> {
   const limit = maxFrames === undefined ? [] : ["-c", String(maxFrames)];
   const listen = ["tcpdump", "--immediate-mode", "-pneqt", "-s", "96", ...limit, "-Q", direction, "-i", device];
-  const longestS = seconds + limits.captureStartS;
-  const counting = `summary=$1; shift; { ${script}; } | awk "$summary"`;
+  const longestS = seconds + captureStartS;
+  const counting = `summary=$1; shift; { ${timedCapture}; } | awk "$summary"`;
   const words = [summary, String(seconds), String(longestS), ...listen, ...fromAny(senders)];
   return await unknownOnError(async () => {
     const options = { timeoutMs: longestS * 1000 + sharedLimits.shellMs, signal };
@@ -134,7 +135,7 @@ const summary = [
  * Starts the time limit when tcpdump reports that it listens, so that a slow start does not look like a silent network.
  * `cat` ends early if tcpdump has captured its frame.
  */
-const script = [
+export const timedCapture = [
   'PATH="$PATH:/usr/sbin:/sbin"; seconds=$1; shift; exec 3>&1;',
   '{ timeout "$@" 2>&1 >&3 & echo "pid $!"; } | while read -r line; do',
   'case $line in "pid "*) pid=${line#pid };; *) echo "$line" >&2;; esac;',
@@ -145,7 +146,7 @@ const script = [
 const tagOf = (line: string): number => Number(/: vlan (\d+), p \d/.exec(line)?.[1] ?? 0);
 
 /** Finds messages such as "tcpdump: eno3: You don't have permission to capture on that device". */
-function whyNot(status: number, stderr: string): string {
+export function whyNot(status: number, stderr: string): string {
   const output = stderr.split("\n").find((line) => /^tcpdump: (?!verbose|listening)/.test(line));
   return (output ?? errorOutputOf({ status, stderr })).replace(/^tcpdump: /, "tcpdump says: ");
 }

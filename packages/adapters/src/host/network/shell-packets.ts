@@ -7,6 +7,7 @@ import { captureFrame, countFrames } from "./capture-frame.ts";
 import { shellPing } from "./ping.ts";
 import { sendReverseArp, teachBridge } from "./send-frames.ts";
 import { isPortOpen } from "./tcp-port.ts";
+import { sampleTraffic } from "./sample-traffic.ts";
 
 export const shellPackets = (shell: HostShell): HostPackets => ({
   ...shellPing(shell),
@@ -14,6 +15,7 @@ export const shellPackets = (shell: HostShell): HostPackets => ({
     await isPortOpen(shell, address, port, signal, timeout === "brief"),
   captureFrame: async (request, signal) => await captureFrame(shell, request, signal),
   countFrames: async (request, signal) => await countFrames(shell, request, signal),
+  sampleTraffic: async (...words) => await sampleTraffic(shell, ...words),
   teachBridge: async (...words) => await teachBridge(shell, ...words),
   sendReverseArp: async (frames, signal) => await sendReverseArp(shell, frames, signal),
   // `arping -D` of iputils sends ARP probes.

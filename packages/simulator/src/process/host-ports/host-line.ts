@@ -36,9 +36,10 @@ export class HostLine {
   }
 
   /** Like `reach`, but a host that does not answer gives "unknown". */
-  async ask<Found>(signal: AbortSignal, answer: (host: Host) => Known<Found>): Promise<Known<Found>> {
+  async ask<Found>(signal: AbortSignal, answer: (host: Host) => Known<Found>, workMs = 0): Promise<Known<Found>> {
     let host: Host;
     try {
+      if (workMs > 0) await this.#life.clock.sleep(workMs, signal);
       host = await this.reach(signal);
     } catch (error) {
       return unknown(messageOf(error));

@@ -1,4 +1,4 @@
-import { known } from "@trunkline/migration";
+import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { TrunklineError } from "@trunkline/model";
 import type { HostLink, HostPackets, NetworkReader, PingRoute } from "@trunkline/ports";
@@ -58,6 +58,19 @@ export function simulatedPackets(line: HostLine): HostPackets {
       return answer;
     },
     countFrames: async (_request, signal) => await line.lacks("packet capture", signal),
+    sampleTraffic: async (nics, seconds, signal) =>
+      await line.ask(
+        signal,
+        ({ copies, shared }) =>
+          known(
+            nics.map(({ mac }) => {
+              const vm = [...copies.values()].find((copy) => copy.vm.nics.some((nic) => nic.mac === mac))?.vm;
+              if (vm === undefined) return unknown(`the host has no NIC ${mac}`);
+              return known({ flows: vm.nics[0]?.mac === mac ? shared.network.flows.sample(vm) : [], hellos: [] });
+            }),
+          ),
+        seconds * 1000,
+      ),
     teachBridge: async (_bridge, _port, _addresses, signal) => await line.lacks("raw sockets", signal),
     sendReverseArp: async (_frames, signal) => await line.lacks("raw sockets", signal),
     sendArpProbes: async (_device, _address, signal) => {

@@ -18,6 +18,8 @@ import { DataTable } from "../../table/data-table.tsx";
 import type { Column } from "../../table/data-table.tsx";
 import { CodeLine } from "../../controls/code-line.tsx";
 import type { PartProps } from "./part.ts";
+import { Links } from "./links.tsx";
+import { Traffic } from "./traffic.tsx";
 
 /** VLANs that trunks allow but no device uses, with commands that remove them. */
 function Sprawl({ index, isComplete }: PartProps) {
@@ -72,6 +74,8 @@ function Sprawl({ index, isComplete }: PartProps) {
 const parts = [
   ["findings", "Findings", Findings],
   ["vlans", "VLANs", VlanMatrix],
+  ["links", "Links", Links],
+  ["traffic", "Traffic", Traffic],
   ["sprawl", "Unused VLANs", Sprawl],
   ["drift", "Configuration drift", Drift],
 ] as const;

@@ -4,7 +4,6 @@ import { Alert, Button, Checkbox, Radio } from "@patternfly/react-core";
 import { useEffect, useRef } from "react";
 import type { FormEvent, KeyboardEvent } from "react";
 import { useNavigate, useSearchParams } from "react-router";
-import { linkId } from "@trunkline/fabric";
 import { freeMemoryText } from "@trunkline/model";
 import type { MovePreview, CheaperTime, CheckResult, HostObservation, VmObservation } from "@trunkline/model";
 import { canBeAccepted } from "@trunkline/migration";
@@ -151,7 +150,7 @@ function MigrationForm({ vm, observed }: MigrationFormProps) {
             {report.data?.network !== undefined && predicted?.bytes !== 0 && (
               <div className="tl-migrate__network">
                 <Panel title="Network">
-                  <NetworkImpact network={report.data.network} overMs={predicted?.totalMs ?? null} {...network} />
+                  <NetworkImpact network={report.data.network} {...network} />
                 </Panel>
               </div>
             )}
@@ -241,16 +240,11 @@ function automaticText(report: MovePreview | undefined): string {
   return `${report.target}: ${report.choice?.why ?? "compatible"}`;
 }
 
-function useNetwork(): Pick<NetworkImpactProps, "capacities" | "siteOf"> {
+function useNetwork(): Pick<NetworkImpactProps, "siteOf"> {
   const fabric = useAnswer("fabric.show", {}, { everyMs: limits.slowRefreshMs }).data?.fabric;
   const sites = new Map((fabric?.devices ?? []).map(({ name, site = "outside" }) => [name, site]));
   return {
     siteOf: (device) => sites.get(device),
-    capacities: new Map(
-      (fabric?.links ?? []).flatMap((link) =>
-        link.capacityBps === undefined ? [] : [[linkId(link), link.capacityBps] as const],
-      ),
-    ),
   };
 }
 

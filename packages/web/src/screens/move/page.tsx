@@ -79,7 +79,7 @@ function Shows({ move }: { readonly move: Move }) {
           )}
           {report?.network !== undefined && predicted?.bytes !== 0 && (
             <Panel title="Network">
-              <NetworkImpact network={report.network} overMs={report.measured?.totalMs ?? predicted?.totalMs ?? null} />
+              <NetworkImpact network={report.network} />
             </Panel>
           )}
           {report !== null && report.checks.length > 0 && (

@@ -100,7 +100,8 @@ function useSteps(hosts: readonly HostObservation[]): readonly Step[] | undefine
   const switches = useAnswer("switches.list", {}, slowly);
   const controls = useAnswer("power-controls.list", {}, slowly);
   const moves = useAnswer("moves.list", { query: { isOver: true, limit: 1 } }, slowly);
-  if ([ways, switches, controls, moves].some(({ isPending }) => isPending)) return undefined;
+  const traffic = useAnswer("fabric.traffic", {}, slowly);
+  if ([ways, switches, traffic, controls, moves].some(({ isPending }) => isPending)) return undefined;
   const switchCount = switches.data?.items.length ?? 0;
   const own = controls.data?.items ?? [];
   const without = own.filter((host) => host.controls.length === 0);
@@ -128,6 +129,15 @@ function useSteps(hosts: readonly HostObservation[]): readonly Step[] | undefine
       isDone: switchCount > 0,
       progress: switchCount === 0 ? undefined : plural(switchCount, "switch", "switches"),
       links: [["Add switch", "/switches?add=yes"]],
+    },
+    {
+      title: "Measure traffic (optional)",
+      text: "Trunkline finds the peers and gateways of the VMs, warns of detours, and keeps VMs that talk to each other close.",
+      isDone: traffic.data?.isOn === true,
+      links: [
+        ["Turn on the measurement", "/fabric?show=traffic"],
+        ["Set sites", "/fabric?show=links"],
+      ],
     },
     {
       title: "Add a power control to each host (optional)",

@@ -29,6 +29,7 @@ import { useAct } from "../../data/use-act.ts";
 import { useLive } from "../../live/live-provider.tsx";
 import { refusalNotice, useNotices } from "../../notices/notices.tsx";
 import { useMay } from "../../session/session.ts";
+import { effectText } from "@trunkline/model";
 
 type Row = BalancePlan["hosts"][number];
 
@@ -336,7 +337,7 @@ const moveColumns = ({ dismissed, toggle, accept, mayAccept }: MoveActions): rea
   { title: "Priority", isNumber: true, cell: ({ level }) => level },
   {
     title: "Migration",
-    cell: ({ name, source, target, reason, mends }) => (
+    cell: ({ name, source, target, reason, mends, effect }) => (
       <>
         <strong>{name}</strong> {source} → {target}
         {rulesOf(mends).length > 0 && (
@@ -345,6 +346,7 @@ const moveColumns = ({ dismissed, toggle, accept, mayAccept }: MoveActions): rea
           </div>
         )}
         <div className="tl-subtle">{reasonOf(reason, mends)}</div>
+        {effect !== undefined && <div className="tl-subtle">The migration {effectText(effect)}</div>}
       </>
     ),
   },

@@ -28,7 +28,7 @@ flows:
   - { from: web1, to: db1, rate: 100M }
 `;
 const index = indexFabric(parseFabricDocument(text, "two sites"));
-const nothing = { placement: new Map(), trafficOf: new Map(), streams: [], isNow: true };
+const nothing = { placement: new Map(), streams: [], isNow: true };
 
 test("a VLAN missing on one end of a link is marked with the port, and each host shows its number of members", () => {
   const { links, devices, lines } = vlanMarks(index, "db");
@@ -81,18 +81,18 @@ describe("link loads", () => {
     expect(ratios(away)).toEqual({ h1: [0, 0.1], h2: [0.1, 0], r1: [0, 0.1] });
   });
 
-  test("port counters have precedence, except in a replay", () => {
+  test("port counters have precedence, and a replay starts from them too", () => {
     const measured = { fromABps: 700e6, fromBBps: null, measuredAt: "2026-03-01T12:00:00.000Z" };
     const links = index.fabric.links.map((link) => (link.a.device === "h1" ? { ...link, measured } : link));
     const measuredIndex = indexFabric({ ...index.fabric, links });
     expect(ratios(linksOnMap(measuredIndex, nothing))["h1"]).toEqual([0.7, 0.1]);
-    expect(ratios(linksOnMap(measuredIndex, { ...nothing, isNow: false }))["h1"]).toEqual([0.1, 0.1]);
+    expect(ratios(linksOnMap(measuredIndex, { ...nothing, isNow: false }))["h1"]).toEqual([0.7, 0.1]);
   });
 
   test("without flows the traffic of VMs gives the load of a host's only uplink; other links are unknown", () => {
-    const bare = indexFabric({ ...index.fabric, flows: [] });
-    const trafficOf = new Map([["h1", { sentBps: 500e6, receivedBps: 250e6 }]]);
-    expect(ratios(linksOnMap(bare, { ...nothing, trafficOf }))).toEqual({
+    const vms = [{ name: "web1", host: "h1", rates: { sentBps: 500e6, receivedBps: 250e6 } }];
+    const bare = indexFabric({ ...index.fabric, flows: [], measured: { vms, gateways: [], cards: [] } });
+    expect(ratios(linksOnMap(bare, nothing))).toEqual({
       h1: [0.5, 0.25],
       h2: [null, null],
       r1: [null, null],

@@ -117,7 +117,7 @@ function Legend({ layer, data: { index } }: { readonly layer: LayerName; readonl
 
 function sourceText(index: FabricIndex): string {
   const [all, measured] = [index.fabric.links.length, measuredLinks(index)];
-  const others = hasFlows(index) ? "estimated from the described flows" : "estimated from the traffic of VMs";
+  const others = hasFlows(index) ? "estimated from the flows" : "estimated from the traffic of VMs";
   if (measured === 0) return `Link loads ${others}`;
   return measured === all
     ? "Link loads measured at the ports"

@@ -1,6 +1,6 @@
 import { createContext, useContext, useMemo } from "react";
 import type { AnswerOf } from "@trunkline/api";
-import { emptyFabric, indexFabric } from "@trunkline/fabric";
+import { emptyFabric, indexFabric, withTraffic } from "@trunkline/fabric";
 import type { FabricIndex, Placement } from "@trunkline/fabric";
 import { assert } from "@trunkline/model";
 import type { HostObservation, VmObservation } from "@trunkline/model";
@@ -11,7 +11,7 @@ import { useIsNarrow } from "../../show/narrow.ts";
 import { layoutOf } from "./layout.ts";
 import type { MapLayout } from "./layout.ts";
 import { linksOnMap } from "./link-figures.ts";
-import type { LinkOnMap, Traffic } from "./link-figures.ts";
+import type { LinkOnMap } from "./link-figures.ts";
 import { stateAt } from "./replay.ts";
 import type { MoveNow } from "./replay.ts";
 
@@ -51,7 +51,7 @@ export function useTopologyData(time: number | undefined): {
   const moveList = useAnswer("moves.list", { query: { isOver: false, limit: 100 } }).data;
   const over = { query: { isOver: true, limit: limits.replayMigrations } };
   const pastMoves = useAnswer("moves.list", over, { enabled: time !== undefined }).data;
-  const document = fabric.data?.fabric;
+  const document = fabric.data && withTraffic(fabric.data.fabric);
 
   const index = useMemo(() => (document === undefined ? undefined : indexFabric(document)), [document]);
   const isNarrow = useIsNarrow();
@@ -85,10 +85,9 @@ export function useTopologyData(time: number | undefined): {
       placement,
       streams,
       isNow: time === undefined,
-      trafficOf: time === undefined ? trafficOf(vmsOf) : new Map(),
     });
     return new Map(found.map((link) => [link.id, link]));
-  }, [index, placement, moves, vmsOf, time]);
+  }, [index, placement, moves, time]);
   if (index === undefined || fabric.data === undefined) return { fabric };
   const { silent, documentProblem } = fabric.data;
   const problems = [
@@ -122,15 +121,4 @@ function placesOf(index: FabricIndex, vms: readonly VmObservation[]): string {
     })
     .map(({ name, host }) => [name, host]);
   return JSON.stringify(moved);
-}
-
-function trafficOf(vmsOf: TopologyData["vmsOf"]): ReadonlyMap<string, Traffic> {
-  const sum = (figures: readonly (number | null)[]): number =>
-    figures.reduce<number>((total, figure) => total + (figure ?? 0), 0);
-  return new Map(
-    [...vmsOf].map(([host, vms]) => [
-      host,
-      { sentBps: sum(vms.map(({ txBps }) => txBps)), receivedBps: sum(vms.map(({ rxBps }) => rxBps)) },
-    ]),
-  );
 }

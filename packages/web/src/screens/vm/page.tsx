@@ -31,6 +31,7 @@ import { CockpitLink } from "../../hosts/cockpit-link.tsx";
 import { TargetTable } from "../../moves/target-table.tsx";
 import { cpuControlText } from "../../show/cpu-control-text.ts";
 import { shellWord } from "../../show/shell-word.ts";
+import { Peers } from "./peers.tsx";
 
 interface TargetsProps {
   readonly vm: VmId;
@@ -135,6 +136,7 @@ export function Page() {
             </Panels>
             {first?.power === "running" && <Slowdowns id={first.id} />}
             {details.data !== undefined && <Devices vm={details.data} />}
+            {first !== undefined && first.power !== "shutoff" && <Peers vm={first.id} />}
             <LoadCurves loads={loads} span={span} network="Network" />
             <Targets vm={id} name={first?.name ?? id} source={first?.host} isOff={first?.power === "shutoff"} />
           </Stack>

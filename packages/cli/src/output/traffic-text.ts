@@ -1,0 +1,73 @@
+import { busiestLinkText, lastingEffectText, protocolText, samplingText, table } from "@trunkline/model";
+import type { LinkHistory, NetworkReport, PlannedLink, TrafficStatus, VmTraffic } from "@trunkline/model";
+import { factLines, rate } from "./units.ts";
+
+export const busiestLinkLines = (links: readonly PlannedLink[] | undefined): readonly string[] =>
+  factLines([["Busiest link", busiestLinkText(links)]]);
+
+export const effectLines = (network: NetworkReport | undefined): readonly string[] =>
+  network === undefined
+    ? []
+    : [...busiestLinkLines(network.loads), ...factLines([["Lasting effect", lastingEffectText(network)]])];
+
+export function peersText(traffic: VmTraffic, verbose = false): string {
+  const { peers } = traffic;
+  const state = `Traffic is ${samplingText(traffic)}`;
+  if (peers.length === 0) return state;
+  const rows = table(
+    peers,
+    [
+      { title: "PEER", value: ({ name }) => name },
+      { title: "HOST", value: ({ host }) => host ?? "–" },
+      { title: "SENT", value: ({ sentBps }) => rate(sentBps), isNumber: true },
+      { title: "RECEIVED", value: ({ receivedBps }) => rate(receivedBps), isNumber: true },
+      {
+        title: "STEADY",
+        value: ({ steady }) => rate(steady.sentBps + steady.receivedBps),
+        isNumber: true,
+        isDetail: true,
+      },
+      { title: "SOURCE", value: ({ source }) => source, isDetail: peers.every(({ source }) => source === "measured") },
+      { title: "PATH", value: ({ path }) => path?.join(" > ") ?? "unknown", isDetail: true },
+      { title: "DETOUR", value: ({ path, detour }) => detour ?? (path === null ? "unknown" : "none") },
+    ],
+    verbose,
+  );
+  return `${state}\n${rows}`;
+}
+
+export function trafficStatusText({ isOn, hosts, gateways }: TrafficStatus): string {
+  if (!isOn) return "traffic is not measured; turn it on with: trunkline setting set network.measureTraffic true";
+  return [
+    table(hosts, [
+      { title: "HOST", value: ({ host }) => host },
+      { title: "VMS", value: ({ vms, measuredVms }) => `${measuredVms} of ${vms}`, isNumber: true },
+      { title: "TRAFFIC", value: samplingText },
+    ]),
+    gateways.length === 0
+      ? "no gateway was found yet"
+      : table(gateways, [
+          { title: "GATEWAY", value: ({ address, mac }) => address ?? mac },
+          { title: "VLAN", value: ({ vlan }) => String(vlan ?? "unknown"), isNumber: true },
+          { title: "PROTOCOL", value: protocolText },
+          { title: "ACTIVE ROUTER", value: ({ routers }) => routers.join(", ") || "–" },
+          { title: "AT", value: ({ devices }) => devices.join(", ") || "unknown" },
+        ]),
+  ].join("\n\n");
+}
+
+/** Lists each migration in the row of the last sample before its end. */
+export function linkHistoryText({ link, from, to, items, migrations }: LinkHistory): string {
+  if (items.every(({ forwardBps, reverseBps }) => forwardBps === null && reverseBps === null))
+    return `${link} was not measured in this time`;
+  const marks = migrations.map((move) => ({ ...move, at: items.findLast(({ at }) => at <= move.endedAt)?.at }));
+  return table(items, [
+    { title: "TIME", value: ({ at }) => new Date(at).toLocaleString("sv") },
+    { title: `FROM ${from}`, value: ({ forwardBps }) => rate(forwardBps), isNumber: true },
+    { title: `FROM ${to}`, value: ({ reverseBps }) => rate(reverseBps), isNumber: true },
+    {
+      title: "MIGRATIONS",
+      value: ({ at }) => marks.flatMap((mark) => (mark.at === at ? [`${mark.vm} to ${mark.target}`] : [])).join(", "),
+    },
+  ]);
+}
