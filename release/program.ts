@@ -13,6 +13,7 @@ export const root = join(import.meta.dirname, "..");
 
 /** The exports of these modules never change in a release. The build evaluates them, so that commands start faster. */
 const constantModules = [
+  "packages/adapters/src/relay/script.ts",
   "packages/api/src/client/routes.ts",
   "packages/cli/src/completion/command-tree.ts",
   "packages/cli/src/outline.ts",

@@ -5,18 +5,22 @@ import { messageOf } from "@trunkline/model";
 import type { Move, ServiceProcess } from "../service-process.ts";
 import { until } from "../split-brain/command.ts";
 import { runningCopies } from "../split-brain/copies.ts";
-import { injectFault } from "./faults.ts";
-import type { Fault, Phase, FaultContext } from "./faults.ts";
+import type { LocalDisk } from "../transfer/local-disk.ts";
+import { injectFault, relayFaults } from "./faults.ts";
+import type { Fault, Phase } from "./faults.ts";
 
 export interface CaseResult {
   readonly fault: Fault;
   readonly phase: Phase;
+  readonly copiesDisk: boolean;
   readonly missed: number;
   readonly outcome: string;
   readonly runsOn: string | null;
   /** Hosts with a guest that made progress at the end. */
   readonly copies: readonly string[];
   readonly leftOver: number;
+  /** Ends of a relay that still ran half a minute after the migration. */
+  readonly relaysLeft: number;
   readonly mayBeLost: boolean;
   /**
    * Records that were on stable storage before the fault and are missing or damaged, and memory pages with wrong
@@ -36,7 +40,9 @@ export interface CaseContext {
   readonly lab: Lab;
   readonly vm: string;
   /** Does not apply to post-copy, which needs a single connection. */
-  readonly transport: "auto" | "zstd";
+  readonly transport: "plain" | "zstd" | "relay";
+  /** Set once the VM has a local disk, which its migrations then copy. */
+  disk?: LocalDisk;
   service: ServiceProcess;
   readonly restartService: () => Promise<void>;
   readonly signal: AbortSignal;
@@ -68,12 +74,21 @@ async function attempt(context: CaseContext, fault: Fault, phase: Phase): Promis
   const recordsBefore = (await lab.guestStatus(vm))?.recordsWritten ?? Number.NaN;
   // The faults of earlier cases put a host into quarantine.
   await service.endQuarantine(target);
-  const transport = phase === "post-copy" ? "auto" : context.transport;
-  const id = await service.request(vm, target, { ...specs[phase], transport });
+  const transport = phase === "post-copy" ? "plain" : context.transport;
+  await context.disk?.removeFrom(target);
+  const spec = transport === "relay" && phase === "copying" ? relayedCopy : specs[phase];
+  const id = await service.request(vm, target, { ...spec, transport, ...(context.disk && { copyStorage: "full" }) });
+  const relayPids = new Map<string, readonly number[]>();
+  const hasRelay = async (): Promise<boolean> => {
+    for (const host of [source, target]) relayPids.set(host, await lab.relayPids(host, vm));
+    return [...relayPids.values()].every((pids) => pids.length > 0) || (await service.move(id)).report !== null;
+  };
+  if (relayFaults.some((one) => one === fault)) await until(hasRelay, "the relay runs", signal);
   if (!(await service.reaches(id, phase))) return await missed(context, id);
   await pause(delayMs[phase], undefined, { signal });
   if (service.phaseOf(id) !== phase) return await missed(context, id);
-  const repair = await injectFault(fault, contextOf(context, source, target));
+  const repair = await injectFault(fault, { ...context, source, target, relayPids });
+  if (repair === undefined) return await missed(context, id);
   await repair();
   return { id, source, target, recordsBefore, backAtMs: performance.now() };
 }
@@ -94,11 +109,13 @@ async function missed({ service, signal }: CaseContext, id: InjectedFault["id"])
   return undefined;
 }
 
-const contextOf = (context: CaseContext, source: string, target: string): FaultContext => ({
-  ...context,
-  source,
-  target,
-});
+async function relaysLeftOf({ lab, vm, signal }: CaseContext, hosts: readonly string[]): Promise<number> {
+  for (let seconds = 0; ; seconds += 1) {
+    const { length } = (await Promise.all(hosts.map(async (host) => await lab.relayPids(host, vm)))).flat();
+    if (length === 0 || seconds >= 30) return length;
+    await pause(1_000, undefined, { signal });
+  }
+}
 
 async function afterwards(
   context: CaseContext,
@@ -116,12 +133,15 @@ async function afterwards(
   const disk = lab.readDiskRecords(vm);
   const expected = status?.recordsWritten ?? recordsBefore;
   const damaged = disk.corrupt + (status === undefined ? 0 : status.diskVerifyErrors + status.writeErrors);
+  const isImageDamaged = copies[0] !== undefined && (await context.disk?.isIntactOn(copies[0])) === false;
   return {
+    copiesDisk: context.disk !== undefined,
+    relaysLeft: await relaysLeftOf(context, hosts),
     outcome,
     runsOn,
     copies,
     leftOver: processes - copies.length,
-    recordsLost: Math.max(0, expected - disk.valid) + damaged,
+    recordsLost: Math.max(0, expected - disk.valid) + damaged + Number(isImageDamaged),
     pagesWrong: status?.memoryErrors ?? 0,
     trueAfterMs,
     message: failure?.message ?? "",
@@ -162,7 +182,7 @@ async function settled(context: CaseContext, id: InjectedFault["id"]): Promise<N
   return move.report;
 }
 
-async function sourceAndTarget({
+export async function sourceAndTarget({
   lab,
   vm,
 }: CaseContext): Promise<{ readonly source: string; readonly target: string }> {
@@ -187,4 +207,5 @@ const specs = {
   "post-copy": { mode: "postcopy", maxRateBps: 60_000_000 },
   switching: {},
 } as const;
+const relayedCopy = { maxRateBps: 80_000_000 } as const;
 const delayMs = { preparing: 0, copying: 1_500, "post-copy": 500, switching: 0 } as const;

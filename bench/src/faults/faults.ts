@@ -13,7 +13,8 @@ export const faults = [
   "link down",
   "target disk full",
 ] as const;
-export type Fault = (typeof faults)[number];
+export const relayFaults = ["sender dies", "receiver dies", "sender hangs", "receiver hangs"] as const;
+export type Fault = (typeof faults | typeof relayFaults)[number];
 
 export const phases = ["preparing", "copying", "post-copy", "switching"] as const;
 export type Phase = (typeof phases)[number];
@@ -23,13 +24,18 @@ export interface FaultContext {
   readonly vm: string;
   readonly source: string;
   readonly target: string;
+  /** Found beforehand, because the last pass is shorter than a search. */
+  readonly relayPids: ReadonlyMap<string, readonly number[]>;
   readonly service: ServiceProcess;
   readonly restartService: () => Promise<void>;
   readonly signal: AbortSignal;
 }
 
-/** Injects a fault. Returns a function that repairs it after a delay. A killed QEMU process is not restarted. */
-export async function injectFault(fault: Fault, context: FaultContext): Promise<() => Promise<void>> {
+/**
+ * Injects a fault. Returns a function that repairs it after a delay, or undefined if its process had already ended. QEMU
+ * and the ends of a relay are neither restarted nor continued.
+ */
+export async function injectFault(fault: Fault, context: FaultContext): Promise<(() => Promise<void>) | undefined> {
   const { lab, source, target, signal } = context;
   switch (fault) {
     case "source QEMU":
@@ -39,6 +45,14 @@ export async function injectFault(fault: Fault, context: FaultContext): Promise<
       await until(async () => (await lab.qemuPids(target, context.vm)).length > 0, "the target has a process", signal);
       await killQemu(context, target);
       return nothing;
+    case "sender dies":
+    case "sender hangs":
+    case "receiver dies":
+    case "receiver hangs": {
+      const host = fault.startsWith("sender") ? source : target;
+      const isHit = signalRelay(context, host, fault.endsWith("dies") ? "SIGKILL" : "SIGSTOP");
+      return isHit ? nothing : undefined;
+    }
     case "source libvirtd":
       return await killLibvirtd(context, source);
     case "target libvirtd":
@@ -66,6 +80,15 @@ export async function injectFault(fault: Fault, context: FaultContext): Promise<
 
 async function killQemu({ lab, vm }: FaultContext, host: string): Promise<void> {
   for (const pid of await lab.qemuPids(host, vm)) process.kill(pid, "SIGKILL");
+}
+
+function signalRelay({ relayPids }: FaultContext, host: string, signal: NodeJS.Signals): boolean {
+  const [pid] = relayPids.get(host) ?? [];
+  try {
+    return pid !== undefined && process.kill(pid, signal);
+  } catch {
+    return false;
+  }
 }
 
 async function killLibvirtd({ lab, signal }: FaultContext, host: string): Promise<() => Promise<void>> {

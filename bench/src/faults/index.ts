@@ -1,9 +1,9 @@
 /**
- * `faults [--only CASE] [--transport zstd]`
+ * `faults [--only CASE] [--transport zstd|relay] [--release NAME]`
  *
  * Kills each participant of a migration in each of its phases, on lab hosts with a running service. Checks the number
- * of running copies of the VM, the service's record of the migration, and the data of the guest. zstd runs on hosts with
- * Debian testing, or with `--release`.
+ * of running copies of the VM, the service's record of the migration, and the data of the guest. Without `--release`,
+ * zstd runs on Debian testing, and the relay on Debian 13.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,10 +17,11 @@ import { runCommand } from "../command.ts";
 import { ServiceProcess } from "../service-process.ts";
 import { until } from "../split-brain/command.ts";
 import { tableOf } from "../table.ts";
+import { LocalDisk } from "../transfer/local-disk.ts";
 import { withHosts } from "../transfer/test-bed.ts";
-import { runCase } from "./fault-case.ts";
+import { runCase, sourceAndTarget } from "./fault-case.ts";
 import type { CaseResult, CaseContext } from "./fault-case.ts";
-import { faults, phases } from "./faults.ts";
+import { faults, phases, relayFaults } from "./faults.ts";
 import type { Fault, Phase } from "./faults.ts";
 
 export const description = "result of a migration when a participant crashes, for all participants and phases";
@@ -35,18 +36,33 @@ export async function run(options: BenchOptions): Promise<BenchResult> {
       rmSync(state, { recursive: true });
     }
   };
-  const isCompressed = options.args["transport"] === "zstd";
-  return await (isCompressed ? withHosts(options, { count: 1, memoryMiB: 256 }, work) : withLab(options, work));
+  return await (transportOf(options.args) !== "plain"
+    ? withHosts(options, { count: 1, memoryMiB: 256 }, work)
+    : withLab(options, work));
 }
 
-type FaultCase = readonly [Fault, Phase];
+type FaultCase = readonly [Fault, Phase] | readonly [Fault, Phase, "disk"];
 
-/** `--only "controller/copying"` selects a single case, `--only controller` or `--only copying` several. */
+const transportOf = ({ transport }: BenchOptions["args"]): CaseContext["transport"] =>
+  transport === "zstd" || transport === "relay" ? transport : "plain";
+
+const casesOf = (some: readonly Fault[], during: readonly Phase[]): readonly FaultCase[] =>
+  during.flatMap((phase) => some.map((fault): FaultCase => [fault, phase]));
+
+/** Post-copy never uses a relay. The cases with a local disk come last, because the VM keeps the disk. */
+const relayCases: readonly FaultCase[] = [
+  ...casesOf([...faults, ...relayFaults], ["preparing", "copying", "switching"]),
+  ...casesOf(relayFaults, ["copying", "switching"]).map(([fault, phase]): FaultCase => [fault, phase, "disk"]),
+];
+
+/** `--only "controller/copying"` selects a single case, `--only controller` or `--only copying,switching` several. */
 function selectedCases({ quick, args }: BenchOptions): readonly FaultCase[] {
-  const all = phases.flatMap((phase) => faults.map((fault): FaultCase => [fault, phase]));
+  const all = transportOf(args) === "relay" ? relayCases : casesOf(faults, phases);
   const { only } = args;
   if (only === undefined) return quick ? all.filter((place) => quickCases.has(place.join("/"))) : all;
-  const found = all.filter((place) => place.join("/") === only || place.includes(only as Fault));
+  const found = all.filter((place) =>
+    only.split(",").some((one) => one === place.join("/") || place.some((word) => word === one)),
+  );
   if (found.length > 0) return found;
   throw new TrunklineError("usage.invalid", `--only ${only} is not a fault, phase or FAULT/PHASE`, {
     hint: `Faults: ${faults.join(", ")}. Phases: ${phases.join(", ")}.`,
@@ -64,7 +80,7 @@ async function runAll(
   const context: CaseContext = {
     lab,
     vm: "vm1",
-    transport: args["transport"] === "zstd" ? "zstd" : "auto",
+    transport: transportOf(args),
     service: await ServiceProcess.start(lab.name, state, signal),
     restartService: async () => {
       context.service = await ServiceProcess.start(lab.name, state, signal);
@@ -74,9 +90,17 @@ async function runAll(
   const cells: CaseResult[] = [];
   const missed: FaultCase[] = [];
   try {
-    for (const [fault, phase] of wanted) {
+    for (const [fault, phase, disk] of wanted) {
+      if (disk !== undefined)
+        context.disk ??= await new LocalDisk(lab, signal).attach(
+          context.vm,
+          (await sourceAndTarget(context)).source,
+          256,
+        );
       const cell = await runCase(context, fault, phase);
-      log(`${fault} in ${phase}: ${cell === undefined ? "the phase ended too early" : lineOf(cell)}`);
+      log(
+        `${fault} in ${phase}${disk === undefined ? "" : " with a disk"}: ${cell === undefined ? "the phase ended too early" : lineOf(cell)}`,
+      );
       if (cell === undefined) missed.push([fault, phase]);
       else cells.push(cell);
       if (cell !== undefined && cell.copies.length !== 1) await startAgain(context);
@@ -122,6 +146,12 @@ function barsOf(cells: readonly CaseResult[], missed: readonly FaultCase[]): rea
       "pages",
       0,
     ),
+    atMost(
+      "ends of relays that were left behind",
+      sum(({ relaysLeft }) => relaysLeft),
+      "processes",
+      0,
+    ),
     atMost("moves whose record is not true", count(isUntrue), "moves", 0),
     atMost("slowest record, from the moment when all was back", slowestS, "s", 30),
     atMost("cases whose moment was missed", missed.length, "cases", 0),
@@ -142,7 +172,7 @@ const pageOf = (cells: readonly CaseResult[]): string =>
   tableOf([
     ["phase", "what dies", "the move", "the VM runs", "records lost", "true after, s"],
     ...cells.map((cell) => [
-      cell.phase,
+      cell.copiesDisk ? `${cell.phase}, with a disk` : cell.phase,
       cell.fault,
       cell.outcome,
       stateOf(cell),

@@ -4,8 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { realWorld } from "@trunkline/adapters";
 import type { Lab } from "@trunkline/lab";
-import { TrunklineError } from "@trunkline/model";
+import { TrunklineError, assert } from "@trunkline/model";
 import type { Inventory } from "@trunkline/model";
 import { withLab } from "../bench-lab.ts";
 import type { BenchOptions } from "../bench-result.ts";
@@ -19,6 +20,10 @@ const program = fileURLToPath(new URL("../../../trunkline", import.meta.url));
 /** The controller reads the processor load every two seconds. That reading must not include the previous migration. */
 const restMs = 4_500;
 
+/** QEMU's own compression is safe only in Debian testing. */
+export const releaseOf = ({ args }: BenchOptions): string =>
+  args["release"] ?? (args["transport"] === "zstd" ? "testing" : "trixie");
+
 export async function withHosts<T>(
   options: BenchOptions,
   guests: { readonly count: number; readonly memoryMiB: number },
@@ -26,7 +31,7 @@ export async function withHosts<T>(
 ): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), "trunkline-transfer-"));
   const file = join(folder, "topology.yaml");
-  writeFileSync(file, JSON.stringify(topologyOf(guests.count, guests.memoryMiB, options.args["release"] ?? "testing")));
+  writeFileSync(file, JSON.stringify(topologyOf(guests.count, guests.memoryMiB, releaseOf(options))));
   try {
     return await withLab(options, work, file);
   } finally {
@@ -38,6 +43,8 @@ export interface Timed {
   readonly wallMs: number;
   readonly wireBytes: number;
   readonly stdout: string;
+  /** Longest silence of a client's TCP session. Absent: not measured. */
+  readonly outageMs?: number;
 }
 
 export class TestBed {
@@ -102,6 +109,22 @@ export class TestBed {
 
   async trunkline(source: string, words: readonly string[]): Promise<Timed> {
     return await this.#timed(source, [this.#command(words)]);
+  }
+
+  /** Keeps a TCP session to the first VM during the migration. */
+  async withClient(migrate: () => Promise<Timed>): Promise<Timed> {
+    const world = realWorld(this.#inventory);
+    const [[probe], [service]] = [world.probes(), this.#inventory.services];
+    assert(probe !== undefined && service !== undefined, "the topology has a client and a VM");
+    const session = await probe.watch({ ...service, macs: [] }, this.#signal);
+    try {
+      session.resetGap();
+      const timed = await migrate();
+      await session.nextEcho(limits.echoMs);
+      return { ...timed, outageMs: session.figures().longestGapMs };
+    } finally {
+      await Promise.all([session.stop(), world.close()]);
+    }
   }
 
   async untimed(words: readonly string[]): Promise<void> {

@@ -1,4 +1,4 @@
-/** Two hosts of a Debian release that can compress. Linux bridges are faster than Open vSwitch in user space. */
+/** Two hosts of a Debian release. Linux bridges are faster than Open vSwitch in user space. */
 export const hosts = ["kvm1", "kvm2"] as const;
 /** The port of each host in the migration network. */
 export const migrationPort = "eno2";

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { TrunklineError, remembered } from "@trunkline/model";
 import type { HostName, Inventory, InventoryHost } from "@trunkline/model";
-import type { PowerControl, World } from "@trunkline/ports";
+import type { PowerControl, TransferOptions, World } from "@trunkline/ports";
 import { deviceSetup } from "./device-setup.ts";
 import { LibvirtHypervisor } from "./libvirt/hypervisor.ts";
 import { libvirtOf } from "./libvirt/open-libvirt.ts";
@@ -26,6 +26,7 @@ import type { HostAccess } from "./power/power-controls.ts";
 import { echoProbe } from "./probe/echo-probe.ts";
 import { vantagePointsOf } from "./probe/vantage-points.ts";
 import { physicalSwitches } from "./physical-switch/physical-switches.ts";
+import { Relay } from "./relay/relay.ts";
 import type { HostShell } from "./shell/host-shell.ts";
 import { shellSoftware } from "./software/shell-software.ts";
 import { DeclaredShells } from "./ssh/declared-shells.ts";
@@ -107,6 +108,13 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
   const shellOf = (name: HostName): HostShell | undefined => shellFor(find(name));
   const prefixOf = ({ name, shell, uri }: InventoryHost): readonly string[] | undefined =>
     shell === undefined ? ssh.of({ name, uri })?.prefix : shells.prefixOf(name, shell);
+  const startRelay = (source: HostName, target: HostName, options: TransferOptions): Relay | undefined => {
+    const [from, to] = [prefixOf(find(source)), prefixOf(find(target))];
+    if (from === undefined || to === undefined) return undefined;
+    const relay = new Relay({ name: source, prefix: from }, { name: target, prefix: to }, options);
+    hypervisors.get(source)?.sendsThrough(options.vm, relay);
+    return relay;
+  };
   const accessOf = (name: HostName): HostAccess => ({ shell: shellOf(name), openLibvirt: libvirtOf(find(name), ssh) });
   const hostEnd = (name: HostName): QueuedHost => ({ host: find(name), links: inventory.links, shell: shellOf(name) });
   return {
@@ -159,7 +167,7 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
       return hypervisor;
     },
     openTransfer: async (source, target, options, signal) =>
-      await openTransfer(find(source), find(target), options, signal, ssh),
+      await openTransfer(find(source), find(target), options, signal, ssh, () => startRelay(source, target, options)),
     moveDefinition: async (source, target, vm, signal) => {
       await betweenHosts(source, target, signal, async (from, to) => await moveDefinition(from, to, vm, signal));
     },

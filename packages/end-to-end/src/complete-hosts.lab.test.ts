@@ -115,6 +115,35 @@ describe.runIf(process.getuid?.() === 0)("complete hosts", { timeout: completeHo
     expect([await placesOf("web1"), await hosts.answers(web1)]).toEqual([["kvm2"], true]);
   });
 
+  test("a relay compresses memory and a local disk while AppArmor confines QEMU", async () => {
+    const image = "/var/lib/libvirt/images/local.raw";
+    for (const host of hosts.lab.topology.hosts)
+      await hosts.lab.on(host, "virsh pool-create-as local dir --target /var/lib/libvirt/images");
+    await hosts.lab.on(
+      "kvm1",
+      `seq 2000000 >${image}; truncate -s 32M ${image}; virsh attach-disk db1 ${image} vdz --persistent`,
+    );
+    const { json } = await admin.runs(
+      "migrate",
+      "db1",
+      "--to",
+      "kvm2",
+      "--transport",
+      "relay",
+      "--copy-storage",
+      "full",
+      "--json",
+    );
+    const { outcome, evidence, predicted } = json as MoveReport;
+    expect([outcome, predicted?.transport?.kind, evidence.filter(({ rule }) => rule === "transport")]).toEqual([
+      "completed",
+      "relay",
+      [],
+    ]);
+    expect(await hosts.lab.on("kvm2", `cksum ${image}`)).toBe(await hosts.lab.on("kvm1", `cksum ${image}`));
+    expect(await hosts.lab.on("kvm2", "virsh dominfo db1")).toMatch(/apparmor[^]*enforcing/);
+  });
+
   test("a native VLAN on the switch blocks, and a VM that moves anyway is not called reachable", async () => {
     await change("sw", "bridge vlan add vid 110 dev lag1 pvid untagged", "bridge vlan add vid 110 dev lag1");
     const rules = new Set((await blocksOf("web1", "kvm1")).map(({ rule }) => rule));

@@ -127,17 +127,22 @@ describe.skipIf(!isRoot)("power control of lab hosts", () => {
     });
   });
 
-  test("an expired certificate is refused before a password is sent", async () => {
+  test("an expired certificate is refused before a password is sent, unless it is pinned", async () => {
     await lab.renewController(empty, 0);
+    const unpinned = controlOf(
+      "redfish",
+      worldWith((access) => ({ ...access, fingerprint: undefined })),
+    );
     const power = (): PowerControl =>
       controlOf(
         "redfish",
         worldWith((access) => access),
       );
-    const why = async (): Promise<string | undefined> => (await power().read(never)).why;
+    const why = async (): Promise<string | undefined> => (await unpinned.read(never)).why;
     await expect.poll(why, pollOptions).toMatch(/expired/);
-    await expect(power().powerOff("cut", never)).rejects.toMatchObject({ code: "power.untrusted" });
+    await expect(unpinned.powerOff("cut", never)).rejects.toMatchObject({ code: "power.untrusted" });
     expect(lab.hostPower(empty)).toBe("on");
+    expect((await power().read(never)).state).toBe("on");
     await lab.renewController(empty, 1);
     await expect.poll(async () => (await power().read(never)).state, pollOptions).toBe("on");
   });

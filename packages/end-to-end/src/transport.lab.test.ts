@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { labDown, labUp, openLab } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
 import type { MovePreview } from "@trunkline/model";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
 import { RunningCommand } from "./testing/command.fixture.ts";
 import { labBuildMs, linuxHosts } from "./testing/release-lab.fixture.ts";
@@ -15,6 +15,7 @@ import { labBuildMs, linuxHosts } from "./testing/release-lab.fixture.ts";
 const name = "transport";
 const MiB = 1024 * 1024;
 const rate = ["--rate", "100M"];
+const relay = ["--transport", "relay"];
 const zstd = ["--transport", "zstd"];
 let lab: Lab;
 let folder = "";
@@ -68,19 +69,22 @@ const content = async (): Promise<unknown> => ({
 const sentBy = async (host: string): Promise<number> =>
   Number(await run([...lab.machineCommand(host), "cat", "/sys/class/net/eno2/statistics/tx_bytes"]));
 
-it("compresses the memory without damage, and reports and limits what the link carries", async () => {
-  const { source, target } = await places();
-  const [before, sentBefore] = [await content(), await sentBy(source)];
-  const { outcome, measured } = await migrate("app1", target, ...zstd, ...rate);
-  const wireBytes = (await sentBy(source)) - sentBefore;
-  expect([outcome, await content()]).toEqual(["completed", before]);
-  expect((measured?.bytesSent ?? 0) / wireBytes).toBeCloseTo(1, 1);
-  const { firstRoundBytes = 0, compressedBytes = Infinity, firstRoundMs = 0 } = measured?.copy ?? {};
-  expect(firstRoundBytes / compressedBytes).toBeGreaterThan(1.5);
-  expect((compressedBytes * 8 * 1000) / firstRoundMs).toBeLessThan(110e6);
-  const { predicted } = await migrate("app1", source, "--dry-run", ...zstd);
-  expect(predicted?.basis).toMatch(/compressed to \d+ % \(as in its last migration\)/);
-});
+it.each(["zstd", "relay"])(
+  "%s compresses without damage, and reports and limits what the link carries",
+  async (kind) => {
+    const { source, target } = await places();
+    const [before, sentBefore] = [await content(), await sentBy(source)];
+    const { outcome, measured } = await migrate("app1", target, "--transport", kind, ...rate);
+    const wireBytes = (await sentBy(source)) - sentBefore;
+    expect([outcome, await content()]).toEqual(["completed", before]);
+    expect((measured?.bytesSent ?? 0) / wireBytes).toBeCloseTo(1, 1);
+    const { firstRoundBytes = 0, compressedBytes = Infinity, firstRoundMs = 0 } = measured?.copy ?? {};
+    expect(firstRoundBytes / compressedBytes).toBeGreaterThan(kind === "zstd" ? 1.5 : 1.2);
+    expect((compressedBytes * 8 * 1000) / firstRoundMs).toBeLessThan(110e6);
+    const { predicted } = await migrate("app1", source, "--dry-run", ...zstd);
+    expect(predicted?.basis).toMatch(/compressed to \d+ % \(as in its last migration\)/);
+  },
+);
 
 it("compresses inside TLS", async () => {
   const before = await content();
@@ -101,20 +105,69 @@ it.each(["plain", "parallel", "zero-copy"])("migrates with %s after a compressed
   expect(measured?.bytesSent).toBeGreaterThan(190 * MiB);
 });
 
-it("does not compress for a host with libvirt 9.0, and refuses a request to do so", async () => {
+it("compresses for a host with libvirt 9.0 only by a relay", async () => {
   const refused = await migrate("app2", "kvm1", ...zstd);
   expect(refused.checks).toContainEqual(expect.objectContaining({ rule: "transport", severity: "block" }));
-  const { outcome, predicted } = await migrate("app2", "kvm1", "--rate", "400M");
+  const { outcome, predicted } = await migrate("app2", "kvm1", ...relay);
   expect(outcome).toBe("completed");
-  expect(predicted?.transport).toMatchObject({ kind: "plain", reason: expect.stringContaining("needs libvirt 9.4") });
+  expect(predicted?.transport).toMatchObject({ kind: "relay" });
 });
 
-it("compresses from QEMU 10.0 only on request, and then warns", async () => {
+it("lets QEMU 10.0 compress only on request, and then warns", async () => {
   const { target } = await places();
   const chosen = await migrate("app1", target, "--dry-run", ...rate);
-  expect(chosen.predicted?.transport?.kind).toBe("plain");
+  expect(chosen.predicted?.transport?.kind).toMatch(/^(plain|relay)$/);
   const { checks } = await migrate("app1", target, "--dry-run", ...zstd);
   expect(checks).toContainEqual(expect.objectContaining({ rule: "parallel-failure", severity: "warn" }));
+});
+
+const on = async (host: string, script: string): Promise<string> =>
+  await run([...lab.machineCommand(host), "sh", "-ec", script]);
+
+it("refuses a relay with TLS, and leaves neither a process nor a rate limit after a cancellation", async () => {
+  const { source, target } = await places();
+  expect((await migrate("app1", target, ...relay, "--tls", "required")).outcome).toBe("refused");
+  const limit = await on(source, "virsh migrate-getspeed app1");
+  const { failure, runsOn } = await migrate("app1", target, ...relay, ...rate, "--deadline", "3");
+  expect([failure?.code, runsOn, await on(source, "virsh migrate-getspeed app1")]).toEqual([
+    "move.deadline",
+    source,
+    limit,
+  ]);
+  for (const host of [source, target]) expect(await lab.relayPids(host, "app1")).toEqual([]);
+});
+
+it("migrates without a relay if a host has no Python", async () => {
+  const { target } = await places();
+  await on(target, "mv /usr/bin/python3 /usr/bin/hidden; ln -s false /usr/bin/python3");
+  onTestFinished(async () => void (await on(target, "mv /usr/bin/hidden /usr/bin/python3")));
+  const { checks } = await migrate("app1", target, "--dry-run", ...relay);
+  expect(checks.find(({ rule }) => rule === "transport")?.message).toContain(`${target} cannot run the relay`);
+  const { outcome, predicted } = await migrate("app1", target, "--rate", "600M");
+  expect([outcome, predicted?.transport?.reason]).toEqual(["completed", expect.not.stringContaining("bottleneck")]);
+});
+
+it("a relay copies a disk while the guest writes to it", async () => {
+  const { source, target } = await places();
+  const image = "/var/lib/libvirt/local/data.raw";
+  for (const host of [source, target])
+    await on(host, `virsh pool-create-as local dir --target $(dirname ${image}) --build`);
+  await on(source, `seq 99999999 | head -c 64M >${image}; virsh attach-disk app1 ${image} vdb --persistent`);
+  await expect.poll(async () => await inGuest("ls /dev"), { timeout: 120_000 }).toContain("vdb");
+  const write = "head -c 4096 /dev/urandom | tee -a /data/written | dd of=/dev/vdb bs=4096 seek=$n conv=fsync";
+  const writing = inGuest(
+    `n=0; while [ ! -e /data/stop ]; do ${write} 2>/dev/null; n=$((n+1)); sleep 0.2; done; echo $n`,
+  );
+  const sentBefore = await sentBy(source);
+  const { outcome, evidence, measured } = await migrate("app1", target, ...relay, "--copy-storage", "full");
+  await inGuest("touch /data/stop");
+  const bytes = Number(await writing) * 4096;
+  expect([outcome, bytes > 0, evidence.filter(({ rule }) => rule === "transport")]).toEqual(["completed", true, []]);
+  expect((measured?.bytesSent ?? 0) / ((await sentBy(source)) - sentBefore)).toBeCloseTo(0.97, 1);
+  expect(await on(target, `head -c ${bytes} ${image} | md5sum`)).toBe(await inGuest("md5sum </data/written"));
+  const rest = `tail -c +${bytes + 1} ${image} | md5sum`;
+  expect(await on(target, rest)).toBe(await on(source, rest));
+  await on(target, "virsh detach-disk app1 vdb --persistent");
 });
 
 it("says what free page reporting would save, with a command that enables it", async () => {

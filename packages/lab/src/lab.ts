@@ -70,6 +70,8 @@ export type Lab = {
   readonly killLibvirtd: (host: string) => Promise<void>;
   readonly startLibvirtd: (host: string) => Promise<void>;
   readonly qemuPids: (host: string, vm: string) => Promise<readonly number[]>;
+  /** Returns the processes that compress or decompress a migration of the VM. */
+  readonly relayPids: (host: string, vm: string) => Promise<readonly number[]>;
   /** Takes down one end of a cable. The other end loses its carrier. */
   readonly linkDown: (device: string, port: string) => Promise<void>;
   readonly linkUp: (device: string, port: string) => Promise<void>;
@@ -143,6 +145,10 @@ export function openLab(name: string, options: LabOptions = {}): Lab {
     qemuPids: async (host, vm) => {
       const pids = await namespacePids(hostOf(plan, host).node.namespace);
       return pids.filter((pid) => isQemuOf(pid, vm));
+    },
+    relayPids: async (host, vm) => {
+      const pids = await namespacePids(hostOf(plan, host).node.namespace);
+      return pids.filter((pid) => isRelayOf(pid, vm));
     },
     linkDown: (device, port) => link(device, port, "down"),
     linkUp: (device, port) => link(device, port, "up"),
@@ -253,6 +259,11 @@ function isQemuOf(pid: number, vm: string): boolean {
   const words = commandLine(pid);
   const name = words[words.indexOf("-name") + 1];
   return words[0]?.includes("qemu-system") === true && name?.split(",").includes(`guest=${vm}`) === true;
+}
+
+function isRelayOf(pid: number, vm: string): boolean {
+  const words = commandLine(pid);
+  return words[0] === "python3" && words.includes("trunkline-relay") && words.includes(vm);
 }
 
 function targetOf({ name, target }: VmPlan): SanTargetPlan {

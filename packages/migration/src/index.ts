@@ -55,3 +55,4 @@ export * from "./predict/predict.ts";
 export * from "./predict/switch-over-hold.ts";
 export * from "./settle/settle.ts";
 export type { VlanProof } from "./checks/nic-facts.ts";
+export { isRelayEnding, relayChunkBytes, remeasureMs } from "./predict/relayed-copy.ts";

@@ -48,10 +48,10 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
    */
   survey(known: ReadonlyMap<VmId, VmSummary>, signal: AbortSignal): Promise<HostSurvey>;
   /**
-   * True if the host answers but libvirt is still probing its emulators. The first survey can then take 30 seconds.
-   * Missing method: never.
+   * True if the host answers but libvirt is still probing its emulators, or waits for a VM. The survey can then take 30
+   * seconds. Missing method: never.
    */
-  isStartingUp?(): boolean;
+  isBusy?(): boolean;
   domainState(vm: VmId, signal: AbortSignal): Promise<DomainState>;
   describeVm(vm: VmId, signal: AbortSignal): Promise<VmDescription | undefined>;
   facts(signal: AbortSignal): Promise<HostFacts>;
@@ -167,6 +167,8 @@ export interface Hypervisor extends Partial<DiskJobs>, Partial<StoragePools>, Pa
   pausePostCopy(vm: VmId, signal: AbortSignal): Promise<void>;
   /** Resumes a paused VM, or wakes a sleeping guest. */
   resume(vm: VmId, signal: AbortSignal): Promise<void>;
+  /** Sets the clock of a running guest through its agent, if the clock is late. Missing method: not supported. */
+  catchUpClock?(vm: VmId, signal: AbortSignal): Promise<void>;
   /** Stops this host's copy of the VM without asking the guest. */
   destroy(vm: VmId, signal: AbortSignal): Promise<void>;
 
@@ -289,6 +291,8 @@ export interface TransferProgress {
   /** Percentage of CPU time that auto-converge takes from the guest. Absent: none. */
   readonly throttle?: number | undefined;
   readonly disks?: { readonly totalBytes: number; readonly remainingBytes: number };
+  /** Bytes of the disks on the links. Absent: they are not compressed. */
+  readonly diskSentBytes?: number | undefined;
 }
 
 export type HypervisorEvent =
@@ -304,12 +308,14 @@ export type HypervisorEvent =
 export interface TransferBounds {
   readonly maxRateBps?: number;
   readonly maxDowntimeMs?: number;
+  /** From now on, QEMU passes memory to a relay only as fast as the link could carry it uncompressed. */
+  readonly isEnding?: boolean;
 }
 
 export interface TransferOptions
   extends
     Pick<TransferBounds, "maxRateBps">,
-    Pick<TransferPlan, "autoConverge" | "compress" | "connections" | "transport" | "targetAddress"> {
+    Pick<TransferPlan, "autoConverge" | "compress" | "connections" | "transport" | "targetAddress" | "linkBps"> {
   readonly vm: VmId;
   readonly vmName: string;
   /** True if the VM has a stored definition, which then moves from the source to the target. */
@@ -369,6 +375,8 @@ export interface Transfer {
   encryption(): { readonly isEncrypted: boolean; readonly why?: string };
   /** Why the memory travels without the requested `transport`. Missing or undefined: it is used. */
   transportProblem?(): string | undefined;
+  /** Bytes that a relay has put on the links. Missing or undefined: the hypervisor's figure is right. */
+  relayedBytes?(): number | undefined;
   unwind(signal: AbortSignal): Promise<void>;
   /** Closes the connection to the target, whose libvirt then kills the waiting QEMU. Only before `finish`. Never rejects. */
   dropTarget(): Promise<void>;

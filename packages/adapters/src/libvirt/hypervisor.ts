@@ -93,7 +93,7 @@ import {
 import { withDriverLinks } from "./driver-links.ts";
 import { equipmentFor } from "./equipment.ts";
 import { hostError, ifPresent, remoteCodeOf } from "./errors.ts";
-import { figuresOf, mibPerS, progressOf } from "./figures.ts";
+import { figuresOf, progressOf } from "./figures.ts";
 import { guestAddressesOf } from "./guest-addresses.ts";
 import { diskWaitsOf } from "./disk-waits.ts";
 import { guestSignsOf, isGuestFrozen, resetVm } from "./guest-signs.ts";
@@ -109,7 +109,7 @@ import { activeImages } from "./active-images.ts";
 import { createVolume, diskSizes, removeVolume, roomFor } from "./storage.ts";
 import { forgetSnapshots, restoreSnapshot, snapshotsOf } from "./snapshots.ts";
 import { diskErrorsOf, imageUsersOf, storagePoolsOf, vmDisksOf } from "./storage-pools.ts";
-import { resumeVm } from "./resume-vm.ts";
+import { catchUp, resumeVm } from "./resume-vm.ts";
 import { runningEmulatorOf } from "./running-emulator.ts";
 import { startVm } from "./start-timeout.ts";
 import { autostartedVms, storedDefinitionOf } from "./stored-definition.ts";
@@ -117,12 +117,15 @@ import { Surveyor } from "./survey.ts";
 import { versionOf } from "./version.ts";
 import { vmLayouts } from "./vm-figures.ts";
 import { askJob, askJobName } from "./vm-job.ts";
+import type { Relay } from "../relay/relay.ts";
+import { tuneTransfer } from "./tune-transfer.ts";
 import { watchEvents } from "./watch-events.ts";
 import { sharedLimits } from "@trunkline/ports";
 
 export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   readonly host: HostName;
   readonly uri: string;
+  readonly #relays = new Map<VmId, Relay>();
   readonly #control: ConnectionHolder;
   /** Separate connection, so that a survey blocked by a stuck VM cannot delay the abort of a migration. */
   readonly #observation: ConnectionHolder;
@@ -148,8 +151,8 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     );
   }
 
-  isStartingUp(): boolean {
-    return this.#surveyor.isStartingUp;
+  isBusy(): boolean {
+    return this.#surveyor.isBusy();
   }
 
   async listVms(signal: AbortSignal): Promise<readonly VmSummary[]> {
@@ -530,34 +533,32 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
     await this.#ask("pause the VM", "domainSuspend", { dom: domByUuid(vm) }, signal);
   }
 
+  /** While the relay is open, `progress` and `tune` refer to its compressed stream. */
+  sendsThrough(vm: VmId, relay: Relay): void {
+    for (const [other, { isOpen }] of this.#relays) if (!isOpen) this.#relays.delete(other);
+    this.#relays.set(vm, relay);
+  }
+
+  #relayOf(vm: VmId): Relay | undefined {
+    const relay = this.#relays.get(vm);
+    return relay?.isOpen === true ? relay : undefined;
+  }
+
   async progress(vm: VmId, signal: AbortSignal): Promise<TransferProgress | undefined> {
     const args = { dom: domByUuid(vm), flags: 0 };
     try {
       const { type, params } = await (await this.#control.get(signal)).call("domainGetJobStats", args, { signal });
-      return jobOf(type, numberParam(params, "operation")) === "migration-out" ? progressOf(params) : undefined;
+      if (jobOf(type, numberParam(params, "operation")) !== "migration-out") return undefined;
+      return (await this.#relayOf(vm)?.onWire(progressOf(params), signal)) ?? progressOf(params);
     } catch {
       // Progress is for display only. The call can hang or fail while the source sends the last pages.
       return undefined;
     }
   }
 
-  async tune(vm: VmId, { maxRateBps, maxDowntimeMs }: TransferBounds, signal: AbortSignal): Promise<void> {
-    const dom = domByUuid(vm);
-    const doing = "change the limits of the migration";
-    if (maxRateBps !== undefined)
-      await this.#ask(
-        doing,
-        "domainMigrateSetMaxSpeed",
-        { dom, bandwidthMiBps: BigInt(mibPerS(maxRateBps)), flags: 0 },
-        signal,
-      );
-    if (maxDowntimeMs !== undefined)
-      await this.#ask(
-        doing,
-        "domainMigrateSetMaxDowntime",
-        { dom, downtimeMs: BigInt(maxDowntimeMs), flags: 0 },
-        signal,
-      );
+  async tune(vm: VmId, bounds: TransferBounds, signal: AbortSignal): Promise<void> {
+    const ask = this.#asking("change the limits of the migration", signal);
+    await tuneTransfer(ask, domByUuid(vm), bounds, this.#relayOf(vm), signal);
   }
 
   async unreportedFreeBytes(vm: VmId, signal: AbortSignal): Promise<number | undefined> {
@@ -605,6 +606,14 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
   async pausePostCopy(vm: VmId, signal: AbortSignal): Promise<void> {
     const args = { dom: domByUuid(vm), flags: abortJobFlags.postCopy };
     await this.#ask("pause its post-copy", "domainAbortJobFlags", args, signal);
+  }
+
+  async catchUpClock(vm: VmId, signal: AbortSignal): Promise<void> {
+    await this.#on(
+      "set the guest's clock",
+      signal,
+      async (connection) => await catchUp(connection, domByUuid(vm), signal),
+    );
   }
 
   async resume(vm: VmId, signal: AbortSignal): Promise<void> {

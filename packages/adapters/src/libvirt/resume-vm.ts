@@ -26,7 +26,7 @@ export async function resumeVm(connection: Connection, vm: VmId, signal: AbortSi
 }
 
 /** Sets the clock that stood still during the pause, unless the definition gives the guest a time of its own. */
-async function catchUp(connection: Connection, dom: Dom, signal: AbortSignal): Promise<void> {
+export async function catchUp(connection: Connection, dom: Dom, signal: AbortSignal): Promise<void> {
   const domain = parseXml((await connection.call("domainGetXmlDesc", { dom, flags: 0 }, { signal })).xml);
   const offset = attribute(find(domain, "clock"), "offset");
   if (!parseDomain(domain).hasOpenAgent || offset === "variable" || offset === "absolute") return;

@@ -250,3 +250,16 @@ test("describes a VM with huge pages as using all its memory, which its resident
   libvirt.changes = { domainListAllSnapshots: () => encodeAnswer("domainListAllSnapshots", { snapshots: [], ret: 0 }) };
   expect((await hypervisor.describeVm(vmId(uuidOf(1)), never))?.memoryInUseBytes).toBe(2 ** 30);
 });
+
+test("a host whose VM is locked counts as busy only as long as its libvirt answers", async () => {
+  const { libvirt, hypervisor } = await hostWith([smallVm(1)]);
+  libvirt.changes = { connectGetAllDomainStats: () => "silence" };
+  const survey = hypervisor.survey(noKnownVms, never).catch(() => undefined);
+  const patient = { timeout: 20_000 };
+  await expect.poll(() => libvirt.calls, patient).toContain("nodeGetMemoryStats");
+  for (let question = 0; question < 2; question += 1) await expect.poll(() => hypervisor.isBusy(), patient).toBe(true);
+  libvirt.isSilent = true;
+  expect([hypervisor.isBusy(), hypervisor.isBusy()]).toContain(false);
+  await libvirt.kill();
+  await survey;
+});

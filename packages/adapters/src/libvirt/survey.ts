@@ -29,6 +29,8 @@ export class Surveyor {
   /** Valid for one connection only, because the daemon may be replaced before the next one. */
   #session: Session | undefined;
   #isMeeting = false;
+  /** Set while a survey waits for figures. */
+  #waiting: { hasAnswered: boolean } | undefined;
 
   constructor(host: HostName, layouts: StatsLayouts, other?: Surveyor) {
     this.#host = host;
@@ -40,11 +42,18 @@ export class Surveyor {
     const options = { signal };
     const session = await this.#sessionOn(connection, signal);
     await share.begin();
+    const waiting = { hasAnswered: false };
+    this.#waiting = waiting;
     const [memory, cpu, records] = await Promise.all([
-      callCounted(connection, "nodeGetMemoryStats", { cell: sumOfAll, flags: 0 }, options),
+      callCounted(connection, "nodeGetMemoryStats", { cell: sumOfAll, flags: 0 }, options).then((answer) => {
+        waiting.hasAnswered = true;
+        return answer;
+      }),
       session.reportsCpuTime ? askCpuTime(connection, options) : undefined,
       session.figures.ask(connection, signal),
-    ]);
+    ]).finally(() => {
+      if (this.#waiting === waiting) this.#waiting = undefined;
+    });
     const { hugePagesMiB, ...constants } = session.constants;
     return {
       ...constants,
@@ -60,9 +69,22 @@ export class Surveyor {
     return this.#session?.connection.isOpen === true ? this.#session : undefined;
   }
 
-  /** On its first call, a new daemon probes every emulator, which takes time. */
-  get isStartingUp(): boolean {
-    return this.#isMeeting && this.#session === undefined;
+  /**
+   * On its first call, a new daemon probes every emulator. Later, a QEMU that is slow to exit keeps its VM locked, which
+   * delays the figures of all VMs (qemuProcessKill). The daemon must then answer another call before each next question.
+   */
+  isBusy(): boolean {
+    if (this.#session === undefined) return this.#isMeeting;
+    const waiting = this.#waiting;
+    if (waiting?.hasAnswered !== true) return false;
+    waiting.hasAnswered = false;
+    this.#session.connection.call("connectGetLibVersion", undefined).then(
+      () => {
+        waiting.hasAnswered = true;
+      },
+      () => undefined,
+    );
+    return true;
   }
 
   async #sessionOn(connection: Connection, signal: AbortSignal): Promise<Session> {

@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { domainState, encodeAnswer, migrateFlags, remoteErrorCode, stringParam } from "@trunkline/libvirt";
+import { domainState, encodeAnswer, migrateFlags, numberParam, remoteErrorCode, stringParam } from "@trunkline/libvirt";
 import type { EncodedAnswer, EndpointAnswers, NoAnswer, TypedParam } from "@trunkline/libvirt";
 import { vmId } from "@trunkline/model";
 import type { Transfer, TransferOptions } from "@trunkline/ports";
+import { Relay } from "../relay/relay.ts";
 import { SmallLibvirt } from "./small-libvirt.fixture.ts";
 import { openTransfer } from "./transfer.ts";
 
@@ -35,7 +36,17 @@ class TwoHosts {
       host.changes = { ...this.#answers(host.host.name), ...answers };
       await host.start();
     }
-    this.#transfer = await openTransfer(this.source.host, this.target.host, { ...options, ...change }, never);
+    this.#transfer = await openTransfer(
+      this.source.host,
+      this.target.host,
+      { ...options, ...change },
+      never,
+      undefined,
+      () => {
+        const broken = { name: "source", prefix: ["false"] };
+        return new Relay(broken, broken, options);
+      },
+    );
     return this.#transfer;
   }
 
@@ -237,6 +248,28 @@ describe("the transfer of a VM", () => {
     };
     return counter;
   };
+
+  it("prepares an ordinary migration with the requested limit if the relay does not start", async () => {
+    const requests: unknown[] = [];
+    const transfer = await hosts.prepare(
+      { transport: "relay", targetAddress: "127.0.0.2", maxRateBps: 8 * 2 ** 20 },
+      {
+        domainMigratePrepare3Params: ({ params }) => {
+          requests.push([
+            stringParam(params, "migrate_uri"),
+            stringParam(params, "listen_address"),
+            numberParam(params, "bandwidth") === 1,
+          ]);
+          return prepared();
+        },
+      },
+    );
+    expect(requests).toEqual([
+      ["tcp://127.0.0.1", "127.0.0.1", false],
+      ["tcp://127.0.0.2", undefined, true],
+    ]);
+    expect(transfer.transportProblem?.()).toContain("the relay on source ended");
+  });
 
   it("sends the memory unencrypted if encryption is opportunistic and the target has no certificates", async () => {
     const prepares = refusingOnce(noCertificates, prepared);

@@ -14,7 +14,9 @@ import type { Connection, Dom, LibvirtError, TypedParam } from "@trunkline/libvi
 import { defaultThrottleTrigger } from "@trunkline/migration";
 import { TrunklineError, assert, messageOf } from "@trunkline/model";
 import type { InventoryHost } from "@trunkline/model";
+import { noShell } from "@trunkline/ports";
 import type { Transfer, TransferOptions } from "@trunkline/ports";
+import type { Relay } from "../relay/relay.ts";
 import type { SshConnections } from "../ssh/ssh-connections.ts";
 import { hostError, remoteCodeOf } from "./errors.ts";
 import { mibPerS } from "./figures.ts";
@@ -30,12 +32,19 @@ export async function openTransfer(
   options: TransferOptions,
   signal: AbortSignal,
   connections?: SshConnections,
+  startRelay?: () => Relay | undefined,
 ): Promise<Transfer> {
+  const { transport, tls, mayPostCopy = false, recoversPostCopy = false } = options;
+  assert(
+    transport !== "relay" || (tls === undefined && !mayPostCopy && !recoversPostCopy),
+    "a relay carries neither TLS nor post-copy",
+  );
   const dialling = [dial(source, signal, connections), dial(target, signal, connections)] as const;
   const dialled = await Promise.allSettled(dialling);
   try {
     const [from, to] = await Promise.all(dialling);
-    return new LibvirtTransfer({ host: source, connection: from }, { host: target, connection: to }, options);
+    const relay = transport === "relay" ? startRelay?.() : undefined;
+    return new LibvirtTransfer({ host: source, connection: from }, { host: target, connection: to }, options, relay);
   } catch (error) {
     for (const side of dialled) if (side.status === "fulfilled") await side.value.close();
     throw error;
@@ -55,6 +64,8 @@ class LibvirtTransfer implements Transfer {
   #isEncrypted: boolean;
   #transport: TransferOptions["transport"];
   #transportProblem: string | undefined;
+  #relay: Relay | undefined;
+  #disksUri: string | undefined;
   #isPostCopy: boolean;
   #isPaused = false;
   #whyUnencrypted: string | undefined;
@@ -64,13 +75,15 @@ class LibvirtTransfer implements Transfer {
   #uri: string | null = null;
   #cookie: Uint8Array = emptyCookie;
 
-  constructor(source: Side, target: Side, options: TransferOptions) {
+  constructor(source: Side, target: Side, options: TransferOptions, relay: Relay | undefined) {
     this.#source = source;
     this.#target = target;
     this.#options = options;
     this.#dom = domByUuid(options.vm);
     this.#isEncrypted = options.tls !== undefined;
     this.#transport = options.transport;
+    this.#relay = relay;
+    if (options.transport === "relay" && relay === undefined) this.#transportProblem = noShell;
     this.#isPostCopy = options.recoversPostCopy === true;
   }
 
@@ -81,6 +94,10 @@ class LibvirtTransfer implements Transfer {
 
   transportProblem(): string | undefined {
     return this.#transportProblem;
+  }
+
+  relayedBytes(): number | undefined {
+    return this.#relay?.sentBytes;
   }
 
   async begin(signal: AbortSignal): Promise<void> {
@@ -129,18 +146,35 @@ class LibvirtTransfer implements Transfer {
     try {
       await this.#prepare(signal);
     } catch (error) {
-      await this.#beginAgain(error, signal);
-      await this.prepare(signal);
+      this.#giveUpFeature(error, signal);
+      return await this.#prepareAgain(signal);
+    }
+    if (this.#relay !== undefined) await this.#connectRelay(this.#relay, signal);
+  }
+
+  /** Points the source at the relay. If the relay does not work, prepares an ordinary migration instead. */
+  async #connectRelay(relay: Relay, signal: AbortSignal): Promise<void> {
+    const { targetAddress, disks } = this.#options;
+    try {
+      assert(targetAddress !== undefined, "a relay needs the address of the target");
+      // libvirt reports the port for disks only in its cookie (qemu_migration_cookie.c).
+      const qemuPorts = {
+        memory: portIn(this.#uri ?? "", /:(\d+)$/),
+        disks: disks && portIn(new TextDecoder().decode(this.#cookie), /<nbd port='(\d+)'/),
+      };
+      const ports = await relay.connect(targetAddress, qemuPorts, signal);
+      this.#uri = `${migrationUriOf(loopback)}:${ports.memory}`;
+      this.#disksUri = disks && `${migrationUriOf(loopback)}:${ports.disks}`;
+    } catch (error) {
+      signal.throwIfAborted();
+      await relay.close();
+      this.#transportProblem = messageOf(relay.failure ?? error);
+      this.#transport = this.#relay = undefined;
+      await this.#prepareAgain(signal);
     }
   }
 
-  /**
-   * Begins again without the transport if a host does not support it, or without TLS if a host has no certificates and
-   * TLS is `opportunistic`. Each is given up only once.
-   * @throws `error` in all other cases. A timeout, for example, does not prove that certificates are missing.
-   */
-  async #beginAgain(error: unknown, signal: AbortSignal): Promise<void> {
-    this.#giveUpFeature(error, signal);
+  async #prepareAgain(signal: AbortSignal): Promise<void> {
     await this.#on(this.#source, "begin the migration again", async ({ connection }) => {
       if (this.#reached === "prepared") await this.#cancelTransfer(signal);
       else await this.#sendConfirm(1, signal);
@@ -149,10 +183,16 @@ class LibvirtTransfer implements Transfer {
       this.#uri = null;
       await this.#begin(connection, signal);
     });
+    await this.prepare(signal);
   }
 
+  /**
+   * Gives up the transport if a QEMU does not support it, or TLS if a host has no certificates and TLS is
+   * `opportunistic`. Each is given up only once.
+   * @throws `error` in all other cases. A timeout, for example, does not prove that certificates are missing.
+   */
   #giveUpFeature(error: unknown, signal: AbortSignal): void {
-    if (this.#transport !== undefined && lacksTransport(error) && !signal.aborted) {
+    if (this.#transport !== undefined && this.#transport !== "relay" && lacksTransport(error) && !signal.aborted) {
       this.#transport = undefined;
       this.#transportProblem = messageOf(error);
       return;
@@ -191,9 +231,14 @@ class LibvirtTransfer implements Transfer {
     try {
       await this.#perform(signal);
     } catch (error) {
+      const failure = await this.#relay?.confirmedFailure();
+      if (failure !== undefined)
+        throw new TrunklineError(failure.code, `${failure.message}; --transport plain migrates without it`, {
+          cause: error,
+        });
       // The source reads its certificates here, before it sends any memory.
-      await this.#beginAgain(error, signal);
-      await this.prepare(signal);
+      this.#giveUpFeature(error, signal);
+      await this.#prepareAgain(signal);
       await this.perform(signal);
     }
   }
@@ -261,12 +306,14 @@ class LibvirtTransfer implements Transfer {
       await this.#sendConfirm(0, signal);
       this.#reached = "over";
     });
+    await this.#relay?.close();
     // Other programs may migrate the guest next.
     if (this.#isPaused) await this.#activateDisks(this.#target, signal).catch(() => undefined);
   }
 
   async performPeerToPeer(signal: AbortSignal): Promise<void> {
     assert(this.#reached === "nothing", "a peer-to-peer migration is one call");
+    assert(this.#relay === undefined, "only a client can put a relay between the hosts");
     const { targetPeerUri } = this.#options;
     assert(targetPeerUri !== undefined, "a peer-to-peer migration requires the target URI for the source host");
     await this.#setThrottleTrigger(this.#throttleTrigger, signal);
@@ -296,7 +343,7 @@ class LibvirtTransfer implements Transfer {
   }
 
   async dropTarget(): Promise<void> {
-    await this.#target.connection.close();
+    await Promise.all([this.#target.connection.close(), this.#relay?.close()]);
   }
 
   async #cancelTransfer(signal: AbortSignal): Promise<void> {
@@ -338,7 +385,7 @@ class LibvirtTransfer implements Transfer {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.#source.connection.close(), this.#target.connection.close()]);
+    await Promise.all([this.#source.connection.close(), this.#target.connection.close(), this.#relay?.close()]);
   }
 
   get #commonFlags(): number {
@@ -406,8 +453,11 @@ class LibvirtTransfer implements Transfer {
   }
 
   #params(): TypedParam[] {
-    const { vmName, targetAddress, maxRateBps, autoConverge, tls, mayPostCopy, recoversPostCopy } = this.#options;
+    const { vmName, autoConverge, tls, mayPostCopy, recoversPostCopy } = this.#options;
+    const { targetAddress, maxRateBps } = this.#relay === undefined ? this.#options : behindRelay(this.#options);
     const params = [typedParam.string("destination_name", vmName)];
+    if (this.#relay !== undefined) params.push(typedParam.string(migrateParam.listenAddress, loopback));
+    if (this.#disksUri !== undefined) params.push(typedParam.string(migrateParam.disksUri, this.#disksUri));
     if (this.#uri !== null) params.push(typedParam.string("migrate_uri", this.#uri));
     else if (targetAddress !== undefined) params.push(typedParam.string("migrate_uri", migrationUriOf(targetAddress)));
     if (maxRateBps !== undefined) params.push(typedParam.ullong("bandwidth", mibPerS(maxRateBps)));
@@ -464,6 +514,20 @@ function withTlsAdvice(error: unknown): unknown {
 
 /** IPv6 addresses need brackets (RFC 3986, 3.2.2). */
 const migrationUriOf = (address: string): string => `tcp://${isIPv6(address) ? `[${address}]` : address}`;
+
+const loopback = "127.0.0.1";
+
+/** The relay keeps the rate limit. QEMU gets one that it never reaches, in place of a limit stored with the VM. */
+const behindRelay = ({ maxRateBps }: TransferOptions): Pick<TransferOptions, "targetAddress" | "maxRateBps"> => ({
+  targetAddress: loopback,
+  maxRateBps: maxRateBps === undefined ? undefined : 1e13,
+});
+
+function portIn(text: string, pattern: RegExp): number {
+  const port = pattern.exec(text)?.[1];
+  if (port === undefined) throw new TrunklineError("host.failed", "libvirt on the target did not report its port");
+  return Number(port);
+}
 
 const emptyCookie = new Uint8Array(0);
 

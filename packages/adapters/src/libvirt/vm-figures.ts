@@ -1,5 +1,6 @@
 import { StatsLayouts, StatsReader, statsFlags, statsGroups } from "@trunkline/libvirt";
 import type { Connection, Dom } from "@trunkline/libvirt";
+import { sharedLimits } from "@trunkline/ports";
 
 export interface VmRecord {
   readonly dom: Dom;
@@ -57,7 +58,10 @@ export class VmFiguresReader {
       const table = this.#reader.read(answer);
       return table.doms.map((dom, row) => ({ dom, figures: figuresIn(table, row) }));
     };
-    return await connection.callToRead("connectGetAllDomainStats", args, read, { signal });
+    return await connection.callToRead("connectGetAllDomainStats", args, read, {
+      signal,
+      timeoutMs: sharedLimits.identifyMs,
+    });
   }
 }
 

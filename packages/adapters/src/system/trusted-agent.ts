@@ -1,7 +1,8 @@
 /**
  * Checks a server's certificate before any request is sent, so that no password reaches an untrusted
- * server. Self-signed certificates are accepted by their fingerprint. Expired certificates are always rejected, because
- * their keys may have leaked.
+ * server. Self-signed certificates are accepted by their fingerprint. Expired certificates are rejected, because their
+ * keys may have leaked. The pinned certificate of a management controller stays valid, so that fencing does not end on
+ * the day of its expiry.
  */
 import { Agent } from "node:http";
 import { isIP } from "node:net";
@@ -91,11 +92,13 @@ function streamOf(via: readonly string[], command: readonly string[]): Duplex {
 
 function flawOf(socket: TLSSocket, trust: Trust, server: Server): string | undefined {
   const { valid_from: from, valid_to: to, fingerprint256 } = socket.getPeerCertificate();
+  const isPinned = trust.fingerprint !== undefined && digits(trust.fingerprint) === digits(fingerprint256);
+  if (isPinned && server === "power") return undefined;
   const now = Date.now();
   if (!(now <= Date.parse(to))) return `has a certificate that expired on ${to}`;
   if (!(now >= Date.parse(from))) return `has a certificate that is not valid before ${from}`;
   if (trust.fingerprint !== undefined) {
-    return digits(trust.fingerprint) === digits(fingerprint256)
+    return isPinned
       ? undefined
       : `has a different certificate than ${server === "power" ? "the inventory expects" : "the pinned one"}; its fingerprint is ${fingerprint256}`;
   }

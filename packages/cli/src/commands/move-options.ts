@@ -35,7 +35,7 @@ export function addMoveOptions(command: Command): Command {
       "number of TCP connections (default: depends on the transport and the round-trip time)",
     )
     .option("--compress", "compress memory pages that are sent again; uses more CPU")
-    .option("--transport <auto|plain|parallel|zstd|zero-copy>", "how memory travels (trunkline help prediction)")
+    .option("--transport <auto|plain|parallel|zstd|zero-copy|relay>", "how memory travels (trunkline help prediction)")
     .option("--mode <auto|precopy|auto-converge|postcopy>", "how memory is copied", "auto")
     .option("--tls <off|opportunistic|required>", "encryption of the memory transfer")
     .option("--deadline <seconds>", "cancel the migration if the copy takes longer, such as 600 or 10m")
@@ -96,7 +96,7 @@ function transportOf(text: string): MoveOptions["transport"] {
   throw new TrunklineError("usage.invalid", `--transport ${text} is not valid; choose one of ${transports.join(", ")}`);
 }
 
-const transports = ["auto", "plain", "parallel", "zstd", "zero-copy"] as const;
+const transports = ["auto", "plain", "parallel", "zstd", "zero-copy", "relay"] as const;
 
 function securityOf(text: string): StreamSecurity {
   if (text === "off" || text === "opportunistic" || text === "required") return text;

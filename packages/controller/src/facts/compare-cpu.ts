@@ -2,7 +2,7 @@
 import { beyondSource, compareProcessors, known, openEndedCpuModes, unknown } from "@trunkline/migration";
 import type { CpuComparison, Known } from "@trunkline/migration";
 import type { VmDescription } from "@trunkline/model";
-import type { Hypervisor } from "@trunkline/ports";
+import type { Hypervisor, World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
 
 type Host = Pick<Hypervisor, "host" | "compareCpu" | "processor" | "offers">;
@@ -13,6 +13,7 @@ const answers = new WeakMap<object, Map<string, Promise<Known<CpuComparison>>>>(
 
 /** @param plan VMs of the same plan share the answer for the same CPU and hosts. */
 export async function compareCpu(
+  world: Pick<World, "system">,
   ends: Ends,
   vm: VmDescription,
   signal: AbortSignal,
@@ -21,8 +22,9 @@ export async function compareCpu(
   const shared = answers.get(plan) ?? new Map<string, Promise<Known<CpuComparison>>>();
   answers.set(plan, shared);
   const key = JSON.stringify([ends.map((end) => end?.host), vm.cpuXml, vm.arch, vm.accelerator, vm.emulator]);
-  const compare = openEndedCpuModes.includes(vm.cpuModel ?? "") ? compareHosts : compareModel;
-  const answer = shared.get(key) ?? compare(ends, vm, signal);
+  const isOpenEnded = openEndedCpuModes.includes(vm.cpuModel ?? "");
+  const answer =
+    shared.get(key) ?? (isOpenEnded ? compareHosts(world, ends, vm, signal) : compareModel(ends, vm, signal));
   shared.set(key, answer);
   if (!(await answer).known) shared.delete(key);
   return await answer;
@@ -39,7 +41,12 @@ async function compareModel(
   return onSource.known ? known(beyondSource(onTarget.value, onSource.value)) : onTarget;
 }
 
-async function compareHosts(ends: Ends, vm: VmDescription, signal: AbortSignal): Promise<Known<CpuComparison>> {
+async function compareHosts(
+  world: Pick<World, "system">,
+  ends: Ends,
+  vm: VmDescription,
+  signal: AbortSignal,
+): Promise<Known<CpuComparison>> {
   const notKnown = (why: string): Known<never> =>
     unknown(`the CPU mode ${vm.cpuModel ?? ""} gives the guest all features of its host, and ${why}`);
   const processors = await tryRead(Promise.all(ends.map(async (host) => await host?.processor?.(vm, signal))));
@@ -49,7 +56,14 @@ async function compareHosts(ends: Ends, vm: VmDescription, signal: AbortSignal):
     return known(compareProcessors(source, target, vm.guestCpu?.hiddenFeatures));
   // libvirt has no host model on arm64, so only equal hosts are proven there.
   const offers = await tryRead(Promise.all(ends.map(async (host) => (await host?.offers(vm.arch, signal))?.hostCpu)));
-  const [own, other] = offers.known ? offers.value : [];
+  const named = offers.known ? offers.value : [];
+  const byKernel = async (host: Host | undefined): Promise<string | undefined> => {
+    const answer = host && (await world.system(host.host)?.armProcessor(signal));
+    return answer?.known === true ? answer.value : undefined;
+  };
+  // libvirt does not even name some servers, such as those with Neoverse V2.
+  const [own, other] =
+    vm.arch === "aarch64" && named.includes(undefined) ? await Promise.all(ends.map(byKernel)) : named;
   if (own === undefined || other === undefined) return notKnown("a host did not report its CPU");
   return own === other
     ? known({ verdict: "compatible", why: "both hosts have the same CPU" })

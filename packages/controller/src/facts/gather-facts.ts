@@ -120,7 +120,7 @@ export async function gatherFacts(world: World, spec: MoveQuestion, signal: Abor
     source === undefined ? unknown(silence) : hostFactsOf(source, spec.planView, signal),
     hostFactsOf(target, spec.planView, signal),
     tryRead(target.offers(vm.arch, signal)),
-    compareCpu([source, target], vm, signal, spec.planView),
+    compareCpu(world, [source, target], vm, signal, spec.planView),
     switches,
     spec.planView?.document ?? tryRead(world.fabricDocument()),
     kept?.disks ?? Promise.all(vm.disks.map(async (disk) => await tryDisk(sourceFiles, targetFiles, disk, signal))),

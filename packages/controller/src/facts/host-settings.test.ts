@@ -77,3 +77,18 @@ describe("userfaultfd, which post-copy needs,", () => {
     });
   });
 });
+
+it("reads GnuTLS from the VM's process on the source, and from the installed library on the target", async () => {
+  const shell: HostShell = {
+    run: async (command) =>
+      succeeded(
+        command[0] === "ps" ? `77 qemu -uuid ${vm.id} ` : `Enabled GnuTLS 3.8.${command.at(-1) === "77" ? 9 : 11}`,
+      ),
+  };
+  const { gnuTls } = await settingsOf([shell, shell], {
+    isEncrypted: true,
+    mayPostCopy: false,
+    isSingleConnection: true,
+  });
+  expect(gnuTls).toMatchObject([{ value: { patch: 9 } }, { value: { patch: 11 } }]);
+});

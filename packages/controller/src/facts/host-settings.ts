@@ -4,7 +4,7 @@ import type { HostName, VmDescription } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
 
-type SettingsWorld = Pick<World, "files" | "system">;
+type SettingsWorld = Pick<World, "files" | "system" | "processes">;
 /** The source is undefined if it does not answer. */
 type Ends = readonly [source: HostName | undefined, target: HostName];
 
@@ -16,15 +16,29 @@ export async function hostSettings(
   signal: AbortSignal,
 ): Promise<HostSettings> {
   const offsetOf = async (host: HostName) => (await world.system(host)?.utcOffset(signal)) ?? unknown(noShell);
-  const [imageMounts, userfaultfd, avoidsRekeying, utcOffsets] = await Promise.all([
+  const [imageMounts, userfaultfd, avoidsRekeying, gnuTls, utcOffsets] = await Promise.all([
     imageMountsOf(world, [source, target], vm, signal),
     stream?.mayPostCopy === true ? (world.system(target)?.userfaultfd(signal) ?? unknown(noShell)) : undefined,
     stream?.isEncrypted === true ? forbidsAes(world, [source, target], signal) : undefined,
+    stream?.isEncrypted === true ? gnuTlsOf(world, [source, target], vm, signal) : undefined,
     vm.needs?.hasLocalTime === true && source !== undefined
       ? Promise.all([offsetOf(source), offsetOf(target)])
       : undefined,
   ]);
-  return { imageMounts, userfaultfd, avoidsRekeying, utcOffsets };
+  return { imageMounts, userfaultfd, avoidsRekeying, gnuTls, utcOffsets };
+}
+
+async function gnuTlsOf(
+  world: SettingsWorld,
+  [source, target]: Ends,
+  { id }: VmDescription,
+  signal: AbortSignal,
+): Promise<HostSettings["gnuTls"]> {
+  if (source === undefined) return undefined;
+  const pid = await world.processes(source)?.qemuPid(id, signal);
+  if (pid?.known !== true || pid.value === undefined) return undefined;
+  const on = async (host: HostName, of?: number) => (await world.system(host)?.gnuTls(of, signal)) ?? unknown(noShell);
+  return await Promise.all([on(source, pid.value), on(target)]);
 }
 
 /** TLS 1.3 renews only the keys of AES. One host is enough to rule it out. */

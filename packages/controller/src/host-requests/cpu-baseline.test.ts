@@ -4,6 +4,7 @@ import { facts, vm } from "@trunkline/migration/testing";
 import type { Snapshot, VmDescription } from "@trunkline/model";
 import type { Hypervisor, World } from "@trunkline/ports";
 import { expect, test } from "vitest";
+import { shellPorts } from "../../../adapters/src/host/shell-ports.ts";
 import { compareCpu } from "../facts/compare-cpu.ts";
 import { cpuBaselineOf } from "./cpu-baseline.ts";
 
@@ -33,6 +34,10 @@ const hypervisor = (name: string): Hypervisor =>
     },
   }) as unknown as Hypervisor;
 
+const armHosts = shellPorts((name) => ({
+  run: async () => ({ status: 0, stdout: `BogoMIPS\t: ${name}\nCPU part\t: ${name.slice(0, 2)}\n`, stderr: "" }),
+}));
+
 /** Returns the severity if a person chooses, and if Trunkline does. */
 const severities = (rule: string, given: MoveFacts): string =>
   [false, true]
@@ -46,11 +51,13 @@ test.each([
   ["patched", "old", "block block", passthrough],
   ["patched", "old", "pass pass", guest("host-passthrough", [], ["md-clear"])],
   ["old", "amd", "block block", passthrough],
+  ["v2-a", "v2-b", "pass pass", { ...passthrough, arch: "aarch64" }],
+  ["v2-a", "n1-b", "unknown block", { ...passthrough, arch: "aarch64" }],
   ["old", "unnamed", "unknown block", passthrough],
   ["old", "twin", "pass pass", guest("custom", ["avx2", "ht"])],
   ["patched", "old", "block block", guest("custom", ["md-clear", "ht"])],
 ])("a CPU from %s to %s: %s", async (source, target, expected, described) => {
-  const cpu = await compareCpu([hypervisor(source), hypervisor(target)], described, never);
+  const cpu = await compareCpu(armHosts, [hypervisor(source), hypervisor(target)], described, never);
   expect(severities("cpu-compatible", facts({ vm: described, cpu }))).toBe(expected);
 });
 

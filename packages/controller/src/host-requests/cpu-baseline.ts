@@ -7,7 +7,7 @@ import type { GuestKind, Hypervisor, World } from "@trunkline/ports";
 import { tryRead } from "../concurrency/try-read.ts";
 import { compareCpu } from "../facts/compare-cpu.ts";
 
-type Hosts = Pick<World, "inventory" | "hypervisor">;
+type Hosts = Pick<World, "system" | "inventory" | "hypervisor">;
 type Unchecked = CpuBaseline["unchecked"][number];
 
 interface ReadHost {
@@ -48,7 +48,7 @@ export async function cpuBaselineOf(
 }
 
 export async function readProcessors(
-  world: Hosts,
+  world: Omit<Hosts, "system">,
   names: readonly HostName[],
   signal: AbortSignal,
 ): Promise<Pick<CpuBaseline, "groups" | "unchecked"> & { readonly read: readonly ReadHost[] }> {
@@ -105,7 +105,7 @@ async function tiesOf(
   const refusals: (Pick<ProcessorGroup, "hosts"> & { readonly why: string })[] = [];
   const unchecked: Unchecked[] = [];
   for (const { hosts } of others) {
-    const answer = await compareCpu([source, world.hypervisor(hosts[0] ?? host)], vm, signal, groups);
+    const answer = await compareCpu(world, [source, world.hypervisor(hosts[0] ?? host)], vm, signal, groups);
     if (!answer.known) unchecked.push({ name, why: answer.why });
     else if (answer.value.verdict === "incompatible") refusals.push({ hosts, why: answer.value.why });
   }

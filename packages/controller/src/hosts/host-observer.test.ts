@@ -22,7 +22,7 @@ const survey: HostSurvey = {
 const timeoutMs = 40;
 
 /** The first survey of the host takes several times as long as its timeout. */
-async function reachOf(isStartingUp: boolean): Promise<HostReach["kind"]> {
+async function reachOf(isBusy: boolean): Promise<HostReach["kind"]> {
   const { world } = scriptedWorld();
   const clock = new VirtualClock();
   const slow = async (_known: unknown, signal: AbortSignal): Promise<HostSurvey> => {
@@ -32,7 +32,7 @@ async function reachOf(isStartingUp: boolean): Promise<HostReach["kind"]> {
   const hypervisor = (): Hypervisor => ({
     ...world.hypervisor(hostName("h1")),
     survey: slow,
-    isStartingUp: () => isStartingUp,
+    isBusy: () => isBusy,
   });
   const observer = new HostObserver(
     { name: hostName("h1"), uri: "qemu:///system" },

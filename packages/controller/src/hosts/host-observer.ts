@@ -159,7 +159,7 @@ export class HostObserver {
     let cancelDeadline: () => void;
     const onDeadline = (): void => {
       const isWithinTimeout = world.clock.nowMs() - beganMs < sharedLimits.identifyMs;
-      if (isWithinTimeout && this.#asked?.isStartingUp?.() === true) cancelDeadline = deadlines.add(onDeadline);
+      if (isWithinTimeout && this.#asked?.isBusy?.() === true) cancelDeadline = deadlines.add(onDeadline);
       else question.giveUp();
     };
     cancelDeadline = deadlines.add(onDeadline);

@@ -147,6 +147,10 @@ export class EffectRunner {
     return this.#transfer?.transportProblem?.();
   }
 
+  get relayedBytes(): number | undefined {
+    return this.#transfer?.relayedBytes?.();
+  }
+
   async close(): Promise<void> {
     await this.#transfer?.close();
   }
@@ -188,6 +192,7 @@ export class EffectRunner {
       connections: plan?.connections,
       compress: plan?.compress,
       transport: plan?.transport,
+      linkBps: plan?.linkBps,
       targetAddress: plan?.targetAddress ?? target?.migration?.address,
       targetPeerUri: target?.peerUri,
       ...rateBoundOf(request),

@@ -5,7 +5,9 @@ import {
   closerSamples,
   diskCopiesOf,
   isOnEdge,
+  knownRateBps,
   longSampleMs,
+  unknown,
   needsSynchronousWrites,
   paceOf,
   predict,
@@ -14,6 +16,7 @@ import {
 } from "@trunkline/migration";
 import type { FinishedMove, IdleProcessors, MoveFacts, PredictionInput, TransferChoice } from "@trunkline/migration";
 import type { DirtySample, DiskCopy, HostName, Inventory, MoveRequest, PostCopyPolicy, VmId } from "@trunkline/model";
+import { noShell } from "@trunkline/ports";
 import type { Journal, JournalMove, World } from "@trunkline/ports";
 import { rateStepBps } from "@trunkline/scheduler";
 import type { DirtyRateWatch } from "../facts/dirty-rate-watch.ts";
@@ -84,23 +87,36 @@ export async function planTransfer(
     ...windowBoundOf(facts.migrationNetwork),
     roundTripMs: facts.migrationNetwork.roundTripMs,
     maxDowntimeMs: request.maxDowntimeMs ?? usualDowntimeMs(facts.migrationNetwork.roundTripMs),
+    checksWithinRounds: facts.sourceHost.known && facts.sourceHost.value.hypervisorVersion.major >= 10,
     ...copiedDisksOf(disks, rateBps),
   };
-  const question = { options: request, facts, input: known, onPath, fromSource: sentBy(ofAny, request), idle: [] };
+  const hasRelayFailed = ofVm[0]?.request.plan?.transport === "relay" && ofVm[0].report?.outcome === "failed";
+  const question = {
+    options: request,
+    facts,
+    input: known,
+    hasRelayFailed,
+    onPath,
+    fromSource: sentBy(ofAny, request),
+    idle: [],
+  };
   // A copy that gains nothing from more threads needs neither the source's whole history nor the load of the hosts.
   let transport = chooseTransport(question);
   if (transport.kind !== "plain") {
     const ofSource = await journal.pageMoves({ host: request.source, limit: limits.historyRows });
     const sinceMs = Date.parse(world.clock.timestamp()) - limits.arrivalMs;
     const arrived = ofAny.filter(({ changedAt }) => Date.parse(changedAt) > sinceMs).map((move) => move.request.vm);
-    const idle = await idleProcessors(arrived);
-    transport = chooseTransport({ ...question, fromSource: sentBy(ofSource, request), idle });
+    const measured = { ...question, fromSource: sentBy(ofSource, request), idle: await idleProcessors(arrived) };
+    transport = chooseTransport(measured);
+    if (transport.kind === "relay")
+      transport = chooseTransport({ ...measured, relayProblem: await relayProblemOf(world, request, signal) });
   }
   const input = { ...known, compression: transport.compression };
   const { mode = "precopy" } = request;
   const spec = { ...request, mode, transport, postCopyPolicy: postCopyPolicyOf(world.inventory, request) };
   const copied = { disks, ...(needsSynchronousWrites(facts) ? { synchronousWrites: true } : {}) };
-  const rest = defined({ ...(disks.length === 0 ? {} : copied), rateBps });
+  const linkBps = transport.kind === "relay" ? knownRateBps({ ...known, rateBps: declared }) : undefined;
+  const rest = defined({ ...(disks.length === 0 ? {} : copied), rateBps, linkBps });
   const choose = (dirtied: readonly DirtySample[]): TransferChoice => {
     const choice = chooseTransfer(spec, request.vmName, { ...input, dirtied });
     return { ...choice, plan: { ...choice.plan, ...rest } };
@@ -121,6 +137,20 @@ export async function planTransfer(
   };
 }
 
+async function relayProblemOf(
+  world: World,
+  { source, target }: MoveRequest,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const problems = await Promise.all(
+    [source, target].map(async (host) => {
+      const answer = (await world.system(host)?.canRelay(signal)) ?? unknown(noShell);
+      return answer.known ? undefined : `${host} cannot run the relay that compresses: ${answer.why}`;
+    }),
+  );
+  return problems.find((problem) => problem !== undefined);
+}
+
 function copiedDisksOf(disks: readonly DiskCopy[], boundBps: number | undefined): Pick<PredictionInput, "disks"> {
   if (disks.length === 0) return {};
   const sum = (bytes: (disk: DiskCopy) => number): number => disks.reduce((total, disk) => total + bytes(disk), 0);
@@ -129,7 +159,7 @@ function copiedDisksOf(disks: readonly DiskCopy[], boundBps: number | undefined)
     allocatedBytes: sum(({ allocatedBytes }) => allocatedBytes),
     largestBytes: Math.max(...disks.map(({ capacityBytes }) => capacityBytes)),
   };
-  return { disks: { ...size, boundBps } };
+  return { disks: { ...size, count: disks.length, boundBps } };
 }
 
 /**

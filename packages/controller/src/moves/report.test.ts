@@ -24,3 +24,14 @@ it("passes if the VM runs on the target, or was paused before", () => {
   const paused = { kind: "present", power: "paused", reason: "user", job: "none" } as const;
   expect(runsOnce(paused, { guest: "paused" })?.severity).toBe("pass");
 });
+
+it.each([
+  [true, "cancelled", "off"],
+  [false, "failed", undefined],
+])("a VM that stops during the copy with hasShutDown %s gives the outcome %s", (hasShutDown, outcome, guest) => {
+  const asking = step({ phase: "copying", driver: "client", cancelRequested: false }, { kind: "restarted" }).state;
+  const source = { kind: "present", power: "shutoff", reason: "other", job: "none", hasShutDown } as const;
+  const { state } = step(asking, { kind: "sighted", source, target: { kind: "absent" } });
+  const report = reportOf({ request: scriptedWorld().request, checks: [], predicted: null, state });
+  expect(report).toMatchObject({ outcome, guest, runsOn: null });
+});

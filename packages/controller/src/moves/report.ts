@@ -46,7 +46,7 @@ export function reportOf(input: ReportInput): MoveReport {
     vm: request.vmName,
     source: request.source,
     target: request.target,
-    guest: request.guest,
+    guest: hasShutDown("state" in input ? input.state : input.run?.state) ? ("off" as const) : request.guest,
     choice: request.choice,
     checks,
     predicted,
@@ -156,6 +156,9 @@ export const autoCancelFailure: Readonly<Record<AutoCancelReason, (request: Move
   }),
 };
 
+const hasShutDown = (state: MoveState | undefined): boolean =>
+  state?.phase === "cancelled" && state.isGuestOff === true;
+
 function outcomeOf(state: MoveState): Outcome {
   switch (state.phase) {
     case "completed":
@@ -170,7 +173,7 @@ function outcomeOf(state: MoveState): Outcome {
 
 function locationOf(state: MoveState): VmLocation {
   if (state.phase === "completed") return "target";
-  if (state.phase === "cancelled") return "source";
+  if (state.phase === "cancelled") return state.isGuestOff === true ? "nowhere" : "source";
   return state.phase === "failed" ? state.runsOn : "unknown";
 }
 
@@ -189,6 +192,11 @@ function refusalOf(checks: readonly CheckResult[]): MoveFailure | null {
 
 function failureIn(state: MoveState): MoveFailure | null {
   if (state.phase === "failed" || state.phase === "refused") return state.failure;
+  if (hasShutDown(state))
+    return {
+      code: "move.cancelled",
+      message: "the guest shut down during the migration, and the VM is off on the source",
+    };
   if (state.phase === "reconciling") return { code: "move.unsettled", message: state.why };
   return null;
 }

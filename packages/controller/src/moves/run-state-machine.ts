@@ -62,6 +62,7 @@ export interface MoveRun {
   readonly encryption: EffectRunner["encryption"];
   /** Set if the memory travelled without the transport of the plan. */
   readonly transportProblem?: string | undefined;
+  readonly relayedBytes?: number | undefined;
   readonly autoCancelReason: AutoCancelReason | undefined;
   /** Time from the first event to the end of Confirm, without the verification. */
   readonly moveMs: number;
@@ -103,7 +104,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
   const timeline = new Timeline(() => world.clock.nowMs());
   const seen: Seen = {
     figures: undefined,
-    tracer: new CopyTracer(request.plan?.transport === "zstd"),
+    tracer: new CopyTracer(request.plan?.transport === "zstd" || request.plan?.transport === "relay"),
     curve: new CopyCurve(),
     observe: () => undefined,
     nearEnd: () => verifying?.watchClosely(),
@@ -195,8 +196,10 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
     } while (!isAtRest(state));
     timeline.leave();
     const { phases } = timeline;
-    const copy = seen.tracer.trace();
-    const { verified, definition, encryption, transportProblem, volumes } = effects;
+    const { verified, definition, encryption, transportProblem, relayedBytes, volumes } = effects;
+    const trace = seen.tracer.trace();
+    // A copy without the planned compression must not teach that the memory is incompressible.
+    const copy = trace && transportProblem !== undefined ? { ...trace, compressedBytes: undefined } : trace;
     const { figures } = seen;
     return {
       state,
@@ -208,6 +211,7 @@ export async function runStateMachine(options: RunOptions): Promise<MoveRun> {
       curve: seen.curve.points(),
       encryption,
       transportProblem,
+      relayedBytes,
       autoCancelReason: autoCancel.for,
       moveMs: timeline.moveMs,
       phases,

@@ -21,13 +21,14 @@ function progressAt(elapsedMs: number): TransferProgress {
 }
 
 /** @returns what was done, and when. */
-async function steer(hasHandover: boolean): Promise<readonly string[]> {
+async function steer(hasHandover: boolean, transport?: "relay"): Promise<readonly string[]> {
   const scripted = scriptedWorld();
   const abortController = new AbortController();
   const done: string[] = [];
   let nowMs = 0;
   const note = (what: string): void => void done.push(`${nowMs} ms: ${what}`);
-  const tune = async (_: unknown, { maxDowntimeMs }: TransferBounds): Promise<void> => note(`limit ${maxDowntimeMs}`);
+  const tune = async (_: unknown, { maxDowntimeMs, isEnding }: TransferBounds): Promise<void> =>
+    note(isEnding === true ? "rate of the link" : `limit ${maxDowntimeMs}`);
   const sleep = async (ms: number): Promise<void> => {
     nowMs += ms;
     if (nowMs > 5_245) abortController.abort();
@@ -46,7 +47,7 @@ async function steer(hasHandover: boolean): Promise<readonly string[]> {
   };
   const copy = {
     world,
-    request: { ...scripted.request, plan: { mode: "precopy", maxDowntimeMs: 50, downtimeRises: false } },
+    request: { ...scripted.request, plan: { mode: "precopy", maxDowntimeMs: 50, downtimeRises: false, transport } },
     handover: hasHandover ? handover : undefined,
     observer: { phase: () => undefined, progress: () => undefined, remark: () => undefined },
     askForPostCopy: () => note("post-copy"),
@@ -68,6 +69,15 @@ describe("a copy whose dirty memory fits into the allowed downtime after 5,267 m
       "5242 ms: the end is near",
       "5242 ms: frames are shared",
       "5242 ms: limit 50",
+    ]);
+  });
+
+  it("is held behind a relay until QEMU has measured the rate of the link", async () => {
+    expect(await steer(false, "relay")).toEqual([
+      "0 ms: limit 1",
+      "5000 ms: rate of the link",
+      "5100 ms: the end is near",
+      "5100 ms: limit 50",
     ]);
   });
 

@@ -8,6 +8,8 @@ import {
   StallWatch,
   heldDowntimeMs,
   holdLeftMs,
+  isRelayEnding,
+  remeasureMs,
   usualDowntimeMs,
 } from "@trunkline/migration";
 import type { CopyCurve, CopyTracer } from "@trunkline/migration";
@@ -68,7 +70,9 @@ export async function steerCopy(copy: SteeredCopy, watch: CopyWatch, signal: Abo
       watch.curve.observe(progress);
       observer.progress(progress);
       await (copy.mustWait?.() === true ? steer.hold(bounded) : steer.observe(progress, bounded));
-      if (endless.observe(progress, watch.tracer.firstRoundBytes)) copy.endCopy("endless");
+      // Compression by a relay does not make later rounds faster.
+      const memorySentBytes = (isRelayed(request) ? progress.pageBytes : undefined) ?? progress.memorySentBytes;
+      if (endless.observe({ ...progress, memorySentBytes }, watch.tracer.firstRoundBytes)) copy.endCopy("endless");
       last = { atMs: world.clock.nowMs(), elapsedMs: progress.elapsedMs, sentBytes: sentBytes(progress) };
     }
     // A source whose last pass is blocked answers no query, so its silence counts as a stall too.
@@ -81,6 +85,8 @@ export async function steerCopy(copy: SteeredCopy, watch: CopyWatch, signal: Abo
     }
   }
 }
+
+const isRelayed = ({ plan }: MoveRequest): boolean => plan?.transport === "relay";
 
 /** Limits the wait for switches, so that an unresponsive switch does not delay the switch-over. */
 export async function sendToBothInTime(handover: FrameHandover, clock: Clock, signal: AbortSignal): Promise<void> {
@@ -104,6 +110,8 @@ class Steering {
   readonly #ladder: DowntimeLadder | undefined;
   /** True until frames go to both hosts. QEMU must not pause the guest earlier. */
   #isHeld: boolean;
+  /** True while a relay makes the link seem faster to QEMU than it is. */
+  #isRateInflated: boolean;
   #pauseMs: number = limits.progressMs;
   #round = { number: 0, beganMs: 0 };
   readonly #nearEnd: () => void;
@@ -117,6 +125,7 @@ class Steering {
     this.#clock = world.clock;
     this.#request = request;
     this.#handover = handover;
+    this.#isRateInflated = isRelayed(request);
     const { plan } = request;
     if (plan?.downtimeRises === true) this.#ladder = new DowntimeLadder(plan.maxDowntimeMs, plan.firstDowntimeMs);
     this.#isHeld = handover !== undefined && plan !== undefined;
@@ -124,6 +133,7 @@ class Steering {
   }
 
   async observe(progress: TransferProgress, signal: AbortSignal): Promise<void> {
+    if (this.#isRateInflated) return await this.#holdForRelay(progress, signal);
     const { elapsedMs, round, memoryRemainingBytes } = progress;
     this.#ladder?.observe(elapsedMs, round, memoryRemainingBytes);
     if (round !== this.#round.number) this.#round = { number: round, beganMs: elapsedMs };
@@ -142,6 +152,19 @@ class Steering {
 
   async hold(signal: AbortSignal): Promise<void> {
     await this.#apply(heldDowntimeMs, signal);
+  }
+
+  async #holdForRelay(progress: TransferProgress, signal: AbortSignal): Promise<void> {
+    await this.hold(signal);
+    if (!isRelayEnding(progress)) return;
+    try {
+      await this.#source.tune(this.#request.vm, { isEnding: true }, signal);
+      await this.#clock.sleep(remeasureMs, signal);
+      this.#isRateInflated = false;
+      this.#pauseMs = 0;
+    } catch {
+      // Ignore the error: either the copy is over, or the next poll tries again.
+    }
   }
 
   /** Time until the next poll. It is shorter than usual if the last poll expects the end of the hold. */

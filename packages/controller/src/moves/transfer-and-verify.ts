@@ -14,13 +14,15 @@ import type { MoveObserver } from "../state/move-observer.ts";
 import { restoreCarried } from "./carried-descriptions.ts";
 import { noteDefinition } from "./stored-definition.ts";
 import type { DefinitionBefore } from "./stored-definition.ts";
-import { withoutEmptyParts } from "./sent-bytes.ts";
+import { onLinks } from "./sent-bytes.ts";
 import { cleanUpDisks } from "./clean-up-disks.ts";
 import { moveLimits } from "./limits.ts";
 import { sharedLimits } from "@trunkline/ports";
 
 const limits = {
   queuesMs: 5_000,
+  /** After a longer pause, the guest's clock is set. */
+  harmlessPauseMs: 2_000,
 } as const;
 
 /** The journal must contain the request as `queued`. @returns the report, which is also in the journal. */
@@ -79,7 +81,7 @@ export async function transferAndVerify(
     const { checks, predicted, network } = (await judged.refined) ?? judged;
     const copy = run.copy === undefined ? undefined : { ...run.copy, ...arrived };
     const measured = { ...network, links };
-    const sent = figures === undefined ? undefined : withoutEmptyParts(figures, request.plan?.disks);
+    const sent = figures === undefined ? undefined : onLinks(figures, request.plan?.disks, run.relayedBytes);
     const reportInput = { ...run, figures: sent, copy };
     const report = reportOf({
       request,
@@ -90,6 +92,9 @@ export async function transferAndVerify(
       handedOver,
       after: [...disks, ...descriptions],
     });
+    // The pause of a failed migration has no figure. It lies within these two phases.
+    const pausedMs = sent?.downtimeMs ?? (run.phases["switching"] ?? 0) + (run.phases["reconciling"] ?? 0);
+    if (pausedMs > limits.harmlessPauseMs) await catchUpClock(world, request, report);
     await journal.addReport(request.id, report);
     return report;
   } finally {
@@ -133,8 +138,18 @@ export async function settleInterrupted(
     ...(await restoreOnSource(world, journal, request, run.state)),
   ];
   const report = { ...reportOf({ request, checks: [], predicted, run, after }), measured: null };
+  await catchUpClock(world, request, report);
   await journal.addReport(request.id, report);
   return report;
+}
+
+/** The guest runs, whether or not its agent can set the clock. */
+async function catchUpClock(world: World, { vm, guest }: MoveRequest, { runsOn }: MoveReport): Promise<void> {
+  if (runsOn === null || guest !== undefined) return;
+  await world
+    .hypervisor(runsOn)
+    .catchUpClock?.(vm, world.clock.deadline(sharedLimits.questionMs))
+    .catch(() => undefined);
 }
 
 async function restoreOnSource(

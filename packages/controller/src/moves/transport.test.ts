@@ -4,7 +4,7 @@ import { hostName } from "@trunkline/model";
 import type { MoveReport } from "@trunkline/model";
 import { silentLog } from "@trunkline/ports";
 import { oneSwitch, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
-import type { VmSpec } from "@trunkline/simulator";
+import type { HostSpec, VmSpec } from "@trunkline/simulator";
 import { openStore } from "@trunkline/store";
 import { Service } from "../index.ts";
 
@@ -17,6 +17,7 @@ async function thereAndBack(
   db: Partial<VmSpec>,
   others: readonly VmSpec[] = [],
   as: "service" | "command" = "service",
+  host: Partial<HostSpec> = {},
 ): Promise<readonly MoveReport[]> {
   const clock = new VirtualClock();
   const store = await openStore({ path: ":memory:", clock });
@@ -28,6 +29,7 @@ async function thereAndBack(
       libvirtVersion: { major: 11, minor: 3, patch: 0 },
       hypervisorVersion: { major: 11, minor: 0, patch: 0 },
       migration: { address: `10.20.0.${at + 1}`, vlan: 20, rateBps: 1e9 },
+      ...host,
     })),
     ...oneSwitch(hosts, 1e9),
     vms: [{ name: "db", host: "h1", memoryMiB: 4096, dirtyRateBps: 8e6, ...db }, ...others],
@@ -79,4 +81,16 @@ it("takes no processors from a host whose guests need them all", async () => {
     kind: "plain",
     reason: expect.stringContaining("build already waits"),
   });
+});
+
+it.each([
+  [true, "relay"],
+  [false, "plain"],
+])("hosts with QEMU 10.0 and hasPython %s use the transport %s", async (hasPython, kind) => {
+  const hypervisorVersion = { major: 10, minor: 0, patch: 0 };
+  const reports = await thereAndBack({ compressionRatio: 4 }, [], "service", { hasPython, hypervisorVersion });
+  expect([kindsOf(reports), reports.map(({ runsOn }) => runsOn)]).toEqual([
+    [kind, kind],
+    ["h2", "h1"],
+  ]);
 });

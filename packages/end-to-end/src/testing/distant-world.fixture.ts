@@ -99,7 +99,7 @@ export async function distantWorld(): Promise<World> {
     managedClusters: () => [],
     reach: async () => undefined,
     hypervisor: (host) =>
-      distant<Hypervisor>(line, ["hypervisor", host], { host, uri: uriOf(host), isStartingUp: () => false }),
+      distant<Hypervisor>(line, ["hypervisor", host], { host, uri: uriOf(host), isBusy: () => false }),
     power: (host) =>
       (power.find((one) => one.host === host)?.ways ?? []).map((way, at) =>
         distant<PowerControl>(line, ["power", host, at], { host, ...way }),

@@ -39,11 +39,12 @@ const PACKAGES = [
   "tcpdump",
   "procps",
   "kmod",
+  "python3",
 ];
 
 /** A server as administrators install it, without a kernel. */
 const COMPLETE_PACKAGES = [
-  "systemd-sysv libpam-systemd udev dbus polkitd kmod procps sudo apparmor zstd e2fsprogs dmidecode",
+  "systemd-sysv libpam-systemd udev dbus polkitd kmod procps sudo apparmor zstd e2fsprogs dmidecode python3",
   "iproute2 iputils-ping iputils-arping tcpdump ethtool netcat-openbsd openssh-server",
   "ifupdown ifenslave bridge-utils lldpd nftables nfs-common nfs-kernel-server",
   "libvirt-daemon-system libvirt-clients qemu-system-x86 qemu-utils ipxe ipxe-qemu",
@@ -70,7 +71,7 @@ export function cachePath(name: string, ...contents: readonly string[]): string 
 }
 
 export function releaseRoot(release: string | undefined): string {
-  return release === undefined || release === ownRelease() ? "/" : cachePath(release);
+  return release === undefined || release === ownRelease() ? "/" : cachePath(release, ...PACKAGES);
 }
 
 /** Builds missing releases. Each needs some minutes and 700 MB of disk space. */

@@ -128,6 +128,8 @@ export interface HostSettings {
   readonly userfaultfd?: Known<"allowed" | "by-device" | "denied">;
   /** True if the qemu.conf of a host forbids the ciphers whose keys are renewed. Absent: not read. */
   readonly avoidsRekeying?: boolean | undefined;
+  /** GnuTLS in the VM's QEMU and on the target. Read only for encrypted copies. */
+  readonly gnuTls?: readonly [source: Known<Version>, target: Known<Version>] | undefined;
   /** The hosts' offsets from UTC, such as "+0900". Read only if the VM's clock has local time. */
   readonly utcOffsets?: readonly [source: Known<string>, target: Known<string>] | undefined;
 }

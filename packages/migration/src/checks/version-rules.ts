@@ -36,6 +36,11 @@ export const firstWith = {
   sharedBeeGfs: release(9, 6),
   /** QEMU migrates guests under software emulation correctly for every memory size: see `tcg-dirty-bitmap`. */
   safeEmulation: release(8, 2, 2),
+  /**
+   * GnuTLS renews its keys safely while two threads use a session: see `tls-rekey`. This is the first release after its
+   * merge request 1990, which Red Hat's gnutls.spec lists as merged in August 2025.
+   */
+  safeRekeying: release(3, 8, 11),
 } as const;
 
 const allowUserfaultfd = ({ target }: MoveFacts): string =>
@@ -106,6 +111,7 @@ export const versionRules: readonly VersionRule[] = [
     // each 4 KiB page as two records. A busy guest with half as much memory reaches this.
     applies: ({ vm, stream, settings }) =>
       settings?.avoidsRekeying !== true &&
+      settings?.gnuTls?.every((one) => one.known && !isOlder(one.value, firstWith.safeRekeying)) !== true &&
       stream?.isEncrypted === true &&
       stream.isSingleConnection &&
       vm.memoryMiB >= 16 * gib,
@@ -113,7 +119,7 @@ export const versionRules: readonly VersionRule[] = [
     problem:
       "an encrypted copy over one connection can fail or crash the source's QEMU after about 32 GiB, when GnuTLS renews its keys",
     fix: ({ source }) =>
-      `on ${source}, set migrate_tls_priority = "NORMAL:-AES-256-GCM:-AES-128-GCM:-AES-128-CCM" if /etc/libvirt/qemu.conf explains this setting, and restart libvirt; or use QEMU 11.0, which can use several connections; --connections 1 takes the risk`,
+      `on ${source}, set migrate_tls_priority = "NORMAL:-AES-256-GCM:-AES-128-GCM:-AES-128-CCM" if /etc/libvirt/qemu.conf explains this setting, and restart libvirt; or install GnuTLS 3.8.11 on both hosts and restart the VM; or use QEMU 11.0, which can use several connections; --connections 1 takes the risk`,
     source: "https://gitlab.com/qemu-project/qemu/-/issues/1937, https://gitlab.com/gnutls/gnutls/-/issues/1717",
   },
   {

@@ -219,6 +219,8 @@ function judge(before: Reconciling, answers: HostAnswers): Step {
     case "stayed":
       return endOn(state, "source");
     case "nowhere":
+      if (source.kind === "present" && source.hasShutDown === true && !state.mayRunOnTarget && !state.ranOnTarget)
+        return to({ phase: "cancelled", isGuestOff: true });
       return endOn(state, "nowhere", verdict.why);
     case "stuck": {
       const alarm = runsOnTarget && source.kind === "present" && source.power === "running" ? verdict.why : state.alarm;

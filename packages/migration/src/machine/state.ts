@@ -61,7 +61,8 @@ export type MoveState =
       readonly failure: MoveFailure;
       readonly alarm: string | null;
     }
-  | { readonly phase: "cancelled" }
+  /** `isGuestOff`: the guest ended the migration by shutting down on the source. */
+  | { readonly phase: "cancelled"; readonly isGuestOff?: true }
   /** The move never began: a check blocked it, or the VM or its target was gone. */
   | { readonly phase: "refused"; readonly failure: MoveFailure };
 

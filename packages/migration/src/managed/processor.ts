@@ -1,5 +1,7 @@
 /** Compares the processors of two nodes for a VM. Proxmox VE does not do that before a migration. */
 import type { CheckResult, ManagedHost, ManagedProcessor, ManagedVm } from "@trunkline/model";
+import { compareProcessors } from "../checks/processors.ts";
+import type { HostProcessor } from "../checks/processors.ts";
 
 const second = ["popcnt", "pni", "sse4_1", "sse4_2", "ssse3"];
 const third = [...second, "aes", "avx", "avx2", "bmi1", "bmi2", "f16c", "fma", "abm", "movbe", "xsave"];
@@ -49,9 +51,15 @@ function compare(
   if (generic?.length === 0 && !hasAddedFlags) return ["pass", "every x86-64 processor has its features"];
   if (source === undefined || target === undefined) return ["unknown", "a node did not report its processor"];
   const isOpenEnded = model === "host" || model === "max";
-  if (isOpenEnded && (source.vendor ?? target.vendor) !== (target.vendor ?? source.vendor))
-    return ["block", `the guest runs on ${source.model}, and the target has ${target.model}`];
-  const lost = source.flags.filter((flag) => !target.flags.includes(flag));
+  // Other types do not depend on the vendor.
+  const hasVendor = isOpenEnded && source.vendor !== undefined && target.vendor !== undefined;
+  const described = (processor: ManagedProcessor): HostProcessor => ({
+    vendor: hasVendor ? processor.vendor : undefined,
+    model: processor.model,
+    features: processor.flags,
+  });
+  const { verdict, why, missing: lost = [] } = compareProcessors(described(source), described(target));
+  if (verdict === "incompatible" && lost.length === 0) return ["block", why];
   // Many other flags describe the host's kernel, and never reach a guest.
   const needed = lost.filter((flag) => (isOpenEnded ? fourth : (generic ?? [])).includes(flag));
   if (needed.length > 0) return ["block", `its processor lacks ${needed.join(", ")}`];

@@ -3,6 +3,7 @@
  * is blocked and the alternatives are listed, unless the operator requested this mode.
  */
 import type { CheckResult, MoveMode, MoveOptions, PostCopyPolicy, Prediction, TransferPlan } from "@trunkline/model";
+import { withHiddenRate } from "./dirty-samples.ts";
 import { firstDowntimeMs } from "./downtime-ladder.ts";
 import type { ChosenTransport } from "./choose-transport.ts";
 import { predict } from "./predict.ts";
@@ -32,11 +33,12 @@ export function chooseTransfer(
   asked: PredictionInput,
 ): TransferChoice {
   const allowPostCopy = postCopyPolicy === "allowed" || (isRequested && postCopyPolicy === "asked");
-  const { maxDowntimeMs } = asked;
+  const maxDowntimeMs = asked.maxDowntimeMs - (compression?.relay?.bufferMs ?? 0);
   const downtimeRises = mode === "auto";
   const firstLimitMs = firstDowntimeMs(asked.roundTripMs);
   const { kind, connections } = transport;
-  const input = { ...asked, downtimeRises, connections, compression };
+  const isSingle = kind === "plain" || kind === "relay";
+  const input = { ...asked, maxDowntimeMs, downtimeRises, connections, compression };
   const plain = predict(input);
   const throttled = predict({ ...input, autoConverge: defaultThrottle });
   const isBounded = deadlineMs !== Infinity;
@@ -44,8 +46,8 @@ export function chooseTransfer(
     maxDowntimeMs,
     downtimeRises,
     ...(downtimeRises && firstLimitMs > firstDowntimeMs() ? { firstDowntimeMs: firstLimitMs } : {}),
-    ...(kind === "plain" ? {} : { connections }),
-    ...(kind === "zstd" || kind === "zero-copy" ? { transport: kind } : {}),
+    ...(isSingle ? {} : { connections }),
+    ...(kind === "plain" || kind === "parallel" ? {} : { transport: kind }),
     ...(compress === true ? { compress } : {}),
     ...(allowPostCopy && isBounded ? { postCopy: "at-deadline" as const } : {}),
   };
@@ -107,9 +109,12 @@ export function chooseTransfer(
       `${tooLate(plain, deadlineMs)}; if the guest is slowed down, it finishes in time`,
     );
   if (throttled.converges) {
+    const fastest = { ...input, dirtied: withHiddenRate(input.dirtied ?? []), autoConverge: defaultThrottle };
+    if (!plain.converges && !predict(fastest).converges)
+      return judged(choices["auto-converge"], "block", tooFastToMeasure, remedies("auto", "auto-converge"));
     const why = plain.verdict === "uncertain" ? mayNotEnd : doesNotEnd;
     // On a slow link, the source has enough CPU time to send only the changes of repeated pages.
-    const isSlow = (asked.rateBps ?? Infinity) <= slowBps && kind === "plain" && compress !== false;
+    const isSlow = (asked.rateBps ?? Infinity) <= slowBps && isSingle && compress !== false;
     const compressed = isSlow ? ", and for repeated pages only the changes are sent" : "";
     const message = `${why}: the guest is slowed down as much as necessary (auto-converge)${compressed}`;
     const { plan, predicted } = choices["auto-converge"];
@@ -130,12 +135,14 @@ const postCopyRisk =
 const mayNotEnd = "the copy may not finish";
 const doesNotEnd = "the guest changes its memory faster than it can be sent, so the copy does not finish";
 
-const remedies = (mode: MoveMode): string =>
+const tooFastToMeasure = `the guest rewrites its memory faster than can be measured, so ${mayNotEnd} even if the guest is slowed down`;
+
+const remedies = (mode: MoveMode, trial: MoveMode = "precopy"): string =>
   [
     "use a higher --rate, or a longer --max-downtime",
     ...(mode === "precopy" ? ["use --mode auto, which slows the guest down"] : []),
     "migrate when the guest writes less",
-    ...(mode === "auto" ? ["--allow-postcopy always finishes the copy", "--mode precopy tries it anyway"] : []),
+    ...(mode === "auto" ? ["--allow-postcopy always finishes the copy", `--mode ${trial} tries it anyway`] : []),
   ].join("; ");
 
 /**

@@ -2,12 +2,14 @@ import { describe, expect, it } from "vitest";
 import type { HostFacts } from "@trunkline/model";
 import { facts, host } from "../checks/facts.fixture.ts";
 import type { MoveFacts } from "../checks/facts.ts";
+import { chooseTransfer } from "./choose-transfer.ts";
 import { chooseTransport } from "./choose-transport.ts";
 import type { ChosenTransport, TransportQuestion } from "./choose-transport.ts";
 import { paceOf } from "./pace.ts";
 import type { FinishedMove } from "./pace.ts";
 import { predict } from "./predict.ts";
 import type { PredictionInput } from "./predict.ts";
+import { relayBufferMs } from "./relayed-copy.ts";
 
 const MiB = 1024 * 1024;
 const hostWith = (libvirt: number, qemu: number): { readonly known: true; readonly value: HostFacts } => ({
@@ -76,9 +78,7 @@ describe("compression", () => {
     [{ input: { memoryInUseBytes: 64 * MiB } }, "too short"],
     [{ input: { history: [moved(4096, 34, 1.02)] } }, "hardly compressed"],
     [{ fromSource: [moved(4096, 200, 3, 4)] }, "compression is not faster than this link"],
-    [{ facts: { targetHost: hostWith(9, 10) } }, "zstd needs libvirt 9.4"],
-    [{ facts: { sourceHost: hostWith(11, 7) } }, "zstd needs QEMU 8.2"],
-    [{ facts: { sourceHost: hostWith(11, 10) } }, "the VM can crash"],
+    [{ facts: { sourceHost: hostWith(11, 10) }, relayProblem: "no python3" }, "the VM can crash"],
     [{ facts: { sourceHost: hostWith(11, 10) }, input: { rateBps: 25e9 } }, "the VM can crash"],
     [{ facts: { stream: { ...stream, mayPostCopy: true } } }, "post-copy needs a single connection"],
     [{ options: { compress: true } }, "XBZRLE needs a single connection"],
@@ -120,6 +120,62 @@ describe("compression", () => {
     expect((slow?.totalMs ?? 0) / plain.totalMs).toBeCloseTo(1, 1);
     expect((slow?.bytes ?? 0) / plain.bytes).toBeCloseTo(0.3, 1);
   });
+});
+
+describe("a relay", () => {
+  const older = (changes: Changes = {}): ChosenTransport =>
+    chosen({ ...changes, facts: { sourceHost: hostWith(11, 10), ...changes.facts } });
+  const disks = { capacityBytes: 2e10, allocatedBytes: 1e10, largestBytes: 2e10 };
+
+  it.each<Changes>([
+    { facts: { targetHost: hostWith(9, 11) } },
+    { facts: { sourceHost: hostWith(9, 7) } },
+    { facts: { sourceHost: hostWith(11, 10) } },
+    { input: { disks } },
+    { input: { disks, history: [moved(4096, 34, 1.02)] } },
+  ])("compresses what QEMU cannot compress safely, case %#", (changes) => {
+    expect(chosen(changes)).toMatchObject({ kind: "relay", connections: 1 });
+  });
+
+  it.each<readonly [string, Changes]>([
+    ["encrypted", { facts: { stream: { ...stream, isEncrypted: true } } }],
+    ["post-copy", { facts: { stream: { ...stream, mayPostCopy: true } } }],
+    ["peer-to-peer", { facts: { driver: "peer-to-peer" } }],
+    ["allowed downtime", { input: { maxDowntimeMs: 30 } }],
+    ["no python3", { relayProblem: "no python3" }],
+  ])("is impossible: %s", (reason, changes) => {
+    expect(older(changes)).toMatchObject({ kind: "plain", reason: expect.stringContaining(reason) });
+    expect(older({ ...changes, options: { transport: "relay" } }).isImpossible).toBe(true);
+  });
+
+  it.each<readonly [string, Changes]>([
+    ["failed with a relay", { hasRelayFailed: true }],
+    ["too few idle", { idle: idle(0.3) }],
+    ["already waits", { idle: idle(16, "db") }],
+    ["unknown", { idle: idle(undefined) }],
+    ["not faster", { input: { rateBps: 10e9 } }],
+    ["hardly compressed", { input: { history: [moved(4096, 34, 1.02)] } }],
+    ["delay the guest's writes", { input: { rateBps: 50e6, disks: { ...disks, boundBps: 50e6 } } }],
+  ])("is used only on request: %s", (reason, changes) => {
+    expect(older(changes)).toMatchObject({ kind: "plain", reason: expect.stringContaining(reason) });
+    expect(older({ ...changes, options: { transport: "relay" } }).kind).toBe("relay");
+  });
+
+  it("gives QEMU one ordinary connection, and only the downtime that its buffers leave", () => {
+    const { plan } = chooseTransfer({ mode: "auto", transport: older() }, "vm", guest);
+    expect([plan.transport, plan.connections, plan.maxDowntimeMs]).toEqual([
+      "relay",
+      undefined,
+      300 - relayBufferMs(1e9),
+    ]);
+  });
+});
+
+it("a throttled copy with long rounds ends sooner if QEMU checks the throttle within them", () => {
+  const dirtied = [1_000, 8_000].map((overMs) => ({ overMs, bytes: 0.3 * overMs * MiB }));
+  const busy = { ...guest, dirtied, autoConverge: { initial: 20, increment: 10 } };
+  const checked = predict({ ...busy, checksWithinRounds: true });
+  expect([checked.converges, checked.totalMs < predict(busy).totalMs / 2]).toEqual([true, true]);
 });
 
 describe("parallel connections", () => {

@@ -1,6 +1,7 @@
 /**
  * Chooses how memory travels: compressed if the link is the bottleneck, over parallel connections if one processor is,
- * and otherwise over one connection. Threads of a migration get only processors that are idle.
+ * and otherwise over one connection. Threads of a migration get only processors that are idle. QEMU compresses if
+ * that is safe. Otherwise a relay does, which also compresses disks.
  */
 import { isOlder, versionText } from "@trunkline/model";
 import type { MoveOptions, Transport, TransportChoice, Version } from "@trunkline/model";
@@ -8,9 +9,11 @@ import type { MoveFacts } from "../checks/facts.ts";
 import { knownProblems } from "../checks/version-checks.ts";
 import { limits } from "../limits.ts";
 import { compressionRatioOf, compressionSpeedOf, leastGain, oneConnectionOf } from "./learn-transport.ts";
+import { assumedPace } from "./pace.ts";
 import type { FinishedMove } from "./pace.ts";
 import { connectionsNeeded, connectionsWithinRate, knownRateBps, predict } from "./predict.ts";
 import type { PredictionInput } from "./predict.ts";
+import { relayBufferMs } from "./relayed-copy.ts";
 
 export interface IdleProcessors {
   readonly host: string;
@@ -29,6 +32,10 @@ export interface TransportQuestion {
   readonly fromSource: readonly FinishedMove[];
   /** Both hosts. Empty: processors are no obstacle, which shows whether they need to be measured at all. */
   readonly idle: readonly IdleProcessors[];
+  /** Why a host cannot run a relay. Absent: both can, or they were not asked yet. */
+  readonly relayProblem?: string | undefined;
+  /** True if the last migration of the VM failed with a relay. The next attempt then does without. */
+  readonly hasRelayFailed?: boolean;
 }
 
 export interface ChosenTransport extends TransportChoice {
@@ -40,6 +47,7 @@ export interface ChosenTransport extends TransportChoice {
 export function chooseTransport(question: TransportQuestion): ChosenTransport {
   const { options, facts, input } = question;
   const { transport = "auto", connections, compress } = options;
+  if (transport === "relay") return requestedRelay(question);
   if (transport !== "auto" && transport !== "plain") return requested(question, transport);
   if (compress === true || facts.stream?.mayPostCopy === true)
     return plain(1, `${compress === true ? "XBZRLE" : "post-copy"} needs a single connection`);
@@ -55,9 +63,14 @@ export function chooseTransport(question: TransportQuestion): ChosenTransport {
   };
   if (transport === "plain") return usual("as requested");
   const faster = withoutCompression(question) ?? withCompression(question);
-  if (typeof faster === "string") return usual(faster);
   const problem = problemOfParallelConnections(facts);
-  return problem === undefined ? faster : usual(problem);
+  const byQemu = typeof faster === "string" ? usual(faster) : problem === undefined ? faster : usual(problem);
+  const canQemuCompress = problem === undefined && whyNot(facts, "zstd") === undefined;
+  if (canQemuCompress && input.disks === undefined) return byQemu;
+  const relayed = withRelay(question, byQemu);
+  if (typeof relayed !== "string") return relayed;
+  if (byQemu.kind !== "plain") return byQemu;
+  return plain(1, byQemu.reason === problem ? `${relayed}; ${problem}` : relayed);
 }
 
 const plain = (connections: number, reason: string): ChosenTransport => ({
@@ -66,7 +79,7 @@ const plain = (connections: number, reason: string): ChosenTransport => ({
   reason,
 });
 
-function requested(question: TransportQuestion, kind: Exclude<Transport, "plain">): ChosenTransport {
+function requested(question: TransportQuestion, kind: Exclude<Transport, "plain" | "relay">): ChosenTransport {
   const { options, facts, input, fromSource } = question;
   const connections = options.connections ?? Math.max(2, connectionsNeeded(input));
   const obstacle = facts.stream?.mayPostCopy === true ? "post-copy needs a single connection" : whyNot(facts, kind);
@@ -101,7 +114,7 @@ function withCompression({ facts, input, fromSource, idle }: TransportQuestion):
   const obstacle = whyNot(facts, "zstd");
   if (obstacle !== undefined) return obstacle;
   const learned = compressionRatioOf(input.history);
-  if (learned.ratio < leastGain) return "the VM's memory hardly compressed in its last migration";
+  if (learned.ratio < leastGain) return hardlyCompressed;
   const threadBps = compressionSpeedOf(fromSource, linkBps);
   const processors = processorsOf(idle, (linkBps * leastGain) / threadBps);
   if (typeof processors === "string") return processors;
@@ -115,9 +128,54 @@ function withCompression({ facts, input, fromSource, idle }: TransportQuestion):
   const compression = { ...learned, bps: Math.min(connections, processors.threads) * threadBps };
   if (compression.bps < linkBps * leastGain) return `compression is not faster than the link of ${rateText(linkBps)}`;
   const savedMs = predict({ ...input, connections }).totalMs - predict({ ...input, connections, compression }).totalMs;
-  if (savedMs < leastSavedMs) return "the copy is too short to gain from compression";
-  const reason = `the link of ${rateText(linkBps)} is the bottleneck, and both hosts have idle processors`;
-  return { kind: "zstd", connections, reason, compression };
+  if (savedMs < leastSavedMs) return tooShort;
+  return { kind: "zstd", connections, reason: bottleneckText(linkBps), compression };
+}
+
+function requestedRelay(question: TransportQuestion): ChosenTransport {
+  const obstacle = whyNoRelay(question);
+  if (obstacle !== undefined) return { ...plain(1, obstacle), isImpossible: true };
+  return { kind: "relay", connections: 1, reason: "as requested", compression: relayCompressionOf(question) };
+}
+
+/** Returns the relay if it is faster than `other`, and otherwise the reason. */
+function withRelay(question: TransportQuestion, other: ChosenTransport): ChosenTransport | string {
+  const { input, idle, hasRelayFailed = false } = question;
+  if (hasRelayFailed) return "the VM's last migration failed with a relay";
+  if (knownRateBps(input) === undefined) return "the rate of the link is not known yet";
+  const [linkBps, compression] = [relayWireBps(input), relayCompressionOf(question)];
+  if (compression.bps < linkBps * leastGain) return "compression is not faster than this link";
+  if (compression.ratio < leastGain && input.disks === undefined) return hardlyCompressed;
+  const otherMs = predict({ ...input, connections: other.connections, compression: other.compression }).totalMs;
+  if (otherMs - predict({ ...input, compression }).totalMs < leastSavedMs) return tooShort;
+  const obstacle =
+    whyNoRelay(question) ?? processorsOf(idle, Math.min(1, (linkBps * compression.ratio) / compression.bps));
+  if (typeof obstacle === "string") return obstacle;
+  if ((input.disks?.boundBps ?? Infinity) < (input.disks?.count ?? 1) * leastRelayedDiskBps)
+    return "at this rate limit, compression would delay the guest's writes to its disks";
+  return { kind: "relay", connections: 1, reason: bottleneckText(linkBps), compression };
+}
+
+const relayWireBps = (input: PredictionInput): number =>
+  Math.min(knownRateBps(input) ?? assumedPace.rateBps, input.windowBps ?? Infinity);
+
+function relayCompressionOf({ input, fromSource }: TransportQuestion): NonNullable<ChosenTransport["compression"]> {
+  const linkBps = relayWireBps(input);
+  const relay = { bufferMs: relayBufferMs(linkBps), diskRatio: compressionRatioOf([]).ratio };
+  return { ...compressionRatioOf(input.history), bps: compressionSpeedOf(fromSource, linkBps, "relay"), relay };
+}
+
+function whyNoRelay({ options, facts, input, relayProblem }: TransportQuestion): string | undefined {
+  if (facts.stream?.isEncrypted === true) return "a relay cannot compress what QEMU has encrypted";
+  if (facts.stream?.mayPostCopy === true) return "in post-copy, the failure of a relay would stop the VM";
+  if (facts.driver !== "client") return "a peer-to-peer migration cannot use a relay";
+  if ((options.connections ?? 1) > 1) return "a relay has a single connection for the memory";
+  if (facts.migrationNetwork.targetAddress === undefined)
+    return `a relay needs the migration address of ${facts.target}`;
+  const bufferMs = relayBufferMs(relayWireBps(input));
+  if (bufferMs > input.maxDowntimeMs * mostBufferShare)
+    return `the buffers of a relay would take ${bufferMs} ms of the allowed downtime of ${input.maxDowntimeMs} ms`;
+  return whyNot(facts, "relay") ?? relayProblem;
 }
 
 /** Returns the threads that both hosts can spare, or the reason why they have fewer idle processors than needed. */
@@ -142,13 +200,14 @@ function problemOfParallelConnections(facts: MoveFacts): string | undefined {
 }
 
 /**
- * libvirt's NEWS.rst: zero-copy since 8.5, zstd for parallel migrations since 9.4. QEMU 7.2 counts the bytes before
+ * libvirt's NEWS.rst: a URI for disks since 6.8, zero-copy since 8.5, zstd for parallel migrations since 9.4. QEMU 7.2 counts the bytes before
  * compression, so that its rate limit and its figures would not describe the link. QEMU 8.2 counts what it sends
  * (migration/multifd.c).
  */
 const firstReleases = {
   parallel: { libvirt: [5, 2], QEMU: [4, 0] },
   "zero-copy": { libvirt: [8, 5], QEMU: [7, 1] },
+  relay: { libvirt: [6, 8], QEMU: [4, 0] },
   zstd: { libvirt: [9, 4], QEMU: [8, 2] },
 } as const;
 
@@ -175,6 +234,15 @@ function whyNot(facts: MoveFacts, kind: keyof typeof firstReleases): string | un
 const rateText = (bps: number): string =>
   bps < 1e9 ? `${Math.round(bps / 1e6)} Mbit/s` : `${Number((bps / 1e9).toFixed(1))} Gbit/s`;
 
+const bottleneckText = (linkBps: number): string =>
+  `the link of ${rateText(linkBps)} is the bottleneck, and both hosts have idle processors`;
+const hardlyCompressed = "the VM's memory hardly compressed in its last migration";
+const tooShort = "the copy is too short to gain from compression";
+
+/** Writes of the guest wait behind the 16 MiB that QEMU has in flight for each disk: at this rate, for two seconds. */
+const leastRelayedDiskBps = 67e6;
+/** The rest of the allowed downtime is for the last pages. */
+const mostBufferShare = 2 / 3;
 const leastSavedMs = 500;
 const leastTrialMs = 2_000;
 /** Idle processors that round to two threads. */

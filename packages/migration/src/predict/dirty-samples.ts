@@ -7,6 +7,7 @@
  */
 import { assert } from "@trunkline/model";
 import type { DirtySample } from "@trunkline/model";
+import { dirtyCurve } from "./dirty-curve.ts";
 import { predict } from "./predict.ts";
 import type { PredictionInput } from "./predict.ts";
 import { shareMs } from "./rate-shares.ts";
@@ -33,6 +34,19 @@ export function worstOf(samples: readonly DirtySample[]): DirtySample {
   return { overMs: Math.min(shareMs, shortest.overMs), bytes: shortest.bytes };
 }
 
+/**
+ * If a guest rewrites its working set within the shortest possible measurement, it may be any faster, and throttling
+ * then helps later than measured. Returns the samples with one for the highest rate at which the guest could write.
+ */
+export function withHiddenRate(samples: readonly DirtySample[]): readonly DirtySample[] {
+  const [first, second] = dirtyCurve(samples).corners;
+  if (first === undefined || second === undefined) return samples;
+  if (first.overMs > 2 * shareMs || first.bytes < second.bytes * (1 - typicalError)) return samples;
+  const cpuShare = Math.min(1, Math.max(...samples.map((sample) => sample.cpuShare ?? 1)));
+  const overMs = first.bytes / (mostBytesPerMs * cpuShare);
+  return overMs < first.overMs ? [{ overMs, bytes: first.bytes }, ...samples] : samples;
+}
+
 export function closerSamples(maxDowntimeMs: number, longMs: number): readonly number[] {
   const downtimeSampleMs = Math.min(Math.max(maxDowntimeMs, shareMs), firstSampleMs);
   return [
@@ -56,6 +70,8 @@ export function isOnEdge(input: PredictionInput): boolean {
   return endsWith(1 - typicalError) && !endsWith(1 + typicalError);
 }
 
+/** Assumed rate at which a busy guest can write to its memory: 10 GB/s. */
+const mostBytesPerMs = 10e6;
 const typicalError = 0.1;
 /** Number of measurements that last as long as the shortest round. */
 const shortSamples = 8;

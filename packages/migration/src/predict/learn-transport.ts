@@ -8,9 +8,9 @@ const leastMs = 500;
 
 /**
  * Programs, texts and databases compress by 2.5 to 3.5 with zstd at level 1, and one thread handles about 150 MB/s
- * (bench transfer), or half of that if both hosts share two cores.
+ * (bench transfer), or half of that if both hosts share two cores. The relay changes to faster levels if necessary.
  */
-const assumed = { ratio: 2, threadBps: 1.2e9 } as const;
+const assumed = { ratio: 2, threadBps: { zstd: 1.2e9, relay: 2.4e9 } } as const;
 /** No processor is this slow, so a slower connection was limited by the network. */
 const leastConnectionBps = 1e9;
 /** A smaller gain is within the scatter of the measurements. */
@@ -51,12 +51,16 @@ export function compressionRatioOf(history: readonly FinishedMove[]): {
  * Returns the memory that one thread of a host compresses, in bits per second. A copy that filled its link shows only
  * that the host is at least this fast.
  */
-export function compressionSpeedOf(moves: readonly FinishedMove[], linkBps: number): number {
+export function compressionSpeedOf(
+  moves: readonly FinishedMove[],
+  linkBps: number,
+  kind: "zstd" | "relay" = "zstd",
+): number {
   const rounds = timedRounds(moves).filter(({ isCompressed }) => isCompressed);
   const speedOf = ({ memoryBps, connections }: FirstRound): number => memoryBps / connections;
   const isLimitedByHost = ({ wireBps, boundBps }: FirstRound): boolean =>
     wireBps < Math.min(boundBps, linkBps) * saturatedShare;
-  const measured = median(rounds.filter(isLimitedByHost).map(speedOf)) ?? assumed.threadBps;
+  const measured = median(rounds.filter(isLimitedByHost).map(speedOf)) ?? assumed.threadBps[kind];
   return Math.max(measured, ...rounds.filter((round) => !isLimitedByHost(round)).map(speedOf));
 }
 

@@ -87,6 +87,8 @@ export interface PreCopyInput {
   readonly autoConverge?: AutoConverge;
   /** Share of the available CPU time that the vCPUs use. Absent: all of it. */
   readonly cpuShare?: number;
+  /** From the second round on, QEMU also checks the throttle within long rounds. */
+  readonly checksWithinRounds?: boolean | undefined;
 }
 
 export interface PreCopyRun {
@@ -111,7 +113,9 @@ export function runPreCopy(input: PreCopyInput): PreCopyRun {
   let [sent, copyMs, rounds] = [0, 0, 1];
   let [leastDirty, leastAt] = [Number.POSITIVE_INFINITY, rounds];
   while (memory.dirtyBytes > bytesPerMs * limitMs() && rounds < limits.predictedRounds) {
-    const round = shares.send(memory.dirtyBytes, bytesPerMs * limitMs());
+    const isChecked = input.checksWithinRounds === true && rounds > 1 && rounds < mostChecks && cpu.canGrow;
+    const leftAtCheck = isChecked ? memory.dirtyBytes - bytesPerMs * checkMs : 0;
+    const round = shares.send(memory.dirtyBytes, Math.max(bytesPerMs * limitMs(), leftAtCheck));
     const dirtied = memory.round(round.bytes, round.ms * cpu.guestShare);
     sent += round.bytes;
     copyMs += round.ms;
@@ -207,3 +211,7 @@ export const defaultThrottleTrigger = 50;
 const readingsBeforeThrottle = 2;
 const throttleMax = 99;
 const pollMs = 1000;
+/** Interval of the checks within a round (QEMU 10.0, migration/cpu-throttle.c). Each one counts as a new round. */
+const checkMs = 5000;
+/** Bounds the work of the model. The throttle needs only 18 checks to reach its maximum. */
+const mostChecks = 200;

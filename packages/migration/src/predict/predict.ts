@@ -38,16 +38,29 @@ export interface PredictionInput {
   readonly roundTripMs?: number;
   /** Default 1. */
   readonly connections?: number;
-  /** `bps`: memory that the threads of the source can compress. Absent: the memory is not compressed. */
-  readonly compression?: { readonly ratio: number; readonly isLearned: boolean; readonly bps: number } | undefined;
+  /** Absent: the memory is not compressed. */
+  readonly compression?: Compression | undefined;
   readonly disks?: CopiedDisks;
   readonly maxDowntimeMs: number;
   readonly downtimeRises?: boolean;
   readonly autoConverge?: AutoConverge;
+  /** True for QEMU 10.0 and later, which also raises the throttle within long rounds. */
+  readonly checksWithinRounds?: boolean;
   readonly postCopy?: boolean;
 }
 
+interface Compression {
+  readonly ratio: number;
+  readonly isLearned: boolean;
+  /** Memory that the threads of the source can compress. */
+  readonly bps: number;
+  /** Set for a relay, which also compresses disks. `bufferMs`: the most that its buffers add to the downtime. */
+  readonly relay?: { readonly bufferMs: number; readonly diskRatio: number };
+}
+
 export interface CopiedDisks {
+  /** Default 1. */
+  readonly count?: number;
   /** Total size of the copied disks in the guest, and the part that holds data. Only this part is sent. */
   readonly capacityBytes: number;
   readonly allocatedBytes: number;
@@ -76,6 +89,7 @@ export function predict(input: PredictionInput): Prediction {
       downtimeRises: input.downtimeRises === true,
       firstDowntimeMs: firstDowntimeMs(input.roundTripMs),
       autoConverge: input.autoConverge,
+      checksWithinRounds: input.checksWithinRounds,
       cpuShare: cpuShareOf(input),
     });
     // The first round lasts at least as long as the scan of the empty pages.
@@ -83,10 +97,12 @@ export function predict(input: PredictionInput): Prediction {
     const run = {
       ...copy,
       copyMs: copy.copyMs + waitMs * uncertainty.scan ** off,
+      // The buffers are empty at best, and full at worst.
+      stoppedMs: copy.stoppedMs + ((input.compression?.relay?.bufferMs ?? 0) * (1 + off)) / 2,
       bytes: copy.bytes - (first.timedBytes - first.sentBytes),
     };
     const farMs = pace.moves > 0 ? 0 : (input.roundTripMs ?? 0);
-    return outcomeOf(withDisks(run, input.disks, rate.bps * (1 - off * rate.doubt), off), pace, 1 + off * fixed, farMs);
+    return outcomeOf(withDisks(run, input, rate.bps * (1 - off * rate.doubt), off), pace, 1 + off * fixed, farMs);
   };
   const [good, likely, bad] = [outcome(-1), outcome(0), outcome(1)];
   const range = (pick: (one: Outcome) => number): { low: number; high: number } => ({
@@ -146,20 +162,25 @@ function outcomeOf(run: PreCopyRun, pace: Pace, cost: number, farMs: number): Ou
 
 /**
  * Adds the disks, which are copied before the memory. QEMU does not send empty parts, but writes zeros on the target.
- * With a rate limit, empty parts take as long as full ones (QEMU 7.2).
+ * With QEMU's own rate limit, empty parts take as long as full ones (QEMU 7.2).
  */
 function withDisks(
   run: PreCopyRun,
-  disks: CopiedDisks | undefined,
+  { disks, compression }: PredictionInput,
   rateBps: number,
   off: keyof typeof zeroBytesPerMs,
 ): PreCopyRun {
   if (disks === undefined) return run;
   const { capacityBytes, allocatedBytes, largestBytes, boundBps } = disks;
   const emptyBytes = Math.max(0, capacityBytes - allocatedBytes);
-  const unboundMs = allocatedBytes / bytesPerMs(rateBps) + emptyBytes / zeroBytesPerMs[off];
-  const diskMs = boundBps === undefined ? unboundMs : Math.max(unboundMs, largestBytes / bytesPerMs(boundBps));
-  return { ...run, copyMs: run.copyMs + diskMs, bytes: run.bytes + allocatedBytes };
+  const relayed = compression?.relay && { ratio: compression.relay.diskRatio, isLearned: false, bps: compression.bps };
+  const { sentBytes, timedBytes } = firstRoundOf(allocatedBytes, relayed, rateBps, off);
+  const unboundMs = timedBytes / bytesPerMs(rateBps) + emptyBytes / zeroBytesPerMs[off];
+  const diskMs =
+    boundBps === undefined || relayed !== undefined
+      ? unboundMs
+      : Math.max(unboundMs, largestBytes / bytesPerMs(boundBps));
+  return { ...run, copyMs: run.copyMs + diskMs, bytes: run.bytes + sentBytes };
 }
 
 /**

@@ -179,7 +179,7 @@ export const generalTables = {
     ],
     "tls-rekey": [
       block(
-        "encrypted copy of a VM with 16 GiB or more over one connection, which may crash QEMU when GnuTLS renews its keys. The release of GnuTLS is not read",
+        "encrypted copy of a VM with 16 GiB or more over one connection, which may crash QEMU when GnuTLS renews its keys. Does not apply if the VM's QEMU and the target are known to have GnuTLS 3.8.11 or later",
         "`migrate_tls_priority` without AES in `qemu.conf`; or QEMU 11.0 on the source, with which Trunkline uses two connections",
       ),
       warn("the same with `--connections 1`"),

@@ -44,7 +44,7 @@ export const moveOptionsSchema = z.object({
     .enum(["auto", ...transportSchema.options])
     .optional()
     .describe(
-      "`zstd`: compresses the memory. `parallel`: several connections. `zero-copy`: several connections that read the guest's memory directly, which pins it. `plain`: none of these. Default: `auto`, which depends on the link and on idle processors.",
+      "`zstd`: QEMU compresses the memory. `relay`: a script on both hosts compresses memory and disks. `parallel`: several connections. `zero-copy`: several connections that read the guest's memory directly, which pins it. `plain`: none of these. Default: `auto`, which depends on the link and on idle processors.",
     ),
   tls: streamSecurity
     .optional()
@@ -127,9 +127,13 @@ const transferPlan = z.object({
     .optional()
     .describe("Sends only the changes of pages that are sent again. Not possible with several connections."),
   transport: transportSchema
-    .extract(["zstd", "zero-copy"])
+    .extract(["zstd", "zero-copy", "relay"])
     .optional()
     .describe("What the `connections` do with the memory. Absent: they copy it unchanged."),
+  linkBps: z
+    .number()
+    .optional()
+    .describe("Rate of the path without any limit. Only for the transport `relay`. Absent: unknown."),
   targetAddress: z
     .string()
     .optional()

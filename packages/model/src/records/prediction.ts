@@ -11,7 +11,7 @@ export type ConvergenceVerdict = z.output<typeof verdict>;
 const rateLimit = z.enum(["bound", "share", "window", "way"]);
 export type RateLimit = z.output<typeof rateLimit>;
 
-export const transportSchema = z.enum(["plain", "parallel", "zstd", "zero-copy"]);
+export const transportSchema = z.enum(["plain", "parallel", "zstd", "zero-copy", "relay"]);
 export type Transport = z.output<typeof transportSchema>;
 
 const transportChoice = z.object({ kind: transportSchema, connections: z.number(), reason: z.string() });

@@ -1,7 +1,7 @@
 /** Reads the state and the settings of one host's operating system. Changes nothing. */
 import { unknown } from "@trunkline/migration";
 import type { HostSettings, Known, MoveFacts, Virtiofsd } from "@trunkline/migration";
-import type { HostProfile } from "@trunkline/model";
+import type { HostProfile, Version } from "@trunkline/model";
 
 export interface ResourceFacts {
   /** Includes the caches that Linux and ZFS can free at once, which libvirt does not report. */
@@ -68,6 +68,12 @@ export interface OperatingSystem {
   migrationPorts(signal: AbortSignal): Promise<Known<PortRange>>;
   /** Returns whether QEMU may use userfaultfd(2), which post-copy needs. */
   userfaultfd(signal: AbortSignal): Promise<NonNullable<HostSettings["userfaultfd"]>>;
+  /** Returns the release of GnuTLS that a process has loaded. Without `pid`: the one that a new process would load. */
+  gnuTls(pid: number | undefined, signal: AbortSignal): Promise<Known<Version>>;
+  /** Returns a text that is equal for arm64 hosts with the same processor model, revision and features. */
+  armProcessor(signal: AbortSignal): Promise<Known<string>>;
+  /** Tests whether the host can run an end of the transport `relay`. */
+  canRelay(signal: AbortSignal): Promise<Known<true>>;
   /** Returns the TCP port of Cockpit; null if the host does not run Cockpit with its pages for VMs. */
   cockpitPort(signal: AbortSignal): Promise<Known<number | null>>;
   /** Discovers a new host. Never rejects. */

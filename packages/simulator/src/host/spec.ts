@@ -59,6 +59,8 @@ export interface HostSpec {
   /** TCP ports to which another machine is connected, besides that of ssh. */
   readonly usedPorts?: readonly number[];
   readonly hidesProcesses?: boolean;
+  /** The host can run the transport `relay`. Default: no. */
+  readonly hasPython?: boolean;
   readonly hasNoShell?: boolean;
   readonly isUnlisted?: boolean;
 }

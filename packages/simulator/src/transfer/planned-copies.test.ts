@@ -61,7 +61,7 @@ async function outcomeOf(guest: Guest, plan: TransferPlan): Promise<string> {
 const between = (least: number, most: number): fc.Arbitrary<number> =>
   fc.integer({ min: 0, max: 1000 }).map((step) => least * (most / least) ** (step / 1000));
 
-test("every copy that is planned with a measurable dirty rate ends, from 1 GiB to 1 TiB and from 100 Mbit/s to 100 Gbit/s", async () => {
+test("every copy that is planned ends, from 1 GiB to 1 TiB and from 100 Mbit/s to 100 Gbit/s", async () => {
   const guests = fc.record({
     memoryMiB: between(1024, MiB),
     workingShare: between(0.01, 1),
@@ -76,8 +76,6 @@ test("every copy that is planned with a measurable dirty rate ends, from 1 GiB t
     const plan = planOf(guest);
     results.push({ ...guest, outcome: plan === undefined ? "refused" : await outcomeOf(guest, plan) });
   }
-  // If a guest rewrites its whole working set within the shortest measurement, its real rate cannot be known.
-  const isMeasurable = (guest: Guest): boolean => dirtiedBy(guest, shortestSampleMs) < dirtiedBy(guest, Infinity);
-  expect(results.filter((one) => one.outcome === "cancelled" && isMeasurable(one))).toEqual([]);
+  expect(results.filter((one) => one.outcome === "cancelled")).toEqual([]);
   expect(results.filter(({ outcome }) => outcome === "ended").length).toBeGreaterThan(450);
 });

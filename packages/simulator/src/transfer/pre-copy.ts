@@ -37,7 +37,7 @@ export class PreCopy {
   readonly #wire: Wire;
   readonly #options: PreCopyOptions;
   readonly #cpuThrottle: CpuThrottle;
-  #bounds: Required<TransferBounds>;
+  #bounds: Required<Omit<TransferBounds, "isEnding">>;
   readonly #listener: PreCopyListener;
   readonly #startedMs: number;
   #stream: Stream | undefined;

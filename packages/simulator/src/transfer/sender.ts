@@ -99,7 +99,7 @@ export class Sender {
       maxRateBps: Math.min(maxRateBps ?? unlimitedBps, unlimitedBps),
       maxDowntimeMs: maxDowntimeMs ?? pace.maxDowntimeMs,
       memoryInUseBytes: vm.memoryInUseBytes,
-      compressionRatio: transport === "zstd" ? vm.compressionRatio : 1,
+      compressionRatio: transport === "zstd" || transport === "relay" ? vm.compressionRatio : 1,
       dirtiedBytes: (ms: number) => dirtiedBytes(copy, ms),
       autoConverge,
     };

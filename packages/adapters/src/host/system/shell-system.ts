@@ -1,8 +1,18 @@
 import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
+import type { Version } from "@trunkline/model";
 import { defaultMigrationPorts, sharedLimits } from "@trunkline/ports";
 import type { OperatingSystem, PortRange, QemuConfig } from "@trunkline/ports";
-import { askShell, bootIdCommand, isAbsent, lastLine, runsCommands, unknownOnError } from "../../shell/commands.ts";
+import { canRelay } from "../../relay/relay-end.ts";
+import {
+  askShell,
+  bootIdCommand,
+  isAbsent,
+  knownOr,
+  lastLine,
+  runsCommands,
+  unknownOnError,
+} from "../../shell/commands.ts";
 import type { HostShell } from "../../shell/host-shell.ts";
 import { runAllowed } from "../../shell/privileges.ts";
 import { cockpitPortOf } from "./cockpit.ts";
@@ -20,6 +30,10 @@ export const shellSystem = (shell: HostShell): OperatingSystem => ({
   qemuConfig: async (signal) => await qemuConfigOf(shell, signal),
   migrationPorts: async (signal) => await migrationPortsOf(shell, signal),
   userfaultfd: async (signal) => await userfaultfdOf(shell, signal),
+  gnuTls: async (pid, signal) => await gnuTlsOf(shell, pid, signal),
+  armProcessor: async (signal) =>
+    await askShell(shell, ["cat", "/proc/cpuinfo"], signal, ({ stdout }) => armProcessorIn(stdout)),
+  canRelay: async (signal) => await canRelay(shell, signal),
   cockpitPort: async (signal) => await cockpitPortOf(shell, signal),
   profile: async (signal) => await readSystemProfile(shell, signal),
 });
@@ -29,6 +43,24 @@ function secondsIn(stdout: string): number | undefined {
   const [text = ""] = stdout.split(" ");
   return /^\d+(\.\d+)?$/.test(text) ? Number(text) : undefined;
 }
+
+function armProcessorIn(cpuinfo: string): string | undefined {
+  const lines = new Set(cpuinfo.match(/^(?:Features|CPU (?:implementer|variant|part|revision))\s*:.*$/gm));
+  return /^CPU part/m.test(cpuinfo) ? [...lines].toSorted().join("\n") : undefined;
+}
+
+/** The library names its release in a log message. An update makes the path of a loaded library end in "(deleted)". */
+const gnuTlsScript = [
+  'library=$(if [ -n "$1" ]; then cat "/proc/$1/maps"; else PATH=$PATH:/usr/sbin:/sbin; ldconfig -p; fi |',
+  'grep -m 1 -o "/.*/libgnutls[.]so.*") && grep -a -m 1 -o "Enabled GnuTLS [0-9.]*" "$library"',
+].join(" ");
+
+const gnuTlsOf = async (shell: HostShell, pid: number | undefined, signal: AbortSignal): Promise<Known<Version>> =>
+  await unknownOnError(async () => {
+    const answer = await runAllowed(shell, ["sh", "-c", gnuTlsScript, "gnutls", String(pid ?? "")], signal);
+    const [, major, minor = 0, patch = 0] = /GnuTLS (\d+)\.(\d+)\.(\d+)/.exec(answer.stdout)?.map(Number) ?? [];
+    return knownOr(major === undefined ? undefined : { major, minor, patch }, answer);
+  });
 
 /** Root may always use userfaultfd(2). */
 async function userfaultfdOf(shell: HostShell, signal: AbortSignal): ReturnType<OperatingSystem["userfaultfd"]> {

@@ -30,6 +30,8 @@ export const versionCases = (): readonly CheckCase[] => [
   ["tls-rekey", "a smaller guest", encrypted(8), "silent"],
   ["tls-rekey", "over several connections", encrypted(16, { isSingleConnection: false }), "silent"],
   ["tls-rekey", "from QEMU 10.1", { ...encrypted(16), ...from("11.6.0", "10.1.0") }, "warn"],
+  ["tls-rekey", "with a corrected GnuTLS", { ...encrypted(16), ...gnuTls(11, 11) }, "silent"],
+  ["tls-rekey", "with an older GnuTLS in the running QEMU", { ...encrypted(16), ...gnuTls(10, 11) }, "warn"],
   ["tls-rekey", "without AES", { ...encrypted(16), settings: { imageMounts: [], avoidsRekeying: true } }, "silent"],
   [
     "parallel-failure",
@@ -141,3 +143,8 @@ function versionOf(text: string): Version {
   const [major = 0, minor = 0, patch = 0] = text.split(".").map(Number);
   return { major, minor, patch };
 }
+
+const gnuTlsRelease = (patch: number): Known<Version> => known({ major: 3, minor: 8, patch });
+const gnuTls = (source: number, target: number): Partial<MoveFacts> => ({
+  settings: { imageMounts: [], gnuTls: [gnuTlsRelease(source), gnuTlsRelease(target)] },
+});

@@ -27,6 +27,10 @@ export const simulatedSystem = (line: HostLine): OperatingSystem => ({
   qemuConfig: async (signal) => await line.lacks("qemu.conf", signal),
   migrationPorts: async (signal) => await line.ask(signal, () => known(defaultMigrationPorts)),
   userfaultfd: async (signal) => await line.lacks("kernel settings", signal),
+  gnuTls: async (_pid, signal) => await line.lacks("libraries", signal),
+  armProcessor: async (signal) => await line.lacks("arm64 processor", signal),
+  canRelay: async (signal) =>
+    await line.ask<true>(signal, ({ spec }) => (spec.hasPython === true ? known(true) : unknown("python3 is missing"))),
   cockpitPort: async (signal) => await line.ask(signal, () => known(null)),
   profile: async (signal) => {
     const host = await line.ask(signal, known);

@@ -1,0 +1,48 @@
+/**
+ * Compares the processors that libvirt has recorded for its own tests (tests/cputestdata of 11.3). Their licence keeps
+ * them out of this repository. `TRUNKLINE_PROCESSORS` names a folder with their `<cpu>` elements as host-NAME.xml, and
+ * `TRUNKLINE_CPU_MAP` the folder cpu_map of libvirt 11.3 or later, which lists the features of each model.
+ */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { attribute, find, findAll, parseXml, textOf } from "@trunkline/libvirt";
+import { compareProcessors } from "@trunkline/migration";
+import type { HostProcessor } from "@trunkline/migration";
+import { describe, expect, test } from "vitest";
+
+const folder = process.env["TRUNKLINE_PROCESSORS"] ?? "";
+const models = process.env["TRUNKLINE_CPU_MAP"] ?? "/usr/share/libvirt/cpu_map";
+if (folder === "") process.stdout.write("Recorded processors are skipped, because TRUNKLINE_PROCESSORS is not set.\n");
+
+const read = (...path: readonly string[]) => parseXml(readFileSync(join(...path), "utf8"));
+
+/** A processor or a model has the features of the model that it names, and its own. */
+function featuresOf(parent: ReturnType<typeof find>): readonly string[] {
+  const base = attribute(find(parent, "model"), "name") ?? textOf(find(parent, "model"));
+  const own = findAll(parent, "feature").filter((feature) => attribute(feature, "removed") !== "yes");
+  return [
+    ...(base === undefined ? [] : featuresOf(find(read(models, `x86_${base}.xml`), "model"))),
+    ...own.flatMap((feature) => attribute(feature, "name") ?? []),
+  ];
+}
+
+function recorded(name: string): HostProcessor {
+  const cpu = read(folder, `host-${name}.xml`);
+  return { vendor: textOf(find(cpu, "vendor")), model: name, features: featuresOf(cpu) };
+}
+
+describe.skipIf(folder === "")("recorded processors", () => {
+  const pairs = [
+    ["Xeon-E5-2630-v4", "Xeon-E5-2650-v4", /^compatible/],
+    ["Xeon-Platinum-8268", "EPYC-7502-32-Core", /^incompatible.*another vendor/],
+    ["Xeon-Platinum-8268", "Xeon-E5-2650-v4", /^incompatible.*lacks.*avx512f/],
+    ["EPYC-7502-32-Core", "EPYC-7601-32-Core", /^incompatible.*lacks.*clwb/],
+  ] as const;
+
+  test.each(pairs)("from %s to %s", (source, target, expected) => {
+    const { verdict, why } = compareProcessors(recorded(source), recorded(target));
+    expect(`${verdict}: ${why}`).toMatch(expected);
+    for (const name of [source, target])
+      expect(compareProcessors(recorded(name), recorded(name)).verdict).toBe("compatible");
+  });
+});

@@ -1,0 +1,300 @@
+"""One end of a relay, which compresses the connections of one migration. See relay.ts.
+
+Each line of standard input is a request in JSON, and gets one line as its answer. The program needs Python 3.6 and the
+libzstd that QEMU uses. It needs no privileges, writes no files, and ends with its input.
+"""
+import ctypes, hmac, json, os, select, signal, socket, struct, sys, threading, time, zlib
+
+LOOPBACK = "127.0.0.1"
+LANES = ["test", "memory", "disks"]
+# A frame begins with the size of its data, and the CRC-32 of the data of all frames so far.
+HEADER = struct.Struct("!II")
+MOST_CHUNK_BYTES = 1 << 20
+MOST_FRAME_BYTES = 2 * MOST_CHUNK_BYTES
+MOST_CONNECTIONS = 256
+HANDSHAKE_S = 10
+# A relay that hangs during the switch-over pauses the guest for this long.
+HANG_S = 10
+# Longest time without a request. libvirt cancels the migration of a silent client after half of this time.
+ORPHAN_S = 60
+# Levels of zstd, fastest first. The level is chosen again after each section of the stream.
+LEVELS = [-5, -1, 1, 3]
+SECTION_BYTES = 16 << 20
+# Unused rate may be made up for this long. QEMU's own limit allows bursts of the same length.
+BURST_S = 0.1
+
+settings = {}
+sent_bytes = {lane: 0 for lane in LANES}
+last_request = time.monotonic()
+due = 0.0
+lock = threading.Lock()
+
+
+def answer(**fields):
+    os.write(1, b"\ntrunkline-relay " + json.dumps(fields).encode() + b"\n")
+
+
+def fail(why):
+    try:
+        os.write(2, "{}\n".format(why).encode())
+    finally:
+        os._exit(1)
+
+
+def start(work, *arguments):
+    def run():
+        try:
+            work(*arguments)
+        except Exception as error:
+            fail(error)
+
+    thread = threading.Thread(target=run, daemon=True)
+    thread.start()
+    return thread
+
+
+def start_watchdog():
+    """Lets the kernel kill this process if it hangs or is stopped. QEMU would wait for it forever, with a paused guest."""
+    librt, timer = ctypes.CDLL("librt.so.1"), ctypes.c_void_p()
+    event = struct.pack("Pii", 0, signal.SIGKILL, 0).ljust(64, b"\0")  # sigevent(3type), with SIGEV_SIGNAL
+    if librt.timer_create(time.CLOCK_MONOTONIC, event, ctypes.byref(timer)) != 0:
+        fail("the watchdog cannot be created")
+
+    def postpone():
+        if librt.timer_settime(timer, 0, struct.pack("4l", 0, 0, HANG_S, 0), None) != 0:
+            fail("the watchdog cannot be set")
+
+    def watch():
+        while time.monotonic() - last_request < ORPHAN_S:
+            postpone()
+            time.sleep(0.5)
+        fail("the controller is silent")
+
+    postpone()
+    start(watch)
+
+
+zstd = ctypes.CDLL("libzstd.so.1")
+zstd.ZSTD_createCCtx.restype = zstd.ZSTD_createDCtx.restype = ctypes.c_void_p
+zstd.ZSTD_compressStream2.restype = zstd.ZSTD_decompressStream.restype = ctypes.c_ssize_t
+ZSTD_LEVEL, ZSTD_FLUSH, ZSTD_END = 100, 1, 2
+
+
+class Buffer(ctypes.Structure):
+    """ZSTD_inBuffer and ZSTD_outBuffer of zstd.h."""
+
+    _fields_ = [("address", ctypes.c_void_p), ("size", ctypes.c_size_t), ("position", ctypes.c_size_t)]
+
+    def __init__(self, size):
+        self.view = memoryview(bytearray(size))
+        super().__init__(ctypes.addressof(ctypes.c_char.from_buffer(self.view)), size, 0)
+
+
+def processor_times():
+    """Returns how long this thread has run, and how long it has waited for a processor."""
+    try:
+        with open("/proc/thread-self/schedstat") as file:
+            return [int(word) for word in file.read().split()[:2]]
+    except OSError:
+        return [0, 0]
+
+
+class Section:
+    """Compresses harder while the link is the bottleneck, and less if it is not or if processors are scarce."""
+
+    def __init__(self, step):
+        self.step, self.times = step, processor_times()
+        self.plain_bytes = self.wire_bytes = self.delayed_bytes = 0
+
+    def next(self):
+        ran, waited = (now - before for now, before in zip(processor_times(), self.times))
+        delayed = self.delayed_bytes / self.wire_bytes
+        change = -1 if waited > 2 * ran or delayed < 0.1 else 1 if delayed > 0.5 else 0
+        return Section(min(max(self.step + change, 0), len(LEVELS) - 1))
+
+
+def keep_rate(lane, size):
+    """Waits until the rate limit allows this many bytes. Returns True if it had to wait."""
+    global due
+    rate = settings.get(lane + "Bps")
+    with lock:
+        sent_bytes[lane] += size
+        if not rate:
+            return False
+        now = time.monotonic()
+        due = max(due, now - BURST_S) + size * 8 / rate
+        pause = due - now
+    if pause > 0:
+        time.sleep(pause)
+    return pause > 0
+
+
+def compress(qemu, peer, lane):
+    """Each read becomes one frame, so that no byte waits for a later one."""
+    context = ctypes.c_void_p(zstd.ZSTD_createCCtx())
+    plain, frame = Buffer(min(settings["chunkBytes"], MOST_CHUNK_BYTES)), Buffer(MOST_FRAME_BYTES)
+    section, checksum, link = Section(LEVELS.index(1)), 0, select.poll()
+    link.register(peer, select.POLLOUT)
+    while True:
+        plain.size, plain.position, frame.position = qemu.recv_into(plain.view), 0, HEADER.size
+        if plain.size == 0:
+            return peer.shutdown(socket.SHUT_WR)
+        if section.plain_bytes == 0:
+            zstd.ZSTD_CCtx_setParameter(context, ZSTD_LEVEL, LEVELS[section.step])
+        section.plain_bytes += plain.size
+        mode = ZSTD_END if section.plain_bytes >= SECTION_BYTES else ZSTD_FLUSH
+        if zstd.ZSTD_compressStream2(context, ctypes.byref(frame), ctypes.byref(plain), mode) != 0:
+            fail("zstd cannot compress")
+        size = frame.position
+        checksum = zlib.crc32(frame.view[HEADER.size : size], checksum)
+        HEADER.pack_into(frame.view, 0, size - HEADER.size, checksum)
+        section.wire_bytes += size
+        if keep_rate(lane, size) or not link.poll(0):
+            section.delayed_bytes += size
+        peer.sendall(frame.view[:size])
+        if mode == ZSTD_END:
+            section = section.next()
+
+
+def fill(connection, view):
+    while len(view) > 0:
+        size = connection.recv_into(view, len(view), socket.MSG_WAITALL)
+        if size == 0:
+            raise ConnectionError("the other end closed the connection")
+        view = view[size:]
+
+
+def read(connection, size):
+    data = bytearray(size)
+    fill(connection, memoryview(data))
+    return bytes(data)
+
+
+def decompress(qemu, peer, _lane):
+    """QEMU gets no byte of a frame before its checksum is verified."""
+    context, checksum = ctypes.c_void_p(zstd.ZSTD_createDCtx()), 0
+    plain, frame = Buffer(MOST_CHUNK_BYTES + 1), Buffer(MOST_FRAME_BYTES)
+    while True:
+        header = peer.recv(HEADER.size)
+        if not header:
+            return qemu.shutdown(socket.SHUT_WR)
+        size, expected = HEADER.unpack(header + read(peer, HEADER.size - len(header)))
+        if size > MOST_FRAME_BYTES:
+            fail("a frame was damaged on the network")
+        fill(peer, frame.view[:size])
+        checksum = zlib.crc32(frame.view[:size], checksum)
+        if checksum != expected:
+            fail("a frame was damaged on the network")
+        frame.size, frame.position, plain.position = size, 0, 0
+        result = zstd.ZSTD_decompressStream(context, ctypes.byref(plain), ctypes.byref(frame))
+        if result < 0 or frame.position != size or plain.position == plain.size:
+            fail("zstd cannot decompress")
+        qemu.sendall(plain.view[: plain.position])
+
+
+def carry(qemu, peer, lane):
+    """Carries both directions. A broken connection breaks its counterpart, so that QEMU sees what it would see directly."""
+
+    def run(direction):
+        try:
+            direction(qemu, peer, lane)
+        except OSError:
+            for connection in qemu, peer:
+                try:
+                    connection.shutdown(socket.SHUT_RDWR)
+                except OSError:
+                    pass
+
+    for connection in qemu, peer:
+        connection.settimeout(None)
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        # Queued bytes add to the downtime.
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NOTSENT_LOWAT, 2 * settings["chunkBytes"])
+    other = start(run, decompress)
+    run(compress)
+    other.join()
+
+
+def listen(address, port, handle, options=()):
+    family, kind, _, _, place = socket.getaddrinfo(address, port, type=socket.SOCK_STREAM)[0]
+    server, slots = socket.socket(family, kind), threading.Semaphore(MOST_CONNECTIONS)
+    for option in ((socket.SOL_SOCKET, socket.SO_REUSEADDR, 1), *options):
+        server.setsockopt(*option)
+    server.bind(place)
+    server.listen()
+
+    def serve(connection):
+        try:
+            with connection:
+                handle(connection)
+        except OSError:
+            pass
+        slots.release()
+
+    def accept():
+        while slots.acquire():
+            start(serve, server.accept()[0])
+
+    start(accept)
+    return server.getsockname()[1]
+
+
+def proof(role, challenges):
+    return hmac.new(settings["secret"].encode(), role + challenges, "sha256").digest()
+
+
+def expect_proof(peer, role, challenges):
+    if not hmac.compare_digest(read(peer, 32), proof(role, challenges)):
+        raise ConnectionError("the other end does not belong to this migration")
+
+
+def receive(address, port, qemuPorts):
+    def handle(peer):
+        peer.settimeout(HANDSHAKE_S)
+        challenges = os.urandom(16)
+        peer.sendall(challenges)
+        challenges += read(peer, 17)
+        expect_proof(peer, b"sender", challenges)
+        peer.sendall(proof(b"receiver", challenges))
+        lane = LANES[challenges[-1]]
+        if lane in qemuPorts:
+            with socket.create_connection((LOOPBACK, qemuPorts[lane]), HANDSHAKE_S) as qemu:
+                carry(qemu, peer, lane)
+
+    listen(address, port, handle)
+
+
+def send(address, port, connections):
+    def connect(lane):
+        peer = socket.create_connection((address, port), HANDSHAKE_S)
+        own = os.urandom(16) + bytes([LANES.index(lane)])
+        challenges = read(peer, 16) + own
+        peer.sendall(own + proof(b"sender", challenges))
+        expect_proof(peer, b"receiver", challenges)
+        return peer
+
+    def offer(lane):
+        expected = threading.Semaphore(connections[lane])
+
+        def handle(qemu):
+            if expected.acquire(blocking=False):
+                with connect(lane) as peer:
+                    carry(qemu, peer, lane)
+
+        # Linux sizes QEMU's send buffer by the window and the segments. The default on loopback is several megabytes.
+        window = (socket.SOL_SOCKET, socket.SO_RCVBUF, settings["chunkBytes"] // 2)
+        segment = (socket.IPPROTO_TCP, socket.TCP_MAXSEG, min(settings["chunkBytes"] // 18, 30000))
+        return listen(LOOPBACK, 0, handle, (window, segment))
+
+    connect("test").close()
+    return {lane: offer(lane) for lane in connections}
+
+
+start_watchdog()
+for line in sys.stdin.buffer:
+    request, last_request = json.loads(line), time.monotonic()
+    settings.update(request.get("settings", {}))
+    if "receive" in request:
+        receive(**request["receive"])
+    answer(ports=send(**request["send"]) if "send" in request else {}, sentBytes=sent_bytes)
+os._exit(0)
