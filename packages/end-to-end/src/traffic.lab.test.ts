@@ -95,7 +95,8 @@ describe.skipIf(process.getuid?.() !== 0)("measured traffic without a fabric doc
       .poll(async () => (await history()).items.at(-1)?.forwardBps, patiently)
       .toBeGreaterThan(0.4 * beforeBps);
     await trunkline("setting", "set", "balance.automation", "full");
-    await expect.poll(async () => (await history()).migrations, patiently).toHaveLength(2);
+    // Includes the wait for the balancer's next round.
+    await expect.poll(async () => (await history()).migrations, { ...patiently, timeout: 600_000 }).toHaveLength(2);
     const afterBps = await trunkBps();
     console.info(`between the switches: ${beforeBps} bit/s before, ${afterBps} bit/s after`);
     expect(afterBps).toBeLessThan(beforeBps / 10);
