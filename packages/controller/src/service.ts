@@ -225,6 +225,7 @@ export class Service implements ControlPlane {
       hasSharedStore: options.hasSharedStore === true,
       reservedHosts: () => (options.power ?? manualPower).failoverHosts,
       isOffByOrder: isOff,
+      hasUnreadChange: (vm) => this.vms.hasUnreadChange(vm),
     });
     const diskQueue = new DiskMoveQueue({
       ...shared,

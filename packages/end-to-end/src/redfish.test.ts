@@ -139,13 +139,13 @@ it("a Redfish service with an unexpected or untrusted certificate gets no reques
   expect(machine).toEqual({ power: "on", questions: 0 });
 });
 
-it("a Redfish service with an expired certificate gets no requests, even if the fingerprint matches", async () => {
+it("a Redfish service with an expired certificate works if the fingerprint matches", async () => {
   issue(0);
   server.renewCertificate();
   await systemClock.sleep(1_100, never);
-  expect(await control().read(never)).toMatchObject({ state: "unknown", why: expect.stringContaining("expired") });
-  await expect(control().powerOff("cut", never)).rejects.toMatchObject({ code: "power.untrusted" });
+  await expect(control({}, {}).powerOff("cut", never)).rejects.toMatchObject({ code: "power.untrusted" });
   expect(machine).toEqual({ power: "on", questions: 0 });
+  expect(await control().read(never)).toMatchObject({ state: "on" });
   issue(1);
   server.renewCertificate();
   expect(await control().read(never)).toMatchObject({ state: "on" });

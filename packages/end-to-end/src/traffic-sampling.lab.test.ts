@@ -2,7 +2,7 @@
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { promisify } from "node:util";
-import { ensureCaptureRoot, ensureCompleteRoot } from "@trunkline/lab";
+import { cachePath, ensureCompleteRoot, ensureRoot } from "@trunkline/lab";
 import { realWorld } from "@trunkline/adapters";
 import { hostName } from "@trunkline/model";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -79,7 +79,9 @@ describe.skipIf(process.getuid?.() !== 0)("sampling at a tap device", { timeout:
   test.each(["bookworm", "trixie", "testing"])(
     "finds IPv4, IPv6, tagged flows and hellos beside 100,000 addresses on %s",
     async (release) => {
-      const root = await (release === "trixie" ? ensureCompleteRoot() : ensureCaptureRoot(release));
+      const root = await (release === "trixie"
+        ? ensureCompleteRoot()
+        : ensureRoot(release, cachePath(`capture-${release}`), ["tcpdump", "iproute2"], {}));
       const index = await shell("cat /sys/class/net/vnet0/ifindex");
       const sender = spawn("ip", [...inSpace.slice(1), "perl", "-e", guest, index], {
         stdio: ["pipe", "pipe", "inherit"],

@@ -36,5 +36,5 @@ export type { Counter, EndCounters, LinkCounters, MacEntry } from "./world/count
 export type { VlanCounter } from "./world/vlan-counters.ts";
 export type { SanSession } from "./world/tgt-show.ts";
 export type { LabLeases } from "./world/leases.ts";
-export { ensureCaptureRoot, ensureCompleteRoot } from "./world/releases.ts";
+export { cachePath, ensureCompleteRoot, ensureRoot } from "./world/releases.ts";
 export { REDFISH_SESSIONS_MAX } from "./limits.ts";

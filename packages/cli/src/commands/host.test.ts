@@ -42,6 +42,8 @@ it.each([
   ["unknown", null],
   ["shown with their last known state", { memoryMiB: 1024 }],
 ])("`vm list` says that the VMs of an unreachable host are %s", async (text, figures) => {
-  const { output } = await runWithController(["vm", "list"], () => ({ hosts: [{ ...unread, figures }], vms: [] }));
+  const { output } = await runWithController(["vm", "list"], (request) =>
+    request.includes("/alarms") ? { items: [] } : { hosts: [{ ...unread, figures }], vms: [] },
+  );
   expect(output).toContain(`its VMs are ${text}: no answer within 5 s`);
 });

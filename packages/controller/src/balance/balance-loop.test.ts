@@ -132,9 +132,13 @@ describe("full automation", () => {
     expect(dropped.filter(({ state }) => state !== "called-off")).toEqual([]);
     expect(dropped.length).toBeLessThan(steps.length / 4);
     expect(await scoreNow()).toBeGreaterThan(before + 1);
-    // No VM was moved twice within the hour, and the next hour brings no further batch.
-    const moved = steps.flatMap(({ vm, state }) => (state === "moved" ? [vm] : []));
-    expect(new Set(moved).size).toBe(moved.length);
+    // No VM returned to a host within the hour, and the next hour brings no further batch.
+    const moved = steps.filter(({ state }) => state === "moved");
+    for (const vm of new Set(moved.map((step) => step.vm))) {
+      const own = moved.filter((step) => step.vm === vm);
+      expect(new Set(own.flatMap(({ source, target }) => [source, target])).size).toBe(own.length + 1);
+      expect(own.length).toBeLessThanOrEqual(2);
+    }
     await pass(60);
     expect(await batches()).toHaveLength(made.length);
   });

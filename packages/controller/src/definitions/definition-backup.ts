@@ -160,6 +160,12 @@ export class DefinitionBackup {
     }
   }
 
+  /** True if the VM could not restart elsewhere should its host fail now. */
+  hasUnreadChange({ id, host }: VmObservation): boolean {
+    // A migration causes events on both hosts, but changes no definition.
+    return this.#changed.get(id)?.has(host) === true && this.#entries?.get(id)?.host === host;
+  }
+
   disksOf(vm: VmId): readonly VmDisk[] {
     return this.#disks.get(vm) ?? [];
   }
@@ -318,9 +324,7 @@ export class DefinitionBackup {
       const kept = await this.#readVm(vm, bounded).catch(() => null);
       if (kept === null) {
         this.#silent.add(vm.id);
-        // A migration causes events on both hosts, but changes no definition.
-        const isChanged = this.#changed.get(vm.id)?.has(host) === true;
-        if (isChanged && this.#entries?.get(vm.id)?.host === host && !signal.aborted)
+        if (this.hasUnreadChange(vm) && !signal.aborted)
           await this.#record(vm.id, host, "the VM's definition has changed");
         break;
       }

@@ -1,4 +1,4 @@
-import type { FailoverAutomation, HostName, Snapshot } from "@trunkline/model";
+import type { FailoverAutomation, HostName, Snapshot, VmObservation } from "@trunkline/model";
 import type { ServiceLog, Store, World } from "@trunkline/ports";
 import type { SecondDefinitions } from "../definitions/second-definitions.ts";
 import type { MoveQueue } from "../moves/move-queue.ts";
@@ -38,6 +38,8 @@ export interface FailoverOptions {
   readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
   /** Why the store cannot be written, or soon cannot. */
   readonly storeProblem: () => string | undefined;
+  /** True if the VM's definition has changed since it was stored. */
+  readonly hasUnreadChange: (vm: VmObservation) => boolean;
   readonly wakeFor: WakeFor;
   /** True if other controllers can take over from this one. */
   readonly hasSharedStore: boolean;

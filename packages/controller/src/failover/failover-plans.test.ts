@@ -57,6 +57,21 @@ it.each([
   });
 });
 
+it.each([
+  [100, false],
+  [10_000, true],
+])("%i ms after a change of a definition, both promise and restart are %s", async (afterMs, isProtected) => {
+  await phasesOf(async ({ cluster, clock, service }) => {
+    await service.failover.checkedStatus();
+    cluster.host(h1).emit({ kind: "changed", vm: cluster.vm("web1").id });
+    await clock.sleep(afterMs, never);
+    expect(service.failover.status().verdict?.state).toBe(isProtected ? "good" : "not-checked");
+    cluster.turnOff(h1);
+    await clock.sleep(120_000, never);
+    expect(cluster.runningOn("web1")).toHaveLength(Number(isProtected));
+  });
+});
+
 it("VMs that stay together get no warning, and a stopped one breaks no rule from its failed host", async () => {
   await phasesOf(
     async ({ cluster, clock, service }) => {

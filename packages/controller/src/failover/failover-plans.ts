@@ -101,6 +101,8 @@ export class FailoverPlans {
         unprotected,
         doubt: `${listText(uncertain)} would restart after a host has woken from standby, which cannot be checked before`,
       };
+    const unread = own.filter(this.#options.hasUnreadChange).map(({ name }) => name);
+    if (unread.length > 0) return { unprotected, doubt: `a change of ${listText(unread)} has not been read yet` };
     const isCurrent = this.#planned?.state === this.#state() && !this.#isUnsettled();
     return { unprotected, doubt: isCurrent ? null : "the restart plans are being checked after a change" };
   }

@@ -193,8 +193,11 @@ async function dirtyRateOf(
   const isIdle = sourceState.kind === "present" && sourceState.power === "running" && sourceState.job === "none";
   // Use the existing samples if there are several, because they come from an earlier, complete measurement.
   if (first.length !== 1 || !isIdle) return first;
-  const measure = async (overMs: number): Promise<readonly DirtySample[]> =>
-    await dirtyRate.measure(source, vm, overMs, signal);
+  const measure = async (overMs: number): Promise<readonly DirtySample[]> => {
+    const samples = await dirtyRate.measure(source, vm, overMs, signal);
+    // The samples can expire during a measurement that fails.
+    return samples.length > 0 ? samples : first;
+  };
   const longMs = longSampleMs(predict({ ...input, dirtied: first }).totalMs);
   if (longMs === undefined) return first;
   let seen = await measure(longMs);

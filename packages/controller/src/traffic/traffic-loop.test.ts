@@ -54,7 +54,11 @@ async function stageOf(spec: ClusterSpec, measureTraffic: boolean) {
     });
     const whole = async (): Promise<void> => {
       await service.start();
-      await play(service).finally(async () => await service.stop(AbortSignal.abort()));
+      try {
+        await play(service);
+      } finally {
+        await service.stop(AbortSignal.abort());
+      }
     };
     await clock.run(whole());
   };

@@ -141,6 +141,10 @@ export class VmController implements VmPlane {
       await this.#definitions.readNow(copy, hosts, signal);
   }
 
+  hasUnreadChange(vm: VmObservation): boolean {
+    return this.#definitions.hasUnreadChange(vm);
+  }
+
   hostCameBack(): void {
     this.#definitions.hostCameBack();
   }

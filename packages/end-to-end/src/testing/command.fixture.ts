@@ -36,7 +36,7 @@ export class RunningCommand {
     const child = spawn(file, rest, {
       stdio: ["ignore", "pipe", "pipe"],
       timeout: timeoutMs,
-      env: { ...process.env, ...env },
+      env: { ...process.env, NO_COLOR: "1", ...env },
     });
     child.stdout.setEncoding("utf8").on("data", (text: string) => {
       this.#stdout += text;

@@ -23,6 +23,7 @@ export const TOPOLOGIES = [
   "three-hosts-bmc",
   "linux-hosts",
   "linux-hosts-mixed",
+  "linux-hosts-vrrp",
 ] as const;
 
 export function planOf(name: string, folder = "/l", lab = "demo"): LabPlan {

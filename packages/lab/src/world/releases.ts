@@ -92,14 +92,8 @@ export async function ensureCompleteRoot(options: BuildOptions = {}): Promise<st
   return ensureRoot("trixie", cachePath("complete", ...COMPLETE_PACKAGES), COMPLETE_PACKAGES, options);
 }
 
-/** Returns a root folder with the tcpdump of a release, and little else. */
-export async function ensureCaptureRoot(release: string): Promise<string> {
-  return release === ownRelease()
-    ? "/"
-    : ensureRoot(release, cachePath(`capture-${release}`), ["tcpdump", "iproute2"], {});
-}
-
-async function ensureRoot(
+/** Builds a Debian root folder with these packages, if it is missing. */
+export async function ensureRoot(
   release: string,
   folder: string,
   packages: readonly string[],

@@ -8,7 +8,7 @@ import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useAddress } from "../../data/use-address.ts";
 import { limits } from "../../limits.ts";
 import { linkNames } from "../../network/link-names.ts";
-import { megabits, unknown } from "../../show/units.ts";
+import { megabits, speed, unknown } from "../../show/units.ts";
 import { DataTable } from "../../table/data-table.tsx";
 import { EntryButton } from "./entry-button.tsx";
 import { LinkHistoryPanel } from "./link-history.tsx";
@@ -56,7 +56,7 @@ export function Links({ index }: PartProps) {
             { title: "Left to right", isNumber: true, cell: (link) => megabits(loadOf(link, "a")) },
             { title: "Right to left", isNumber: true, cell: (link) => megabits(loadOf(link, "b")) },
             { title: "Port counters", cell: ({ measured }) => (measured === undefined ? "Not read" : "Read") },
-            { title: "Capacity", isNumber: true, cell: ({ capacityBps }) => megabits(capacityBps ?? null) },
+            { title: "Capacity", isNumber: true, cell: ({ capacityBps }) => speed(capacityBps) },
             {
               title: "Action",
               cell: (link) => (

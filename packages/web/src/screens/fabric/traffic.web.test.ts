@@ -21,7 +21,7 @@ test("one button starts the measurement, which finds gateways, and the page of a
 
 test("a link has a history, and its capacity and the site of a device can be set", async () => {
   await using open = await stage.openAsAdmin("/fabric?show=links&port=rack-a/isl");
-  const { page } = open;
+  const { page, faults } = open;
   await page.getByRole("region", { name: "Link history" }).getByText("rack-a ↔ rack-b").waitFor({ timeout: 120_000 });
   const save = async (text: string): Promise<void> => {
     await page.getByRole("dialog").getByRole("textbox").fill(text);
@@ -37,5 +37,6 @@ test("a link has a history, and its capacity and the site of a device can be set
   await device.getByRole("button", { name: "Set site" }).click();
   await save("west");
   await device.getByText("west").waitFor();
+  expect(faults).toEqual([]);
   await expectAccessible(page);
 }, 300_000);
