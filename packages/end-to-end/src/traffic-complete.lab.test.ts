@@ -28,6 +28,8 @@ describe.runIf(process.getuid?.() === 0)("traffic on complete hosts", { timeout:
   afterAll(async () => await hosts.down(), completeHostsMs);
 
   test("each VM has its peer once, at the right rate, and a gateway in its own VLAN", async () => {
+    // ping with a deadline ends at the first error, such as that for a VM that is still booting.
+    for (const address of Object.values(vms)) expect(await hosts.answers(address)).toBe(true);
     const pings = Object.values(vms).map(
       (to) => `ping -q -I ${peer} -i ${1 / pingsPerSecond} -s 1400 -w 1500 ${to} >/dev/null 2>&1 </dev/null &`,
     );
@@ -37,7 +39,7 @@ describe.runIf(process.getuid?.() === 0)("traffic on complete hosts", { timeout:
     for (const vm of Object.keys(vms)) {
       const error = async (): Promise<number> => {
         const traffic = await trafficOf(vm);
-        console.info(vm, JSON.stringify(traffic));
+
         const { sentBps = 0, receivedBps = 0 } = traffic.peers.find(({ name }) => name === peer) ?? {};
         return Math.max(...[sentBps, receivedBps].map((bps) => Math.abs(bps / wantedBps - 1)));
       };

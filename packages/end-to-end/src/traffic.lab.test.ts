@@ -69,6 +69,11 @@ describe.skipIf(process.getuid?.() !== 0)("measured traffic without a fabric doc
     expect(await trombones()).toEqual([]);
     expect(await recommended()).toEqual([]);
     expect(await show("migrate", "web1", "--to", "kvm2", "--dry-run")).toMatch(/adds .* between the sites/);
+    // The hosts' cards are much faster than the link between the switches.
+    const { predicted } = JSON.parse(
+      await show("migrate", "web1", "--to", "kvm2", "--dry-run", "--transport", "plain", "--json"),
+    ) as MoveReport;
+    expect(predicted?.totalMs).toBeGreaterThan(7_000);
     await show("fabric", "traffic");
   });
 

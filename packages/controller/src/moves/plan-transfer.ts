@@ -7,10 +7,11 @@ import {
   isOnEdge,
   knownRateBps,
   longSampleMs,
-  unknown,
+  memoryPathBps,
   needsSynchronousWrites,
   paceOf,
   predict,
+  unknown,
   usualDowntimeMs,
   worstOf,
 } from "@trunkline/migration";
@@ -72,7 +73,9 @@ export async function planTransfer(
   const disks = diskCopiesOf(facts);
   const migrationInterface = world.inventory.hosts.find((host) => host.name === request.target)?.migration;
   const other = migrationInterface?.also?.find(({ address }) => address === facts.migrationNetwork.targetAddress);
-  const declared = (other ?? migrationInterface)?.rateBps ?? facts.migrationNetwork.rateBps;
+  const cardBps = (other ?? migrationInterface)?.rateBps ?? facts.migrationNetwork.rateBps;
+  const pathBps = memoryPathBps(facts.fabric, request.source, request.target);
+  const declared = lowerOf(cardBps, pathBps);
   const onPath = recentOf(ofAny.filter((move) => isSamePath(move, request)).flatMap((move) => finished(move)));
   const known: PredictionInput = {
     memoryInUseBytes: facts.vm.memoryInUseBytes,
@@ -80,7 +83,7 @@ export async function planTransfer(
     memoryMiB: facts.vm.memoryMiB,
     history: ofVm.flatMap((move) => finished(move, request.source)).slice(0, limits.historyMoves),
     pace: paceOf(onPath),
-    rateBps: rateBps ?? declared,
+    rateBps: lowerOf(rateBps ?? declared, pathBps),
     // Compare with a tolerance of one step, because the requested rate is rounded to steps as well.
     isShare:
       rateBps !== undefined && rateBps + rateStepBps <= Math.min(request.maxRateBps ?? Infinity, declared ?? Infinity),
@@ -136,6 +139,9 @@ export async function planTransfer(
     predictWith: (share) => choose(dirtied.map((sample) => ({ ...sample, bytes: sample.bytes * share }))).predicted,
   };
 }
+
+const lowerOf = (one: number | undefined, other: number | undefined): number | undefined =>
+  one === undefined || other === undefined ? (one ?? other) : Math.min(one, other);
 
 async function relayProblemOf(
   world: World,

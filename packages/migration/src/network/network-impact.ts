@@ -99,6 +99,15 @@ export function checkOf(fabric: Fabric, finding: Finding): CheckResult {
 export const memoryTraffic = (fabric: Fabric, source: string, target: string): readonly LinkTraffic[] =>
   memoryLinks(indexFabric(fabric), source, target).map((one) => withBytes(one, 0));
 
+/** The lowest known capacity on the path of the memory. */
+export function memoryPathBps(fabric: Fabric, source: string, target: string): number | undefined {
+  const index = indexFabric(fabric);
+  const capacities = memoryLinks(index, source, target).flatMap(
+    ({ link, from }) => index.linkFrom(link, from)?.capacityBps ?? [],
+  );
+  return capacities.length === 0 ? undefined : Math.min(...capacities);
+}
+
 const memoryLinks = (index: FabricIndex, source: string, target: string): readonly Crossing[] =>
   crossingsOf(memoryPath(index, source, target));
 

@@ -70,7 +70,7 @@ describe("a prediction without history", () => {
     );
     const measured = input({ memoryInUseBytes: 200 * MiB, rateBps: 5e8, dirtied: [{ overMs: 1000, bytes: 4 * MiB }] });
     expect(predict(measured).basis).toBe(
-      "200 MiB resident; 4.0 MiB/s changed (measured); 500 Mbit/s as the limit of the network card or of the migration; assumed time for start and switchover",
+      "200 MiB resident; 4.0 MiB/s changed (measured); 500 Mbit/s as the limit of the slowest link or of the migration; assumed time for start and switchover",
     );
   });
 

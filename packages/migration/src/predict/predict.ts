@@ -294,7 +294,7 @@ function rateWithin(pace: Pace, { rateBps: boundBps, isShare = false }: Predicti
     return {
       bps: bound,
       doubt: pace.moves > 0 ? uncertainty.learnedBound : uncertainty.givenBound,
-      basis: `${mbit(boundBps ?? 0)} Mbit/s ${isShare ? "available on the links" : "as the limit of the network card or of the migration"}`,
+      basis: `${mbit(boundBps ?? 0)} Mbit/s ${isShare ? "available on the links" : "as the limit of the slowest link or of the migration"}`,
       limitedBy: isShare ? "share" : "bound",
     };
   if (!isLearned)

@@ -5,7 +5,7 @@ import {
   acceptBlocks,
   checkManagedMove,
   checkManagedNetwork,
-  memoryTraffic,
+  memoryPathBps,
   predictManagedMove,
   checkFollower,
   checkManagedDisks,
@@ -105,17 +105,14 @@ export async function judgeManagedMove(
   ]);
 
   const disks = [...copies.values()].flat();
-  const index = indexFabric(fabric);
+
   const limitBps = context.shareBps ?? asked.maxRateBps;
   const rateBps = vm.isHaManaged ? undefined : limitBps;
-  const capacities = memoryTraffic(fabric, vm.host, target).flatMap(
-    ({ link, from }) => index.linkFrom(link, from)?.capacityBps ?? [],
-  );
   const predicted = predictManagedMove({
     vm: memoryOf(vm, followers),
     diskBytes: copiedBytes(disks),
     limitBps: rateBps,
-    pathBps: capacities.length === 0 ? undefined : Math.min(...capacities),
+    pathBps: memoryPathBps(fabric, vm.host, target),
     earlier: earlier.flatMap(({ request, report }) =>
       request.source === vm.host && showsRate(request) && report?.outcome === "completed"
         ? (report.measured ?? [])
