@@ -101,7 +101,7 @@ function hostLoad(host: HostObservation): Verdict {
   if (cpu === null || memory === null) return unreported;
   return judged(
     Math.max(cpu, memory) >= limits.busyRatio,
-    `${host.name} uses ${percent(cpu)} of its CPU and ${percent(memory)} of its memory`,
+    `the host ${host.name} uses ${percent(cpu)} of its CPU and ${percent(memory)} of its memory`,
   );
 }
 
