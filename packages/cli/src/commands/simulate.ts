@@ -154,6 +154,7 @@ async function simulate(scenario: string, options: SimulateOptions): Promise<voi
 const replayOf = (scenario: string, seed: number): string => `trunkline simulate ${scenario} --seed ${seed}`;
 
 function numberOf(option: string, text: string): number {
-  if (!/^\d{1,9}$/.test(text)) throw new TrunklineError("usage.invalid", `${option} ${text} is not a whole number`);
+  if (!/^\d{1,9}$/.test(text))
+    throw new TrunklineError("usage.invalid", `${option} ${text} is not a whole number of at most nine digits`);
   return Number(text);
 }
