@@ -220,4 +220,5 @@ sysctl -q net.bridge.bridge-nf-filter-vlan-tagged=${Number(firewall === "all pac
 
 /** Like `shouldWork`, this only chooses how long a connection waits. */
 export const shouldPassFirewall = (given: Configuration): boolean =>
-  given.firewall === undefined || (given.firewall === "untagged packets" && designOf(given).isAware);
+  given.firewall === undefined ||
+  (given.firewall === "untagged packets" && designOf(given).isAware && given.host === "tagged");

@@ -8,7 +8,7 @@ import type { AddressFamily, BridgeFirewall, FirewallChain, PacketKind } from ".
 import type { MoveFacts } from "./facts.ts";
 import { lostConnections, mayFilterAccept } from "./network-filters.ts";
 import { bridgeOfNic } from "./nic-facts.ts";
-import type { BridgePath, HostBridge } from "./nic-facts.ts";
+import type { BridgePath, HostBridge, HostUplink } from "./nic-facts.ts";
 
 interface Traffic {
   readonly family: AddressFamily;
@@ -38,11 +38,14 @@ export function bridgeFirewall(facts: MoveFacts, nic: VmNic, path: BridgePath): 
   if (!targetFirewall.known) return [doubt(targetFirewall.why)];
   const { port = unnamedPort } = nic;
   const nextPort = /^vnet\d+$/.test(port) ? unnamedPort : port;
-  const onTarget = sideOf(targetFirewall.value, bridge, nextPort);
   const sourceBridge = bridgeOfNic(nic, facts.sourceNetworking);
+  // A hook script may have set a VLAN that the definition does not name.
+  const ofPort = sourceBridge?.nicVlans?.[port];
+  const vlan = (ofPort === sourceBridge?.defaultVlan ? undefined : ofPort) ?? nic.vlans[0];
+  const onTarget = sideOf(targetFirewall.value, bridge, nextPort, vlan);
   const onSourceAt = (name: string): Side =>
     sourceFirewall?.known === true && sourceBridge?.make === "linux"
-      ? sideOf(sourceFirewall.value, sourceBridge, name)
+      ? sideOf(sourceFirewall.value, sourceBridge, name, vlan)
       : () => [];
   // libvirt adds the rules of a network filter for the new port. `network-filter` compares them.
   const hasFilter = vm.needs?.references?.some(({ kind }) => kind === "network-filter") === true;
@@ -85,21 +88,42 @@ const familyNames = { ipv4: "IPv4", ipv6: "IPv6" } as const;
 const directions = [true, false];
 const transports = ["tcp", "udp"] as const;
 
-function sideOf(firewall: BridgeFirewall, { name, uplinks = [], defaultVlan }: HostBridge, port: string): Side {
+function sideOf(
+  firewall: BridgeFirewall,
+  { name, uplinks = [], defaultVlan }: HostBridge,
+  port: string,
+  nicVlan: number | undefined,
+): Side {
   return ({ family: ip, guestTag }, { protocol, state, isToGuest }) => {
     const family = protocol === "arp" ? "arp" : ip;
-    // A VLAN-aware bridge adds and removes tags between its hooks.
-    const untagged =
-      defaultVlan === undefined ? { etherType: family, vlan: "" } : { etherType: undefined, vlan: undefined };
-    const tagging = guestTag === undefined ? untagged : { etherType: "vlan", vlan: String(guestTag) };
-    const byUplink = uplinks.map(({ name: uplink }) => {
+    const byUplink = uplinks.map(({ name: uplink, vlans }) => {
+      // The hooks see a frame as it arrives and as it leaves, not with the tag that it has inside a VLAN-aware bridge.
+      const untagged =
+        defaultVlan === undefined || isNative(vlans, nicVlan ?? defaultVlan)
+          ? { etherType: family, vlan: "" }
+          : { etherType: undefined, vlan: undefined };
+      const tagging = guestTag === undefined ? untagged : { etherType: "vlan", vlan: String(guestTag) };
       const [inPort, outPort] = isToGuest ? [uplink, port] : [port, uplink];
-      return filtersFor(firewall, { bridge: name, inPort, outPort, family, protocol, state, ...tagging });
+      return filtersFor(firewall, {
+        bridge: name,
+        inPort,
+        outPort,
+        family,
+        protocol,
+        state,
+        ...tagging,
+        arrivesUntagged: !isToGuest && guestTag === undefined,
+      });
     });
     // A closed uplink proves nothing while another one is open.
     return byUplink.find((filters) => !filters.some(dropsAll)) ?? byUplink[0] ?? [];
   };
 }
+
+const isNative = (vlans: HostUplink["vlans"], vlan: number): boolean =>
+  vlans?.kind === "access"
+    ? vlans.tag === vlan
+    : vlans?.kind === "trunk" && vlans.native === vlan && vlans.isNativeTagged !== true;
 
 /** ARP, or the neighbour discovery of IPv6. */
 const resolutionOf = ({ family }: Traffic): readonly Flow[] =>

@@ -73,7 +73,8 @@ function sees({ calledBy, seesVlans }: BridgeFirewall, chain: FirewallChain, pac
   const { family, vlan, bridge = "" } = packet;
   if (!bridgedHooks.has(chain.hook)) return false;
   if (chain.family === "bridge") return true;
-  if (family === "arp" || (vlan !== "" && !seesVlans) || !isAmong(calledBy[family], bridge)) return false;
+  const isUntagged = vlan === "" || (packet.arrivesUntagged === true && chain.hook === "prerouting");
+  if (family === "arp" || !(isUntagged || seesVlans) || !isAmong(calledBy[family], bridge)) return false;
   return chain.family === "inet" || chain.family === (family === "ipv4" ? "ip" : "ip6");
 }
 

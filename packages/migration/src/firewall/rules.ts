@@ -6,7 +6,7 @@ export interface BridgeFirewall {
   readonly chains: readonly FirewallChain[];
   /** The bridges that pass their packets to the IP firewall (br_netfilter). `*`: all. */
   readonly calledBy: Readonly<Record<AddressFamily, readonly string[]>>;
-  /** `bridge-nf-filter-vlan-tagged`: the IP firewall also sees packets that have a VLAN inside the bridge. */
+  /** `bridge-nf-filter-vlan-tagged`: the IP firewall also sees packets that enter or leave the bridge with a tag. */
   readonly seesVlans: boolean;
   /** `bridge-nf-pass-vlan-input-dev`: the IP firewall may see a VLAN device instead of the bridge. */
   readonly seesVlanDevices: boolean;
@@ -59,6 +59,8 @@ export interface PacketKind {
   readonly etherType: string | undefined;
   /** Empty for an untagged frame. */
   readonly vlan: string | undefined;
+  /** True if the frame has no tag at the first hook, whatever it has later. */
+  readonly arrivesUntagged?: boolean;
   /** `icmp` includes ICMPv6. */
   readonly protocol: "tcp" | "udp" | "icmp" | "arp";
   readonly state: "new" | "established" | "invalid" | "untracked";

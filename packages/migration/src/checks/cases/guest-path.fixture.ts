@@ -50,6 +50,14 @@ const path = (change: Partial<BridgePath>): Change => ({
 const dropping = (change: Partial<BridgePath> = {}): Change =>
   path({ targetFirewall: firewall("drop"), sourceFirewall: firewall("accept"), ...change });
 
+function droppingWithNative(native: number, hook = "forward"): Change {
+  const uplinks: readonly HostUplink[] = [{ name: "uplink", vlans: { kind: "trunk", trunks: [1, 2], native } }];
+  const aware = networking({ bridges: [{ name: "br0", make: "linux", mtu: 1500, defaultVlan: 1, uplinks }] });
+  const closed = tables("drop");
+  const targetFirewall = known({ ...closed, chains: closed.chains.map((chain) => ({ ...chain, hook })) });
+  return { ...dropping({ targetFirewall }), sourceNetworking: aware, targetNetworking: aware };
+}
+
 function filtered(change: Partial<NetworkFilter> = {}): Change {
   const filter = { name: "web", rules: "a", includes: [], acceptsConnections: false, dropsConnections: true };
   return {
@@ -87,6 +95,9 @@ export const guestPathCases = (): readonly CheckCase[] => [
     dropping({ targetFirewall: firewall("drop", ...acceptsPort) }),
     "block",
   ],
+  ["bridge-firewall", "the VLAN is native on a VLAN-aware bridge", droppingWithNative(1), "block"],
+  ["bridge-firewall", "the VLAN is tagged on a VLAN-aware bridge", droppingWithNative(2), "silent"],
+  ["bridge-firewall", "frames are dropped before they get their tag", droppingWithNative(2, "prerouting"), "block"],
   ["bridge-firewall", "both hosts drop", dropping({ sourceFirewall: firewall("drop") }), "silent"],
   ["bridge-firewall", "the target's rules are unknown", path({ targetFirewall: unknown("no sudo") }), "unknown"],
   [
