@@ -41,7 +41,7 @@ export type FirewallAction =
 
 export interface FirewallMatch {
   /** Absent if the match depends on something else, such as an address or a port number. */
-  readonly field?: keyof PacketKind | undefined;
+  readonly field?: Exclude<keyof PacketKind, "arrivesUntagged"> | undefined;
   /** One of them must match. A final `*` matches any rest. */
   readonly values: readonly string[];
   readonly isNegated: boolean;
