@@ -121,7 +121,8 @@ describe.runIf(process.getuid?.() === 0)("complete hosts", { timeout: completeHo
       await hosts.lab.on(host, "virsh pool-create-as local dir --target /var/lib/libvirt/images");
     await hosts.lab.on(
       "kvm1",
-      `seq 2000000 >${image}; truncate -s 32M ${image}; virsh "attach-disk db1 ${image} vdz --config; destroy db1; start db1"`);
+      `seq 2000000 >${image}; truncate -s 32M ${image}; virsh "attach-disk db1 ${image} vdz --config; destroy db1; start db1"`,
+    );
     expect(await hosts.answers("10.91.120.52")).toBe(true);
     const { json } = await admin.runs(
       "migrate",

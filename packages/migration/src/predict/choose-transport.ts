@@ -70,7 +70,12 @@ export function chooseTransport(question: TransportQuestion): ChosenTransport {
   const relayed = withRelay(question, byQemu);
   if (typeof relayed !== "string") return relayed;
   if (byQemu.kind !== "plain") return byQemu;
-  return plain(1, byQemu.reason === problem ? `${relayed}; this QEMU is safe only without its own compression and parallel connections` : relayed);
+  return plain(
+    1,
+    byQemu.reason === problem
+      ? `${relayed}; this QEMU is safe only without its own compression and parallel connections`
+      : relayed,
+  );
 }
 
 const plain = (connections: number, reason: string): ChosenTransport => ({
