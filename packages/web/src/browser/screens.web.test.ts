@@ -113,7 +113,7 @@ test("a rule is previewed, added and removed", async () => {
   expect(items.map(({ rule }) => [rule.name, rule.kind, rule.createdBy])).toEqual([
     ["databases", "apart", "first-admin"],
   ]);
-  await page.getByRole("button", { name: "Remove" }).click();
+  await page.getByRole("button", { name: "Remove", exact: true }).click();
   await page.getByRole("dialog", { name: "Remove rule databases?" }).getByRole("button", { name: "Remove" }).click();
   await page.getByText("No rules").waitFor();
 });
