@@ -14,6 +14,11 @@ export interface Filter {
   readonly otherwise: Decision["verdict"];
 }
 
+interface BridgedPacket extends PacketKind {
+  /** True if the frame has no tag at the first hook, whatever it has later. */
+  readonly arrivesUntagged?: boolean;
+}
+
 interface Decision {
   /** The matches that the kind of packet leaves open. Empty: the decision is certain. */
   readonly condition: string;
@@ -23,7 +28,7 @@ interface Decision {
 }
 
 /** Returns the base chains that may drop such a packet. The packet must pass all of them. */
-export function filtersFor(firewall: BridgeFirewall, packet: PacketKind): readonly Filter[] {
+export function filtersFor(firewall: BridgeFirewall, packet: BridgedPacket): readonly Filter[] {
   return firewall.chains
     .filter((chain) => sees(firewall, chain, packet))
     .flatMap((chain) => {
@@ -69,7 +74,7 @@ function runsOf({ exceptions }: Filter, other: Filter, harmless: Decision["verdi
 
 const bridgedHooks: ReadonlySet<string | undefined> = new Set(["prerouting", "forward", "postrouting"]);
 
-function sees({ calledBy, seesVlans }: BridgeFirewall, chain: FirewallChain, packet: PacketKind): boolean {
+function sees({ calledBy, seesVlans }: BridgeFirewall, chain: FirewallChain, packet: BridgedPacket): boolean {
   const { family, vlan, bridge = "" } = packet;
   if (!bridgedHooks.has(chain.hook)) return false;
   if (chain.family === "bridge") return true;

@@ -41,7 +41,7 @@ export type FirewallAction =
 
 export interface FirewallMatch {
   /** Absent if the match depends on something else, such as an address or a port number. */
-  readonly field?: Exclude<keyof PacketKind, "arrivesUntagged"> | undefined;
+  readonly field?: keyof PacketKind | undefined;
   /** One of them must match. A final `*` matches any rest. */
   readonly values: readonly string[];
   readonly isNegated: boolean;
@@ -59,8 +59,6 @@ export interface PacketKind {
   readonly etherType: string | undefined;
   /** Empty for an untagged frame. */
   readonly vlan: string | undefined;
-  /** True if the frame has no tag at the first hook, whatever it has later. */
-  readonly arrivesUntagged?: boolean;
   /** `icmp` includes ICMPv6. */
   readonly protocol: "tcp" | "udp" | "icmp" | "arp";
   readonly state: "new" | "established" | "invalid" | "untracked";
