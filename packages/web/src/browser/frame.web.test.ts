@@ -58,6 +58,10 @@ test("keyboard: open a screen, pause automation with a reason, and resume it", a
   await page.keyboard.press("g");
   await page.keyboard.press("h");
   await page.getByRole("heading", { name: "Hosts" }).waitFor();
+  // A page that is still loading moves the focus to its heading.
+  await page.locator("h1:focus", { hasText: "Hosts" }).waitFor();
+  await settled(page);
+  await page.keyboard.press("Tab");
   await page.getByRole("button", { name: "Pause automation" }).focus();
   await page.keyboard.press("Enter");
   await page.getByLabel("Reason (visible to all users)").fill("new switch in rack b");
