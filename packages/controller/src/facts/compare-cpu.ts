@@ -61,7 +61,7 @@ async function compareHosts(
     const answer = host && (await world.system(host.host)?.armProcessor(signal));
     return answer?.known === true ? answer.value : undefined;
   };
-  // libvirt does not even name some servers, such as those with Neoverse V2.
+  // libvirt has no model name for some processors, such as Neoverse V2.
   const [own, other] =
     vm.arch === "aarch64" && named.includes(undefined) ? await Promise.all(ends.map(byKernel)) : named;
   if (own === undefined || other === undefined) return notKnown("a host did not report its CPU");

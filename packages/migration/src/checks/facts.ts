@@ -49,7 +49,7 @@ export interface MoveFacts {
   readonly variablesUsers?: DiskUsers | undefined;
   /** Absent if the VM has no snapshots. */
   readonly snapshots?: Known<SnapshotFacts>;
-  /** What the images of disks record themselves, by target. Read if the VM is off, or if the move copies disks. */
+  /** Metadata in the image of each disk, by target. Read if the VM is off, or if the move copies disks. */
   readonly images?: ReadonlyMap<string, Known<ImageContents>> | undefined;
   /** Absent if the stored definition needs nothing that the running VM does not. */
   readonly nextStart?: Known<NextStartFacts> | undefined;

@@ -6,7 +6,7 @@ import type { Affinities, ScoreTable } from "./score-table.ts";
 
 const limits = {
   circleVms: 16,
-  /** Hosts of a switch that are tried for a VM, besides those of its peers. */
+  /** Number of hosts at a switch that are tried for a VM, in addition to the hosts of its peers. */
   hostsTried: 48,
 } as const;
 

@@ -1,4 +1,4 @@
-/** Turns the sampling of traffic on and off, and shows what it has found. */
+/** Turns the sampling of traffic on and off, and shows the results. */
 import { protocolText, samplingText } from "@trunkline/model";
 import type { TrafficStatus } from "@trunkline/model";
 import { settingIn, useSettings, useWhyFixed } from "../../cluster/use-setting.ts";
