@@ -28,7 +28,7 @@ export const limits = {
   detourEvaluations: 1_000_000,
   evaluationsPerDetour: 50_000,
   namedVms: 20,
-  /** Number of hosts that the estimate for many VMs tries for each VM, those with the most free capacity first. */
+  /** An estimate for many VMs tries this many hosts for each VM, in the order of their free capacity. */
   bulkTargetsTried: 30,
   /**
    * Moves evaluated while planning a better balance. Far more than 1,000 badly balanced hosts with 20,000 VMs need

@@ -7,7 +7,7 @@ import { busiestLinkLines } from "./traffic-text.ts";
 
 /** Lists blockers right after the result, because they need action. */
 export function batchPlanText(plan: BatchPlan, verbose = false): string {
-  const { blocked, steps, waves, stays, predictedMs, network, unknowns } = plan;
+  const { blocked, steps, waves, stays, predictedMs } = plan;
   const stopped = blocked.length === 0 ? "" : `, ${countText(blocked.length, "VM")} blocked`;
   const lines = [`${countText(steps.length, "migration")}, about ${roughly(predictedMs)}${stopped}`];
   for (const { name, why, candidates } of blocked)
@@ -23,16 +23,16 @@ export function batchPlanText(plan: BatchPlan, verbose = false): string {
     }
   }
   for (const vm of stays) lines.push(`  stays    ${vm.name}: ${vm.why}`);
-  return [
-    ...lines,
-    ...busiestLinkLines(plan.links),
-    ...networkCheckLines(network, verbose),
-    ...unknownLines(unknowns),
-  ].join("\n");
+  return [...lines, ...planSummaryLines(plan, verbose)].join("\n");
 }
 
+export const planSummaryLines = (
+  { links, network, unknowns }: Pick<BatchPlan, "links" | "network" | "unknowns">,
+  verbose: boolean,
+): readonly string[] => [...busiestLinkLines(links), ...networkCheckLines(network, verbose), ...unknownLines(unknowns)];
+
 /** Effects of several migrations on the network. Only verbose output repeats a kind of warning. */
-export function networkCheckLines(checks: readonly CheckResult[], verbose: boolean): readonly string[] {
+function networkCheckLines(checks: readonly CheckResult[], verbose: boolean): readonly string[] {
   if (verbose) return checks.flatMap(findingLines);
   const problems = checks.filter(({ severity }) => severity !== "pass");
   const isRepeated = (check: CheckResult): boolean =>

@@ -3,15 +3,13 @@ import type { AnswerOf } from "@trunkline/api";
 import { countText } from "@trunkline/model";
 import type { Batch, EvacuatedVm, Evacuation, EvacuationPlan, PlannedMove, Snapshot } from "@trunkline/model";
 import { hasCurrentData } from "@trunkline/scheduler";
-import { batchLines, batchText, networkCheckLines, vmStateText } from "./batch-text.ts";
+import { batchLines, batchText, planSummaryLines, vmStateText } from "./batch-text.ts";
 import { progressText } from "./progress-bar.ts";
-import { unknownLines } from "./text.ts";
 import { roughly, size } from "./units.ts";
-import { busiestLinkLines } from "./traffic-text.ts";
 
 /** Lists blockers right after the result, because they need action. */
 export function planText(plan: EvacuationPlan, verbose = false): string {
-  const { host, blocked, waves, stays, predictedMs, network, unknowns } = plan;
+  const { host, blocked, waves, stays, predictedMs } = plan;
   const count = waves.flat().length;
   const migrations = count === 0 ? "no migrations" : `${countText(count, "migration")}, about ${roughly(predictedMs)}`;
   const stopped = blocked.length === 0 ? "" : `, ${countText(blocked.length, "VM")} blocked`;
@@ -21,12 +19,7 @@ export function planText(plan: EvacuationPlan, verbose = false): string {
     lines.push(`  wave ${at + 1}`, ...wave.map((move) => `    ${moveText(move)}${verbose ? ` (${move.reason})` : ""}`));
   if (count > 0) lines.push("  the targets are chosen for the present load, and may still change");
   for (const vm of stays) lines.push(`  stays    ${vm.name}: ${vm.why}`, ...optionLines(vm));
-  return [
-    ...lines,
-    ...busiestLinkLines(plan.links),
-    ...networkCheckLines(network, verbose),
-    ...unknownLines(unknowns),
-  ].join("\n");
+  return [...lines, ...planSummaryLines(plan, verbose)].join("\n");
 }
 
 const moveText = (move: PlannedMove): string =>

@@ -105,7 +105,7 @@ async function ensureSnmpd(context: LabContext, node: NodePlan): Promise<void> {
 const nextInBridgeMib = Buffer.from("a117020101020100020100300c300a06062b06010201110500", "hex");
 
 /**
- * snmpd starts the program at the first request, and answers nobody meanwhile. On a busy machine, lldpd would then lose
+ * snmpd starts the program at the first request, and blocks until it answers. On a busy machine, lldpd would then lose
  * its connection to snmpd for good.
  */
 async function startBridgeProgram(plan: LabPlan, port: number): Promise<void> {

@@ -1,5 +1,5 @@
 /** Compares what the firewalls of both hosts do with the packets that their Linux bridges forward for a NIC. */
-import { untilNextBoot } from "@trunkline/fabric";
+import { untaggedVlan, untilNextBoot } from "@trunkline/fabric";
 import { shellWord } from "@trunkline/model";
 import type { CheckResult, VmNic } from "@trunkline/model";
 import { dropsAll, dropsUsually, filtersFor, passesAllOf } from "../firewall/filters.ts";
@@ -8,7 +8,7 @@ import type { AddressFamily, BridgeFirewall, FirewallChain, PacketKind } from ".
 import type { MoveFacts } from "./facts.ts";
 import { lostConnections, mayFilterAccept } from "./network-filters.ts";
 import { bridgeOfNic } from "./nic-facts.ts";
-import type { BridgePath, HostBridge, HostUplink } from "./nic-facts.ts";
+import type { BridgePath, HostBridge } from "./nic-facts.ts";
 
 interface Traffic {
   readonly family: AddressFamily;
@@ -99,7 +99,7 @@ function sideOf(
     const byUplink = uplinks.map(({ name: uplink, vlans }) => {
       // The hooks see a frame as it arrives and as it leaves, not with the tag that it has inside a VLAN-aware bridge.
       const untagged =
-        defaultVlan === undefined || isNative(vlans, nicVlan ?? defaultVlan)
+        defaultVlan === undefined || (vlans !== undefined && untaggedVlan(vlans) === (nicVlan ?? defaultVlan))
           ? { etherType: family, vlan: "" }
           : { etherType: undefined, vlan: undefined };
       const tagging = guestTag === undefined ? untagged : { etherType: "vlan", vlan: String(guestTag) };
@@ -119,11 +119,6 @@ function sideOf(
     return byUplink.find((filters) => !filters.some(dropsAll)) ?? byUplink[0] ?? [];
   };
 }
-
-const isNative = (vlans: HostUplink["vlans"], vlan: number): boolean =>
-  vlans?.kind === "access"
-    ? vlans.tag === vlan
-    : vlans?.kind === "trunk" && vlans.native === vlan && vlans.isNativeTagged !== true;
 
 /** ARP, or the neighbour discovery of IPv6. */
 const resolutionOf = ({ family }: Traffic): readonly Flow[] =>

@@ -1,5 +1,5 @@
 /**
- * What it costs to put VMs on a host, in the points of load balancing: the loss of all VMs there by load, avoidable
+ * Calculates the cost of placing VMs on a host, in the points of load balancing: the loss of all VMs there by load, avoidable
  * traffic, and full uplinks. Pure.
  */
 import { grouped, holdsMemory } from "@trunkline/model";
@@ -14,7 +14,7 @@ export interface HostCost {
   readonly cpuRatio: number;
   readonly load: number;
   readonly network: number;
-  /** Says what the points of the network are for. Undefined: they are negligible. */
+  /** Explains the network cost. Undefined: the cost is negligible. */
   readonly detour: string | undefined;
 }
 

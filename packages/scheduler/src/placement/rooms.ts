@@ -32,7 +32,7 @@ export interface Candidates {
   /** Best first. */
   readonly fit: readonly Candidate[];
   readonly unfit: readonly UnfitHost[];
-  /** Those of the unfit hosts that are in standby and fit after waking. Hosts that wake anyway come first. */
+  /** Hosts in standby that would fit after waking. Hosts that wake anyway come first. */
   readonly asleep: readonly Candidate[];
 }
 
