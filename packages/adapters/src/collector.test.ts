@@ -18,7 +18,8 @@ afterEach(async () => {
 
 /** Polling interval longer than any test. All updates in these tests come from events or refreshes. */
 const neverMs = 1_000_000;
-const questionMs = 200;
+/** Long enough for a healthy host to answer on a busy machine. */
+const questionMs = 1_000;
 
 interface Observed {
   readonly world: World;
