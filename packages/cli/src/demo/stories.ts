@@ -16,7 +16,7 @@ export const stories: readonly Story[] = [
   {
     name: "vlan",
     title: "A missing VLAN",
-    page: { title: "See the switch", path: "/switches/rack-b" },
+    page: { title: "See the VLANs of the switch", path: "/switches/rack-b" },
     play: missingVlan,
   },
   {
@@ -28,7 +28,7 @@ export const stories: readonly Story[] = [
   {
     name: "trombone",
     title: "The balancer ends a trombone",
-    page: { title: "See the path before and after", path: "/migrate?vm=app-01&target=edsger" },
+    page: { title: "Preview the paths of a migration", path: "/migrate?vm=app-01&target=edsger" },
     play: trombone,
   },
   { name: "night", title: "A night in standby", page: { title: "Watch the power", path: "/power" }, play: night },
@@ -81,7 +81,8 @@ async function fullUplink(stage: Stage, say: Say): Promise<void> {
   const { fabric } = await service.fabric.read(signal);
   const capacityBps = fabric.links.find(({ a, b }) => a.device === host || b.device === host)?.capacityBps;
   say("A migration sends the VM's memory over the same uplink that the other VMs of its host use.");
-  say(`ada needs maintenance, so all its VMs must leave. Its uplink carries ${rate(capacityBps)}.`);
+  say(`ada needs maintenance, so all its VMs must leave. Its uplink has a capacity of ${rate(capacityBps)}.`);
+  say("Trunkline migrates several VMs at once, and limits their rates to what the other traffic leaves free.");
   const startedMs = clock.nowMs();
   await service.hosts.enterMaintenance(host, actor);
   const { vms } = await stage.until("the evacuation", async () => {
@@ -99,6 +100,7 @@ async function fullUplink(stage: Stage, say: Say): Promise<void> {
     `The evacuation sent ${size(bytes)} in ${durationText(elapsedMs)}: ${rate((8_000 * bytes) / elapsedMs)} on average, on top of the VMs' own traffic.`,
   );
   await service.hosts.exitMaintenance(host, actor);
+  say("The administrator ends the maintenance.");
 }
 
 async function trombone(stage: Stage, say: Say): Promise<void> {
@@ -119,7 +121,9 @@ async function trombone(stage: Stage, say: Say): Promise<void> {
   say("The administrator turns automatic balancing on.");
   await stage.withAutomatic("balance", async () => {
     await stage.until("the balancer", async () => pair.every((vm) => (stage.hostOf(vm) ?? far) !== far));
-    say(`The balancer has migrated ${listText(pair.map((vm) => `${vm} to ${stage.hostOf(vm)}`))}.`);
+    say(
+      `The balancer has migrated ${listText(pair.map((vm) => `${vm} to ${stage.hostOf(vm)}`))}. Both have left ${far}, so their detour has ended.`,
+    );
   });
 }
 

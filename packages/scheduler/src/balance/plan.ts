@@ -195,7 +195,9 @@ function recommendationsOf(
       },
     );
     const isForTraffic = detour !== undefined && 2 * trafficGain > pressureBefore - table.pressure();
-    const pressure = isForTraffic ? `on ${from.name}, it exchanges ${detour}; ${to.name} is closer` : load;
+    const pressure = isForTraffic
+      ? `on ${from.name}, it exchanges ${detour}; the path from ${to.name} is shorter`
+      : load;
     const why = mends.length === 0 ? pressure : `${fixText(mends)}; ${pressure}`;
     const reason = isTemporary ? `temporary, until its final target has room; ${pressure}` : why;
     const level = levelOf(scoreBefore - table.score(), threshold);

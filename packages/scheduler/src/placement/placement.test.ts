@@ -163,7 +163,7 @@ describe("the network", () => {
   it("makes load balancing end a busy detour, and leave an idle one", () => {
     const busy = balanced(clusterWith(web("h3"), withGateway));
     expect(busy.moves.map(({ reason }) => reason)).toEqual([
-      "on h3, it exchanges 400 Mbit/s with its gateway between the sites; h1 is closer",
+      "on h3, it exchanges 400 Mbit/s with its gateway between the sites; the path from h1 is shorter",
     ]);
     expect(busy.score.after).toBeCloseTo(100);
     const idle = balanced(clusterWith(web("h3", 1e5), withGateway));

@@ -39,11 +39,14 @@ async function vmOf({ client }: ServiceFixture): Promise<string> {
   return items[0]?.id ?? "";
 }
 
-async function finishedMove({ client }: ServiceFixture): Promise<string> {
-  const { items } = await client.call("moves.list", { query: { isOver: true, limit: 1 } }, requestTimeout());
-  const [known] = items;
-  if (known !== undefined) return known.request.id;
-  const body = { vm: "mail", target: hostName("edsger") };
+async function finishedMove(service: ServiceFixture): Promise<string> {
+  const { items } = await service.client.call("moves.list", { query: { isOver: true, limit: 1 } }, requestTimeout());
+  return items[0]?.request.id ?? (await migrate(service, "mail", "edsger"));
+}
+
+/** Returns the ID of the migration after its end. */
+export async function migrate({ client }: ServiceFixture, vm: string, target: string): Promise<string> {
+  const body = { vm, target: hostName(target) };
   const answer = await client.call("moves.create", { body }, requestTimeout());
   if (!("request" in answer)) throw new TypeError("a request for a move was answered with a preview");
   const params = { id: answer.request.id };

@@ -8,7 +8,7 @@
 import { mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { everyScreen } from "./addresses.fixture.ts";
+import { everyScreen, migrate } from "./addresses.fixture.ts";
 import { logIn, openPage, settled, startBrowser } from "./browser.fixture.ts";
 import { everyDialog } from "./dialogs.fixture.ts";
 import type { DialogPlace } from "./dialogs.fixture.ts";
@@ -61,6 +61,7 @@ for (const fault of faults) process.stderr.write(`${fault}\n`);
 
 // The README shows this picture.
 if (folder === undefined) {
+  await migrate(service, "app-01", "edsger");
   await page.setViewportSize({ width: 1_280, height: 1_400 });
   await page.goto("/migrate?vm=db-01&target=edsger");
   const flows = page.getByRole("listitem").filter({ has: page.locator(".tl-flow") });

@@ -3,7 +3,7 @@ import "./network-impact.css";
 import { busiestLinkText, lastingEffectText } from "@trunkline/model";
 import type { FlowChange, LinkTraffic, NetworkReport, PlannedLink } from "@trunkline/model";
 import type { ReactNode } from "react";
-import { duration, megabits, percent, plural, dataSize } from "../show/units.ts";
+import { megabits, percent, plural, dataSize } from "../show/units.ts";
 import { flowLanes } from "./flow-lanes.ts";
 import type { FlowLanes } from "./flow-lanes.ts";
 
@@ -48,7 +48,8 @@ function Lanes({ title, path: { lanes, stops }, crossings, columns }: LanesProps
   return (
     <figure>
       <figcaption>
-        {title}: {crossings === 0 ? "stays within the site" : plural(crossings, "site crossing")}
+        {title}:{" "}
+        {crossings === 0 ? "stays within the site" : `${plural(crossings, "site crossing")}, including the reply`}
       </figcaption>
       <svg
         viewBox={`0 0 ${width} ${height}`}
@@ -164,6 +165,7 @@ function flowSentence({ roundTripDeltaUs, siteCrossingsBefore, siteCrossingsAfte
 }
 
 function roundTripText(deltaMs: number): string {
-  if (Math.round(Math.abs(deltaMs)) === 0) return "round trip unchanged";
-  return `round trip ${duration(Math.abs(deltaMs))} ${deltaMs < 0 ? "shorter" : "longer"}`;
+  const ms = Number(Math.abs(deltaMs).toFixed(1));
+  if (ms === 0) return "round trip unchanged";
+  return `round trip ${ms} ms ${deltaMs < 0 ? "shorter" : "longer"}`;
 }

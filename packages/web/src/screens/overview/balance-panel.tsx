@@ -21,8 +21,8 @@ export function BalancePanel({ balance }: { readonly balance: Answer<AnswerOf<"b
         {({ score, moves, held, hosts }) =>
           moves.length === 0 ? (
             <p className="tl-score">
-              {held[0]?.why ?? "No migration is recommended"}
-              {hosts.length > 0 && ` (${points(score.before)} of 100)`}
+              {hosts.length > 0 && `Score ${points(score.before)} of 100. `}
+              No migration is recommended{held[0] === undefined ? "." : `: ${held[0].why}.`}
             </p>
           ) : (
             <div className="tl-score">

@@ -84,7 +84,7 @@ export function Page() {
               <Panel title="Details">
                 {added === undefined ? (
                   <p>
-                    The fabric document, the inventory or a neighbour describes this device. To read it by SNMP or ssh,{" "}
+                    Trunkline knows this device only from your files or from its neighbours. To read it by SNMP or ssh,{" "}
                     <ScreenLink to={`/switches?add=yes&name=${encodeURIComponent(name)}`}>add its login</ScreenLink>.
                   </p>
                 ) : (

@@ -81,6 +81,19 @@ describe("link loads", () => {
     expect(ratios(away)).toEqual({ h1: [0, 0.1], h2: [0.1, 0], r1: [0, 0.1] });
   });
 
+  test("migrations add their rates, up to the capacity of the link", () => {
+    const devices = index.fabric.devices.map((device, at) =>
+      device.kind === "host" ? { ...device, migration: { segment: "web", address: `10.1.10.1${at}/24` } } : device,
+    );
+    const migrating = indexFabric({ ...index.fabric, devices });
+    const withTwo = (rateBps: number) => {
+      const stream = { source: "h1", target: "h2", rateBps };
+      return ratios(linksOnMap(migrating, { ...nothing, streams: [stream, stream] }))["h2"];
+    };
+    expect(withTwo(200e6)).toEqual([0, 0.4]);
+    expect(withTwo(700e6)).toEqual([0, 1]);
+  });
+
   test("port counters have precedence, and a replay starts from them too", () => {
     const measured = { fromABps: 700e6, fromBBps: null, measuredAt: "2026-03-01T12:00:00.000Z" };
     const links = index.fabric.links.map((link) => (link.a.device === "h1" ? { ...link, measured } : link));

@@ -47,13 +47,15 @@ export function linksOnMap(index: FabricIndex, { placement, streams, isNow }: Ne
   return index.fabric.links.map((link): LinkOnMap => {
     const id = linkId(link);
     const oneWay = (from: string): OneDirection => {
-      const [load, moves] = [loads.get(keyOf(id, from)), moved.get(keyOf(id, from))];
+      const [load, reported] = [loads.get(keyOf(id, from)), moved.get(keyOf(id, from))];
+      const capacityBps = index.linkFrom(id, from)?.capacityBps;
+      // Migrations report their rates at different moments, so the sum can exceed the capacity while their shares change.
+      const moves = reported && Math.min(reported, capacityBps ?? Infinity);
       const others = load?.isBaseUnknown === true ? undefined : load?.afterBps;
       // The counters include a running migration, unless it has just started.
       const isCounted = isNow && link.measured !== undefined;
       const bps =
         others === undefined ? (moves ?? null) : isCounted ? Math.max(others, moves ?? 0) : others + (moves ?? 0);
-      const capacityBps = index.linkFrom(id, from)?.capacityBps;
       return { bps, ratio: bps === null || capacityBps === undefined ? null : bps / capacityBps };
     };
     return {
