@@ -151,6 +151,7 @@ describe.runIf(process.getuid?.() === 0)("complete hosts", { timeout: completeHo
     expect(rules.size).toBeGreaterThan(0);
     const accepted = [...rules].flatMap((rule) => ["--accept", rule]);
     const { json } = await admin.tries("migrate", "web1", "--to", "kvm1", "--json", ...accepted);
+    expect(json).toEqual(expect.objectContaining({ runsOn: "kvm1" }));
     expect([await placesOf("web1"), await hosts.answers(web1, false)]).toEqual([["kvm1"], false]);
     expect((json as MoveReport).reached).not.toBe(true);
   });

@@ -165,7 +165,7 @@ const refusals: readonly Refusal[] = [
     breakIt: async ({ target }) => await hideAvx2(target),
     rule: "cpu-compatible",
     subject: () => "tiny/cpu",
-    says: () => "required features: avx2",
+    says: () => "it lacks avx2",
     applyManually: async ({ target }) => await probeAgain(target),
   },
 ];

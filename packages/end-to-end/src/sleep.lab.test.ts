@@ -51,12 +51,12 @@ const allAnswered = async (): Promise<void> => {
   for (const session of sessions) await session.echoed();
 };
 
-/** Booting guests need more than two hosts. Until they have booted, the service refuses the test, so it is repeated. */
+/** Booting guests need more than two hosts. Until they have booted, the service refuses or cancels the test, so it is repeated. */
 async function testWake(host: string): Promise<unknown> {
   let json: unknown;
   await until(async () => {
     ({ json } = await new RunningCommand(["--state", state, "--json", "host", "test-wake", host]).ended);
-    return !JSON.stringify(json).includes("power.needed");
+    return !/power\.needed|"why":"[^"]*demand/.test(JSON.stringify(json));
   });
   // Compared as text, because the test report shortens objects.
   expect(JSON.stringify(json)).not.toContain('"error"');
@@ -104,7 +104,7 @@ describe.skipIf(!isRoot)("hosts that are not needed", () => {
       ["h2", "ipmi"],
     ] as const) {
       const json = await testWake(host);
-      expect(json).toMatchObject({ host: { lastExit: { outcome: "succeeded", method } } });
+      expect(json).toMatchObject({ host: { why: null, lastExit: { outcome: "succeeded", method } } });
     }
     for (const host of sleepers) await fallsAsleep(host);
     for (const vm of vms) expect(await copiesOf(vm)).toEqual(["h3"]);

@@ -72,13 +72,8 @@ export const powerContract: readonly PowerClause[] = [
     duty: "a reading that is cancelled fails, and an order that is cancelled before it begins changes nothing",
     check: async ({ power, isOn }) => {
       const cancelled = AbortSignal.abort(new Error("cancelled"));
-      for (const work of [power.read(cancelled), power.powerOff("cut", cancelled)]) {
-        const end = await work.then(
-          () => "resolved",
-          () => "rejected",
-        );
-        demandEqual(end, "rejected", "the cancelled call");
-      }
+      const ends = await Promise.allSettled([power.read(cancelled), power.powerOff("cut", cancelled)]);
+      for (const { status } of ends) demandEqual(status, "rejected", "the cancelled call");
       demand(await isOn(), "the host is still on");
     },
   },

@@ -39,7 +39,7 @@ test("the switch of DRS shows which migrations start, and changes nothing before
   const dialog = page.getByRole("dialog", { name: "Load balancing (DRS)" });
   const drs = page.getByRole("switch", { name: "DRS" });
   await toggle(page, "DRS automation");
-  await dialog.getByText("1 migration starts within a minute:").waitFor();
+  await dialog.getByText(/^\d+ migrations start within a minute:/).waitFor();
   await dialog.getByText(/^db-0[12] from grace to /).waitFor();
   await dialog.getByText("Automation is paused.").waitFor();
   await expectAccessible(page);

@@ -115,7 +115,7 @@ test("several VMs share a plan; an unknown VM is reported; without a VM there is
   expect(page.url()).toBe(`${stage.service.url}/migrate?vm=vpn`);
 });
 
-test("before the hosts answer, the page has the VM's name and offers only other hosts; “Automatic” avoids full hosts", async () => {
+test("before the hosts answer, the page has the VM's name and offers only other hosts; “Automatic” stays near the gateway", async () => {
   await using open = await stage.openAsAdmin("/vms/web-02");
   const { page } = open;
   const source = await hostOf("web-02");
@@ -130,9 +130,8 @@ test("before the hosts answer, the page has the VM's name and offers only other 
   await page.getByRole("radio", { name: "edsger" }).waitFor();
   expect(await page.getByRole("radio", { name: source ?? "", exact: true }).count()).toBe(0);
   answer();
-  const automatic = page.locator(".tl-where").getByText(/free capacity.* of \d hosts: /);
-  await automatic.waitFor();
-  expect(await automatic.textContent()).not.toMatch(/memory (?:9[5-9]|1\d\d) % taken/);
+  const automatic = page.locator(".tl-where").getByText(/shortest network paths of \d hosts: /);
+  expect(await automatic.textContent()).not.toContain("between the sites");
 });
 
 test("warnings are counted in the table and shown on request; only commands can be copied", async () => {
