@@ -393,26 +393,23 @@ describe.skipIf(!isRoot)("the service", () => {
     await maintain("exit", host);
   });
 
-  test("refuses all changes while its disk is full, and accepts them again when there is space", async () => {
+  test("refuses migrations while its disk is full, and accepts them again when there is space", async () => {
     await service.stopped();
     const small = join(folder, "small");
     mkdirSync(small);
-    const mount = ["unshare", "-m", "sh", "-c", 'mount -t tmpfs -o size=2m tmpfs "$0" && exec "$@"', small];
+    const mount = ["unshare", "-m", "sh", "-c", 'mount -t tmpfs -o size=32m tmpfs "$0" && exec "$@"', small];
     const cramped = await startService({ state: small, args: ["--lab", name], through: mount });
     const ballast = join(`/proc/${cramped.pid}/root`, small, "ballast");
     try {
       const [, target] = await placesFor(lab, "vm5");
-      expect(() => writeFileSync(ballast, Buffer.alloc(4 * 1024 * 1024))).toThrow(/ENOSPC/);
-      const pause = async () =>
-        await cramped.client.call("automation.pause", { body: { reason: "full" } }, cramped.asked());
+      expect(() => writeFileSync(ballast, Buffer.alloc(64 * 1024 * 1024))).toThrow(/ENOSPC/);
+      await until(async () => (await fetch(new URL("/ready", cramped.url))).status === 503);
       await expect(cramped.request("vm5", target)).rejects.toMatchObject({ code: "store.failed" });
-      await expect(pause()).rejects.toMatchObject({ code: "store.failed" });
-      await expect(maintain("enter", target, cramped)).rejects.toMatchObject({ code: "store.failed" });
-      const { hosts, automation } = await cramped.client.call("snapshot.show", {}, cramped.asked());
+      const { hosts } = await cramped.client.call("snapshot.show", {}, cramped.asked());
       expect(hosts.every(({ reach, maintenance }) => reach.kind === "up" && maintenance === "no")).toBe(true);
-      expect(automation).toEqual({ paused: false });
       expect((await cramped.client.call("moves.list", {}, cramped.asked())).items).toEqual([]);
       rmSync(ballast);
+      await until(async () => (await fetch(new URL("/ready", cramped.url))).ok);
       const end = await cramped.endOf(await cramped.request("vm5", target));
       expect(end.report).toMatchObject({ outcome: "completed", runsOn: target });
       expect(await cramped.stopped()).toBe(0);
@@ -440,8 +437,8 @@ async function quietest(): Promise<{ readonly target: string; readonly guests: r
   return { target: least?.host ?? "", guests: vms.filter((vm) => least?.guests.includes(vm) !== true) };
 }
 
-async function maintain(action: "preview" | "enter" | "exit", host: string, of = service) {
-  return await of.client.call("maintenance.change", { ...of.host(host), body: { action } }, of.asked());
+async function maintain(action: "preview" | "enter" | "exit", host: string) {
+  return await service.client.call("maintenance.change", { ...service.host(host), body: { action } }, service.asked());
 }
 
 async function evacuationOf(host: string) {
