@@ -425,7 +425,7 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
     const balance = async (...args: readonly string[]): Promise<StoragePlan | undefined> =>
       (await new RunningCommand(["storage", "balance", "--json", ...where, ...args]).ended).json as StoragePlan;
     await until(async () => (await balance())?.moves?.length === 1);
-    expect(await balance("--apply")).toMatchObject({ moves: [{ vmName: neighbour, target: "vdb" }] });
+    expect(await balance("--apply")).toMatchObject({ moves: [{ vmName: neighbour, target: "vdb" }], problems: [] });
     await until(async () => !(await virsh(lab, host, "domblklist", neighbour, "--inactive")).includes(image));
     service.signal("SIGTERM");
     await service.ended;

@@ -90,6 +90,15 @@ it("a pool is drained by disk moves, and disks that cannot move are named with t
   });
 });
 
+it("a plan names a host that could not be read, unless it is in standby", async () => {
+  const problemsWith = async (more: object) => {
+    const unread = { ...view, pools: [], disks: [], silent: [{ host, why: "no answer", ...more }] };
+    return (await plans().of.plan({ kind: "balance" }, unread, never)).problems;
+  };
+  expect(await problemsWith({})).toEqual([expect.stringContaining("h1, which could not be read: no answer")]);
+  expect(await problemsWith({ isInStandby: true })).toEqual([]);
+});
+
 it("no plan moves a disk into a pool that cannot create its image", async () => {
   const pools = [pool("images", 50), { ...pool("fast", 900), type: "zfs" }];
   expect((await plans().of.plan({ kind: "balance" }, { ...view, pools }, never)).moves).toEqual([]);

@@ -3,7 +3,16 @@
  * moves then decide on each one, and a refused one makes room for another choice.
  */
 import { TrunklineError, messageOf } from "@trunkline/model";
-import type { DiskLeftover, DiskUse, MoveId, Snapshot, StayingDisk, StorageMove, StoragePlan } from "@trunkline/model";
+import type {
+  DiskLeftover,
+  DiskUse,
+  MoveId,
+  SilentHost,
+  Snapshot,
+  StayingDisk,
+  StorageMove,
+  StoragePlan,
+} from "@trunkline/model";
 import type { DiskRecords, World } from "@trunkline/ports";
 import { placeKey, planStorageBalance, planStorageDrain } from "@trunkline/scheduler";
 import type { PlannedDisk, SpaceThresholds, StorageDraft, StorageState } from "@trunkline/scheduler";
@@ -44,7 +53,11 @@ export class StoragePlans {
   }
 
   /** @throws storage.unknown. */
-  async plan(spec: StorageSpec, view: StorageView, signal: AbortSignal): Promise<StoragePlan> {
+  async plan(
+    spec: StorageSpec,
+    view: StorageView & { readonly silent?: readonly SilentHost[] },
+    signal: AbortSignal,
+  ): Promise<StoragePlan> {
     const { store, settings, snapshot } = this.#options;
     const [resting, leftovers] = await Promise.all([
       spec.kind === "balance" ? this.#movedToday() : new Set<string>(),
@@ -56,7 +69,15 @@ export class StoragePlans {
     const state = stateOf(view, { fixedVms, resting, leftovers });
     const draftOf = spec.kind === "balance" ? balanceWith(settings) : drainOf(spec, view);
     const draft = await this.#judged(draftOf, state, signal);
-    return { ...draft, requested: [], removesOld: settings.automation === "automatic" && settings.removeOld };
+    const unread = (view.silent ?? [])
+      .filter(({ isInStandby }) => isInStandby !== true)
+      .map(({ host, why }) => `the plan leaves out the pools and disks of ${host}, which could not be read: ${why}`);
+    return {
+      ...draft,
+      problems: [...draft.problems, ...unread],
+      requested: [],
+      removesOld: settings.automation === "automatic" && settings.removeOld,
+    };
   }
 
   async carryOut(plan: StoragePlan, actor: string, signal: AbortSignal, parent?: string): Promise<StoragePlan> {

@@ -77,7 +77,7 @@ export interface StayingDisk extends RecordOf<typeof stayingDisk> {}
 export const storagePlanSchema = record("StoragePlan", {
   moves: z.array(storageMove).describe("Disk moves in their order."),
   stays: z.array(stayingDisk).describe("Disks that should move but cannot."),
-  problems: z.array(z.string()).describe("Pools that stay too full."),
+  problems: z.array(z.string()).describe("Pools that stay too full, and hosts that could not be read."),
   requested: z.array(moveIdText).describe("IDs of the requested disk moves. Empty: nothing was changed."),
   task: z.string().optional().describe("ID of the task that contains the disk moves. Absent: nothing was changed."),
   removesOld: z
