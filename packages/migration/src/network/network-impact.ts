@@ -8,6 +8,7 @@ import {
   indexFabric,
   linkEffects,
   memoryPath,
+  pathsOf,
   renderChanges,
   trafficIndex,
   withTraffic,
@@ -99,10 +100,10 @@ export function checkOf(fabric: Fabric, finding: Finding): CheckResult {
 export const memoryTraffic = (fabric: Fabric, source: string, target: string): readonly LinkTraffic[] =>
   memoryLinks(indexFabric(fabric), source, target).map((one) => withBytes(one, 0));
 
-/** The lowest known capacity on the path of the memory. */
+/** The lowest known capacity on the path that the link loads assume for the memory. */
 export function memoryPathBps(fabric: Fabric, source: string, target: string): number | undefined {
   const index = indexFabric(fabric);
-  const capacities = memoryLinks(index, source, target).flatMap(
+  const capacities = crossingsOf(pathsOf(index).memoryPath(source, target)).flatMap(
     ({ link, from }) => index.linkFrom(link, from)?.capacityBps ?? [],
   );
   return capacities.length === 0 ? undefined : Math.min(...capacities);

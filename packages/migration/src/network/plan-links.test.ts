@@ -1,6 +1,7 @@
 import { emptyFabric } from "@trunkline/fabric";
 import type { Device, Fabric, Link } from "@trunkline/fabric";
 import { expect, it } from "vitest";
+import { memoryPathBps } from "./network-impact.ts";
 import { planLinks } from "./plan-links.ts";
 
 const trunk = { kind: "trunk", trunks: "all" } as const;
@@ -51,4 +52,18 @@ it("reports the load of an unmeasured link as unknown, not as zero", () => {
     ["h1 sw", null, 4e9, null],
     ["sw h2", null, 4e9, null],
   ]);
+});
+
+it("predicts with the links of the loads, also if the VLAN of the migration network is unknown", () => {
+  const described = fabricWith(undefined);
+  const cards = hosts.map((device) => ({ device, port: "up", carriesVms: true, carriesMigrations: true }));
+  const cabled = {
+    ...described,
+    measured: { vms, gateways: [], cards },
+    devices: described.devices.map((device) => ({ ...device, migration: undefined })),
+  };
+  for (const fabric of [described, cabled]) {
+    expect(loadsOf(fabric, [0, 0])).not.toEqual([]);
+    expect(memoryPathBps(fabric, "h1", "h2")).toBe(10e9);
+  }
 });
