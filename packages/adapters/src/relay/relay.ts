@@ -11,7 +11,6 @@ import { randomBytes } from "node:crypto";
 import { relayChunkBytes } from "@trunkline/migration";
 import type { TrunklineError } from "@trunkline/model";
 import type { TransferBounds, TransferOptions, TransferProgress } from "@trunkline/ports";
-import { adapterLimits } from "../limits.ts";
 import { systemClock } from "../system/system-clock.ts";
 import { RelayEnd } from "./relay-end.ts";
 import type { LanePorts, RelayAnswer, RelayHost } from "./relay-end.ts";
@@ -20,6 +19,8 @@ type RelayOptions = Pick<TransferOptions, "vmName" | "maxRateBps" | "linkBps" | 
 
 /** Longest delay of a failed migration for the search of its cause. */
 const answerMs = 1_000;
+/** An end can hang before its watchdog runs. After this time, the migration continues without the relay. */
+const connectMs = 20_000;
 
 export class Relay {
   /** Set if an end has stopped by itself. */
@@ -58,7 +59,7 @@ export class Relay {
    * @returns where the sender listens on loopback.
    */
   async connect(address: string, qemuPorts: LanePorts, signal: AbortSignal): Promise<LanePorts> {
-    const bounded = AbortSignal.any([signal, systemClock.deadline(adapterLimits.sshLoginMs)]);
+    const bounded = AbortSignal.any([signal, systemClock.deadline(connectMs)]);
     const settings = { secret: randomBytes(32).toString("hex"), chunkBytes: relayChunkBytes(this.#wireBps) };
     const place = { address, port: qemuPorts.memory };
     const send = { ...place, connections: { memory: 1, disks: this.#options.disks?.targets.length } };
