@@ -1,4 +1,4 @@
-/** Compares what the firewalls of both hosts do with the packets that their Linux bridges forward for a NIC. */
+/** Compares how the firewalls of source and target filter the bridged packets of a NIC. */
 import { untaggedVlan, untilNextBoot } from "@trunkline/fabric";
 import { shellWord } from "@trunkline/model";
 import type { CheckResult, VmNic } from "@trunkline/model";

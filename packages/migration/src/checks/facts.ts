@@ -177,7 +177,7 @@ export interface MigrationNetworkFacts {
   /** True if `targetAddress` is from the target's qemu.conf. */
   readonly isConfigured?: boolean;
   readonly roundTripMs?: number;
-  /** Set if the round-trip times vary so much that load explains them better than distance. */
+  /** Set if the round-trip times vary widely, which indicates load and not distance. */
   readonly longestRoundTripMs?: number;
   /** How much one TCP connection may send without an acknowledgement, by the settings of both hosts. */
   readonly windowBytes?: number;

@@ -45,7 +45,7 @@ export function filtersFor(firewall: BridgeFirewall, packet: BridgedPacket): rea
 
 export const dropsAll = ({ exceptions, otherwise }: Filter): boolean => otherwise === "drop" && exceptions.length === 0;
 
-/** True if the filter drops all packets except those that a rule singles out. */
+/** True if the filter drops packets by default, even if rules accept some. */
 export const dropsUsually = ({ exceptions, otherwise }: Filter): boolean =>
   (exceptions.find(({ isUsual }) => isUsual)?.verdict ?? otherwise) === "drop";
 

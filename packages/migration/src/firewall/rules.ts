@@ -42,7 +42,7 @@ export type FirewallAction =
 export interface FirewallMatch {
   /** Absent if the match depends on something else, such as an address or a port number. */
   readonly field?: keyof PacketKind | undefined;
-  /** One of them must match. A final `*` matches any rest. */
+  /** At least one value must match. A final `*` is a wildcard. */
   readonly values: readonly string[];
   readonly isNegated: boolean;
   /** Equal matches have equal texts on all hosts. */
