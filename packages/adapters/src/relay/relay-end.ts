@@ -56,12 +56,14 @@ export const canRelay = async (shell: HostShell, signal: AbortSignal): Promise<K
 export class RelayEnd {
   /** Resolves with the reason when the script has ended or its connection is lost. */
   readonly ended: Promise<TrunklineError>;
+  readonly #host: string;
   readonly #child: ChildProcess;
   readonly #waiting: ((answer: RelayAnswer) => void)[] = [];
   readonly #running = new AbortController();
 
   /** @param label words that identify the process in the host's process list. */
   constructor({ name, prefix }: RelayHost, label: readonly string[]) {
+    this.#host = name;
     // Without its own process group, Ctrl-C would break the migration instead of cancelling it.
     const child = (this.#child = spawnWith(prefix, [...command, ...label], { stdio: "pipe", detached: true }));
     let stderr = "";
@@ -89,7 +91,10 @@ export class RelayEnd {
     const answer = new Promise<RelayAnswer>((resolve) => {
       this.#send(request, resolve);
     });
-    return await unlessAborted(answer, bounded);
+    return await unlessAborted(answer, bounded).catch((error: unknown) => {
+      if (!(error instanceof Error) || error.name !== "TimeoutError") throw error;
+      throw new TrunklineError("host.failed", `the relay on ${this.#host} does not answer`);
+    });
   }
 
   /** Never rejects. */

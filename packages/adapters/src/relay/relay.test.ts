@@ -101,6 +101,13 @@ describe.skipIf(!hasPython)(`a relay (python3 is ${hasPython ? "" : "not "}insta
       .toContain(`the relay on ${host} ended`);
   });
 
+  test("gives up on an end that hangs before its watchdog runs", async () => {
+    const hanging = { name: "h2", prefix: ["sh", "-c", "cat >/dev/null"] };
+    const relay = new Relay(source, hanging, { vmName: randomUUID() });
+    onTestFinished(async () => await relay.close());
+    await expect(relay.connect(address, { memory: await listen(echo) }, signal)).rejects.toThrow("h2");
+  });
+
   test("refuses a sender with another secret", async () => {
     await expect(endsWith("wrong", (data) => data)).rejects.toThrow("closed the connection");
   });
