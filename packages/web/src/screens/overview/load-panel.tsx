@@ -31,7 +31,7 @@ export function LoadPanel({ hosts, pressures }: LoadPanelProps) {
     },
     { title: "Memory used", cell: (host) => <LoadBar name={`Memory of ${host.name}`} ratio={memoryUsedRatio(host)} /> },
     {
-      title: "Uplink",
+      title: "Uplink (average)",
       cell: ({ name }) => <LoadBar name={`Uplink of ${name}`} ratio={uplinks.get(name) ?? null} />,
     },
   ];
