@@ -60,6 +60,7 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
       system: refuse,
       updates: refuse,
       add: refuse,
+      setMigrationAddress: refuse,
       remove: refuse,
       previewEvacuation: refuse,
       enterMaintenance: refuse,

@@ -150,7 +150,7 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
     },
     attach: async (host) => {
       const known = inventory.hosts.find(({ name }) => name === host.name);
-      if (known !== undefined && differsOnlyInPower(known, host)) {
+      if (known !== undefined && hasSameConnections(known, host)) {
         inventory = { ...inventory, hosts: inventory.hosts.map((each) => (each === known ? host : each)) };
         await closeControls(host.name);
         return;
@@ -217,8 +217,8 @@ export function realWorld(declared: Inventory, stateFolder?: string): World {
   };
 }
 
-const differsOnlyInPower = (one: InventoryHost, other: InventoryHost): boolean =>
-  isDeepStrictEqual({ ...one, power: [] }, { ...other, power: [] });
+const hasSameConnections = (one: InventoryHost, other: InventoryHost): boolean =>
+  isDeepStrictEqual({ ...one, power: [], migration: {} }, { ...other, power: [], migration: {} });
 
 function unknownHost(name: HostName, inventory: Inventory): TrunklineError {
   const names = inventory.hosts.map((host) => host.name);

@@ -10,6 +10,7 @@ const titles: Readonly<Record<ActionId, string>> = {
   "stories.play": "Play story",
   "service.set": "Change setting",
   "hosts.add": "Add host",
+  "hosts.migration-address": "Set migration address",
   "hosts.remove": "Remove host",
   "ssh.trust-host": "Trust host key",
   "ssh.create-key": "Create ssh key",

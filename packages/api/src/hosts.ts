@@ -55,3 +55,5 @@ export const newHostSchema = z.strictObject({
     .optional()
     .describe("Maximum number of parallel migrations to and from the host."),
 });
+
+export const migrationAddressBody = z.strictObject({ address: text.describe("An IP address that the host has.") });

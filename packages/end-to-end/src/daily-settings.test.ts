@@ -82,6 +82,12 @@ it("a restart plan sums up the warnings about network paths", async () => {
   expect(verbose).not.toContain("in the same batch");
 });
 
+it("the checklist does not call standby ready before a host has woken", async () => {
+  await output("setting set power.automation automatic");
+  expect(await output("automation checklist")).toMatch(/^Automatic standby: Attention.*wake-up test/m);
+  await output("setting reset power.automation");
+});
+
 it("a command of the checklist completes its step", async () => {
   const command = /^Automatic balancing: Attention.*\n +trunkline (.*)/m.exec(
     await output("automation checklist"),

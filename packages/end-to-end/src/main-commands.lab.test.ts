@@ -61,6 +61,16 @@ describe.runIf(process.getuid?.() === 0)("an administrator of libvirt hosts", ()
     await expectIntact("app1");
   });
 
+  test("names a migration address, but only one that the host has", async () => {
+    const set = async (address: string) => await trunkline("host", "set", "kvm3", "--migration-address", address);
+    const dryRun = async () => JSON.stringify(await trunkline("migrate", "app2", "--to", "kvm3", "--dry-run"));
+    await expect(set("10.0.20.12")).rejects.toThrow("kvm3 does not have the address");
+    await set("192.168.10.13");
+    expect(await dryRun()).toContain("192.168.10.13");
+    await set("10.0.20.13/24");
+    expect(await dryRun()).not.toContain("192.168.10.13");
+  });
+
   test("evacuates a host", async () => {
     expect(await trunkline("host", "maintenance", "enter", "kvm1")).toMatchObject({
       evacuation: { state: "done", vms: [{ name: "app2", state: "moved" }] },

@@ -65,7 +65,7 @@ export interface World extends HostPorts, ManagedView {
   reach?(host: HostName, signal: AbortSignal): Promise<void>;
   /** Reads the identity of a host, which need not be attached. @throws host.unreachable, host.failed. */
   identify(host: InventoryHost, signal: AbortSignal): Promise<HostIdentity>;
-  /** Adds or replaces a host. Its connections stay open if only its power controls change. */
+  /** Adds or replaces a host. Its connections stay open if only its power controls or migration settings change. */
   attach(host: InventoryHost): Promise<void>;
   detach(host: HostName): Promise<void>;
   /**

@@ -12,6 +12,7 @@ import type { AuditedRequest } from "./audit-trail.ts";
 const withoutOwnEvent: ReadonlySet<string> = new Set<OperationId>([
   "vms.power",
   "vms.autostart",
+  "hosts.migration-address",
   "fabric.change",
   "service.set",
   "power.set",

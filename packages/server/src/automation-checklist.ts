@@ -73,12 +73,21 @@ export async function automationChecklist(
   const untested = standbys.filter(({ lastExit }) => lastExit?.outcome !== "succeeded").map(({ host }) => host);
   const channels = plane.alarms.channels();
   const automation = plane.automation.current();
+  const network = checked("network", "/fabric", "fabric", "check");
+  const standby = level("Automatic standby", "power.automation", "/power");
+  const wakeUps = step("Wake-up tests", ofAll(untested), "/power", "host", "test-wake", untested[0] ?? "HOST");
   return [
     first,
     ...(automation.paused
       ? [step("Pause", badVerdict(`paused by ${automation.by}`), "/", "automation", "resume")]
       : []),
-    checked("network", "/fabric", "fabric", "check"),
+    network.state === "good" || network.state === "bad"
+      ? network
+      : {
+          ...network,
+          summary: `${network.summary}. Automation also works without this step`,
+          command: "trunkline help check-network",
+        },
     step(
       "Notifications",
       doneIf(channels.length > 0, channels.join(", ") || "nobody is told of alarms"),
@@ -104,7 +113,9 @@ export async function automationChecklist(
     checked("failover-protection", "/high-availability", "failover", "status"),
     checked("failover-capacity", "/high-availability", "failover", "explain"),
     // Once a host sleeps, the cluster may need all others, so that they can no longer be tested.
-    step("Wake-up tests", ofAll(untested), "/power", "host", "test-wake", untested[0] ?? "HOST"),
-    level("Automatic standby", "power.automation", "/power"),
+    wakeUps,
+    standby.state === "good" && untested.length === hosts.length
+      ? { ...wakeUps, title: standby.title, summary: `${standby.summary}, but no host has passed its wake-up test` }
+      : standby,
   ];
 }

@@ -12,7 +12,7 @@ import {
   vmTrafficSchema,
 } from "@trunkline/model/records";
 import { pauseBody } from "../automation.ts";
-import { hostListSchema, newHostSchema, quarantineBody } from "../hosts.ts";
+import { hostListSchema, migrationAddressBody, newHostSchema, quarantineBody } from "../hosts.ts";
 import { hostLoadsSchema, loadsQuery, vmLoadsSchema } from "../loads.ts";
 import { maintenanceAnswer, maintenanceBody, maintenanceSchema } from "../maintenance.ts";
 import { hostRef, plainText, vmRef } from "../names.ts";
@@ -85,6 +85,17 @@ export const clusterOperations = operationsOf({
     body: newHostSchema,
     answers: { 201: hostSchema },
     errors: ["host.invalid", "host.exists", "host.unreachable", "host.failed"],
+  },
+  "hosts.migration-address": {
+    method: "PUT",
+    path: "/api/v1/hosts/:name/migration-address",
+    role: "operator",
+    acts: "once-by-key",
+    summary: "Sets the address of an added host in the migration network.",
+    params: hostParams,
+    body: migrationAddressBody,
+    answers: { 204: z.null() },
+    errors: ["host.unknown", "host.declared", "host.invalid", "host.failed"],
   },
   "hosts.remove": {
     method: "DELETE",

@@ -78,6 +78,9 @@ async function add(destinations: readonly string[], options: AddOptions): Promis
     if (taken.length > 0 && options.ownHosts === true)
       note("Commands now use your own hosts. To use a lab on this machine, add --lab NAME");
   }
+  const settings = [options.peerUri, options.memory, options.cpuThreads, options.migrationAddress];
+  if (taken.some(({ kind }) => kind === "known") && settings.some((value) => value !== undefined))
+    note("The options do not change a host that was already added. See: trunkline host set --help");
   if (failed.length > 0) process.exitCode = exitCode.failed;
 }
 

@@ -4,7 +4,7 @@ import type { Automation } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
-import { printJson, printText } from "../output/print.ts";
+import { note, printJson, printText } from "../output/print.ts";
 import { localTime } from "../output/units.ts";
 import { titledVerdict } from "../output/verdict-text.ts";
 
@@ -41,6 +41,8 @@ export function addAutomationCommands(program: Command): void {
         ),
         options,
       );
+      if (options.json !== true)
+        note("Show the levels of balancing, failover and standby with: trunkline automation checklist");
     });
   automation
     .command("pause")

@@ -38,6 +38,10 @@ import { localTime } from "../output/units.ts";
 import { noCpuUseText, vmListText, containerTable } from "../output/vm-text.ts";
 import { objectAlarms, withAlarms } from "../access/object-alarms.ts";
 
+interface SetOptions extends GlobalOptions {
+  readonly migrationAddress: string;
+}
+
 interface MaintenanceOptions extends GlobalOptions {
   readonly dryRun?: boolean;
   readonly wait?: boolean;
@@ -63,9 +67,17 @@ export function addHostCommands(program: Command): void {
     });
   addAddCommand(host);
   host
+    .command("set")
+    .argument("<host>", "name of the host")
+    .requiredOption("--migration-address <ip>", "address of the host in the migration network")
+    .description("change an added host")
+    .action(async (name: string, _: unknown, command: Command) => {
+      await set(name, command.optsWithGlobals<SetOptions>());
+    });
+  host
     .command("remove")
     .argument("<host>", "name of the host")
-    .description("remove an added host from Trunkline; its VMs keep running")
+    .description("remove an added host with its power controls; its VMs keep running")
     .action(async (name: string, _: unknown, command: Command) => {
       await remove(name, command.optsWithGlobals<GlobalOptions>());
     });
@@ -223,12 +235,22 @@ async function profileOf(client: Client, name: HostName): Promise<HostProfile | 
   }
 }
 
+async function set(name: string, options: SetOptions): Promise<void> {
+  const { migrationAddress } = options;
+  const request = { params: { name: hostName(name) }, body: { address: migrationAddress } };
+  await withClient(options, { acts: true }, async ({ client }) => {
+    await client.call("hosts.migration-address", request, { signal: requestTimeout("long") });
+  });
+  if (options.json === true) printJson({ host: name, migrationAddress });
+  else printText(`the migration address of ${name} is ${migrationAddress}`);
+}
+
 async function remove(name: string, options: GlobalOptions): Promise<void> {
   await withClient(options, { acts: true }, async ({ client }) => {
     await client.call("hosts.remove", { params: { name: hostName(name) } }, { signal: requestTimeout() });
   });
   if (options.json === true) printJson({ host: name, removed: true });
-  else printText(`host ${name} was removed; its VMs keep running`);
+  else printText(`host ${name} was removed; its VMs keep running, and Trunkline has forgotten its power controls`);
 }
 
 async function enter(name: string, options: MaintenanceOptions): Promise<void> {

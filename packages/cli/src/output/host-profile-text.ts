@@ -26,13 +26,13 @@ export function hostProfileLines(profile: HostProfile, verbose = false): readonl
     ...lines("Cables", profile.neighbours, (found) =>
       found.map(({ port, device, devicePort }) => `${port} is connected to port ${devicePort} of ${device}`),
     ),
-    ...lines("Shared storage", profile.sharedStorage, (found) =>
+    ...lines("Network mounts", profile.sharedStorage, (found) =>
       found.map(({ folder, source, type }) => `${folder} is ${source} (${type})`),
     ),
     ...lines("Guest support", profile.guests, ({ firmware, tpm, consoles }) => [
       `firmware ${listOf(["bios", ...firmware])}; TPM ${listOf(tpm)}; consoles ${listOf(consoles)}`,
     ]),
-    ...lines("Power control", profile.power, ({ kind, address }) => [`${kind} at ${address}`]),
+    ...lines("Local IPMI", profile.power, ({ kind, address }) => [`${kind} at ${address}`]),
     ...factLines([...unknowns].map(([why, titles]) => ["Unknown", `${titles.join(", ")}: ${why}`])),
   ];
 }

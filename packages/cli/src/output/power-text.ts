@@ -57,7 +57,7 @@ export function powerText({ plan, energy }: PowerOverview, verbose = false): str
     ...factLines([
       ["Hosts on", change(({ awakeHosts }) => String(awakeHosts))],
       ["Power", change(({ watts }) => `${decimal(watts, 0)} W`) + (assumptions.length === 0 ? "" : " (estimated)")],
-      ["CPU used", change(({ cpuRatio }) => percent(cpuRatio))],
+      ["CPU demand", change(({ cpuRatio }) => percent(cpuRatio))],
       ["Memory", change(({ memoryRatio }) => percent(memoryRatio))],
       ["Automation", automation],
       ["Energy", `${kwh(energy.usedWh)} used and ${kwh(energy.savedWh)} saved since ${localTime(energy.since)}`],

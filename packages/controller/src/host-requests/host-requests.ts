@@ -73,6 +73,10 @@ export class HostRequests implements HostPlane {
     return await this.#options.hosts.add(host, actor, this.#options.stopSignal);
   }
 
+  async setMigrationAddress(host: HostName, address: string, signal: AbortSignal): Promise<void> {
+    await this.#options.hosts.setMigrationAddress(host, address, signal);
+  }
+
   async remove(host: HostName, actor: string): Promise<void> {
     const { hosts, power, quarantine, updates, autostarts, stopSignal } = this.#options;
     power.controller.refuseExit(host);

@@ -28,8 +28,6 @@ export interface PowerControlOptions {
 
 export class PowerControlRequests implements PowerControlPlane {
   readonly #options: PowerControlOptions;
-  /** Changes run one at a time, so that two hosts cannot get the same management controller. */
-  #lastChange: Promise<unknown> = Promise.resolve();
 
   constructor(options: PowerControlOptions) {
     this.#options = options;
@@ -62,9 +60,11 @@ export class PowerControlRequests implements PowerControlPlane {
         hint:
           credentials === undefined
             ? failed.fix
-            : "Nothing was saved. Check the address, the login and the rights of the user on the management controller.",
+            : failed.rule === "power-identity"
+              ? `Nothing was saved. Print the right address on ${host} with: ipmitool lan print`
+              : "Nothing was saved. Check the address, the login and the rights of the user on the management controller.",
       });
-    await this.#inTurn(async () => {
+    await this.#options.hosts.inTurn(async () => {
       const changed = this.#with(host, access);
       if (credentials !== undefined) power.setAccount(accountOf(host, access.method), credentials);
       await this.#save(changed);
@@ -79,7 +79,7 @@ export class PowerControlRequests implements PowerControlPlane {
   }
 
   async remove(host: HostName, method: PowerMethod): Promise<void> {
-    await this.#inTurn(async () => {
+    await this.#options.hosts.inTurn(async () => {
       const { power = [], ...rest } = this.#changeable(host);
       const others = power.filter((access) => access.method !== method);
       if (others.length === power.length)
@@ -110,13 +110,11 @@ export class PowerControlRequests implements PowerControlPlane {
   }
 
   #changeable(host: HostName): InventoryHost {
-    const { world, standby } = this.#options;
-    world.hypervisor(host);
-    const known = world.inventory.hosts.find(({ name }) => name === host);
-    if (known === undefined || world.declared.has(host))
-      throw new TrunklineError("host.declared", `${host} is defined in the inventory file`, {
-        hint: "Set its power controls in that file (trunkline help power-control), and restart the controller.",
-      });
+    const { hosts, standby } = this.#options;
+    const known = hosts.added(
+      host,
+      "Set its power controls in that file (trunkline help power-control), and restart the controller.",
+    );
     standby.refuseExit(host);
     return known;
   }
@@ -136,12 +134,6 @@ export class PowerControlRequests implements PowerControlPlane {
     if (standby !== undefined) await intents.standbys.put({ ...standby, lastExit: null });
     await store.intents.putHost(host);
     await world.attach(host);
-  }
-
-  async #inTurn(change: () => Promise<void>): Promise<void> {
-    const turn = this.#lastChange.then(change);
-    this.#lastChange = turn.catch(() => undefined);
-    await turn;
   }
 }
 

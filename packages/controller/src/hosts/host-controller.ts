@@ -6,7 +6,7 @@ import { readHostProfile } from "../discovery/host-profile.ts";
 import type { Collector } from "./collector.ts";
 import { knownHost } from "./first-survey.ts";
 import { isSameHost } from "./same-host.ts";
-import { sharedLimits } from "@trunkline/ports";
+import { noShell, sharedLimits } from "@trunkline/ports";
 import type { NewHost } from "../plane/control-plane.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 
@@ -20,7 +20,7 @@ export interface HostControllerOptions {
 
 export class HostController {
   readonly #options: HostControllerOptions;
-  /** Hosts are added one at a time, so that two requests for the same host cannot both succeed. */
+
   #lastCall: Promise<unknown> = Promise.resolve();
   readonly #identities = new Map<HostName, HostIdentity>();
   /** Pairs of hosts that have the same UUID but are different machines. */
@@ -36,13 +36,50 @@ export class HostController {
     this.#refuseKnown(given, provisional.uri);
     const identity = await this.#identify(provisional, signal);
     const name = given ?? hostName(identity.hostname.split(".")[0] ?? identity.hostname);
-    const turn = this.#lastCall.then(
-      async () => await this.#takeIn(parseHost({ ...rest, name }), identity, by, signal),
-    );
-    this.#lastCall = turn.catch(() => undefined);
-    await turn;
+    await this.inTurn(async () => await this.#takeIn(parseHost({ ...rest, name }), identity, by, signal));
     await this.#options.collector.refreshHosts([name], signal);
     return this.observationOf(name);
+  }
+
+  /** Hosts are added and changed one at a time, so that each change sees the result of the one before. */
+  async inTurn(change: () => Promise<void>): Promise<void> {
+    const turn = this.#lastCall.then(change);
+    this.#lastCall = turn.catch(() => undefined);
+    await turn;
+  }
+
+  /** @throws host.unknown; host.declared with this hint. */
+  added(name: HostName, hint: string): InventoryHost {
+    const { world } = this.#options;
+    world.hypervisor(name);
+    const known = world.inventory.hosts.find((host) => host.name === name);
+    if (known !== undefined && !world.declared.has(name)) return known;
+    throw new TrunklineError("host.declared", `${name} is defined in the inventory file`, { hint });
+  }
+
+  /** The host must have the address, because it may be fenced if other hosts get no answer there. */
+  async setMigrationAddress(name: HostName, address: string, signal: AbortSignal): Promise<void> {
+    const { world, store } = this.#options;
+    const changed = (): InventoryHost => {
+      const known = this.added(name, "Set migration.address in that file, and restart the controller.");
+      return parseHost({ ...known, migration: { ...known.migration, address } });
+    };
+    const wanted = changed().migration?.address ?? address;
+    const network = await world.network(name)?.configuration(signal);
+    if (network === undefined)
+      throw new TrunklineError("host.failed", `the addresses of ${name} are unknown: ${noShell}`);
+    const own = network.devices.flatMap((device) =>
+      device.name === "lo" ? [] : device.addresses.map((one) => one.address),
+    );
+    if (!own.includes(wanted))
+      throw new TrunklineError("host.invalid", `${name} does not have the address ${wanted}`, {
+        hint: `Use one of its addresses: ${own.join(", ")}`,
+      });
+    await this.inTurn(async () => {
+      const host = changed();
+      await store.intents.putHost(host);
+      await world.attach(host);
+    });
   }
 
   async refresh(signal: AbortSignal): Promise<Snapshot> {

@@ -94,7 +94,8 @@ it("other hosts ping a silent host at its addresses in all common networks if th
   expect((await look({ devices: networkForMemory, ping })).signs).toEqual(signs);
 });
 
-const nextStep = "Set migration.address in the inventory, or add the host with --migration-address";
+const nextStep =
+  "Name its address in the migration network with: trunkline host set HOST --migration-address IP, or as migration.address in an inventory file";
 
 it("a silent host has no witnesses if its VMs may still be connected through a network card without an address", async () => {
   expect(await look({ devices: cardForVms })).toEqual({

@@ -77,7 +77,7 @@ function judged(pings: readonly PingResult[], where: string): PeerPings {
 const blind = (why: string, signs: readonly string[] = []): PeerPings => ({
   signs,
   witnesses: 0,
-  whyBlind: `${why}. Set migration.address in the inventory, or add the host with --migration-address`,
+  whyBlind: `${why}. Name its address in the migration network with: trunkline host set HOST --migration-address IP, or as migration.address in an inventory file`,
 });
 
 async function pingShared(

@@ -332,6 +332,8 @@ export interface HostPlane {
    * Without a name, uses the hostname. @throws host.invalid, host.exists, host.unreachable, host.failed, store.failed.
    */
   add(host: NewHost, actor: string): Promise<HostObservation>;
+  /** @throws host.unknown, host.declared; host.invalid or host.failed unless the host reports this address. */
+  setMigrationAddress(host: HostName, address: string, signal: AbortSignal): Promise<void>;
   /** Removes an added host, whose VMs keep running. @throws host.unknown, host.declared, host.busy. */
   remove(host: HostName, actor: string): Promise<void>;
 

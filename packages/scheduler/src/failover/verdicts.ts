@@ -51,7 +51,7 @@ export function protectionVerdict(facts: ClusterFacts): Verdict {
   const [first] = unprotected;
   if (first !== undefined)
     return badVerdict(
-      `${namesOf(unprotected)} would not restart. Show why with: trunkline failover explain ${first.host}`,
+      `${namesOf(unprotected)} would not restart (${first.name}: ${first.why}). Show the plan with: trunkline failover explain ${first.host}`,
     );
   const unknown = hostsWithUnknownVms(snapshot);
   if (unknown.length > 0) return notChecked(`there is no current data of ${listText(unknown)}`);

@@ -82,7 +82,7 @@ export class Fleet {
     const lostThreads = this.#lostCapacity(this.#byThreads, without, (host) => this.#threadsOf(host));
     if (threadsLeft - lostThreads < threads)
       return reserve(
-        `${failing}, ${Math.round(threadsLeft - lostThreads)} threads are left for an expected demand of ${threads.toFixed(1)}`,
+        `${failing}, ${Math.round(threadsLeft - lostThreads)} threads are left for an expected demand of ${(Math.ceil(threads * 10) / 10).toFixed(1)}`,
       );
     if (threadsLeft < threads + riseThreads)
       return reserve(

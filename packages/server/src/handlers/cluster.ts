@@ -46,6 +46,10 @@ export function clusterHandlers({
       requireRightsFor(body, caller);
       return { status: 201, body: await plane.hosts.add(body, caller.actor) };
     },
+    "hosts.migration-address": async ({ params, body, signal }) => {
+      await plane.hosts.setMigrationAddress(params.name, body.address, signal);
+      return { status: 204, body: null };
+    },
     "hosts.remove": async ({ params, caller }) => {
       await plane.hosts.remove(params.name, caller.actor);
       return { status: 204, body: null };
