@@ -126,7 +126,7 @@ function detour(index: FabricIndex | undefined, { name, host }: VmObservation): 
       gateway.members.every(({ device }) => index.siteOf(device) !== undefined);
     return isKnown
       ? goodVerdict(`the gateway is in the VM's site, ${site}`)
-      : notChecked(`no path to a gateway of ${nic.segment} in a known site was found`);
+      : notChecked(`for the network ${nic.segment}, no path to a gateway in a known site was found`);
   });
   return (
     order.flatMap((state) => verdicts.filter((one) => one.state === state))[0] ??
