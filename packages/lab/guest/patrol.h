@@ -13,6 +13,7 @@ enum {
   PATROL_QUIET_SLICE_MS = 250,
   PATROL_ANSWER_MS = 60000,
   PATROL_POLL_MS = 5,
+  PATROL_FLUSH_PAGES = 256,
   MAX_BUFFER_MIB = 65536,
   MAX_RATE_MIBPS = 65536,
 };
@@ -107,6 +108,18 @@ static void patrol_one_page(struct buffer *buffer) {
   }
 }
 
+/*
+ * With the memory size of host/emulator.sh, a write that races with a migration's scan for dirty pages can hide all
+ * later writes to that page from QEMU, until the TLB is flushed. A guest with one process hardly ever flushes it. Linux
+ * flushes the whole TLB when more than 33 pages change (tlb_single_page_flush_ceiling).
+ */
+static void flush_tlb(void) {
+  static _Alignas(PAGE) volatile char pages[64 * PAGE];
+  if (pages[0] == 0) pages[0] = pages[sizeof pages - 1] = 1;
+  mprotect((void *)pages, sizeof pages, PROT_NONE);
+  mprotect((void *)pages, sizeof pages, PROT_READ);
+}
+
 static void *patrol(void *unused) {
   (void)unused;
   struct buffer buffer = {0};
@@ -136,7 +149,11 @@ static void *patrol(void *unused) {
       started = now_ms();
       done = due = 0;
     }
-    for (; done < due; done++, since_mark++) patrol_one_page(&buffer);
+    for (; done < due; done++, since_mark++) {
+      patrol_one_page(&buffer);
+      if (done % PATROL_FLUSH_PAGES == 0) flush_tlb();
+    }
+    flush_tlb();
     int64_t elapsed = now_ms() - mark;
     if (elapsed >= 1000) {
       atomic_store(&status.pages_per_second, since_mark * 1000 / (uint64_t)elapsed);

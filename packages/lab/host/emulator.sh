@@ -1,9 +1,10 @@
 #!/bin/sh
 # Starts QEMU with a RAM block that is 8 KiB smaller than requested.
 #
-# QEMU before 8.2.2 loses guest writes in live migrations with TCG: the fast path of the dirty bitmap synchronisation
+# QEMU before 9.0 loses guest writes in live migrations with TCG: the fast path of the dirty bitmap synchronisation
 # does not reset the TCG TLB. QEMU uses this path only if the RAM block is a multiple of 256 KiB. libvirt rounds
-# memory to whole MiB, so this script lowers the size in -m and in the memory backend.
+# memory to whole MiB, so this script lowers the size in -m and in the memory backend. The slow path has a rare
+# race instead: see flush_tlb in guest/patrol.h.
 previous=
 for argument do
   shift

@@ -38,7 +38,12 @@ const dataRules: ReadonlySet<string> = new Set([
 ]);
 
 /** Warnings that the migration can crash the VM. */
-const crashRules: ReadonlySet<string> = new Set(["parallel-failure", "post-copy-recovery", "tls-rekey"]);
+const crashRules: ReadonlySet<string> = new Set([
+  "parallel-failure",
+  "post-copy-recovery",
+  "tcg-dirty-race",
+  "tls-rekey",
+]);
 
 /** True if the VM might crash or lose its disks. Load balancing and standby never take this risk. */
 export const isRisk = ({ rule, severity }: CheckResult): boolean =>

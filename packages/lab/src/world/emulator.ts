@@ -53,16 +53,9 @@ export function chosenEmulator(plan: LabPlan, acceleration: "kvm" | "tcg" | unde
 
 /**
  * True for QEMU versions that can lose guest writes during a migration. They do not reset the TCG TLB when they
- * synchronise the dirty bitmap. Fixed in 8.2.2 and 9.0.
+ * synchronise the dirty bitmap. Fixed in 9.0.
  */
-export function losesGuestWrites(version: readonly [number, number, number]): boolean {
-  const fixed = [8, 2, 2];
-  for (const [index, part] of version.entries()) {
-    const bound = fixed[index] ?? 0;
-    if (part !== bound) return part < bound;
-  }
-  return false;
-}
+export const losesGuestWrites = ([major]: readonly [number, number, number]): boolean => major < 9;
 
 export function parseVersion(text: string): readonly [number, number, number] {
   const match = /version (\d+)\.(\d+)\.(\d+)/.exec(text);

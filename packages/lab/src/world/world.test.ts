@@ -11,7 +11,7 @@ describe("QEMU's version", () => {
   test.each([
     ["QEMU emulator version 7.2.22 (Debian 1:7.2+dfsg-7+deb12u18+b3)", true],
     ["QEMU emulator version 8.2.1 (qemu-8.2.1-1.fc40)", true],
-    ["QEMU emulator version 8.2.2 (Debian 1:8.2.2+ds-0ubuntu1)", false],
+    ["QEMU emulator version 8.2.2 (Debian 1:8.2.2+ds-0ubuntu1)", true],
     ["QEMU emulator version 9.0.0", false],
     ["QEMU emulator version 10.1.0", false],
     ["something else", true],

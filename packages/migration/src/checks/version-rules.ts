@@ -28,14 +28,16 @@ export interface AffectedReleases {
 
 const release = (major: number, minor = 0, patch = 0): Version => ({ major, minor, patch });
 const gib = 1024;
+/** Memory that one word of QEMU's dirty bitmap covers. */
+const bitmapWordBytes = 256 * 1024;
 
 export const firstWith = {
   /** VIR_MIGRATE_NON_SHARED_SYNCHRONOUS_WRITES: libvirt's include/libvirt/libvirt-domain.h. */
   synchronousWrites: release(8),
   /** libvirt recognises BeeGFS as shared storage: NEWS.rst, 9.6.0. */
   sharedBeeGfs: release(9, 6),
-  /** QEMU migrates guests under software emulation correctly for every memory size: see `tcg-dirty-bitmap`. */
-  safeEmulation: release(8, 2, 2),
+  /** QEMU migrates guests under software emulation correctly at the memory sizes of libvirt: see `tcg-dirty-bitmap`. */
+  safeEmulation: release(9),
   /**
    * GnuTLS renews its keys safely while two threads use a session: see `tls-rekey`. This is the first release after its
    * merge request 1990, which Red Hat's gnutls.spec lists as merged in August 2025.
@@ -221,12 +223,23 @@ export const versionRules: readonly VersionRule[] = [
     // For RAM blocks of whole 256 KiB, QEMU synchronises the dirty bitmap without resetting the translation cache.
     applies: ({ vm: { accelerator, ramBlockBytes } }) => {
       if (accelerator !== "qemu") return false;
-      return ramBlockBytes === undefined ? "unknown" : ramBlockBytes % (256 * 1024) === 0;
+      return ramBlockBytes === undefined ? "unknown" : ramBlockBytes % bitmapWordBytes === 0;
     },
     severity: "block",
     problem:
       "it loses writes of guests under software emulation whose RAM block is a multiple of 256 KiB, when it migrates them",
-    fix: () => "use KVM or QEMU 8.2.2 or later, or start the VM with a RAM block that is 8 KiB smaller",
-    source: "QEMU, include/exec/ram_addr.h, cpu_physical_memory_sync_dirty_bitmap",
+    fix: () => "use KVM, or restart the VM with QEMU 9.0 or later",
+    source: "QEMU, commit 03bfc2188f06: physmem: Fix migration dirty bitmap coherency with TCG memory access",
+  },
+  {
+    rule: "tcg-dirty-race",
+    releases: [],
+    // The guests of `trunkline lab` keep the risk small themselves, and verify their memory.
+    applies: ({ vm: { accelerator, ramBlockBytes = 0, emulator } }) =>
+      accelerator === "qemu" && ramBlockBytes % bitmapWordBytes !== 0 && !emulator.endsWith("/trunkline-emulator"),
+    severity: "warn",
+    problem: "QEMU can lose writes of guests under software emulation whose RAM block is not a multiple of 256 KiB",
+    fix: () => "use KVM, or restart the VM with QEMU 9.0 or later and a memory size in whole MiB",
+    source: "QEMU, accel/tcg/cputlb.c, notdirty_write; docs/contributors/lab.md, Lost writes under emulation",
   },
 ];

@@ -216,8 +216,14 @@ export const generalTables = {
     ],
     "tcg-dirty-bitmap": [
       block(
-        "emulated guest (without KVM) whose RAM block is a multiple of 256 KiB, from QEMU before 8.2.2, which loses writes of such a guest",
-        "KVM, QEMU 8.2.2 on the source, or a start with a RAM block that is 8 KiB smaller",
+        "emulated guest (without KVM) whose RAM block is a multiple of 256 KiB, from QEMU before 9.0, which loses writes of such a guest",
+        "KVM, or QEMU 9.0 on the source",
+      ),
+    ],
+    "tcg-dirty-race": [
+      warn(
+        "emulated guest whose RAM block has another size, which only a wrapper around QEMU causes. QEMU loses writes of such a guest less often. The size is read only before QEMU 9.0, and the lab's guests are exempt",
+        "KVM, or QEMU 9.0 without the wrapper",
       ),
     ],
   },

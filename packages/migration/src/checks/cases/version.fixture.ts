@@ -95,8 +95,16 @@ export const versionCases = (): readonly CheckCase[] => [
     { vm: emulated(262_144), sourceHost: unknown("connection refused") },
     "unknown",
   ],
-  ["tcg-dirty-bitmap", "emulated by QEMU 8.2.1", { vm: emulated(262_144), ...from("9.0.0", "8.2.1") }, "block"],
-  ["tcg-dirty-bitmap", "emulated by QEMU 8.2.2", { vm: emulated(262_144), ...from("9.0.0", "8.2.2") }, "silent"],
+  ["tcg-dirty-bitmap", "emulated by QEMU 8.2.2", { vm: emulated(262_144), ...from("9.0.0", "8.2.2") }, "block"],
+  ["tcg-dirty-bitmap", "emulated by QEMU 9.0.0", { vm: emulated(262_144), ...from("9.0.0", "9.0.0") }, "silent"],
+  ["tcg-dirty-race", "a multiple of 256 KiB", { vm: emulated(262_144) }, "silent"],
+  ["tcg-dirty-race", "8 KiB less", { vm: emulated(262_144 - 8192) }, "warn"],
+  [
+    "tcg-dirty-race",
+    "a lab guest",
+    { vm: { ...emulated(262_144 - 8192), emulator: "/etc/libvirt/hooks/trunkline-emulator" } },
+    "silent",
+  ],
 ];
 
 const emulated = (ramBlockBytes: number | undefined): VmDescription => vm({ accelerator: "qemu", ramBlockBytes });
