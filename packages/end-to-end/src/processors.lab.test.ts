@@ -1,6 +1,6 @@
 /** Compares dry runs with virsh for KVM guests. They stay paused, because guests do not boot under every nested KVM. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { realWorld } from "@trunkline/adapters";
@@ -13,8 +13,9 @@ import { RunningCommand } from "./testing/command.fixture.ts";
 import { linesOf } from "./testing/complete-hosts.fixture.ts";
 import { labBuildMs, linuxHosts, releaseLab } from "./testing/release-lab.fixture.ts";
 
-const hasKvm = existsSync("/dev/kvm");
-if (!hasKvm) process.stdout.write("The tests of processors are skipped, because this machine has no /dev/kvm.\n");
+/** The device file may exist although the kernel has no KVM. */
+const hasKvm = spawnSync("sh", ["-c", ": </dev/kvm"]).status === 0;
+if (!hasKvm) process.stdout.write("The tests of processors are skipped, because /dev/kvm cannot be opened.\n");
 
 const cores = "<topology sockets='1' cores='2' threads='1'/>";
 const named = "<model>qemu64</model><feature policy='disable' name='svm'/>";
