@@ -62,7 +62,11 @@ class Line {
       void this.call(target, "", []).catch(() => undefined);
     };
     // Methods that return no promise cannot run in the other process.
-    const known = { encryption: () => ({ isEncrypted: false }), transportProblem: () => undefined };
+    const known = {
+      encryption: () => ({ isEncrypted: false }),
+      transportProblem: () => undefined,
+      relayedBytes: () => undefined,
+    };
     return distant<Transfer>(this, target, Object.assign(end, known));
   }
 
