@@ -1,6 +1,6 @@
 /** Compares dry runs with virsh for KVM guests. They stay paused, because guests do not boot under every nested KVM. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { realWorld } from "@trunkline/adapters";
@@ -13,9 +13,8 @@ import { RunningCommand } from "./testing/command.fixture.ts";
 import { linesOf } from "./testing/complete-hosts.fixture.ts";
 import { labBuildMs, linuxHosts, releaseLab } from "./testing/release-lab.fixture.ts";
 
-/** The device file may exist although the kernel has no KVM. */
-const hasKvm = spawnSync("sh", ["-c", ": </dev/kvm"]).status === 0;
-if (!hasKvm) process.stdout.write("The tests of processors are skipped, because /dev/kvm cannot be opened.\n");
+const hasKvm = existsSync("/dev/kvm");
+if (!hasKvm) process.stdout.write("The tests of processors are skipped, because this machine has no /dev/kvm.\n");
 
 const cores = "<topology sockets='1' cores='2' threads='1'/>";
 const named = "<model>qemu64</model><feature policy='disable' name='svm'/>";
@@ -29,7 +28,7 @@ const cpus = [
   `<cpu>${named}${cores}</cpu>`,
 ];
 
-describe.runIf(process.getuid?.() === 0 && hasKvm).for(["bookworm", "trixie"])("KVM guests on %s", (release) => {
+describe.runIf(process.getuid?.() === 0 && hasKvm).each(["bookworm", "trixie"])("KVM guests on %s", (release) => {
   const name = `cpus${process.pid}`;
   const folder = mkdtempSync(join(tmpdir(), "tl-cpus-"));
   let state = "";
