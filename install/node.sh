@@ -45,7 +45,7 @@ install_node_modules() {
 
 # Builds the program if it is outdated, so that commands start faster. Without a build, commands run from source.
 build_program() {
-  if ! (cd "$root" && release/prepare </dev/null >/dev/null 2>&1); then
+  if ! (cd "$root" && npm run --silent prepare </dev/null >/dev/null 2>&1); then
     say "The build failed, so commands run from source, which is slower. To see the error, run: npm run build"
   fi
 }
