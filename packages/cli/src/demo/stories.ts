@@ -12,7 +12,7 @@ export interface Story extends Pick<StoryStatus, "name" | "title" | "page"> {
   play(stage: Stage, say: Say): Promise<void>;
 }
 
-const lookMs = 20_000;
+const pauseMs = 20_000;
 
 export const stories: readonly Story[] = [
   {
@@ -72,8 +72,8 @@ async function missingVlan(stage: Stage, say: Say): Promise<void> {
   );
   say("build-01 is in VLAN 40. An administrator migrates it to the host barbara.");
   say(outcomeText(await stage.migrate("build-01", "barbara")));
-  say(`The administrator looks at the VLANs of the switch for ${durationText(lookMs)}.`);
-  await stage.clock.sleep(lookMs, signal);
+  say(`The administrator looks at the VLANs of the switch for ${durationText(pauseMs)}.`);
+  await stage.clock.sleep(pauseMs, signal);
   say("The administrator adds VLAN 40 to the port, and tries again.");
   await allow([10, 20, 30, 40]);
   say(outcomeText(await stage.migrate("build-01", "barbara")));

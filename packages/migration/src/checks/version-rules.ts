@@ -240,6 +240,6 @@ export const versionRules: readonly VersionRule[] = [
     severity: "warn",
     problem: "QEMU can lose writes of guests under software emulation whose RAM block is not a multiple of 256 KiB",
     fix: () => "use KVM, or restart the VM with QEMU 9.0 or later and a memory size in whole MiB",
-    source: "QEMU, accel/tcg/cputlb.c, notdirty_write; docs/contributors/lab.md, Lost writes under emulation",
+    source: "QEMU, accel/tcg/cputlb.c, notdirty_write; trunkline help lab, Lost writes under emulation",
   },
 ];
