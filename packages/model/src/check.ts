@@ -51,7 +51,7 @@ export const isRisk = ({ rule, severity }: CheckResult): boolean =>
     ? rule === "cpu-compatible" || dataRules.has(rule)
     : severity === "warn" && crashRules.has(rule);
 
-/** Returns the checks because of which a target is not proven: risks, and doubts about the VM's network. */
+/** Returns the checks that report a risk, and the network checks that warn or are unknown. */
 export const doubtsOf = (checks: readonly CheckResult[]): readonly CheckResult[] =>
   checks.filter(
     (check) =>

@@ -91,7 +91,7 @@ export interface World extends HostPorts, ManagedView {
   copyImage?(source: HostName, target: HostName, path: string, signal: AbortSignal): Promise<void>;
   openHandover(source: HostName, target: HostName, vm: VmDescription, move: MoveId): FrameHandover | string;
   /**
-   * Removes what the handover of a dead process left behind. Never rejects, because an unreachable switch must not
+   * Removes the forwarding rules of a crashed controller. Never rejects, because an unreachable switch must not
    * prevent the recovery of a migration.
    */
   clearHandover(source: HostName, target: HostName, move: MoveId): Promise<void>;

@@ -126,7 +126,7 @@ export class PowerControlRequests implements PowerControlPlane {
     throw new TrunklineError("host.unreachable", `${host} is unreachable, so its power control cannot be tested`);
   }
 
-  /** First drops what was proven about the former controls: their reports, and the last wake-up. */
+  /** Also clears the test results of the previous power controls, including the wake-up test. */
   async #save(host: InventoryHost): Promise<void> {
     const { world, store, intents } = this.#options;
     await intents.powerTrusts.remove(host.name);

@@ -102,7 +102,7 @@ async function ping(world: World, from: HostName, route: PingRoute, signal: Abor
     const isAlive = (await world.packets(from)?.isAlive(route, signal)) ?? unknown(noShell);
     return { from, address: route.to, isSeen: isAlive.known ? isAlive.value : isAlive.why };
   } catch (error) {
-    // The witness may have been removed from the inventory meanwhile.
+    // The host that sends the ping may have been removed from the inventory meanwhile.
     return { from, address: route.to, isSeen: messageOf(error) };
   }
 }
