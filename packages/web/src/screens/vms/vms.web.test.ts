@@ -95,7 +95,12 @@ test("a new list shows the rows that fit into the window first, and then all", a
   await page.getByLabel("Filter by name").fill("");
   await rows.nth(23).waitFor();
   // Ten rows fit into the window, and five below the filters. The page measures the filters after its first list.
-  expect(await page.evaluate("counts")).toEqual([expect.toBeOneOf([5, 10]), 24]);
+  // React may apply that result before, between or after the two steps of this list.
+  expect(await page.evaluate("counts")).toBeOneOf([
+    [5, 24],
+    [10, 5, 24],
+    [10, 24],
+  ]);
 });
 
 test("a VM is found by its IP address, MAC address and UUID, and the list shows its address and uptime", async () => {
