@@ -75,7 +75,9 @@ function verdictOn(
     return {
       severity: "block",
       message: `${target} cannot open ${what}: ${proof.why}`,
-      fix: diskFix(facts, backing.kind, what),
+      fix: isResolvedByHost(backing)
+        ? diskFix(facts, backing.kind, what)
+        : `check that the storage of ${what} is attached to ${target}, answers, and may be read there: ${commandLine(["qemu-img", "info", "-U", what])}`,
     };
   // Equal addresses mean the same disk. Only the test on the target shows whether the target can reach it.
   if (found.kind === "same" && backing.kind === "network" && backing.hosts.length > 0 && proof?.opens.known === false)
