@@ -111,6 +111,12 @@ describe.runIf(process.getuid?.() === 0)("hosts of three releases", () => {
     await virsh(lab, "kvm3", "create", file);
     expect(await rulesAgainst("newer")).toContain("machine-type");
   });
+
+  test("warn of lost writes if a wrapper changes the memory size of an emulated VM, also with the newest QEMU", async () => {
+    const isEmulated = (await virsh(lab, "kvm3", "dumpxml", "app1")).includes("<domain type='qemu'");
+    const found = (await checksOf("app1", "kvm2")).filter(({ rule }) => rule === "tcg-dirty-race");
+    expect(found.map(({ severity }) => severity)).toEqual(isEmulated ? ["warn"] : []);
+  });
 });
 
 /** Maximum number of these migrations that ran at the same time. */

@@ -95,7 +95,7 @@ export interface VmDescription {
   readonly hasAgent?: true;
   /** Memory that the guest uses on the host; undefined: not reported. */
   readonly memoryInUseBytes: number | undefined;
-  /** Size of the guest's RAM block in QEMU. Read only if a check needs it. */
+  /** Size of the guest's RAM block in QEMU. Read only for guests under software emulation. */
   readonly ramBlockBytes: number | undefined;
 }
 

@@ -13,9 +13,8 @@ import {
   statsGroups,
 } from "@trunkline/libvirt";
 import type { Connection, Dom, ProcedureArgs, ProcedureName, ProcedureResult } from "@trunkline/libvirt";
-import { firstWith } from "@trunkline/migration";
 import type { CpuComparison, HostProcessor, RunningEmulator } from "@trunkline/migration";
-import { TrunklineError, isOlder, messageOf, vmSummaryOf } from "@trunkline/model";
+import { TrunklineError, messageOf, vmSummaryOf } from "@trunkline/model";
 import type {
   ConsoleKind,
   CpuControl,
@@ -114,7 +113,6 @@ import { runningEmulatorOf } from "./running-emulator.ts";
 import { startVm } from "./start-timeout.ts";
 import { autostartedVms, storedDefinitionOf } from "./stored-definition.ts";
 import { Surveyor } from "./survey.ts";
-import { versionOf } from "./version.ts";
 import { vmLayouts } from "./vm-figures.ts";
 import { askJob, askJobName } from "./vm-job.ts";
 import type { Relay } from "../relay/relay.ts";
@@ -634,8 +632,6 @@ export class LibvirtHypervisor implements Hypervisor, DiskJobs, StoragePools {
 
   /** Actual size of the base memory in QEMU (QMP query-memory-size-summary). libvirt's XML rounds it to MiB. */
   async #ramBlockBytes(dom: Dom, signal: AbortSignal): Promise<number | undefined> {
-    const { version } = await this.#ask("read its version", "connectGetVersion", undefined, signal);
-    if (!isOlder(versionOf(version), firstWith.safeEmulation)) return undefined;
     try {
       const ask = this.#asking("query the emulator", signal);
       const answer = await askMonitor<{ "base-memory"?: number }>(ask, dom, "query-memory-size-summary");

@@ -36,8 +36,6 @@ export const firstWith = {
   synchronousWrites: release(8),
   /** libvirt recognises BeeGFS as shared storage: NEWS.rst, 9.6.0. */
   sharedBeeGfs: release(9, 6),
-  /** QEMU migrates guests under software emulation correctly at the memory sizes of libvirt: see `tcg-dirty-bitmap`. */
-  safeEmulation: release(9),
   /**
    * GnuTLS renews its keys safely while two threads use a session: see `tls-rekey`. This is the first release after its
    * merge request 1990, which Red Hat's gnutls.spec lists as merged in August 2025.
@@ -219,7 +217,7 @@ export const versionRules: readonly VersionRule[] = [
   },
   {
     rule: "tcg-dirty-bitmap",
-    releases: [{ end: "source", program: "QEMU", fixedIn: firstWith.safeEmulation }],
+    releases: [{ end: "source", program: "QEMU", fixedIn: release(9) }],
     // For RAM blocks of whole 256 KiB, QEMU synchronises the dirty bitmap without resetting the translation cache.
     applies: ({ vm: { accelerator, ramBlockBytes } }) => {
       if (accelerator !== "qemu") return false;
@@ -235,8 +233,10 @@ export const versionRules: readonly VersionRule[] = [
     rule: "tcg-dirty-race",
     releases: [],
     // The guests of `trunkline lab` keep the risk small themselves, and verify their memory.
-    applies: ({ vm: { accelerator, ramBlockBytes = 0, emulator } }) =>
-      accelerator === "qemu" && ramBlockBytes % bitmapWordBytes !== 0 && !emulator.endsWith("/trunkline-emulator"),
+    applies: ({ vm: { accelerator, ramBlockBytes, emulator } }) => {
+      if (accelerator !== "qemu" || emulator.endsWith("/trunkline-emulator")) return false;
+      return ramBlockBytes === undefined ? "unknown" : ramBlockBytes % bitmapWordBytes !== 0;
+    },
     severity: "warn",
     problem: "QEMU can lose writes of guests under software emulation whose RAM block is not a multiple of 256 KiB",
     fix: () => "use KVM, or restart the VM with QEMU 9.0 or later and a memory size in whole MiB",

@@ -99,6 +99,7 @@ export const versionCases = (): readonly CheckCase[] => [
   ["tcg-dirty-bitmap", "emulated by QEMU 9.0.0", { vm: emulated(262_144), ...from("9.0.0", "9.0.0") }, "silent"],
   ["tcg-dirty-race", "a multiple of 256 KiB", { vm: emulated(262_144) }, "silent"],
   ["tcg-dirty-race", "8 KiB less", { vm: emulated(262_144 - 8192) }, "warn"],
+  ["tcg-dirty-race", "unknown size", { vm: emulated(undefined), ...from("11.3.0", "10.0.0") }, "unknown"],
   [
     "tcg-dirty-race",
     "a lab guest",
