@@ -22,6 +22,8 @@ export interface RouteCost {
   readonly forward: number;
   readonly reverse: number;
   readonly isBetweenSites: boolean;
+  /** What is known about the route. */
+  readonly basis: "links" | "sites" | "nothing";
 }
 
 export type FlowRoutes = (fromDevice: string, toDevice: string) => RouteCost;
@@ -81,7 +83,8 @@ export class TrafficRoutes {
     const isBetweenSites = here !== undefined && there !== undefined && here !== there;
     const ends = from === to ? 0 : this.#ofUplink(from) + this.#ofUplink(to);
     const scarcity = ends + (isBetweenSites ? linkWeights.betweenSites / assumedCapacityBps : 0);
-    return { forward: scarcity, reverse: scarcity, isBetweenSites };
+    const basis = here === undefined || there === undefined ? "nothing" : "sites";
+    return { forward: scarcity, reverse: scarcity, isBetweenSites, basis };
   }
 
   #ofUplink(device: string): number {
@@ -134,6 +137,7 @@ export class TrafficRoutes {
           forward: routes.reduce((sum, { forward }) => sum + forward, 0) / routes.length,
           reverse: routes.reduce((sum, { reverse }) => sum + reverse, 0) / routes.length,
           isBetweenSites: routes.every(({ isBetweenSites }) => isBetweenSites),
+          basis: routes.find(({ basis }) => basis !== "links")?.basis ?? "links",
         };
       });
   }
@@ -145,6 +149,7 @@ export class TrafficRoutes {
       forward: this.#scarcityOf(forward, coreWeight),
       reverse: this.#scarcityOf(reverse, coreWeight),
       isBetweenSites,
+      basis: "links",
     };
   }
 

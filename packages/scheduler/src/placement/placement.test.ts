@@ -170,6 +170,18 @@ describe("the network", () => {
     expect([idle.moves.length, idle.held.length, Math.round(idle.score.before)]).toEqual([0, 1, 87]);
   });
 
+  it.each([
+    ["an unknown site", {}, []],
+    ["the same site", { site: "far" }, []],
+    ["the site of the gateway", { site: "near" }, ["h4"]],
+  ])("promises a shorter path from a host without known links only if its site proves it: %s", (_, place, targets) => {
+    const added = { name: "h4", kind: "host", ports: [], ...place } as const;
+    const fabric = { ...withGateway, devices: [...sites.devices, added] };
+    const vms = [web("h3"), "vm2 h2 32000", "vm3 h1 32000"];
+    const { moves } = balanced(withFabric(snapshot(hosts(4), vms), fabric));
+    expect(moves.flatMap(({ name, target }) => (name === "vm1" && target === "h4" ? target : []))).toEqual(targets);
+  });
+
   it("keeps a host from standby, but not a VM from its restart, if only the far site has room", () => {
     const chosen = choices(clusterWith(web("h1"), withGateway, vm("vm2 h2 32000")), web("h1"));
     expect(disagreeing(chosen, "h3")).toEqual([["standby", undefined]]);

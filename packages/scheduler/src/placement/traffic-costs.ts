@@ -60,6 +60,7 @@ export class TrafficCosts {
   readonly #devices: Devices;
   readonly #streams: readonly Stream[];
   readonly #ofVms: Stream[][];
+  readonly #present: Places;
 
   /**
    * @param vms the members of each index: one VM, or a group that moves together.
@@ -77,6 +78,9 @@ export class TrafficCosts {
   private constructor(routes: TrafficRoutes, hosts: readonly HostName[], vms: readonly (readonly VmObservation[])[]) {
     this.#devices = new Devices(routes, hosts);
     this.#streams = streamsOf(routes, this.#devices, vms);
+    this.#present = Int32Array.from(vms, ([first]) =>
+      first === undefined ? none : this.#devices.numberOf(first.host),
+    );
     this.#ofVms = vms.map(() => []);
     for (const stream of this.#streams) {
       const { from, to } = stream;
@@ -168,13 +172,26 @@ export class TrafficCosts {
   #pointsOf(stream: Stream, places: Places, vm: number, host: number): number {
     const route = this.#routeOf(stream, places, vm, host);
     if (route === undefined) return 0;
-    const { best, forwardBps, reverseBps, isToGateway } = stream;
-    const share = forwardBps * (route.forward - best.forward) + reverseBps * (route.reverse - best.reverse);
-    const points =
-      Math.max(0, fullLinkPoints * share) +
-      (isToGateway && route.isBetweenSites && !best.isBetweenSites ? farGatewayPoints : 0);
-    // A detour through a distant router ends only when both VMs have moved, so it must be worth two migrations.
-    const most = saturation.points * (stream.from >= 0 && stream.to >= 0 && best.host >= 0 ? 2 : 1);
-    return Math.min(points, most + saturation.slope * (points - most));
+    const points = pointsOn(stream, route);
+    if (route.basis === "links") return points;
+    const present = this.#routeOf(stream, this.#present, none, none);
+    return present === undefined || mayBeShorter(route, present) ? points : Math.max(points, pointsOn(stream, present));
   }
+}
+
+/** An estimated route lacks links, so it would look shorter than a route that is known better. */
+function mayBeShorter({ basis, isBetweenSites }: RouteCost, present: RouteCost): boolean {
+  if (basis === present.basis || present.basis === "nothing") return true;
+  return basis === "sites" && present.isBetweenSites && !isBetweenSites;
+}
+
+function pointsOn(stream: Stream, route: RouteCost): number {
+  const { best, forwardBps, reverseBps, isToGateway } = stream;
+  const share = forwardBps * (route.forward - best.forward) + reverseBps * (route.reverse - best.reverse);
+  const points =
+    Math.max(0, fullLinkPoints * share) +
+    (isToGateway && route.isBetweenSites && !best.isBetweenSites ? farGatewayPoints : 0);
+  // A detour through a distant router ends only when both VMs have moved, so it must be worth two migrations.
+  const most = saturation.points * (stream.from >= 0 && stream.to >= 0 && best.host >= 0 ? 2 : 1);
+  return Math.min(points, most + saturation.slope * (points - most));
 }

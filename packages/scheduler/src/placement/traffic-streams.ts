@@ -75,10 +75,11 @@ class RouteTable {
   #searchBest(from: number, to: number): BestRoute {
     const options = [...this.#devices.hostsByZone.values()].map((hosts) => {
       const host = hosts.find((one) => one === from || one === to) ?? hosts[0] ?? 0;
-      const { forward, reverse, isBetweenSites } = this.between(from < 0 ? host : from, to < 0 ? host : to);
-      return { forward, reverse, isBetweenSites, host: from === to && forward === 0 ? none : host };
+      const route = this.between(from < 0 ? host : from, to < 0 ? host : to);
+      return { ...route, host: from === to && route.forward === 0 ? none : host };
     });
-    return options.reduce((least, cost) =>
+    const known = options.filter(({ basis }) => basis !== "nothing");
+    return (known.length > 0 ? known : options).reduce((least, cost) =>
       cost.forward + cost.reverse < least.forward + least.reverse ? cost : least,
     );
   }
@@ -149,7 +150,7 @@ export function streamsOf(
   };
   const toOwnSite: FlowRoutes = (host, home) => {
     const route = routes.assumed(host, home);
-    return route.isBetweenSites ? route : { forward: 0, reverse: 0, isBetweenSites: false };
+    return route.isBetweenSites ? route : { ...route, forward: 0, reverse: 0 };
   };
   const indexes = new Int32Array(endpoints.length).fill(none);
   for (const [vm, members] of vms.entries())
