@@ -96,8 +96,9 @@ describe.runIf(process.getuid?.() === 0)("hosts of three releases", () => {
       const stored = await virsh(lab, "kvm3", "dumpxml", "--inactive", "app1");
       expect(stored).toContain("<title>Shop</title>");
       expect(stored).toContain("<currentMemory unit='KiB'>204800</currentMemory>");
-      const reach = service.events.flatMap((event) => (event.kind === "host-reach" ? [event.reach.kind] : []));
-      expect(reach).not.toContain("unreachable");
+      expect(
+        service.events.filter((event) => event.kind === "host-reach" && event.reach.kind === "unreachable"),
+      ).toEqual([]);
     },
     movesMs,
   );

@@ -157,7 +157,10 @@ export class HostObserver {
     if (this.#asking.signal.aborted) this.#asking = new Question(this.#abortController.signal);
     const question = this.#asking;
     let cancelDeadline: () => void;
+    // The measured time would change the text of alarms with every poll.
+    let allowedMs = 0;
     const onDeadline = (): void => {
+      allowedMs += deadlines.afterMs;
       const isWithinTimeout = world.clock.nowMs() - beganMs < sharedLimits.identifyMs;
       if (isWithinTimeout && this.#asked?.isBusy?.() === true) cancelDeadline = deadlines.add(onDeadline);
       else question.giveUp();
@@ -175,8 +178,7 @@ export class HostObserver {
     } catch (error) {
       if (this.#abortController.signal.aborted) return;
       this.#failures += 1;
-      const lastedMs = Math.round(world.clock.nowMs() - beganMs);
-      const why = question.signal.aborted ? `no answer within ${lastedMs} ms` : messageOf(error);
+      const why = question.signal.aborted ? `no answer within ${allowedMs} ms` : messageOf(error);
       this.#settle(withSilence(this.#reading, { since, why, hint: hintOf(error) }));
     } finally {
       cancelDeadline();

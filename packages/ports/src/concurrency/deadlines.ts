@@ -19,6 +19,10 @@ export class Deadlines {
     this.#span = span;
   }
 
+  get afterMs(): number {
+    return this.#span.afterMs;
+  }
+
   add(onDeadline: () => void): () => void {
     const { bound } = this.#current();
     bound.add(onDeadline);
