@@ -77,7 +77,8 @@ const pages: Readonly<Record<Subject, string>> = {
   updates: "/updates",
 };
 
-const capitalized = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+/** The names of hosts and VMs stay as they are. */
+const capitalized = (text: string): string => text.replace(/^(?!h\d)./, (letter) => letter.toUpperCase());
 
 async function expectOnPage(page: Page, address: string, verdicts: readonly ClusterVerdict[]): Promise<void> {
   await visit(page, address);

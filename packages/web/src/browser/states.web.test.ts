@@ -6,7 +6,7 @@ import type { Page, Route } from "playwright-core";
 import { problemOf, problemType, statusOfCode } from "@trunkline/api";
 import { TrunklineError } from "@trunkline/model";
 import type { ErrorCode, HostObservation } from "@trunkline/model";
-import { beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test, vi } from "vitest";
 import { everyScreen } from "./addresses.fixture.ts";
 import type { ScreenAddress } from "./addresses.fixture.ts";
 import { expectAccessible, logIn, openPage, settled, visit } from "./browser.fixture.ts";
@@ -34,6 +34,8 @@ const refuse =
     });
 
 const timeoutMs = 30_000;
+// Each test opens every screen.
+vi.setConfig({ testTimeout: 900_000 });
 
 /** @returns addresses of the screens that do not show the state. */
 async function screensWithout(

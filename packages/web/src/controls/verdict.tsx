@@ -1,6 +1,6 @@
 import { verdictLabels, verdictSubjects } from "@trunkline/model";
 import type { ClusterVerdict, Verdict } from "@trunkline/model";
-import { capitalized } from "../show/error-text.ts";
+import { sentence } from "../show/error-text.ts";
 import { ScreenLink } from "./screen-link.tsx";
 import { StateLabel } from "./state-label.tsx";
 import type { Status } from "./state-label.tsx";
@@ -21,7 +21,7 @@ export function VerdictText({ subject, verdict: { state, summary } }: VerdictTex
   const status = subject === "network" && state === "bad" ? "danger" : verdictStatuses[state];
   return (
     <span className="tl-verdict" data-subject={subject}>
-      <StateLabel status={status}>{verdictLabels[state]}</StateLabel> {capitalized(summary)}
+      <StateLabel status={status}>{verdictLabels[state]}</StateLabel> {sentence(summary)}
     </span>
   );
 }

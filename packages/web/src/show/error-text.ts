@@ -4,10 +4,8 @@ export const errorText = ({ code, message }: TrunklineError): string =>
   code === "service.unreachable" ? "Cannot reach the Trunkline server" : sentence(message);
 
 /** Begins a message with a capital letter, unless its first word may be a name, which must stay as it is. */
-export const sentence = (text: string): string => (firstWord.test(text) ? capitalized(text) : text);
-
-/** For texts that never begin with a name. */
-export const capitalized = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+export const sentence = (text: string): string =>
+  firstWord.test(text) ? `${text.charAt(0).toUpperCase()}${text.slice(1)}` : text;
 
 const firstWord =
-  /^(?:after|an?|best|if|it|its|look|memory|migration|most|nearly|no|not|only|packets|rule|small|some|the|there|this|too|could|traffic|with|wrong)\b/;
+  /^(?:after|all|an?|best|done|failover|for|if|in|it|its|look|memory|migration|missing|most|nearly|no|not|nothing|only|packets|paused|routed|rule|small|some|the|there|this|through|too|could|traffic|up|with|wrong)(?![\w.-])/;

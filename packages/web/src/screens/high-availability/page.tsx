@@ -23,7 +23,7 @@ import { useAddress } from "../../data/use-address.ts";
 import { useAnswer } from "../../data/use-answer.ts";
 import { useTyped } from "../../data/use-typed.ts";
 import { limits } from "../../limits.ts";
-import { capitalized, errorText } from "../../show/error-text.ts";
+import { sentence, errorText } from "../../show/error-text.ts";
 import { gibibytes, plural } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
@@ -182,7 +182,7 @@ function HostTable({ shown, plans, automation, chosen }: HostTableProps) {
             // After a failed refresh, the earlier plan may be outdated.
             if (verdict !== undefined && error === null) {
               const status = (outcome?.lost ?? 0) > 0 ? "danger" : verdictStatuses[verdict.state];
-              return <StateLabel status={status}>{capitalized(verdict.summary)}</StateLabel>;
+              return <StateLabel status={status}>{sentence(verdict.summary)}</StateLabel>;
             }
             return error === null ? (
               <span className="tl-subtle">Checking …</span>

@@ -7,7 +7,7 @@ import { Panel, Panels } from "../../controls/panel.tsx";
 import { ScreenLink } from "../../controls/screen-link.tsx";
 import { useActionPreview } from "../../data/use-preview.ts";
 import { useMay } from "../../session/session.ts";
-import { capitalized } from "../../show/error-text.ts";
+import { sentence } from "../../show/error-text.ts";
 import { duration, plural } from "../../show/units.ts";
 import { AnswerView } from "../../states/answer-view.tsx";
 import { StateView } from "../../states/state-view.tsx";
@@ -64,7 +64,7 @@ function CapacityWarning({ host, verdict }: { readonly host: HostName; readonly 
       variant={isBad ? "warning" : "info"}
       title={`${title} while ${host} is in maintenance`}
     >
-      {capitalized(verdict.summary)}.
+      {sentence(verdict.summary)}.
     </Alert>
   );
 }
