@@ -174,8 +174,17 @@ export class TrafficCosts {
     if (route === undefined) return 0;
     const points = pointsOn(stream, route);
     if (route.basis === "links") return points;
-    const present = this.#routeOf(stream, this.#present, none, none);
-    return present === undefined || mayBeShorter(route, present) ? points : Math.max(points, pointsOn(stream, present));
+    const known = this.#betterKnown(stream, route, (end) => (end === vm ? host : (places[end] ?? none)));
+    return known === undefined ? points : Math.max(points, pointsOn(stream, known));
+  }
+
+  /** A route that is known better, and that the stream has if one or both of its VMs stay on their present hosts. */
+  #betterKnown(stream: Stream, route: RouteCost, placeOf: (vm: number) => number): RouteCost | undefined {
+    for (const moved of [stream.from, stream.to, none]) {
+      const other = this.#routeOf(stream, this.#present, moved, moved < 0 ? none : placeOf(moved));
+      if (other !== undefined && !mayBeShorter(route, other)) return other;
+    }
+    return undefined;
   }
 }
 
