@@ -106,6 +106,7 @@ export async function judgeMove(
     // Guests with idle CPUs write little memory. Guests without a CPU reading may be idle.
     mayGoAhead: context.begins === true && isWatched && (cpuRatio ?? 0) <= lowCpuRatio && facts.driver === "client",
     isQuiet: cpuRatio !== null && cpuRatio <= lowCpuRatio,
+    isCandidate: context.planView !== undefined && asked.asked.origin === "drs",
     idleProcessors: async (arrived: readonly VmId[]): Promise<readonly IdleProcessors[]> =>
       await idleProcessorsOf(world, context, request, arrived, signal),
   };

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { TrunklineError, hostName } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
-import { never, phasesOf } from "../failover/failover.fixture.ts";
+import { never, phasesOf, web1 } from "../failover/failover.fixture.ts";
 
 const h1 = hostName("h1");
 
@@ -29,6 +29,24 @@ test.each([
         expect(cluster.runningOn("web1").filter((host) => host !== h1)).toHaveLength(optional);
       },
       { worldOf },
+    );
+  },
+);
+
+test.each([
+  ["little", 8e7, false],
+  ["nearly as fast as the link sends", 9e8, true],
+])(
+  "load balancing measures for long only if the verdict needs it: a guest writes %s",
+  async (_, dirtyRateBps, isLong) => {
+    await phasesOf(
+      async ({ service, clock }) => {
+        await service.rules.add({ name: "away", kind: "off", level: "should", vms: ["web1"], hosts: [h1] }, "ann");
+        const beganMs = clock.nowMs();
+        expect((await service.balance.plan({ threshold: 3, maxMoves: 10 }, never)).moves).toHaveLength(1);
+        expect(clock.nowMs() - beganMs > 8_000).toBe(isLong);
+      },
+      { vms: [{ ...web1, memoryMiB: 4_096, workingSetMiB: 1_024, cpuDemand: 0.8, dirtyRateBps }] },
     );
   },
 );

@@ -13,6 +13,7 @@ import {
   predict,
   unknown,
   usualDowntimeMs,
+  withWorstLong,
   worstOf,
 } from "@trunkline/migration";
 import type { FinishedMove, IdleProcessors, MoveFacts, PredictionInput, TransferChoice } from "@trunkline/migration";
@@ -53,6 +54,7 @@ export async function planTransfer(
     firstSample,
     mayGoAhead,
     isQuiet,
+    isCandidate,
     idleProcessors,
   }: {
     readonly facts: MoveFacts;
@@ -64,6 +66,8 @@ export async function planTransfer(
     readonly mayGoAhead: boolean;
     /** True if the guest is known to use little CPU time. */
     readonly isQuiet: boolean;
+    /** Load balancing tries one VM after another, so it measures longer only if this can change the verdict. */
+    readonly isCandidate: boolean;
     readonly idleProcessors: (arrived: readonly VmId[]) => Promise<readonly IdleProcessors[]>;
   },
   signal: AbortSignal,
@@ -130,7 +134,10 @@ export async function planTransfer(
     if (goesAhead(ahead, isKnown)) return { ...ahead, refined: firstSample.then((first) => adviceOf(choose(first))) };
   }
   const first = (await firstSample) ?? dirtyRate.samplesOf(request.vm);
-  const isEnough = isQuiet && first.length > 0 && goesAhead(choose([...first, worstOf(first)]), true);
+  const isEnough =
+    first.length > 0 &&
+    ((isQuiet && goesAhead(choose([...first, worstOf(first)]), true)) ||
+      (isCandidate && predict({ ...input, dirtied: withWorstLong(first) }).verdict === "converges"));
   const dirtied =
     firstSample === undefined || isEnough ? first : await dirtyRateOf(first, input, request, facts, dirtyRate, signal);
   if (dirtied.length === 0) return choose(dirtied);

@@ -34,6 +34,12 @@ export function worstOf(samples: readonly DirtySample[]): DirtySample {
   return { overMs: Math.min(shareMs, shortest.overMs), bytes: shortest.bytes };
 }
 
+/** The worst that a long measurement could add: the guest keeps its rate, and never writes a page twice. */
+export function withWorstLong(samples: readonly DirtySample[]): readonly DirtySample[] {
+  const bytesPerMs = Math.max(...samples.map(({ bytes, overMs }) => bytes / overMs));
+  return [...samples, worstOf(samples), { overMs: longestMs, bytes: bytesPerMs * longestMs }];
+}
+
 /**
  * If a guest rewrites its working set within the shortest possible measurement, it may be any faster, and throttling
  * then helps later than measured. Returns the samples with one for the highest rate at which the guest could write.
