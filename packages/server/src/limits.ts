@@ -2,6 +2,8 @@
 export const httpLimits = {
   /** Maximum time to receive a whole request, and its headers. Limits how long slow senders hold a connection. */
   requestMs: 30_000,
+  /** Time in which checks of recommendations begin. The last ones may take 24 s, and a request must end within a minute. */
+  balanceChecksMs: 25_000,
   headersMs: 10_000,
   connectionsCheckMs: 5_000,
   /** Timeout of idle connections. Above the usual minute of proxies, so that the proxy closes the connection first. */

@@ -33,6 +33,8 @@ interface Balanced {
 
 /** A saved snapshot has no settings. */
 const snapshotThreshold = 3;
+/** Each request continues the checks of the one before. */
+const maxPlanRequests = 8;
 
 export function addBalanceCommand(program: Command): void {
   program
@@ -130,7 +132,11 @@ async function planOf(
   maxMoves: number | undefined,
 ): Promise<BalancePlan> {
   const query = { threshold, maxMoves };
-  return await client.call("balance.show", { query }, { signal: requestTimeout("long") });
+  for (let requests = 1; ; requests += 1) {
+    const plan = await client.call("balance.show", { query }, { signal: requestTimeout("long") });
+    if (plan.isIncomplete !== true || requests === maxPlanRequests) return plan;
+    note("measuring further busy guests");
+  }
 }
 
 function countOf(text: string): number {

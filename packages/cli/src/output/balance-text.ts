@@ -17,6 +17,7 @@ export function balanceText(plan: BalancePlan, verbose = false): string {
   const count = hasMoves ? countText(moves.length, "migration") : "no migration";
   return [
     `${count} recommended at threshold ${threshold}; balance score ${change(score.before, score.after)}${hasMoves ? "" : " of 100"}`,
+    ...(plan.isIncomplete === true ? ["  further migrations are not checked yet"] : []),
     ...movesText(plan),
     ...outcomesText(plan),
     ...held.map(({ host, why }) => `  skipped  ${host}: ${why}`),

@@ -102,7 +102,7 @@ export class BalanceLoop implements BalancePlane {
     await this.#options.cluster.refreshLoads(signal);
     // Plans are shared, because every open balance page requests one after each migration.
     return await this.#asked.ask(
-      `${spec.threshold} ${spec.maxMoves}`,
+      `${spec.threshold} ${spec.maxMoves} ${spec.checksMs ?? ""}`,
       async (wanted) => await this.#planOf(spec, AbortSignal.any([wanted, this.#abortController.signal])),
       signal,
     );

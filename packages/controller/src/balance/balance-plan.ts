@@ -40,10 +40,13 @@ export interface BalanceOptions {
 
 export async function balancePlan(
   options: BalanceOptions,
-  { threshold, maxMoves }: BalanceSpec,
+  { threshold, maxMoves, checksMs = Infinity }: BalanceSpec,
   signal: AbortSignal,
 ): Promise<BalancePlan> {
   const { world, store, snapshot, unfinished } = options;
+  const beganMs = world.clock.nowMs();
+  // Only measurements outlast a plan. Without one, the next plan would stop at the same point.
+  const isLate = (): boolean => world.clock.nowMs() - beganMs > checksMs && options.dirtyRate.lastLongMs > beganMs;
   const recent = await store.journal.pageMoves({ isOver: true, limit: sharedLimits.journalRows });
   const restMs = options.settings?.restMs;
   const context = { ...options, alongside: unfinished.admitted() };
@@ -67,11 +70,11 @@ export async function balancePlan(
   let search: BalanceSearch | undefined;
   await verdicts.answer(() => {
     search = search?.again() ?? balanceSearch(input);
-    return search.questions;
+    return isLate() ? [] : search.questions;
   }, signal);
-  // Only a new search includes the results of the last checks.
-  search ??= balanceSearch(input);
-  return (search.questions.length === 0 ? search : search.again()).plan();
+  if (search?.questions.length === 0) return search.plan();
+  // The reasons for held hosts would call an unchecked migration blocked.
+  return { ...balanceSearch({ ...input, onlyChecked: true }).plan(), held: [], isIncomplete: true };
 }
 
 /** No VM leaves or enters the cluster of a manager. */

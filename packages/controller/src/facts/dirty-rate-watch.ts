@@ -1,4 +1,5 @@
 /** Parallel requests for a VM share one measurement. */
+import { firstSampleMs } from "@trunkline/migration";
 import type { DirtySample, HostName, VmId } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { factLimits } from "./limits.ts";
@@ -6,6 +7,8 @@ import { sharedLimits } from "@trunkline/ports";
 
 const limits = {
   dirtyRateSamples: 64,
+  /** Maximum age of a long measurement for recommendations. */
+  keptMs: 5 * 60_000,
 } as const;
 
 interface Measured {
@@ -13,7 +16,11 @@ interface Measured {
   readonly atMs: number;
 }
 
+const isLong = ({ overMs }: DirtySample): boolean => overMs >= 2 * firstSampleMs;
+
 export class DirtyRateWatch {
+  /** End of the latest long measurement. */
+  lastLongMs = -Infinity;
   readonly #world: World;
   readonly #measured = new Map<VmId, readonly Measured[]>();
   readonly #underWay = new Map<VmId, Promise<void>>();
@@ -24,9 +31,22 @@ export class DirtyRateWatch {
 
   samplesOf(vm: VmId): readonly DirtySample[] {
     const oldestMs = this.#world.clock.nowMs() - factLimits.dirtyRateFreshMs;
-    const fresh = (this.#measured.get(vm) ?? []).filter(({ atMs }) => atMs >= oldestMs);
-    if (fresh.length === 0) this.#measured.delete(vm);
-    return fresh.map(({ sample }) => sample);
+    return this.#kept(vm)
+      .filter(({ atMs }) => atMs >= oldestMs)
+      .map(({ sample }) => sample);
+  }
+
+  /** Also returns older samples if they took long to measure. A migration measures again before it begins. */
+  recall(vm: VmId): readonly DirtySample[] {
+    const kept = this.#kept(vm).map(({ sample }) => sample);
+    return kept.some(isLong) ? kept : this.samplesOf(vm);
+  }
+
+  #kept(vm: VmId): readonly Measured[] {
+    const oldestMs = this.#world.clock.nowMs() - limits.keptMs;
+    const kept = (this.#measured.get(vm) ?? []).filter(({ atMs }) => atMs >= oldestMs);
+    if (kept.length === 0) this.#measured.delete(vm);
+    return kept;
   }
 
   forget(vm: VmId): void {
@@ -52,6 +72,7 @@ export class DirtyRateWatch {
     try {
       const sample = await this.#world.hypervisor(host).measureDirtyRate(vm, overMs, bounded);
       if (sample === undefined) return;
+      if (isLong(sample)) this.lastLongMs = clock.nowMs();
       const before = this.#measured.get(vm) ?? [];
       this.#measured.set(vm, [{ sample, atMs: clock.nowMs() }, ...before].slice(0, limits.dirtyRateSamples));
     } catch {

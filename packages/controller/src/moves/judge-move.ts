@@ -71,7 +71,9 @@ export async function judgeMove(
     ...storage,
     ...seen,
   };
-  const known = isPaused ? [noWrites] : context.dirtyRate.samplesOf(vm.id);
+  const isCandidate = context.planView !== undefined && asked.asked.origin === "drs";
+  const measured = isCandidate ? context.dirtyRate.recall(vm.id) : context.dirtyRate.samplesOf(vm.id);
+  const known = isPaused ? [noWrites] : measured;
   const isWatched = known.length === 0 && vm.power === "running";
   const firstSample = isWatched
     ? context.dirtyRate.measure(vm.host, vm.id, firstSampleMs, signal)
@@ -106,7 +108,7 @@ export async function judgeMove(
     // Guests with idle CPUs write little memory. Guests without a CPU reading may be idle.
     mayGoAhead: context.begins === true && isWatched && (cpuRatio ?? 0) <= lowCpuRatio && facts.driver === "client",
     isQuiet: cpuRatio !== null && cpuRatio <= lowCpuRatio,
-    isCandidate: context.planView !== undefined && asked.asked.origin === "drs",
+    isCandidate,
     idleProcessors: async (arrived: readonly VmId[]): Promise<readonly IdleProcessors[]> =>
       await idleProcessorsOf(world, context, request, arrived, signal),
   };

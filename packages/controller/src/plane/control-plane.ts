@@ -146,6 +146,8 @@ export interface BulkSpec {
 export interface BalanceSpec {
   readonly threshold: BalanceThreshold;
   readonly maxMoves: number;
+  /** Time after which a plan that measures busy guests begins no further check. Absent: no limit. */
+  readonly checksMs?: number;
 }
 
 /** `test-wake` puts the host into standby and wakes it immediately. */

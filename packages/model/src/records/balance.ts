@@ -100,6 +100,10 @@ export const balancePlanSchema = record("BalancePlan", {
   moves: z.array(recommendation).describe("Sorted so that each VM fits on its target when its turn comes."),
   rules: z.array(ruleOutcome).describe("Rules that are broken before or after the migrations, or suspended."),
   held: z.array(heldMove).describe("Hosts that stay under pressure, and why no VM leaves them."),
+  isIncomplete: z
+    .boolean()
+    .optional()
+    .describe("The time for checks ran out, so further migrations may help. Absent: false."),
   leftAlone: z
     .array(z.object({ vms: z.number(), why: z.string() }))
     .optional()

@@ -16,6 +16,7 @@ export interface MoveConstraintInput {
   readonly leftHosts: ReadonlyMap<VmId, readonly HostName[]> | undefined;
   readonly isApart: ((source: HostName, target: HostName) => boolean) | undefined;
   readonly horizonMs: number;
+  readonly onlyChecked?: boolean | undefined;
 }
 
 interface CheckedTarget {
@@ -40,13 +41,18 @@ export class KnownConstraints implements MoveConstraints {
   readonly #returns = new Set<number>();
   readonly #targetCost: ReturnType<typeof targetCostsOf>;
   readonly #maxCostPerMiB: number;
+  readonly #onlyChecked: boolean;
 
-  constructor(cluster: BalanceCluster, { moves, leftHosts = new Map(), isApart, horizonMs }: MoveConstraintInput) {
+  constructor(
+    cluster: BalanceCluster,
+    { moves, leftHosts = new Map(), isApart, horizonMs, onlyChecked = false }: MoveConstraintInput,
+  ) {
     const { hosts, vms, vmIndexes, hostIndexes } = cluster;
     this.#cluster = cluster;
     this.#places = columnsOf(cluster).places;
     this.#assignedMiB = columnsOf(cluster).vms.assignedMiB;
     this.#isApart = isApart;
+    this.#onlyChecked = onlyChecked;
     this.#apart = new Uint8Array(isApart === undefined ? 0 : hosts.length * hosts.length);
     this.#checked = vms.map(() => undefined);
     this.#targetCost = targetCostsOf(cluster);
@@ -61,7 +67,10 @@ export class KnownConstraints implements MoveConstraints {
   }
 
   isForbidden(vm: number, host: number): boolean {
-    return this.#areApart(this.#places[vm] ?? host, host) || this.#find(vm, host)?.isForbidden === true;
+    const source = this.#places[vm] ?? host;
+    return (
+      this.#areApart(source, host) || (this.#find(vm, host)?.isForbidden ?? (this.#onlyChecked && host !== source))
+    );
   }
 
   isReturn(vm: number, host: number): boolean {

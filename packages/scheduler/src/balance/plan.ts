@@ -41,6 +41,8 @@ export interface BalanceInput extends ClusterInput {
   readonly maxMoves?: number;
   /** Results of checks and predictions. A move without a result was not checked yet. */
   readonly verdicts: Pick<KnownVerdicts, "of" | "all">;
+  /** No time is left for further checks, so moves without a result are forbidden. */
+  readonly onlyChecked?: boolean;
   /**
    * Hosts that each VM left recently. The VM returns there only for a rule, so that it does not move back and forth.
    */
@@ -71,8 +73,14 @@ export function balanceSearch(input: BalanceInput): BalanceSearch {
 }
 
 function searchIn(cluster: BalanceCluster, input: BalanceInput, lastRound?: Round): BalanceSearch {
-  const { verdicts, leftHosts, isApart, horizonMs = limits.gainDurationMs } = input;
-  const constraints = new KnownConstraints(cluster, { moves: verdicts.all(), leftHosts, isApart, horizonMs });
+  const { verdicts, leftHosts, isApart, onlyChecked, horizonMs = limits.gainDurationMs } = input;
+  const constraints = new KnownConstraints(cluster, {
+    moves: verdicts.all(),
+    leftHosts,
+    isApart,
+    horizonMs,
+    onlyChecked,
+  });
   const newTable = (): PressureTable => new PressureTable(cluster, constraints);
   const round = nextRound(newTable, input, lastRound);
   const { steps } = round;

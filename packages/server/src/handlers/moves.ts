@@ -6,6 +6,7 @@ import type { BatchSpec, MoveSpec } from "@trunkline/controller";
 import { changesOf } from "../changed-values.ts";
 import type { HandlersOf, HandlerContext } from "../call.ts";
 import { cursorOf, placeOf } from "../cursors.ts";
+import { httpLimits } from "../limits.ts";
 
 export function moveHandlers({ plane }: HandlerContext): HandlersOf<"moves"> {
   return {
@@ -70,7 +71,10 @@ export function batchHandlers({ plane }: HandlerContext): HandlersOf<"batches"> 
 
 export function balanceHandlers({ plane }: HandlerContext): HandlersOf<"balance"> {
   return {
-    "balance.show": async ({ query, signal }) => ({ status: 200, body: await plane.balance.plan(query, signal) }),
+    "balance.show": async ({ query, signal }) => ({
+      status: 200,
+      body: await plane.balance.plan({ ...query, checksMs: httpLimits.balanceChecksMs }, signal),
+    }),
   };
 }
 

@@ -66,8 +66,13 @@ test.each(["by keyboard alone", "by mouse"])(
     // Dismiss, restore and accept recommendations. This comes first because VMs that were just migrated are not
     // recommended.
     await openScreen("Recommendations");
-    await push(page.getByRole("slider", { name: "Threshold" }));
+    // The new host has a slow link, for which busy guests are measured for long.
+    const slider = page.getByRole("slider", { name: "Threshold" });
+    await slider.waitFor(timeout);
+    await push(slider);
     await page.waitForURL(/threshold=5/);
+    await page.getByText("trunkline balance --threshold 5 --apply").waitFor(timeout);
+    await page.getByText("Further migrations are not checked yet").waitFor({ state: "detached", ...timeout });
     await press(page.getByRole("button", { name: /^Dismiss migration of / }).first());
     await page.getByRole("button", { name: /^Accept \d+ of \d+$/ }).waitFor();
     await press(page.getByRole("button", { name: /^Restore migration of / }));

@@ -130,7 +130,8 @@ function Migrations({ onlyForRules }: { readonly onlyForRules: boolean }) {
   );
   return (
     <AnswerView answer={plan} name="recommendations">
-      {({ moves }) => {
+      {({ moves, isIncomplete }) => {
+        if (isIncomplete === true) return <p>The migrations that would start are still being checked.</p>;
         const started = moves.filter(({ mends }) => !onlyForRules || mends.length > 0);
         return (
           <Listed

@@ -107,11 +107,14 @@ function BalanceFacts() {
   );
   return (
     <AnswerView answer={plan} name="recommendations">
-      {({ score, moves, hosts }) => (
+      {({ score, moves, hosts, isIncomplete }) => (
         <Facts
           rows={[
             ["Balance score", hosts.length === 0 ? "No hosts" : `${score.before.toFixed(1)} of 100`],
-            ["Recommendations", moves.length === 0 ? "None" : plural(moves.length, "migration")],
+            [
+              "Recommendations",
+              isIncomplete === true ? "Being checked" : moves.length === 0 ? "None" : plural(moves.length, "migration"),
+            ],
           ]}
         />
       )}

@@ -18,16 +18,18 @@ export function BalancePanel({ balance }: { readonly balance: Answer<AnswerOf<"b
       beside={hasScreen("/recommendations") && <ScreenLink to="/recommendations">Recommendations</ScreenLink>}
     >
       <AnswerView answer={balance} name="balance">
-        {({ score, moves, held, hosts }) =>
+        {({ score, moves, held, hosts, isIncomplete }) =>
           moves.length === 0 ? (
             <p className="tl-score">
               {hosts.length > 0 && `Score ${points(score.before)} of 100. `}
-              No migration is recommended{held[0] === undefined ? "." : `: ${held[0].why}.`}
+              {isIncomplete === true ? "Migrations are still being checked" : "No migration is recommended"}
+              {held[0] === undefined ? "." : `: ${held[0].why}.`}
             </p>
           ) : (
             <div className="tl-score">
               <p>
-                Score {points(score.before)} of 100. {moves.length < limits.overviewMigrations ? "" : "The first "}
+                Score {points(score.before)} of 100.{" "}
+                {moves.length < limits.overviewMigrations && isIncomplete !== true ? "" : "The first "}
                 {plural(moves.length, "recommended migration")}, after which the score is {points(score.after)}:
               </p>
               <ul>

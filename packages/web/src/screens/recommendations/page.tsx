@@ -96,6 +96,13 @@ export function Page() {
         {(plan) => (
           <Columns>
             <Stack>
+              {plan.isIncomplete === true && (
+                <StateView
+                  kind="not-checked"
+                  title="Further migrations are not checked yet"
+                  what="The checks continue while this page is open."
+                />
+              )}
               <Moves plan={plan} dismissed={dismissed} toggle={toggle} />
               <NotRecommended plan={plan} />
               <HostTable plan={plan} />
@@ -126,7 +133,7 @@ interface MovesProps {
 function Moves({ plan, dismissed, toggle }: MovesProps) {
   const { accept, mayAccept, why } = useAccept();
   const { score, moves, threshold } = plan;
-  if (moves.length === 0) return <NoMoves plan={plan} />;
+  if (moves.length === 0) return plan.isIncomplete === true ? null : <NoMoves plan={plan} />;
   const accepted = moves.filter(({ vm }) => !dismissed.has(vm));
   return (
     <Panel title="Recommendations" beside={`score ${points(score.before)} → ${points(score.after)} of 100`}>
