@@ -29,7 +29,9 @@ export function useAct<Id extends ActId>(id: Id, onWait?: (why: string) => void)
       ),
     // Shows the change immediately instead of waiting for its event.
     onSuccess: async () => {
-      await queries.invalidateQueries({ refetchType: "active" });
+      // A new plan can take most of a minute, so the action does not wait for it.
+      void queries.invalidateQueries({ queryKey: ["balance.show"] });
+      await queries.invalidateQueries({ predicate: ({ queryKey }) => queryKey[0] !== "balance.show" });
     },
   });
 }
