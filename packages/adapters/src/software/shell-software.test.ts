@@ -131,6 +131,20 @@ it("a failed refresh is an error, not an empty list", () => {
   expect(read("apt")).toBe("the answer of the host is incomplete");
 });
 
+it.each([
+  ["/usr/lib/libc.so.6", true],
+  ["/usr/lib/ld-2.28.so", true],
+  ["/usr/lib64/libz.so;65a1b2c3", true],
+  ["/tmp/.org.example.soK3fa", false],
+  ["/run/app.socket/buffer", false],
+])("only a deleted library needs a reboot: %s", (path, isLibrary) => {
+  writeFileSync(join(folder, "maps"), `7f00-7f10 r-xp 00000000 fe:00 12 ${path} (deleted)\n`);
+  writeFileSync(join(folder, "comm"), "daemon\n");
+  program("grep", `case $3 in /proc/*/maps) set -- "$1" "$2" ${folder}/maps ;; esac; exec /bin/grep "$@"`);
+  for (const name of ["dpkg", "apt-get"]) program(name, "exit 0");
+  expect(JSON.stringify(read("apt")).includes("replaced libraries are in use by daemon")).toBe(isLibrary);
+});
+
 it("names VMs that run on a replaced QEMU, also with a separator in their name", () => {
   const vms = "/usr/bin/qemu-system-x86_64 (deleted)|7.2.15|a|b\n/usr/bin/qemu-system-x86_64|7.2.22|new\n";
   const stdout = `== manager\napt\n== updates\nok\n== kernels\n6.1\n/boot/vmlinuz-6.2\n== vms\n${vms}== end\n`;

@@ -93,7 +93,7 @@ case $manager in
 esac
 echo "== kernels"; uname -r; ls /boot/vmlinuz-* 2>/dev/null
 echo "== replaced"
-for maps in $(grep -sH "\.so.*(deleted)" /proc/[0-9]*/maps | grep -v " 00:0[12] " | cut -d: -f1 | uniq); do cat "${"$"}{maps%maps}comm"; done 2>/dev/null | sort -u`;
+for maps in $(grep -sHE "\.so([.;][^/]*)? \(deleted\)" /proc/[0-9]*/maps | grep -v " 00:0[12] " | cut -d: -f1 | uniq); do cat "${"$"}{maps%maps}comm"; done 2>/dev/null | sort -u`;
 
 /**
  * Packages are also half installed while another apt-get works, so its lock is reported instead. An interrupted dnf
