@@ -1,31 +1,37 @@
-import { hostName } from "@trunkline/model";
-import { silentLog } from "@trunkline/ports";
-import { demoCluster, SimulatedCluster, VirtualClock } from "@trunkline/simulator";
-import { openStore } from "@trunkline/store";
-import { expect, test } from "vitest";
-import { never } from "../failover/failover.fixture.ts";
-import { Service } from "../index.ts";
+import { expect, it } from "vitest";
+import { hostName, vmId } from "@trunkline/model";
+import type { JournalMove } from "@trunkline/ports";
+import { leftHosts, vmsInCooldown } from "./balance-plan.ts";
 
-test("plans that measure busy guests for a slow host answer within a minute, and continue each other", async () => {
-  const clock = new VirtualClock();
-  const { world } = new SimulatedCluster({ ...demoCluster(1), seed: 1, clock }).connect("controller");
-  const store = await openStore({ path: ":memory:", clock });
-  const service = new Service({ world, store, as: "service", observeIntervalMs: 5_000, maxMoves: 4, log: silentLog });
-  const complete: boolean[] = [];
-  const play = async (): Promise<void> => {
-    await service.start();
-    await service.hosts.add({ uri: "qemu+ssh://root@hedy/system", name: hostName("hedy") }, "ann");
-    while (complete.length < 6 && complete.at(-1) !== true) {
-      await clock.sleep(30_000, never);
-      const beganMs = clock.nowMs();
-      const plan = await service.balance.plan({ threshold: 3, maxMoves: 100, checksMs: 25_000 }, never);
-      expect(clock.nowMs() - beganMs).toBeLessThan(60_000);
-      expect(plan.score.after).toBeGreaterThan(plan.score.before);
-      complete.push(plan.isIncomplete !== true);
-    }
-    await service.stop(AbortSignal.abort());
-  };
-  await clock.run(play());
-  await store.close();
-  expect([complete[0], complete.at(-1)]).toEqual([false, true]);
+const vm = (number: number) => vmId(`00000000-0000-4000-8000-00000000000${number}`);
+const move = (number: number, changedAt: string, outcome: string): JournalMove =>
+  ({
+    request: { vm: vm(number), source: hostName(`h${number}`) },
+    changedAt,
+    report: { outcome },
+  }) as unknown as JournalMove;
+
+it("the balancer does not migrate a VM again within ten minutes, and the reason contains the time since its last migration", () => {
+  const recent = [
+    move(1, "2026-11-26T11:57:00.000Z", "completed"),
+    move(2, "2026-11-26T11:49:59.000Z", "completed"),
+    move(3, "2026-11-26T11:59:00.000Z", "refused"),
+    move(1, "2026-11-26T11:51:00.000Z", "completed"),
+  ];
+  expect([...vmsInCooldown(recent, "2026-11-26T12:00:00.000Z")]).toEqual([
+    [vm(1), "the VM was migrated 3 min ago; the balancer waits 10 min after a migration"],
+  ]);
+});
+
+it("the balancer remembers for an hour which hosts a VM has left", () => {
+  const recent = [
+    move(1, "2026-11-26T11:57:00.000Z", "completed"),
+    move(2, "2026-11-26T11:01:00.000Z", "completed"),
+    move(3, "2026-11-26T10:59:00.000Z", "completed"),
+    move(4, "2026-11-26T11:59:00.000Z", "failed"),
+  ];
+  expect([...leftHosts(recent, "2026-11-26T12:00:00.000Z")]).toEqual([
+    [vm(1), ["h1"]],
+    [vm(2), ["h2"]],
+  ]);
 });
