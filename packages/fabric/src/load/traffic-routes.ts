@@ -22,7 +22,7 @@ export interface RouteCost {
   readonly forward: number;
   readonly reverse: number;
   readonly isBetweenSites: boolean;
-  /** What is known about the route. */
+  /** Source of the cost: the known links, an estimate from the sites of both ends, or an estimate without either. */
   readonly basis: "links" | "sites" | "nothing";
 }
 

@@ -3,7 +3,7 @@ import type { TrunklineError } from "@trunkline/model";
 export const errorText = ({ code, message }: TrunklineError): string =>
   code === "service.unreachable" ? "Cannot reach the Trunkline server" : sentence(message);
 
-/** Begins a message with a capital letter, unless its first word may be a name, which must stay as it is. */
+/** Capitalizes a message if it begins with a common word. Any other word may be the name of a host or VM. */
 export const sentence = (text: string): string =>
   firstWord.test(text) ? `${text.charAt(0).toUpperCase()}${text.slice(1)}` : text;
 

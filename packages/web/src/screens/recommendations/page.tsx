@@ -331,7 +331,7 @@ interface MoveActions {
 const rulesOf = (mends: readonly string[]): readonly string[] =>
   mends.filter((name) => !name.startsWith("quarantine of "));
 
-/** What the fixed rules demand. The load of the hosts is not the reason of such a migration. */
+/** Describes the rules that a migration satisfies. Such a migration is not caused by host load. */
 function reasonOf(reason: string, mends: readonly string[]): string {
   const parts = rulesOf(mends).flatMap((name) => {
     const start = `rule ${name}: `;
