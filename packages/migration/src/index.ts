@@ -19,7 +19,7 @@ export * from "./checks/storage-facts.ts";
 export { lostSnapshots } from "./checks/snapshots.ts";
 export { restartLosses } from "./checks/next-start.ts";
 export * from "./checks/processors.ts";
-export { withoutOwnRisks } from "./checks/own-risks.ts";
+export { withoutOptionalRisks, withoutOwnRisks } from "./checks/own-risks.ts";
 export { olderQemu } from "./checks/version-checks.ts";
 export { firstWith } from "./checks/version-rules.ts";
 export * from "./disk-move/checks.ts";

@@ -73,8 +73,7 @@ export async function balancePlan(
     return isLate() ? [] : search.questions;
   }, signal);
   if (search?.questions.length === 0) return search.plan();
-  // The reasons for held hosts would call an unchecked migration blocked.
-  return { ...balanceSearch({ ...input, onlyChecked: true }).plan(), held: [], isIncomplete: true };
+  return { ...balanceSearch({ ...input, onlyChecked: true }).plan(), isIncomplete: true };
 }
 
 /** No VM leaves or enters the cluster of a manager. */

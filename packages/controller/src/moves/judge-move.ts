@@ -1,5 +1,4 @@
 /** Checks and predicts one move from facts about both hosts, the network and the guest's dirty rate. Changes nothing. */
-import { isRisk } from "@trunkline/model";
 import { setMaxListeners } from "node:events";
 import {
   acceptBlocks,
@@ -8,6 +7,7 @@ import {
   memoryTraffic,
   networkImpact,
   olderQemu,
+  withoutOptionalRisks,
   withoutOwnRisks,
 } from "@trunkline/migration";
 import { HostReservations, RuleIndex, whyHeld } from "@trunkline/scheduler";
@@ -94,7 +94,7 @@ export async function judgeMove(
     context.rates.offerBps(linkUserOf(request, links), facts.fabric) ?? context.shareBps ?? request.maxRateBps;
   // A blocked move does not wait for the dirty rate, which takes seconds.
   const accepted = (found: readonly CheckResult[]): readonly CheckResult[] =>
-    acceptBlocks(isOptional(asked) ? found.map(blockRisk) : found, asked.accept, asked.asked.by);
+    acceptBlocks(isOptional(asked) ? withoutOptionalRisks(facts, found) : found, asked.accept, asked.asked.by);
   const ofFacts = checkMove(facts, []);
   const memory = { world, journal, blocks: vlanProofs.blocks };
   const earlier = await holdBlocks(memory, facts, ofFacts, context.begins === true ? asked.accept : []);
@@ -183,11 +183,6 @@ export async function judgeMove(
 }
 
 const isOptional = ({ asked }: MoveRequest): boolean => asked.origin === "drs" || asked.isOptional === true;
-
-const blockRisk = (check: CheckResult): CheckResult =>
-  isRisk(check)
-    ? { ...check, severity: "block", message: `${check.message}; load balancing and standby do not take this risk` }
-    : check;
 
 /** If this controller runs inside the VM, the source's libvirt controls the move, because the controller is paused with the VM. */
 function withControllerVm({ ownMachine, inventory }: World, facts: MoveFacts): MoveFacts {

@@ -3,6 +3,7 @@ import type { CheckResult, CheckRule } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 import { bridgeOfNic } from "./nic-facts.ts";
 import type { FrameTest, VlanProof } from "./nic-facts.ts";
+import { optionalRiskMark } from "./own-risks.ts";
 
 export interface EarlierChecks {
   readonly at: string;
@@ -67,10 +68,13 @@ export function heldBlocks(
     return rule === "vlan-heard" && wasConfigured && passes("vlan-trunked");
   };
   return checks
-    .filter(({ rule, severity }) => severity === "block" && inDoubt.includes(rule))
+    .filter((check) => isProvenBlock(check) && inDoubt.includes(check.rule))
     .filter((check) => !severitiesOf(check.rule).includes("block") && !isDisproved(check))
     .map((check) => ({ ...check, message: heldText(check.message, at) }));
 }
+
+const isProvenBlock = ({ severity, message }: CheckResult): boolean =>
+  severity === "block" && !message.endsWith(optionalRiskMark);
 
 const heldMark = ", and nothing has disproved it since";
 

@@ -1,8 +1,21 @@
 /** A person may risk a crash of the VM. Trunkline does not choose such a target or transport by itself. */
+import { isRisk } from "@trunkline/model";
 import type { CheckResult } from "@trunkline/model";
 import { worstFirst } from "./checks.ts";
 import { cpuFix, openEndedCpuModes } from "./compute.ts";
 import type { MoveFacts } from "./facts.ts";
+import { leavesProvenVlan } from "./vlan-trunked.ts";
+
+export const optionalRiskMark = "; load balancing and standby do not take this risk";
+
+/** Load balancing and standby are optional, so they risk neither the VM nor a network that is known to work. */
+export function withoutOptionalRisks(facts: MoveFacts, checks: readonly CheckResult[]): readonly CheckResult[] {
+  return checks.map((check) =>
+    isRisk(check) || (check.rule === "vlan-trunked" && check.severity === "unknown" && leavesProvenVlan(facts))
+      ? { ...check, severity: "block", message: check.message + optionalRiskMark }
+      : check,
+  );
+}
 
 export function withoutOwnRisks(
   facts: MoveFacts,
@@ -13,9 +26,9 @@ export function withoutOwnRisks(
   const isUnguarded = chooses.target && openEndedCpuModes.includes(facts.vm.cpuModel ?? "");
   const judged = checks.map((check): CheckResult => {
     const { rule, severity, message, fix = cpuFix(facts) } = check;
-    const isRisk =
+    const isOwnRisk =
       rule === "cpu-compatible" ? isUnguarded && severity === "unknown" : rule === "tls-rekey" && chooses.transport;
-    return isRisk
+    return isOwnRisk
       ? { ...check, severity: "block", message: `${message}. Trunkline does not take this risk by itself`, fix }
       : check;
   });

@@ -1,5 +1,14 @@
 /** Rule vlan-trunked: puts the verdict of `judgeNic` about each VLAN of the VM into words. */
-import { endName, gapSubject, gapText, indexFabric, isRoutedAcross, judgeNic, repairText } from "@trunkline/fabric";
+import {
+  endName,
+  gapSubject,
+  gapText,
+  indexFabric,
+  isRoutedAcross,
+  judgeNic,
+  nicState,
+  repairText,
+} from "@trunkline/fabric";
 import type { FabricEnd, FabricIndex, Gap, NicDoubt, NicPlace, NicVerdict } from "@trunkline/fabric";
 import type { CheckResult } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
@@ -25,6 +34,19 @@ export function vlansTrunked(facts: MoveFacts): readonly CheckResult[] {
         : vlanResults({ index, vm, source, target, nic: place, vlan }),
     );
   return [...new Map(results.map((result) => [result.message, result])).values()];
+}
+
+/** True if a VLAN of the VM is proven to be connected on the source, but the ports prove nothing for the target. */
+export function leavesProvenVlan(facts: MoveFacts): boolean {
+  const { vm, source, target } = facts;
+  const index = indexFabric(facts.fabric);
+  return vm.nics
+    .flatMap((nic) => vlansOfNic(facts, nic))
+    .some(({ place: nic, vlan }) => {
+      if (vlan === undefined || nicState(index, { nic, vlan }, source).state !== "connected") return false;
+      if (index.device(target) === undefined) return true;
+      return judgeNic(index, { source, target, nic, vlan }).doubts.some(({ kind }) => kind !== "no-member");
+    });
 }
 
 export function vlanResults(question: Question): readonly CheckResult[] {

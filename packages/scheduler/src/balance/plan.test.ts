@@ -221,6 +221,16 @@ describe("results of checks", () => {
     expect(score.after).toBe(score.before);
   });
 
+  it("are not invented when no time is left for them", () => {
+    const at = input(twoHosts, crowded, { verdicts: new KnownVerdicts(), onlyChecked: true });
+    const { held, rules } = planBalance({
+      ...at,
+      snapshot: { ...at.snapshot, rules: [ruleOf("home", "on must 1 h2")] },
+    });
+    expect(held).toEqual([]);
+    expect(rules[0]?.why.at(-1)).toBe("further migrations are not checked yet");
+  });
+
   it("can rule out a move, so that the next best is planned", () => {
     expect(moveTexts(planBalance(answered({ ...passes, checks: [block] }, 1)))).toEqual(["vm2 h1 h2"]);
   });

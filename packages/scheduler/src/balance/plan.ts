@@ -104,8 +104,12 @@ function searchIn(cluster: BalanceCluster, input: BalanceInput, lastRound?: Roun
       ...networkTermOf(cluster, before, after),
       hosts: hostPressures(cluster, before, after),
       moves: withLinkEffects(input.snapshot, moves),
-      rules: ruleOutcomes(cluster, moves, { before, after }),
-      held: hostsWithoutImprovement(cluster, after, minGainByThreshold[input.threshold], input.threshold),
+      rules: ruleOutcomes(cluster, moves, { before, after }, onlyChecked === true),
+      // The reasons for held hosts would call an unchecked migration blocked.
+      held:
+        onlyChecked === true
+          ? []
+          : hostsWithoutImprovement(cluster, after, minGainByThreshold[input.threshold], input.threshold),
       ...leftAlone(input.snapshot),
       movesByThreshold: movesByThreshold(cluster, round),
     };
@@ -259,6 +263,7 @@ function ruleOutcomes(
   cluster: BalanceCluster,
   moves: readonly Recommendation[],
   { before, after }: Tables,
+  isIncomplete: boolean,
 ): readonly RuleOutcome[] {
   const { ruleIndex } = cluster;
   for (const { vm, target } of moves) ruleIndex.place(vm, target);
@@ -270,7 +275,9 @@ function ruleOutcomes(
       after: number === undefined ? 0 : after.breaches(number),
     };
     if (state !== "suspended" && breaches.before === 0 && breaches.after === 0) return [];
-    const stands = number === undefined || breaches.after === 0 ? [] : whyBroken(number, cluster, after);
+    const obstacles = (broken: number): readonly string[] =>
+      isIncomplete ? ["further migrations are not checked yet"] : whyBroken(broken, cluster, after);
+    const stands = number === undefined || breaches.after === 0 ? [] : obstacles(number);
     return [{ name: rule.name, level: rule.level, state, breaches, why: [...why, ...stands] }];
   });
 }

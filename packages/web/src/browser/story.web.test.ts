@@ -66,7 +66,6 @@ test.each(["by keyboard alone", "by mouse"])(
     // Dismiss, restore and accept recommendations. This comes first because VMs that were just migrated are not
     // recommended.
     await openScreen("Recommendations");
-    // The new host has a slow link, for which busy guests are measured for long.
     const slider = page.getByRole("slider", { name: "Threshold" });
     await slider.waitFor(timeout);
     await push(slider);
