@@ -115,8 +115,11 @@ describe.runIf(process.getuid?.() === 0)("hosts of three releases", () => {
 
   test("warn of lost writes if a wrapper changes the memory size of an emulated VM, also with the newest QEMU", async () => {
     const isEmulated = (await virsh(lab, "kvm3", "dumpxml", "app1")).includes("<domain type='qemu'");
-    const found = (await checksOf("app1", "kvm2")).filter(({ rule }) => rule === "tcg-dirty-race");
-    expect(found.map(({ severity }) => severity)).toEqual(isEmulated ? ["warn"] : []);
+    const foundFor = async (vm: string): Promise<readonly string[]> =>
+      (await checksOf(vm, "kvm2")).flatMap(({ rule, severity }) => (rule === "tcg-dirty-race" ? [severity] : []));
+    expect(await foundFor("newer")).toEqual(isEmulated ? ["warn"] : []);
+    // The lab's own guests avoid the race.
+    expect(await foundFor("app1")).toEqual([]);
   });
 });
 

@@ -97,6 +97,8 @@ export interface VmDescription {
   readonly memoryInUseBytes: number | undefined;
   /** Size of the guest's RAM block in QEMU. Read only for guests under software emulation. */
   readonly ramBlockBytes: number | undefined;
+  /** A test guest of `trunkline lab`. Absent: no. */
+  readonly isLabGuest?: true;
 }
 
 export interface GuestCpu {

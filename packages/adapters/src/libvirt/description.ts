@@ -33,9 +33,13 @@ export function describe(
     firmwarePath: domain.loader?.path,
     variablesPath: domain.nvram,
     needs: needsOf(domain, references),
+    ...(isLabGuest(domain) && { isLabGuest: true }),
     ...asked,
   };
 }
+
+const isLabGuest = ({ emulator = "", kernelOptions = "" }: DomainDescription): boolean =>
+  emulator.endsWith("/trunkline-emulator") || / lab\.buffer=\d+ lab\.rate=/.test(kernelOptions);
 
 const guestCpuOf = ({ mode, threadsPerSocket = 1, features }: DomainCpu): GuestCpu => ({
   mode,

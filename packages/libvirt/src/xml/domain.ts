@@ -41,6 +41,7 @@ export interface DomainDescription {
   readonly firmware?: string;
   readonly kernel?: string;
   readonly initrd?: string;
+  readonly kernelOptions?: string;
   readonly cpu: DomainCpu | undefined;
   readonly hasHugePages: boolean;
   readonly launchSecurity?: string;
@@ -107,6 +108,7 @@ export function parseDomain(xml: string | XmlElement): DomainDescription {
     ...present("firmware", attribute(os, "firmware")),
     ...present("kernel", textOf(find(os, "kernel"))),
     ...present("initrd", textOf(find(os, "initrd"))),
+    ...present("kernelOptions", textOf(find(os, "cmdline"))),
     cpu: readDomainCpu(find(domain, "cpu")),
     hasHugePages: find(domain, "memoryBacking", "hugepages") !== undefined,
     ...present("launchSecurity", attribute(find(domain, "launchSecurity"), "type")),

@@ -233,8 +233,8 @@ export const versionRules: readonly VersionRule[] = [
     rule: "tcg-dirty-race",
     releases: [],
     // The guests of `trunkline lab` keep the risk small themselves, and verify their memory.
-    applies: ({ vm: { accelerator, ramBlockBytes, emulator } }) => {
-      if (accelerator !== "qemu" || emulator.endsWith("/trunkline-emulator")) return false;
+    applies: ({ vm: { accelerator, ramBlockBytes, isLabGuest } }) => {
+      if (accelerator !== "qemu" || isLabGuest === true) return false;
       return ramBlockBytes === undefined ? "unknown" : ramBlockBytes % bitmapWordBytes !== 0;
     },
     severity: "warn",

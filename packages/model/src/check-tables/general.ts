@@ -222,7 +222,7 @@ export const generalTables = {
     ],
     "tcg-dirty-race": [
       warn(
-        "emulated guest whose RAM block has another size, which only a wrapper around QEMU causes. QEMU loses writes of such a guest less often. Test guests with the lab's `trunkline-emulator` are exempt",
+        "emulated guest whose RAM block has another size, which only a wrapper around QEMU causes. QEMU loses writes of such a guest less often. The test guests of `trunkline lab` are exempt",
         "KVM, or QEMU 9.0 without the wrapper",
       ),
     ],

@@ -100,12 +100,7 @@ export const versionCases = (): readonly CheckCase[] => [
   ["tcg-dirty-race", "a multiple of 256 KiB", { vm: emulated(262_144) }, "silent"],
   ["tcg-dirty-race", "8 KiB less", { vm: emulated(262_144 - 8192) }, "warn"],
   ["tcg-dirty-race", "unknown size", { vm: emulated(undefined), ...from("11.3.0", "10.0.0") }, "unknown"],
-  [
-    "tcg-dirty-race",
-    "a lab guest",
-    { vm: { ...emulated(262_144 - 8192), emulator: "/etc/libvirt/hooks/trunkline-emulator" } },
-    "silent",
-  ],
+  ["tcg-dirty-race", "a lab guest", { vm: { ...emulated(262_144 - 8192), isLabGuest: true } }, "silent"],
 ];
 
 const emulated = (ramBlockBytes: number | undefined): VmDescription => vm({ accelerator: "qemu", ramBlockBytes });
