@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFailed } from "vitest";
 import { systemClock } from "@trunkline/adapters";
 import { TrunklineError } from "@trunkline/model";
 import { SimulatedCluster, demoCluster } from "@trunkline/simulator";
@@ -71,7 +71,8 @@ it("a follower without its database is not ready, and sends an alarm itself", as
       await follower.client
         .call("service.ready", {}, { signal: AbortSignal.timeout(20_000) })
         .catch((error: unknown) => error);
-    expect(await ready()).toEqual({ status: "ready" });
+    onTestFailed(() => console.info(follower.log()));
+    await expect.poll(ready).toEqual({ status: "ready" });
     follower.wire.cut();
     await soon("the follower reports that it is not ready", endMs, async () => {
       const answer = await ready();

@@ -51,6 +51,7 @@ export async function follow(options: FollowOptions): Promise<TakenLead | undefi
   const watch = new LeaderWatch(reader, systemClock, logger);
   const callerSigner = new CallerSigner(systemRandom.uuid(), systemClock);
   await reader.introduce(callerSigner.controller, callerSigner.publicKey);
+  let hasStarted = false;
   const { service, app } = await assemble({
     world,
     store: withoutWrites(reader),
@@ -58,7 +59,10 @@ export async function follow(options: FollowOptions): Promise<TakenLead | undefi
     config: { ...config, observe: { ...config.observe, intervalMs: limits.followObserveMs } },
     logger,
     memoryCredentials: options.memoryCredentials,
-    readiness: () => ({ isReady: watch.problem === undefined, why: watch.problem?.why ?? "" }),
+    readiness: () => {
+      const why = hasStarted ? watch.problem?.why : "the controller is starting";
+      return { isReady: why === undefined, why: why ?? "" };
+    },
     following: { leader: () => watch.leader, callerSigner },
     tls: options.tls,
   });
@@ -73,6 +77,7 @@ export async function follow(options: FollowOptions): Promise<TakenLead | undefi
     options.onListening(url);
     const declared = new Set(world.inventory.hosts.map(({ name }) => name));
     await service.start();
+    hasStarted = true;
     void reader.listen(abortController.signal);
     if (config.listen.tls !== undefined) {
       const certificate = {
