@@ -344,6 +344,9 @@ describe.skipIf(!isRoot)("the disk of a running VM", () => {
       const report = await reportOf(move("tiny", "--accept", "disk-room"));
       expect(report.outcome).toBe("failed");
       expect(await onHost("ls", "/srv/tiny")).toBe("other");
+      // A later balance would report the full pool.
+      await onHost("rm", "/srv/tiny/other");
+      await virsh(lab, host, "pool-refresh", "tiny");
       return before;
     });
   });
