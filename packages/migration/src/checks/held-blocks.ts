@@ -3,7 +3,6 @@ import type { CheckResult, CheckRule } from "@trunkline/model";
 import type { MoveFacts } from "./facts.ts";
 import { bridgeOfNic } from "./nic-facts.ts";
 import type { FrameTest, VlanProof } from "./nic-facts.ts";
-import { optionalRiskMark } from "./own-risks.ts";
 
 export interface EarlierChecks {
   readonly at: string;
@@ -72,6 +71,9 @@ export function heldBlocks(
     .filter((check) => !severitiesOf(check.rule).includes("block") && !isDisproved(check))
     .map((check) => ({ ...check, message: heldText(check.message, at) }));
 }
+
+/** Ends the message of a doubt that blocks only optional migrations. */
+export const optionalRiskMark = "; load balancing and standby do not take this risk";
 
 const isProvenBlock = ({ severity, message }: CheckResult): boolean =>
   severity === "block" && !message.endsWith(optionalRiskMark);

@@ -4,9 +4,8 @@ import type { CheckResult } from "@trunkline/model";
 import { worstFirst } from "./checks.ts";
 import { cpuFix, openEndedCpuModes } from "./compute.ts";
 import type { MoveFacts } from "./facts.ts";
+import { optionalRiskMark } from "./held-blocks.ts";
 import { leavesProvenVlan } from "./vlan-trunked.ts";
-
-export const optionalRiskMark = "; load balancing and standby do not take this risk";
 
 /** Load balancing and standby are optional, so they risk neither the VM nor a network that is known to work. */
 export function withoutOptionalRisks(facts: MoveFacts, checks: readonly CheckResult[]): readonly CheckResult[] {
