@@ -216,6 +216,17 @@ it(
   timeoutMs,
 );
 
+it.each([
+  ["a VM that no other host can take starts on the target of its migration when that host is back", 702_220_576],
+  ["two lost reads of an old definition do not hold a restart", 702_218_809],
+])(
+  "%s",
+  async (_name, seed) => {
+    expect((await failoverRun(seed)).violations).toEqual([]);
+  },
+  timeoutMs,
+);
+
 it(
   "a VM with autostart does not run twice if its new host fails right after the migration",
   async () => {

@@ -19,6 +19,8 @@ export interface BackedUpVm extends KeptDefinition {
 
 /** What the last read of a running VM proves about its images. */
 export interface ImagesOfRun {
+  /** Time of that read. */
+  readonly at?: string;
   /** The image that the VM wrote to, by the target of the disk. */
   readonly inUse: Readonly<Record<string, DiskBacking>>;
   /** Names of images that were outdated then: the VM's earlier images, and those of its definitions on other hosts. */

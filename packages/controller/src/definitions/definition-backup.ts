@@ -64,6 +64,7 @@ export class DefinitionBackup {
   readonly #recorded = new Set<VmId>();
   /** Stopped definitions, as `VM HOST`, that are older than the stored one because the VM ran on another host. */
   readonly #outdated = new Set<string>();
+  readonly #unreadCopies = new Set<string>();
   readonly #images = new Map<VmId, string>();
   /** VMs that had autostart at their last read. */
   readonly #autostarted = new Set<VmId>();
@@ -196,7 +197,8 @@ export class DefinitionBackup {
       ({ id }) => id,
     );
     this.#stopped = stopped;
-    for (const copy of this.#outdated) if (!copies.has(copy)) this.#outdated.delete(copy);
+    for (const noted of [this.#outdated, this.#unreadCopies])
+      for (const copy of noted) if (!copies.has(copy)) noted.delete(copy);
     for (const { id, host, power } of vms)
       if (power !== "shutoff") this.#outdated.delete(`${id} ${host}`);
       else if (active.has(id) && !this.#outdated.has(`${id} ${host}`)) {
@@ -393,6 +395,7 @@ export class DefinitionBackup {
   ): Promise<ImagesOfRun | undefined> {
     const before = (await this.#store.find(vm))?.lastRun;
     if (running === undefined) return before;
+    const at = this.#world.clock.timestamp();
     const copies = (this.#stopped.get(vm) ?? []).filter(({ isLastSeen }) => !isLastSeen);
     const others = copies.map(async ({ host }) => {
       const ask = async () =>
@@ -401,11 +404,18 @@ export class DefinitionBackup {
           .storedDefinition(vm, AbortSignal.any([signal, this.#world.clock.deadline(limits.otherCopyMs)]));
       // Tries twice, because an unread copy can hold a restart.
       const read = await tryRead(ask().catch(ask));
-      // The next round then treats the copy as new, and tries again.
-      if (!read.known) this.#outdated.delete(`${vm} ${host}`);
+      if (read.known) this.#unreadCopies.delete(`${vm} ${host}`);
+      else this.#retryCopy(`${vm} ${host}`);
       return (read.known ? read.value?.description : undefined) ?? [];
     });
-    return imagesOfRun(running, [stored, ...(await Promise.all(others)).flat()], before);
+    return { at, ...imagesOfRun(running, [stored, ...(await Promise.all(others)).flat()], before) };
+  }
+
+  /** The next round treats the copy as new. After the first failure, that round begins at once. */
+  #retryCopy(copy: string): void {
+    this.#outdated.delete(copy);
+    if (!this.#unreadCopies.has(copy)) this.#wake();
+    this.#unreadCopies.add(copy);
   }
 
   async #backupOf(

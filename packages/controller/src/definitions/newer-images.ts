@@ -74,7 +74,9 @@ export class NewerImageSearch {
     );
     if (own.length > 0 && found[0]?.known === false) return unchecked(found[0].why);
     // An overlay that was committed and left behind is older than the last write to its backing file.
-    const sinceS = modifiedS(place) ?? (kept === undefined ? 0 : Date.parse(kept.readAt) / 1_000);
+    // Other images have no such time, so the last read of the running VM counts.
+    const usedAt = kept?.lastRun?.at;
+    const sinceS = modifiedS(place) ?? (usedAt === undefined ? 0 : Date.parse(usedAt) / 1_000);
     const recent = found
       .flatMap((one) => (one.known ? one.value : []))
       .filter((one) => one.modifiedS >= sinceS - limits.overlayLeadS);

@@ -1,10 +1,13 @@
 /** The verdict is compared with the failover that follows it. */
 import { expect, it } from "vitest";
-import { hostName } from "@trunkline/model";
+import { assert, hostName } from "@trunkline/model";
 import type { HostSpec } from "@trunkline/simulator";
 import { markRestored } from "@trunkline/store";
+import { NewerImageSearch } from "../definitions/newer-images.ts";
 import type { Service } from "../index.ts";
 import { never, phasesOf, web1 } from "./failover.fixture.ts";
+import { LastSeenTracker } from "./last-seen-tracker.ts";
+import { whyNotRestart } from "./start-elsewhere.ts";
 
 const h1 = hostName("h1");
 const alarmsOf = async ({ alarms }: Service, kind: string) =>
@@ -143,6 +146,51 @@ it.each([
     expect(await alarmsOf(service, "vm-not-restarted")).toMatchObject(isRestarted ? [] : [alarm]);
   });
 });
+
+it.each([true, false])(
+  "after a power cut without a controller, an RBD disk with an overlay that its definition lacks (%s) holds the VM",
+  async (hasOverlay) => {
+    await phasesOf(
+      async ({ cluster, clock, restartController }) => {
+        const vm = cluster.vm("web1");
+        const { disks } = vm;
+        await restartController(async () => {
+          if (hasOverlay) cluster.snapshotDisk("web1", "/srv/san/web1.nightly");
+          cluster.turnOff(h1);
+          cluster.host(h1).define(vm, disks);
+          await clock.sleep(60_000, never);
+          cluster.turnOn(h1);
+        });
+        await clock.sleep(300_000, never);
+        expect(cluster.runningOn("web1")).toEqual(hasOverlay ? [] : ["h1"]);
+      },
+      { cephCluster: "a", vms: [{ ...web1, disks: [{ target: "vda", pool: "ceph" }] }] },
+    );
+  },
+);
+
+it.each([[["the VM's TPM state is only on h1"]], [[]]])(
+  "after the target of a broken migration is back, a VM that lacks %j starts only where it is complete",
+  async (lacks) => {
+    await phasesOf(async ({ cluster, store, world, service }) => {
+      const { id: vm } = cluster.vm("web1");
+      const kept = await store.definitions.find(vm);
+      assert(kept !== undefined, "the definition is stored");
+      await store.definitions.put([{ ...kept, lacks }]);
+      const seen = new LastSeenTracker(store.definitions);
+      await seen.load();
+      const options = { world, store, seen, snapshot: () => service.cluster.own() };
+      const whyNotOn = async (target: string): Promise<string | null> =>
+        await whyNotRestart(
+          options,
+          { vm, from: hostName("h2"), target: hostName(target) },
+          new NewerImageSearch(world),
+          never,
+        );
+      expect([await whyNotOn("h1"), await whyNotOn("h3")]).toEqual([null, lacks[0] ?? null]);
+    });
+  },
+);
 
 it("a host that has lost the last change of a definition does not start the VM from the older image", async () => {
   await phasesOf(async ({ cluster, clock, restartController }) => {

@@ -136,6 +136,12 @@ export async function whyNotRestart(
   if (question.afterBoot === true && known?.persistent === true && isHome(options, question))
     return `${from} no longer has the VM, so the VM may have been deleted or moved`;
   if (kept === undefined) return noDefinition;
+  if (kept.lacks.length > 0 && !isHome(options, question)) {
+    // A migration removes these parts from its source together with the definition.
+    const hasThem =
+      target === kept.host && (await world.hypervisor(target).storedDefinition(vm, bounded)) !== undefined;
+    if (!hasThem) return kept.lacks.join("; ");
+  }
   return (
     (await whyNotElsewhere(store, kept, known?.host ?? from, oldCopies)) ??
     (await whyNotOnTarget(options, kept, target, signal)) ??

@@ -481,7 +481,11 @@ export class VmRestarts {
     if (this.#options.isBootVerified(from) && this.#options.seen.get(vm)?.host === from) return this.#noPlace(vm);
     if (place.host === null) {
       for (const host of this.#candidates()) this.#disks.ask(restart, host, signal);
-      return place;
+      // The VM was migrating to the failed host. Placement omits that host for as long as the VM waits.
+      const isLastResort = place.isBlocked === true && this.#options.isBootVerified(from);
+      return isLastResort && this.#disks.ask(restart, from, signal) === null
+        ? { host: from, why: `${from} is back, and no other host can take the VM` }
+        : place;
     }
     const why = this.#disks.ask(restart, place.host, signal);
     if (why === null) return place;

@@ -27,6 +27,8 @@ export interface RestartPlaces {
 export interface RestartPlace {
   readonly host: HostName | null;
   readonly why: string;
+  /** No running host can take the VM. */
+  readonly isBlocked?: true;
   /** A host in standby that the VM waits for. */
   readonly wakes?: HostName | undefined;
 }
@@ -56,7 +58,9 @@ export function placeRestarts({
     },
   );
   const targets = new Map(moves.map((move) => [move.vm, move]));
-  const places = new Map<VmId, RestartPlace>(blocked.map(({ vm, why, wakes }) => [vm, { host: null, why, wakes }]));
+  const places = new Map<VmId, RestartPlace>(
+    blocked.map(({ vm, why, wakes }) => [vm, { host: null, why, wakes, isBlocked: true }]),
+  );
   const startsByHost = new Map<HostName, number>();
   const count = (host: HostName): number => startsByHost.get(host) ?? 0;
   for (const { target } of starting) startsByHost.set(target, count(target) + 1);

@@ -12,6 +12,8 @@ import type { Clock } from "@trunkline/ports";
 import { limits } from "../limits.ts";
 import type { Timers } from "./timers.ts";
 
+export const defaultEpoch = "2026-01-01T00:00:00.000Z";
+
 export interface VirtualClockOptions {
   readonly epoch?: string;
   /** Waits until all pending promise callbacks have run. Default: one turn of the event loop. */
@@ -34,7 +36,7 @@ export class VirtualClock implements Clock, Timers {
   /** One error for each duration. Nearly every deadline expires unnoticed, and a stack trace takes long to record. */
   readonly #timeouts = new Map<number, Error>();
 
-  constructor({ epoch = "2026-01-01T00:00:00.000Z", turn = eventLoopTurns() }: VirtualClockOptions = {}) {
+  constructor({ epoch = defaultEpoch, turn = eventLoopTurns() }: VirtualClockOptions = {}) {
     this.#epochMs = Date.parse(epoch);
     this.#turn = turn;
   }

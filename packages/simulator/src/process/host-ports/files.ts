@@ -3,6 +3,7 @@ import { TrunklineError, messageOf } from "@trunkline/model";
 import type { ImageContents, ImageMount, ImagePlace } from "@trunkline/model";
 import { unidentified } from "@trunkline/ports";
 import type { FirmwareFiles, HostFiles, HostStorage, ImageCopyState, Inode } from "@trunkline/ports";
+import { defaultEpoch } from "../../clock/virtual-clock.ts";
 import type { Host } from "../../host/host.ts";
 import { ImageCopy } from "../../host/image-copy.ts";
 import { folderOf, poolKind, poolNameOf, poolsOf } from "../../host/storage.ts";
@@ -40,7 +41,7 @@ export const simulatedFiles = (line: HostLine): HostFiles => ({
         shared.storage
           .imagesIn(spec, poolNameOf(folder))
           .flatMap(([path, { backing, writtenMs = 0 }]) =>
-            backing === undefined ? [] : [{ path, backing, modifiedS: Math.floor(writtenMs / 1_000) }],
+            backing === undefined ? [] : [{ path, backing, modifiedS: unixTime(writtenMs) }],
           ),
       ),
     ),
@@ -146,6 +147,8 @@ export function simulatedFirmware(line: HostLine): FirmwareFiles {
 
 const imageAt = ({ shared, spec }: Host, path: string): DiskImage | undefined => shared.storage.find(spec, path);
 
+const unixTime = (ms: number): number => Math.floor((Date.parse(defaultEpoch) + ms) / 1_000);
+
 const missing = (path: string): string => `${path} does not exist`;
 
 function placeOf(host: Host, path: string): ImagePlace {
@@ -154,7 +157,7 @@ function placeOf(host: Host, path: string): ImagePlace {
   const image = imageAt(host, path);
   if (fileSystem === undefined || (image === undefined && path.split("/").length > poolDepth))
     return { kind: "absent", by: "no such file or directory" };
-  const modifiedS = Math.floor((image?.writtenMs ?? 0) / 1_000);
+  const modifiedS = unixTime(image?.writtenMs ?? 0);
   return { kind: "file", ...fileSystem, inode: String(image?.inode ?? folderInode), bytes: 0, modifiedS };
 }
 
