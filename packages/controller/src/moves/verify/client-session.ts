@@ -28,7 +28,11 @@ export async function openSession(
     watch.resetGap();
     watch.setPace("seldom");
     const hearsAnnouncements = !isBehindRouter(fabric, probe.point, vm.name);
-    return new ClientSession(world, { subject, nic: macs[0] ?? "", hearsAnnouncements }, watch);
+    return new ClientSession(
+      world,
+      { subject, nic: macs[0] ?? "", hearsAnnouncements, isIpv6: service.address.includes(":") },
+      watch,
+    );
   } catch (error) {
     const message = `could not open a session before the migration: ${messageOf(error)}`;
     return { rule: "session-answered", severity: "unknown", subject, message };
@@ -47,6 +51,7 @@ interface Watched {
   readonly subject: string;
   readonly nic: string;
   readonly hearsAnnouncements: boolean;
+  readonly isIpv6: boolean;
 }
 
 class ClientSession implements Listener {
@@ -82,11 +87,17 @@ class ClientSession implements Listener {
     return this.#silence === undefined;
   }
 
+  /** QEMU can send all its frames before the guest runs again and sends its advertisement. */
+  #isAnnounced(): boolean {
+    const { announceFrames, advertisementFrames } = this.#watch.figures();
+    return announceFrames > 0 && !(this.#watched.isIpv6 && advertisementFrames === 0);
+  }
+
   async end(): Promise<ListenerResult> {
     const { clock } = this.#world;
     const { subject, nic, hearsAnnouncements } = this.#watched;
     const untilMs = hearsAnnouncements ? (this.#resumedMs ?? 0) + limits.announceMs : 0;
-    while (this.#watch.figures().announceFrames === 0 && clock.nowMs() < untilMs)
+    while (!this.#isAnnounced() && clock.nowMs() < untilMs)
       await clock.sleep(limits.announcePollMs, new AbortController().signal);
     const figures = await this.#watch.stop();
     const received = {
