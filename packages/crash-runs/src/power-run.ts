@@ -26,7 +26,7 @@ import type { CrashRun } from "./run-log.ts";
 import type { KillPoint } from "./kill-points.ts";
 
 export interface PowerOverrides {
-  /** Replaces the kill point from the seed. The first controller runs until this point. */
+  /** Replaces the kill point from the seed. The first controller runs until this point, and no host has a fault. */
   readonly killPoint?: KillPoint;
   /** An operator turns off a host with a VM and a host that serves others, to test the invariants. */
   readonly isReckless?: boolean;
@@ -69,8 +69,8 @@ class Run {
     if (this.#given.isReckless === true)
       for (const host of new Set([this.#cluster.runningOn("vm1")[0] ?? "h1", ...this.#scenario.serving.keys()]))
         this.#cluster.supply(host).turnOff("cut");
-    void this.#break();
     const { killPoint: given } = this.#given;
+    if (given === undefined) void this.#break();
     for (const killPoint of [...(given === undefined ? this.#drawKillPoints() : [given]), untilFaultsEnd]) {
       const isDead = new AbortController();
       const { process } = await this.#begin(store, killPoint, () => {

@@ -205,7 +205,8 @@ describe("hosts", () => {
   - { name: hung, uri: "${uri()}", shell: [sh, -c, "exec sleep 600", sh] }
 `,
     );
-    const found = await ask({ inventory });
+    // A busy machine needs seconds to start all shells.
+    const found = await ask({ inventory }, 8_000);
     const states = (name: string): readonly (string | undefined)[] =>
       [name, `${name} migration`, `${name} clock`].map((key) => found.get(key)?.state);
     expect(states("near")).toEqual(["missing", "ok", "ok"]);

@@ -5,8 +5,6 @@ import { expectAccessible } from "../../browser/browser.fixture.ts";
 import { setStage } from "../../browser/stage.fixture.ts";
 
 const stage = setStage();
-/** Two simulations of a day can take more than a minute on a busy machine. */
-const simulated = { timeout: 150_000 };
 
 test("two policies are compared; the address has the parameters, and a failed safety check has a replay command", async () => {
   await using open = await stage.openAsAdmin("/simulator");
@@ -31,7 +29,7 @@ test("two policies are compared; the address has the parameters, and a failed sa
   await page.getByText("Running 2 simulations").waitFor();
   const result = page.getByRole("region", { name: "Result" });
   // Threshold 1 migrates nothing for balance. Threshold 5 does in this scenario.
-  await result.getByRole("row", { name: /^Migrations 0\.0 [1-9]\S* \+[1-9]\S* – Not enough runs$/ }).waitFor(simulated);
+  await result.getByRole("row", { name: /^Migrations 0\.0 [1-9]\S* \+[1-9]\S* – Not enough runs$/ }).waitFor();
   await result.getByText("Seed 1, policy A: a rule is broken").waitFor();
   await result.getByText(broken.replay).waitFor();
   await expectAccessible(page);
@@ -51,6 +49,6 @@ test("a stopped comparison shows no result and does not block the next one", asy
   await page.getByText("No results yet").waitFor();
   await page.getByLabel("Runs per policy").selectOption("1");
   await page.getByRole("button", { name: "Compare" }).click();
-  await page.getByRole("region", { name: "Result" }).waitFor(simulated);
+  await page.getByRole("region", { name: "Result" }).waitFor();
   expect(faults).toEqual([]);
 });
