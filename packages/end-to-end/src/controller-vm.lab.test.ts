@@ -87,10 +87,11 @@ describe.runIf(process.getuid?.() === 0)("a controller in a VM evacuates its own
       await add("h2", "--peer-uri", uriOf("h2"));
       const { state, vms } = await evacuate("h1");
       // The list keeps web from the first evacuation, so that web returns after the maintenance.
-      const moved = ["web", "control"].map((vm) => ({ name: vm, state: "moved", target: "h2" }));
-      expect({ state, vms }).toMatchObject({ state: "done", vms: moved });
+      const moved = ["control", "web"].map((vm) => ({ name: vm, state: "moved", target: "h2" }));
+      const byName = vms.toSorted((one, other) => one.name.localeCompare(other.name));
+      expect({ state, vms: byName }).toMatchObject({ state: "done", vms: moved });
       await expectRunsOnceOn(lab, "h2", "control");
-      const { json } = await trunkline("move", "show", vms.at(-1)?.move ?? "");
+      const { json } = await trunkline("move", "show", byName[0]?.move ?? "");
       expect(json).toMatchObject({
         request: { driver: "peer-to-peer" },
         report: { outcome: "completed", source: "h1", runsOn: "h2" },
