@@ -8,6 +8,9 @@ it("VMs come back after failures, power cuts and restores, as the verdict has pr
     expect([outcome, metrics.outcomes[outcome]]).toEqual([outcome, expect.any(Number)]);
 }, 600_000);
 
-it("a VM that virsh has migrated without its definition comes back after a power cut", async () => {
-  expect((await crashRuns(62_728_805, 1, "recover-anywhere")).violations).toEqual([]);
-});
+it.each([62_728_805, 85_329_439])(
+  "a VM that virsh has migrated without its definition comes back after a power cut (seed %i)",
+  async (seed) => {
+    expect((await crashRuns(seed, 1, "recover-anywhere")).violations).toEqual([]);
+  },
+);

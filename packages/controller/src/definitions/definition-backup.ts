@@ -245,6 +245,10 @@ export class DefinitionBackup {
     const vms = snapshot.vms.filter(
       ({ host, power, isLastSeen }) => up.has(host) && power !== "shutoff" && !isLastSeen,
     );
+    // A migration without --persistent defines nothing, so no event wakes the rounds at its end.
+    const hasMoved = ({ id, host, power }: VmObservation): boolean =>
+      power === "running" && !this.#silent.has(id) && (this.#entries?.get(id)?.host ?? host) !== host;
+    if (vms.some(hasMoved)) this.#wake();
     const { clock } = this.#world;
     const poll = async (host: HostName, own: readonly VmObservation[]): Promise<void> => {
       const bounded = AbortSignal.any([signal, clock.deadline(sharedLimits.questionMs)]);
