@@ -63,15 +63,27 @@ const shortestPacketBytes = 46;
 const script =
   'p=$1; shift; if command -v perl >/dev/null; then shift; exec perl -e "$p" -- "$@"; fi; exec python3 -c "$@"';
 
-/** 17 is AF_PACKET, 3 is SOCK_RAW, and 0x8933 is SIOCGIFINDEX (packet(7), netdevice(7)). */
+/**
+ * A veth device reports ENOBUFS for a frame that is too large for its peer. Such a frame is lost as at a switch port, so
+ * that error does not count for frames with more digits than this.
+ */
+const smallFrameDigits = 256;
+
+/** 17 is AF_PACKET, 3 is SOCK_RAW, 105 is ENOBUFS, and 0x8933 is SIOCGIFINDEX (packet(7), netdevice(7)). */
 const perl = [
   'socket(S, 17, 3, 0) or die "socket: $!\\n"; while (($device, $frame) = splice @ARGV, 0, 2) {',
   '$request = pack "Z16 x24", $device; ioctl(S, 0x8933, $request) or die "$device: $!\\n";',
   '$address = pack "S n i x12", 17, 0, unpack "x16 i", $request;',
-  'send(S, pack("H*", $frame), 0, $address) or die "$device: $!\\n" }',
+  `send(S, pack("H*", $frame), 0, $address) or $! == 105 && length($frame) > ${smallFrameDigits}`,
+  'or die "$device: $!\\n" }',
 ].join(" ");
 
-const python = [
-  "import socket, sys; raw = socket.socket(socket.AF_PACKET, socket.SOCK_RAW);",
-  "[raw.sendto(bytes.fromhex(frame), (device, 0)) for device, frame in zip(sys.argv[1::2], sys.argv[2::2])]",
-].join(" ");
+const pythonLines = [
+  "import errno, socket, sys; raw = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)",
+  "for device, frame in zip(sys.argv[1::2], sys.argv[2::2]):",
+  " try: raw.sendto(bytes.fromhex(frame), (device, 0))",
+  " except OSError as error:",
+  `  if error.errno != errno.ENOBUFS or len(frame) <= ${smallFrameDigits}: raise`,
+];
+/** Some login shells refuse line breaks in a command. */
+const python = `exec(${JSON.stringify(pythonLines.join("\n"))})`;
