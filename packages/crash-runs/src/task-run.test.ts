@@ -22,6 +22,12 @@ it("a storage drain can be cancelled while the next controller is still starting
   expect(violations).toEqual([]);
 });
 
+it("the cancellation of a storage drain that ends at the same moment is refused", async () => {
+  const { violations, story } = await taskRun(355_194_878);
+  expect(violations).toEqual([]);
+  expect(story.join("\n")).toContain("the cancellation is refused");
+});
+
 it("finds a bulk task that continues because its cancellation was not stored", async () => {
   const { violations } = await taskRun(1, {
     work: "bulk power-off",

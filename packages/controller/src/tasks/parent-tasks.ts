@@ -1,5 +1,5 @@
 /** Tasks that request all their children at once and then only wait for them, such as the drain of a storage pool. */
-import { isTaskOpen, newTask, withReason } from "@trunkline/model";
+import { TrunklineError, isTaskOpen, newTask, withReason } from "@trunkline/model";
 import type { TaskFields, TaskRecord } from "@trunkline/model";
 import type { Clock, ServiceLog, TaskRecords } from "@trunkline/ports";
 import type { TaskLog } from "../state/task-log.ts";
@@ -68,7 +68,9 @@ export class ParentTasks {
     await this.#runner.change(async () => {
       // A cancellation can arrive while the controller starts, before `load`.
       const task = this.#open.get(id) ?? (await this.#options.store.find([id])).find(isTaskOpen);
-      if (task?.cancelledBy === null) await this.#save({ ...task, cancelledBy: actor });
+      if (task === undefined)
+        throw new TrunklineError("task.over", `the task ${id} has ended and can no longer be cancelled`);
+      if (task.cancelledBy === null) await this.#save({ ...task, cancelledBy: actor });
     });
     this.#runner.wake(id);
   }
