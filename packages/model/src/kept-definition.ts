@@ -17,13 +17,13 @@ export interface BackedUpVm extends KeptDefinition {
   readonly lastRun?: ImagesOfRun | undefined;
 }
 
-/** What the last read of a running VM proves about its images. */
+/** The disk images of a VM, as last read while the VM was running. */
 export interface ImagesOfRun {
-  /** Time of that read. */
+  /** Time at which the read began. */
   readonly at?: string;
   /** The image that the VM wrote to, by the target of the disk. */
   readonly inUse: Readonly<Record<string, DiskBacking>>;
-  /** Names of images that were outdated then: the VM's earlier images, and those of its definitions on other hosts. */
+  /** Names of outdated images: the VM used them earlier, or its definitions on other hosts contain them. */
   readonly older: readonly string[];
 }
 

@@ -361,6 +361,7 @@ export class DefinitionBackup {
   }
 
   async #readVm(vm: VmObservation, signal: AbortSignal): Promise<BackedUpVm | undefined> {
+    const at = this.#world.clock.timestamp();
     const parts = await readVmParts(this.#world, { vm }, signal);
     if (parts === undefined) return undefined;
     this.#disks.set(vm.id, parts.current.disks);
@@ -385,21 +386,20 @@ export class DefinitionBackup {
       ...(await this.#backupOf(vm, { ...stored, xml: stored.xml }, signal)),
       description,
       disks,
-      lastRun: await this.#lastRunOf(vm.id, running, description, signal),
+      lastRun: await this.#lastRunOf({ vm: vm.id, at }, running, description, signal),
       ...(snapshots.length === 0 ? {} : { snapshots }),
       ...(lost.length === 0 ? {} : { lostInRestart: lost }),
     };
   }
 
   async #lastRunOf(
-    vm: VmId,
+    { vm, at }: { readonly vm: VmId; readonly at: string },
     running: VmDescription | undefined,
     stored: VmDescription,
     signal: AbortSignal,
   ): Promise<ImagesOfRun | undefined> {
     const before = (await this.#store.find(vm))?.lastRun;
     if (running === undefined) return before;
-    const at = this.#world.clock.timestamp();
     const copies = (this.#stopped.get(vm) ?? []).filter(({ isLastSeen }) => !isLastSeen);
     const others = copies.map(async ({ host }) => {
       const ask = async () =>

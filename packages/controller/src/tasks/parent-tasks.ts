@@ -49,7 +49,7 @@ export class ParentTasks {
     await this.#runner.stop();
   }
 
-  /** @param request requests the children. If the controller dies first, the task fails after those that it has. */
+  /** @param request creates the child tasks. If the controller dies meanwhile, the task fails when its children end. */
   async begin<Result>(
     fields: TaskFields & { readonly plannedChildren: number },
     request: () => Promise<Result>,
