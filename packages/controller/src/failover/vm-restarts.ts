@@ -455,7 +455,7 @@ export class VmRestarts {
     ordered: readonly VmRestart[],
     needs: ReadonlyMap<VmRestart, readonly VmRestart[]>,
   ): ReadonlyMap<VmId, RestartPlace> {
-    const { snapshot, moves, seen, world } = this.#options;
+    const { snapshot, moves, seen, world, isBootVerified } = this.#options;
     const at = world.clock.timestamp();
     const starting = ordered.flatMap((restart) =>
       restart.phase === "starting" && restart.target !== null ? [{ ...restart, target: restart.target }] : [],
@@ -465,7 +465,8 @@ export class VmRestarts {
       if (known === undefined) return [];
       const vm = { ...observationOf(known, at), host: restart.from, power: "running" } as const;
       const refusals = this.#disks.refusals(restart.vm);
-      return [{ restart, vm, isNext: (needs.get(restart) ?? []).length === 0, refusals }];
+      const cameFrom = known.host !== restart.from && isBootVerified(restart.from) ? known.host : undefined;
+      return [{ restart, vm, cameFrom, isNext: (needs.get(restart) ?? []).length === 0, refusals }];
     });
     const ranks = ranksOf(ordered, this.#options.config);
     return placeRestarts({ snapshot: snapshot(), arrivals: moves.unfinished.all(), starting, lost, ranks });
@@ -481,11 +482,7 @@ export class VmRestarts {
     if (this.#options.isBootVerified(from) && this.#options.seen.get(vm)?.host === from) return this.#noPlace(vm);
     if (place.host === null) {
       for (const host of this.#candidates()) this.#disks.ask(restart, host, signal);
-      // The VM was migrating to the failed host. Placement omits that host for as long as the VM waits.
-      const isLastResort = place.isBlocked === true && this.#options.isBootVerified(from);
-      return isLastResort && this.#disks.ask(restart, from, signal) === null
-        ? { host: from, why: `${from} is back, and no other host can take the VM` }
-        : place;
+      return place;
     }
     const why = this.#disks.ask(restart, place.host, signal);
     if (why === null) return place;

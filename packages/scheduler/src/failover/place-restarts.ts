@@ -2,9 +2,10 @@
  * Chooses start hosts for VMs of failed hosts. All of them must fit together, and a host boots only a few at a time.
  * Pure.
  */
-import type { CheckResult, HostName, Snapshot, VmId, VmObservation, VmRestart } from "@trunkline/model";
+import type { CheckResult, HostName, PlannedMove, Snapshot, VmId, VmObservation, VmRestart } from "@trunkline/model";
 import type { Arrival } from "../evacuation/arrival.ts";
 import { noPrediction } from "../placement/place-vms.ts";
+import { Rooms } from "../placement/rooms.ts";
 import { limits } from "../limits.ts";
 import { placeByPriority } from "./place-by-priority.ts";
 import { spentHosts } from "./restart-steps.ts";
@@ -20,6 +21,8 @@ export interface RestartPlaces {
     /** True if the VM does not depend on another waiting VM. */
     readonly isNext: boolean;
     readonly refusals?: ReadonlyMap<HostName, string>;
+    /** Set if the failed host is back, and the VM was only migrating to it: the source of that migration. */
+    readonly cameFrom?: HostName | undefined;
   }[];
   readonly ranks?: ReadonlyMap<VmId, number>;
 }
@@ -27,11 +30,11 @@ export interface RestartPlaces {
 export interface RestartPlace {
   readonly host: HostName | null;
   readonly why: string;
-  /** No running host can take the VM. */
-  readonly isBlocked?: true;
   /** A host in standby that the VM waits for. */
   readonly wakes?: HostName | undefined;
 }
+
+type Target = Pick<PlannedMove, "target" | "reason">;
 
 export function placeRestarts({
   snapshot,
@@ -57,10 +60,28 @@ export function placeRestarts({
       verdictOf: (vm, host) => ({ checks: checksOf(vm, host), predicted: noPrediction }),
     },
   );
-  const targets = new Map(moves.map((move) => [move.vm, move]));
-  const places = new Map<VmId, RestartPlace>(
-    blocked.map(({ vm, why, wakes }) => [vm, { host: null, why, wakes, isBlocked: true }]),
-  );
+  const targets = new Map<VmId, Target>(moves.map((move) => [move.vm, move]));
+  for (const {
+    restart: { from },
+    vm,
+    cameFrom,
+  } of lost) {
+    if (cameFrom === undefined || targets.has(vm.id) || checksOf(vm.id, from).length > 0) continue;
+    // The failed host stays in quarantine while the VM waits, so it would never become a candidate.
+    const hosts = snapshot.hosts.map((host) => ({ ...host, holds: host.holds?.filter(({ by }) => by !== "failover") }));
+    const rooms = new Rooms(
+      { ...snapshot, hosts, vms: otherVms },
+      others,
+      lost.map((one) => one.vm),
+    );
+    for (const other of lost) {
+      const target = targets.get(other.vm.id)?.target;
+      if (target !== undefined) rooms.place(other.vm, target);
+    }
+    if (rooms.candidateOn({ ...vm, host: cameFrom }, from) !== undefined)
+      targets.set(vm.id, { target: from, reason: `${from} is back, and no other host can take the VM` });
+  }
+  const places = new Map<VmId, RestartPlace>(blocked.map(({ vm, why, wakes }) => [vm, { host: null, why, wakes }]));
   const startsByHost = new Map<HostName, number>();
   const count = (host: HostName): number => startsByHost.get(host) ?? 0;
   for (const { target } of starting) startsByHost.set(target, count(target) + 1);
