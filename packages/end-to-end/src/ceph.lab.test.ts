@@ -3,9 +3,17 @@
  * The tests build on each other.
  */
 import { readFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { labDown, labUp, openLab } from "@trunkline/lab";
 import type { Lab } from "@trunkline/lab";
-import type { DiskMoveReport, DiskUse, FailoverStatus, LeftoverStatus, StoragePool } from "@trunkline/model";
+import type {
+  DiskMoveReport,
+  DiskUse,
+  FailoverStatus,
+  KeptDefinition,
+  LeftoverStatus,
+  StoragePool,
+} from "@trunkline/model";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { RunningCommand } from "./testing/command.fixture.ts";
 import { until } from "./testing/faults.fixture.ts";
@@ -47,6 +55,8 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
     controller = new RunningCommand(["serve", "--port", "0"], {}, lab.machineCommand("adm"), controllerMs);
     await until(async () => (await tryOn("adm", "trunkline", "ha", "status")).code === 0);
   };
+  const definitionOf = async (vm: string): Promise<KeptDefinition> =>
+    (await trunkline<{ readonly definition: KeptDefinition }>("vm", "definition", vm)).definition;
   const imagesIn = async (pool: string): Promise<string> => await admin("adm", "rbd", "ls", pool);
   const leftovers = async (): Promise<readonly LeftoverStatus[]> =>
     (await trunkline<{ readonly leftovers: readonly LeftoverStatus[] }>("disk", "leftovers")).leftovers;
@@ -201,9 +211,23 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
     expect(await blocksOf("migrate", "app2", "--to", "kvm2")).toEqual([]);
   });
 
-  test("a failover waits for a host of the same cluster, and the guests keep their records", async () => {
+  test("a failover waits for a host of the same cluster and for the removal of an overlay, and loses no record", async () => {
     const restarts = async (): Promise<FailoverStatus["vms"]> => (await trunkline<FailoverStatus>("ha", "status")).vms;
     await trunkline("host", "maintenance", "enter", "kvm2");
+    const overlay = "/srv/vms/overlays/nightly";
+    await on("kvm1", "mkdir", dirname(overlay));
+    await virsh(lab, "kvm2", "pool-create-as", "overlays", "dir", "--target", dirname(overlay));
+    const snapshot = ["--disk-only", "--no-metadata", "--diskspec", `vda,file=${overlay}`];
+    await virsh(lab, "kvm1", "snapshot-create-as", "app1", ...snapshot);
+    await virsh(lab, "kvm1", "blockcommit", "app1", "vda", "--active", "--pivot");
+    const committedAt = new Date().toISOString();
+    // A pause makes the controller read the definition again.
+    for (const verb of ["suspend", "resume"]) await virsh(lab, "kvm1", verb, "app1");
+    // A file server whose clock is behind gives a new overlay such a time.
+    await on("kvm1", "touch", "-d", "yesterday", overlay);
+
+    await until(async () => (await definitionOf("app1")).readAt > committedAt);
+
     const before = await Promise.all(vms.map(async (vm) => (await lab.guestStatus(vm))?.recordsWritten ?? Infinity));
     await failHost("kvm1");
     const whyWaiting = async (): Promise<string> => (await restarts()).find((vm) => vm.name === "app2")?.why ?? "";
@@ -211,6 +235,12 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
     expect(await virsh(lab, "kvm3", "list", "--all", "--name")).toBe("");
 
     await trunkline("host", "maintenance", "exit", "kvm2");
+    await until(async () =>
+      (await restarts()).some(({ why }) => why?.includes(`${overlay} may have newer data`) === true),
+    );
+    expect(await lab.qemuPids("kvm2", "app1")).toEqual([]);
+    await on("kvm2", "rm", overlay);
+
     await until(
       async () =>
         (await restarts()).filter(({ phase, target }) => phase === "running" && target === "kvm2").length === 2,
@@ -222,11 +252,9 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
   });
 
   test("an alarm names restarted VMs whose Ceph user may not break the lock of the failed host", async () => {
-    const definitionHost = async (vm: string): Promise<string> =>
-      (await trunkline<{ readonly definition: { readonly host: string } }>("vm", "definition", vm)).definition.host;
     await setKey("kvm3", key);
     await on("kvm3", "sh", "-c", 'echo "$0" >/etc/ceph/ceph.conf', `[global]\nmon_host = ${monitor}`);
-    for (const vm of vms) await until(async () => (await definitionHost(vm)) === "kvm2");
+    for (const vm of vms) await until(async () => (await definitionOf(vm)).host === "kvm2");
     expect(await alarmsOf("disk-locked")).toEqual([]);
     await admin("adm", "ceph", "auth", "caps", "client.libvirt", "mon", "allow r", "osd", "allow rwx");
     await failHost("kvm2");

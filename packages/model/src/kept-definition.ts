@@ -19,8 +19,6 @@ export interface BackedUpVm extends KeptDefinition {
 
 /** The disk images of a VM, as last read while the VM was running. */
 export interface ImagesOfRun {
-  /** Time at which the read began. */
-  readonly at?: string;
   /** The image that the VM wrote to, by the target of the disk. */
   readonly inUse: Readonly<Record<string, DiskBacking>>;
   /** Names of outdated images: the VM used them earlier, or its definitions on other hosts contain them. */

@@ -361,7 +361,6 @@ export class DefinitionBackup {
   }
 
   async #readVm(vm: VmObservation, signal: AbortSignal): Promise<BackedUpVm | undefined> {
-    const at = this.#world.clock.timestamp();
     const parts = await readVmParts(this.#world, { vm }, signal);
     if (parts === undefined) return undefined;
     this.#disks.set(vm.id, parts.current.disks);
@@ -386,14 +385,14 @@ export class DefinitionBackup {
       ...(await this.#backupOf(vm, { ...stored, xml: stored.xml }, signal)),
       description,
       disks,
-      lastRun: await this.#lastRunOf({ vm: vm.id, at }, running, description, signal),
+      lastRun: await this.#lastRunOf(vm.id, running, description, signal),
       ...(snapshots.length === 0 ? {} : { snapshots }),
       ...(lost.length === 0 ? {} : { lostInRestart: lost }),
     };
   }
 
   async #lastRunOf(
-    { vm, at }: { readonly vm: VmId; readonly at: string },
+    vm: VmId,
     running: VmDescription | undefined,
     stored: VmDescription,
     signal: AbortSignal,
@@ -412,7 +411,7 @@ export class DefinitionBackup {
       else this.#retryCopy(`${vm} ${host}`);
       return (read.known ? read.value?.description : undefined) ?? [];
     });
-    return { at, ...imagesOfRun(running, [stored, ...(await Promise.all(others)).flat()], before) };
+    return imagesOfRun(running, [stored, ...(await Promise.all(others)).flat()], before);
   }
 
   /** The next round treats the copy as new. After the first failure, that round begins at once. */

@@ -5,9 +5,18 @@
  */
 import type { Known } from "@trunkline/migration";
 import { remembered } from "@trunkline/model";
-import type { BackedUpVm, DiskBacking, HostName, ImagePlace, Snapshot, VmDescription, VmDisk } from "@trunkline/model";
+import type {
+  BackedUpVm,
+  DiskBacking,
+  HostName,
+  ImageObservation,
+  ImagePlace,
+  Snapshot,
+  VmDescription,
+  VmDisk,
+} from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
-import type { HostFiles, Overlay, World } from "@trunkline/ports";
+import type { HostFiles, Inode, Overlay, World } from "@trunkline/ports";
 import { nameOf, pathOf } from "../facts/disk-identity.ts";
 import { folderOf } from "../facts/identify-files.ts";
 import { namesIn, writtenDisks } from "./images-of-run.ts";
@@ -31,6 +40,7 @@ export interface PlannedStart {
 export class NewerImageSearch {
   readonly #world: ImageWorld;
   readonly #overlays = new Map<string, Promise<Known<readonly Overlay[]>>>();
+  readonly #backingInodes = new Map<string, Promise<Known<ReadonlyMap<string, Inode>>>>();
   readonly #pools = new Map<HostName, Promise<readonly string[]>>();
 
   constructor(world: ImageWorld) {
@@ -73,29 +83,35 @@ export class NewerImageSearch {
       ),
     );
     if (own.length > 0 && found[0]?.known === false) return unchecked(found[0].why);
-    // An overlay that was committed and left behind is older than the last write to its backing file.
-    // Other images have no such time, so the last read of the running VM counts.
-    const usedAt = kept?.lastRun?.at;
-    const sinceS = modifiedS(place) ?? (usedAt === undefined ? 0 : Date.parse(usedAt) / 1_000);
-    const recent = found
-      .flatMap((one) => (one.known ? one.value : []))
-      .filter((one) => one.modifiedS >= sinceS - limits.overlayLeadS);
-    const backingFiles = [
-      ...new Set(recent.flatMap(({ backing }) => (backing?.startsWith("/") === true ? [backing] : []))),
-    ];
-    const inodes =
-      path === undefined || backingFiles.length === 0 ? undefined : await files.inodes([path, ...backingFiles], signal);
-    if (inodes?.known === false) return unchecked(inodes.why);
-    const idOf = (file = ""): string | undefined => inodes?.value.get(file)?.id;
-    const below = new Set(kept?.disks?.flatMap(({ images }) => images.map((one) => one.path)));
-    const newer = recent.find(({ path: file, backing }) =>
-      backing === undefined
-        ? path !== undefined && file !== path && !below.has(file) && stemOf(file) === stemOf(path)
-        : (idOf(path) !== undefined && idOf(backing) === idOf(path)) || namesNetworkImage(backing, disk.backing),
+    const overlays = found.flatMap((one) => (one.known ? one.value : []));
+    const backingFiles = new Set(
+      overlays.flatMap(({ backing }) => (backing?.startsWith("/") === true ? [backing] : [])),
     );
+    const readBackings = async () => await files.inodes([...backingFiles], signal);
+    const [ownInode, inodes] =
+      path === undefined || backingFiles.size === 0
+        ? []
+        : await Promise.all([
+            files.inodes([path], signal),
+            remembered(this.#backingInodes, `${host} ${own.join()}`, readBackings),
+          ]);
+    if (ownInode?.known === false) return unchecked(ownInode.why);
+    if (inodes?.known === false) return unchecked(inodes.why);
+    const id = ownInode?.value.get(path ?? "")?.id;
+    const below = new Set(kept?.disks?.flatMap(({ images }) => images.map((one) => one.path)));
+    const above = overlays
+      .filter(({ path: file, backing }) =>
+        backing === undefined
+          ? path !== undefined && file !== path && !below.has(file) && stemOf(file) === stemOf(path)
+          : (id !== undefined && inodes?.value.get(backing)?.id === id) || namesNetworkImage(backing, disk.backing),
+      )
+      .map((one) => one.path);
+    const observed = above.length === 0 ? [] : await files.identify(above, signal);
+    // An overlay that was committed and left behind is older than the last write to its backing file.
+    const newer = above.find((_, at) => olderByS(observed[at], image) <= limits.overlayLeadS);
     return newer === undefined
       ? null
-      : `${newer.path} may have newer data than the disk ${disk.target}, ${nameOf(disk.backing)}, as after an external snapshot`;
+      : `${newer} may have newer data than the disk ${disk.target}, ${nameOf(disk.backing)}, as after an external snapshot`;
   }
 
   async #poolFolders(host: HostName, signal: AbortSignal): Promise<readonly string[]> {
@@ -120,17 +136,13 @@ export class NewerImageSearch {
       for (const { target, backing } of stored === undefined ? [] : writtenDisks(stored.description)) {
         if (known.has(nameOf(backing))) continue;
         const twin = definition.disks.find((disk) => disk.target === target);
-        const ownS = twin && (await this.#modifiedOn(own, twin.backing, signal));
-        const otherS = await this.#modifiedOn(host, backing, signal);
-        if ((otherS ?? Infinity) >= (ownS ?? 0) - limits.overlayLeadS)
+        const image = twin && (await locate(this.#world.files(own), twin.backing, signal));
+        const other = await locate(this.#world.files(host), backing, signal);
+        if (olderByS(other, image) <= limits.overlayLeadS)
           return `${host} has a definition of the VM that may be newer: its disk ${target} is ${nameOf(backing)}`;
       }
     }
     return null;
-  }
-
-  async #modifiedOn(host: HostName, backing: DiskBacking, signal: AbortSignal): Promise<number | undefined> {
-    return modifiedS((await locate(this.#world.files(host), backing, signal)).place);
   }
 
   #bounded(signal: AbortSignal): AbortSignal {
@@ -138,7 +150,7 @@ export class NewerImageSearch {
   }
 }
 
-interface LocatedImage {
+interface LocatedImage extends Pick<ImageObservation, "bootId"> {
   readonly path?: string;
   readonly place: ImagePlace | undefined;
 }
@@ -156,19 +168,18 @@ async function whyReplaced(
   signal: AbortSignal,
 ): Promise<string | null> {
   const name = nameOf(disk.backing);
-  const ownS = modifiedS(image.place) ?? 0;
   const used = kept?.lastRun?.inUse[disk.target];
   if (used !== undefined && kept?.lastRun?.older.includes(name) === true) {
-    const { place } = await locate(files, used, signal);
-    if (place?.kind !== "absent" && (modifiedS(place) ?? Infinity) >= ownS)
+    const last = await locate(files, used, signal);
+    if (last.place?.kind !== "absent" && olderByS(last, image) <= 0)
       return `the VM last used ${nameOf(used)} as its disk ${disk.target}, but its definition contains ${name}`;
   }
   const [top, ...below] = kept?.disks?.find(({ target }) => target === disk.target)?.images ?? [];
   if (top === undefined || nameOf(top.backing) !== name) return null;
   for (const { backing, image: before } of below) {
-    const nowS = modifiedS((await locate(files, backing, signal)).place) ?? 0;
-    if (nowS > (modifiedS(before?.place) ?? Infinity) && nowS > ownS)
-      return `the backing file ${nameOf(backing)} is newer than the disk ${disk.target}, ${name}, as after a commit`;
+    const now = await locate(files, backing, signal);
+    if ((modifiedS(now.place) ?? 0) > (modifiedS(before?.place) ?? Infinity) && olderByS(now, image) < 0)
+      return `the backing file ${nameOf(backing)} may be newer than the disk ${disk.target}, ${name}, as after a commit`;
   }
   return null;
 }
@@ -176,7 +187,19 @@ async function whyReplaced(
 async function locate(files: HostFiles | undefined, backing: DiskBacking, signal: AbortSignal): Promise<LocatedImage> {
   const path = await pathOf(files, backing, signal);
   if (typeof path !== "string") return { place: path?.place };
-  return { path, place: (await files?.identify([path], signal))?.[0]?.place };
+  return { path, place: undefined, ...(await files?.identify([path], signal))?.[0] };
+}
+
+/**
+ * Returns by how many seconds the first image is provably older than the second one. Each file server stamps files
+ * with its own clock, and block devices and network images have no time, so only times of one file system prove this.
+ */
+function olderByS(first: LocatedImage | undefined, second: LocatedImage | undefined): number {
+  const [one, other] = [first?.place, second?.place];
+  if (one?.kind !== "file" || other?.kind !== "file") return -Infinity;
+  const isOneShare = one.mount?.share !== undefined && one.mount.share === other.mount?.share;
+  const isOneDevice = first?.bootId !== undefined && first.bootId === second?.bootId && one.device === other.device;
+  return isOneShare || isOneDevice ? (other.modifiedS ?? -Infinity) - (one.modifiedS ?? Infinity) : -Infinity;
 }
 
 const modifiedS = (place: ImagePlace | undefined): number | undefined =>

@@ -169,6 +169,44 @@ it.each([true, false])(
   },
 );
 
+it.each([
+  ["snapshotDisk", "ceph", "other", []],
+  ["snapshotDisk", "san", "other", []],
+  ["copyDisk", "san", "other", []],
+  ["snapshotDisk", "san", "san", ["h1"]],
+  ["copyDisk", "san", "san", ["h1"]],
+] as const)(
+  "after %s from %s to %s, a new image whose time is an hour behind leaves the VM running on %j",
+  async (change, pool, newPool, hosts) => {
+    await phasesOf(
+      async ({ cluster, clock, restartController }) => {
+        const vm = cluster.vm("web1");
+        const { disks } = vm;
+        const host = cluster.host(h1);
+        const path = `/srv/${newPool}/new.qcow2`;
+        if (change === "copyDisk") cluster.copyDisk("web1", path);
+        await clock.sleep(10_000, never);
+        await restartController(() => {
+          if (change === "snapshotDisk") cluster.snapshotDisk("web1", path);
+          cluster.turnOff(h1);
+          host.define(vm, disks);
+          const image = host.shared.storage.find(host.spec, path);
+          assert(image !== undefined, "the new image exists");
+          image.writtenMs = clock.nowMs() - 3_600_000;
+          cluster.turnOn(h1);
+        });
+        await clock.sleep(300_000, never);
+        expect(cluster.runningOn("web1")).toEqual(hosts);
+      },
+      {
+        cephCluster: "a",
+        hostOf: () => ({ pools: ["san", "other"] }),
+        vms: [{ ...web1, disks: [{ target: "vda", pool }] }],
+      },
+    );
+  },
+);
+
 it.each([[["the VM's TPM state is only on h1"]], [[]]])(
   "after the target of a broken migration is back, a VM that lacks %j starts only where it is complete",
   async (lacks) => {

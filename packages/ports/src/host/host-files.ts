@@ -22,8 +22,6 @@ export interface Inode {
 /** A qcow2 image with a backing image. */
 export interface Overlay {
   readonly path: string;
-  /** Time of the last write, in seconds since 1970. */
-  readonly modifiedS: number;
   /**
    * Absolute path of the backing file, or QEMU's name of a network image, which may contain a password. Undefined if the
    * file cannot be read, so that it may also be no overlay.

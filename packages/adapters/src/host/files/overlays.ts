@@ -23,7 +23,7 @@ const script = [
   'name=$(dd if="$file" bs=1 skip=$offset count=$size status=none) || exit 1;',
   'if [ -e "$name" ]; then name=$(readlink -f -- "$name"); else case $name in [!/]*:*) ;; *) continue;; esac; fi;',
   'elif [ $mode = all ]; then echo "$file: Permission denied" >&2; exit 1; fi;',
-  'echo $(stat -L -c %Y "$file") $(printf %s "${file#./}/$name" | od -An -v -tx1);',
+  'echo overlay  $(printf %s "${file#./}/$name" | od -An -v -tx1);',
   "done",
 ].join(" ");
 
@@ -39,9 +39,9 @@ export async function overlaysIn(
     const answer = complete.status !== 0 && isDenied(complete.stderr) ? await run("readable") : complete;
     if (answer.status !== 0) return unknown(errorOutputOf(answer));
     return known(
-      [...answer.stdout.matchAll(/^(\d+) ([\da-f ]+)$/gm)].map(([, modified, hex = ""]) => {
+      [...answer.stdout.matchAll(/^overlay ([\da-f ]+)$/gm)].map(([, hex = ""]) => {
         const [file, ...backing] = Buffer.from(hex.replaceAll(" ", ""), "hex").toString().split("/");
-        return { path: `${folder}/${file}`, modifiedS: Number(modified), backing: backing.join("/") || undefined };
+        return { path: `${folder}/${file}`, backing: backing.join("/") || undefined };
       }),
     );
   });

@@ -40,9 +40,7 @@ export const simulatedFiles = (line: HostLine): HostFiles => ({
       known(
         shared.storage
           .imagesIn(spec, poolNameOf(folder))
-          .flatMap(([path, { backing, writtenMs = 0 }]) =>
-            backing === undefined ? [] : [{ path, backing, modifiedS: unixTime(writtenMs) }],
-          ),
+          .flatMap(([path, { backing }]) => (backing === undefined ? [] : [{ path, backing }])),
       ),
     ),
   isSymlink: async (_path, signal) => {
