@@ -28,6 +28,8 @@ memstore_device_bytes = 4G
 osd_pool_default_size = 1
 osd_pool_default_pg_autoscale_mode = off
 osd_crush_chooseleaf_type = 0
+# If the read lease of the only OSD expires during a stall, its placement groups can stay "laggy" and block all reads.
+osd_pool_default_read_lease_ratio = 100
 SETTINGS
 
 add_key() {
