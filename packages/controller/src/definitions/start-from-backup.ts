@@ -35,8 +35,11 @@ async function cameWithSharedDisks(
   lastHost: HostName,
 ): Promise<boolean> {
   let place = lastHost;
-  for (const { request, changedAt } of await journal.pageMoves({ vm, limit: movesSinceReading })) {
+  for (const { request, createdAt, changedAt } of await journal.pageMoves({ vm, limit: movesSinceReading })) {
     if (changedAt < readAt) return false;
+    // The definition was read on the target of a migration whose hosts failed before the VM was observed there.
+    if (request.source === place && request.target === host && createdAt < readAt)
+      return request.copyStorage === undefined;
     if (request.target !== place) continue;
     if (request.copyStorage !== undefined) return false;
     place = request.source;
