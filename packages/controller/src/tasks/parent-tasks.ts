@@ -49,7 +49,10 @@ export class ParentTasks {
     await this.#runner.stop();
   }
 
-  /** @param request creates the child tasks. If the controller dies meanwhile, the task fails when its children end. */
+  /**
+   * @param request creates the child tasks. If the controller dies during this call, the parent task fails after its
+   * children have ended.
+   */
   async begin<Result>(
     fields: TaskFields & { readonly plannedChildren: number },
     request: () => Promise<Result>,

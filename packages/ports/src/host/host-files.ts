@@ -51,7 +51,7 @@ export interface HostFiles extends CephImages, ImageCopies {
    */
   checksum(path: string, timeout: "brief" | "long", signal: AbortSignal): Promise<string | undefined>;
   /**
-   * Opens an image read-only and without a lock, so a VM on another host may write to it meanwhile.
+   * Opens an image read-only. It takes no lock, so it also works while a VM on another host writes to the image.
    * @param location a path, or a URI of QEMU such as `iscsi://…`.
    * @returns why the image cannot be opened; null if it can.
    */
