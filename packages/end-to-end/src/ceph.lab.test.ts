@@ -67,6 +67,26 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
     await expectIntact(vm);
   }
 
+  /** Leaves the host unreachable, and the controller with a definition that names the overlay. */
+  async function commitUnobserved(host: string, vm: string): Promise<void> {
+    const overlay = `/srv/vms/overlays/${vm}`;
+    await virsh(
+      lab,
+      host,
+      "snapshot-create-as",
+      vm,
+      "--disk-only",
+      "--no-metadata",
+      "--diskspec",
+      `vda,file=${overlay}`,
+    );
+    await until(async () => (await definitionOf(vm)).xml.includes(overlay));
+    await controller.killed();
+    await virsh(lab, host, "blockcommit", vm, "vda", "--active", "--pivot");
+    for (const port of ["eno1", "eno2", "eno3"]) await lab.linkDown(host, port);
+    await startController();
+  }
+
   beforeAll(async () => {
     await labUp({ name, topology: "linux-hosts" });
     lab = openLab(name);
@@ -251,14 +271,17 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
     }
   });
 
-  test("an alarm names restarted VMs whose Ceph user may not break the lock of the failed host", async () => {
+  test("a missed commit holds a VM, and an alarm names a VM that may not break the failed host's lock", async () => {
     await setKey("kvm3", key);
     await on("kvm3", "sh", "-c", 'echo "$0" >/etc/ceph/ceph.conf', `[global]\nmon_host = ${monitor}`);
     for (const vm of vms) await until(async () => (await definitionOf(vm)).host === "kvm2");
     expect(await alarmsOf("disk-locked")).toEqual([]);
+    await commitUnobserved("kvm2", "app2");
     await admin("adm", "ceph", "auth", "caps", "client.libvirt", "mon", "allow r", "osd", "allow rwx");
     await failHost("kvm2");
-    await until(async () => (await alarmsOf("disk-locked")).length === vms.length);
+    await until(async () => (await alarmsOf("vm-not-restarted")).join().includes("committed into rbd:vms/app2"));
+    await until(async () => (await alarmsOf("disk-locked")).length === 1);
+    expect(await lab.qemuPids("kvm3", "app2")).toEqual([]);
     expect((await lab.guestStatus("app1"))?.writeErrors).toBeGreaterThan(0);
   });
 });

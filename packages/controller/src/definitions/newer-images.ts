@@ -18,6 +18,7 @@ import type {
 import { sharedLimits } from "@trunkline/ports";
 import type { HostFiles, Inode, Overlay, World } from "@trunkline/ports";
 import { nameOf, pathOf } from "../facts/disk-identity.ts";
+import { isLocalType } from "../facts/disk-place.ts";
 import { folderOf } from "../facts/identify-files.ts";
 import { namesIn, writtenDisks } from "./images-of-run.ts";
 
@@ -41,6 +42,7 @@ export class NewerImageSearch {
   readonly #world: ImageWorld;
   readonly #overlays = new Map<string, Promise<Known<readonly Overlay[]>>>();
   readonly #backingInodes = new Map<string, Promise<Known<ReadonlyMap<string, Inode>>>>();
+  readonly #sharedPools = new Map<string, Promise<boolean>>();
   readonly #pools = new Map<HostName, Promise<readonly string[]>>();
 
   constructor(world: ImageWorld) {
@@ -76,13 +78,24 @@ export class NewerImageSearch {
     if (path !== undefined && place?.kind === "unseen") return unchecked(place.why);
     const own = path !== undefined && place?.kind === "file" ? [folderOf(path)] : [];
     const pools = await remembered(this.#pools, host, async () => await this.#poolFolders(host, signal));
+    const folders = [...new Set([...own, ...pools])];
     const found = await Promise.all(
-      [...new Set([...own, ...pools])].map(
+      folders.map(
         async (folder) =>
           await remembered(this.#overlays, `${host} ${folder}`, async () => await files.overlaysIn(folder, signal)),
       ),
     );
-    if (own.length > 0 && found[0]?.known === false) return unchecked(found[0].why);
+    for (const [at, folder] of folders.entries()) {
+      const listing = found[at];
+      if (listing?.known !== false) continue;
+      if (own.includes(folder)) return unchecked(listing.why);
+      if (
+        await remembered(this.#sharedPools, `${host} ${folder}`, async () => await mayBeShared(files, folder, signal))
+      )
+        return unchecked(
+          `${host} cannot list the storage pool in ${folder} (${listing.why}). Repair or stop this pool`,
+        );
+    }
     const overlays = found.flatMap((one) => (one.known ? one.value : []));
     const backingFiles = new Set(
       overlays.flatMap(({ backing }) => (backing?.startsWith("/") === true ? [backing] : [])),
@@ -182,6 +195,12 @@ async function whyReplaced(
       return `the backing file ${nameOf(backing)} may be newer than the disk ${disk.target}, ${name}, as after a commit`;
   }
   return null;
+}
+
+/** No other host can have left an overlay in a local pool, and libvirt's default pool is closed to ordinary users. */
+async function mayBeShared(files: HostFiles, folder: string, signal: AbortSignal): Promise<boolean> {
+  const place = (await files.identify([folder], signal))[0]?.place;
+  return place?.kind === "file" ? !isLocalType(place.mount?.type ?? "") : place?.kind !== "absent";
 }
 
 async function locate(files: HostFiles | undefined, backing: DiskBacking, signal: AbortSignal): Promise<LocatedImage> {

@@ -15,16 +15,19 @@ export interface StartFromBackupOptions {
 /**
  * @param lastHost host where the VM ran last.
  * @param startedFrom hosts whose definition was used for later starts with the same disks.
+ * @param hasArrived false if the VM was only migrating to `lastHost`, and was never observed there.
  */
 export async function whyNotElsewhere(
   { definitions, journal }: StartFromBackupOptions["store"],
   kept: BackedUpVm,
   lastHost: HostName,
   startedFrom: readonly HostName[] = [],
+  hasArrived = true,
 ): Promise<string | null> {
   const change = (await definitions.diskChanges()).find(({ vm }) => vm === kept.vm);
   const cameShared =
-    startedFrom.includes(kept.host) || (kept.host !== lastHost && (await cameWithSharedDisks(journal, kept, lastHost)));
+    startedFrom.includes(kept.host) ||
+    (kept.host !== lastHost && (await cameWithSharedDisks(journal, kept, lastHost, hasArrived)));
   return whyDisksUnverified(cameShared ? { ...kept, host: lastHost } : kept, change, lastHost);
 }
 
@@ -33,14 +36,19 @@ async function cameWithSharedDisks(
   journal: Journal,
   { vm, host, readAt }: BackedUpVm,
   lastHost: HostName,
+  hasArrived: boolean,
 ): Promise<boolean> {
   let place = lastHost;
-  for (const { request, createdAt, changedAt } of await journal.pageMoves({ vm, limit: movesSinceReading })) {
+  for (const { request, state, createdAt, changedAt } of await journal.pageMoves({ vm, limit: movesSinceReading })) {
     if (changedAt < readAt) return false;
+    const mustExplain = hasArrived || place !== lastHost;
+    // A migration that never began has checked nothing.
+    if (mustExplain && !(await journal.transitions(request.id)).some(({ event }) => event?.kind === "start")) continue;
     // The definition was read on the target of a migration whose hosts failed before the VM was observed there.
     if (request.source === place && request.target === host && createdAt < readAt)
       return request.copyStorage === undefined;
-    if (request.target !== place) continue;
+    const hasStayed = state.phase === "cancelled" || (state.phase === "failed" && state.runsOn === "source");
+    if (request.target !== place || (mustExplain && hasStayed)) continue;
     if (request.copyStorage !== undefined) return false;
     place = request.source;
     if (place === host) return true;

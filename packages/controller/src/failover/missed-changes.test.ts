@@ -1,0 +1,117 @@
+/** A VM is held if the controller may have missed a change of its disks. Each case has a twin that restarts. */
+import { expect, it, vi } from "vitest";
+import { unknown } from "@trunkline/migration";
+import type { MoveState } from "@trunkline/migration";
+import { assert, hostName, moveId } from "@trunkline/model";
+import type { BackedUpVm } from "@trunkline/model";
+import { whyNotElsewhere } from "../definitions/start-from-backup.ts";
+import { never, phasesOf } from "./failover.fixture.ts";
+
+const [h1, h2] = [hostName("h1"), hostName("h2")];
+
+it.each([
+  ["/srv/other", false],
+  ["/srv/local", true],
+])("if the pool %s cannot be listed, both promise and restart are %s", async (closed, isProtected) => {
+  await phasesOf(
+    async ({ cluster, clock, service, world }) => {
+      const filesOf = world.files.bind(world);
+      vi.spyOn(world, "files").mockImplementation((host) => {
+        const files = filesOf(host);
+        return (
+          files && {
+            ...files,
+            overlaysIn: async (folder, signal) =>
+              folder === closed ? unknown("Permission denied") : await files.overlaysIn(folder, signal),
+          }
+        );
+      });
+      expect((await service.hostPlans.failover(h1, never)).verdict?.state).toBe(isProtected ? "good" : "bad");
+      if (!isProtected) cluster.snapshotDisk("web1", `${closed}/web1.nightly`);
+      cluster.turnOff(h1);
+      await clock.sleep(120_000, never);
+      expect(cluster.runningOn("web1")).toHaveLength(Number(isProtected));
+    },
+    { hostOf: () => ({ pools: ["san", "other"], localPools: ["local"] }) },
+  );
+});
+
+/** The simulator has no backing chains, so the stored definition gets an RBD image below its disk. */
+function withBackingImage(kept: BackedUpVm, wasWritten: boolean): BackedUpVm {
+  const backing = {
+    kind: "network",
+    protocol: "rbd",
+    name: "vms/base",
+    hosts: [{ name: "mon" }],
+    hasSecret: false,
+  } as const;
+  return {
+    ...kept,
+    disks: (kept.disks ?? []).map((disk) => ({ ...disk, images: [...disk.images, { backing }] })),
+    lastRun: { inUse: kept.lastRun?.inUse ?? {}, older: wasWritten ? ["rbd:vms/base"] : [] },
+  };
+}
+
+it.each([
+  ["its former disk", "a power loss", true],
+  ["its former disk", "a power loss without a controller", false],
+  ["its former disk", "an isolation", false],
+  ["a template", "a power loss without a controller", true],
+  ["a template", "an isolation", true],
+])("for a VM above %s in Ceph, the restart after %s is %s", async (image, failure, isRestarted) => {
+  await phasesOf(async ({ cluster, clock, store, restartController }) => {
+    const kept = await store.definitions.find(cluster.vm("web1").id);
+    assert(kept !== undefined, "the definition is stored");
+    await store.definitions.put([withBackingImage(kept, image === "its former disk")]);
+    if (failure === "an isolation") {
+      cluster.supply(h1).excuse = "isolated";
+      cluster.cutManagement(h1, true);
+      cluster.setLink(h1, "s1", false);
+    } else if (failure === "a power loss") cluster.turnOff(h1);
+    else await restartController(() => cluster.turnOff(h1));
+    await clock.sleep(300_000, never);
+    expect(cluster.runningOn("web1")).toHaveLength(Number(isRestarted));
+    cluster.cutManagement(h1, false);
+    cluster.setLink(h1, "s1", true);
+    cluster.turnOn(h1);
+    await clock.sleep(300_000, never);
+    expect(cluster.runningOn("web1").map((host) => host !== h1)).toEqual([isRestarted]);
+  });
+});
+
+const failure = { code: "host.failed", message: "no" } as const;
+const completed = { phase: "completed", alarm: null, note: null } as const;
+
+it.each<[MoveState, boolean, boolean]>([
+  [completed, true, true],
+  [{ phase: "failed", runsOn: "unknown", failure, alarm: null }, true, true],
+  [{ phase: "failed", runsOn: "source", failure, alarm: null }, true, false],
+  [{ phase: "cancelled" }, true, false],
+  [{ phase: "refused", failure }, false, false],
+  [completed, false, false],
+])("a migration that ended as %j (begun: %s) explains the VM on its target: %s", async (state, hasBegun, explains) => {
+  await phasesOf(async ({ cluster, store }) => {
+    const kept = await store.definitions.find(cluster.vm("web1").id);
+    assert(kept !== undefined, "the definition is stored");
+    const id = moveId("2a4831a6-3ad6-407c-9757-5d7b4df44b6c");
+    await store.journal.addMove(
+      {
+        id,
+        vm: kept.vm,
+        vmName: kept.name,
+        source: h1,
+        target: h2,
+        sourceUri: "qemu:///system",
+        targetUri: "qemu:///system",
+        driver: "client",
+        memoryMiB: 256,
+        isPersistent: true,
+        handover: false,
+        asked: { by: "ann", origin: "operator", priority: 0, outlivesProcess: true },
+      },
+      { phase: "queued", driver: "client" },
+    );
+    await store.journal.append(id, { kind: hasBegun ? "start" : "already-there" }, state);
+    expect((await whyNotElsewhere(store, kept, h2)) ?? "allowed").toContain(explains ? "allowed" : "last read on h1");
+  });
+});
