@@ -57,6 +57,8 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
   };
   const definitionOf = async (vm: string): Promise<KeptDefinition> =>
     (await trunkline<{ readonly definition: KeptDefinition }>("vm", "definition", vm)).definition;
+  const restarts = async (): Promise<FailoverStatus["vms"]> => (await trunkline<FailoverStatus>("ha", "status")).vms;
+  const whyWaiting = async (): Promise<string> => (await restarts()).find((vm) => vm.name === "app2")?.why ?? "";
   const imagesIn = async (pool: string): Promise<string> => await admin("adm", "rbd", "ls", pool);
   const leftovers = async (): Promise<readonly LeftoverStatus[]> =>
     (await trunkline<{ readonly leftovers: readonly LeftoverStatus[] }>("disk", "leftovers")).leftovers;
@@ -232,7 +234,6 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
   });
 
   test("a failover waits for a host of the same cluster and for the removal of an overlay, and loses no record", async () => {
-    const restarts = async (): Promise<FailoverStatus["vms"]> => (await trunkline<FailoverStatus>("ha", "status")).vms;
     await trunkline("host", "maintenance", "enter", "kvm2");
     const overlay = "/srv/vms/overlays/nightly";
     await on("kvm1", "mkdir", dirname(overlay));
@@ -250,7 +251,7 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
 
     const before = await Promise.all(vms.map(async (vm) => (await lab.guestStatus(vm))?.recordsWritten ?? Infinity));
     await failHost("kvm1");
-    const whyWaiting = async (): Promise<string> => (await restarts()).find((vm) => vm.name === "app2")?.why ?? "";
+
     await until(async () => (await whyWaiting()).includes("Ceph cluster"));
     expect(await virsh(lab, "kvm3", "list", "--all", "--name")).toBe("");
 
@@ -279,7 +280,7 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
     await commitUnobserved("kvm2", "app2");
     await admin("adm", "ceph", "auth", "caps", "client.libvirt", "mon", "allow r", "osd", "allow rwx");
     await failHost("kvm2");
-    await until(async () => (await alarmsOf("vm-not-restarted")).join().includes("committed into rbd:vms/app2"));
+    await expect.poll(whyWaiting, { timeout: 120_000, interval: 1_000 }).toContain("committed into rbd:vms/app2");
     await until(async () => (await alarmsOf("disk-locked")).length === 1);
     expect(await lab.qemuPids("kvm3", "app2")).toEqual([]);
     expect((await lab.guestStatus("app1"))?.writeErrors).toBeGreaterThan(0);
