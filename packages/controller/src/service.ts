@@ -51,7 +51,7 @@ import { MoveEvents } from "./state/move-events.ts";
 import { MoveQueue } from "./moves/move-queue.ts";
 import { MoveRequests } from "./moves/move-requests.ts";
 import { startVerdicts } from "./moves/planned-verdict.ts";
-import type { VerdictOptions } from "./moves/planned-verdict.ts";
+import type { RestartCircumstances, VerdictOptions } from "./moves/planned-verdict.ts";
 import { RateLimiter } from "./moves/rate-limiter.ts";
 import { RunningBatches } from "./state/running-batches.ts";
 import { UnfinishedMoves } from "./state/unfinished-moves.ts";
@@ -209,8 +209,8 @@ export class Service implements ControlPlane {
       snapshot: () => cluster.own(),
       refreshHosts: async (some: readonly HostName[]) =>
         void (await Promise.allSettled([collector.refreshHosts(some, stopSignal), managed.refresh(some, stopSignal)])),
-      startVerdicts: (predictsFailure = false) =>
-        startVerdicts({ ...context(), snapshot: cluster.own(), predictsFailure }),
+      startVerdicts: (restart?: RestartCircumstances) =>
+        startVerdicts({ ...context(), snapshot: cluster.own(), ...restart }),
       storeProblem: () => options.storeProblem?.()?.why,
       second: new SecondDefinitions(world),
       wakeFor,

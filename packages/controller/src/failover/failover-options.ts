@@ -2,7 +2,7 @@ import type { FailoverAutomation, HostName, Snapshot, VmObservation } from "@tru
 import type { ServiceLog, Store, World } from "@trunkline/ports";
 import type { SecondDefinitions } from "../definitions/second-definitions.ts";
 import type { MoveQueue } from "../moves/move-queue.ts";
-import type { Verdicts } from "../moves/planned-verdict.ts";
+import type { RestartCircumstances, Verdicts } from "../moves/planned-verdict.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
 import type { MoveEvents } from "../state/move-events.ts";
 import type { TaskLog } from "../state/task-log.ts";
@@ -33,8 +33,7 @@ export interface FailoverOptions {
   readonly reservedHosts: () => number;
   /** Stopped copies of VMs that belong to another host. */
   readonly second: Pick<SecondDefinitions, "all" | "notAutostarted">;
-  /** @param predictsFailure the VM's host still answers, but the checks assume that it has failed. */
-  readonly startVerdicts: (predictsFailure?: boolean) => Verdicts;
+  readonly startVerdicts: (restart: RestartCircumstances) => Verdicts;
   readonly refreshHosts: (hosts: readonly HostName[]) => Promise<void>;
   /** Why the store cannot be written, or soon cannot. */
   readonly storeProblem: () => string | undefined;

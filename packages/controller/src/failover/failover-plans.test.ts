@@ -75,6 +75,26 @@ it.each([
   });
 });
 
+it.each([
+  [["h2", "h3"], []],
+  [["h3"], ["h2"]],
+])("if other VMs on %j have the VM's MAC address, both plan and restart choose %j", async (taken, targets) => {
+  await phasesOf(
+    async ({ cluster, clock, service }) => {
+      for (const host of taken) {
+        cluster.stopVm(`clone-${host}`);
+        Object.assign(cluster.vm(`clone-${host}`), { nics: cluster.vm("web1").nics });
+      }
+      await clock.sleep(10_000, never);
+      expect((await service.hostPlans.failover(h1, never)).restarts.map(({ target }) => target)).toEqual(targets);
+      cluster.turnOff(h1);
+      await clock.sleep(120_000, never);
+      expect(cluster.runningOn("web1")).toEqual(targets);
+    },
+    { vms: [web1, ...taken.map((host) => ({ ...web1, name: `clone-${host}`, host }))] },
+  );
+});
+
 it("VMs that stay together get no warning, and a stopped one breaks no rule from its failed host", async () => {
   await phasesOf(
     async ({ cluster, clock, service }) => {

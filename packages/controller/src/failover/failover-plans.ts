@@ -210,7 +210,11 @@ export class FailoverPlans {
   }
 
   #newPass(versions: Pass["versions"]): Pass {
-    return { live: this.#options.startVerdicts(true), restart: new RestartChecks(this.#options), versions };
+    return {
+      live: this.#options.startVerdicts({ predictsFailure: true }),
+      restart: new RestartChecks(this.#options),
+      versions,
+    };
   }
 
   async #plan(host: HostName, pass: Pass, signal: AbortSignal): Promise<FailoverPlan> {

@@ -24,7 +24,7 @@ export class RestartChecks {
 
   constructor(options: RestartChecksOptions) {
     this.#options = options;
-    this.#verdicts = options.startVerdicts();
+    this.#verdicts = options.startVerdicts({ handlesOwnCopy: true });
     this.#search = new NewerImageSearch(options.world);
   }
 
@@ -37,8 +37,7 @@ export class RestartChecks {
       const known = seen.get(vm);
       if (why !== null || known === undefined || isHome(this.#options, question)) return why;
       const lost = { ...observationOf(known, world.clock.timestamp()), host: from, power: "running" } as const;
-      // The start ends a copy that a broken migration has left on the target.
-      return await whyNotStart(this.#verdicts, lost, target, signal, [...checkedByPlacement, "identity-collision"]);
+      return await whyNotStart(this.#verdicts, lost, target, signal, checkedByPlacement);
     } catch (error) {
       return `could not check whether ${target} has the VM's disks: ${messageOf(error)}`;
     }

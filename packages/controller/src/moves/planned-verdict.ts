@@ -52,7 +52,7 @@ import { fewPerHost } from "../concurrency/few-per-host.ts";
 type StartContext = Pick<MoveContext, "snapshot" | "alongside" | "vlanProofs" | "planView" | "policy"> & {
   readonly world: World;
   readonly store: Pick<Store, "definitions" | "disks">;
-} & Pick<VerdictOptions, "predictsFailure">;
+} & RestartCircumstances;
 
 /** @throws vm.unknown if the VM has left its host; host.unknown. */
 async function judgeStart(
@@ -69,7 +69,7 @@ async function judgeStart(
   const host = snapshot.hosts.find(({ name }) => name === target);
   const held = host === undefined ? undefined : whyHeld(host);
   const hasSourceFailed = context.predictsFailure === true || !isObserved(snapshot, vm);
-  return checkStart(facts, [
+  return checkStart(context.handlesOwnCopy === true ? withoutOwnCopy(facts) : facts, [
     ...networkImpact(facts, nothingPredicted, hasSourceFailed).checks,
     ...restartLosses(facts),
     ...new RuleIndex(snapshot, others).checks(vm, target, false),
@@ -107,6 +107,13 @@ async function factsOf(
   return await gatherFacts(world, { ...question, kept: { description, disks, lostInRestart } }, signal);
 }
 
+function withoutOwnCopy(facts: MoveFacts): MoveFacts {
+  const { targetHost, vm } = facts;
+  if (!targetHost.known) return facts;
+  const vms = targetHost.value.vms.filter(({ id }) => id !== vm.id);
+  return { ...facts, targetHost: { ...targetHost, value: { ...targetHost.value, vms } } };
+}
+
 const usesCopy = ({ disks }: MoveFacts): boolean =>
   disks.some(({ layers }) => layers.some(({ found }) => found.kind === "copy"));
 
@@ -135,7 +142,14 @@ const limits = {
   planRounds: 256,
 } as const;
 
-export interface VerdictOptions {
+export interface RestartCircumstances {
+  /** The checks predict a start after a failure of the VM's host, although this host may still answer. */
+  readonly predictsFailure?: boolean;
+  /** The caller looks for a copy of the VM on the target, and ends one that a broken migration has left. */
+  readonly handlesOwnCopy?: boolean;
+}
+
+export interface VerdictOptions extends RestartCircumstances {
   readonly world: World;
   readonly store: Store;
   readonly dirtyRate: DirtyRateWatch;
@@ -151,8 +165,6 @@ export interface VerdictOptions {
   readonly waits?: boolean;
   readonly copiesDisks?: boolean;
   readonly evacuation?: EvacuationMethods;
-  /** The checks predict a start after a failure of the VM's host, although this host may still answer. */
-  readonly predictsFailure?: boolean;
 }
 
 export interface EvacuationMethods {
