@@ -146,6 +146,8 @@ function canStandBy(bystander: Bystander, vm: Drawn, operation: Operation): bool
   if (bystander === "foreign variables") return vm.firmware === "uefi";
   if (vm.source === "rbd") return false;
   if (bystander === "foreign image") return vm.sharing === "local" || operation === "disk move";
+  // The clone of a shared disk is on the other host, which lacks a local base.
+  if (vm.sharing === "shared" && vm.image === "clone" && vm.baseSharing === "local") return false;
   // The clone of a local disk is on the VM's host, so an evacuation or a failover would include it.
   return vm.sharing === "shared" || operation === "migration" || operation === "disk move";
 }
