@@ -1,5 +1,6 @@
+import { vmId } from "@trunkline/model";
 import type { FirmwareFiles } from "@trunkline/ports";
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -72,4 +73,28 @@ test("reading or writing UEFI variables returns the reason if it fails", async (
   });
   const why = await firmware.writeUefiVariables({ path, base64: "QUJD" }, never);
   expect(why).toMatch(/cannot create|No such file or directory/);
+});
+
+/** A host whose /var/lib/libvirt is in the folder of the test. */
+function hostIn(name: string): FirmwareFiles {
+  const shell = commandShell(name, ["env"]);
+  const moved = (word: string): string => word.replace(/^\/var\/lib\/libvirt/, join(folder, name));
+  return shellFirmware({ ...shell, run: async (command, options) => await shell.run(command.map(moved), options) });
+}
+
+const vm = vmId("00000000-0000-4000-8000-000000000001");
+
+test("a missing folder does not prove that a VM has no TPM state", async () => {
+  expect(await hostIn("h1").readTpmState(vm, never)).toMatchObject({ kind: "failed" });
+});
+
+test("the first TPM state of a host arrives in a folder that swtpm's user may enter", async () => {
+  mkdirSync(join(folder, "h1/swtpm", vm), { recursive: true });
+  writeFileSync(join(folder, "h1/swtpm", vm, "state"), "keys", { mode: 0o600 });
+  const read = await hostIn("h1").readTpmState(vm, never);
+  if (read.kind !== "read") throw new Error(read.why);
+  expect(await hostIn("h2").writeTpmState(vm, read.base64, never)).toBeNull();
+  const [parent, state] = [join(folder, "h2/swtpm"), join(folder, "h2/swtpm", vm, "state")];
+  expect(readFileSync(state, "utf8")).toBe("keys");
+  expect([parent, state].map((path) => statSync(path).mode & 0o777)).toEqual([0o711, 0o600]);
 });

@@ -24,8 +24,8 @@ export function shellFirmware(shell: HostShell): FirmwareFiles {
     readTpmState: async (vm, signal) => {
       const answer = await run(["sh", "-c", pack, "sh", tpmFolder(vm)], signal);
       const [why, base64] = [problemOf(answer), answer.stdout.trim()];
-      if (why !== null) return { kind: "failed", why };
-      return base64 === "" ? { kind: "absent", why: `${tpmFolder(vm)} does not exist` } : { kind: "read", base64 };
+      // A missing folder is a failure, because libvirt can be told to keep the state elsewhere.
+      return why === null ? { kind: "read", base64 } : { kind: "failed", why };
     },
     writeTpmState: async (vm, base64, signal) =>
       problemOf(await run(["sh", "-c", unpack, "sh", tpmFolder(vm)], signal, base64)),
@@ -52,10 +52,11 @@ mv "$2.new" "$2"`;
 const tpmFolder = (vm: VmId): string => `/var/lib/libvirt/swtpm/${vm}`;
 
 /** Script that packs a folder. The first tar shows whether everything can be read, because a pipe hides its status. */
-const pack = `[ -e "$1" ] || { ls -d "$1/.." >/dev/null; exit; }
-tar -C "$1" -cf /dev/null . && tar -C "$1" -czf - . | base64 -w 0`;
+const pack = `tar -C "$1" -cf /dev/null . && tar -C "$1" -czf - . | base64 -w 0`;
 
-const unpack = `umask 077
+/** libvirt creates the parent folder only for the first TPM of a host, with mode 711, because swtpm is not root. */
+const unpack = `mkdir -p -m 711 "$(dirname "$1")" || exit
+umask 077
 rm -rf "$1.new"
 mkdir -p "$1.new" && base64 -d | tar -C "$1.new" -xpzf - || exit
 if diff -r "$1.new" "$1" >/dev/null 2>&1; then
