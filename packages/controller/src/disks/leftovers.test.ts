@@ -28,6 +28,7 @@ const clone = (path: string): ImageUser => ({ ...user("clone", path), closedImag
 
 interface Stage {
   readonly power?: "running" | "shutoff";
+  readonly isVolume?: boolean;
   readonly uses?: string;
   readonly defined?: string;
   /** Users of images on the second host, which shares the folder. `silent`: it does not answer. */
@@ -79,7 +80,14 @@ async function staged(stage: Stage) {
     };
   };
   const removed: string[] = [];
-  const disks = (path: string) => ({ disks: [{ target: "vda", backing: { kind: "file", path } }] });
+  const disks = (path: string) => ({
+    disks: [
+      {
+        target: "vda",
+        backing: stage.isVolume === true ? { kind: "volume", pool: "images", volume: path } : { kind: "file", path },
+      },
+    ],
+  });
   const world = {
     inventory: { hosts: [{ name: h1 }, { name: h2 }] },
     clock: { deadline: () => never },
@@ -163,6 +171,13 @@ describe("a file that a disk move left behind", () => {
     expect((await leftovers.list(never))[0]?.why).toEqual([]);
     await leftovers.remove("m1-vda", "ann", never);
     expect(removed).toEqual([`h2 ${old}`]);
+  });
+
+  it.each([false, true])("is deleted if its VM is off and has an equal disk (a volume: %s)", async (isVolume) => {
+    const files = { checksum: async () => "equal", volumePath: async () => known(current) };
+    const { leftovers, removed } = await staged({ power: "shutoff", isVolume, files });
+    await leftovers.remove("m1-vda", "ann", never);
+    expect(removed).toHaveLength(1);
   });
 
   it.each<[string, Stage, RegExp]>([

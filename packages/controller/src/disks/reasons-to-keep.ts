@@ -143,7 +143,8 @@ async function isSameContent(
 ): Promise<boolean> {
   const stored = await world.hypervisor(replacedBy.host).storedDefinition(vm, signal);
   const disks = stored?.description.disks ?? [];
-  if (!disks.some(({ backing }) => backing.kind === "file" && backing.path === replacedBy.path)) return false;
+  const paths = disks.map(async ({ backing }) => await pathOf(world.files(replacedBy.host), backing, signal));
+  if (!(await Promise.all(paths)).includes(replacedBy.path)) return false;
   const [old, current] = await Promise.all(
     [{ host, path }, replacedBy].map(async (file) => await world.files(file.host)?.checksum(file.path, "long", signal)),
   );

@@ -11,8 +11,14 @@ const never = new AbortController().signal;
 const store = new Map([["web1.qcow2", { inode: 7, content: "" }]]);
 const vm = {
   disks: [
-    { target: "vda", backing: { kind: "file", path: "/vms/web1.qcow2" }, isReadOnly: false },
-    { target: "sda", backing: { kind: "file", path: "/vms/web1.qcow2" }, isReadOnly: true },
+    { target: "vda", device: "disk", backing: { kind: "file", path: "/vms/web1.qcow2" }, isReadOnly: false },
+    {
+      target: "vdb",
+      device: "disk",
+      backing: { kind: "volume", pool: "vms", volume: "web1.qcow2" },
+      isReadOnly: false,
+    },
+    { target: "sda", device: "disk", backing: { kind: "file", path: "/vms/web1.qcow2" }, isReadOnly: true },
   ],
 } as unknown as VmDescription;
 const succeeded = (stdout: string) => ({ status: 0, stdout, stderr: "" });
@@ -23,6 +29,7 @@ function host(bootId: string, config: string, files: Readonly<Record<string, str
     mounts: { "/vms": mounted("fuse.mfs", "mfs#master:9421", store) },
     refuses: (command) => {
       const last = command.at(-1) ?? "";
+      if (command.includes("vol-path")) return succeeded("/vms/web1.qcow2\n");
       if (last === "/etc/libvirt/qemu.conf") return succeeded(config);
       if (command[0] === "cat" && files[last] !== undefined) return succeeded(files[last]);
       return command[0] === "test" ? { status: files[last] === undefined ? 1 : 0, stdout: "", stderr: "" } : undefined;
@@ -45,11 +52,15 @@ describe("the file systems of disks on the source", () => {
   it("are returned for writable disks, with their declaration in qemu.conf", async () => {
     const target = host("b", "");
     const mounts = async (config: string) => (await settingsOf([host("a", config), target], undefined)).imageMounts;
-    const mount = { disk: "vda", path: "/vms/web1.qcow2", type: "fuse.mfs" };
-    expect(await mounts("")).toEqual([{ ...mount, isDeclared: { known: true, value: false } }]);
-    expect(await mounts('shared_filesystems = [\n  "/vms"\n]')).toEqual([
-      { ...mount, isDeclared: { known: true, value: true } },
-    ]);
+    const expected = (value: boolean) =>
+      ["vda", "vdb"].map((disk) => ({
+        disk,
+        path: "/vms/web1.qcow2",
+        type: "fuse.mfs",
+        isDeclared: { known: true, value },
+      }));
+    expect(await mounts("")).toEqual(expected(false));
+    expect(await mounts('shared_filesystems = [\n  "/vms"\n]')).toEqual(expected(true));
   });
 
   it("are not returned if both hosts run on one kernel, or if the source has no shell", async () => {

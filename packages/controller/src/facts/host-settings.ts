@@ -3,6 +3,7 @@ import type { HostSettings, ImageMount, StreamFacts } from "@trunkline/migration
 import type { HostName, VmDescription } from "@trunkline/model";
 import { noShell } from "@trunkline/ports";
 import type { World } from "@trunkline/ports";
+import { filesOf } from "./local-disks.ts";
 
 type SettingsWorld = Pick<World, "files" | "system" | "processes">;
 /** The source is undefined if it does not answer. */
@@ -57,25 +58,24 @@ async function forbidsAes(world: SettingsWorld, ends: Ends, signal: AbortSignal)
 async function imageMountsOf(
   world: SettingsWorld,
   [source, target]: Ends,
-  { disks }: VmDescription,
+  vm: VmDescription,
   signal: AbortSignal,
 ): Promise<readonly ImageMount[]> {
-  const files = disks.flatMap(({ target: disk, backing, isReadOnly }) =>
-    backing.kind === "file" && !isReadOnly ? [{ disk, path: backing.path }] : [],
-  );
   const [sourceFiles, targetFiles, system] = [
     source && world.files(source),
     world.files(target),
     source && world.system(source),
   ];
-  if (sourceFiles === undefined || targetFiles === undefined || system === undefined || files.length === 0) return [];
+  if (sourceFiles === undefined || targetFiles === undefined || system === undefined) return [];
+  const files = await filesOf(sourceFiles, vm, signal);
+  if (files.length === 0) return [];
   const paths = files.map(({ path }) => path);
   const [seen, [there], config] = await Promise.all([
     sourceFiles.identify(paths, signal),
     targetFiles.identify(["/"], signal),
     system.qemuConfig(signal),
   ]);
-  return files.flatMap(({ disk, path }, at): readonly ImageMount[] => {
+  return files.flatMap(({ target: disk, path }, at): readonly ImageMount[] => {
     const { bootId, place } = seen[at] ?? {};
     if (place?.kind !== "file" || place.mount === undefined || bootId === there?.bootId) return [];
     const isDeclared = config.known ? known(isWithin(path, config.value.sharedFolders)) : config;

@@ -72,7 +72,7 @@ export async function inspectDisks(
 }
 
 /** Returns the written disks that are files, also as volumes of a storage pool. */
-async function filesOf(
+export async function filesOf(
   files: HostFiles | undefined,
   { disks }: VmDescription,
   signal: AbortSignal,
