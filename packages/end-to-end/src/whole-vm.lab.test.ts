@@ -319,7 +319,8 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)(`generated VMs, seed ${seed}
       const { vm, before, refusal, warnings = "" } = trial;
       const result = `${operation} ${refusal === undefined ? "done" : "refused"}`;
       counts.set(result, (counts.get(result) ?? 0) + 1);
-      expect(trial.failures).toEqual([]);
+      // The report shows only this message until the whole file has ended.
+      if (trial.failures.length > 0) throw new Error(trial.failures.join("; "));
       expect(trial.bystanders?.after).toBe(trial.bystanders?.before);
       const isNamed = reasonsToRefuse(vm, operation).some((reason) => refusal?.includes(reason));
       expect(isNamed ? undefined : refusal).toBeUndefined();
