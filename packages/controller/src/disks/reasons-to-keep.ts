@@ -66,7 +66,7 @@ async function whyOnlySnapshots(
 /** For records without a format. */
 const formatByName = (path: string): string => (path.endsWith(".qcow2") ? "qcow2" : "raw");
 
-/** Compares the file with the one that the VM left. Another program may have changed or replaced it since. */
+/** Checks that the file was not changed or replaced after the VM stopped using it. */
 async function whyOtherFile(
   files: HostFiles | undefined,
   { id, host, path, image }: DiskLeftover,

@@ -56,7 +56,7 @@ interface Answer extends MoveVerdict {
   readonly untilMs: number;
 }
 
-/** What the plans of one pass share. */
+/** Checks and data that are reused for the plans of all hosts in one pass. */
 interface Pass {
   /** The checks of a migration, which can send packets because the VM still runs. */
   readonly live: Verdicts;

@@ -16,7 +16,7 @@ export function whyCommitPossible(
   if (kept.readAt >= startedAt && !(isReadBeforeFailure && mayHaveKeptRunning(failure))) return null;
   for (const { target, images } of kept.disks ?? []) {
     const snapshots = kept.snapshots?.filter(({ isExternal, disks }) => isExternal && disks.includes(target)) ?? [];
-    // Images that the VM has never written are templates, into which nobody commits.
+    // A backing image counts as a read-only template unless a snapshot or an earlier run shows that the VM used it.
     const written = images
       .slice(1)
       .filter(({ backing }, at) => at < snapshots.length || kept.lastRun?.older.includes(nameOf(backing)) === true);

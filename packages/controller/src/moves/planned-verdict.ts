@@ -145,7 +145,7 @@ const limits = {
 export interface RestartCircumstances {
   /** The checks predict a start after a failure of the VM's host, although this host may still answer. */
   readonly predictsFailure?: boolean;
-  /** The caller looks for a copy of the VM on the target, and ends one that a broken migration has left. */
+  /** Ignores the VM's own copy on the target, because the caller checks that copy before the start. */
   readonly handlesOwnCopy?: boolean;
 }
 
