@@ -90,9 +90,11 @@ async function roomIn(
 ): Promise<DiskRoomForecast> {
   const pool = pools.find(({ name }) => name === to.pool);
   if (pool?.ceph !== undefined) {
-    const space = (await world.files(host)?.cephPoolSpace(pool.ceph, signal)) ?? unknown(noShell);
-    if (!space.known) throw new TrunklineError("host.failed", space.why);
-    const { usedBytes, freeBytes } = space.value;
+    const spaces = (await world.files(host)?.cephPoolSpaces(pool.ceph, signal)) ?? unknown(noShell);
+    if (!spaces.known) throw new TrunklineError("host.failed", spaces.why);
+    const space = spaces.value.get(pool.ceph.name);
+    if (space === undefined) throw new TrunklineError("host.failed", `Ceph has no pool ${pool.ceph.name}`);
+    const { usedBytes, freeBytes } = space;
     const availableBytes = Math.max(0, Math.round(freeBytes - reservedBytes(usedBytes + freeBytes)));
     return { neededBytes: allocatedBytes, fullBytes: capacityBytes, availableBytes, promisedBytes: 0 };
   }

@@ -48,9 +48,10 @@ export class DiskRoomWatch {
 
   async #observeCeph(image: NetworkBacking, signal: AbortSignal): Promise<MoveFailure | undefined> {
     const { host, plan } = this.#request;
-    const space = await this.#world.files(host)?.cephPoolSpace({ ...image, name: dirname(image.name) }, signal);
-    if (space?.known !== true) return undefined;
-    const { usedBytes, freeBytes } = space.value;
+    const spaces = await this.#world.files(host)?.cephPoolSpaces(image, signal);
+    const space = spaces?.known === true ? spaces.value.get(dirname(image.name)) : undefined;
+    if (space === undefined) return undefined;
+    const { usedBytes, freeBytes } = space;
     const isFull = freeBytes < reservedBytes(usedBytes + freeBytes) * limits.reserveRatio;
     return isFull ? nearlyFull(plan.to.pool ?? plan.to.path, freeBytes) : undefined;
   }

@@ -1,7 +1,8 @@
 /** Reads the storage pools of a host, and which of them share a file system or folder with other pools. */
 import { basename } from "node:path";
+import { remembered } from "@trunkline/model";
 import type { FolderProof, HostName, ImageObservation, NetworkBacking } from "@trunkline/model";
-import type { StoragePoolReading, World } from "@trunkline/ports";
+import type { CephImages, CephPoolSpace, StoragePoolReading, World } from "@trunkline/ports";
 import { identifyFiles } from "../facts/identify-files.ts";
 
 export interface HostPool extends Pick<StoragePoolReading, "name" | "type" | "path" | "isActive" | "ceph"> {
@@ -17,6 +18,7 @@ export interface HostPool extends Pick<StoragePoolReading, "name" | "type" | "pa
 
 export async function poolsOn(world: World, host: HostName, signal: AbortSignal): Promise<readonly HostPool[]> {
   const readings = (await world.hypervisor(host).storagePools?.(signal, "none")) ?? [];
+  const cephSpaceOf = cephSpaceReader(world.files(host), signal);
   return await Promise.all(
     readings.map(
       async ({
@@ -38,7 +40,7 @@ export async function poolsOn(world: World, host: HostName, signal: AbortSignal)
           space: id,
           folder: id,
         };
-        if (ceph !== undefined) return { ...own, ceph, ...(await cephFigures(world, host, ceph, signal)) };
+        if (ceph !== undefined) return { ...own, ceph, ...cephFigures(ceph, await cephSpaceOf(ceph)) };
         if (path === undefined) return { ...own, ...reported };
         if (type === "logical") return { ...own, ...reported, ...(await groupOf(world, host, path, signal)) };
         return fileSystemTypes.has(type)
@@ -91,22 +93,30 @@ async function folderFigures(
   return { ...(space?.known === true ? space.value : {}), ...(folder === undefined ? {} : placeOf(folder)) };
 }
 
+/** Asks only once for all pools of a cluster, because Ceph's tools need seconds of processor time to start. */
+function cephSpaceReader(files: CephImages | undefined, signal: AbortSignal) {
+  const answers = new Map<string, ReturnType<CephImages["cephPoolSpaces"]>>();
+  return async (pool: NetworkBacking): Promise<CephPoolSpace | undefined> => {
+    if (files === undefined) return undefined;
+    const cluster = JSON.stringify([pool.hosts, pool.cephClient]);
+    const spaces = await remembered(answers, cluster, async () => await files.cephPoolSpaces(pool, signal));
+    return spaces.known ? spaces.value.get(pool.name) : undefined;
+  };
+}
+
 /** libvirt's figures count the raw space of all replicas and ignore the quota, so only Ceph's own ones are used. */
-async function cephFigures(
-  world: World,
-  host: HostName,
+function cephFigures(
   pool: NetworkBacking,
-  signal: AbortSignal,
-): Promise<Pick<HostPool, "capacityBytes" | "freeBytes" | "space" | "folder">> {
-  const read = await world.files(host)?.cephPoolSpace(pool, signal);
-  if (read?.known !== true) {
+  read: CephPoolSpace | undefined,
+): Pick<HostPool, "capacityBytes" | "freeBytes" | "space" | "folder"> {
+  if (read === undefined) {
     const space = `Ceph ${pool.hosts
       .map(({ name }) => name)
       .toSorted()
       .join(",")} ${pool.name}`;
     return { capacityBytes: undefined, freeBytes: undefined, space, folder: space };
   }
-  const { fsid, usedBytes, freeBytes } = read.value;
+  const { fsid, usedBytes, freeBytes } = read;
   const space = `Ceph ${fsid} ${pool.name}`;
   return { capacityBytes: usedBytes + freeBytes, freeBytes, space, folder: space };
 }

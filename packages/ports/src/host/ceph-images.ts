@@ -12,8 +12,9 @@ export interface CephImages {
   /** @returns null if the cluster has no such image. */
   identifyCephImage(image: NetworkBacking, signal: AbortSignal): Promise<Known<CephImageIdentity | null>>;
   cephImageUse(image: NetworkBacking, signal: AbortSignal): Promise<Known<CephImageUse>>;
+  /** Returns all pools of the cluster by their names. */
+  cephPoolSpaces(cluster: NetworkBacking, signal: AbortSignal): Promise<Known<ReadonlyMap<string, CephPoolSpace>>>;
   /** @param pool has the name of a Ceph pool instead of an image. */
-  cephPoolSpace(pool: NetworkBacking, signal: AbortSignal): Promise<Known<CephPoolSpace>>;
   cephImageNames(pool: NetworkBacking, signal: AbortSignal): Promise<Known<readonly string[]>>;
   /** Creates a thin image. @throws host.failed if Ceph refuses, for example because the image exists; host.unreachable. */
   createCephImage(image: NetworkBacking, capacityBytes: number, signal: AbortSignal): Promise<void>;

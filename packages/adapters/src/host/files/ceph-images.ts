@@ -7,7 +7,7 @@ import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { TrunklineError, messageOf } from "@trunkline/model";
 import type { NetworkBacking } from "@trunkline/model";
-import type { CephAccess, CephImageIdentity, CephImageUse, CephImages } from "@trunkline/ports";
+import type { CephAccess, CephImageIdentity, CephImageUse, CephImages, CephPoolSpace } from "@trunkline/ports";
 import { errorOutputOf, hasTimedOut, linesIn, neverRan, notFound, unknownOnError } from "../../shell/commands.ts";
 import type { HostShell, ShellResult } from "../../shell/host-shell.ts";
 import { runAllowed } from "../../shell/privileges.ts";
@@ -59,14 +59,8 @@ export function cephImages(shell: HostShell): CephImages {
       );
       return await ask(image, commands.join(" && "), signal, useIn);
     },
-    cephPoolSpace: async (pool, signal) =>
-      await ask(pool, "ceph fsid && ceph df detail --format json", signal, (answer) => {
-        const fsid = fsidIn(answer);
-        const stats = documentsIn(answer, usage)?.[0].pools.find(({ name }) => name === pool.name)?.stats;
-        if (fsid === undefined || stats === undefined) return undefined;
-        const quotaLeft = stats.quota_bytes > 0 ? Math.max(0, stats.quota_bytes - stats.stored) : Infinity;
-        return { fsid, usedBytes: stats.stored, freeBytes: Math.min(stats.max_avail, quotaLeft) };
-      }),
+    cephPoolSpaces: async (cluster, signal) =>
+      await ask(cluster, "ceph fsid && ceph df detail --format json", signal, spacesIn),
     cephImageNames: async (pool, signal) =>
       await ask(pool, 'rbd ls --format json -- "$1"', signal, (answer) => documentsIn(answer, names)?.[0]),
     createCephImage: async (image, capacityBytes, signal) =>
@@ -197,6 +191,18 @@ function identityIn(answer: ShellResult): CephImageIdentity | null | undefined {
   if (answer.status !== 0 && /error opening (?:image|pool) .*\(2\) No such file/.test(answer.stderr)) return null;
   const [image] = documentsIn(answer, info) ?? [];
   return image && { fsid, imageId: image.id, modifiedAt: image.modify_timestamp };
+}
+
+function spacesIn(answer: ShellResult): ReadonlyMap<string, CephPoolSpace> | undefined {
+  const fsid = fsidIn(answer);
+  const pools = documentsIn(answer, usage)?.[0].pools;
+  if (fsid === undefined || pools === undefined) return undefined;
+  return new Map(
+    pools.map(({ name, stats }) => {
+      const quotaLeft = stats.quota_bytes > 0 ? Math.max(0, stats.quota_bytes - stats.stored) : Infinity;
+      return [name, { fsid, usedBytes: stats.stored, freeBytes: Math.min(stats.max_avail, quotaLeft) }];
+    }),
+  );
 }
 
 function useIn(answer: ShellResult): CephImageUse | undefined {

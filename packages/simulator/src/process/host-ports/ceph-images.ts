@@ -32,10 +32,12 @@ export function simulatedCephImages(line: HostLine): CephImages {
         const watchers = host.shared.disks.isOpen(found) ? ["a client"] : [];
         return known({ snapshots: found.snapshots ?? [], watchers, hasStaleLock: false });
       }),
-    cephPoolSpace: async (_pool, signal) =>
+    cephPoolSpaces: async (_cluster, signal) =>
       await ask(signal, ({ shared, spec }, fsid) => {
         const { capacityBytes, availableBytes } = shared.storage.room(spec, cephPool);
-        return known({ fsid, usedBytes: capacityBytes - availableBytes, freeBytes: availableBytes });
+        return known(
+          new Map([[cephPool, { fsid, usedBytes: capacityBytes - availableBytes, freeBytes: availableBytes }]]),
+        );
       }),
     cephImageNames: async (_pool, signal) =>
       await ask(signal, ({ shared, spec }) =>
