@@ -280,7 +280,7 @@ describe.runIf(process.getuid?.() === 0 && hasCeph)("VMs on Ceph", { timeout: 90
     await commitUnobserved("kvm2", "app2");
     await admin("adm", "ceph", "auth", "caps", "client.libvirt", "mon", "allow r", "osd", "allow rwx");
     await failHost("kvm2");
-    await expect.poll(whyWaiting, { timeout: 120_000, interval: 1_000 }).toContain("committed into rbd:vms/app2");
+    await expect.poll(whyWaiting, { timeout: 120_000, interval: 1_000 }).toContain("rbd:vms/app2 would not show");
     await until(async () => (await alarmsOf("disk-locked")).length === 1);
     expect(await lab.qemuPids("kvm3", "app2")).toEqual([]);
     expect((await lab.guestStatus("app1"))?.writeErrors).toBeGreaterThan(0);

@@ -1,7 +1,8 @@
 /** Decides whether a VM may start on another host with that host's copy of its disks. Pure. */
 import type { DiskProof, LayerProof } from "@trunkline/migration";
+import { nameOf } from "../facts/disk-identity.ts";
 import { isLocalType, isWrittenTo } from "../facts/disk-place.ts";
-import type { DiskChange, HostName, BackedUpDisk, BackedUpVm, VmDisk } from "@trunkline/model";
+import type { DiskChange, HostName, BackedUpDisk, BackedUpImage, BackedUpVm, VmDisk } from "@trunkline/model";
 
 export function whyDisksUnverified(vm: BackedUpVm, change: DiskChange | undefined, lastHost: HostName): string | null {
   if (vm.disks === undefined || vm.description === undefined)
@@ -14,9 +15,21 @@ export function whyDisksUnverified(vm: BackedUpVm, change: DiskChange | undefine
     if (doubt !== undefined) return doubt;
     const place = images[0]?.image?.place;
     if (place?.kind === "unseen") return `the VM's disk ${target} could not be identified on ${vm.host}: ${place.why}`;
+    const base = images.slice(1).find(hidesCommits);
+    if (base !== undefined)
+      return `the disk ${target} is an overlay, and its backing image ${nameOf(base.backing)} would not show a commit that the controller has missed. Merge both while the VM runs, with virsh blockcommit or blockpull`;
   }
   return null;
 }
+
+/**
+ * After a commit, a VM writes to its backing image again, and a start from the overlay would corrupt the disk. A file
+ * shows this by its time, but a block device or a network image does not. QEMU cannot write over HTTP or FTP.
+ */
+const hidesCommits = ({ backing, image }: BackedUpImage): boolean =>
+  backing.kind === "network"
+    ? !/^(?:http|t?ftp)s?$/.test(backing.protocol)
+    : image?.place.kind === "device" || image?.place.kind === "network";
 
 export function whyNotItsDisks(vm: BackedUpVm, proofs: readonly DiskProof[], target: HostName): string | null {
   for (const disk of vm.description?.disks ?? []) {

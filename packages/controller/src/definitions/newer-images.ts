@@ -3,6 +3,7 @@
  * snapshot, a controller misses what happens while it is down, and a host that loses its power can lose its last change
  * of a definition. A start from such a definition would drop the guest's last writes.
  */
+import { known, unknown } from "@trunkline/migration";
 import type { Known } from "@trunkline/migration";
 import { remembered } from "@trunkline/model";
 import type {
@@ -42,7 +43,7 @@ export class NewerImageSearch {
   readonly #world: ImageWorld;
   readonly #overlays = new Map<string, Promise<Known<readonly Overlay[]>>>();
   readonly #backingInodes = new Map<string, Promise<Known<ReadonlyMap<string, Inode>>>>();
-  readonly #sharedPools = new Map<string, Promise<boolean>>();
+  readonly #closedPools = new Map<string, Promise<Known<readonly Overlay[]>>>();
   readonly #pools = new Map<HostName, Promise<readonly string[]>>();
 
   constructor(world: ImageWorld) {
@@ -80,22 +81,16 @@ export class NewerImageSearch {
     const pools = await remembered(this.#pools, host, async () => await this.#poolFolders(host, signal));
     const folders = [...new Set([...own, ...pools])];
     const found = await Promise.all(
-      folders.map(
-        async (folder) =>
-          await remembered(this.#overlays, `${host} ${folder}`, async () => await files.overlaysIn(folder, signal)),
-      ),
+      folders.map(async (folder) => {
+        const key = `${host} ${folder}`;
+        const listing = await remembered(this.#overlays, key, async () => await files.overlaysIn(folder, signal));
+        if (listing.known || own.includes(folder)) return listing;
+        const pool = { host, folder, why: listing.why };
+        return await remembered(this.#closedPools, key, async () => await this.#inClosedPool(files, pool, signal));
+      }),
     );
-    for (const [at, folder] of folders.entries()) {
-      const listing = found[at];
-      if (listing?.known !== false) continue;
-      if (own.includes(folder)) return unchecked(listing.why);
-      if (
-        await remembered(this.#sharedPools, `${host} ${folder}`, async () => await mayBeShared(files, folder, signal))
-      )
-        return unchecked(
-          `${host} cannot list the storage pool in ${folder} (${listing.why}). Repair or stop this pool`,
-        );
-    }
+    const unlisted = found.find((listing) => !listing.known);
+    if (unlisted !== undefined) return unchecked(unlisted.why);
     const overlays = found.flatMap((one) => (one.known ? one.value : []));
     const backingFiles = new Set(
       overlays.flatMap(({ backing }) => (backing?.startsWith("/") === true ? [backing] : [])),
@@ -127,6 +122,25 @@ export class NewerImageSearch {
       : `${newer} may have newer data than the disk ${disk.target}, ${nameOf(disk.backing)}, as after an external snapshot`;
   }
 
+  /**
+   * libvirt's default pool is closed to ordinary users. libvirt itself lists a pool when the host boots, so it knows what
+   * a failure has left in a local pool, but not what other hosts have written to a shared one.
+   */
+  async #inClosedPool(
+    files: HostFiles,
+    { host, folder, why }: { readonly host: HostName; readonly folder: string; readonly why: string },
+    signal: AbortSignal,
+  ): Promise<Known<readonly Overlay[]>> {
+    if (await mayBeShared(files, folder, signal))
+      return unknown(`${host} cannot list the storage pool in ${folder} (${why}). Repair or stop this pool`);
+    const pools = (await this.#world.hypervisor(host).storagePools?.(this.#bounded(signal), { of: [folder] })) ?? [];
+    return known(
+      pools.flatMap(({ volumes }) =>
+        volumes.flatMap(({ path, backing }) => (backing === undefined ? [] : [{ path, backing }])),
+      ),
+    );
+  }
+
   async #poolFolders(host: HostName, signal: AbortSignal): Promise<readonly string[]> {
     const pools = (await this.#world.hypervisor(host).storagePools?.(this.#bounded(signal), "none")) ?? [];
     return pools.flatMap(({ path, isActive }) =>
@@ -139,7 +153,7 @@ export class NewerImageSearch {
     { host: own, definition, kept, snapshot }: PlannedStart,
     signal: AbortSignal,
   ): Promise<string | null> {
-    const known = new Set([
+    const seen = new Set([
       ...writtenDisks(definition).map(({ backing }) => nameOf(backing)),
       ...namesIn(kept?.lastRun),
     ]);
@@ -147,7 +161,7 @@ export class NewerImageSearch {
       if (id !== definition.id || power !== "shutoff" || isLastSeen) continue;
       const stored = await this.#world.hypervisor(host).storedDefinition(id, this.#bounded(signal));
       for (const { target, backing } of stored === undefined ? [] : writtenDisks(stored.description)) {
-        if (known.has(nameOf(backing))) continue;
+        if (seen.has(nameOf(backing))) continue;
         const twin = definition.disks.find((disk) => disk.target === target);
         const image = twin && (await locate(this.#world.files(own), twin.backing, signal));
         const other = await locate(this.#world.files(host), backing, signal);
@@ -197,7 +211,6 @@ async function whyReplaced(
   return null;
 }
 
-/** No other host can have left an overlay in a local pool, and libvirt's default pool is closed to ordinary users. */
 async function mayBeShared(files: HostFiles, folder: string, signal: AbortSignal): Promise<boolean> {
   const place = (await files.identify([folder], signal))[0]?.place;
   return place?.kind === "file" ? !isLocalType(place.mount?.type ?? "") : place?.kind !== "absent";

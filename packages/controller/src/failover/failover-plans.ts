@@ -25,7 +25,6 @@ import { observationOf, ran } from "./last-seen.ts";
 import { RestartChecks, checkedByPlacement } from "./restart-checks.ts";
 import { needsOf, ranksOf, restartOrder } from "./restart-order.ts";
 import { whyHeld } from "./start-elsewhere.ts";
-import type { VmRestartsOptions } from "./start-elsewhere.ts";
 import { withOwnSignal } from "../concurrency/own-signal.ts";
 
 const limits = {
@@ -47,7 +46,6 @@ const limits = {
 
 export interface FailoverPlansOptions extends FailoverOptions {
   readonly seen: LastSeenTracker;
-  readonly whyCommitPossible: VmRestartsOptions["whyCommitPossible"];
   readonly isBootVerified: (host: HostName) => boolean;
   readonly tryFencing: (host: HostName, signal: AbortSignal) => Promise<void>;
 }

@@ -7,7 +7,6 @@ import { failoverReserve, isProvenOff, planVerdict, protectionVerdict, whyConfir
 import type { ReserveChange } from "@trunkline/scheduler";
 import { messageOf } from "@trunkline/model";
 import type {
-  BackedUpVm,
   FailoverAutomation,
   FailoverPlan,
   FailoverReserve,
@@ -33,7 +32,6 @@ import { HostFailures } from "./host-failures.ts";
 import type { PowerProblem } from "./host-power.ts";
 import { LastSeenTracker } from "./last-seen-tracker.ts";
 import { LeaseSetups } from "./lease-setup/lease-setups.ts";
-import { whyCommitPossible } from "./missed-commit.ts";
 import { whyHeld } from "./start-elsewhere.ts";
 import { VmRestarts } from "./vm-restarts.ts";
 import { controllerLimits } from "../limits.ts";
@@ -56,11 +54,8 @@ export class Failover implements FailoverPlane {
   readonly #setups: LeaseSetups;
   readonly autostarts: Autostarts;
   readonly #abortController = new AbortController();
-  #startedAt = "";
   #isLoaded = false;
   #watching: Promise<void> | undefined;
-  readonly #whyCommitPossible = (kept: BackedUpVm, lastHost: HostName): string | null =>
-    whyCommitPossible(kept, this.#options.intents.failures.get(lastHost), this.#startedAt);
 
   constructor(options: FailoverOptions) {
     this.#options = options;
@@ -72,7 +67,6 @@ export class Failover implements FailoverPlane {
     this.#vms = new VmRestarts({
       ...options,
       seen,
-      whyCommitPossible: this.#whyCommitPossible,
       isBootVerified,
       isOff: (host) => this.isOff(host),
       isOffNow: async (host, signal) => await this.#hosts.isOffNow(host, signal),
@@ -91,14 +85,12 @@ export class Failover implements FailoverPlane {
     this.#plans = new FailoverPlans({
       ...options,
       seen,
-      whyCommitPossible: this.#whyCommitPossible,
       isBootVerified,
       tryFencing: async (host, signal) => await this.#hosts.tryFencing(host, signal),
     });
   }
 
   async load(): Promise<void> {
-    this.#startedAt = this.#options.world.clock.timestamp();
     await this.#seen.load();
     await this.#boots.load();
   }
@@ -228,10 +220,7 @@ export class Failover implements FailoverPlane {
   }
 
   async whyHeld(vm: VmId, from: HostName): Promise<string | null> {
-    return await whyHeld(
-      { ...this.#options, seen: this.#seen, whyCommitPossible: this.#whyCommitPossible },
-      { vm, from },
-    );
+    return await whyHeld({ ...this.#options, seen: this.#seen }, { vm, from });
   }
 
   async moved({ runsOn }: MoveReport, { vm }: MoveRequest): Promise<void> {

@@ -4,10 +4,26 @@ import { unknown } from "@trunkline/migration";
 import type { MoveState } from "@trunkline/migration";
 import { assert, hostName, moveId } from "@trunkline/model";
 import type { BackedUpVm } from "@trunkline/model";
+import type { World } from "@trunkline/ports";
+import { NewerImageSearch } from "../definitions/newer-images.ts";
 import { whyNotElsewhere } from "../definitions/start-from-backup.ts";
 import { never, phasesOf } from "./failover.fixture.ts";
 
 const [h1, h2] = [hostName("h1"), hostName("h2")];
+
+function closePool(world: World, closed: string): void {
+  const filesOf = world.files.bind(world);
+  vi.spyOn(world, "files").mockImplementation((host) => {
+    const files = filesOf(host);
+    return (
+      files && {
+        ...files,
+        overlaysIn: async (folder, signal) =>
+          folder === closed ? unknown("Permission denied") : await files.overlaysIn(folder, signal),
+      }
+    );
+  });
+}
 
 it.each([
   ["/srv/other", false],
@@ -15,17 +31,7 @@ it.each([
 ])("if the pool %s cannot be listed, both promise and restart are %s", async (closed, isProtected) => {
   await phasesOf(
     async ({ cluster, clock, service, world }) => {
-      const filesOf = world.files.bind(world);
-      vi.spyOn(world, "files").mockImplementation((host) => {
-        const files = filesOf(host);
-        return (
-          files && {
-            ...files,
-            overlaysIn: async (folder, signal) =>
-              folder === closed ? unknown("Permission denied") : await files.overlaysIn(folder, signal),
-          }
-        );
-      });
+      closePool(world, closed);
       expect((await service.hostPlans.failover(h1, never)).verdict?.state).toBe(isProtected ? "good" : "bad");
       if (!isProtected) cluster.snapshotDisk("web1", `${closed}/web1.nightly`);
       cluster.turnOff(h1);
@@ -36,46 +42,48 @@ it.each([
   );
 });
 
-/** The simulator has no backing chains, so the stored definition gets an RBD image below its disk. */
-function withBackingImage(kept: BackedUpVm, wasWritten: boolean): BackedUpVm {
+it("finds an overlay in a local pool that only libvirt may list", async () => {
+  await phasesOf(
+    async ({ cluster, service, store, world }) => {
+      closePool(world, "/srv/local");
+      const kept = await store.definitions.find(cluster.vm("web1").id);
+      assert(kept?.description !== undefined, "the definition is stored");
+      const start = { host: h1, definition: kept.description, kept, snapshot: service.cluster.own() };
+      expect(await new NewerImageSearch(world).whyOutdated(start, never)).toBeNull();
+      cluster.snapshotDisk("web1", "/srv/local/nightly");
+      expect(await new NewerImageSearch(world).whyOutdated(start, never)).toContain("/srv/local/nightly may have");
+    },
+    { hostOf: () => ({ pools: ["san"], localPools: ["local"] }) },
+  );
+});
+
+/** The simulator has no backing chains, so the stored definition gets a network image below its disk. */
+function withBackingImage(kept: BackedUpVm, protocol: string): BackedUpVm {
   const backing = {
     kind: "network",
-    protocol: "rbd",
+    protocol,
     name: "vms/base",
-    hosts: [{ name: "mon" }],
+    hosts: [{ name: "server" }],
     hasSecret: false,
   } as const;
-  return {
-    ...kept,
-    disks: (kept.disks ?? []).map((disk) => ({ ...disk, images: [...disk.images, { backing }] })),
-    lastRun: { inUse: kept.lastRun?.inUse ?? {}, older: wasWritten ? ["rbd:vms/base"] : [] },
-  };
+  return { ...kept, disks: (kept.disks ?? []).map((disk) => ({ ...disk, images: [...disk.images, { backing }] })) };
 }
 
 it.each([
-  ["its former disk", "a power loss", true],
-  ["its former disk", "a power loss without a controller", false],
-  ["its former disk", "an isolation", false],
-  ["a template", "a power loss without a controller", true],
-  ["a template", "an isolation", true],
-])("for a VM above %s in Ceph, the restart after %s is %s", async (image, failure, isRestarted) => {
-  await phasesOf(async ({ cluster, clock, store, restartController }) => {
+  ["rbd", false],
+  ["https", true],
+])("for an overlay above an %s image, both promise and restart are %s", async (protocol, isProtected) => {
+  await phasesOf(async ({ cluster, clock, store, service }) => {
     const kept = await store.definitions.find(cluster.vm("web1").id);
     assert(kept !== undefined, "the definition is stored");
-    await store.definitions.put([withBackingImage(kept, image === "its former disk")]);
-    if (failure === "an isolation") {
-      cluster.supply(h1).excuse = "isolated";
-      cluster.cutManagement(h1, true);
-      cluster.setLink(h1, "s1", false);
-    } else if (failure === "a power loss") cluster.turnOff(h1);
-    else await restartController(() => cluster.turnOff(h1));
+    await store.definitions.put([withBackingImage(kept, protocol)]);
+    expect((await service.hostPlans.failover(h1, never)).verdict?.state).toBe(isProtected ? "good" : "bad");
+    cluster.turnOff(h1);
     await clock.sleep(300_000, never);
-    expect(cluster.runningOn("web1")).toHaveLength(Number(isRestarted));
-    cluster.cutManagement(h1, false);
-    cluster.setLink(h1, "s1", true);
+    expect(cluster.runningOn("web1")).toHaveLength(Number(isProtected));
     cluster.turnOn(h1);
     await clock.sleep(300_000, never);
-    expect(cluster.runningOn("web1").map((host) => host !== h1)).toEqual([isRestarted]);
+    expect(cluster.runningOn("web1").map((host) => host !== h1)).toEqual([isProtected]);
   });
 });
 

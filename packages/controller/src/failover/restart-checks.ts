@@ -8,10 +8,7 @@ import { observationOf } from "./last-seen.ts";
 import { isHome, whyNotRestart } from "./start-elsewhere.ts";
 import type { RestartQuestion, VmRestartsOptions } from "./start-elsewhere.ts";
 
-export type RestartChecksOptions = Pick<
-  VmRestartsOptions,
-  "world" | "store" | "seen" | "snapshot" | "startVerdicts" | "whyCommitPossible"
->;
+export type RestartChecksOptions = Pick<VmRestartsOptions, "world" | "store" | "seen" | "snapshot" | "startVerdicts">;
 
 /** Checks that the placement does for all VMs together. */
 export const checkedByPlacement: readonly string[] = ["memory-fits", placementRule, reservationRule];

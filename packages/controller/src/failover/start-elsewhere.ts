@@ -19,7 +19,6 @@ import { NewerImageSearch } from "../definitions/newer-images.ts";
 
 export interface VmRestartsOptions extends FailoverOptions {
   readonly seen: LastSeenTracker;
-  readonly whyCommitPossible: (kept: BackedUpVm, lastHost: HostName) => string | null;
   readonly isOff: (host: HostName) => boolean;
   readonly isBootVerified: (host: HostName) => boolean;
   readonly isOffNow: (host: HostName, signal: AbortSignal) => Promise<boolean>;
@@ -31,15 +30,13 @@ interface HeldQuestion extends Pick<VmRestart, "vm" | "from" | "despiteAutostart
 
 /** Returns the problem that a person must solve first, or null. */
 export async function whyHeld(
-  { store, seen, whyCommitPossible }: Pick<VmRestartsOptions, "store" | "seen" | "whyCommitPossible">,
+  { store, seen }: Pick<VmRestartsOptions, "store" | "seen">,
   { vm, from, despiteAutostart, oldCopies }: HeldQuestion,
 ): Promise<string | null> {
   const kept = await findDefinitionBackup(store, vm);
   if (kept === undefined) return noDefinition;
   if (kept.lacks.length > 0) return kept.lacks.join("; ");
-  const unverified =
-    (await whyNotNewest({ store, seen }, kept, { vm, from, oldCopies })) ??
-    whyCommitPossible(kept, seen.get(vm)?.host ?? from);
+  const unverified = await whyNotNewest({ store, seen }, kept, { vm, from, oldCopies });
   if (unverified !== null) return unverified;
   return despiteAutostart !== true && isStartedByHost(kept, seen.get(vm)) ? duplicateRisk(from) : null;
 }
@@ -122,12 +119,12 @@ export const isHome = ({ seen }: Pick<VmRestartsOptions, "seen">, { vm, from, ta
  * @throws host.unreachable, host.failed.
  */
 export async function whyNotRestart(
-  options: Pick<VmRestartsOptions, "world" | "store" | "seen" | "snapshot" | "whyCommitPossible">,
+  options: Pick<VmRestartsOptions, "world" | "store" | "seen" | "snapshot">,
   question: RestartQuestion,
   search: NewerImageSearch,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const { world, store, seen, whyCommitPossible } = options;
+  const { world, store, seen } = options;
   const { vm, from, target, oldCopies } = question;
   const known = seen.get(vm);
   if (known?.isUnverified === true && !known.startsWithHost) return unverifiedText(known.name);
@@ -147,7 +144,6 @@ export async function whyNotRestart(
   }
   return (
     (await whyNotElsewhere(store, kept, known?.host ?? from, oldCopies)) ??
-    whyCommitPossible(kept, known?.host ?? from) ??
     (await whyNotOnTarget(options, kept, target, signal)) ??
     (kept.description === undefined
       ? noDefinition
@@ -163,8 +159,8 @@ async function whyNotNewest(
   kept: BackedUpVm,
   { vm, from, oldCopies }: HeldQuestion,
 ): Promise<string | null> {
+  const why = await whyNotElsewhere(store, kept, from, oldCopies);
   const lastHost = seen.get(vm)?.host ?? from;
-  const why = await whyNotElsewhere(store, kept, from, oldCopies, lastHost === from);
   return why === null || lastHost === from ? why : await whyNotElsewhere(store, kept, lastHost, oldCopies);
 }
 

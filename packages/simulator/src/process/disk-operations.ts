@@ -219,12 +219,13 @@ export function storagePools(
     path: folderOf(name),
     isActive: true,
     ...storage.room(spec, name),
-    volumes: imagesIn(name).map(([path, { format, capacityBytes, heldBytes }]) => ({
+    volumes: imagesIn(name).map(([path, { format, capacityBytes, heldBytes, backing }]) => ({
       name: path.slice(path.lastIndexOf("/") + 1),
       path,
       format,
       capacityBytes,
       allocatedBytes: heldBytes,
+      ...(backing === undefined ? {} : { backing }),
     })),
   }));
   return spec.cephCluster === undefined ? folders : [...folders, { ...ceph, ...storage.room(spec, cephPool) }];
