@@ -99,6 +99,9 @@ describe.skipIf(!isRoot)("a host with ten VMs", () => {
       longMs,
     ).ended;
 
+  const reportOf = async (move: string): Promise<unknown> =>
+    (await new RunningCommand(["migration", "show", move, "--json", "--lab", name, "--state", state], {}).ended).json;
+
   const firmwareFiles = async (host: string): Promise<string> => {
     const folder = `/var/lib/libvirt/swtpm/${await virsh(lab, host, "domuuid", "firm")}`;
     return await onHost(host, "md5sum", "/var/lib/libvirt/qemu/nvram/firm_VARS.fd", `${folder}/tpm2/tpm2-00.permall`);
@@ -132,7 +135,9 @@ describe.skipIf(!isRoot)("a host with ten VMs", () => {
       const { json, exitCode, stderr } = await maintenance("enter", home);
       const { evacuation } = json as { readonly evacuation: Evacuation };
       const result = evacuation.vms.map(({ name: vm, state: at, why }) => `${vm} ${at}: ${why}`);
-      expect([result, exitCode === 0 ? "" : stderr]).toEqual([all.map((vm) => `${vm} moved: null`), ""]);
+      const troubled = evacuation.vms.flatMap(({ move, why }) => (move === null || why === null ? [] : [move]));
+      const reports = await Promise.all(troubled.map(reportOf));
+      expect([result, reports, exitCode === 0 ? "" : stderr]).toEqual([all.map((vm) => `${vm} moved: null`), [], ""]);
       expect(await vmsOn(home)).toEqual([]);
       await expectIntact(other);
     },
