@@ -3,6 +3,7 @@ import { vmId } from "@trunkline/model";
 import type { GuestCpu, VmDescription, VmNic } from "@trunkline/model";
 import { diskOf } from "./describe-disks.ts";
 import { hostDevicesOf, hostFilesOf, needsOf } from "./describe-needs.ts";
+import { variablesPathOf } from "./variables-path.ts";
 
 export type AskedSeparately = Pick<
   VmDescription,
@@ -31,7 +32,7 @@ export function describe(
     hostDevices: hostDevicesOf(domain),
     hostFiles: hostFilesOf(references),
     firmwarePath: domain.loader?.path,
-    variablesPath: domain.nvram,
+    variablesPath: variablesPathOf(domain),
     needs: needsOf(domain, references),
     ...(isLabGuest(domain) && { isLabGuest: true }),
     ...asked,

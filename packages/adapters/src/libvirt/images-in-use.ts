@@ -13,6 +13,7 @@ import type { DiskBacking } from "@trunkline/model";
 import type { VmImages } from "@trunkline/ports";
 import { backingOf } from "./describe-disks.ts";
 import { remoteCodeOf } from "./errors.ts";
+import { variablesPathOf } from "./variables-path.ts";
 import { sharedLimits } from "@trunkline/ports";
 
 /**
@@ -66,7 +67,9 @@ export async function imagesOf(
   const domains = [running, stored].filter((domain) => domain !== undefined);
   const sources = domains.flatMap(({ disks }) => disks.flatMap(sourcesOf));
   const disks = await Promise.all(sources.map(async (source) => await locateSource(connection, source, signal)));
-  const variables = domains.flatMap(({ nvram: path }) => (path === undefined ? [] : ({ kind: "file", path } as const)));
+  const variables = domains
+    .map(variablesPathOf)
+    .flatMap((path) => (path === undefined ? [] : ({ kind: "file", path } as const)));
   const closedImages = await closedImagesOf(connection, stored?.disks ?? [], running?.disks ?? [], signal);
   return { images: [...disks, ...variables], ...(closedImages.length > 0 ? { closedImages } : {}) };
 }

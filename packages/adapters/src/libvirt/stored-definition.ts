@@ -13,6 +13,7 @@ import { vmId } from "@trunkline/model";
 import type { VmId } from "@trunkline/model";
 import type { StoredDefinition } from "@trunkline/ports";
 import { describe } from "./description.ts";
+import { variablesPathOf } from "./variables-path.ts";
 
 export async function storedDefinitionOf(
   connection: Connection,
@@ -54,21 +55,15 @@ export async function autostartedVms(connection: Connection, signal: AbortSignal
   return new Set(domains.map(({ uuid }) => vmId(uuid)));
 }
 
-/**
- * With `<os firmware='efi'>`, libvirt 9.0 chooses the file of the UEFI variables at each start, and names it only in the
- * running definition.
- */
+/** A running VM shows which firmware and file libvirt has really chosen. */
 async function unnamedVariables(
-  { name, firmware, loader }: DomainDescription,
+  domain: DomainDescription,
   currentXml: () => Promise<string>,
 ): Promise<string | undefined> {
-  if (firmware !== "efi" || loader?.isStateless === true || loader?.type === "rom") return undefined;
+  const expected = variablesPathOf(domain);
+  if (expected === undefined) return undefined;
   const current = parseDomain(await currentXml());
-  if (current.loader?.type === "rom") return undefined;
-  return current.nvram ?? `${variablesFolder}/${name}_VARS.fd`;
+  return current.loader?.type === "rom" ? undefined : (current.nvram ?? expected);
 }
-
-/** libvirt's default for system VMs (qemu_conf.c, nvramDir). */
-const variablesFolder = "/var/lib/libvirt/qemu/nvram";
 
 const consolePassword = /(<graphics [^>]*passwd=)'[^']*'/g;
