@@ -77,6 +77,8 @@ interface Reference {
   readonly canMove: boolean;
   /** Ignores checks that apply only to running VMs. */
   readonly canStart: boolean;
+  /** A VM that is already cut off may migrate to such a host. A failover avoids it, because the cut may be the failure. */
+  readonly staysCutOff: boolean;
   readonly why: string;
 }
 
@@ -136,6 +138,7 @@ function referenceOf(checks: readonly CheckResult[]): Reference {
   return {
     canMove: blocks.length === 0,
     canStart: ofStarts.length === 0,
+    staysCutOff: checks.some(({ rule, message }) => rule === "vlan-trunked" && / today (?:either|too)$/.test(message)),
     why: blocks.map(({ rule, message }) => `${rule}: ${message}`).join("; "),
   };
 }
@@ -201,7 +204,9 @@ async function compareFailover(
   if (restart !== undefined && reference?.canStart !== true)
     differ(run, vm, restart.target, "ha explain starts it there", reference?.why ?? "nothing");
   const isAlone = all.filter(({ host, isStopped }) => host === vm.host && !isStopped).length === 1;
-  const open = [...references].filter(([, { canStart }]) => canStart).map(([host]) => host);
+  const open = [...references]
+    .filter(([, { canStart, staysCutOff }]) => canStart && !staysCutOff)
+    .map(([host]) => host);
   const why = lost.find((one) => one.vm === vm.id)?.why;
   if (isAlone && why !== undefined && open.length > 0)
     differ(run, vm, "any host", `failover explain finds none: ${why}`, `${open.join(", ")} can`);
