@@ -32,6 +32,8 @@ interface Scene {
   /** The image that the VM writes to. */
   image: string;
   shell: Partial<ShellResult> | undefined;
+  /** The state during the read of a VM that the snapshot shows as active. */
+  state?: { readonly power: string; readonly reason: string };
 }
 
 const defaultScene: Scene = {
@@ -43,7 +45,8 @@ const defaultScene: Scene = {
   shell: { stdout: "QUJD\n" },
 };
 
-type Round = ((change?: Partial<Scene>) => Promise<readonly string[]>) & Pick<DefinitionBackup, "heard">;
+type Round = ((change?: Partial<Scene>) => Promise<readonly string[]>) &
+  Pick<DefinitionBackup, "heard" | "hasUnreadChange">;
 
 async function opened(lostWith?: HostName): Promise<Round> {
   store = await openStore({ path: ":memory:", clock: frozenClock });
@@ -63,6 +66,7 @@ async function opened(lostWith?: HostName): Promise<Round> {
         return scene.stored && { ...definition, ...scene.stored };
       },
       describeVm: async () => diskless,
+      domainState: async () => ({ kind: "present", power: "running", ...scene.state }),
       activeImages: async () => new Map([[web, [scene.image]]]),
       autostartedVms: async () => new Set(scene.stored?.isAutostarted === false ? [] : [web]),
     }),
@@ -89,7 +93,10 @@ async function opened(lostWith?: HostName): Promise<Round> {
     await backup.round(snapshot, never);
     return readHosts;
   };
-  return Object.assign(round, { heard: backup.heard.bind(backup) });
+  return Object.assign(round, {
+    heard: backup.heard.bind(backup),
+    hasUnreadChange: backup.hasUnreadChange.bind(backup),
+  });
 }
 
 test("the definition of a VM is read once, and again when the VM has another host or an hour has passed", async () => {
@@ -131,6 +138,33 @@ test("of several copies of a VM, the definition of the running one is stored, an
   for (let hours = 1; hours < 4; hours += 1) await round({ ...stopped, at: readMs + hours * hour });
   expect(await store.definitions.list()).toMatchObject([{ name: "web", host: h2 }]);
 });
+
+test.each([
+  ["shutoff", "other", h1],
+  ["paused", "migration", h1],
+  ["paused", "starting-up", h1],
+  ["paused", "user", h2],
+  ["running", "migrated", h2],
+])(
+  "if the VM is %s (%s) on the target of its migration, the definition of %s is stored",
+  async (power, reason, host) => {
+    const round = await opened();
+    await round();
+    await round({ vms: [["h2", "paused"]], state: { power, reason } });
+    expect(await store.definitions.list()).toMatchObject([{ host }]);
+  },
+);
+
+test.each([true, false])(
+  "a change after a stop counts as unread unless the VM has migrated (%s)",
+  async (byMigration) => {
+    const round = await opened();
+    await round();
+    await round.heard(h1, { kind: "stopped", vm: web, byMigration });
+    await round.heard(h1, { kind: "changed", vm: web });
+    expect(round.hasUnreadChange({ id: web, host: h1 } as VmObservation)).toBe(!byMigration);
+  },
+);
 
 test("an old definition on another host never replaces the stored definition of a silent host", async () => {
   const round = await opened();
@@ -215,6 +249,7 @@ test("a VM whose definition cannot be read does not block other VMs", async () =
     activeImages: async () => new Map(),
     storedDefinition,
     describeVm: async () => diskless,
+    domainState: async () => ({ kind: "present", power: "running" }),
   };
   const world = { clock: frozenClock, hypervisor: () => hypervisor, ...shellPorts(() => undefined) };
   const backup = new DefinitionBackup(world as unknown as World, store.definitions);
@@ -245,6 +280,7 @@ describe("the stored disks of a VM", () => {
         return { isAutostarted: false, description: { ...diskless, disks: [disk] }, settings: {}, xml: "<domain/>" };
       },
       describeVm: async () => ({ ...diskless, disks: [scene.running], needs: { blockJobs: scene.blockJobs } }),
+      domainState: async () => ({ kind: "present", power: "running" }),
       activeImages: async () => new Map([[web, [path]]]),
     };
     const stalled = { run: async (): Promise<never> => await Promise.reject(new Error("the time limit was reached")) };

@@ -8,17 +8,17 @@ import type {
   KeptDefinitionEntry,
   BackedUpVm,
   Snapshot,
-  UefiVariables,
   VmDescription,
   VmDisk,
   VmId,
   VmObservation,
 } from "@trunkline/model";
-import type { Definitions, HypervisorEvent, StoredDefinition, World } from "@trunkline/ports";
+import type { Definitions, HypervisorEvent, World } from "@trunkline/ports";
 import { askHosts, silentLast } from "../facts/ask-hosts.ts";
 import { SharedFolders } from "../facts/disk-folders.ts";
 import { tryRead } from "../concurrency/try-read.ts";
 import { identifyDisks } from "../facts/disk-identity.ts";
+import { backupOf } from "./backup-record.ts";
 import { hasUnidentifiedImage, withKnownImages } from "./known-images.ts";
 import { lostInRestart, readVmParts } from "../facts/vm-parts.ts";
 import { SecondDefinitions } from "./second-definitions.ts";
@@ -61,6 +61,8 @@ export class DefinitionBackup {
   /** VMs whose definition must be read again, with the number of the last event from each host. */
   readonly #changed = new Map<VmId, ReadonlyMap<HostName, number>>();
   #events = 0;
+  /** The host from which each VM has migrated since its last read. */
+  readonly #departed = new Map<VmId, HostName>();
   readonly #recorded = new Set<VmId>();
   /** Stopped definitions, as `VM HOST`, that are older than the stored one because the VM ran on another host. */
   readonly #outdated = new Set<string>();
@@ -137,24 +139,28 @@ export class DefinitionBackup {
         await this.#record(event.vm, host, event.why);
         return;
       case "started":
-        this.#read.delete(event.vm);
-        this.#wake();
+        if (this.#departed.get(event.vm) === host) this.#departed.delete(event.vm);
+        this.#readAgain(event.vm);
         return;
       case "changed":
         this.#outdated.delete(`${event.vm} ${host}`);
-        this.#isChanged(event.vm, host);
+        // A migration removes the definition from its source, which changes nothing for the VM.
+        if (this.#departed.get(event.vm) === host) this.#readAgain(event.vm);
+        else this.#isChanged(event.vm, host);
+        return;
+      case "stopped":
+        if (event.byMigration) this.#departed.set(event.vm, host);
         return;
       case "resumed":
         // libvirt sends no event for an internal snapshot, but pauses the VM for it.
-        if (event.byMigration) return;
-        this.#read.delete(event.vm);
-        this.#wake();
+        if (!event.byMigration) this.#readAgain(event.vm);
         return;
       case "suspended":
-      case "stopped":
       case "round":
       case "transfer-completed":
+        return;
       case "connection-lost":
+        this.#departed.clear();
         return;
       default:
         event satisfies never;
@@ -295,6 +301,11 @@ export class DefinitionBackup {
     this.#changed.set(vm, new Map([...(this.#changed.get(vm) ?? []), [host, this.#events]]));
   }
 
+  #readAgain(vm: VmId): void {
+    this.#read.delete(vm);
+    this.#wake();
+  }
+
   #wake(): void {
     this.#events += 1;
     this.#wakeUp.abort();
@@ -345,6 +356,7 @@ export class DefinitionBackup {
     for (const kept of read) {
       const { vm, name, readAt } = kept;
       this.#folders.note(kept);
+      this.#departed.delete(vm);
       if (kept.isAutostarted) this.#autostarted.add(vm);
       else this.#autostarted.delete(vm);
       // A VM with an unidentified image cannot fail over, so the next round tries again, after the other VMs.
@@ -362,7 +374,7 @@ export class DefinitionBackup {
 
   async #readVm(vm: VmObservation, signal: AbortSignal): Promise<BackedUpVm | undefined> {
     const parts = await readVmParts(this.#world, { vm }, signal);
-    if (parts === undefined) return undefined;
+    if (parts === undefined || (!parts.isOff && !(await this.#runsThere(vm, signal)))) return undefined;
     this.#disks.set(vm.id, parts.current.disks);
     if (!parts.stored.known) throw new TrunklineError("host.failed", parts.stored.why);
     const stored = parts.stored.value;
@@ -382,13 +394,25 @@ export class DefinitionBackup {
       ...(parts.snapshots.known ? [] : [`the VM's snapshots are not listed after a restart: ${parts.snapshots.why}`]),
     ];
     return {
-      ...(await this.#backupOf(vm, { ...stored, xml: stored.xml }, signal)),
+      ...(await backupOf(this.#world, vm, { ...stored, xml: stored.xml }, signal)),
       description,
       disks,
       lastRun: await this.#lastRunOf(vm.id, running, description, signal),
       ...(snapshots.length === 0 ? {} : { snapshots }),
       ...(lost.length === 0 ? {} : { lostInRestart: lost }),
     };
+  }
+
+  /**
+   * The snapshot can be seconds old. The target of an unfinished or broken migration may have an old definition of the VM,
+   * which must not replace the one of the source.
+   */
+  async #runsThere({ id, host }: VmObservation, signal: AbortSignal): Promise<boolean> {
+    const state = await this.#world.hypervisor(host).domainState(id, signal);
+    if (state.kind === "unreachable") throw new TrunklineError("host.unreachable", `${host} does not answer`);
+    if (state.kind === "absent" || state.power === "shutoff") return false;
+    const isInTransit = state.power === "paused" && (state.reason === "migration" || state.reason === "starting-up");
+    return !isInTransit || this.#entries?.get(id)?.host === host;
   }
 
   async #lastRunOf(
@@ -419,50 +443,6 @@ export class DefinitionBackup {
     this.#outdated.delete(copy);
     if (!this.#unreadCopies.has(copy)) this.#wake();
     this.#unreadCopies.add(copy);
-  }
-
-  async #backupOf(
-    { id, name, host, power }: VmObservation,
-    stored: StoredDefinition & { readonly xml: string },
-    signal: AbortSignal,
-  ): Promise<BackedUpVm> {
-    const { xml, isAutostarted, uefiVariables: path } = stored;
-    const variables = path === undefined ? null : await this.#variables(host, path, power === "shutoff", signal);
-    return {
-      vm: id,
-      name,
-      host,
-      readAt: this.#world.clock.timestamp(),
-      xml,
-      isAutostarted,
-      uefiVariables: typeof variables === "string" ? null : variables,
-      lacks: [
-        ...(typeof variables === "string" ? [variables] : []),
-        ...(stored.hasTpmState === true ? [`the VM's TPM state is only on ${host}`] : []),
-        ...(stored.hasSavedMemory === true ? [`the VM's saved memory is only on ${host}`] : []),
-      ],
-    };
-  }
-
-  async #variables(
-    host: HostName,
-    path: string,
-    isOff: boolean,
-    signal: AbortSignal,
-  ): Promise<UefiVariables | string | null> {
-    const firmware = this.#world.firmware(host);
-    if (firmware === undefined)
-      return `the VM's UEFI variables are only on ${host}: the inventory contains no shell for this host`;
-    try {
-      const read = await firmware.readUefiVariables(path, signal);
-      // libvirt creates the file at the first start.
-      if (read.kind === "absent" && isOff) return null;
-      return read.kind === "read"
-        ? { path, base64: read.base64 }
-        : `the VM's UEFI variables are only on ${host}: ${read.why}`;
-    } catch (error) {
-      return `the VM's UEFI variables are only on ${host}: ${messageOf(error)}`;
-    }
   }
 }
 
