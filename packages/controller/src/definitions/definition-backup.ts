@@ -404,8 +404,8 @@ export class DefinitionBackup {
   }
 
   /**
-   * The snapshot can be seconds old. The target of an unfinished or broken migration may have an old definition of the VM,
-   * which must not replace the one of the source.
+   * Asks the host, because the last observation can be seconds old. Until a migration has finished, its target may have
+   * an old definition of the VM. That definition must not be stored.
    */
   async #runsThere({ id, host }: VmObservation, signal: AbortSignal): Promise<boolean> {
     const state = await this.#world.hypervisor(host).domainState(id, signal);

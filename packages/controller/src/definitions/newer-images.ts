@@ -123,8 +123,8 @@ export class NewerImageSearch {
   }
 
   /**
-   * libvirt's default pool is closed to ordinary users. libvirt itself lists a pool when the host boots, so it knows what
-   * a failure has left in a local pool, but not what other hosts have written to a shared one.
+   * Asks libvirt for the overlays in a local pool that the login user may not read. libvirt reads the pool when the host
+   * boots. This list is too old for a shared pool, because other hosts can add files at any time.
    */
   async #inClosedPool(
     files: HostFiles,

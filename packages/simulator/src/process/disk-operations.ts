@@ -1,4 +1,4 @@
-/** libvirt's block jobs and storage pools. Error texts and codes are those of libvirt. */
+/** Simulates block jobs and storage pools, with libvirt's error messages and codes. */
 import type { SizedDisk, VmId } from "@trunkline/model";
 import type {
   DiskCopyOrder,
@@ -146,7 +146,7 @@ export function createVolume(host: Host, { path, format, capacityBytes }: NewVol
   }
 }
 
-/** Copies an image of a VM that is off, as it was at the beginning. */
+/** Copies the image of a stopped VM. The copy lacks writes made after it began. */
 export function receiveImage(source: Host, target: Host, path: string, answer: Answer<undefined>): void {
   const { storage, timers } = source.shared;
   const [from, to] = [source, target].map(({ spec }) => storage.find(spec, path));
