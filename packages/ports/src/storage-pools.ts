@@ -1,10 +1,11 @@
 import type { DiskBacking, NetworkBacking, SizedDisk, VmId } from "@trunkline/model";
 
 /**
- * `none` omits the volumes. `of` lists only those of the pools with these names or folders. `refreshed` refreshes the
- * pools first. Use it only for a user's request, because libvirt stops a pool if its storage fails during a refresh.
+ * `none` omits the volumes. `of` lists only those of the pools with these names or folders. `refreshed` and `isRefreshed`
+ * refresh the pools first. Use them only for a user's request or a local pool, because libvirt stops a pool if its
+ * storage fails during a refresh.
  */
-export type WantedVolumes = "none" | "refreshed" | { readonly of: readonly string[] };
+export type WantedVolumes = "none" | "refreshed" | { readonly of: readonly string[]; readonly isRefreshed?: boolean };
 
 export interface StoragePools {
   /** Figures and volumes are as old as the pool's last refresh. Omits the volumes of RBD and iscsi-direct pools. */

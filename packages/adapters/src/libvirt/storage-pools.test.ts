@@ -165,6 +165,16 @@ it("a Ceph pool with a wrong key and impossible figures affects only itself", as
   ]);
 });
 
+it.each([
+  ["/vms", true, true],
+  ["/vms", false, false],
+  ["/other", true, false],
+])("a request for %s with isRefreshed %s refreshes the pool in /vms: %s", async (folder, isRefreshed, refreshes) => {
+  const before = host.calls.length;
+  await storagePoolsOf(connection, { of: [folder], isRefreshed }, never);
+  expect(host.calls.slice(before).includes("storagePoolRefresh")).toBe(refreshes);
+});
+
 it("reads the volumes only of the wanted pools", async () => {
   const counts = ["images", "/vms", "other"].map(
     async (wanted) => (await storagePoolsOf(connection, { of: [wanted] }, never))[0]?.volumes.length,

@@ -70,7 +70,8 @@ async function readPool(
   const isWanted =
     typeof volumes === "object" ? volumes.of.some((one) => one === name || one === path) : volumes !== "none";
   const listsVolumes = isActive && isWanted && !remoteRawTypes.has(type);
-  if (listsVolumes && volumes === "refreshed") {
+  const isRefreshed = typeof volumes === "object" ? volumes.isRefreshed === true : volumes === "refreshed";
+  if (listsVolumes && isRefreshed) {
     await refreshPool(connection, pool, signal);
     described = await describe();
   }

@@ -85,8 +85,9 @@ export class NewerImageSearch {
         const key = `${host} ${folder}`;
         const listing = await remembered(this.#overlays, key, async () => await files.overlaysIn(folder, signal));
         if (listing.known || own.includes(folder)) return listing;
-        const pool = { host, folder, why: listing.why };
-        return await remembered(this.#closedPools, key, async () => await this.#inClosedPool(files, pool, signal));
+        const pool = { host, folder, why: listing.why, isLastHost: (kept?.host ?? host) === host };
+        const ask = async () => await this.#inClosedPool(files, pool, signal);
+        return await remembered(this.#closedPools, `${key} ${pool.isLastHost}`, ask);
       }),
     );
     const unlisted = found.find((listing) => !listing.known);
@@ -123,17 +124,20 @@ export class NewerImageSearch {
   }
 
   /**
-   * Asks libvirt for the overlays in a local pool that the login user may not read. libvirt reads the pool when the host
-   * boots. This list is too old for a shared pool, because other hosts can add files at any time.
+   * Asks libvirt for the overlays in a local pool that the login user may not read. Only the VM's last host can have a
+   * new one there, so only its pool is refreshed. A shared pool stays unknown, because a refresh could stop it.
    */
   async #inClosedPool(
     files: HostFiles,
-    { host, folder, why }: { readonly host: HostName; readonly folder: string; readonly why: string },
+    { host, folder, why, isLastHost }: ClosedPool,
     signal: AbortSignal,
   ): Promise<Known<readonly Overlay[]>> {
-    if (await mayBeShared(files, folder, signal))
+    const place = (await files.identify([folder], signal))[0]?.place;
+    if (place?.kind === "absent") return known([]);
+    if (place?.kind !== "file" || !isLocalType(place.mount?.type ?? ""))
       return unknown(`${host} cannot list the storage pool in ${folder} (${why}). Repair or stop this pool`);
-    const pools = (await this.#world.hypervisor(host).storagePools?.(this.#bounded(signal), { of: [folder] })) ?? [];
+    const wanted = { of: [folder], isRefreshed: isLastHost };
+    const pools = (await this.#world.hypervisor(host).storagePools?.(this.#bounded(signal), wanted)) ?? [];
     return known(
       pools.flatMap(({ volumes }) =>
         volumes.flatMap(({ path, backing }) => (backing === undefined ? [] : [{ path, backing }])),
@@ -177,6 +181,14 @@ export class NewerImageSearch {
   }
 }
 
+interface ClosedPool {
+  readonly host: HostName;
+  readonly folder: string;
+  /** Why the login user could not list the folder. */
+  readonly why: string;
+  readonly isLastHost: boolean;
+}
+
 interface LocatedImage extends Pick<ImageObservation, "bootId"> {
   readonly path?: string;
   readonly place: ImagePlace | undefined;
@@ -209,11 +221,6 @@ async function whyReplaced(
       return `the backing file ${nameOf(backing)} may be newer than the disk ${disk.target}, ${name}, as after a commit`;
   }
   return null;
-}
-
-async function mayBeShared(files: HostFiles, folder: string, signal: AbortSignal): Promise<boolean> {
-  const place = (await files.identify([folder], signal))[0]?.place;
-  return place?.kind === "file" ? !isLocalType(place.mount?.type ?? "") : place?.kind !== "absent";
 }
 
 async function locate(files: HostFiles | undefined, backing: DiskBacking, signal: AbortSignal): Promise<LocatedImage> {

@@ -42,10 +42,20 @@ it.each([
   );
 });
 
-it("finds an overlay in a local pool that only libvirt may list", async () => {
+/** libvirt lists the volumes that it found at the last refresh, but the simulator lists the current ones. */
+function listVolumesOnlyAfterRefresh(world: World): void {
+  const hypervisor = world.hypervisor(h1);
+  const list = hypervisor.storagePools?.bind(hypervisor);
+  assert(list !== undefined, "the simulator has storage pools");
+  hypervisor.storagePools = async (signal, wanted) =>
+    await list(signal, typeof wanted === "object" && wanted.isRefreshed === true ? wanted : "none");
+}
+
+it("finds a new overlay in a local pool that only libvirt may list", async () => {
   await phasesOf(
     async ({ cluster, service, store, world }) => {
       closePool(world, "/srv/local");
+      listVolumesOnlyAfterRefresh(world);
       const kept = await store.definitions.find(cluster.vm("web1").id);
       assert(kept?.description !== undefined, "the definition is stored");
       const start = { host: h1, definition: kept.description, kept, snapshot: service.cluster.own() };
