@@ -70,6 +70,19 @@ describe("a VM whose host failed", () => {
     );
   });
 
+  it("does not start above an equal copy of a backing file, because the failed host may have committed to its own", async () => {
+    const [overlay, base] = [holding(12), holding(20, "base")];
+    const description = describing(file, { backingChain: [{ kind: "file", path: "/base/web9.qcow2" }] });
+    const withBase = async (mount: () => DiskHost["mounts"][string]): Promise<string | null> => {
+      const host = (bootId: string): DiskHost => ({ bootId, mounts: { "/srv": nfs(overlay), "/base": mount() } });
+      return await whyNotOnKvm1({ source: host("b"), target: host("a"), description });
+    };
+    expect(await withBase(() => mounted("nfs4", "nas:/base", base, "0:53", "rw,addr=192.0.2.9"))).toBeNull();
+    expect(await withBase(() => ext4(new Map(base)))).toContain(
+      "needs the backing file /base/web9.qcow2, but kvm1 has a different file",
+    );
+  });
+
   it("can start from a folder that was proven to be shared, if the mount and the file are unchanged", async () => {
     const files = holding(12);
     const [source, target] = [at("b", clustered(files)), at("a", clustered(files))];
