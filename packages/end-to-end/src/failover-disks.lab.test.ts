@@ -92,10 +92,12 @@ describe.skipIf(!isRoot)("a failed host with a local disk", { timeout: caseMs },
     const [source = ""] = await failing.copiesOf("vm1");
     await defineOutdated(source, ["h1"]);
     await sleep(rereadMs);
-    await service.reaches(await service.request("vm1", "h1", { maxRateBps: 20_000_000 }), "copying");
+    const id = await service.request("vm1", "h1", { maxRateBps: 20_000_000 });
+    await service.reaches(id, "copying");
     const cut = new Stopwatch();
     await failing.cutPower(source);
     await failing.answered(vms, cut);
+    expect((await service.endOf(id)).report?.outcome).not.toBe("completed");
     await expectNewestDefinition();
     await failing.allReturn();
     await expectEachRunsOnce(failing);
