@@ -1,9 +1,12 @@
 import type { DiskBacking, NetworkBacking, SizedDisk, VmId } from "@trunkline/model";
 
 /**
- * `none` omits the volumes. `of` lists only those of the pools with these names or folders. `refreshed` and `isRefreshed`
- * refresh the pools first. Use them only for a user's request or a local pool, because libvirt stops a pool if its
- * storage fails during a refresh.
+ * Selects the volumes that `storagePools` lists:
+ * - `none` lists no volumes.
+ * - `refreshed` refreshes all pools, and then lists their volumes.
+ * - `of` selects pools by name or folder. With `isRefreshed`, libvirt refreshes these pools first.
+ *
+ * libvirt stops a pool if its storage fails during a refresh, so refresh a shared pool only at a user's request.
  */
 export type WantedVolumes = "none" | "refreshed" | { readonly of: readonly string[]; readonly isRefreshed?: boolean };
 
@@ -21,7 +24,7 @@ export interface StoragePools {
   imageUsers(signal: AbortSignal): Promise<readonly ImageUser[]>;
 }
 
-/** True if the storage of one of these images does not answer. */
+/** Returns true if any of the images is on storage that does not answer. */
 export type StallTest = (images: readonly DiskBacking[]) => Promise<boolean>;
 
 export interface StoragePoolReading {
