@@ -67,6 +67,26 @@ it("finds a new overlay in a local pool that only libvirt may list", async () =>
   );
 });
 
+it("finds an overlay in an unrefreshed pool by the definition of its host, if the VM was last seen elsewhere", async () => {
+  await phasesOf(
+    async ({ cluster, service, store, world }) => {
+      closePool(world, "/srv/local");
+      listVolumesOnlyAfterRefresh(world);
+      const kept = await store.definitions.find(cluster.vm("web1").id);
+      assert(kept?.description !== undefined, "the definition is stored");
+      const seen = service.cluster.own();
+      const snapshot = { ...seen, vms: seen.vms.map((vm) => ({ ...vm, power: "shutoff" as const })) };
+      const start = { host: h1, definition: kept.description, kept: { ...kept, host: h2 }, snapshot };
+      expect(await new NewerImageSearch(world).whyOutdated(start, never)).toBeNull();
+      cluster.snapshotDisk("web1", "/srv/local/nightly");
+      expect(await new NewerImageSearch(world).whyOutdated(start, never)).toContain(
+        "h1 has a definition of the VM that may be newer",
+      );
+    },
+    { hostOf: () => ({ pools: ["san"], localPools: ["local"] }) },
+  );
+});
+
 /** The simulator has no backing chains, so the stored definition gets a network image below its disk. */
 function withBackingImage(kept: BackedUpVm, protocol: string): BackedUpVm {
   const backing = {
