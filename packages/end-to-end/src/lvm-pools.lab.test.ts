@@ -112,7 +112,8 @@ describe.runIf(process.getuid?.() === 0)("LVM pools", { timeout: completeHostsMs
   test("the disk of a stopped VM moves from a logical volume to NFS, and the VM starts", async () => {
     await expectMove("db1", "nfs", "/srv/vms/db1-vda.raw");
     expect(await readPattern("/srv/vms/db1-vda.raw", asQemu)).toContain("read 1048576/1048576 bytes");
-    await hosts.lab.on("kvm1", "virsh start db1");
+    // A guest that boots on an emulated host takes its processor for minutes, and calls to libvirt then time out.
+    await hosts.lab.on("kvm1", "virsh start db1 --paused");
   });
 
   test("the old image on NFS, which only QEMU's user may read, is deleted", async () => {
