@@ -28,8 +28,8 @@ const uplinkBps = 100_000_000;
 const wantedBps = 70_000_000;
 /** Ratio of frame size to payload: 1448 bytes with the headers of TCP with timestamps, IPv4, Ethernet and a VLAN tag. */
 const onTheCable = (1_448 + 32 + 20 + 14 + 4) / 1_448;
-/** Time until a link has a new measurement: one cycle of the controller or of the switch readings, plus a reserve. */
-const cyclesMs = { [uplink]: 15_000 + 5_000, [trunk]: 50_000 + 20_000 } as const;
+/** iperf3 reaches its rate within this time. */
+const rampMs = 5_000;
 /** Longer than the test. The traffic is stopped before this time. */
 const trafficMs = 280_000;
 const [listenMs, pollMs] = [500, 1_000];
@@ -72,18 +72,20 @@ describe.skipIf(!isRoot)("a network without a description", () => {
       const startedMs = Date.now();
       const traffic = await startTraffic();
       const loads = await Promise.all(
-        Object.entries(cyclesMs).map(async ([link, cycleMs]) => {
-          const isMeasured = async (): Promise<number> => (await loadOf(link)).measuredMs;
-          await expect.poll(isMeasured, { timeout: trafficMs, interval: pollMs }).toBeGreaterThan(startedMs + cycleMs);
-          return { ...(await loadOf(link)), cycleMs };
+        [uplink, trunk].map(async (link) => {
+          const beginning = async (): Promise<number> => (await loadOf(link)).fromMs;
+          await expect.poll(beginning, { timeout: trafficMs, interval: pollMs }).toBeGreaterThan(startedMs + rampMs);
+          return { ...(await loadOf(link)), link };
         }),
       );
       const beside = await moved("vm1", "h2");
       const sentBps = await traffic.stopped();
       const alone = await moved("vm1", "h1");
 
-      for (const { bps, measuredMs, cycleMs } of loads) {
-        const ratio = bps / (sentBps(measuredMs - cycleMs, measuredMs) * onTheCable);
+      for (const { link, bps, fromMs, toMs } of loads) {
+        // iperf3 catches up after a stall, so only its rate between the same two times is comparable.
+        const ratio = bps / (sentBps(fromMs, toMs) * onTheCable);
+        console.info(`${link}: ${Math.round(bps)} bit/s in ${toMs - fromMs} ms, ${ratio.toFixed(3)} of iperf3's rate`);
         expect(ratio).toBeGreaterThan(0.95);
         expect(ratio).toBeLessThan(1.05);
       }
@@ -95,13 +97,17 @@ describe.skipIf(!isRoot)("a network without a description", () => {
   );
 });
 
-/** Measured load of the link in the direction away from h1, and the time of the measurement. */
-async function loadOf(id: string): Promise<{ readonly bps: number; readonly measuredMs: number }> {
+/** Measured load of the link in the direction away from h1, and the times of the two counter readings. */
+async function loadOf(id: string): Promise<{ readonly bps: number; readonly fromMs: number; readonly toMs: number }> {
   const { links } = await service.client.call("snapshot.show", { query: {} }, service.asked());
   const link = links?.find((one) => linkId(one) === id);
-  const { fromABps, fromBBps, measuredAt = 0 } = link?.measured ?? {};
+  const { fromABps, fromBBps, since = 0, measuredAt = 0 } = link?.measured ?? {};
   const isFromA = id.startsWith(`${link?.a.device}/`);
-  return { bps: (isFromA ? fromABps : fromBBps) ?? 0, measuredMs: new Date(measuredAt).getTime() };
+  return {
+    bps: (isFromA ? fromABps : fromBBps) ?? 0,
+    fromMs: new Date(since).getTime(),
+    toMs: new Date(measuredAt).getTime(),
+  };
 }
 
 /** Migrates the VM. @returns the time of its copy, and the rate of the first round, which sends all memory. */
