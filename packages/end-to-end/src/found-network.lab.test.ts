@@ -89,8 +89,14 @@ describe.skipIf(!isRoot)("a network without a description", () => {
         expect(ratio).toBeGreaterThan(0.95);
         expect(ratio).toBeLessThan(1.05);
       }
-      // Without a limit, the migration would use half of the link.
-      expect(sentBps(beside.fromMs, beside.toMs) / wantedBps).toBeGreaterThan(0.9);
+      expect(beside.basis).toMatch(/\b[12]\d Mbit\/s available on the links/);
+      const leftBps = sentBps(beside.fromMs, beside.toMs);
+      console.info(
+        `in ${beside.toMs - beside.fromMs} ms, the migration sent ${Math.round(beside.copiedBps)} bit/s and iperf3 ${Math.round(leftBps)}`,
+      );
+      // Without a limit, the migration would use half of the link. It also does if the lab's switches lack processor
+      // time: they then lose frames before the link looks full.
+      expect(leftBps / wantedBps).toBeGreaterThan(0.9);
       expect(beside.copiedBps).toBeLessThan((uplinkBps - wantedBps) * 1.1);
       expect(alone.copiedBps).toBeGreaterThan(1.5 * beside.copiedBps);
     },
@@ -114,16 +120,22 @@ async function loadOf(id: string): Promise<{ readonly bps: number; readonly from
 async function moved(
   vm: string,
   target: string,
-): Promise<{ readonly fromMs: number; readonly toMs: number; readonly copiedBps: number }> {
-  const id = await service.request(vm, target);
+): Promise<{
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly copiedBps: number;
+  readonly basis: string | undefined;
+}> {
+  const id = await service.request(vm, target, { transport: "plain" });
   await service.reaches(id, "copying");
   const fromMs = Date.now();
   await service.reaches(id, "switching");
   const toMs = Date.now();
   const { report } = await service.endOf(id);
+  console.info(`predicted ${report?.predicted?.totalMs} ms, measured ${report?.measured?.totalMs} ms`);
   expect(report).toMatchObject({ outcome: "completed", runsOn: target });
   const { firstRoundBytes, firstRoundMs } = report?.measured?.copy ?? { firstRoundBytes: 0, firstRoundMs: 0 };
-  return { fromMs, toMs, copiedBps: (firstRoundBytes * 8_000) / firstRoundMs };
+  return { fromMs, toMs, copiedBps: (firstRoundBytes * 8_000) / firstRoundMs, basis: report?.predicted?.basis };
 }
 
 /** The fields of iperf3's output that this test uses. */

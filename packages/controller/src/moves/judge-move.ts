@@ -90,8 +90,8 @@ export async function judgeMove(
     isPersistent: vm.persistent,
   };
   const links = memoryTraffic(facts.fabric, request.source, request.target);
-  const rateBps =
-    context.rates.offerBps(linkUserOf(request, links), facts.fabric) ?? context.shareBps ?? request.maxRateBps;
+  const user = linkUserOf(request, links);
+  const rateBps = context.rates.offerBps(user, facts.fabric) ?? context.shareBps ?? request.maxRateBps;
   // A blocked move does not wait for the dirty rate, which takes seconds.
   const accepted = (found: readonly CheckResult[]): readonly CheckResult[] =>
     acceptBlocks(isOptional(asked) ? withoutOptionalRisks(facts, found) : found, asked.accept, asked.asked.by);
@@ -103,6 +103,7 @@ export async function judgeMove(
   const guest = {
     facts,
     rateBps,
+    roomBps: await context.rates.roomBps(user, facts.fabric, signal),
     dirtyRate: context.dirtyRate,
     firstSample: isRefused ? undefined : firstSample,
     // Guests with idle CPUs write little memory. Guests without a CPU reading may be idle.

@@ -58,6 +58,8 @@ export interface AutomationPolicy {
 export interface RateOffers {
   /** Undefined: unlimited. */
   offerBps(move: LinkUser, fabric: Fabric): number | undefined;
+  /** The rate that the measured traffic on its links will leave to the move. Undefined if none of them is busy. */
+  roomBps(move: LinkUser, fabric: Fabric, signal: AbortSignal): Promise<number | undefined>;
 }
 
 export interface LinkUser {

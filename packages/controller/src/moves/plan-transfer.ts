@@ -50,6 +50,7 @@ export async function planTransfer(
   {
     facts,
     rateBps,
+    roomBps,
     dirtyRate,
     firstSample,
     mayGoAhead,
@@ -59,6 +60,8 @@ export async function planTransfer(
   }: {
     readonly facts: MoveFacts;
     readonly rateBps: number | undefined;
+    /** The rate that other traffic leaves. It is no limit of the move, because that traffic may end. */
+    readonly roomBps: number | undefined;
     readonly dirtyRate: DirtyRateWatch;
     /** The running first measurement of the dirty rate; absent: use cached samples. */
     readonly firstSample: Promise<readonly DirtySample[]> | undefined;
@@ -81,16 +84,18 @@ export async function planTransfer(
   const pathBps = memoryPathBps(facts.fabric, request.source, request.target);
   const declared = lowerOf(cardBps, pathBps);
   const onPath = recentOf(ofAny.filter((move) => isSamePath(move, request)).flatMap((move) => finished(move)));
+  const expectedBps = lowerOf(rateBps, roomBps);
   const known: PredictionInput = {
     memoryInUseBytes: facts.vm.memoryInUseBytes,
     ...(facts.vm.needs?.hugePageKiB === undefined ? {} : { hasHugePages: true }),
     memoryMiB: facts.vm.memoryMiB,
     history: ofVm.flatMap((move) => finished(move, request.source)).slice(0, limits.historyMoves),
     pace: paceOf(onPath),
-    rateBps: lowerOf(rateBps ?? declared, pathBps),
+    rateBps: lowerOf(expectedBps ?? declared, pathBps),
     // Compare with a tolerance of one step, because the requested rate is rounded to steps as well.
     isShare:
-      rateBps !== undefined && rateBps + rateStepBps <= Math.min(request.maxRateBps ?? Infinity, declared ?? Infinity),
+      expectedBps !== undefined &&
+      expectedBps + rateStepBps <= Math.min(request.maxRateBps ?? Infinity, declared ?? Infinity),
     ...windowBoundOf(facts.migrationNetwork),
     roundTripMs: facts.migrationNetwork.roundTripMs,
     maxDowntimeMs: request.maxDowntimeMs ?? usualDowntimeMs(facts.migrationNetwork.roundTripMs),

@@ -24,6 +24,8 @@ const fabricOf = (link: Partial<Link>): Fabric => ({
   links: [{ a: { device: "h1", port: "up0" }, b: { device: "sw1", port: "p-h1" }, ...link }],
 });
 
+const timeAt = (ms: number): string => new Date(ms).toISOString();
+
 /** A world in which only the test advances the time. Its switch counts the traffic that the link can carry. */
 class Stage {
   readonly changes: string[] = [];
@@ -41,6 +43,7 @@ class Stage {
     const world = {
       clock: {
         nowMs: () => this.nowMs,
+        timestamp: () => timeAt(this.nowMs),
         deadline: () => new AbortController().signal,
         sleep: async () =>
           await new Promise<void>((resolve) => {
@@ -74,6 +77,14 @@ class Stage {
   begin(move: LinkUser, fabric: Fabric, bps = this.limiter.offerBps(move, fabric)): void {
     if (bps !== undefined) this.rates.set(move.vm, bps);
     this.limiter.begin(move, bps, fabric);
+  }
+
+  async roomBps(move: LinkUser, fabric: Fabric): Promise<number | undefined> {
+    const [bps] = await Promise.all([
+      this.limiter.roomBps(move, fabric, new AbortController().signal),
+      this.measure(1),
+    ]);
+    return bps;
   }
 
   /** Runs this number of measurements, while all migrations use their whole rate. */
@@ -292,5 +303,48 @@ describe("rates of migrations on a link with a known capacity", () => {
     const stage = new Stage();
     expect(stage.limiter.offerBps(user(1), fabricOf({}))).toBeUndefined();
     stage.limiter.close();
+  });
+});
+
+const measuredAs = (fromABps: number, sinceMs = 0): Partial<Link> => ({
+  capacityBps,
+  measured: { fromABps, fromBBps: capacityBps, since: timeAt(sinceMs), measuredAt: timeAt(sinceMs + 15_000) },
+});
+
+describe("the room beside measured traffic", () => {
+  it.each([30, 70, 100])("of %i MiB/s is the rate that the move then gets", async (others) => {
+    const stage = new Stage();
+    stage.othersBps = others * MiBps;
+    const fabric = fabricOf(measuredAs(stage.othersBps));
+    const promisedBps = (await stage.roomBps(user(1), fabric)) ?? NaN;
+    stage.begin(user(1), fabric);
+    await stage.measure(40);
+    expect(Math.abs((stage.rates.get(user(1).vm) ?? NaN) - promisedBps)).toBeLessThan(3 * MiBps);
+  });
+
+  it("is not limited if only the other direction is busy", async () => {
+    expect(await new Stage().roomBps(user(1), fabricOf(measuredAs(MiBps)))).toBeUndefined();
+  });
+
+  it("is the whole link if the traffic has ended since its measurement", async () => {
+    expect(await new Stage().roomBps(user(1), fabricOf(measuredAs(capacityBps)))).toBeGreaterThan(0.9 * capacityBps);
+  });
+
+  it("is nearly half of a full link on which moves do not slow down", async () => {
+    const fabric = fabricOf({ ...measuredAs(capacityBps), a: { device: "h2", port: "up0" } });
+    const move = { ...user(1), links: [{ ...path, link: "h2/up0--sw1/p-h1", from: "h2" }] };
+    expect(((await new Stage().roomBps(move, fabric)) ?? NaN) / capacityBps).toBeCloseTo(0.45);
+  });
+
+  it("ignores a measurement that includes a migration", async () => {
+    const stage = new Stage();
+    const full = fabricOf(measuredAs(capacityBps));
+    stage.begin(user(1), full);
+    await stage.measure(3);
+    expect(await stage.roomBps(user(2), full)).toBeUndefined();
+    stage.limiter.end(user(1).id);
+    stage.othersBps = capacityBps;
+    expect(await stage.roomBps(user(2), full)).toBeUndefined();
+    expect(await stage.roomBps(user(2), fabricOf(measuredAs(capacityBps, stage.nowMs + 1)))).toBe(5 * MiBps);
   });
 });

@@ -13,6 +13,7 @@ import { LinkYield, rateStepBps, shareRates } from "@trunkline/scheduler";
 import type { MoveInFlight } from "@trunkline/scheduler";
 import type { HostName, LinkTraffic, MoveId } from "@trunkline/model";
 import type { PortCounters, World } from "@trunkline/ports";
+import { busyLinks, roomOn } from "./busy-links.ts";
 import { sentBytes } from "./sent-bytes.ts";
 import type { LinkUser, RateOffers } from "./judged-move.ts";
 import { carriedBytes, readCounters } from "./verify/link-meter.ts";
@@ -55,6 +56,8 @@ export class RateLimiter implements RateOffers {
   readonly #world: World;
   readonly #moves = new Map<MoveId, Keeping>();
   readonly #links = new Map<string, BoundLink>();
+  /** When the last move ended on each direction. */
+  readonly #usedUntil = new Map<string, string>();
   readonly #abortController = new AbortController();
   #isPolling = false;
   #diskMoves: () => readonly MoveInFlight[] = () => [];
@@ -71,6 +74,19 @@ export class RateLimiter implements RateOffers {
   offerBps(move: LinkUser, fabric: Fabric): number | undefined {
     this.#learn(move, fabric);
     return this.#shares([...this.#moves.values(), move]).get(move.id);
+  }
+
+  async roomBps({ links }: LinkUser, fabric: Fabric, signal: AbortSignal): Promise<number | undefined> {
+    const busy = busyLinks(fabric, links).filter(({ path, since }) => !this.#carriedMoves(directionOf(path), since));
+    return busy.length === 0 ? undefined : await roomOn(this.#world, busy, fabric, signal);
+  }
+
+  /** A load that includes migrations does not show the other traffic. */
+  #carriedMoves(direction: string, since = ""): boolean {
+    return (
+      (this.#usedUntil.get(direction) ?? "") > since ||
+      [...this.#moves.values()].some(({ links }) => links.some((path) => directionOf(path) === direction))
+    );
   }
 
   /** Reads the links again, because they may have been removed when the last other move ended. */
@@ -101,6 +117,8 @@ export class RateLimiter implements RateOffers {
   }
 
   end(id: MoveId): void {
+    for (const path of this.#moves.get(id)?.links ?? [])
+      this.#usedUntil.set(directionOf(path), this.#world.clock.timestamp());
     this.#moves.delete(id);
   }
 

@@ -11,7 +11,7 @@ import type { MoveInFlight } from "../admission/admit.ts";
 import { queued } from "./queued-step.ts";
 import type { QueuedStep } from "./queued-step.ts";
 import { grouped } from "@trunkline/model";
-import { LinkYield } from "../rates/link-yield.ts";
+import { rateBeside } from "../rates/link-yield.ts";
 import { sumOf } from "../sum-of.ts";
 
 export interface TimedStep extends QueuedStep {
@@ -136,8 +136,7 @@ function speedsOf(flying: readonly Flying[], network: Network, pathOf: PathFinde
 /** The rate that the limiter of running moves will allow beside the measured traffic. */
 function roomBps({ link: { a, capacityBps, measured }, from }: PathLink): number {
   if (capacityBps === undefined) return Infinity;
-  const carriedBps = Math.min(capacityBps, (a.device === from ? measured?.fromABps : measured?.fromBBps) ?? 0);
-  return new LinkYield(capacityBps, undefined).observe({ carriedBps, movesBps: 0 });
+  return rateBeside(capacityBps, (a.device === from ? measured?.fromABps : measured?.fromBBps) ?? 0);
 }
 
 const aloneBps = ({ bytes, totalMs }: Prediction): number => Math.max(1, (bytes * 8 * 1000) / Math.max(1, totalMs));

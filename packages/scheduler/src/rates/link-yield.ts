@@ -73,6 +73,10 @@ export class LinkYield {
   }
 }
 
+/** The rate that migrations get on a link that already carries other traffic. */
+export const rateBeside = (capacityBps: number, othersBps: number): number =>
+  new LinkYield(capacityBps, undefined).observe({ carriedBps: Math.min(capacityBps, othersBps), movesBps: 0 });
+
 const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
 
 /**
