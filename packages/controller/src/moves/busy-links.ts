@@ -30,12 +30,7 @@ export function busyLinks(fabric: Fabric, links: readonly LinkTraffic[]): readon
 }
 
 /** Reads the counters that the rate limiter will follow, because the measured traffic may have ended. */
-export async function roomOn(
-  world: World,
-  busy: readonly BusyLink[],
-  fabric: Fabric,
-  signal: AbortSignal,
-): Promise<number> {
+export async function roomOn(world: World, busy: readonly BusyLink[], signal: AbortSignal): Promise<number> {
   const { clock } = world;
   const deadline = (): AbortSignal => AbortSignal.any([signal, clock.deadline(moveLimits.meterMs)]);
   const readAgain = await startMeter(
@@ -49,12 +44,11 @@ export async function roomOn(
   const elapsedMs = clock.nowMs() - fromMs;
   const rates = busy.map(({ capacityBps, loadBps }, at) => {
     const bytes = counted[at]?.measuredBytes ?? null;
+    // Without these counters, a migration competes with the traffic, and TCP gives it about half of a full link.
+    if (bytes === null) return rateBeside(capacityBps, Math.min(loadBps, capacityBps / 2));
     // A short sample scatters too much to replace the load, unless it shows that most of the traffic has ended.
-    const nowBps = bytes === null ? loadBps : (bytes * 8_000) / elapsedMs;
-    const othersBps = nowBps < loadBps / 2 ? nowBps : loadBps;
-    // Without these counters or known flows, a migration does not slow down, and TCP gives it about half of a full link.
-    const yields = bytes !== null || fabric.flows.length > 0;
-    return rateBeside(capacityBps, yields ? othersBps : Math.min(othersBps, capacityBps / 2));
+    const nowBps = (bytes * 8_000) / elapsedMs;
+    return rateBeside(capacityBps, nowBps < loadBps / 2 ? nowBps : loadBps);
   });
   return Math.min(...rates);
 }

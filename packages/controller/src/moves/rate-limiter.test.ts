@@ -24,6 +24,21 @@ const fabricOf = (link: Partial<Link>): Fabric => ({
   links: [{ a: { device: "h1", port: "up0" }, b: { device: "sw1", port: "p-h1" }, ...link }],
 });
 
+const serverOn = (device: string, name: string) =>
+  ({ name, kind: "server", device, nics: [{ segment: "web", addresses: [] }] }) as const;
+const vlans = { kind: "access", tag: 10 } as const;
+/** Adds a described flow that uses half of the link. */
+const withBackup = (fabric: Fabric): Fabric => ({
+  ...fabric,
+  segments: [{ name: "web", vlan: 10, subnets: [] }],
+  devices: [
+    { name: "h1", kind: "host", ports: [{ name: "up0", vlans }] },
+    { name: "sw1", kind: "switch", ports: [{ name: "p-h1", vlans }] },
+  ],
+  endpoints: [serverOn("h1", "backup"), serverOn("sw1", "store")],
+  flows: [{ name: "nightly", from: "backup", to: "store", rateBps: 50 * MiBps }],
+});
+
 const timeAt = (ms: number): string => new Date(ms).toISOString();
 
 /** A world in which only the test advances the time. Its switch counts the traffic that the link can carry. */
@@ -39,7 +54,7 @@ class Stage {
   #wake: () => void = () => undefined;
   readonly limiter: RateLimiter;
 
-  constructor() {
+  constructor(hostWithOpenVswitch = "h1") {
     const world = {
       clock: {
         nowMs: () => this.nowMs,
@@ -63,7 +78,7 @@ class Stage {
       }),
       virtualSwitches: () => [
         {
-          name: "h1",
+          name: hostWithOpenVswitch,
           counters: async () => {
             const counted = { port: "up0", receivedBytes: 0, receivedFrames: 0, sentFrames: 0 };
             return await Promise.resolve(this.isCounted ? [{ ...counted, sentBytes: this.#carriedBytes }] : []);
@@ -267,19 +282,7 @@ describe("rates of migrations on a link with a known capacity", () => {
   it("leave bandwidth for described flows from the start if the link has no counters", async () => {
     const stage = new Stage();
     stage.isCounted = false;
-    const on = (device: string, name: string) =>
-      ({ name, kind: "server", device, nics: [{ segment: "web", addresses: [] }] }) as const;
-    const vlans = { kind: "access", tag: 10 } as const;
-    stage.begin(user(1), {
-      ...fabric,
-      segments: [{ name: "web", vlan: 10, subnets: [] }],
-      devices: [
-        { name: "h1", kind: "host", ports: [{ name: "up0", vlans }] },
-        { name: "sw1", kind: "switch", ports: [{ name: "p-h1", vlans }] },
-      ],
-      endpoints: [on("h1", "backup"), on("sw1", "store")],
-      flows: [{ name: "nightly", from: "backup", to: "store", rateBps: 50 * MiBps }],
-    });
+    stage.begin(user(1), withBackup(fabric));
     await stage.measure(2);
     expect(stage.mib(1)).toBe(38);
     stage.limiter.close();
@@ -331,9 +334,8 @@ describe("the room beside measured traffic", () => {
   });
 
   it("is nearly half of a full link on which moves do not slow down", async () => {
-    const fabric = fabricOf({ ...measuredAs(capacityBps), a: { device: "h2", port: "up0" } });
-    const move = { ...user(1), links: [{ ...path, link: "h2/up0--sw1/p-h1", from: "h2" }] };
-    expect(((await new Stage().roomBps(move, fabric)) ?? NaN) / capacityBps).toBeCloseTo(0.45);
+    const roomBps = await new Stage("h2").roomBps(user(1), fabricOf(measuredAs(capacityBps)));
+    expect((roomBps ?? NaN) / capacityBps).toBeCloseTo(0.45);
   });
 
   it("ignores a measurement that includes a migration", async () => {
@@ -346,5 +348,27 @@ describe("the room beside measured traffic", () => {
     stage.othersBps = capacityBps;
     expect(await stage.roomBps(user(2), full)).toBeUndefined();
     expect(await stage.roomBps(user(2), fabricOf(measuredAs(capacityBps, stage.nowMs + 1)))).toBe(5 * MiBps);
+  });
+});
+
+describe("a link with described flows and without live counters", () => {
+  it("is offered at the rate that the move then gets", async () => {
+    const stage = new Stage("h2");
+    stage.begin(user(1), withBackup(fabricOf({ capacityBps })));
+    await stage.measure(3);
+    expect([stage.mib(1), stage.changes]).toEqual([38, []]);
+  });
+
+  it.each([
+    ["includes the previous move", 0, 38],
+    ["began after the previous move", 60_000, 5],
+  ])("is full in a measurement that %s", async (_, sinceMs, mib) => {
+    const stage = new Stage("h2");
+    stage.begin(user(1), withBackup(fabricOf({ capacityBps })));
+    await stage.measure(3);
+    stage.limiter.end(user(1).id);
+    stage.begin(user(2), withBackup(fabricOf(measuredAs(capacityBps, sinceMs))));
+    await stage.measure(3);
+    expect(stage.mib(2)).toBe(mib);
   });
 });

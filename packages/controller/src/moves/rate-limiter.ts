@@ -7,7 +7,7 @@
  * Rates are set in the source's hypervisor and retried after errors. With several connections QEMU 10.0 exceeds its limit, so the limit is reduced by the
  * measured excess.
  */
-import { indexFabric, linkId, linkLoads } from "@trunkline/fabric";
+import { currentLoads, indexFabric, linkId } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
 import { LinkYield, rateStepBps, shareRates } from "@trunkline/scheduler";
 import type { MoveInFlight } from "@trunkline/scheduler";
@@ -45,7 +45,8 @@ interface BoundLink {
   readonly capacityBps: number | undefined;
   isQueued: boolean;
   carried: Reading | undefined;
-  readonly othersBps: () => number | undefined;
+  /** Other traffic according to the fabric. */
+  readonly othersBps: () => number;
   /** Rate that moves left unused or exceeded because of rounding. The next interval corrects it. */
   owedBps: number;
 }
@@ -78,7 +79,7 @@ export class RateLimiter implements RateOffers {
 
   async roomBps({ links }: LinkUser, fabric: Fabric, signal: AbortSignal): Promise<number | undefined> {
     const busy = busyLinks(fabric, links).filter(({ path, since }) => !this.#carriedMoves(directionOf(path), since));
-    return busy.length === 0 ? undefined : await roomOn(this.#world, busy, fabric, signal);
+    return busy.length === 0 ? undefined : await roomOn(this.#world, busy, signal);
   }
 
   /** A load that includes migrations does not show the other traffic. */
@@ -130,7 +131,7 @@ export class RateLimiter implements RateOffers {
   #learn({ links }: LinkUser, fabric: Fabric): void {
     if (this.#moves.size === 0) this.#links.clear();
     const described = new Map(fabric.links.map((link) => [linkId(link), link]));
-    const others = othersOn(fabric);
+    const loads = { all: loadsOn(fabric, "all"), flows: loadsOn(fabric, "flows") };
     for (const { link: id, from, to } of links) {
       const link = described.get(id);
       const direction = directionOf({ link: id, from });
@@ -140,8 +141,11 @@ export class RateLimiter implements RateOffers {
       if (capacityBps === undefined && budgetBps === undefined) continue;
       const yielding = capacityBps === undefined ? undefined : new LinkYield(capacityBps, budgetBps);
       const { port } = from === link.a.device ? link.a : link.b;
-      const seen = { carried: undefined, owedBps: 0, isQueued: false, othersBps: () => others(direction) };
-      this.#links.set(direction, { path: { link: id, from, to }, port, capacityBps, budgetBps, yielding, ...seen });
+      const loadOf = this.#carriedMoves(direction, link.measured?.since) ? loads.flows : loads.all;
+      const seen = { carried: undefined, owedBps: 0, isQueued: false, othersBps: () => loadOf(id, from) };
+      const bound = { path: { link: id, from, to }, port, capacityBps, budgetBps, yielding, ...seen };
+      if (!this.#world.virtualSwitches().some(({ name }) => name === from || name === to)) trustFabric(bound);
+      this.#links.set(direction, bound);
     }
   }
 
@@ -196,8 +200,7 @@ export class RateLimiter implements RateOffers {
     const atMs = this.#world.clock.nowMs();
     const bytes = carriedBytes(counters, link.path);
     if (bytes === undefined) {
-      const othersBps = link.carried === undefined ? link.othersBps() : undefined;
-      if (othersBps !== undefined && othersBps > 0) link.yielding?.trust(othersBps);
+      if (link.carried === undefined) trustFabric(link);
       return;
     }
     const before = link.carried;
@@ -273,13 +276,18 @@ export class RateLimiter implements RateOffers {
   }
 }
 
-function othersOn(fabric: Fabric): (direction: string) => number | undefined {
-  let known: ReadonlyMap<string, number> | undefined;
-  if (fabric.flows.length === 0) return () => undefined;
-  return (direction) => {
-    known ??= new Map(linkLoads(indexFabric(fabric), {}).links.map((load) => [directionOf(load), load.baseBps]));
-    return known.get(direction);
+/** Calculates the loads at their first use. Without described flows, moves slow down only for live counters. */
+function loadsOn(fabric: Fabric, counts: "all" | "flows"): ReturnType<typeof currentLoads> {
+  if (fabric.flows.length === 0) return () => 0;
+  let loadOf: ReturnType<typeof currentLoads> | undefined;
+  return (link, from) => {
+    loadOf ??= currentLoads(indexFabric(fabric), counts);
+    return loadOf(link, from);
   };
+}
+
+function trustFabric({ yielding, othersBps }: BoundLink): void {
+  if (yielding !== undefined && othersBps() > 0) yielding.trust(othersBps());
 }
 
 /** Returns the rate that is still owed to the moves because of rounding. Rounding matters only on slow links. */

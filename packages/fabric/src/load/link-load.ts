@@ -180,6 +180,16 @@ export function linkLoads(index: FabricIndex, request: LinkLoadRequest): LinkLoa
   return linkLoadsOver(whole, pathsOf(whole), request);
 }
 
+/**
+ * Returns a lookup for the current load of each direction of a link.
+ * @param counts `flows` ignores the port counters.
+ */
+export function currentLoads(index: FabricIndex, counts: "all" | "flows"): (link: string, from: string) => number {
+  const whole = trafficIndex(index);
+  const { bps } = flowLoads(whole, pathsOf(whole), counts === "flows" ? whole.fabric.flows : undefined, undefined);
+  return (link, from) => bps[linkTable(whole).numberOf(link, from) ?? -1] ?? 0;
+}
+
 /** @param paths must always be the same for an index, because the results are cached in the index. */
 export function linkLoadsOver(index: FabricIndex, paths: Paths, request: LinkLoadRequest): LinkLoadReport {
   const { placement, moves = [], seed = 0, scope = "all" } = request;
