@@ -180,7 +180,7 @@ test.each([1, 2])("seed %i: pages, commands and alarms agree in every state", { 
       await change(service, condition, active.has(condition));
       await service.pass(240_000);
       const failing = (cause: unknown): never => {
-        throw new Error(`in the state [${[...active].join(", ")}]`, { cause });
+        throw new Error(`in the state [${[...active].join(", ")}]: ${String(cause)}`, { cause });
       };
       seen.push(...(await checkState(service, open.page, active).catch(failing)));
     }

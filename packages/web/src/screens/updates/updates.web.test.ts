@@ -20,8 +20,9 @@ test("hosts are updated from the page, and their state is shown", async () => {
   await dialog.getByRole("button", { name: "Update 3 hosts" }).click();
   await page.getByText("0 of 3 hosts done").waitFor();
   await page.getByRole("cell", { name: "Migrating VMs" }).waitFor();
-  await expectAccessible(page);
+  // Stops before the slow check of the page, because an installation that has begun runs to its end.
   await page.getByRole("button", { name: "Stop" }).click();
+  await expectAccessible(page);
   await page.getByText("Stopped", { exact: true }).waitFor({ timeout: timeoutMs });
   await page.getByRole("button", { name: "Continue" }).waitFor();
   expect(faults).toEqual([]);
