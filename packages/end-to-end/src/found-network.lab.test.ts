@@ -94,8 +94,7 @@ describe.skipIf(!isRoot)("a network without a description", () => {
       console.info(
         `in ${beside.toMs - beside.fromMs} ms, the migration sent ${Math.round(beside.copiedBps)} bit/s and iperf3 ${Math.round(leftBps)}`,
       );
-      // Without a limit, the migration would use half of the link. It also does if the lab's switches lack processor
-      // time: they then lose frames before the link looks full.
+      // Without a limit, the migration would use half of the link.
       expect(leftBps / wantedBps).toBeGreaterThan(0.9);
       expect(beside.copiedBps).toBeLessThan((uplinkBps - wantedBps) * 1.1);
       expect(alone.copiedBps).toBeGreaterThan(1.5 * beside.copiedBps);

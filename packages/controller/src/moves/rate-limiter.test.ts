@@ -49,6 +49,9 @@ class Stage {
   isCounted = true;
   /** Rate by which each migration exceeds its limit. */
   excessBps = 0;
+  /** Time by which the next answer of QEMU comes after the counters. */
+  qemuDelayMs = 0;
+  #lateMs = 0;
   #carriedBytes = 0;
   readonly rates = new Map<string, number>();
   #wake: () => void = () => undefined;
@@ -57,7 +60,7 @@ class Stage {
   constructor(hostWithOpenVswitch = "h1") {
     const world = {
       clock: {
-        nowMs: () => this.nowMs,
+        nowMs: () => this.nowMs + this.#lateMs,
         timestamp: () => timeAt(this.nowMs),
         deadline: () => new AbortController().signal,
         sleep: async () =>
@@ -73,6 +76,8 @@ class Stage {
         },
         progress: async (vm: string) => {
           const sent = this.#sent.get(vm);
+          if (this.qemuDelayMs > 0) await settled();
+          [this.#lateMs, this.qemuDelayMs] = [this.qemuDelayMs, 0];
           return await Promise.resolve(sent === undefined ? undefined : { memorySentBytes: sent });
         },
       }),
@@ -286,6 +291,19 @@ describe("rates of migrations on a link with a known capacity", () => {
     await stage.measure(2);
     expect(stage.mib(1)).toBe(38);
     stage.limiter.close();
+  });
+
+  it("do not rise if QEMU answers later than the switch", async () => {
+    const stage = new Stage();
+    stage.othersBps = 70 * MiBps;
+    stage.begin(user(1), fabric);
+    await stage.measure(20);
+    for (let look = 0; look < 30; look += 1) {
+      stage.qemuDelayMs = look % 2 === 0 ? 150 : 0;
+      await stage.measure(1);
+      await settled();
+      expect(stage.mib(1)).toBeLessThan(34);
+    }
   });
 
   it("alternate between two steps, so that a slow link is fully used on average", async () => {

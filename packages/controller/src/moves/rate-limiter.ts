@@ -172,13 +172,17 @@ export class RateLimiter implements RateOffers {
     const used = moves.flatMap(({ links }) => links);
     const watched = used.filter((path) => yielding.some((link) => directionOf(link.path) === directionOf(path)));
     const deadline = this.#world.clock.deadline(moveLimits.meterMs);
-    const [counters] = await Promise.all([
-      readCounters(this.#world, watched, deadline),
+    // The counters get their own time, because a busy QEMU answers much later.
+    const [{ counters, atMs }] = await Promise.all([
+      readCounters(this.#world, watched, deadline).then((read) => ({
+        counters: read,
+        atMs: this.#world.clock.nowMs(),
+      })),
       ...moves.map(async (move) => {
         await this.#ask(move, deadline);
       }),
     ]);
-    for (const link of yielding) this.#yield(link, counters);
+    for (const link of yielding) this.#yield(link, counters, atMs);
   }
 
   async #ask(move: Keeping, deadline: AbortSignal): Promise<void> {
@@ -196,8 +200,7 @@ export class RateLimiter implements RateOffers {
   }
 
   /** If a switch does not answer, nothing changes. If it never answered, the described traffic is used. */
-  #yield(link: BoundLink, counters: ReadonlyMap<string, readonly PortCounters[]>): void {
-    const atMs = this.#world.clock.nowMs();
+  #yield(link: BoundLink, counters: ReadonlyMap<string, readonly PortCounters[]>, atMs: number): void {
     const bytes = carriedBytes(counters, link.path);
     if (bytes === undefined) {
       if (link.carried === undefined) trustFabric(link);
