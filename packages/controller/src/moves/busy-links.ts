@@ -5,7 +5,7 @@ import type { LinkTraffic } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { rateBeside } from "@trunkline/scheduler";
 import { moveLimits } from "./limits.ts";
-import { startMeter } from "./verify/link-meter.ts";
+import { hasLiveCounters, startMeter } from "./verify/link-meter.ts";
 
 /** Less traffic than this share of a link changes a prediction by less than its usual error. */
 const busyShare = 0.1;
@@ -42,10 +42,11 @@ export async function roomOn(world: World, busy: readonly BusyLink[], signal: Ab
   await clock.sleep(moveLimits.ratePollMs, signal);
   const counted = await readAgain(deadline());
   const elapsedMs = clock.nowMs() - fromMs;
-  const rates = busy.map(({ capacityBps, loadBps }, at) => {
+  const rates = busy.map(({ path, capacityBps, loadBps }, at) => {
     const bytes = counted[at]?.measuredBytes ?? null;
     // Without these counters, a migration competes with the traffic, and TCP gives it about half of a full link.
-    if (bytes === null) return rateBeside(capacityBps, Math.min(loadBps, capacityBps / 2));
+    if (!hasLiveCounters(world, path)) return rateBeside(capacityBps, Math.min(loadBps, capacityBps / 2));
+    if (bytes === null) return rateBeside(capacityBps, loadBps);
     // A short sample scatters too much to replace the load, unless it shows that most of the traffic has ended.
     const nowBps = (bytes * 8_000) / elapsedMs;
     return rateBeside(capacityBps, nowBps < loadBps / 2 ? nowBps : loadBps);

@@ -351,6 +351,12 @@ describe("the room beside measured traffic", () => {
     expect(await new Stage().roomBps(user(1), fabricOf(measuredAs(capacityBps)))).toBeGreaterThan(0.9 * capacityBps);
   });
 
+  it("follows the last measurement if Open vSwitch does not answer", async () => {
+    const stage = new Stage();
+    stage.isCounted = false;
+    expect(await stage.roomBps(user(1), fabricOf(measuredAs(capacityBps)))).toBe(5 * MiBps);
+  });
+
   it("is nearly half of a full link on which moves do not slow down", async () => {
     const roomBps = await new Stage("h2").roomBps(user(1), fabricOf(measuredAs(capacityBps)));
     expect((roomBps ?? NaN) / capacityBps).toBeCloseTo(0.45);

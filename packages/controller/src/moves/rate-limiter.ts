@@ -16,7 +16,7 @@ import type { PortCounters, World } from "@trunkline/ports";
 import { busyLinks, roomOn } from "./busy-links.ts";
 import { sentBytes } from "./sent-bytes.ts";
 import type { LinkUser, RateOffers } from "./judged-move.ts";
-import { carriedBytes, readCounters } from "./verify/link-meter.ts";
+import { carriedBytes, hasLiveCounters, readCounters } from "./verify/link-meter.ts";
 import { moveLimits } from "./limits.ts";
 
 interface Keeping extends LinkUser {
@@ -144,7 +144,7 @@ export class RateLimiter implements RateOffers {
       const loadOf = this.#carriedMoves(direction, link.measured?.since) ? loads.flows : loads.all;
       const seen = { carried: undefined, owedBps: 0, isQueued: false, othersBps: () => loadOf(id, from) };
       const bound = { path: { link: id, from, to }, port, capacityBps, budgetBps, yielding, ...seen };
-      if (!this.#world.virtualSwitches().some(({ name }) => name === from || name === to)) trustFabric(bound);
+      if (!hasLiveCounters(this.#world, bound.path)) trustFabric(bound);
       this.#links.set(direction, bound);
     }
   }

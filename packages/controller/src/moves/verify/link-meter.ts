@@ -23,6 +23,9 @@ export async function startMeter(
   };
 }
 
+export const hasLiveCounters = (world: World, { from, to }: Pick<LinkTraffic, "from" | "to">): boolean =>
+  world.virtualSwitches().some(({ name }) => name === from || name === to);
+
 export type Readings = ReadonlyMap<string, readonly PortCounters[]>;
 
 export async function readCounters(
