@@ -90,6 +90,7 @@ describe.skipIf(!isRoot)("a network without a description", () => {
         expect(ratio).toBeLessThan(1.05);
       }
       expect(beside.basis).toMatch(/\b[12]\d Mbit\/s available on the links/);
+      expect(alone.basis).toContain("as the limit of the slowest link");
       const leftBps = sentBps(beside.fromMs, beside.toMs);
       console.info(
         `in ${beside.toMs - beside.fromMs} ms, the migration sent ${Math.round(beside.copiedBps)} bit/s and iperf3 ${Math.round(leftBps)}`,

@@ -79,13 +79,13 @@ export async function executeMove(options: ExecuteOptions): Promise<MoveReport |
   await journal.amend(judged.request.id, judged.request);
   options.onBegin(judged);
   const { refined } = judged;
-  const signals = { cancel, leave: options.signal };
-  if (refined === undefined) return await transferAndVerify(world, journal, judged, observer, signals);
+  const controls = { cancel, leave: options.signal, rates: options.rates };
+  if (refined === undefined) return await transferAndVerify(world, journal, judged, observer, controls);
   const published = refined.then(async (expected) => {
     await options.moveEvents.publish(checkedEvent(judged.request, expected));
     return expected;
   });
-  return await transferAndVerify(world, journal, { ...judged, refined: published }, observer, signals);
+  return await transferAndVerify(world, journal, { ...judged, refined: published }, observer, controls);
 }
 
 export const checkedEvent = (

@@ -67,6 +67,8 @@ it("a changed rate limit applies to the remaining memory of a running migration,
     const second = await reportOf(waiting);
     expect(second.measured?.moveMs).toBeGreaterThan(15_000);
     expect(second.measured?.moveMs).toBeLessThan(30_000);
+    // The slowed migration does not count as the rate of the link.
+    expect(second.predicted?.totalMs).toBeLessThan(30_000);
     await expect(service.moves.limitRate(copying, 1e9, "ann")).rejects.toMatchObject({ code: "move.too-late" });
     await service.stop(AbortSignal.abort());
   };

@@ -11,7 +11,7 @@ import { currentLoads, indexFabric, linkId } from "@trunkline/fabric";
 import type { Fabric } from "@trunkline/fabric";
 import { LinkYield, rateStepBps, shareRates } from "@trunkline/scheduler";
 import type { MoveInFlight } from "@trunkline/scheduler";
-import type { HostName, LinkTraffic, MoveId } from "@trunkline/model";
+import type { CopyTrace, HostName, LinkTraffic, MoveId } from "@trunkline/model";
 import type { PortCounters, World } from "@trunkline/ports";
 import { busyLinks, roomOn } from "./busy-links.ts";
 import { sentBytes } from "./sent-bytes.ts";
@@ -19,7 +19,10 @@ import type { LinkUser, RateOffers } from "./judged-move.ts";
 import { carriedBytes, hasLiveCounters, readCounters } from "./verify/link-meter.ts";
 import { moveLimits } from "./limits.ts";
 
+type ChangedLimits = Pick<CopyTrace, "lowestLimitBps" | "highestLimitBps">;
+
 interface Keeping extends LinkUser {
+  changed?: ChangedLimits;
   askedBps?: number;
   shareBps: number | undefined;
   /** Limit set in the hypervisor. Lower than the share if QEMU exceeds its limit. */
@@ -115,6 +118,10 @@ export class RateLimiter implements RateOffers {
   queuesAdded(host: HostName, ports: readonly string[]): void {
     for (const link of this.#links.values())
       if (link.path.from === host && ports.includes(link.port)) link.isQueued = true;
+  }
+
+  changedLimits(id: MoveId): ChangedLimits {
+    return this.#moves.get(id)?.changed ?? {};
   }
 
   end(id: MoveId): void {
@@ -246,6 +253,7 @@ export class RateLimiter implements RateOffers {
       try {
         await this.#world.hypervisor(move.source).tune(move.vm, { maxRateBps: bps }, deadline);
         move.appliedBps = bps;
+        move.changed = widened(move.changed, move.shareBps ?? bps);
       } catch {
         // Ignore the error: either the move is over, or the next interval sets the rate again.
       }
@@ -278,6 +286,11 @@ export class RateLimiter implements RateOffers {
     );
   }
 }
+
+const widened = (before: ChangedLimits | undefined, bps: number): ChangedLimits => ({
+  lowestLimitBps: Math.min(before?.lowestLimitBps ?? bps, bps),
+  highestLimitBps: Math.max(before?.highestLimitBps ?? bps, bps),
+});
 
 /** Calculates the loads at their first use. Without described flows, moves slow down only for live counters. */
 function loadsOn(fabric: Fabric, counts: "all" | "flows"): ReturnType<typeof currentLoads> {

@@ -17,6 +17,7 @@ import type { DefinitionBefore } from "./stored-definition.ts";
 import { onLinks } from "./sent-bytes.ts";
 import { cleanUpDisks } from "./clean-up-disks.ts";
 import { moveLimits } from "./limits.ts";
+import type { RateLimiter } from "./rate-limiter.ts";
 import { sharedLimits } from "@trunkline/ports";
 
 const limits = {
@@ -31,7 +32,7 @@ export async function transferAndVerify(
   journal: Journal,
   judged: JudgedMove,
   observer: MoveObserver,
-  signals: Pick<RunOptions, "cancel" | "leave">,
+  { rates, ...signals }: Pick<RunOptions, "cancel" | "leave"> & { readonly rates: RateLimiter },
 ): Promise<MoveReport> {
   const { facts } = judged;
   const { snapshotCount, hasCheckpoints } = facts.vm;
@@ -79,7 +80,7 @@ export async function transferAndVerify(
       restoreOnSource(world, journal, request, run.state, before),
     ]);
     const { checks, predicted, network } = (await judged.refined) ?? judged;
-    const copy = run.copy === undefined ? undefined : { ...run.copy, ...arrived };
+    const copy = run.copy === undefined ? undefined : { ...run.copy, ...arrived, ...rates.changedLimits(request.id) };
     const measured = { ...network, links };
     const sent = figures === undefined ? undefined : onLinks(figures, request.plan?.disks, run.relayedBytes);
     const reportInput = { ...run, figures: sent, copy };

@@ -1,5 +1,5 @@
 /** Learns from finished migrations how well a VM's memory compresses, and how fast hosts compress and send. */
-import { assumedPace, median, wasMostlyEmpty } from "./pace.ts";
+import { assumedPace, lowestLimitOf, median, wasMostlyEmpty } from "./pace.ts";
 import type { FinishedMove } from "./pace.ts";
 
 /** In smaller copies, the start of the threads and the guest's kernel decide the result. */
@@ -25,12 +25,13 @@ interface FirstRound {
   readonly isCompressed: boolean;
 }
 
-function firstRoundOf({ copy, connections = 1, maxRateBps = Infinity }: FinishedMove): readonly FirstRound[] {
+function firstRoundOf(move: FinishedMove): readonly FirstRound[] {
+  const { copy, connections = 1 } = move;
   if (copy === undefined || copy.firstRoundBytes < leastBytes || copy.firstRoundMs < leastMs) return [];
   const { firstRoundBytes, firstRoundMs, compressedBytes } = copy;
   const bpsOf = (bytes: number): number => (bytes * 8 * 1000) / firstRoundMs;
   const rates = { memoryBps: bpsOf(firstRoundBytes), wireBps: bpsOf(compressedBytes ?? firstRoundBytes) };
-  return [{ ...rates, connections, boundBps: maxRateBps, isCompressed: compressedBytes !== undefined }];
+  return [{ ...rates, connections, boundBps: lowestLimitOf(move), isCompressed: compressedBytes !== undefined }];
 }
 
 const timedRounds = (moves: readonly FinishedMove[]): readonly FirstRound[] =>

@@ -36,6 +36,16 @@ describe("the pace between two hosts", () => {
     expect(paceOf([move()])).toMatchObject({ rateBps: 800e6, unboundMoves: 1 });
   });
 
+  it.each([
+    ["lowered to its rate", 10e9, 700e6, 0],
+    ["lowered, but stayed far above its rate", 10e9, 5e9, 1],
+    ["raised", 400e6, 820e6, 0],
+  ])("learns no wrong rate from a move whose limit was %s", (_, maxRateBps, laterBps, unboundMoves) => {
+    const limits = { lowestLimitBps: laterBps, highestLimitBps: laterBps };
+    const copy = { firstRoundBytes: 400_000_000, firstRoundMs: 4_000, dirtied: [], ...limits };
+    expect(paceOf([move({ maxRateBps, copy })])).toMatchObject({ boundShare: 1, unboundMoves });
+  });
+
   it("separates the constant part of a pause from the time for the last pages", () => {
     // 100 Mbit/s while the guest runs. Its pause lasts 80 ms, plus the time for the rest at 400 Mbit/s.
     const moves = [100, 300, 500, 800, 1000].map((maxDowntimeMs) => {

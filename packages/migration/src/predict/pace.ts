@@ -65,8 +65,10 @@ export function paceOf(moves: readonly FinishedMove[]): Pace {
   // A rate below its limit shows how fast the path is. A rate at its limit shows how exactly the limit is kept.
   // A compressed copy may have waited for processors, so it shows only that the path is at least this fast.
   const uncompressed = moves.filter(({ copy }) => copy?.compressedBytes === undefined).flatMap(rateOf);
-  const unbound = uncompressed.flatMap(({ bps, boundBps }) => (bps < boundBps * reachedShare ? [bps] : []));
-  const bound = rates.flatMap(({ bps, boundBps }) => (bps >= boundBps * reachedShare ? [bps / boundBps] : []));
+  const unbound = uncompressed.flatMap(({ bps, lowestBps }) => (bps < lowestBps * reachedShare ? [bps] : []));
+  const bound = rates.flatMap(({ bps, boundBps, wasRaised }) =>
+    !wasRaised && bps >= boundBps * reachedShare ? [bps / boundBps] : [],
+  );
   const rateBps = median(unbound) ?? assumedPace.rateBps;
   const stop = stopsOf(moves, Math.max(rateBps, ...rates.map(({ bps }) => bps)));
   return {
@@ -125,9 +127,21 @@ function leftOf({ copy, maxRateBps, maxDowntimeMs }: FinishedMove): number | und
   return run.converges ? run.stoppedMs : undefined;
 }
 
+interface ReachedRate {
+  readonly bps: number;
+  /** The limit at the start of the copy. */
+  readonly boundBps: number;
+  readonly lowestBps: number;
+  readonly wasRaised: boolean;
+}
+
+/** The limit of a running copy follows other traffic, other migrations and the administrator. */
+export const lowestLimitOf = ({ copy, maxRateBps = Infinity }: FinishedMove): number =>
+  Math.min(maxRateBps, copy?.lowestLimitBps ?? Infinity);
+
 /** Uses only the first round, because it sends each page once and does not pause the guest. */
-function rateOf(move: FinishedMove): readonly { readonly bps: number; readonly boundBps: number }[] {
-  const { copy, maxRateBps } = move;
+function rateOf(move: FinishedMove): readonly ReachedRate[] {
+  const { copy, maxRateBps = Infinity } = move;
   if (
     copy === undefined ||
     copy.firstRoundMs < shortestMs ||
@@ -136,7 +150,8 @@ function rateOf(move: FinishedMove): readonly { readonly bps: number; readonly b
   )
     return [];
   const bps = ((copy.compressedBytes ?? copy.firstRoundBytes) * bitsPerByte * msPerS) / copy.firstRoundMs;
-  return [{ bps, boundBps: maxRateBps ?? Number.POSITIVE_INFINITY }];
+  const wasRaised = (copy.highestLimitBps ?? 0) * reachedShare > maxRateBps;
+  return [{ bps, boundBps: maxRateBps, lowestBps: lowestLimitOf(move), wasRaised }];
 }
 
 /** Time in which QEMU finds that the unused memory of a VM is empty. */

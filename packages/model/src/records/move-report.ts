@@ -82,6 +82,8 @@ const copyTrace = z.object({
   firstRoundBytes: z.number().describe("Memory of the first round: all pages that are not empty."),
   compressedBytes: figure.describe("Size of this memory on the links. Absent: not compressed."),
   firstRoundMs: z.number(),
+  lowestLimitBps: figure.describe("Lowest rate limit that was set during the copy. Absent: the limit did not change."),
+  highestLimitBps: figure.describe("Highest rate limit that was set during the copy."),
   memoryInUseBytes: figure.describe("Memory of the QEMU process on the target right after the migration."),
   dirtied: z.array(dirtySample),
 });
