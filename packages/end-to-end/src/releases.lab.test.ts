@@ -23,8 +23,11 @@ const vms = ["app1", "app2", "app3", "app4", "app5", "app6"] as const;
 const mixedHosts = fileURLToPath(new URL("../../../lab/topologies/linux-hosts-mixed.yaml", import.meta.url));
 /** The first lab of a machine builds the other releases. */
 const buildMs = 1_800_000;
-/** Slow enough that the first copy still runs when the last one begins. */
-const maxRateBps = 40_000_000;
+const rates = {
+  usualBps: 40_000_000,
+  /** Each copy waits at this rate until the last one begins, because the checks take different times. */
+  waitingBps: 8 * 2 ** 20,
+} as const;
 /** Timeout for twelve migrations on emulated CPUs. */
 const movesMs = 1_800_000;
 /** A VM with the newest machine type that its host's QEMU has. */
@@ -62,9 +65,25 @@ describe.runIf(process.getuid?.() === 0)("hosts of three releases", () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
+  async function limitRate(id: MoveId, maxRateBps: number): Promise<void> {
+    await service.client.call("moves.bound", { params: { id }, body: { maxRateBps } }, service.asked());
+  }
+
   /** Migrates all VMs at once. */
   async function moveAll(target: string): Promise<void> {
-    const ids = await Promise.all(vms.map(async (vm) => await service.request(vm, target, { maxRateBps })));
+    const ids = await Promise.all(
+      vms.map(async (vm) => await service.request(vm, target, { maxRateBps: rates.usualBps })),
+    );
+    const begins = await Promise.all(
+      ids.map(async (id) => {
+        await Promise.race([service.reaches(id, "copying"), service.endOf(id)]);
+        const atMs = Date.now();
+        await limitRate(id, rates.waitingBps);
+        return atMs;
+      }),
+    );
+    console.info(`the copies to ${target} began within ${Math.max(...begins) - Math.min(...begins)} ms`);
+    for (const id of ids) await limitRate(id, rates.usualBps);
     for (const id of ids) {
       const { report } = await service.endOf(id);
       const against = report?.checks.filter(({ severity }) => severity === "block");
