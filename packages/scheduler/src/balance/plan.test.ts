@@ -39,6 +39,17 @@ const crowded = [busy("vm1 h1 2048", 8), busy("vm2 h1 2048", 8), busy("vm3 h1 20
 const moveTexts = (plan: ReturnType<typeof planBalance>): readonly string[] =>
   plan.moves.map(({ name, source, target }) => `${name} ${source} ${target}`);
 
+it.each(["h2", "h3", "h4"])("a must rule chooses %s at every threshold if its load is slightly the lowest", (best) => {
+  const hosts = ["h1", "h2", "h3", "h4"].map((name) => host(name, 65_536, idle));
+  const vms = ["h1", "h1", "h2", "h3", "h4"].map((name, at) => ({
+    ...busy(`vm${at + 1} ${name} 2048`, 8),
+    cpuUsedRatio: name === best ? 0.295 : 0.3,
+  }));
+  const ruled = { ...snapshot(hosts, vms), rules: [ruleOf("pair", "apart must 1,2")] };
+  for (const threshold of [1, 2, 3, 4, 5] as const)
+    expect(planBalance(input(hosts, vms, { snapshot: ruled, threshold })).moves).toMatchObject([{ target: best }]);
+});
+
 describe("VMs of another management system", () => {
   const stacked = crowded.map((each) => ({ ...each, manager: "OpenStack" }));
 
