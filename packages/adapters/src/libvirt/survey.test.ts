@@ -251,12 +251,14 @@ test("describes a VM with huge pages as using all its memory, which its resident
   expect((await hypervisor.describeVm(vmId(uuidOf(1)), never))?.memoryInUseBytes).toBe(2 ** 30);
 });
 
-test("a host whose VM is locked counts as busy only as long as its libvirt answers", async () => {
+const lockingCalls = ["connectGetAllDomainStats", "connectListAllDomains"] as const;
+
+test.each(lockingCalls)("a host whose locked VM delays %s is busy as long as its libvirt answers", async (call) => {
   const { libvirt, hypervisor } = await hostWith([smallVm(1)]);
-  libvirt.changes = { connectGetAllDomainStats: () => "silence" };
+  libvirt.changes = { [call]: () => "silence" };
   const survey = hypervisor.survey(noKnownVms, never).catch(() => undefined);
   const patient = { timeout: 20_000 };
-  await expect.poll(() => libvirt.calls, patient).toContain("nodeGetMemoryStats");
+  await expect.poll(() => libvirt.calls, patient).toContain(call);
   for (let question = 0; question < 2; question += 1) await expect.poll(() => hypervisor.isBusy(), patient).toBe(true);
   libvirt.isSilent = true;
   expect([hypervisor.isBusy(), hypervisor.isBusy()]).toContain(false);

@@ -29,8 +29,8 @@ export class Surveyor {
   /** Valid for one connection only, because the daemon may be replaced before the next one. */
   #session: Session | undefined;
   #isMeeting = false;
-  /** Set while a survey waits for figures. */
-  #waiting: { hasAnswered: boolean } | undefined;
+  /** Set while a survey waits for libvirt. */
+  #waiting: Waiting | undefined;
 
   constructor(host: HostName, layouts: StatsLayouts, other?: Surveyor) {
     this.#host = host;
@@ -39,11 +39,25 @@ export class Surveyor {
   }
 
   async survey(connection: Connection, known: ReadonlyMap<VmId, VmSummary>, signal: AbortSignal): Promise<HostSurvey> {
-    const options = { signal };
     const session = await this.#sessionOn(connection, signal);
     await share.begin();
     const waiting = { hasAnswered: false };
     this.#waiting = waiting;
+    try {
+      return await this.#read(session, known, waiting, signal);
+    } finally {
+      if (this.#waiting === waiting) this.#waiting = undefined;
+    }
+  }
+
+  async #read(
+    session: Session,
+    known: ReadonlyMap<VmId, VmSummary>,
+    waiting: Waiting,
+    signal: AbortSignal,
+  ): Promise<HostSurvey> {
+    const { connection } = session;
+    const options = { signal };
     const [memory, cpu, records] = await Promise.all([
       callCounted(connection, "nodeGetMemoryStats", { cell: sumOfAll, flags: 0 }, options).then((answer) => {
         waiting.hasAnswered = true;
@@ -51,9 +65,7 @@ export class Surveyor {
       }),
       session.reportsCpuTime ? askCpuTime(connection, options) : undefined,
       session.figures.ask(connection, signal),
-    ]).finally(() => {
-      if (this.#waiting === waiting) this.#waiting = undefined;
-    });
+    ]);
     const { hugePagesMiB, ...constants } = session.constants;
     return {
       ...constants,
@@ -70,8 +82,9 @@ export class Surveyor {
   }
 
   /**
-   * On its first call, a new daemon probes every emulator. Later, a QEMU that is slow to exit keeps its VM locked, which
-   * delays the figures of all VMs (qemuProcessKill). The daemon must then answer another call before each next question.
+   * On its first call, a new daemon probes every emulator. Later, a QEMU that is slow to start or exit keeps its VM
+   * locked, which delays the figures and the list of all VMs. The daemon must then answer another call before each next
+   * question.
    */
   isBusy(): boolean {
     if (this.#session === undefined) return this.#isMeeting;
@@ -172,6 +185,10 @@ interface HostConstants extends Pick<
 > {
   /** Huge pages are usually reserved at boot. Later changes are read with the next connection. */
   readonly hugePagesMiB: number;
+}
+
+interface Waiting {
+  hasAnswered: boolean;
 }
 
 interface Session {
