@@ -147,7 +147,9 @@ interface Shown {
   readonly persistent: boolean;
 }
 
-/** Only virsh reports why a VM is off. Trunkline always reports the reason "other". */
+/** Reasons of a stopped VM for which virsh has another word. */
+const stopReasons: Readonly<Record<string, string>> = { unknown: "other", migrated: "migrated-away" };
+
 function comparable({ id, name: vm, host, power, reason, memoryMiB, macs, persistent }: Shown): Shown {
   return { id, name: vm, host, power, reason, memoryMiB, macs, persistent };
 }
@@ -165,7 +167,7 @@ async function domainsOf(host: string): Promise<readonly Shown[]> {
         name: vm,
         host,
         power: isOff ? "shutoff" : power,
-        reason: isOff ? "other" : reason.replaceAll(" ", "-"),
+        reason: isOff ? (stopReasons[reason] ?? reason) : reason.replaceAll(" ", "-"),
         memoryMiB: Number(/^Max memory:\s+(\d+) KiB$/m.exec(info)?.[1]) / 1024,
         macs: tableOf(await virsh(lab, host, "domiflist", vm)).map((cells) => cells[4] ?? ""),
         persistent: /^Persistent:\s+yes$/m.test(info),

@@ -22,6 +22,7 @@ import type {
   HostFacts,
   HostName,
   DomainState,
+  PowerReason,
   TransferFigures,
   TransferPlan,
   Version,
@@ -296,7 +297,12 @@ export interface TransferProgress {
 }
 
 export type HypervisorEvent =
-  | { readonly kind: "started" | "suspended" | "resumed" | "stopped"; readonly vm: VmId; readonly byMigration: boolean }
+  | { readonly kind: "started" | "suspended" | "resumed"; readonly vm: VmId; readonly byMigration: boolean }
+  /**
+   * Only this event has the reason of a transient VM. It also reports a QEMU that a signal has ended as `crashed`, while
+   * the VM's state says `shutdown` after SIGTERM.
+   */
+  | { readonly kind: "stopped"; readonly vm: VmId; readonly byMigration: boolean; readonly reason: PowerReason }
   /** The VM crashed, or its definition was added, changed or removed. Cached data of the VM is invalid. */
   | { readonly kind: "changed"; readonly vm: VmId }
   /** The VM uses different images, or its images are being copied. */

@@ -1,4 +1,4 @@
-import { domainState, jobOperation, jobType, pausedReason, runningReason } from "@trunkline/libvirt";
+import { domainState, jobOperation, jobType, pausedReason, runningReason, shutoffReason } from "@trunkline/libvirt";
 import type { JobKind, PowerReason, PowerState } from "@trunkline/model";
 
 /** Every state of libvirt (virDomainState). `holdsMemory` in the model says which of the results occupy a host. */
@@ -25,6 +25,7 @@ export const powerOf = (state: number): PowerState => powersByNumber.get(state) 
 export function reasonOf(state: number, reason: number): PowerReason {
   if (state === domainState.running) return runningReasons.get(reason) ?? "other";
   if (state === domainState.paused) return pausedReasons.get(reason) ?? "other";
+  if (state === domainState.shutoff) return shutoffReasons.get(reason) ?? "other";
   return state === domainState.pmsuspended ? "sleeping" : "other";
 }
 
@@ -41,6 +42,17 @@ const runningReasons: ReadonlyMap<number, PowerReason> = new Map([
   [runningReason.migrationCanceled, "migration-canceled"],
   [runningReason.postCopy, "postcopy"],
   [runningReason.postCopyFailed, "postcopy-failed"],
+]);
+
+const shutoffReasons: ReadonlyMap<number, PowerReason> = new Map([
+  [shutoffReason.shutdown, "shutdown"],
+  [shutoffReason.destroyed, "destroyed"],
+  [shutoffReason.fromSnapshot, "destroyed"],
+  [shutoffReason.crashed, "crashed"],
+  [shutoffReason.saved, "saved"],
+  [shutoffReason.failed, "failed"],
+  [shutoffReason.daemon, "failed"],
+  [shutoffReason.migrated, "migrated-away"],
 ]);
 
 const pausedReasons: ReadonlyMap<number, PowerReason> = new Map([

@@ -70,7 +70,7 @@ test("reports the host, and its running and stopped, persistent and transient VM
       name: "vm2",
       host: "h1",
       power: "shutoff",
-      reason: "other",
+      reason: "destroyed",
       memoryMiB: 1_024,
       macs: ["52:54:00:00:00:02"],
       persistent: true,
@@ -210,7 +210,7 @@ test("watches a libvirt that does not support migration events without them", as
   await expect.poll(() => events).toHaveLength(3);
   expect(events).toEqual([
     { kind: "changed", vm },
-    { kind: "stopped", vm, byMigration: false },
+    { kind: "stopped", vm, byMigration: false, reason: "shutdown" },
     { kind: "changed", vm },
   ]);
   await libvirt.kill();

@@ -4,15 +4,16 @@ import type { HypervisorEvent } from "@trunkline/ports";
 import { vmId } from "@trunkline/model";
 import { remoteCodeOf } from "./errors.ts";
 import { figuresOf } from "./figures.ts";
+import { StopReasons } from "./stop-reasons.ts";
 
 /**
  * Converts libvirt's events. Events that can change cached data of a VM (definition, hardware, existence) become
  * "changed". Events without a use are dropped.
  */
-function hypervisorEventOf(event: LibvirtEvent): HypervisorEvent | undefined {
+function hypervisorEventOf(event: LibvirtEvent, stops: StopReasons): HypervisorEvent | undefined {
   switch (event.kind) {
     case "lifecycle":
-      return lifecycleEventOf(event);
+      return lifecycleEventOf(event, stops);
     case "migration-iteration":
       return { kind: "round", vm: vmId(event.dom.uuid), round: event.iteration };
     case "job-completed":
@@ -27,14 +28,16 @@ function hypervisorEventOf(event: LibvirtEvent): HypervisorEvent | undefined {
   }
 }
 
-function lifecycleEventOf({ event, detail, dom }: LifecycleEvent): HypervisorEvent {
+function lifecycleEventOf({ event, detail, dom }: LifecycleEvent, stops: StopReasons): HypervisorEvent {
   const vm = vmId(dom.uuid);
+  stops.record(vm, event, detail);
   switch (event) {
     case "started":
     case "suspended":
     case "resumed":
-    case "stopped":
       return { kind: event, vm, byMigration: byMigration.get(event) === detail };
+    case "stopped":
+      return { kind: event, vm, byMigration: byMigration.get(event) === detail, reason: stops.take(vm, detail) };
     // A guest that shuts down still runs, and a crashed guest may remain. So the host must be queried for the state.
     case "shutdown":
     case "crashed":
@@ -71,8 +74,9 @@ export async function watchEvents(
   signal: AbortSignal,
 ): Promise<() => void> {
   let isWatching = true;
+  const stops = new StopReasons();
   const stop = connection.onEvent((event: LibvirtEvent) => {
-    const translated = hypervisorEventOf(event);
+    const translated = hypervisorEventOf(event, stops);
     if (translated !== undefined) listener(translated);
   });
   await connection.registerEvents(["lifecycle"], { signal });

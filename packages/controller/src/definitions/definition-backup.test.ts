@@ -160,7 +160,12 @@ test.each([true, false])(
   async (byMigration) => {
     const round = await opened();
     await round();
-    await round.heard(h1, { kind: "stopped", vm: web, byMigration });
+    await round.heard(h1, {
+      kind: "stopped",
+      vm: web,
+      byMigration,
+      reason: byMigration ? "migrated-away" : "shutdown",
+    });
     await round.heard(h1, { kind: "changed", vm: web });
     expect(round.hasUnreadChange({ id: web, host: h1 } as VmObservation)).toBe(!byMigration);
   },

@@ -7,8 +7,9 @@ export const powerStateSchema = z.enum(["running", "paused", "shutoff", "crashed
 export type PowerState = z.output<typeof powerStateSchema>;
 
 /**
- * Why a VM is in its power state. Lists the reasons that show how a broken move ended, and `sleeping` for a paused VM
- * whose guest has suspended itself to memory.
+ * Why a VM is in its power state. Lists the reasons that show how a broken move ended, `sleeping` for a paused VM whose
+ * guest has suspended itself to memory, and the reasons of a stopped VM. libvirt forgets why a VM stopped when its
+ * daemon or its host restarts. The reason is then `other`, even if the VM has saved memory.
  */
 const powerReason = z.enum([
   "booted",
@@ -22,6 +23,17 @@ const powerReason = z.enum([
   "io-error",
   "starting-up",
   "sleeping",
+  // The following reasons, except `other`, occur only with the power state `shutoff`.
+  // The guest turned itself off. In a state, but not in an event, this may also be a SIGTERM to QEMU.
+  "shutdown",
+  // `virsh destroy`, or a revert to a snapshot of the stopped VM.
+  "destroyed",
+  // QEMU was killed, or the guest panicked.
+  "crashed",
+  "saved",
+  // A start or an incoming migration failed, or the daemon ended a QEMU that it could not take over.
+  "failed",
+  "migrated-away",
   "other",
 ]);
 export type PowerReason = z.output<typeof powerReason>;

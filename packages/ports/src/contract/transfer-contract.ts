@@ -247,7 +247,7 @@ export const transferContract: readonly ContractClause[] = [
       );
       demandEqual(await stateOn(harness, target), "running/migrated job none", "the target");
       await world.hypervisor(source).destroy(vm, never);
-      const left = isPersistent ? "shutoff/other job none" : "absent";
+      const left = isPersistent ? "shutoff/destroyed job none" : "absent";
       demandEqual(await stateOn(harness, source), left, "the destroyed source");
     },
   },

@@ -1,7 +1,7 @@
 /**
  * Duties of a hypervisor that starts and stops VMs, and of VM consoles and snapshots. Every clause leaves the VM running on its host.
  */
-import type { ConsoleKind } from "@trunkline/model";
+import type { ConsoleKind, PowerReason } from "@trunkline/model";
 import { demand, demandEqual, demandRefusal, demandSoon, never, openTransfer, stateOn, unknownVm } from "./clause.ts";
 import type { ContractClause, ContractHarness } from "./clause.ts";
 
@@ -19,6 +19,26 @@ export const vmPowerContract: readonly ContractClause[] = [
       await demandSoon(harness, "the VM runs again", async () =>
         (await stateOn(harness, source)).startsWith("running/"),
       );
+    },
+  },
+  {
+    duty: "the event, the state and the list of VMs report why a VM stopped",
+    check: async (harness) => {
+      const { world, source, vm, isPersistent } = harness;
+      const hypervisor = world.hypervisor(source);
+      const reasons: PowerReason[] = [];
+      const stopWatching = await hypervisor.watch((event) => {
+        if (event.kind === "stopped" && event.vm === vm) reasons.push(event.reason);
+      }, never);
+      await harness.stopVm(source);
+      await demandSoon(harness, "the host reports the stop", async () => reasons.length > 0);
+      stopWatching();
+      demandEqual(reasons, ["destroyed"], "the reason in the event");
+      const state = isPersistent ? "shutoff/destroyed job none" : "absent";
+      demandEqual(await stateOn(harness, source), state, "the domain state");
+      const listed = (await hypervisor.survey(new Map(), never)).vms.find(({ id }) => id === vm);
+      demandEqual(listed?.reason, isPersistent ? "destroyed" : undefined, "the reason in the survey");
+      await harness.startVm(source);
     },
   },
   {

@@ -255,7 +255,7 @@ export class SimulatedCluster {
 
   killEmulator(host: string, vm: string): void {
     const copy = this.host(host).processOf(this.vm(vm).id);
-    if (copy !== undefined) this.host(host).end(copy, "QEMU died", { excuse: "its QEMU died" });
+    if (copy !== undefined) this.host(host).end(copy, "QEMU died", { reason: "crashed", excuse: "its QEMU died" });
   }
 
   /** The guest hangs until it is reset. */
@@ -307,7 +307,8 @@ export class SimulatedCluster {
   stopVm(vm: string): void {
     for (const host of this.#hosts.values()) {
       const copy = this.#copy(host.name, vm);
-      if (copy !== undefined) host.end(copy, "stopped by an operator", { excuse: "an operator stopped it" });
+      if (copy !== undefined)
+        host.end(copy, "stopped by an operator", { reason: "destroyed", excuse: "an operator stopped it" });
     }
   }
 

@@ -54,6 +54,12 @@ export interface Copy {
   isHung: boolean;
 }
 
+export interface Ending {
+  readonly reason: Extract<PowerReason, "shutdown" | "destroyed" | "crashed" | "saved" | "failed" | "migrated-away">;
+  /** Why the end of the VM's newest copy is no violation. Undefined: it is one. */
+  readonly excuse?: string | undefined;
+}
+
 export class Host {
   readonly name: string;
   readonly uri: string;
@@ -70,6 +76,8 @@ export class Host {
   readonly #definitions = new Map<VmId, Definition>();
   /** Definitions that return if the host loses its power before their folder is written to disk. */
   readonly #unsynced = new Map<VmId, { readonly before: Definition; readonly untilMs: number }>();
+  /** libvirt keeps these reasons only in the memory of its daemon. */
+  readonly #stopReasons = new Map<VmId, PowerReason>();
   readonly autostarted = new Set<VmId>();
   readonly descriptions = new Map<VmId, Descriptions>();
   /** Copies for stopped VMs by their ID. Undefined: the ID was ended before its copy began. */
@@ -117,8 +125,13 @@ export class Host {
   domainState(vm: VmId): DomainState {
     const copy = this.copies.get(vm);
     if (copy !== undefined) return { kind: "present", power: copy.power, reason: copy.reason, job: copy.job };
-    if (this.definitions.has(vm)) return { kind: "present", power: "shutoff", reason: "other", job: "none" };
+    if (this.definitions.has(vm))
+      return { kind: "present", power: "shutoff", reason: this.stopReasonOf(vm), job: "none" };
     return { kind: "absent" };
+  }
+
+  stopReasonOf(vm: VmId): PowerReason {
+    return this.#stopReasons.get(vm) ?? "other";
   }
 
   /** Returns the QEMU process of a VM, also if libvirt has lost it. */
@@ -152,6 +165,7 @@ export class Host {
   undefine(vm: Vm): boolean {
     this.shared.disks.stores(vm, this.name, undefined);
     this.#unsynced.delete(vm.id);
+    this.#stopReasons.delete(vm.id);
     if (!this.copies.has(vm.id)) this.descriptions.delete(vm.id);
     return this.#definitions.delete(vm.id);
   }
@@ -204,7 +218,7 @@ export class Host {
   /** Starts a QEMU process that waits for its storage. libvirt reports it as paused and starting up, until it fails. */
   hangInStart(vm: Vm, forMs: number): Copy {
     const copy = this.#make(vm, this.#open(vm, this.storedDisksOf(vm)), "booted");
-    this.shared.timers.after(forMs, () => this.end(copy, "its start failed"));
+    this.shared.timers.after(forMs, () => this.end(copy, "its start failed", { reason: "failed" }));
     return copy;
   }
 
@@ -249,20 +263,21 @@ export class Host {
     this.emit({ kind: "suspended", vm: copy.vm.id, byMigration: reason === "migration" });
   }
 
-  end(copy: Copy, how: string, { byMigration = false, excuse }: { byMigration?: boolean; excuse?: string } = {}): void {
+  end(copy: Copy, how: string, { reason, excuse }: Ending): void {
     if (!copy.isAlive) return;
     this.settleLoad();
     copy.isAlive = false;
     copy.power = "paused";
     (this.#lost.get(copy.vm.id) === copy ? this.#lost : this.copies).delete(copy.vm.id);
-    if (!this.definitions.has(copy.vm.id)) this.descriptions.delete(copy.vm.id);
+    if (this.definitions.has(copy.vm.id)) this.#stopReasons.set(copy.vm.id, reason);
+    else this.descriptions.delete(copy.vm.id);
     this.#countTraffic();
     for (const port of copy.ports) this.shared.network.unplug(this.name, port);
     this.shared.ledger.ended(copy.vm.id, copy.memory, how, copy.reason === "starting-up" ? "it never ran" : excuse);
     this.shared.disks.pauses(copy.disks.values());
     this.shared.disks.closes(copy.disks.values());
     for (const { copy: running } of copy.disks.values()) running?.stop();
-    this.emit({ kind: "stopped", vm: copy.vm.id, byMigration });
+    this.emit({ kind: "stopped", vm: copy.vm.id, byMigration: reason === "migrated-away", reason });
     const { transfer } = copy;
     copy.transfer = undefined;
     transfer?.copyEnded(copy);
@@ -344,6 +359,7 @@ export class Host {
   #loseDaemon(): void {
     this.#held.length = 0;
     this.daemonLife += 1;
+    this.#stopReasons.clear();
     for (const copy of this.copies.values()) copy.transfer?.daemonDied(this);
     for (const peer of this.shared.peers) peer.daemonDied(this.name);
   }
@@ -355,7 +371,8 @@ export class Host {
     for (const client of this.clients) client.closeByHost(`${this.name} has no power`);
     this.#loseDaemon();
     for (const copy of [...this.copies.values(), ...this.#lost.values()])
-      this.end(copy, `${this.name} went ${power}`, excuse === undefined ? {} : { excuse });
+      this.end(copy, `${this.name} went ${power}`, { reason: "crashed", excuse });
+    this.#stopReasons.clear();
     this.daemon = "down";
     for (const copy of this.imageCopies.values()) copy?.end();
     this.imageCopies.clear();

@@ -18,7 +18,7 @@ function summaryOf(vm: Vm, host: Host, label: HostName): VmSummary {
     host: label,
     manager: vm.manager,
     power: copy?.power ?? "shutoff",
-    reason: copy?.reason ?? "other",
+    reason: copy?.reason ?? host.stopReasonOf(vm.id),
     memoryMiB: vm.memoryMiB,
     macs: vm.nics.map((nic) => nic.mac),
     persistent: host.definitions.has(vm.id),

@@ -524,7 +524,7 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
       if (copy === undefined && host.definitions.has(vm))
         answer.refuse("Requested operation is not valid: domain is not running", operationInvalid);
       else {
-        if (copy !== undefined) host.end(copy, "destroyed by the controller");
+        if (copy !== undefined) host.end(copy, "destroyed by the controller", { reason: "destroyed" });
         answer.done(undefined);
       }
     });

@@ -268,7 +268,7 @@ class SimulatedTransfer implements Transfer {
     const question = { name: "destroy", doing: "release its copy", thinkMs: pace.destroyMs } as const;
     await this.#call<undefined>(this.#source, question, signal, (answer, host) => {
       const copy = host.copies.get(this.#options.vm);
-      if (copy !== undefined) host.end(copy, "released by the controller");
+      if (copy !== undefined) host.end(copy, "released by the controller", { reason: "destroyed" });
       answer.done(undefined);
     });
   }

@@ -32,7 +32,7 @@ export const shutDownVm: Operate = (host, vm, answer) => {
   const copy = runningCopy(host, vm, answer);
   if (copy === undefined) return;
   host.shared.timers.after(pace.guestShutdownMs, () =>
-    host.end(copy, "shut down by its guest", { excuse: "an operator asked for it" }),
+    host.end(copy, "shut down by its guest", { reason: "shutdown", excuse: "an operator asked for it" }),
   );
   answer.done(undefined);
 };
@@ -45,7 +45,7 @@ export const rebootVm: Operate = (host, vm, answer) => {
 export const powerOffVm: Operate = (host, vm, answer) => {
   const copy = runningCopy(host, vm, answer);
   if (copy === undefined) return;
-  host.end(copy, "powered off", { excuse: "an operator asked for it" });
+  host.end(copy, "powered off", { reason: "destroyed", excuse: "an operator asked for it" });
   answer.done(undefined);
 };
 

@@ -105,7 +105,7 @@ class WaitingCopy {
   }
 
   end(how: string, excuse?: string): void {
-    if (this.isWaiting) this.copy.host.end(this.copy, how, excuse === undefined ? {} : { excuse });
+    if (this.isWaiting) this.copy.host.end(this.copy, how, { reason: "failed", excuse });
   }
 
   clear(): void {
@@ -206,7 +206,7 @@ export class Migration implements HostedTransfer {
     const sender = this.#sender;
     if (incoming === undefined || !incoming.isAlive) return false;
     if (this.stage !== "sent" || sender === undefined) {
-      incoming.host.end(incoming, "an incomplete copy was ended by Finish");
+      incoming.host.end(incoming, "an incomplete copy was ended by Finish", { reason: "failed" });
       return false;
     }
     const target = incoming.host;
@@ -239,7 +239,7 @@ export class Migration implements HostedTransfer {
     this.stage = "over";
     this.copy.transfer = undefined;
     this.source.emit({ kind: "transfer-completed", vm: vm.id, figures: sender.figures() });
-    this.source.end(this.copy, "moved away", { byMigration: true });
+    this.source.end(this.copy, "moved away", { reason: "migrated-away" });
     if (this.options.isPersistent && this.source.undefine(vm)) this.source.emit({ kind: "changed", vm: vm.id });
     return true;
   }
