@@ -36,7 +36,7 @@ export function errorsOf(operation: Operation): readonly ErrorCode[] {
   const { params, query, body, role, acts, errors } = operation;
   const takesInput = params !== undefined || query !== undefined || body !== undefined;
   return [
-    ...(takesInput || acts === "once-by-key" ? (["request.invalid"] as const) : []),
+    ...(takesInput || acts !== "no" ? (["request.invalid"] as const) : []),
     ...(role === "none" ? [] : (["auth.missing", "auth.invalid", "auth.forbidden"] as const)),
     ...(acts === "no" ? [] : (["auth.cross-site", "store.failed"] as const)),
     ...(query !== undefined && "host" in query.shape ? (["host.unknown"] as const) : []),

@@ -1,6 +1,6 @@
 /**
- * One entry in the audit log for each request that changes something, including refused requests. Dry runs are not
- * logged.
+ * One entry in the audit log for each request that changes something, including refused requests. A request is left
+ * out only if its handler has declared a dry run.
  */
 import type { FastifyRequest } from "fastify";
 import type { ValueChange, VmObservation } from "@trunkline/model";
@@ -14,6 +14,8 @@ export interface ActionNote {
   readonly changes?: readonly ValueChange[];
   /** For logins, whose request has no user yet. */
   readonly by?: Pick<Caller, "actor" | "role">;
+  /** The handler changes nothing. Such a request is not logged, and releases its idempotency key. */
+  readonly isDryRun?: boolean;
 }
 
 export interface AuditedRequest {
@@ -57,12 +59,6 @@ export function namedIn(subject: string, vms: readonly VmObservation[]): Pick<Au
   // A VM may appear on two hosts.
   const names = new Map(vms.flatMap(({ id, name }) => (wanted.has(id) ? [[id, name]] : [])));
   return names.size === 0 ? {} : { vms: [...names].map(([id, name]) => ({ id, name })) };
-}
-
-export function isReadOnly({ body }: FastifyRequest, status: number): boolean {
-  if (status === 401 || status === 403 || typeof body !== "object" || body === null) return false;
-  const fields = new Map<string, unknown>(Object.entries(body));
-  return fields.get("dryRun") === true || fields.get("action") === "preview";
 }
 
 /** Describes the subject of the request. The body of a refused request may have any shape. */

@@ -10,7 +10,7 @@ import type { ControlPlane } from "@trunkline/controller";
 import { silentLog } from "@trunkline/ports";
 import type { Store } from "@trunkline/ports";
 import { SimulatedCluster, VirtualClock, oneSwitch } from "@trunkline/simulator";
-import type { VmSpec } from "@trunkline/simulator";
+import type { HostSpec, VmSpec } from "@trunkline/simulator";
 
 export interface SimulatedController {
   readonly cluster: SimulatedCluster;
@@ -39,6 +39,7 @@ export async function startController(
   store: Store,
   epoch: string,
   vms = simulatedVms(6),
+  host: Partial<HostSpec> = {},
 ): Promise<SimulatedController> {
   const clock = new VirtualClock({ epoch });
   const cluster = new SimulatedCluster({
@@ -47,6 +48,7 @@ export async function startController(
       memoryMiB: 262_144,
       cpuThreads: 128,
       migration: { address: `10.20.0.${index + 1}`, vlan: 20 },
+      ...host,
       ...(name === "h9" && { uri: "qemu+tcp://h9/system", isUnlisted: true }),
     })),
     ...oneSwitch(hosts, 10e9),

@@ -17,7 +17,7 @@ import { TrunklineError } from "@trunkline/model";
 import type { Snapshot, VmObservation } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
 import { actionEventOf } from "./action-event.ts";
-import { auditEntryOf, isReadOnly } from "./audit-trail.ts";
+import { auditEntryOf } from "./audit-trail.ts";
 import type { ActionNote } from "./audit-trail.ts";
 import { authenticator } from "./auth/caller.ts";
 import type { Identity } from "./auth/caller.ts";
@@ -61,7 +61,7 @@ import { passOn } from "./leader/pass-on.ts";
 import { acceptSockets } from "./sockets.ts";
 import type { SocketAnswer, Sockets } from "./sockets.ts";
 import { unknownPath } from "./unknown-path.ts";
-import { validatorCompiler } from "./validator.ts";
+import { refuseUndeclaredInput, validatorCompiler } from "./validator.ts";
 import type { ServerOptions } from "./server-options.ts";
 import { managerHandlers } from "./handlers/managers.ts";
 import { storyHandlers } from "./handlers/stories.ts";
@@ -183,6 +183,7 @@ export async function buildServer(options: ServerOptions): Promise<FastifyInstan
     const operation = operationOf(request);
     const state = stateOf(request);
     if (operation === undefined || operation.acts === "no") return;
+    refuseUndeclaredInput(operation, request);
     if (operation.acts === "without-key") {
       refuseKey(request);
       return;
@@ -211,9 +212,9 @@ export async function buildServer(options: ServerOptions): Promise<FastifyInstan
     if (operation.acts === "no" && !isRefusedRead) return;
     try {
       if (begun !== null)
-        await idempotency.complete(begun, effectOf(request, status, refusal), { status, body: textOf(payload) });
+        await idempotency.complete(begun, effectOf(id, status, { refusal, note }), { status, body: textOf(payload) });
       // Requests over the rate limit are not logged: they could fill the disk.
-      if (status !== 429 && !isReadOnly(request, status)) {
+      if (status !== 429 && note?.isDryRun !== true) {
         const reason = isExplained(status) ? refusal?.error.message : undefined;
         const audited = { request, caller, action: id, status, address, reason, note };
         await store.audit.append(auditEntryOf(audited, vms(), clock));
@@ -265,12 +266,11 @@ export async function buildServer(options: ServerOptions): Promise<FastifyInstan
 /** Messages about invalid requests can quote secrets from the request, so they are not stored. */
 const isExplained = (status: number): boolean => [401, 403, 409].includes(status) || status >= 500;
 
-function effectOf(request: FastifyRequest, status: number, refusal: Refusal | undefined): Effect {
+function effectOf(id: OperationId, status: number, { refusal, note }: Pick<RequestState, "refusal" | "note">): Effect {
   if (refusal?.isUnsettled === true) return "unknown";
   // The host may have acted before its answer was lost, and a second reset or reboot would interrupt the guest again.
-  if (request.routeOptions.config.operation === "vms.power" && refusal?.error.code === "host.unreachable")
-    return "unknown";
-  return status >= 400 || isReadOnly(request, status) ? "unchanged" : "changed";
+  if (id === "vms.power" && refusal?.error.code === "host.unreachable") return "unknown";
+  return status >= 400 || note?.isDryRun === true ? "unchanged" : "changed";
 }
 
 const textOf = (payload: unknown): string =>

@@ -6,7 +6,7 @@ import type { Problem } from "@trunkline/api";
 import { createLogger } from "@trunkline/config";
 import type { Role } from "@trunkline/model";
 import type { Clock } from "@trunkline/ports";
-import type { VmSpec } from "@trunkline/simulator";
+import type { HostSpec, VmSpec } from "@trunkline/simulator";
 import { openStore } from "@trunkline/store";
 import type { FastifyInstance, LightMyRequestResponse } from "fastify";
 import { expect } from "vitest";
@@ -44,13 +44,15 @@ export interface FixtureOptions extends Partial<Omit<ServerOptions, "limits">> {
   readonly keptEvents?: number;
   /** Default: six of `simulatedVms`. */
   readonly vms?: readonly VmSpec[];
+  /** Properties of all hosts. */
+  readonly host?: Partial<HostSpec>;
 }
 
 export async function startService(options: FixtureOptions = {}): Promise<ServiceFixture> {
   const clock = movableClock();
-  const { keptEvents, limits, vms, ...others } = options;
+  const { keptEvents, limits, vms, host, ...others } = options;
   const store = await openStore({ path: ":memory:", clock, keptEvents });
-  const { stop, ...simulated } = await startController(store, clock.timestamp(), vms);
+  const { stop, ...simulated } = await startController(store, clock.timestamp(), vms, host);
   const lines: string[] = [];
   const stream = new Writable({
     write: (chunk: Buffer, _, done) => {

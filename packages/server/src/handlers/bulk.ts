@@ -11,6 +11,7 @@ export function bulkHandlers({ plane }: HandlerContext): HandlersOf<"bulk"> {
     "bulk.create": async ({ body: { dryRun, action, vms, target, mayVanish, ...options }, caller, note }) => {
       refuseOutOfScope(action, caller);
       const spec = { action, vms, target, mayVanish, options };
+      note({ isDryRun: dryRun });
       if (dryRun) return { status: 200, body: await plane.bulk.preview(spec) };
       note({ subject: `${action} ${vms.length} VMs ${vms.slice(0, namedVms).join(" ")}` });
       return { status: 202, body: await plane.bulk.request(spec, caller.actor) };

@@ -82,10 +82,11 @@ export function clusterHandlers({
       const vms = await plane.hosts.maintenanceVms(name);
       return { status: 200, body: { host: name, maintenance, evacuation, ...vms } };
     },
-    "maintenance.change": async ({ params: { name }, body, caller, signal }) => {
+    "maintenance.change": async ({ params: { name }, body, caller, signal, note }) => {
       const { action, return: isReturning, moveStopped: movesStopped, shutDown } = body;
       switch (action) {
         case "preview": {
+          note({ isDryRun: true });
           const plan = await plane.hosts.previewEvacuation(name, signal, { movesStopped, shutDown });
           return { status: 200, body: { action, plan } };
         }

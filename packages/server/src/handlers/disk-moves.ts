@@ -8,6 +8,7 @@ export function diskMoveHandlers({ plane }: HandlerContext): HandlersOf<"disk-mo
   const { diskMoves } = plane;
   return {
     "disk-moves.create": async ({ body: { dryRun, ...spec }, caller, signal, note }) => {
+      note({ isDryRun: dryRun });
       if (dryRun) return { status: 200, body: await diskMoves.preview(spec, signal) };
       note({ subject: `${spec.vm} ${spec.disk} ${spec.to}` });
       return { status: 202, body: await diskMoves.request(spec, caller.actor, signal) };

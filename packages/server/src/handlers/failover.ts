@@ -11,10 +11,10 @@ export function failoverHandlers({ plane }: HandlerContext): HandlersOf<"failove
       status: 200,
       body: await plane.failover.confirmOff(name, caller.actor, force, signal),
     }),
-    "failover.lease": async ({ params: { name }, body, caller, signal }) => ({
-      status: 200,
-      body: await plane.failover.changeLease(name, body, caller.actor, signal),
-    }),
+    "failover.lease": async ({ params: { name }, body, caller, signal, note }) => {
+      note({ isDryRun: body.dryRun });
+      return { status: 200, body: await plane.failover.changeLease(name, body, caller.actor, signal) };
+    },
     "failover.retry": async ({ body: { vms, despiteAutostart }, caller }) => ({
       status: 200,
       body: await plane.failover.retry(vms, despiteAutostart, caller.actor),

@@ -10,8 +10,9 @@ import { httpLimits } from "../limits.ts";
 
 export function moveHandlers({ plane }: HandlerContext): HandlersOf<"moves"> {
   return {
-    "moves.create": async ({ body: { dryRun, ...fields }, caller, signal }) => {
+    "moves.create": async ({ body: { dryRun, ...fields }, caller, signal, note }) => {
       const spec: MoveSpec = fields;
+      note({ isDryRun: dryRun });
       if (dryRun) return { status: 200, body: await plane.moves.preview(spec, signal) };
       return { status: 202, body: await plane.moves.request(spec, caller.actor, signal) };
     },
@@ -55,8 +56,9 @@ export function moveHandlers({ plane }: HandlerContext): HandlersOf<"moves"> {
 
 export function batchHandlers({ plane }: HandlerContext): HandlersOf<"batches"> {
   return {
-    "batches.create": async ({ body: { dryRun, moves, onFailure, ...options }, caller, signal }) => {
+    "batches.create": async ({ body: { dryRun, moves, onFailure, ...options }, caller, signal, note }) => {
       const spec: BatchSpec = { moves, onFailure, options };
+      note({ isDryRun: dryRun });
       if (dryRun) return { status: 200, body: await plane.batches.preview(spec, signal) };
       return { status: 202, body: await plane.batches.request(spec, caller.actor, signal) };
     },

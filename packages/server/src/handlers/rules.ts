@@ -5,7 +5,8 @@ import type { HandlersOf, HandlerContext } from "../call.ts";
 export function ruleHandlers({ plane }: HandlerContext): HandlersOf<"rules"> {
   return {
     "rules.list": async ({ signal }) => ({ status: 200, body: { items: await plane.rules.list(signal) } }),
-    "rules.add": async ({ body: { dryRun, ...spec }, caller, signal }) => {
+    "rules.add": async ({ body: { dryRun, ...spec }, caller, signal, note }) => {
+      note({ isDryRun: dryRun });
       if (dryRun) return { status: 200, body: await plane.rules.preview(spec, signal) };
       return { status: 201, body: await plane.rules.add(spec, caller.actor) };
     },

@@ -27,6 +27,7 @@ export function storageHandlers({ plane }: HandlerContext): HandlersOf<"storage"
     },
     "storage.drain": async ({ body: { host, pool, dryRun }, caller, signal, note }) => {
       const spec = { kind: "drain", host, pool } as const;
+      note({ isDryRun: dryRun });
       if (dryRun) return { status: 200, body: await plane.storage.plan(spec, signal) };
       note({ subject: `${host}/${pool}` });
       return { status: 202, body: await plane.storage.carryOut(spec, caller.actor, signal) };
