@@ -55,36 +55,46 @@ export interface ChainFindings {
   readonly problems: readonly string[];
 }
 
+type Link = Pick<AuditRecord, "sequence" | "previous" | "hash">;
+
+/** Entries with consecutive numbers, whose links are already checked. */
+interface Run {
+  first: Link;
+  last: Link;
+}
+
+/** Accepts entries in any order. Keeps only the ends of each run, so that a sorted log of any size needs little memory. */
 export class ChainCheck {
   #entries = 0;
   #unchained = 0;
-  #first: AuditRecord | undefined;
-  #last: AuditRecord | undefined;
-  /** If old entries were removed, a later entry must record the hash of the last one. */
-  #isBeginProven = false;
+  readonly #runs: Run[] = [];
+  /** If old entries were removed, the subject of a later entry must record the hash of the last one. */
+  readonly #removals: string[] = [];
   readonly #problems: string[] = [];
 
   add(record: AuditRecord): void {
     this.#entries += 1;
     const { sequence, previous, hash, action, subject } = record;
-    const last = this.#last;
-    this.#last = record;
-    this.#first ??= record;
+    this.#join({ sequence, previous, hash });
     if (hash === undefined || previous === undefined) {
       this.#unchained += 1;
       return;
     }
-    if (last !== undefined && last.hash === undefined) this.#note(`entry ${last.sequence} has no hash`);
-    else if (last !== undefined && last.hash !== previous)
-      this.#note(`entries between ${last.sequence} and ${sequence} are missing or were changed`);
     if (chained(record, previous).hash !== hash) this.#note(`entry ${sequence} was changed`);
-    const { previous: begin = null } = this.#first;
-    if (begin === null || (action === removal && subject.endsWith(`, ${begin}`))) this.#isBeginProven = true;
+    if (action === removal) this.#removals.push(subject);
   }
 
   findings(): ChainFindings {
-    const [first, last] = [this.#first, this.#last];
-    const isBeginOpen = first?.hash !== undefined && !this.#isBeginProven;
+    const runs = this.#runs.toSorted((one, other) => one.first.sequence - other.first.sequence);
+    const [first, last] = [runs[0]?.first, runs.at(-1)?.last];
+    const isBeginOpen =
+      first?.hash !== undefined &&
+      typeof first.previous === "string" &&
+      !this.#removals.some((subject) => subject.endsWith(`, ${first.previous}`));
+    const betweenRuns = runs.flatMap((run, at) => {
+      const next = runs[at + 1];
+      return (next && linkProblem(run.last, next.first)) ?? [];
+    });
     return {
       entries: this.#entries,
       first: first?.sequence ?? null,
@@ -97,14 +107,34 @@ export class ChainCheck {
               `the entries before ${first.sequence} are missing, and no entry records that they were removed because of their age`,
             ]
           : []),
-        ...this.#problems,
+        ...[...betweenRuns, ...this.#problems].slice(0, problemsNamed),
       ],
     };
   }
 
-  #note(problem: string): void {
-    if (this.#problems.length < problemsNamed) this.#problems.push(problem);
+  #join(link: Link): void {
+    const run = this.#runs.at(-1);
+    if (run?.last.sequence === link.sequence - 1) {
+      this.#note(linkProblem(run.last, link));
+      run.last = link;
+    } else if (run?.first.sequence === link.sequence + 1) {
+      this.#note(linkProblem(link, run.first));
+      run.first = link;
+    } else this.#runs.push({ first: link, last: link });
   }
+
+  #note(problem: string | undefined): void {
+    if (problem !== undefined && this.#problems.length < problemsNamed) this.#problems.push(problem);
+  }
+}
+
+function linkProblem(older: Link, newer: Link): string | undefined {
+  if (newer.sequence <= older.sequence) return `entry ${newer.sequence} appears twice`;
+  if (newer.hash === undefined || newer.previous === undefined) return undefined;
+  if (older.hash === undefined) return `entry ${older.sequence} has no hash`;
+  return older.hash === newer.previous
+    ? undefined
+    : `entries between ${older.sequence} and ${newer.sequence} are missing or were changed`;
 }
 
 const problemsNamed = 100;

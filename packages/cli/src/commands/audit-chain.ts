@@ -1,5 +1,6 @@
-import { existsSync, readFileSync } from "node:fs";
+import { createReadStream, existsSync } from "node:fs";
 import type { AnswerOf, Client } from "@trunkline/api";
+import { unreadable } from "@trunkline/config";
 import { ChainCheck, auditLineOf } from "@trunkline/store";
 import { TrunklineError, countText } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
@@ -11,6 +12,8 @@ type Entry = AnswerOf<"audit.list">["items"][number];
 
 const readOnly = { acts: false, needsInventory: false } as const;
 const readAtOnce = 1_000;
+/** Longest line of an export. Entries have a few hundred characters, and more only with many changed values. */
+const lineChars = 8 * 1024 * 1024;
 
 export interface ExportOptions extends GlobalOptions {
   readonly after?: string;
@@ -34,12 +37,16 @@ export async function verifyAudit(file: string | undefined, options: VerifyOptio
     throw new TrunklineError("usage.invalid", "--compare needs an exported file to compare with the log");
   const check = new ChainCheck();
   const problems: string[] = [];
-  const exported = file === undefined ? [] : entriesIn(file);
-  for (const entry of exported) check.add(entry);
+  let oldest: Entry | undefined;
+  let newest: Entry | undefined;
+  for await (const entry of file === undefined ? [] : entriesIn(file)) {
+    check.add(entry);
+    if (oldest === undefined || entry.sequence < oldest.sequence) oldest = entry;
+    if (newest === undefined || entry.sequence >= newest.sequence) newest = entry;
+  }
   if (file === undefined || options.compare === true)
     await withClient(options, readOnly, async ({ client }) => {
       const log = file === undefined ? check : new ChainCheck();
-      const newest = exported.at(-1);
       let twin: Entry | undefined;
       for await (const entry of entriesOf(client, 0)) {
         log.add(entry);
@@ -59,7 +66,7 @@ export async function verifyAudit(file: string | undefined, options: VerifyOptio
   if (options.json === true) printJson({ isWhole: found.problems.length === 0, ...found });
   else {
     printFindings(found);
-    if (findings.problems.length > 0 && typeof exported[0]?.previous === "string")
+    if (findings.problems.length > 0 && typeof oldest?.previous === "string")
       printText("If the file was exported with --after, join it with the earlier exports and verify the joined file.");
   }
 }
@@ -84,21 +91,44 @@ async function* entriesOf(client: Client, after: number): AsyncGenerator<Entry, 
   }
 }
 
-function entriesIn(file: string): readonly Entry[] {
+/** Reads one line at a time, because an export can be larger than the memory. */
+async function* entriesIn(file: string): AsyncGenerator<Entry, void, void> {
   if (!existsSync(file)) throw new TrunklineError("usage.invalid", `there is no file ${file}`);
-  const lines = readFileSync(file, "utf8").split("\n");
-  const entries = lines.flatMap((line, index) => (line.trim() === "" ? [] : [entryIn(line, `${file}:${index + 1}`)]));
-  return entries.toSorted((one, other) => one.sequence - other.sequence);
+  let [number, rest] = [1, ""];
+  for await (const chunk of chunksOf(file)) {
+    const lines = (rest + chunk).split("\n");
+    rest = lines.pop() ?? "";
+    for (const line of lines) {
+      if (line.trim() !== "") yield entryIn(line, `${file}:${number}`);
+      number += 1;
+    }
+    if (rest.length > lineChars) throw notAnEntry(`${file}:${number}`, `: it has more than ${lineChars} characters`);
+  }
+  if (rest.trim() !== "") yield entryIn(rest, `${file}:${number}`);
+}
+
+async function* chunksOf(file: string): AsyncGenerator<string, void, void> {
+  try {
+    yield* createReadStream(file, "utf8") as AsyncIterable<string>;
+  } catch (cause) {
+    throw unreadable(file, "usage.invalid", cause);
+  }
 }
 
 function entryIn(line: string, place: string): Entry {
   try {
-    const entry = JSON.parse(line) as Partial<Entry> | null;
-    if (typeof entry?.sequence === "number" && typeof entry.action === "string") return entry as Entry;
+    const entry = JSON.parse(line) as Entry;
+    // Throws if a list of the entry has another form.
+    auditLineOf(entry);
+    const { sequence, action, subject } = entry as Partial<Entry>;
+    if (typeof sequence === "number" && typeof action === "string" && typeof subject === "string") return entry;
   } catch {
     // Invalid JSON is reported below.
   }
-  throw new TrunklineError("usage.invalid", `${place} is not an entry of an audit log`, {
+  throw notAnEntry(place);
+}
+
+const notAnEntry = (place: string, why = ""): TrunklineError =>
+  new TrunklineError("usage.invalid", `${place} is not an entry of an audit log${why}`, {
     hint: "Export the log with: trunkline audit export > audit.jsonl",
   });
-}

@@ -1,5 +1,5 @@
 /** Exports the audit log to a file, verifies the file, and detects changes. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { systemClock } from "@trunkline/adapters";
@@ -91,4 +91,30 @@ it("the verification rejects other files, and the commands reject invalid option
   ])
     expect((await run(...args)).code).toBe(2);
   expect((await run("export", "--after", "x")).code).toBe(2);
+});
+
+it("the verification refuses a huge line, a folder and a malformed entry as wrong input", async () => {
+  const [huge, malformed] = [join(folder, "huge.jsonl"), join(folder, "malformed.jsonl")];
+  writeFileSync(huge, readFileSync(file));
+  // Sparse, and longer than the longest string of Node.js.
+  truncateSync(huge, 600 * 1024 ** 2);
+  writeFileSync(malformed, readFileSync(file, "utf8").replace('"status"', '"vms":5,"status"'));
+  for (const [path, message] of [
+    [huge, "huge.jsonl:4 is not an entry of an audit log: it has more than"],
+    [folder, "could not be read"],
+    [malformed, "malformed.jsonl:1 is not an entry"],
+  ] as const)
+    expect(await run("verify", path, "--json")).toEqual({ code: 2, text: expect.stringContaining(message) });
+});
+
+it.each([
+  [[2, 0, 1], []],
+  [[0, 2, 1], []],
+  [[2, 0], ["entries between 1 and 3 are missing or were changed"]],
+  [[0, 1, 1, 2], ["entry 2 appears twice"]],
+])("the lines %j of an export have the problems %j, also if they are long", async (order, problems) => {
+  const lines = readFileSync(file, "utf8").split("\n");
+  const path = join(folder, "ordered.jsonl");
+  writeFileSync(path, order.map((at) => `${" ".repeat(100_000)}${lines[at]}`).join("\r\n"));
+  expect(JSON.parse((await run("verify", path, "--json")).text)).toMatchObject({ first: 1, last: 3, problems });
 });
