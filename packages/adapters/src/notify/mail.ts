@@ -1,4 +1,5 @@
 import { createTransport } from "nodemailer";
+import { TrunklineError, messageOf } from "@trunkline/model";
 import { sharedLimits } from "@trunkline/ports";
 import type { AlarmNotification, AlarmSender } from "@trunkline/ports";
 
@@ -40,7 +41,8 @@ export function mailSender({ server, password, from, to }: MailAccess): AlarmSen
     host: url.hostname.replace(/^\[(.*)\]$/, "$1"),
     port: url.port === "" ? (url.protocol === "smtps:" ? 465 : 25) : Number(url.port),
     secure: url.protocol === "smtps:",
-    ...(user === "" ? {} : { auth: { user, pass: password ?? decodeURIComponent(url.password) } }),
+    // Without `requireTLS`, a server that offers no STARTTLS would get the password in clear text.
+    ...(user === "" ? {} : { requireTLS: true, auth: { user, pass: password ?? decodeURIComponent(url.password) } }),
     connectionTimeout: sharedLimits.alarmSendMs,
     greetingTimeout: sharedLimits.alarmSendMs,
     socketTimeout: sharedLimits.alarmSendMs,
@@ -49,7 +51,16 @@ export function mailSender({ server, password, from, to }: MailAccess): AlarmSen
     name: "mail",
     wants: "changes",
     send: async (notification: AlarmNotification) => {
-      await transport.sendMail({ from, to: [...to], ...letterOf(notification) });
+      try {
+        await transport.sendMail({ from, to: [...to], ...letterOf(notification) });
+      } catch (cause) {
+        if (user === "" || (cause as NodeJS.ErrnoException).code !== "ETLS") throw cause;
+        throw new TrunklineError(
+          "alarm.not-sent",
+          `${url.host} did not start TLS, so the password was not sent. Use smtps://, a port with STARTTLS, or no user (${messageOf(cause)})`,
+          { cause },
+        );
+      }
     },
   };
 }

@@ -1,9 +1,12 @@
-import { TrunklineError } from "@trunkline/model";
+import { unescape } from "node:querystring";
+import { TrunklineError, messageOf } from "@trunkline/model";
 import type { Alarm } from "@trunkline/model";
 import type { AlarmNotification, AlarmSender, Clock } from "@trunkline/ports";
 
 const limits = {
   alarmAnswerChars: 300,
+  /** A text that shares this many consecutive letters or digits with a secret is not quoted. */
+  fragmentChars: 4,
 } as const;
 
 export interface WebAccess {
@@ -56,7 +59,16 @@ const alertOf = (
   endsAt,
 });
 
-async function post({ token }: WebAccess, url: string, body: unknown, signal: AbortSignal): Promise<void> {
+/** Errors name only the server, and have no cause, because the rest of the address and the token are secrets. */
+async function post(access: WebAccess, url: string, body: unknown, signal: AbortSignal): Promise<void> {
+  const { token } = access;
+  const failure = (what: string, detail: string): TrunklineError => {
+    const text = detail.slice(0, limits.alarmAnswerChars);
+    const quoted = repeatsSecret(text, access)
+      ? " (the text is left out, because it may contain a secret)"
+      : `: ${text}`;
+    return new TrunklineError("alarm.not-sent", `${new URL(url).host} ${what}${text === "" ? "" : quoted}`);
+  };
   const answer = await fetch(url, {
     method: "POST",
     headers: {
@@ -66,11 +78,24 @@ async function post({ token }: WebAccess, url: string, body: unknown, signal: Ab
     body: JSON.stringify(body),
     redirect: "error",
     signal,
+  }).catch((error: unknown) => {
+    // The message of a network error is only "fetch failed".
+    throw failure("could not be called", messageOf((error as Error).cause ?? error));
   });
-  if (answer.ok) return;
-  const output = (await answer.text()).slice(0, limits.alarmAnswerChars);
-  throw new TrunklineError(
-    "alarm.not-sent",
-    `${new URL(url).host} answered ${answer.status}${output === "" ? "" : `: ${output}`}`,
-  );
+  if (!answer.ok) throw failure(`answered ${answer.status}`, await answer.text());
 }
+
+/** Compares fragments of words, because servers escape, shorten or split what they quote, or change its case. */
+function repeatsSecret(text: string, { url, token = "" }: WebAccess): boolean {
+  const { username, password, pathname, search } = new URL(url);
+  const secret = [username, password, pathname, search, token].join(" ");
+  const quoted = new Set(fragmentsOf(text));
+  return fragmentsOf(`${secret} ${unescape(secret)}`).some((fragment) => quoted.has(fragment));
+}
+
+const fragmentsOf = (text: string): readonly string[] =>
+  (text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? []).flatMap((word) =>
+    Array.from({ length: Math.max(1, word.length - limits.fragmentChars + 1) }, (_, at) =>
+      word.slice(at, at + limits.fragmentChars),
+    ),
+  );

@@ -10,6 +10,9 @@ import { textWithoutSecrets } from "@trunkline/config";
 import { messageOf } from "@trunkline/model";
 import { limits } from "../limits.ts";
 
+/** Logs of earlier versions quote the answers of webhooks, which may repeat the secret address. */
+const receiverAnswer = /(through (?:webhook|alertmanager), trying again later: \S+ answered \d+): .*/;
+
 export async function serviceLog(folder: string): Promise<string> {
   const own = join(folder, "serve.log");
   const lines = String(limits.supportLogLines);
@@ -18,7 +21,10 @@ export async function serviceLog(folder: string): Promise<string> {
     : (["journalctl", ["--unit", "trunkline", "--lines", lines, "--no-pager", "--output", "cat"]] as const);
   try {
     const { stdout } = await promisify(execFile)(program, args, { maxBuffer: limits.supportLogBytes });
-    return stdout.split("\n").map(textWithoutSecrets).join("\n");
+    return stdout
+      .split("\n")
+      .map((line) => textWithoutSecrets(line.replace(receiverAnswer, "$1")))
+      .join("\n");
   } catch (error) {
     return `${program} ${args.join(" ")} gave nothing: ${messageOf(error)}\n`;
   }

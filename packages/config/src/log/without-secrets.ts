@@ -11,7 +11,7 @@ const limits = {
   logEntries: 100,
 } as const;
 
-const redacted = "[redacted]";
+export const redacted = "[redacted]";
 
 export function withoutSecrets(value: unknown): unknown {
   return copyOf(value, [], undefined);

@@ -98,7 +98,7 @@ function MailForm({ mail }: { readonly mail: Mail }) {
             value={server.scheme}
             onChange={(_, scheme) => setServer({ ...server, scheme: scheme === "smtps" ? "smtps" : "smtp" })}
           >
-            <FormSelectOption value="smtp" label="STARTTLS if available" />
+            <FormSelectOption value="smtp" label={server.user === "" ? "STARTTLS if available" : "STARTTLS"} />
             <FormSelectOption value="smtps" label="TLS" />
           </FormSelect>
         </FormGroup>

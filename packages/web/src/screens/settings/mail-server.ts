@@ -2,7 +2,7 @@
 export interface MailServer {
   readonly host: string;
   readonly port: string;
-  /** `smtp` begins without encryption, and uses STARTTLS if the server offers it. */
+  /** `smtp` begins without encryption, and uses STARTTLS if the server offers it. A login requires STARTTLS. */
   readonly scheme: "smtp" | "smtps";
   readonly user: string;
 }
