@@ -2,6 +2,7 @@ export { VirtualClock } from "./clock/virtual-clock.ts";
 export { SeededRandom } from "./clock/seeded-random.ts";
 export { SimulatedCluster } from "./cluster/cluster.ts";
 export type { ClusterOptions, SimulatedProcess } from "./cluster/cluster.ts";
+export type { Copy, Ending, Host, Starter } from "./host/host.ts";
 export type { PowerSupply } from "./host/power-supply.ts";
 export type { Violation } from "./host/ledger.ts";
 export type { LeaseSpec } from "./host/spec.ts";

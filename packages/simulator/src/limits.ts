@@ -60,6 +60,8 @@ export const pace = {
   shutDownMs: 15_000,
   cutMs: 1_000,
   bootMs: 90_000,
+  /** From the end of its guests until a host that shuts down is off. */
+  afterGuestsMs: 10_000,
   installMs: 60_000,
   upBeforeMs: 30 * 86_400_000,
   /** Timeouts of calls, the same as in the libvirt adapter. */

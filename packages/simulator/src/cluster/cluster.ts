@@ -32,6 +32,7 @@ import type { Violation } from "../host/ledger.ts";
 import { bytesOf } from "../host/spec.ts";
 import type { VmSpec } from "../host/spec.ts";
 import { Storage } from "../host/storage.ts";
+import { Outsider } from "./outsider.ts";
 import type { ClusterSpec } from "./spec.ts";
 import { firstDisk, vmOf } from "../host/vm.ts";
 import type { Vm } from "../host/vm.ts";
@@ -87,6 +88,7 @@ export interface SimulatedProcess {
 
 export class SimulatedCluster {
   readonly hooks: FaultHooks = {};
+  readonly outsider: Outsider;
   readonly inventory: ClusterView["inventory"];
   readonly #clock: Clock;
   readonly #shared: SharedState;
@@ -94,7 +96,7 @@ export class SimulatedCluster {
   readonly #hosts = new Map<string, Host>();
   readonly #supplies = new Map<string, PowerSupply>();
   readonly #packages = new Map<string, HostPackages>();
-  readonly #vms = new Map<string, Vm>();
+  readonly #ids = new Map<string, VmId>();
   readonly #uris = new Map<string, Host>();
   readonly #described = new Map<VmId, Descriptions>();
 
@@ -107,6 +109,7 @@ export class SimulatedCluster {
     this.#clock = clock;
     this.#spec = spec;
     this.#shared = {
+      locksFiles: spec.locksFiles === true,
       timers,
       random,
       wire,
@@ -135,8 +138,8 @@ export class SimulatedCluster {
     network.clientsAt = spec.probes?.[0]?.at.device ?? spec.switches?.[0]?.name;
     for (const vm of spec.vms) {
       const built = vmOf(vm, random);
-      assert(!this.#vms.has(vm.name), `the name ${vm.name} is given to one VM`);
-      this.#vms.set(vm.name, built);
+      assert(!this.#ids.has(vm.name), `the name ${vm.name} is given to one VM`);
+      this.#ids.set(vm.name, built.id);
       this.#shared.vms.set(built.id, built);
       this.#shared.ledger.open(built.id, built.name);
       const host = this.host(vm.host);
@@ -150,6 +153,7 @@ export class SimulatedCluster {
       if (image !== undefined && described.snapshots.length > 0)
         image.snapshots = described.snapshots.map(({ name }) => name);
     }
+    this.outsider = new Outsider(this);
     this.inventory = inventoryOf(spec, [...this.#hosts.values()]);
   }
 
@@ -190,8 +194,11 @@ export class SimulatedCluster {
     return supply;
   }
 
+  /** @param name the VM's ID, or its name. Of several VMs with one name, the oldest is meant. */
   vm(name: string): Vm {
-    const vm = this.#vms.get(name);
+    const { vms } = this.#shared;
+    const id = this.#ids.get(name) ?? (name as VmId);
+    const vm = vms.get(id) ?? this.vms.find((candidate) => candidate.name === name);
     if (vm === undefined) throw new Error(`the cluster has no VM ${name}`);
     return vm;
   }
@@ -207,7 +214,7 @@ export class SimulatedCluster {
   }
 
   get vms(): readonly Vm[] {
-    return [...this.#vms.values()];
+    return [...this.#shared.vms.values()];
   }
 
   killDaemon(host: string): void {
@@ -299,7 +306,9 @@ export class SimulatedCluster {
   /** Like `virsh start`. @returns why the host refuses; undefined if the VM runs. */
   tryStart(vm: string, name: string): string | undefined {
     const [host, found] = [this.host(name), this.vm(vm)];
-    const refusal = host.answers ? host.refusal(found, host.storedDisksOf(found)) : "libvirt does not answer";
+    const refusal = host.answers
+      ? host.startRefusal({ vm: found, disks: host.storedDisksOf(found) })
+      : "libvirt does not answer";
     if (refusal === undefined) host.boot(found);
     return refusal;
   }
@@ -420,8 +429,12 @@ export class SimulatedCluster {
     for (const [target, { path, format }] of vm.disks) {
       if (storage.find(this.host(host).spec, path) !== undefined) continue;
       const { capacityMiB, heldMiB } = spec.disks?.find((disk) => disk.target === target) ?? {};
+      const backing = vm.bases.get(target);
+      if (backing !== undefined && storage.find(this.host(host).spec, backing) === undefined)
+        storage.write(this.host(host).spec, backing, backing);
       const size = defined({
         format,
+        backing,
         capacityBytes: capacityMiB && bytesOf(capacityMiB),
         heldBytes: heldMiB && bytesOf(heldMiB),
       });

@@ -11,6 +11,8 @@ export interface ClusterSpec {
   readonly vms: readonly VmSpec[];
   /** Size of storage pools by name, for each host with a local pool of this name. Default: 4 TiB. */
   readonly poolBytes?: Readonly<Record<string, number>>;
+  /** QEMU's locks on files refuse a second writer. Default: no, as on NFS with `nolock`. RBD images never have a lock. */
+  readonly locksFiles?: boolean;
   /** Fabric document of the operators, which may be wrong. */
   readonly fabric?: Fabric;
   /**

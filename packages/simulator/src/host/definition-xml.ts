@@ -42,6 +42,11 @@ export function disksIn(xml: string): DiskRefs {
   return new Map(disks);
 }
 
+export function nameIn(xml: string): string | undefined {
+  const name = /<name>([^<]+)<\/name>/.exec(xml)?.[1];
+  return name && unescaped(name);
+}
+
 const unescaped = (text: string): string =>
   text.replaceAll("&lt;", "<").replaceAll("&apos;", "'").replaceAll("&amp;", "&");
 

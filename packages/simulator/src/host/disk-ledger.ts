@@ -4,6 +4,7 @@
  * 2. VMs that share a disk write to one image (`split-disk`).
  * 3. No image is removed or overwritten that a VM has open, that a definition names, or that alone has the newest data
  *    (`removed-in-use`).
+ * 4. Only an outsider starts a VM on a disk that another VM has open, unless the disk is shareable (`two-writers`).
  */
 import { remembered } from "@trunkline/model";
 import type { DiskImageRef } from "@trunkline/ports";
@@ -15,6 +16,10 @@ interface Use {
   readonly vm: Vm;
   readonly host: string;
   readonly path: string;
+}
+
+interface OpenUse extends Use {
+  readonly isShareable: boolean;
 }
 
 interface LiveDisk {
@@ -29,7 +34,7 @@ export class DiskLedger {
   readonly #nowMs: () => number;
   readonly #ledger: Ledger;
   readonly #newest = new Map<string, DiskImage>();
-  readonly #open = new Map<LiveDisk, Use>();
+  readonly #open = new Map<LiveDisk, OpenUse>();
   /** Disks that VMs write to, with the name of the disk that their image contains. */
   readonly #writing = new Map<LiveDisk, string>();
   readonly #writers = new Map<string, Set<LiveDisk>>();
@@ -45,7 +50,7 @@ export class DiskLedger {
   }
 
   /** @returns true if the image contains this disk. */
-  opens(live: LiveDisk, disk: string, use: Use): boolean {
+  opens(live: LiveDisk, disk: string, use: OpenUse): boolean {
     const { image } = live;
     const { vm, host, path } = use;
     this.#open.set(live, use);
@@ -67,9 +72,31 @@ export class DiskLedger {
   }
 
   /** A migration copies the disk into this image. @returns false, because the image is incomplete. */
-  fills(live: LiveDisk, use: Use): false {
+  fills(live: LiveDisk, use: OpenUse): false {
     this.#open.set(live, use);
     return false;
+  }
+
+  /** Returns the active VMs that have the image open, except those that may share it with a shareable disk. */
+  rivalsFor(image: DiskImage | undefined, isShareable: boolean): readonly Use[] {
+    if (image === undefined) return [];
+    return [...this.#open].flatMap(([live, use]) =>
+      live.image === image && !(isShareable && use.isShareable) ? use : [],
+    );
+  }
+
+  /** Called when a VM boots by another hand than an outsider's. */
+  boots(disks: Iterable<LiveDisk>): void {
+    for (const live of disks) {
+      const use = this.#open.get(live);
+      const rival = use && this.rivalsFor(live.image, use.isShareable).find(({ vm }) => vm.id !== use.vm.id);
+      if (use !== undefined && rival !== undefined)
+        this.#ledger.violate(
+          "two-writers",
+          use.vm.id,
+          `${use.vm.name} starts on ${use.host} with ${use.path}, which ${rival.vm.name} has open on ${rival.host}`,
+        );
+    }
   }
 
   writes(disks: Iterable<LiveDisk>): void {

@@ -5,6 +5,7 @@
 import type { JobKind, PowerReason, DomainState, TransferFigures, Version, VmId } from "@trunkline/model";
 import type { DiskImageRef, HypervisorEvent } from "@trunkline/ports";
 import { pace } from "../limits.ts";
+import { isCephPath } from "./ceph.ts";
 import type { Descriptions } from "./descriptions.ts";
 import type { LiveDisk } from "./disk-copy.ts";
 import { HostLease } from "./host-lease.ts";
@@ -56,9 +57,14 @@ export interface Copy {
 
 export interface Ending {
   readonly reason: Extract<PowerReason, "shutdown" | "destroyed" | "crashed" | "saved" | "failed" | "migrated-away">;
+  /** Reason in the VM's state, if it differs from the reason in the event. */
+  readonly stateReason?: PowerReason;
   /** Why the end of the VM's newest copy is no violation. Undefined: it is one. */
   readonly excuse?: string | undefined;
 }
+
+/** `host`: libvirt's autostart. `outsider`: somebody without Trunkline, or libvirt-guests. */
+export type Starter = "controller" | "host" | "outsider";
 
 export class Host {
   readonly name: string;
@@ -79,6 +85,18 @@ export class Host {
   /** libvirt keeps these reasons only in the memory of its daemon. */
   readonly #stopReasons = new Map<VmId, PowerReason>();
   readonly autostarted = new Set<VmId>();
+  /** Age of the memory that `virsh managedsave` has stored for a VM. The next start resumes it. */
+  readonly savedMemory = new Map<VmId, number>();
+  /** libvirt-guests with ON_BOOT=start: at boot, the host starts or resumes `guestsAtShutdown`. */
+  resumesGuests = false;
+  /** VMs that ran when the last orderly shutdown began. */
+  guestsAtShutdown: readonly VmId[] = [];
+  /** The real address, which may differ from the inventory. */
+  migrationAddress: string | undefined;
+  /** Called before a started VM runs. Returns true if an outsider is responsible for the start, whoever made it. */
+  onStart: ((copy: Copy, starter: Starter) => boolean) | undefined;
+  /** Called after a copy has ended. */
+  onStop: ((copy: Copy, ending: Ending) => void) | undefined;
   readonly descriptions = new Map<VmId, Descriptions>();
   /** Copies for stopped VMs by their ID. Undefined: the ID was ended before its copy began. */
   readonly imageCopies = new Map<string, ImageCopy | undefined>();
@@ -106,6 +124,7 @@ export class Host {
     this.name = spec.name;
     this.qemu = spec.hypervisorVersion ?? { major: 8, minor: 2, patch: 2 };
     this.uri = spec.uri ?? `qemu+sim://${spec.name}/system`;
+    this.migrationAddress = spec.migration?.address;
     this.uuid = shared.random.uuid();
     this.lease = spec.lease && new HostLease(spec.lease, shared.timers, () => this.power === "on");
   }
@@ -205,14 +224,57 @@ export class Host {
 
   /** Starts a VM that has run since the host booted, for the beginning of a simulation. */
   bootWithHost(vm: Vm): Copy {
-    return this.boot(vm, this.#bootedMs);
+    return this.boot(vm, "outsider", this.#bootedMs);
   }
 
-  boot(vm: Vm, startedMs?: number): Copy {
+  boot(vm: Vm, starter: Starter = "controller", startedMs?: number): Copy {
     const copy = this.#make(vm, this.#open(vm, this.storedDisksOf(vm)), "booted", startedMs);
+    const saved = this.savedMemory.get(vm.id);
+    this.savedMemory.delete(vm.id);
+    if (saved !== undefined) copy.memory.counter = saved;
+    if (this.onStart?.(copy, starter) === true || starter === "outsider")
+      this.shared.ledger.blameOutsider(vm.id, copy.memory);
+    else this.shared.disks.boots(copy.disks.values());
     this.run(copy, "booted");
+    // libvirt's reason is "restored", which the ports do not list.
+    if (saved !== undefined) copy.reason = "other";
     this.#announce(copy, [0]);
     return copy;
+  }
+
+  /** Starts a VM from its definition. @returns why the host refuses; undefined if the VM runs. */
+  start(id: VmId, starter: Starter): string | undefined {
+    const definition = this.#definitions.get(id);
+    if (definition === undefined) return `Domain not found: no domain with matching uuid '${id}'`;
+    const refusal = this.startRefusal(definition);
+    if (refusal === undefined) this.boot(definition.vm, starter);
+    return refusal;
+  }
+
+  /** Like `refusal`, but also tests the locks of files, and records a failed start. */
+  startRefusal({ vm, disks }: Definition): string | undefined {
+    const { locksFiles, storage } = this.shared;
+    const [, locked] =
+      [...disks].find(
+        ([target, { path }]) =>
+          locksFiles &&
+          !isCephPath(path) &&
+          this.shared.disks.rivalsFor(storage.find(this.spec, path), vm.sharedDisks.has(target)).length > 0,
+      ) ?? [];
+    const refusal =
+      this.refusal(vm, disks) ??
+      (locked &&
+        `internal error: process exited while connecting to monitor: Failed to get "write" lock. Is another process using the image [${locked.path}]?`);
+    if (refusal !== undefined && !this.copies.has(vm.id)) this.#stopReasons.set(vm.id, "failed");
+    return refusal;
+  }
+
+  /** libvirt allows each name and each UUID once on a host. */
+  nameConflict({ id, name }: Vm): string | undefined {
+    const known = [...this.#definitions.values(), ...this.copies.values()];
+    const other = known.find(({ vm }) => (vm.id === id) !== (vm.name === name))?.vm;
+    if (other === undefined) return undefined;
+    return `operation failed: domain '${other.name}' ${other.id === id ? "is already defined" : "already exists"} with uuid ${other.id}`;
   }
 
   /** Starts a QEMU process that waits for its storage. libvirt reports it as paused and starting up, until it fails. */
@@ -263,13 +325,14 @@ export class Host {
     this.emit({ kind: "suspended", vm: copy.vm.id, byMigration: reason === "migration" });
   }
 
-  end(copy: Copy, how: string, { reason, excuse }: Ending): void {
+  end(copy: Copy, how: string, ending: Ending): void {
+    const { reason, stateReason = reason, excuse } = ending;
     if (!copy.isAlive) return;
     this.settleLoad();
     copy.isAlive = false;
     copy.power = "paused";
     (this.#lost.get(copy.vm.id) === copy ? this.#lost : this.copies).delete(copy.vm.id);
-    if (this.definitions.has(copy.vm.id)) this.#stopReasons.set(copy.vm.id, reason);
+    if (this.definitions.has(copy.vm.id)) this.#stopReasons.set(copy.vm.id, stateReason);
     else this.descriptions.delete(copy.vm.id);
     this.#countTraffic();
     for (const port of copy.ports) this.shared.network.unplug(this.name, port);
@@ -278,6 +341,7 @@ export class Host {
     this.shared.disks.closes(copy.disks.values());
     for (const { copy: running } of copy.disks.values()) running?.stop();
     this.emit({ kind: "stopped", vm: copy.vm.id, byMigration: reason === "migrated-away", reason });
+    this.onStop?.(copy, ending);
     const { transfer } = copy;
     copy.transfer = undefined;
     transfer?.copyEnded(copy);
@@ -340,6 +404,8 @@ export class Host {
   /** Why the host cannot take the VM, as an error message of libvirt or QEMU. */
   refusal(vm: Vm, disks = vm.disks): string | undefined {
     if (this.copies.has(vm.id)) return `operation failed: domain '${vm.name}' is already active`;
+    const conflict = this.nameConflict(vm);
+    if (conflict !== undefined) return conflict;
     for (const { bridge } of vm.nics)
       if (!this.shared.network.hasBridge(this.name, bridge))
         return `Cannot get interface MTU on '${bridge}': No such device`;
@@ -387,11 +453,9 @@ export class Host {
     this.#bootedMs = this.shared.timers.nowMs();
     this.lease?.hostStarts();
     this.startDaemon();
-    for (const id of this.autostarted) {
-      const definition = this.#definitions.get(id);
-      if (definition !== undefined && this.refusal(definition.vm, definition.disks) === undefined)
-        this.boot(definition.vm);
-    }
+    for (const id of this.autostarted) this.start(id, "host");
+    if (this.resumesGuests) for (const id of this.guestsAtShutdown) this.start(id, "outsider");
+    this.guestsAtShutdown = [];
   }
 
   /** Breaks all open connections. Both ends notice this by the keepalive. */
@@ -460,7 +524,7 @@ export class Host {
     for (const [target, ref] of disks) {
       const image = this.shared.storage.find(this.spec, ref.path);
       const live: LiveDisk = { ref, image, copy: undefined, unrecorded: undefined };
-      const use = { vm, host: this.name, path: ref.path };
+      const use = { vm, host: this.name, path: ref.path, isShareable: vm.sharedDisks.has(target) };
       const isOwn = copied.includes(target)
         ? this.shared.disks.fills(live, use)
         : this.shared.disks.opens(live, vm.diskNames.get(target) ?? "", use);

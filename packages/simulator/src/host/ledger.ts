@@ -7,13 +7,24 @@
  *    older than the disk would damage the file systems.
  * 3. The newest copy of a VM is never ended, except by a fault or an operator.
  *
+ * An outsider who starts a VM twice breaks no rule. The VM's disk then has no newest memory, so rule 2 is suspended until
+ * the VM starts again without another copy.
+ *
  * `DiskLedger` adds the rules for disks.
  */
 import type { VmId } from "@trunkline/model";
 import { limits } from "../limits.ts";
 
 export type Violation = {
-  readonly law: "runs-twice" | "stale-memory" | "lost" | "wrong-disk" | "stale-disk" | "split-disk" | "removed-in-use";
+  readonly law:
+    | "runs-twice"
+    | "stale-memory"
+    | "lost"
+    | "wrong-disk"
+    | "stale-disk"
+    | "split-disk"
+    | "two-writers"
+    | "removed-in-use";
   readonly vm: string;
   readonly atMs: number;
   readonly message: string;
@@ -24,6 +35,15 @@ export type Violation = {
 export interface Memory {
   counter: number;
   runningSinceMs: number | undefined;
+  /** The start from which the guest descends. A migration keeps it. */
+  start: Start;
+}
+
+export interface Start {
+  /** Later starts have higher numbers. */
+  readonly number: number;
+  /** An outsider, not Trunkline, is responsible for the start. */
+  isOutsiders: boolean;
 }
 
 export type Change = "runs" | "pauses" | "announced";
@@ -34,21 +54,28 @@ interface Account {
   disk: number;
   /** Fault or operator that ended the VM, so that its end is no violation. */
   excuse: string | undefined;
+  /** An outsider has started a second copy, or has resumed outdated memory. */
+  isSpoiled: boolean;
   readonly history: string[];
 }
+
+/** True if these are two starts, and an outsider is responsible for the later one. */
+const isDoubledByOutsider = (one: Start, other: Start): boolean =>
+  one !== other && (one.number > other.number ? one : other).isOutsiders;
 
 export class Ledger {
   readonly #nowMs: () => number;
   readonly #accounts = new Map<VmId, Account>();
   readonly #violations: Violation[] = [];
   readonly #listeners = new Set<(vm: VmId, change: Change) => void>();
+  #starts = 0;
 
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs;
   }
 
   open(vm: VmId, name: string): void {
-    this.#accounts.set(vm, { name, copies: new Map(), disk: 0, excuse: undefined, history: [] });
+    this.#accounts.set(vm, { name, copies: new Map(), disk: 0, excuse: undefined, isSpoiled: false, history: [] });
   }
 
   onChange(listener: (vm: VmId, change: Change) => void): () => void {
@@ -68,7 +95,11 @@ export class Ledger {
 
   created(vm: VmId, host: string, kind: "booted" | "incoming"): Memory {
     const account = this.#account(vm);
-    const memory: Memory = { counter: kind === "booted" ? account.disk : -1, runningSinceMs: undefined };
+    this.#settle(account);
+    this.#starts += 1;
+    const start = { number: this.#starts, isOutsiders: false };
+    const memory: Memory = { counter: kind === "booted" ? account.disk : -1, runningSinceMs: undefined, start };
+    if (account.copies.size === 0) account.isSpoiled = false;
     account.copies.set(memory, host);
     if (kind === "booted") account.excuse = undefined;
     this.#record(account, `${kind} on ${host}`);
@@ -82,11 +113,23 @@ export class Ledger {
     const host = account.copies.get(memory) ?? "nowhere";
     memory.runningSinceMs = this.#nowMs();
     this.#record(account, `runs on ${host}`);
-    if (memory.counter < account.disk)
+    if (memory.counter < account.disk && !account.isSpoiled)
       this.#violate("stale-memory", account, `${account.name} continues on ${host} with memory older than its disk`);
-    const hosts = [...account.copies].filter(([copy]) => copy.runningSinceMs !== undefined).map(([, where]) => where);
-    if (hosts.length > 1) this.#violate("runs-twice", account, `${account.name} runs on ${hosts.join(" and ")}`);
+    const running = [...account.copies].filter(([copy]) => copy.runningSinceMs !== undefined);
+    if (running.some(([copy]) => copy !== memory && !isDoubledByOutsider(copy.start, memory.start)))
+      this.#violate(
+        "runs-twice",
+        account,
+        `${account.name} runs on ${running.map(([, where]) => where).join(" and ")}`,
+      );
     this.#notify(vm, "runs");
+  }
+
+  /** Makes an outsider responsible for a copy that has booted but does not run yet. */
+  blameOutsider(vm: VmId, memory: Memory): void {
+    const account = this.#account(vm);
+    memory.start.isOutsiders = true;
+    account.isSpoiled ||= account.copies.size > 1 || memory.counter < account.disk;
   }
 
   pauses(vm: VmId, memory: Memory): void {
@@ -102,6 +145,7 @@ export class Ledger {
     const account = this.#account(vm);
     this.#settle(account);
     to.counter = from.counter;
+    to.start = from.start;
     this.#record(account, `memory complete on ${account.copies.get(to) ?? "nowhere"}`);
   }
 
@@ -111,7 +155,9 @@ export class Ledger {
     this.#record(account, `${how} on ${account.copies.get(memory) ?? "nowhere"}`);
     account.copies.delete(memory);
     account.excuse ??= excuse;
-    const isNewestLeft = [...account.copies.keys()].some((copy) => copy.counter >= account.disk);
+    const isNewestLeft = [...account.copies.keys()].some(
+      (copy) => copy.counter >= account.disk || (account.isSpoiled && copy.counter >= 0),
+    );
     if (!isNewestLeft && account.excuse === undefined)
       this.#violate("lost", account, `the newest copy of ${account.name} was ended: ${how}`);
   }

@@ -16,6 +16,8 @@ export interface PeerListener {
 }
 
 export interface SharedState {
+  /** QEMU's locks on files work, so a second writer cannot start. */
+  readonly locksFiles: boolean;
   readonly timers: Timers;
   readonly random: SeededRandom;
   readonly ledger: Ledger;

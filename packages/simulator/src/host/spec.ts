@@ -118,6 +118,8 @@ export interface DiskSpec {
   readonly isShareable?: boolean;
   /** The guest writes as fast as a copy of the disk proceeds. */
   readonly isBusy?: boolean;
+  /** Name of a read-only backing image in the same pool. Several VMs can have the same one. */
+  readonly base?: string;
   /** Another VM whose first disk this is. */
   readonly sharedWith?: string;
 }

@@ -27,6 +27,8 @@ export interface Vm {
   /** Names of the VM's disks by target. VMs that share a disk have the same name for it. */
   readonly diskNames: ReadonlyMap<string, string>;
   readonly sharedDisks: ReadonlySet<string>;
+  /** Paths of read-only backing images by target. */
+  readonly bases: ReadonlyMap<string, string>;
   readonly busyDisks: ReadonlySet<string>;
   disks: DiskRefs;
   readonly cpuModel: string;
@@ -58,6 +60,11 @@ export function vmOf(spec: VmSpec, random: SeededRandom): Vm {
     persistent: spec.persistent ?? true,
     diskNames: new Map(disks.map((disk) => [disk.target, disk.sharedWith ?? nameOf(spec, disk)])),
     sharedDisks: new Set(disks.flatMap(({ target, isShareable }) => (isShareable === true ? [target] : []))),
+    bases: new Map(
+      disks.flatMap(({ target, base, pool = spec.pool ?? "san" }) =>
+        base === undefined ? [] : [[target, `${folderOf(pool)}/${base}.qcow2`] as const],
+      ),
+    ),
     busyDisks: new Set(disks.flatMap(({ target, isBusy }) => (isBusy === true ? [target] : []))),
     disks: new Map(disks.map((disk) => [disk.target, refOf(spec, disk)])),
     cpuModel: spec.cpuModel ?? "qemu64",

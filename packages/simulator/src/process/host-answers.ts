@@ -1,4 +1,4 @@
-import type { HostFacts, HostName, VmDescription, VmId, VmSummary } from "@trunkline/model";
+import type { DiskBacking, HostFacts, HostName, VmDescription, VmId, VmSummary } from "@trunkline/model";
 import type { EmulatorOffer, VmImages, VmSurvey } from "@trunkline/ports";
 import { noDescriptions } from "../host/descriptions.ts";
 import type { Copy, Host } from "../host/host.ts";
@@ -93,6 +93,10 @@ export function descriptionOf(vm: Vm, disks: DiskRefs, copy?: Copy): VmDescripti
       target,
       device: "disk",
       backing: ceph ?? { kind: kind === "block" ? kind : "file", path },
+      // libvirt reads backing files when it starts the VM.
+      ...(copy?.disks.get(target)?.image?.backing === vm.bases.get(target) && vm.bases.has(target)
+        ? { backingChain: [{ kind: "file", path: vm.bases.get(target) ?? "" }] }
+        : {}),
       format,
       isReadOnly: false,
       ...(vm.sharedDisks.has(target) ? { isShareable: true } : {}),
@@ -127,10 +131,11 @@ export function imagesOf(host: Host, fileName: string): readonly VmImages[] {
   return [...ids].flatMap((id) => {
     const [copy, definition] = [host.copies.get(id), host.definitions.get(id)];
     const live = [...(copy?.disks.values() ?? [])].flatMap((disk) => [disk.ref, ...(disk.copy ? [disk.copy.to] : [])]);
-    const paths = new Set([...live, ...(definition?.disks.values() ?? [])].map(({ path }) => path));
-    const images = [...paths]
-      .filter((path) => path.includes(fileName))
-      .map((path) => ({ kind: "file", path }) as const);
+    const backings = new Map<string, DiskBacking>();
+    for (const { path, ceph } of [...live, ...(definition?.disks.values() ?? [])])
+      backings.set(path, ceph ?? { kind: "file", path });
+    for (const path of copy?.vm.bases.values() ?? []) backings.set(path, { kind: "file", path });
+    const images = [...backings].flatMap(([path, backing]) => (path.includes(fileName) ? backing : []));
     const name = copy?.vm.name ?? definition?.vm.name ?? "";
     return images.length === 0 ? [] : [{ vm: id, name, images }];
   });

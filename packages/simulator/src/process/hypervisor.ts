@@ -209,6 +209,7 @@ export class SimulatedHypervisor implements Hypervisor, DiskJobs, StoragePools, 
       return {
         isAutostarted: host.autostarted.has(vm),
         description: descriptionOf(known, disks),
+        ...(host.savedMemory.has(vm) ? { hasSavedMemory: true } : {}),
         settings: {},
         xml: definitionXml(known, disks),
       };

@@ -1,6 +1,6 @@
 import { vmId } from "@trunkline/model";
 import type { VmId } from "@trunkline/model";
-import { disksIn } from "../host/definition-xml.ts";
+import { disksIn, nameIn } from "../host/definition-xml.ts";
 import type { Copy, Host } from "../host/host.ts";
 import { pace } from "../limits.ts";
 import type { Answer } from "./connection.ts";
@@ -13,7 +13,7 @@ export const startVm: Operate = (host, vm, answer) => {
     answer.refuse("Requested operation is not valid: domain is already running", operationInvalid);
   else if (definition === undefined) answer.refuse(noDomain(vm), noDomainCode);
   else {
-    const refusal = host.refusal(definition.vm, definition.disks);
+    const refusal = host.startRefusal(definition);
     const hangsMs = refusal === undefined ? host.startHangsMs?.(definition.vm) : undefined;
     if (refusal !== undefined) answer.refuse(refusal);
     else if (hangsMs === undefined) {
@@ -66,12 +66,19 @@ export function setAutostart(host: Host, vm: VmId, isOn: boolean, answer: Answer
   answer.done(undefined);
 }
 
-/** Uses only the UUID and the disks, because nothing else of a simulated VM changes. */
+/** Uses only the UUID, the name and the disks, because nothing else of a simulated VM changes. */
 export function defineVm(host: Host, xml: string, answer: Answer<undefined>): void {
   const id = /<uuid>([^<]+)<\/uuid>/.exec(xml)?.[1] ?? "";
-  const vm = host.shared.vms.get(vmId(id));
-  if (vm === undefined) {
+  const known = host.shared.vms.get(vmId(id));
+  if (known === undefined) {
     answer.refuse("XML error: no VM of this cluster has that UUID");
+    return;
+  }
+  const name = nameIn(xml) ?? known.name;
+  const vm = name === known.name ? known : { ...known, name };
+  const conflict = host.nameConflict(vm);
+  if (conflict !== undefined) {
+    answer.refuse(conflict);
     return;
   }
   const disks = disksIn(xml);
@@ -84,6 +91,13 @@ export function defineVm(host: Host, xml: string, answer: Answer<undefined>): vo
 export const undefineVm: Operate = (host, vm, answer) => {
   if (host.copies.has(vm)) {
     answer.refuse("Requested operation is not valid: domain is running", operationInvalid);
+    return;
+  }
+  if (host.savedMemory.has(vm)) {
+    answer.refuse(
+      "Requested operation is not valid: Refusing to undefine while domain managed save image exists",
+      operationInvalid,
+    );
     return;
   }
   const snapshots = host.descriptions.get(vm)?.snapshots.length ?? 0;
@@ -101,7 +115,9 @@ export const undefineVm: Operate = (host, vm, answer) => {
 /** The first half of an offline migration. If the client ends before `undefineVm`, both hosts have the definition. */
 export function receiveDefinition(source: Host, target: Host, vm: VmId, answer: Answer<undefined>): void {
   const definition = source.definitions.get(vm);
+  const conflict = definition && target.nameConflict(definition.vm);
   if (definition === undefined) answer.refuse(noDomain(vm), noDomainCode);
+  else if (conflict !== undefined) answer.refuse(conflict);
   else if (source.copies.has(vm) || target.copies.has(vm))
     answer.refuse("Requested operation is not valid: domain is running", operationInvalid);
   else {

@@ -132,6 +132,7 @@ class WaitingCopy {
 
 export interface MigrationOptions extends SenderOptions {
   readonly isPersistent: boolean;
+  readonly targetAddress?: string | undefined;
   readonly disks?: Pick<NonNullable<TransferOptions["disks"]>, "targets"> | undefined;
 }
 
@@ -177,7 +178,11 @@ export class Migration implements HostedTransfer {
   perform(done: (problem?: string) => void): void {
     const { incoming } = this;
     const { name, spec, shared } = this.source;
-    const path = incoming && shared.network.path(name, incoming.host.name, spec.migration?.vlan);
+    const target = incoming?.host;
+    const { targetAddress } = this.options;
+    const isOldAddress =
+      targetAddress === target?.spec.migration?.address && targetAddress !== target?.migrationAddress;
+    const path = target && !isOldAddress ? shared.network.path(name, target.name, spec.migration?.vlan) : undefined;
     if (this.stage !== "prepared" || incoming === undefined || !incoming.isAlive || path === undefined) {
       this.#release();
       done("unable to connect to the target's QEMU: No route to host");

@@ -41,9 +41,7 @@ export function simulatedPackets(line: HostLine): HostPackets {
     await line.ask(signal, ({ name, spec, shared }) => {
       const other = line
         .hosts()
-        .find(
-          (candidate) => candidate.spec.migration?.address === to || candidate.spec.addresses?.includes(to) === true,
-        );
+        .find((candidate) => candidate.migrationAddress === to || candidate.spec.addresses?.includes(to) === true);
       return known(other?.power === "on" && shared.network.reaches(name, other.name, spec.migration?.vlan ?? 0));
     });
   return {

@@ -56,8 +56,8 @@ export const simulatedProcesses = (line: HostLine): HostProcesses => ({
 
 export const simulatedDiagnostics = (line: HostLine): HostDiagnostics => ({
   hasAddress: async (address, signal) =>
-    await line.ask(signal, ({ spec: { migration } }) =>
-      known([migration, ...(migration?.also ?? [])].some((own) => own?.address === address)),
+    await line.ask(signal, ({ migrationAddress, spec: { migration } }) =>
+      known(migrationAddress === address || (migration?.also ?? []).some((own) => own.address === address)),
     ),
   clockSkewMs: async (signal) => await line.ask(signal, () => known(0)),
   pingAccess: async (signal) => await line.ask(signal, () => known({ kind: "allowed" } as const)),

@@ -1,0 +1,145 @@
+/**
+ * What administrators, provisioning tools and the kernel do to a cluster without Trunkline. The ledger does not count
+ * these starts and stops as violations. Actions on a VM that does not run on the given host do nothing.
+ */
+import { vmId } from "@trunkline/model";
+import type { Ending, Host } from "../host/host.ts";
+import type { PowerSupply } from "../host/power-supply.ts";
+import type { Vm } from "../host/vm.ts";
+import { pace } from "../limits.ts";
+
+interface Cluster {
+  host(name: string): Host;
+  supply(host: string): PowerSupply;
+  vm(name: string): Vm;
+}
+
+export interface HostShutdown {
+  /** ON_SHUTDOWN of libvirt-guests. Default: shutdown. */
+  readonly guests?: "shutdown" | "save";
+  /** Time from the end of the guests until the host is off. Default: 10 s. */
+  readonly offAfterMs?: number;
+}
+
+export class Outsider {
+  readonly #cluster: Cluster;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  /** Like `virsh start`. @returns why the host refuses; undefined if the VM runs. */
+  start(vm: string, name: string): string | undefined {
+    const host = this.#cluster.host(name);
+    return host.answers ? host.start(this.#cluster.vm(vm).id, "outsider") : noAnswer;
+  }
+
+  /** Like `start`, but first gives the host a definition unless it has one, as `virsh migrate` leaves it behind. */
+  startOldDefinition(vm: string, name: string): string | undefined {
+    const [host, found] = [this.#cluster.host(name), this.#cluster.vm(vm)];
+    return (host.definitions.has(found.id) ? undefined : define(host, found)) ?? this.start(vm, name);
+  }
+
+  /** Defines a VM with a new UUID, and the disks and MAC addresses of another VM. @throws if the host refuses. */
+  defineCopy(vm: string, hostName: string, name?: string): Vm {
+    const [host, original] = [this.#cluster.host(hostName), this.#cluster.vm(vm)];
+    const { random, vms, ledger } = host.shared;
+    const copy = { ...original, id: vmId(random.uuid()), name: name ?? original.name, persistent: true };
+    const refusal = define(host, copy);
+    if (refusal !== undefined) throw new Error(refusal);
+    vms.set(copy.id, copy);
+    ledger.open(copy.id, copy.name);
+    return copy;
+  }
+
+  killQemu(vm: string, host: string, signal: "SIGKILL" | "SIGTERM" = "SIGKILL"): void {
+    const stateReason = signal === "SIGTERM" ? "shutdown" : "crashed";
+    this.#end(vm, host, `ended by ${signal}`, { reason: "crashed", stateReason });
+  }
+
+  shutDownGuest(vm: string, host: string): void {
+    this.#end(vm, host, "shut down by its guest", { reason: "shutdown" });
+  }
+
+  destroy(vm: string, host: string): void {
+    this.#end(vm, host, "destroyed with virsh", { reason: "destroyed" });
+  }
+
+  /** Like `virsh managedsave`, which refuses transient VMs and VMs with a job. */
+  save(vm: string, name: string): void {
+    const [host, { id }] = [this.#cluster.host(name), this.#cluster.vm(vm)];
+    const copy = host.copies.get(id);
+    if (copy?.job !== "none" || !host.definitions.has(id) || !host.answers) return;
+    if (copy.power === "running") host.pause(copy, "user");
+    host.savedMemory.set(id, copy.memory.counter);
+    this.#end(vm, name, "saved", { reason: "saved" });
+  }
+
+  /** Like `poweroff` with libvirt-guests. VMs that are still active at the end lose their power. */
+  shutDownHost(name: string, { guests = "shutdown", offAfterMs = pace.afterGuestsMs }: HostShutdown = {}): void {
+    const host = this.#cluster.host(name);
+    if (host.power !== "on") return;
+    const { bootId, shared } = host;
+    const after = (ms: number, step: () => void): void =>
+      void shared.timers.after(ms, () => {
+        if (host.power === "on" && host.bootId === bootId) step();
+      });
+    const ids = [...host.copies.values()].flatMap(({ vm, power }) => (power === "running" ? vm.id : []));
+    host.guestsAtShutdown = ids;
+    after(pace.guestShutdownMs, () => {
+      for (const id of ids)
+        if (guests === "save") this.save(id, name);
+        else if (host.copies.get(id)?.power === "running") this.shutDownGuest(id, name);
+    });
+    after(pace.guestShutdownMs + offAfterMs, () => host.turnOff("off", `${name} was shut down`));
+  }
+
+  /** The host loses its power, and boots without any VM. Its images stay. */
+  reinstall(name: string): void {
+    const host = this.#cluster.host(name);
+    host.turnOff("off", `${name} was reinstalled`);
+    for (const { vm } of host.definitions.values()) host.undefine(vm);
+    host.autostarted.clear();
+    host.savedMemory.clear();
+    host.guestsAtShutdown = [];
+    this.#cluster.supply(name).turnOn();
+  }
+
+  /** Like `virsh domrename`. @returns why the host refuses, or undefined. */
+  rename(vm: string, hostName: string, name: string): string | undefined {
+    const [host, { id }] = [this.#cluster.host(hostName), this.#cluster.vm(vm)];
+    const definition = host.definitions.get(id);
+    if (!host.answers) return noAnswer;
+    if (definition === undefined) return "Domain not found";
+    if (host.copies.has(id)) return "cannot rename active domain";
+    if (host.savedMemory.has(id)) return "domain with a managed saved state can't be renamed";
+    if ([...host.definitions.values(), ...host.copies.values()].some((other) => other.vm.name === name))
+      return `domain with name '${name}' already exists`;
+    const renamed = { ...definition.vm, name };
+    host.shared.vms.set(id, renamed);
+    host.define(renamed, definition.disks);
+    host.emit({ kind: "changed", vm: id });
+    return undefined;
+  }
+
+  /** The inventory keeps the old address, at which the host answers no pings and accepts no migrations. */
+  changeAddress(host: string, address: string): void {
+    this.#cluster.host(host).migrationAddress = address;
+  }
+
+  #end(vm: string, name: string, how: string, ending: Ending): void {
+    const host = this.#cluster.host(name);
+    const copy = host.copies.get(this.#cluster.vm(vm).id);
+    if (copy !== undefined) host.end(copy, how, { ...ending, excuse: "an outsider ended it" });
+  }
+}
+
+function define(host: Host, vm: Vm): string | undefined {
+  const refusal = host.answers ? host.nameConflict(vm) : noAnswer;
+  if (refusal !== undefined) return refusal;
+  host.define(vm);
+  host.emit({ kind: "changed", vm: vm.id });
+  return undefined;
+}
+
+const noAnswer = "libvirt does not answer";
