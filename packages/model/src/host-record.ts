@@ -22,6 +22,7 @@ export interface HostRecord {
   readonly away?: AwayVms;
   readonly boot?: HostBoot;
   readonly addresses?: HostAddresses;
+  readonly witnesses?: HostWitnesses;
 }
 
 /** The last boot of a host that the controller has handled. */
@@ -39,6 +40,17 @@ export interface HostBoot {
 export interface HostAddresses {
   readonly host: HostName;
   readonly network: HostNetwork;
+}
+
+/** The pings that this host answered at its last test while it was healthy. Only their silence is evidence. */
+export interface HostWitnesses {
+  readonly host: HostName;
+  readonly answered: readonly WitnessRoute[];
+}
+
+export interface WitnessRoute {
+  readonly from: HostName;
+  readonly address: string;
 }
 
 export interface NetworkLoss {

@@ -18,15 +18,12 @@ import {
 } from "@trunkline/scheduler";
 import type { FailureAction, FailureStatus, LeaseVerdict } from "@trunkline/scheduler";
 import { TrunklineError, messageOf } from "@trunkline/model";
-import type { HostFailure, HostName, HostProtection, VmSummary } from "@trunkline/model";
-import { HostRounds } from "../concurrency/host-rounds.ts";
+import type { HostFailure, HostName, HostProtection, Snapshot, VmSummary } from "@trunkline/model";
 import { Reconciler } from "../concurrency/reconciler.ts";
 import type { AfterStep } from "../concurrency/reconciler.ts";
 import { whyNotFenced } from "./why-not-fenced.ts";
-import { networkOfHost, rememberNetwork } from "../discovery/known-networks.ts";
 import { hasStartedSince } from "../hosts/host-uptime.ts";
-import { signsOfLife } from "../hosts/signs-of-life.ts";
-import type { SignsOfLife } from "../hosts/signs-of-life.ts";
+import type { SignsOfLife } from "../hosts/ping-from-peers.ts";
 import { vmsWithMemory } from "../state/vms-with-memory.ts";
 import type { FailoverOptions } from "./failover-options.ts";
 import { HostLeases } from "./host-leases.ts";
@@ -36,14 +33,14 @@ import type { PowerProblem, PowerEvidence } from "./host-power.ts";
 import type { LastSeenTracker } from "./last-seen-tracker.ts";
 import { mayStartWithHost } from "./start-elsewhere.ts";
 import { protectionOf } from "./protection.ts";
+import type { FencingDryRun } from "./protection.ts";
 import type { VmRestarts } from "./vm-restarts.ts";
+import { Witnesses } from "./witnesses.ts";
 import { failoverLimits } from "./limits.ts";
 import { ran } from "./last-seen.ts";
 
 const limits = {
   failurePollMs: 2_000,
-  /** Interval between reads of a host's network configuration, which is needed to ping it later. */
-  networkLearnMs: 600_000,
   /** Time within which the snapshot shows a host that has answered as reachable again. */
   staleSnapshotMs: 20_000,
 } as const;
@@ -73,14 +70,12 @@ export class HostFailures {
   readonly #power: HostPowerReader;
   readonly leases: HostLeases;
   readonly #outages: LeaseOutages;
-  readonly #networks: HostRounds;
+  readonly #witnesses: Witnesses;
   /** Error of the last power command to each host. Null if the command succeeded. */
   readonly #given = new Map<HostName, FailureStatus["refusal"]>();
 
   /** When each host last ended its failure by an answer, while the snapshot still showed the host as silent. */
   readonly #answered = new Map<HostName, { readonly silentSince: string; readonly at: string }>();
-  /** Result of the last dry run of fencing each host. */
-  readonly #obstacles = new Map<HostName, string | null>();
   readonly #answerCounts = new Map<HostName, number>();
 
   constructor(options: HostFailuresOptions) {
@@ -93,12 +88,7 @@ export class HostFailures {
     const { world, intents, log } = options;
     this.leases = new HostLeases(world, intents.leases);
     this.#outages = new LeaseOutages({ world, known: intents.leases, leases: this.leases, log });
-    this.#networks = new HostRounds({
-      clock: options.world.clock,
-      everyMs: limits.networkLearnMs,
-      atOnce: failoverLimits.powerAsksAtOnce,
-      ask: async ({ name }, signal) => await this.#learnNetwork(name, signal),
-    });
+    this.#witnesses = new Witnesses(options);
     this.#loop = new Reconciler({
       clock: options.world.clock,
       step: async (host, signal) => await this.#step(host, signal),
@@ -119,9 +109,9 @@ export class HostFailures {
         // The host may have returned while no controller ran, so the old confirmation is invalid.
         await intents.failures.put(up.has(failure.host) ? { ...resumed, proof: null } : resumed);
       } else await intents.failures.remove(failure.host);
-    for (const part of [intents.powerTrusts, intents.leases, intents.addresses])
+    for (const part of [intents.powerTrusts, intents.leases, intents.addresses, intents.witnesses])
       for (const { host } of part.all()) if (!known.has(host)) await part.remove(host);
-    for (const { host, network } of intents.addresses.all()) rememberNetwork(world, host, network);
+    this.#witnesses.load();
     for (const { host } of intents.failures.all()) {
       this.leases.wasSilent(host);
       void this.#loop.reconcile(host);
@@ -132,11 +122,13 @@ export class HostFailures {
     await this.#loop.stop();
   }
 
-  /** Creates records for silent hosts. Reads the power controls and networks of the others. */
+  /** Creates records for silent hosts. Tests the power controls and witnesses of the others. */
   async observe(signal: AbortSignal): Promise<void> {
     const { snapshot, intents, config, isOffByOrder } = this.#options;
     this.#outages.observe((host) => isOffByOrder(host) || isProvenOff(intents.failures.get(host)), signal);
     await this.leases.learn(snapshot(), (host) => intents.failures.get(host) !== undefined, signal);
+    if (config.automation === "automatic") this.#witnesses.observe(signal);
+    else await this.#witnesses.forget();
     if (config.automation === "off") return;
     for (const { name, reach } of snapshot().hosts) {
       if (reach.kind !== "unreachable" || intents.failures.get(name) !== undefined || isOffByOrder(name)) continue;
@@ -149,41 +141,11 @@ export class HostFailures {
       void this.#loop.reconcile(name);
     }
     this.#power.learn(snapshot(), signal);
-    if (config.automation === "automatic") this.#networks.observe(snapshot(), signal);
   }
 
-  /**
-   * Reads the addresses of a host. Other hosts need them to ping it when it is silent and the inventory has no
-   * migration address.
-   */
-  async #learnNetwork(host: HostName, signal: AbortSignal): Promise<void> {
-    const { world, intents } = this.#options;
-    const isNamed = world.inventory.hosts.some(
-      ({ name, migration }) => name === host && migration?.address !== undefined,
-    );
-    const read = isNamed ? undefined : await networkOfHost(world, host, signal);
-    if (read?.known !== true) return;
-    // The ports of VMs change all the time, and have no addresses.
-    const devices = read.value.devices.filter(({ kind }) => kind !== "tun");
-    const network = { ...read.value, devices, bridges: read.value.bridges.map((bridge) => ({ ...bridge, ports: [] })) };
-    if (JSON.stringify(network) !== JSON.stringify(intents.addresses.get(host)?.network))
-      await intents.addresses.put({ host, network });
-  }
-
-  /** Asks what a failure of this healthy host would ask before its power is cut. `protection` has the result. */
+  /** Tests the witnesses of this healthy host at once. `protection` has the result. */
   async tryFencing(host: HostName, signal: AbortSignal): Promise<void> {
-    const { world, snapshot } = this.#options;
-    await this.#learnNetwork(host, signal);
-    const life = await signsOfLife(world, host, snapshot(), signal);
-    const reach = { kind: "unreachable", since: world.clock.timestamp(), why: "dry run" } as const;
-    const hosts = snapshot().hosts.map((one) => (one.name === host ? { ...one, reach } : one));
-    const failure = this.#begin(host);
-    if (failure.vms.length === 0) this.#obstacles.delete(host);
-    else
-      this.#obstacles.set(
-        host,
-        fencingObstacle({ ...life, against: this.#against(failure, { ...snapshot(), hosts }) }),
-      );
+    await this.#witnesses.test(host, signal);
   }
 
   powerProblems(): readonly PowerProblem[] {
@@ -191,22 +153,28 @@ export class HostFailures {
   }
 
   protection(): readonly HostProtection[] {
-    const { world, seen, config } = this.#options;
+    const { world, seen, config, snapshot } = this.#options;
     const leases = this.leases.all();
-    const tested = new Set(
-      config.automation === "automatic"
-        ? seen
-            .all()
-            .filter(ran)
-            .map(({ host }) => host)
-        : [],
-    );
+    const current = snapshot();
+    const withVms = seen.all().flatMap((vm) => (ran(vm) ? [vm.host] : []));
+    const open = current.hosts.filter(({ reach, maintenance }) => reach.kind === "up" && maintenance === "no");
+    const used = new Set(config.automation === "automatic" ? [...withVms, ...open.map(({ name }) => name)] : []);
     return world.inventory.hosts.map(({ name: host }) => {
       const canCut = world.power(host).some(({ can }) => can.includes("cut"));
       const state = this.#power.isSilent(host) ? "silent" : this.#power.isTrusted(host) ? "trusted" : "untried";
-      const obstacle = tested.has(host) ? this.#obstacles.get(host) : undefined;
-      return protectionOf({ host, power: canCut ? state : "none", lease: this.leases.get(host), leases, obstacle });
+      const fencing = used.has(host) ? this.#fencingOf(host, current) : undefined;
+      return protectionOf({ host, power: canCut ? state : "none", lease: this.leases.get(host), leases, fencing });
     });
+  }
+
+  /** Predicts the conditions of a power cut or reset, for a time at which the host runs VMs. */
+  #fencingOf(host: HostName, snapshot: Snapshot): FencingDryRun | "untested" {
+    const test = this.#witnesses.resultOf(host);
+    if (test === undefined) return "untested";
+    const reach = { kind: "unreachable", since: snapshot.takenAt, why: "dry run" } as const;
+    const hosts = snapshot.hosts.map((one) => (one.name === host ? { ...one, reach } : one));
+    const against = this.#against(host, 1, { ...snapshot, hosts });
+    return { obstacle: fencingObstacle({ ...test, against }), blindWitnesses: test.blindWitnesses };
   }
 
   heard(host: HostName): void {
@@ -248,7 +216,7 @@ export class HostFailures {
     if ((await vmsWithMemory(this.#options.world, host, signal)) !== null) throw alive("libvirt on the host answers");
     const silentSince = intents.failures.get(host)?.silentSince ?? world.clock.timestamp();
     const [{ signs }, word, lease] = await Promise.all([
-      signsOfLife(world, host, snapshot(), signal),
+      this.#witnesses.signsOfLife(host, signal),
       this.#power.read(host, false, signal),
       this.leases.judge(host, snapshot(), silentSince, signal),
     ]);
@@ -312,10 +280,9 @@ export class HostFailures {
   }
 
   async #isAlive(host: HostName, signal: AbortSignal): Promise<boolean> {
-    const { world, snapshot } = this.#options;
     const [running, { signs }] = await Promise.all([
-      vmsWithMemory(world, host, signal),
-      signsOfLife(world, host, snapshot(), signal),
+      vmsWithMemory(this.#options.world, host, signal),
+      this.#witnesses.signsOfLife(host, signal),
     ]);
     return running !== null || signs.length > 0;
   }
@@ -346,7 +313,7 @@ export class HostFailures {
       controls: world.power(host),
       ...life,
       lease,
-      against: this.#against(failure),
+      against: this.#against(host, failure.vms.length),
       refusal: this.#given.get(host) ?? null,
       waiting: restarts.waitingOf(host),
       oldCopies: restarts.oldCopiesOn(host).length,
@@ -357,7 +324,7 @@ export class HostFailures {
     const { world, snapshot } = this.#options;
     // Renewals before a power cut do not show that the host still runs.
     const since = orders.findLast(({ isRefused }) => !isRefused)?.at ?? silentSince;
-    const poll = async (): Promise<SignsOfLife> => await signsOfLife(world, host, snapshot(), signal);
+    const poll = async (): Promise<SignsOfLife> => await this.#witnesses.signsOfLife(host, signal);
     let polledMs = 0;
     const polling = poll().finally(() => {
       polledMs = world.clock.nowMs();
@@ -388,13 +355,13 @@ export class HostFailures {
     return true;
   }
 
-  #against({ host, vms }: HostFailure, snapshot = this.#options.snapshot()): string | null {
+  #against(host: HostName, vms: number, snapshot = this.#options.snapshot()): string | null {
     const { intents, isOffByOrder } = this.#options;
     return whyNotFenced({
       host,
       snapshot,
       failures: intents.failures.all(),
-      vms: vms.length,
+      vms,
       isOffByOrder,
     });
   }

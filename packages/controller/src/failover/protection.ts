@@ -10,16 +10,27 @@ export interface ProtectionFacts {
   readonly lease: HostLease | undefined;
   /** Leases of all hosts. */
   readonly leases: readonly HostLease[];
-  /** What would prevent a power cut or a reset. Null: nothing. Undefined: not tested, as on a host without VMs. */
-  readonly obstacle?: string | null | undefined;
+  /** Undefined: the host needs no fencing, as an empty host in maintenance. */
+  readonly fencing?: FencingDryRun | "untested" | undefined;
 }
 
-export function protectionOf({ host, power, lease, leases, obstacle }: ProtectionFacts): HostProtection {
+export interface FencingDryRun {
+  /** What would prevent a power cut or a reset. Null: nothing. */
+  readonly obstacle: string | null;
+  readonly blindWitnesses: string | null;
+}
+
+export function protectionOf({ host, power, lease, leases, fencing }: ProtectionFacts): HostProtection {
+  const { obstacle, blindWitnesses } = typeof fencing === "object" ? fencing : {};
   const conditions = lease && leaseConditionsOf(lease, leases);
   const leaseProblem = conditions?.problem;
   const fenceProblem =
     obstacle === null && power !== "trusted" && lease !== undefined ? whyNoReset(lease, lease) : obstacle;
-  const ofFencing = typeof fenceProblem === "string" ? { fenceProblem } : {};
+  const ofFencing = {
+    ...(typeof fenceProblem === "string" ? { fenceProblem } : {}),
+    ...(typeof blindWitnesses === "string" ? { witnessProblem: blindWitnesses } : {}),
+    ...(fencing === "untested" ? { isFencingUntested: true } : {}),
+  };
   const ofLease = {
     ...(leaseProblem === undefined ? {} : { leaseProblem }),
     ...(lease === undefined ? {} : { warnings: warningsOf(lease) }),

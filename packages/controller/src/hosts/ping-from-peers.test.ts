@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
 import { hostName } from "@trunkline/model";
-import type { HostName } from "@trunkline/model";
+import type { HostName, WitnessRoute } from "@trunkline/model";
 import type { World } from "@trunkline/ports";
 import { device } from "../../../adapters/src/host/network/host-network.fixture.ts";
 import { shellPorts } from "../../../adapters/src/host/shell-ports.ts";
 import type { ShellResult } from "../../../adapters/src/shell/host-shell.ts";
 import { networkOfHost } from "../discovery/known-networks.ts";
-import { pingFromPeers } from "./ping-from-peers.ts";
+import { judgePings, pingFromPeers } from "./ping-from-peers.ts";
 
 const never = new AbortController().signal;
 const [h1, h2, h3] = [hostName("h1"), hostName("h2"), hostName("h3")];
@@ -50,10 +50,12 @@ interface Scene {
   readonly migration?: string;
   /** Result of a ping to the address from a host. */
   readonly ping?: (address: string, from: HostName) => ShellResult;
+  /** Whether h1 answered this ping while it was healthy. */
+  readonly wasAnswered?: (route: WitnessRoute) => boolean;
 }
 
 /** Checks the silent host h1 from h2 and h3. @param devices of h1, which were read before its silence. */
-async function look({ devices, migration, ping = () => unanswered }: Scene) {
+async function look({ devices, migration, ping = () => unanswered, wasAnswered = () => true }: Scene) {
   const run = async (host: HostName, command: readonly string[]): Promise<ShellResult> => {
     if (command.includes("ping")) return ping(command.at(-1) ?? "", host);
     return command.includes("address") ? succeeded(JSON.stringify(devices?.(host.slice(1)) ?? [])) : succeeded("");
@@ -64,7 +66,8 @@ async function look({ devices, migration, ping = () => unanswered }: Scene) {
     ...shellPorts((host: HostName) => ({ run: async (command: readonly string[]) => await run(host, command) })),
   } as unknown as World;
   if (devices !== undefined) await networkOfHost(world, h1, never);
-  return await pingFromPeers(world, h1, [h2, h3], never);
+  const pings = await pingFromPeers(world, h1, [h2, h3], never);
+  return judgePings(pings, pings.results.filter(wasAnswered));
 }
 
 it("other hosts ping a silent host at its migration address if the inventory contains one", async () => {
@@ -95,7 +98,7 @@ it("other hosts ping a silent host at its addresses in all common networks if th
 });
 
 const nextStep =
-  "Name its address in the migration network with: trunkline host set HOST --migration-address IP, or as migration.address in an inventory file";
+  "Name its address in the migration network with: trunkline host set h1 --migration-address IP, or as migration.address in an inventory file";
 
 it("a silent host has no witnesses if its VMs may still be connected through a network card without an address", async () => {
   expect(await look({ devices: cardForVms })).toEqual({
@@ -114,4 +117,15 @@ it("a silent host has no witnesses if it shares only one network with the others
 
 it("a silent host without known addresses has no witnesses, and the reason names the missing setting", async () => {
   expect(await look({})).toMatchObject({ witnesses: 0, whyBlind: expect.stringContaining("migration.address") });
+});
+
+it("a network in which the healthy host never answered does not count as a silent network", async () => {
+  expect(await look({ devices: networkForMemory, wasAnswered: ({ address }) => address !== "10.0.20.1" })).toEqual({
+    signs: [],
+    witnesses: 0,
+    whyBlind: expect.stringContaining("h2 and h3 got no answer from 10.0.20.1 while h1 was healthy"),
+  });
+  expect(await look({ devices: networkForMemory, wasAnswered: ({ from }) => from === h3 })).toMatchObject({
+    witnesses: 1,
+  });
 });

@@ -1,10 +1,10 @@
 /**
- * Lets other hosts ping a silent host at its migration address, or in all networks that they share with it. A ping that
- * could not be sent proves nothing.
+ * Lets other hosts ping a host at its migration address, or in all networks that they share with it. An unanswered ping
+ * is evidence only if the same ping was answered while the host was healthy.
  */
 import { unknown } from "@trunkline/migration";
-import { messageOf } from "@trunkline/model";
-import type { HostName, HostNetwork } from "@trunkline/model";
+import { commandLine, listText, messageOf } from "@trunkline/model";
+import type { HostName, HostNetwork, WitnessRoute } from "@trunkline/model";
 import type { PingRoute, World } from "@trunkline/ports";
 import { cardsBelow, cardsOf } from "../discovery/cards.ts";
 import { lastNetworkOf, networkOfHost } from "../discovery/known-networks.ts";
@@ -13,20 +13,29 @@ import { noShell } from "@trunkline/ports";
 import { controllerLimits } from "../limits.ts";
 
 export interface PeerPings {
+  readonly host: HostName;
+  /** The host's address in the inventory. Without one, the pings went to its addresses in `network`. */
+  readonly address: string | undefined;
+  readonly network: HostNetwork | undefined;
+  readonly results: readonly PingResult[];
+}
+
+export interface PingResult extends WitnessRoute {
+  /** A string is the reason why the ping could not be sent. */
+  readonly isSeen: boolean | string;
+}
+
+export interface SignsOfLife {
   /** Messages that each prove that the host is alive. */
   readonly signs: readonly string[];
-  /** Number of hosts whose pings would prove a silence, whether answered or not. */
+  /** Number of hosts whose pings would prove a silence. */
   readonly witnesses: number;
   /** Reason why there is no witness. Null if there is one. */
   readonly whyBlind: string | null;
 }
 
-interface PingResult {
-  readonly from: HostName;
-  readonly address: string;
-  /** A string is the reason why the ping could not be sent. */
-  readonly isSeen: boolean | string;
-}
+export const migrationAddressOf = (world: World, host: HostName): string | undefined =>
+  world.inventory.hosts.find(({ name }) => name === host)?.migration?.address;
 
 export async function pingFromPeers(
   world: World,
@@ -34,51 +43,72 @@ export async function pingFromPeers(
   others: readonly HostName[],
   signal: AbortSignal,
 ): Promise<PeerPings> {
-  const address = world.inventory.hosts.find(({ name }) => name === host)?.migration?.address;
-  if (address !== undefined) {
-    const pings = await Promise.all(others.map(async (from) => await ping(world, from, { to: address }, signal)));
-    return judged(pings, "in the migration network");
-  }
+  const address = migrationAddressOf(world, host);
   const network = lastNetworkOf(world, host);
-  if (network === undefined) return blind("the host's address is unknown");
-  const pings = await Promise.all(others.map(async (from) => await pingShared(world, from, network, signal)));
-  const result = judged(pings.flat(), "through another network");
-  if (result.witnesses === 0) return result;
-  const tested = new Set(pings.flat().flatMap(({ address, isSeen }) => (typeof isSeen === "boolean" ? [address] : [])));
-  const checkedDevices = network.devices.filter(({ addresses }) =>
-    addresses.some(({ address }) => tested.has(address)),
+  const results = await Promise.all(
+    others.map(async (from) => {
+      if (address !== undefined) return [await ping(world, from, { to: address }, signal)];
+      return network === undefined ? [] : await pingShared(world, from, network, signal);
+    }),
   );
+  return { host, address, network, results: results.flat() };
+}
+
+/** Pure. @param answered the pings that the host answered while it was healthy. */
+export function judgePings(pings: PeerPings, answered: readonly WitnessRoute[]): SignsOfLife {
+  const where = pings.address === undefined ? "through another network" : "in the migration network";
+  const seeing = sendersOf(pings.results.filter(({ isSeen }) => isSeen === true));
+  const signs = seeing.map((from) => `${from} reaches the host ${where}`);
+  const isProven = (result: PingResult): boolean =>
+    result.isSeen === true || answered.some(({ from, address }) => from === result.from && address === result.address);
+  const sent = pings.results.filter(({ isSeen }) => typeof isSeen === "boolean");
+  const proven = sent.filter(isProven);
+  if (whyTooFew(pings, proven) === null) return { signs, witnesses: sendersOf(proven).length, whyBlind: null };
+  const blind = sent.filter((result) => !isProven(result));
+  return { signs, witnesses: 0, whyBlind: whyTooFew(pings, sent) ?? blindText(pings, blind) };
+}
+
+/** Names the hosts that got no answer at all from a healthy host. Null if there is none. Pure. */
+export function blindWitnessesOf(pings: PeerPings): string | null {
+  const seeing = sendersOf(pings.results.filter(({ isSeen }) => isSeen === true));
+  const blind = pings.results.filter(({ from, isSeen }) => isSeen === false && !seeing.includes(from));
+  return blind.length === 0 ? null : blindText(pings, blind);
+}
+
+/** Returns why a silence of these pings would not show that the host is cut off from all networks. */
+function whyTooFew({ host, address, network, results }: PeerPings, counted: readonly PingResult[]): string | null {
+  const withFix = (why: string): string => `${why}. Name its address in the migration network ${addressFix(host)}`;
+  if (address === undefined && network === undefined) return withFix("the host's address is unknown");
+  if (counted.length === 0) {
+    const [failed] = results.flatMap(({ from, isSeen }) => (typeof isSeen === "string" ? [`${from}: ${isSeen}`] : []));
+    return failed ?? "no other host shares a network with the host";
+  }
+  if (address !== undefined || network === undefined) return null;
+  const tested = new Set(counted.map((result) => result.address));
+  const checkedDevices = network.devices.filter(({ addresses }) => addresses.some((own) => tested.has(own.address)));
   // A single silent network may have failed on its own, while VMs still run in another VLAN of the same card.
   if (checkedDevices.length < 2)
-    return blind(
-      "the other hosts share only one network with the host, and this network may have failed",
-      result.signs,
-    );
+    return withFix("the other hosts share only one network with the host, and this network may have failed");
   // VMs may still be reachable through a card without a tested address.
   const cards = cardsOf(network);
   const behind = new Set(checkedDevices.flatMap(({ name }) => cardsBelow(network, name)));
   const hidden = cards.length === 1 ? [] : cards.filter((card) => !behind.has(card));
   return hidden.length === 0
-    ? result
-    : blind(`no address behind the network card ${hidden.join(", ")} could be checked`, result.signs);
+    ? null
+    : withFix(`no address behind the network card ${hidden.join(", ")} could be checked`);
 }
 
-function judged(pings: readonly PingResult[], where: string): PeerPings {
-  const able = pings.filter(({ isSeen }) => typeof isSeen === "boolean");
-  const [failed] = pings.flatMap(({ from, isSeen }) => (typeof isSeen === "string" ? [`${from}: ${isSeen}`] : []));
-  const seeing = new Set(pings.flatMap(({ from, isSeen }) => (isSeen === true ? [from] : [])));
-  return {
-    signs: [...seeing].map((from) => `${from} reaches the host ${where}`),
-    witnesses: new Set(able.map(({ from }) => from)).size,
-    whyBlind: able.length > 0 ? null : (failed ?? "no other host shares a network with the host"),
-  };
+function blindText({ host }: PeerPings, blind: readonly PingResult[]): string {
+  const addresses = listText([...new Set(blind.map(({ address }) => address))], "or");
+  return `${listText(sendersOf(blind))} got no answer from ${addresses} while ${host} was healthy. Repair that network and allow pings in it, or name the right address ${addressFix(host)}`;
 }
 
-const blind = (why: string, signs: readonly string[] = []): PeerPings => ({
-  signs,
-  witnesses: 0,
-  whyBlind: `${why}. Name its address in the migration network with: trunkline host set HOST --migration-address IP, or as migration.address in an inventory file`,
-});
+const addressFix = (host: HostName): string =>
+  `with: ${commandLine(["trunkline", "host", "set", host, "--migration-address", "IP"])}, or as migration.address in an inventory file`;
+
+const sendersOf = (results: readonly PingResult[]): readonly HostName[] => [
+  ...new Set(results.map(({ from }) => from)),
+];
 
 async function pingShared(
   world: World,

@@ -11,6 +11,7 @@ import type {
   HostLease,
   HostName,
   HostStandby,
+  HostWitnesses,
   NetworkLoss,
   PowerTrust,
   ResourcePool,
@@ -38,6 +39,7 @@ export class CurrentIntents implements OperatorIntents {
   readonly away: HostParts<AwayVms>;
   readonly boots: HostParts<HostBoot>;
   readonly addresses: HostParts<HostAddresses>;
+  readonly witnesses: HostParts<HostWitnesses>;
   readonly #store: Intents;
   #automation: Automation = { paused: false };
 
@@ -72,6 +74,7 @@ export class CurrentIntents implements OperatorIntents {
     this.away = this.hosts.parts("away");
     this.boots = this.hosts.parts("boot");
     this.addresses = this.hosts.parts("addresses");
+    this.witnesses = this.hosts.parts("witnesses");
   }
 
   async load(): Promise<void> {

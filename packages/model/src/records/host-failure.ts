@@ -101,6 +101,11 @@ export const hostProtectionSchema = z.object({
     .string()
     .optional()
     .describe("Why the host would not be turned off or reset if it hangs or loses all networks, but keeps its power."),
+  witnessProblem: z
+    .string()
+    .optional()
+    .describe("Names the other hosts whose pings this host did not answer while it was healthy, and the fix."),
+  isFencingUntested: z.boolean().optional().describe("The other hosts have not pinged this host yet."),
   leaseProblem: z.string().optional().describe("Why the lease of the host does not protect its VMs at present."),
   warnings: z.array(z.string()).optional().describe("Weaknesses of the host's lease."),
 });

@@ -41,7 +41,7 @@ export interface FailureStatus {
   readonly controls: readonly PowerControl[];
   readonly lease: LeaseVerdict;
   readonly signs: readonly string[];
-  /** Number of other hosts that checked for signs of life. */
+  /** Number of other hosts that checked for signs of life, and that had reached the host while it was healthy. */
   readonly witnesses: number;
   readonly whyBlind?: string | null;
   /** Objection to cutting the power; null: none. */

@@ -61,6 +61,13 @@ export function protectionVerdict(facts: ClusterFacts): Verdict {
   const stuck = down.filter(({ phase }) => phase === "held" || phase === "given-up");
   if (stuck.length > 0) return badVerdict(`${namesOf(stuck)} did not restart`);
   if (down.length > 0) return notChecked(`${namesOf(down)} must restart first`);
+  const halfBlind = protection.find(({ host, witnessProblem }) => witnessProblem !== undefined && up.has(host));
+  if (halfBlind !== undefined)
+    return badVerdict(`not every host could check whether ${halfBlind.host} is alive: ${halfBlind.witnessProblem}`);
+  const untested = protection.flatMap(({ host, isFencingUntested }) =>
+    isFencingUntested === true && up.has(host) ? host : [],
+  );
+  if (untested.length > 0) return notChecked(`the other hosts have not pinged ${listText(untested)} yet`);
   return doubt === null ? goodVerdict("a failover starts automatically") : notChecked(doubt);
 }
 

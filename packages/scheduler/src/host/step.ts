@@ -32,7 +32,8 @@ export type RecordPart =
   | "networkLoss"
   | "away"
   | "boot"
-  | "addresses";
+  | "addresses"
+  | "witnesses";
 
 /** Replaces a part of the record, and the hold that depends on the part. */
 export function withPart<Part extends RecordPart>(
