@@ -51,7 +51,8 @@ const withLineEnd = (text: string): string => (text === "" || text.endsWith("\n"
 
 const scriptText = `# Takes (start) and gives back (stop) the lease of this host, for trunkline-lease.service.
 . ${leaseFiles.lease}
-vm_runs() { pgrep -f '^[^ ]*qemu[^ ]* -name guest=' >/dev/null; }
+# The emulator can have any name, such as /usr/bin/kvm, so only libvirt's option identifies a VM.
+vm_runs() { pgrep -f ' -name guest=' >/dev/null; }
 
 if [ "$1" = start ]; then
   # After a reset, the old lease must stay dead until the VMs run on other hosts. The host therefore takes a new lease

@@ -213,3 +213,16 @@ it.each([
     expect.stringContaining(why),
   ]);
 });
+
+it.each([
+  ["/usr/bin/qemu-system-x86_64 -name guest=web1,debug-threads=on -S", true],
+  ["/usr/bin/kvm -name guest=web1,debug-threads=on -S", true],
+  ["/usr/libexec/qemu-kvm -enable-kvm -name guest=web1,debug-threads=on -S", true],
+  ["/usr/bin/qemu-system-x86_64 -S -no-user-config -nodefaults -machine none,accel=kvm:tcg", false],
+])("with the process %j, a stopping host keeps its lease: %s", (command, isKept) => {
+  const script = leaseFilesFor(survey(), settings()).find(({ file: path }) => path === leaseFiles.script)?.text ?? "";
+  program("pgrep", `echo '${command}' | grep -E -e "$2"`);
+  writeFileSync(join(folder, "calls"), "");
+  run(["sh", "-c", script.replace(leaseFiles.lease, "/dev/null"), "lease", "stop"]);
+  expect(readFileSync(join(folder, "calls"), "utf8").includes("rem_lockspace")).toBe(!isKept);
+});
