@@ -63,6 +63,7 @@ export * from "./value-change.ts";
 export * from "./vm-needs.ts";
 export * from "./vm-references.ts";
 export type * from "./vm-snapshot.ts";
+export type * from "./vm-starter.ts";
 export * from "./vm.ts";
 export type * from "./traffic-history.ts";
 export * from "./traffic-text.ts";

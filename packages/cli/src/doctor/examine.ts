@@ -28,6 +28,7 @@ import type { Machine } from "./machine.ts";
 import { managerQuestions } from "./managers.ts";
 import { powerQuestions } from "./power.ts";
 import { secretFindings } from "./secrets.ts";
+import { starterQuestions } from "./starters.ts";
 import { loginFindings, stateQuestions } from "./state.ts";
 
 export interface ExamineOptions extends GlobalOptions {
@@ -70,7 +71,9 @@ export async function examine(
       ...answers.flat(),
       ...inventoryFindings,
       ...compareVersions(observed),
-      ...(world === undefined ? [] : await askAll(processorQuestions(world, observed), deadlineMs)),
+      ...(world === undefined
+        ? []
+        : await askAll([...starterQuestions(world, observed), ...processorQuestions(world, observed)], deadlineMs)),
       ...compareUuids(observed),
     ];
     return all.toSorted((a, b) => areas.indexOf(a.area) - areas.indexOf(b.area));

@@ -108,6 +108,17 @@ export const hostPortsContract: readonly HostPortsClause[] = [
     },
   },
   {
+    duty: "a host lists each other starter of VMs once, with a fix",
+    check: async ({ ports, host }) => {
+      const starters = valueOf(await present(ports.system(host)).vmStarters(never));
+      demandEqual(new Set(starters.map(({ name }) => name)).size, starters.length, "the number of different starters");
+      demand(
+        starters.every(({ fix }) => fix !== ""),
+        "each starter has a fix",
+      );
+    },
+  },
+  {
     duty: "a host that does not answer gives unknown facts, never negative ones",
     check: async ({ ports, silentHost: host, folder, images: [image], vm }) => {
       const [files, storage] = [present(ports.files(host)), present(ports.storage(host))];
@@ -140,6 +151,7 @@ export const hostPortsContract: readonly HostPortsClause[] = [
         services: await processes.services(never),
         uptimeS: await system.uptimeS(never),
         bootId: await system.bootId(never),
+        vmStarters: await system.vmStarters(never),
         cockpitPort: await system.cockpitPort(never),
         migrationPorts: await system.migrationPorts(never),
         listening: resources.listening,

@@ -1,7 +1,7 @@
 /** Reads the state and the settings of one host's operating system. Changes nothing. */
 import { unknown } from "@trunkline/migration";
 import type { HostSettings, Known, MoveFacts, Virtiofsd } from "@trunkline/migration";
-import type { HostProfile, Version } from "@trunkline/model";
+import type { HostProfile, Version, VmStarter } from "@trunkline/model";
 
 export interface ResourceFacts {
   /** Includes the caches that Linux and ZFS can free at once, which libvirt does not report. */
@@ -64,6 +64,8 @@ export interface OperatingSystem {
   /** Returns the current offset of the local time, such as "+0900". */
   utcOffset(signal: AbortSignal): Promise<Known<string>>;
   qemuConfig(signal: AbortSignal): Promise<Known<QemuConfig>>;
+  /** Lists what would start or resume VMs at the host's next boot, apart from their autostart flag. */
+  vmStarters(signal: AbortSignal): Promise<Known<readonly VmStarter[]>>;
   /** Returns the TCP ports on which QEMU accepts migrations. */
   migrationPorts(signal: AbortSignal): Promise<Known<PortRange>>;
   /** Returns whether QEMU may use userfaultfd(2), which post-copy needs. */

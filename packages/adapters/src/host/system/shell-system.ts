@@ -18,6 +18,7 @@ import { runAllowed } from "../../shell/privileges.ts";
 import { cockpitPortOf } from "./cockpit.ts";
 import { readResources } from "./resources.ts";
 import { readSystemProfile } from "./system-profile.ts";
+import { vmStartersOf } from "./vm-starters.ts";
 
 export const shellSystem = (shell: HostShell): OperatingSystem => ({
   responds: async (signal) => await runsCommands(shell, sharedLimits.hostAnswerMs, signal),
@@ -28,6 +29,7 @@ export const shellSystem = (shell: HostShell): OperatingSystem => ({
   utcOffset: async (signal) =>
     await askShell(shell, ["env", "-u", "TZ", "date", "+%z"], signal, ({ stdout }) => /^[+-]\d{4}$/m.exec(stdout)?.[0]),
   qemuConfig: async (signal) => await qemuConfigOf(shell, signal),
+  vmStarters: async (signal) => await vmStartersOf(shell, signal),
   migrationPorts: async (signal) => await migrationPortsOf(shell, signal),
   userfaultfd: async (signal) => await userfaultfdOf(shell, signal),
   gnuTls: async (pid, signal) => await gnuTlsOf(shell, pid, signal),

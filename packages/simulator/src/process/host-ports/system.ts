@@ -1,5 +1,5 @@
 import { known, unknown } from "@trunkline/migration";
-import type { TcpSocket } from "@trunkline/model";
+import type { TcpSocket, VmStarter } from "@trunkline/model";
 import { defaultMigrationPorts, unknownProfile, unknownResources } from "@trunkline/ports";
 import type {
   HostDiagnostics,
@@ -15,6 +15,11 @@ import { emulator } from "../host-answers.ts";
 import { notSimulated } from "./host-line.ts";
 import type { HostLine } from "./host-line.ts";
 
+const libvirtGuests: VmStarter = {
+  name: "libvirt-guests",
+  fix: "Set ON_BOOT=ignore and ON_SHUTDOWN=shutdown in /etc/default/libvirt-guests",
+};
+
 export const simulatedSystem = (line: HostLine): OperatingSystem => ({
   responds: async (signal) => (await line.ask(signal, known)).known,
   uptimeS: async (signal) => await line.ask(signal, ({ uptimeMs }) => known(uptimeMs / 1_000)),
@@ -25,6 +30,8 @@ export const simulatedSystem = (line: HostLine): OperatingSystem => ({
   },
   utcOffset: async (signal) => await line.ask(signal, () => known("+0000")),
   qemuConfig: async (signal) => await line.lacks("qemu.conf", signal),
+  vmStarters: async (signal) =>
+    await line.ask(signal, ({ resumesGuests }) => known(resumesGuests ? [libvirtGuests] : [])),
   migrationPorts: async (signal) => await line.ask(signal, () => known(defaultMigrationPorts)),
   userfaultfd: async (signal) => await line.lacks("kernel settings", signal),
   gnuTls: async (_pid, signal) => await line.lacks("libraries", signal),

@@ -1,0 +1,6 @@
+/** A service or setting of a host that starts or resumes VMs at the host's boot, whatever their autostart flag says. */
+export interface VmStarter {
+  readonly name: "libvirt-guests" | "auto_shutdown_restore";
+  /** One sentence that says how to turn the starter off on its host. */
+  readonly fix: string;
+}
