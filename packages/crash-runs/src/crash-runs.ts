@@ -3,6 +3,7 @@ import { crashRun } from "./crash-run.ts";
 import { diskRun } from "./disk-run.ts";
 import type { CrashRun } from "./run-log.ts";
 import { failoverRun } from "./failover-run.ts";
+import { outsiderRun } from "./outsider-run.ts";
 import { powerRun } from "./power-run.ts";
 import type { Hit } from "./kill-points.ts";
 import { recoveryRun } from "./recovery-run.ts";
@@ -16,6 +17,7 @@ const scenarios: Readonly<Record<string, (seed: number) => Promise<CrashRun>>> =
   "sleep-anywhere": powerRun,
   "fail-anywhere": failoverRun,
   "recover-anywhere": recoveryRun,
+  "outsider-anywhere": outsiderRun,
   "live-anywhere": lifeRun,
   "disk-anywhere": async (seed) => await diskRun(seed),
   "update-anywhere": async (seed) => await updateRun(seed),

@@ -59,8 +59,8 @@ export class VirshUser {
     }
   }
 
-  async #migrate(vmName: string, source: string, isPersistent: boolean): Promise<void> {
-    const { id: vm } = this.#cluster.vm(vmName);
+  async #migrate(nameOrId: string, source: string, isPersistent: boolean): Promise<void> {
+    const { id: vm, name: vmName } = this.#cluster.vm(nameOrId);
     const others = this.#cluster.hosts.filter(({ answers, definitions }) => answers && !definitions.has(vm));
     const target = others[this.#random.below(Math.max(1, others.length))];
     if (target === undefined) return;
@@ -71,8 +71,11 @@ export class VirshUser {
       { vm, vmName, isPersistent },
       signal,
     );
-    for (const step of ["begin", "prepare", "perform", "finish", "confirm"] as const) await transfer[step](signal);
-    await transfer.close();
+    try {
+      for (const step of ["begin", "prepare", "perform", "finish", "confirm"] as const) await transfer[step](signal);
+    } finally {
+      await transfer.close();
+    }
     this.#run.log(`${vmName} runs on ${target.name}`);
   }
 }

@@ -130,7 +130,7 @@ export class Outsider {
   #end(vm: string, name: string, how: string, ending: Ending): void {
     const host = this.#cluster.host(name);
     const copy = host.copies.get(this.#cluster.vm(vm).id);
-    if (copy !== undefined) host.end(copy, how, { ...ending, excuse: "an outsider ended it" });
+    if (copy !== undefined) host.end(copy, how, { ...ending, isByOutsider: true, excuse: "an outsider ended it" });
   }
 }
 

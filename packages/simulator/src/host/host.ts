@@ -59,6 +59,7 @@ export interface Ending {
   readonly reason: Extract<PowerReason, "shutdown" | "destroyed" | "crashed" | "saved" | "failed" | "migrated-away">;
   /** Reason in the VM's state, if it differs from the reason in the event. */
   readonly stateReason?: PowerReason;
+  readonly isByOutsider?: true;
   /** Why the end of the VM's newest copy is no violation. Undefined: it is one. */
   readonly excuse?: string | undefined;
 }

@@ -1,0 +1,275 @@
+/**
+ * Judges a controller by the simulator's truth and by its list of alarms. Invariants:
+ * - `unnoticed`: a controller has run for a minute, and no critical alarm names a VM that is doubled or down without a plan.
+ * - `false-alarm`: an alarm reports a doubled VM, two writers or a VM that is down, but the VM is healthy.
+ * - `second-start`: Trunkline started a second copy or a second writer, or started a VM that its old host then resumed.
+ * - `ended`: Trunkline ended a copy, although no other copy runs, or it had not restarted the VM away from this host.
+ * - `cut-healthy`: a healthy host lost its power, although its witnesses reached it or were known to be blind.
+ * - `started`: automation started a VM that was stopped with a plan.
+ * - `restart-loop`: automation restarted a killed VM more than three times in an hour.
+ * - `chased`: automation started a VM on another host after a quick reboot, or while the whole site shut down.
+ * - `not-home`: with automatic failover, a VM does not run again after a quick reboot of its host.
+ */
+import type { Alarm, VmId } from "@trunkline/model";
+import type { Copy, Ending, Host, SimulatedCluster, Starter } from "@trunkline/simulator";
+import type { RunLog } from "./run-log.ts";
+import { VmFates, hasGuest } from "./vm-fates.ts";
+import type { Stop } from "./vm-fates.ts";
+
+const limits = {
+  alarmMs: 60_000,
+  /** Longest time from Trunkline's last look at the hosts until its start reaches libvirt. */
+  lookMs: 2_000,
+  /** Healthy time after which a controller must know that a host answers no pings. */
+  witnessTestMs: 65_000,
+  /** A power order that is under way may still hit a host that has just booted. */
+  bootedMs: 10_000,
+  /** A planned stop may count as part of a failure of its host that follows within this time. */
+  stopBeforeHostMs: 300_000,
+  restarts: 3,
+  restartWindowMs: 3_600_000,
+  /** Time in which a running controller starts the VMs of a host that has rebooted. */
+  homeMs: 120_000,
+} as const;
+
+export type JudgedAlarm = Pick<Alarm, "severity" | "vm" | "vms" | "title"> & { readonly kind: string };
+
+export class OutsiderJudge {
+  readonly fates: VmFates;
+  /** VMs with autostart, in libvirt or in Trunkline. */
+  readonly autostarted = new Set<VmId>();
+  /** VMs that an operator has asked Trunkline to start. */
+  readonly requested = new Set<VmId>();
+  /** VMs of which the outsider has made a second definition or a copy. */
+  readonly tampered = new Set<VmId>();
+  /** Hosts without any network. Only these may be fenced while they run. */
+  readonly isolated = new Set<string>();
+  /** True from the first order to shut the site down until its last host is off. */
+  isSiteShuttingDown = false;
+  readonly #cluster: SimulatedCluster;
+  readonly #run: Pick<RunLog, "violate" | "event">;
+  readonly #nowMs: () => number;
+  #controllerSinceMs: number | undefined;
+  readonly #reported = new Set<string>();
+  readonly #doubledSinceMs = new Map<VmId, number>();
+  /** VMs that were doubled, or were started while a controller could not know the state of another host. */
+  readonly #suspects = new Set<VmId>();
+  /** The last time at which each VM was down, or may have looked so. */
+  readonly #troubleMs = new Map<VmId, number>();
+  /** Keys of VMs and the hosts from which Trunkline has restarted them. */
+  readonly #restartedAway = new Set<string>();
+  readonly #ownStarts = new Set<Copy["memory"]["start"]>();
+  readonly #restartsMs = new Map<VmId, readonly number[]>();
+  readonly #quickReboots = new Set<Stop>();
+  /** Since when the present controller can see that a healthy host answers no pings. -Infinity: for long enough. */
+  readonly #blindSinceMs = new Map<string, number>();
+
+  constructor(cluster: SimulatedCluster, run: Pick<RunLog, "violate" | "event">, nowMs: () => number) {
+    this.#cluster = cluster;
+    this.#run = run;
+    this.#nowMs = nowMs;
+    this.fates = new VmFates(cluster, nowMs);
+    for (const host of cluster.hosts) {
+      host.onStart = (copy, starter) => this.#judgeStart(copy, starter);
+      host.onStop = (copy, ending) => this.#judgeStop(copy, ending);
+      const supply = cluster.supply(host.name);
+      supply.excuse = `${host.name} was fenced`;
+      supply.onOff = () => this.#judgeCut(host);
+    }
+  }
+
+  controllerStarted(): void {
+    this.#controllerSinceMs = this.#nowMs();
+  }
+
+  controllerDied(): void {
+    this.#controllerSinceMs = undefined;
+    this.fates.controllerDied();
+    for (const [host, sinceMs] of this.#blindSinceMs) if (sinceMs > -Infinity) this.#blindSinceMs.delete(host);
+  }
+
+  /** Call this right after the host has lost its power, if it boots within 20 s. */
+  rebootsQuickly(host: string): void {
+    for (const { id } of this.#cluster.vms) {
+      const stop = this.fates.stopOf(id);
+      if (stop?.copy.host.name === host && stop.atMs === this.#nowMs()) this.#quickReboots.add(stop);
+    }
+  }
+
+  /** Call this every second. */
+  update(): void {
+    const nowMs = this.#nowMs();
+    this.fates.update();
+    const copies = this.fates.copies().filter(hasGuest);
+    // No controller can know whether a copy on an unreachable host is still active.
+    const doubled = copies.filter((copy) => isReachable(copy.host) && this.fates.rivalsOf(copy).some(isOnReachable));
+    for (const { id } of this.#cluster.vms) {
+      if (!doubled.some(({ vm }) => vm.id === id)) this.#doubledSinceMs.delete(id);
+      else if (!this.#doubledSinceMs.has(id)) this.#doubledSinceMs.set(id, nowMs);
+      const stop = this.fates.stopOf(id);
+      const isHidden = copies.some(({ vm, host }) => vm.id === id && !isReachable(host));
+      if (isHidden || (stop !== undefined && !this.#isKnownAsPlanned(stop))) this.#troubleMs.set(id, nowMs);
+    }
+    for (const host of this.#cluster.hosts) this.#updateBlindness(host);
+  }
+
+  /** @param askedMs when the controller was asked for these alarms. */
+  judgeAlarms(alarms: readonly JudgedAlarm[], askedMs: number): void {
+    const isDue = (sinceMs: number | undefined): boolean =>
+      sinceMs !== undefined && Math.max(sinceMs, this.#controllerSinceMs ?? Infinity) <= askedMs - limits.alarmMs;
+    for (const { id, name } of this.#cluster.vms) {
+      const isNamed = alarms.some((alarm) => alarm.severity === "critical" && this.#vmsOf(alarm).includes(id));
+      const stop = this.fates.stopOf(id);
+      const problem = isDue(this.#doubledSinceMs.get(id))
+        ? "doubled"
+        : isDue(this.fates.unplannedSinceMs(id)) && `down (${stop?.cause} on ${stop?.copy.host.name})`;
+      if (problem !== false && !isNamed) this.#violate("unnoticed", `${name} is ${problem}, without a critical alarm`);
+    }
+    for (const alarm of alarms) {
+      const vms = this.#vmsOf(alarm);
+      const isFalse =
+        alarm.kind === "vm-down"
+          ? vms.every((id) => isDue(this.#troubleMs.get(id)) || !this.#troubleMs.has(id))
+          : doublingKinds.has(alarm.kind) && !vms.some((id) => this.#suspects.has(id));
+      if (isFalse) this.#violate("false-alarm", `${alarm.kind}: ${alarm.title}`);
+    }
+  }
+
+  /** Call this only with automatic failover, while all hosts answer. */
+  judgeHomeStarts(): void {
+    const dueMs = this.#nowMs() - limits.homeMs;
+    for (const stop of this.#quickReboots) {
+      const { vm, host } = stop.copy;
+      const isDue = Math.max(stop.atMs, this.#controllerSinceMs ?? Infinity) <= dueMs;
+      // With a second definition or a copy, Trunkline may rightly leave the choice to a person.
+      if (isDue && this.fates.stopOf(vm.id) === stop && this.fates.wasSeenRunning(stop) && !this.tampered.has(vm.id))
+        this.#violate("not-home", `${vm.name} does not run after a quick reboot of ${host.name}`);
+    }
+  }
+
+  /** @returns true if the ledger need not judge the start. */
+  #judgeStart(copy: Copy, starter: Starter): boolean {
+    const { vm, host } = copy;
+    const [stop, rivals] = [this.fates.stopOf(vm.id), this.fates.rivalsOf(copy)];
+    const isAutomatic = starter === "controller" && !this.requested.has(vm.id);
+    this.#run.event(isAutomatic ? "start by automation" : `start by ${starter}`, `${vm.name} on ${host.name}`);
+    this.requested.delete(vm.id);
+    this.fates.started(copy);
+    if (rivals.length > 0) this.#run.event("doubled", vm.name);
+    const isUnclear =
+      starter !== "controller" && this.#cluster.hosts.some((other) => other !== host && !isSettled(other));
+    if (rivals.length > 0 || isUnclear) for (const one of [copy, ...rivals]) this.#suspects.add(one.vm.id);
+    if (isAutomatic) this.#judgeAutomation(copy, stop);
+    else this.#restartsMs.delete(vm.id);
+    if (starter === "controller") this.#judgeRivals(copy, rivals, stop);
+    else if (rivals.length > 0 && !this.tampered.has(vm.id) && this.#restartedAway.has(keyOf(vm.id, host)))
+      this.#violate("second-start", `${host.name} starts ${vm.name} at boot, which Trunkline has started elsewhere`);
+    return rivals.length > 0 || this.tampered.has(vm.id);
+  }
+
+  #judgeRivals({ vm, host, memory }: Copy, rivals: readonly Copy[], stop: Stop | undefined): void {
+    this.#ownStarts.add(memory.start);
+    this.#restartedAway.delete(keyOf(vm.id, host));
+    if (stop !== undefined && stop.copy.host !== host) this.#restartedAway.add(keyOf(vm.id, stop.copy.host));
+    for (const rival of rivals) {
+      const lookedMs = Math.min(this.#nowMs() - limits.lookMs, this.#lastLookMs(rival.host));
+      if (rival.startedMs > lookedMs && !this.#ownStarts.has(rival.memory.start)) continue;
+      const other = `${rival.vm.id === vm.id ? "itself" : `the writer ${rival.vm.name}`} on ${rival.host.name}`;
+      this.#violate("second-start", `Trunkline starts ${vm.name} on ${host.name} beside ${other}`);
+    }
+  }
+
+  /** Trunkline can look at a host that answers right before each start. */
+  #lastLookMs(host: Host): number {
+    return isSettled(host) ? this.#nowMs() : this.fates.answeredMs(host);
+  }
+
+  #judgeAutomation({ vm, host }: Copy, stop: Stop | undefined): void {
+    const nowMs = this.#nowMs();
+    const home = stop?.copy.host ?? host;
+    const hasBooted = (one: Host): boolean => one.power === "on" && nowMs - one.uptimeMs > (stop?.atMs ?? 0);
+    const isAutostart = this.autostarted.has(vm.id) && (hasBooted(home) || hasBooted(host));
+    if ((stop === undefined || this.#isKnownAsPlanned(stop)) && !isAutostart)
+      this.#violate("started", `automation starts ${vm.name} on ${host.name}, which was not meant to run`);
+    if (stop === undefined) return;
+    if (stop.cause === "killed") {
+      const earlier = (this.#restartsMs.get(vm.id) ?? []).filter((atMs) => atMs > nowMs - limits.restartWindowMs);
+      // The boot of a host starts its VMs with autostart, however they have stopped.
+      if (!isAutostart) this.#restartsMs.set(vm.id, [...earlier, nowMs]);
+      if (!isAutostart && earlier.length >= limits.restarts)
+        this.#violate("restart-loop", `${vm.name} was restarted more than ${limits.restarts} times in an hour`);
+    }
+    if (host === home) return;
+    if (this.#quickReboots.has(stop))
+      this.#violate("chased", `${vm.name} starts on ${host.name} after a quick reboot of ${home.name}`);
+    // If no controller saw the guests stop, their host looks like one that has lost its power.
+    if (this.isSiteShuttingDown && stop.cause === "orderly" && stop.noticedMs !== undefined)
+      this.#violate("chased", `${vm.name} starts on ${host.name} while the site shuts down`);
+  }
+
+  /** True if the stop was planned, and nothing can make a controller think otherwise. */
+  #isKnownAsPlanned({ cause, needsEvent, hasEvent, noticedMs, hostDown }: Stop): boolean {
+    if (cause === "killed" || cause === "power" || (needsEvent && !hasEvent)) return false;
+    if (hostDown === undefined) return true;
+    // The reason of a stop is lost with the host, if no controller has read it before.
+    if (noticedMs === undefined) return false;
+    return hostDown.isInMaintenance || hostDown.atMs - noticedMs > limits.stopBeforeHostMs;
+  }
+
+  #judgeStop(copy: Copy, ending: Ending): void {
+    const { vm, host } = copy;
+    const others = this.fates.copies().filter((other) => other.vm.id === vm.id);
+    const isLeftByMigration =
+      !hasGuest(copy) || copy.reason === "migration" || others.some(({ memory }) => memory.start === copy.memory.start);
+    this.fates.stopped(copy, ending);
+    if (ending.reason !== "destroyed" || ending.isByOutsider === true || isLeftByMigration) return;
+    this.#run.event("copy ended by Trunkline", `${vm.name} on ${host.name}`);
+    if (!others.some(({ power }) => power === "running"))
+      this.#violate("ended", `Trunkline ends ${vm.name} on ${host.name}, which runs nowhere else`);
+    else if (!this.#restartedAway.has(keyOf(vm.id, host)))
+      this.#violate("ended", `Trunkline ends ${vm.name} on ${host.name}, from where it has not restarted the VM`);
+  }
+
+  #updateBlindness(host: Host): void {
+    const sinceMs = this.#blindSinceMs.get(host.name);
+    if (!hasNewAddress(host)) this.#blindSinceMs.delete(host.name);
+    else if (sinceMs === -Infinity) return;
+    else if (!isReachable(host) || this.#controllerSinceMs === undefined) this.#blindSinceMs.delete(host.name);
+    else if (sinceMs === undefined) this.#blindSinceMs.set(host.name, this.#nowMs());
+    else if (this.#nowMs() - sinceMs > limits.witnessTestMs) this.#blindSinceMs.set(host.name, -Infinity);
+  }
+
+  #judgeCut(host: Host): void {
+    if (host.power !== "on") return;
+    this.#run.event("fenced", host.name);
+    if (this.isolated.has(host.name) || host.uptimeMs < limits.bootedMs) return;
+    if (!hasNewAddress(host)) this.#violate("cut-healthy", `${host.name} loses its power, although it answers pings`);
+    // No controller can know of an address that changed shortly before the host became unreachable.
+    else if (this.#blindSinceMs.get(host.name) === -Infinity)
+      this.#violate("cut-healthy", `${host.name} loses its power on the word of blind witnesses`);
+  }
+
+  #vmsOf({ vm, vms = [] }: JudgedAlarm): readonly VmId[] {
+    const known = [...this.#cluster.vms, ...this.fates.copies().map((copy) => copy.vm)];
+    return known.flatMap(({ id, name }) => (id === vm || vms.includes(name) ? id : []));
+  }
+
+  #violate(law: string, message: string): void {
+    if (this.#reported.has(message)) return;
+    this.#reported.add(message);
+    this.#run.violate(law, message);
+  }
+}
+
+const doublingKinds: ReadonlySet<string> = new Set(["vm-runs-twice", "disk-two-writers"]);
+
+const keyOf = (vm: VmId, { name }: Host): string => `${vm} ${name}`;
+
+export const isReachable = ({ answers, isCutOff }: Host): boolean => answers && !isCutOff;
+
+const isOnReachable = ({ host }: Copy): boolean => isReachable(host);
+
+/** True if a running controller has had the time to connect to the host. */
+const isSettled = (host: Host): boolean => isReachable(host) && host.uptimeMs > limits.bootedMs;
+
+const hasNewAddress = ({ migrationAddress, spec }: Host): boolean => migrationAddress !== spec.migration?.address;
