@@ -107,10 +107,13 @@ async function factsOf(
   return await gatherFacts(world, { ...question, kept: { description, disks, lostInRestart } }, signal);
 }
 
+/** A stopped copy under another name stays, because libvirt would refuse the definition of the VM. */
 function withoutOwnCopy(facts: MoveFacts): MoveFacts {
   const { targetHost, vm } = facts;
   if (!targetHost.known) return facts;
-  const vms = targetHost.value.vms.filter(({ id }) => id !== vm.id);
+  const vms = targetHost.value.vms.filter(
+    ({ id, name, power }) => id !== vm.id || (power === "shutoff" && name !== vm.name),
+  );
   return { ...facts, targetHost: { ...targetHost, value: { ...targetHost.value, vms } } };
 }
 

@@ -142,6 +142,15 @@ export function identityCollisions(facts: MoveFacts): readonly CheckResult[] {
           message: `${target} already has a ${other.power} VM with the UUID of ${vm.name}, named ${other.name}`,
           fix: `first find out which copy is the right one: virsh domstate --reason ${vm.id} on both hosts`,
         });
+      // libvirt refuses a known UUID with another name (`virDomainObjListAddLocked`).
+      else if (other.name !== vm.name)
+        results.push({
+          rule,
+          severity: "block",
+          subject: vm.name,
+          message: `${target} has a stopped definition of ${vm.name} under the name ${other.name}, which libvirt does not replace`,
+          fix: `on ${target}: ${commandLine(["virsh", "domrename", other.name, vm.name])}`,
+        });
       else
         results.push({
           rule,

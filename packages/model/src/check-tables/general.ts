@@ -40,6 +40,7 @@ export const generalTables = {
         "`virsh edit`",
       ),
       block("the target has a VM with the same UUID that is not shut off", "find the true copy, as above"),
+      block("the target has a stopped definition of the VM under another name", "`virsh domrename` on the target"),
       warn("the target has a stopped definition of the VM, which the migration replaces unless the VM is transient"),
     ],
     "qemu-older": [

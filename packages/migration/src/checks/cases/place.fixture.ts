@@ -58,8 +58,14 @@ export const placeCases = (): readonly CheckCase[] => [
   [
     "identity-collision",
     "the same UUID is defined",
-    { targetHost: known(host({ vms: [otherVm({ id: vm().id, power: "shutoff" })] })) },
+    { targetHost: known(host({ vms: [otherVm({ id: vm().id, name: vm().name, power: "shutoff" })] })) },
     "warn",
+  ],
+  [
+    "identity-collision",
+    "the same UUID is defined under another name",
+    { targetHost: known(host({ vms: [otherVm({ id: vm().id, power: "shutoff" })] })) },
+    "block",
   ],
   ["identity-collision", "the target does not answer", { targetHost: silent }, "unknown"],
   ["job-in-progress", "none", {}, "pass"],
