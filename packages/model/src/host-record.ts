@@ -1,6 +1,6 @@
 import type { PowerTrust } from "./host-failure.ts";
 import type { HostLease } from "./host-lease.ts";
-import type { BatchId, HostName } from "./ids.ts";
+import type { BatchId, HostName, VmId } from "./ids.ts";
 import type { Evacuation } from "./records/evacuation.ts";
 import type { HostFailure } from "./records/host-failure.ts";
 import type { HostHold } from "./records/host.ts";
@@ -23,6 +23,7 @@ export interface HostRecord {
   readonly boot?: HostBoot;
   readonly addresses?: HostAddresses;
   readonly witnesses?: HostWitnesses;
+  readonly diskPauses?: HostDiskPauses;
 }
 
 /** The last boot of a host that the controller has handled. */
@@ -51,6 +52,19 @@ export interface HostWitnesses {
 export interface WitnessRoute {
   readonly from: HostName;
   readonly address: string;
+}
+
+/** VMs on this host that a disk has paused, here or on a host from which they have migrated since. */
+export interface HostDiskPauses {
+  readonly host: HostName;
+  readonly pauses: readonly DiskPause[];
+}
+
+export interface DiskPause {
+  readonly vm: VmId;
+  readonly vmName: string;
+  readonly target: string;
+  readonly reason: "no-space" | "failed";
 }
 
 export interface NetworkLoss {

@@ -17,7 +17,7 @@ import type { StorageWatchOptions } from "./storage-watch.ts";
 import type { ParentTasks } from "../tasks/parent-tasks.ts";
 
 export interface StorageOptions
-  extends LeftoversOptions, StoragePlansOptions, Pick<StorageWatchOptions, "disksOf" | "isRestarted"> {
+  extends LeftoversOptions, StoragePlansOptions, Pick<StorageWatchOptions, "disksOf" | "isRestarted" | "intents"> {
   readonly world: World;
   readonly store: Pick<Store, "disks" | "definitions" | "loads">;
   readonly snapshot: () => Snapshot;

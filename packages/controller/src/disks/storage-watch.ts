@@ -1,9 +1,11 @@
 /** Watches the free space of all storage pools, and VMs that a full, failed or silent disk has stopped. */
 import { messageOf } from "@trunkline/model";
 import type { Snapshot, SpaceHistory, StoragePool, VmId } from "@trunkline/model";
-import { repeat, sharedLimits } from "@trunkline/ports";
+import { repeat } from "@trunkline/ports";
 import type { Definitions, LoadHistory, ServiceLog, World } from "@trunkline/ports";
 import { CephLocks } from "./ceph-locks.ts";
+import type { CurrentIntents } from "../state/current-intents.ts";
+import { DiskPauses } from "./disk-pauses.ts";
 import { readStorage } from "./read-storage.ts";
 import { StallWatch } from "./stall-watch.ts";
 import type { DisksOf } from "./stall-watch.ts";
@@ -12,6 +14,8 @@ import { viewStorage } from "./storage-view.ts";
 
 const limits = {
   storageRoundMs: 15_000,
+  /** Interval between searches of the snapshot for paused VMs. A migration soon removes the reason of a pause. */
+  pausesRoundMs: 2_000,
   storagePoolsMs: 300_000,
   spaceSampleMs: 2 * 3_600_000,
   /** Number of stored samples of used space, which cover one week. */
@@ -24,6 +28,7 @@ export interface StorageWatchOptions {
     readonly loads: Pick<LoadHistory, "spaces" | "putSpace">;
     readonly definitions: Pick<Definitions, "folderProofs">;
   };
+  readonly intents: Pick<CurrentIntents, "diskPauses">;
   readonly snapshot: () => Snapshot;
   readonly disksOf: DisksOf;
   /** True if a failover has started the VM, and its failed host has not returned. */
@@ -33,6 +38,7 @@ export interface StorageWatchOptions {
 
 export class StorageWatch {
   readonly #options: StorageWatchOptions;
+  readonly #pauses: DiskPauses;
   readonly #stalls: StallWatch;
   readonly #locks: CephLocks;
   #pools: readonly StoragePool[] = [];
@@ -41,25 +47,34 @@ export class StorageWatch {
 
   constructor(options: StorageWatchOptions) {
     this.#options = options;
+    this.#pauses = new DiskPauses(options.world, options.intents.diskPauses);
     this.#stalls = new StallWatch(options.world, options.disksOf);
     this.#locks = new CephLocks(options.world, options.disksOf);
   }
 
   get observed(): { readonly pools: readonly StoragePool[]; readonly stopped: readonly StoppedByDisk[] } {
-    return { pools: this.#pools, stopped: this.#stopped };
+    return { pools: this.#pools, stopped: [...this.#pauses.current, ...this.#stopped] };
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { world, log } = this.#options;
+    const { world, log, snapshot } = this.#options;
     const onError = (error: unknown): void => log.warn(`could not read the storage pools: ${messageOf(error)}`);
     const round = async (): Promise<void> => await this.round(signal);
-    await repeat(round, { clock: world.clock, signal, pauseMs: limits.storageRoundMs, isLater: true, onError });
+    await Promise.all([
+      repeat(round, { clock: world.clock, signal, pauseMs: limits.storageRoundMs, isLater: true, onError }),
+      repeat(async () => await this.#pauses.round(snapshot(), signal), {
+        clock: world.clock,
+        signal,
+        pauseMs: limits.pausesRoundMs,
+        isLater: true,
+        onError: (error) => log.warn(`could not record the VMs that a disk has paused: ${messageOf(error)}`),
+      }),
+    ]);
   }
 
   async round(signal: AbortSignal): Promise<void> {
     const { world, snapshot } = this.#options;
     const found = await Promise.all([
-      this.#findStopped(snapshot(), signal),
       this.#stalls.round(snapshot(), signal),
       this.#locks.round(snapshot(), this.#options.isRestarted, signal),
     ]);
@@ -74,26 +89,6 @@ export class StorageWatch {
     this.#readAtMs = nowMs;
     this.#pools = view.pools;
     await this.#addSamples(view.pools, before, at);
-  }
-
-  async #findStopped({ vms }: Snapshot, signal: AbortSignal): Promise<readonly StoppedByDisk[]> {
-    const paused = vms.filter(
-      ({ power, reason, isLastSeen }) => power === "paused" && reason === "io-error" && !isLastSeen,
-    );
-    const hosts = [...new Set(paused.map(({ host }) => host))];
-    const found = hosts.map(async (host): Promise<readonly StoppedByDisk[]> => {
-      const bounded = AbortSignal.any([signal, this.#options.world.clock.deadline(sharedLimits.questionMs)]);
-      const errors =
-        (await this.#options.world
-          .hypervisor(host)
-          .diskErrors?.(bounded)
-          .catch(() => undefined)) ?? [];
-      return errors.flatMap(({ vm, target, reason }) => {
-        const name = paused.find(({ id }) => id === vm)?.name;
-        return name === undefined ? [] : [{ vm, vmName: name, host, target, reason }];
-      });
-    });
-    return (await Promise.all(found)).flat();
   }
 
   /** Pools on the same file system have one history, under the ID of the first pool that was observed. */

@@ -7,6 +7,7 @@ import type {
   Evacuation,
   HostAddresses,
   HostBoot,
+  HostDiskPauses,
   HostFailure,
   HostLease,
   HostName,
@@ -40,6 +41,7 @@ export class CurrentIntents implements OperatorIntents {
   readonly boots: HostParts<HostBoot>;
   readonly addresses: HostParts<HostAddresses>;
   readonly witnesses: HostParts<HostWitnesses>;
+  readonly diskPauses: HostParts<HostDiskPauses>;
   readonly #store: Intents;
   #automation: Automation = { paused: false };
 
@@ -75,6 +77,7 @@ export class CurrentIntents implements OperatorIntents {
     this.boots = this.hosts.parts("boot");
     this.addresses = this.hosts.parts("addresses");
     this.witnesses = this.hosts.parts("witnesses");
+    this.diskPauses = this.hosts.parts("diskPauses");
   }
 
   async load(): Promise<void> {

@@ -33,7 +33,8 @@ export type RecordPart =
   | "away"
   | "boot"
   | "addresses"
-  | "witnesses";
+  | "witnesses"
+  | "diskPauses";
 
 /** Replaces a part of the record, and the hold that depends on the part. */
 export function withPart<Part extends RecordPart>(
