@@ -39,7 +39,7 @@ export function staticPlane(hosts: number, vms: number): ControlPlane {
     batches: { preview: refuse, request: refuse, cancel: refuse, find: refuse, list: refuse },
     bulk: { preview: refuse, request: refuse, cancel: refuse, find: refuse, list: refuse },
     balance: { plan: refuse },
-    rules: { list: refuse, preview: refuse, add: refuse, setEnabled: refuse, remove: refuse },
+    rules: { unmatchedNames: refuse, list: refuse, preview: refuse, add: refuse, setEnabled: refuse, remove: refuse },
     vms: {
       lookUpAddress: async () => undefined,
       addresses: () => new Map(),

@@ -355,6 +355,8 @@ export class Service implements ControlPlane {
       ...shared,
       ...withManaged,
       balance,
+      settings: { failover: options.failover, network: options.network },
+      networkHealth: async () => await this.fabric.health(),
       warningsOf: (rules) => failover.warningsOfRules(rules),
     });
     const enforcer = new CpuEnforcer({

@@ -36,6 +36,24 @@ export function capacityOfEntry(entry: string): number | undefined {
 export const withSettings = (fabric: Fabric, { sites, capacities }: FabricSettings): Fabric =>
   withCapacities(withSites(fabric, sites), capacities);
 
+/** Returns the device or port of each entry that the fabric does not have, by entry. */
+export function unmatchedEntries(
+  { devices, links, measured }: Fabric,
+  { sites, capacities }: FabricSettings,
+): Readonly<Record<keyof FabricSettings, ReadonlyMap<string, string>>> {
+  const ends = [
+    ...devices.flatMap(({ name: device, ports }) => ports.map(({ name: port }) => ({ device, port }))),
+    ...links.flatMap(({ a, b }) => [a, b]),
+    ...(measured?.cards ?? []),
+  ];
+  const unmatched = (entries: readonly string[], keys: ReadonlySet<string>): ReadonlyMap<string, string> =>
+    new Map(entries.map((entry) => [entry, partsOf(entry)[0]] as const).filter(([, key]) => !keys.has(key)));
+  return {
+    sites: unmatched(sites, new Set(devices.map(({ name }) => name))),
+    capacities: unmatched(capacities, new Set(ends.map(endName))),
+  };
+}
+
 /** A host without a site is in that of its switches. */
 function withSites(fabric: Fabric, entries: readonly string[]): Fabric {
   if (entries.length === 0) return fabric;

@@ -85,4 +85,4 @@ export { isStillUseful } from "./balance/still-useful.ts";
 export { isBlockedEverywhere } from "./evacuation/obstacle.ts";
 export { choiceText, provenFirst, worseText } from "./placement/choice.ts";
 export { hasTrafficRoutes, withFabric } from "./placement/traffic-costs.ts";
-export { withMatchingVms, withMissingVms } from "./rules/members.ts";
+export { areAllVmsKnown, withMatchingVms, withMissingVms } from "./rules/members.ts";

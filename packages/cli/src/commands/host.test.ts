@@ -47,3 +47,13 @@ it.each([
   );
   expect(output).toContain(`its VMs are ${text}: no answer within 5 s`);
 });
+
+it.each([
+  [["h3"], true],
+  [["h2"], false],
+])("`host remove h3` warns of a rule for the hosts %j: %s", async (hosts, warns) => {
+  const { output } = await runWithController(["host", "remove", "h3", "--json"], (request) =>
+    request.startsWith("DELETE") ? null : { items: [{ rule: { name: "licence", hosts } }] },
+  );
+  expect(output.includes("licence")).toBe(warns);
+});

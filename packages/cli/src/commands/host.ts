@@ -246,11 +246,27 @@ async function set(name: string, options: SetOptions): Promise<void> {
 }
 
 async function remove(name: string, options: GlobalOptions): Promise<void> {
-  await withClient(options, { acts: true }, async ({ client }) => {
+  const rules = await withClient(options, { acts: true }, async ({ client }) => {
     await client.call("hosts.remove", { params: { name: hostName(name) } }, { signal: requestTimeout() });
+    return await rulesNaming(client, name);
   });
-  if (options.json === true) printJson({ host: name, removed: true });
+  if (options.json === true) printJson({ host: name, removed: true, ...(rules.length > 0 && { rules }) });
   else printText(`host ${name} was removed; its VMs keep running, and Trunkline has forgotten its power controls`);
+  for (const rule of rules)
+    note(
+      `warning: the rule ${rule} still names ${name}, and does not cover this machine under another name: trunkline rule list`,
+    );
+}
+
+/** Never rejects, because the host is already removed. */
+async function rulesNaming(client: Client, host: string): Promise<readonly string[]> {
+  try {
+    const { items } = await client.call("rules.list", {}, { signal: requestTimeout() });
+    return items.flatMap(({ rule }) => (rule.hosts.some((name) => hostNamed([{ name }], host)) ? [rule.name] : []));
+  } catch (error) {
+    note(`warning: could not check whether a rule names ${host}: ${messageOf(error)}`);
+    return [];
+  }
 }
 
 async function enter(name: string, options: MaintenanceOptions): Promise<void> {

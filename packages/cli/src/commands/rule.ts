@@ -87,7 +87,10 @@ async function list(options: GlobalOptions): Promise<void> {
     async ({ client }) => await client.call("rules.list", {}, { signal: requestTimeout() }),
   );
   if (options.json === true) printJson({ rules: items });
-  else printText(ruleListText(items));
+  else {
+    const warned = items.flatMap(({ rule, warnings = [] }) => warnings.map((text) => `  warn   ${rule.name}: ${text}`));
+    printText([ruleListText(items), ...warned].join("\n"));
+  }
 }
 
 async function addRule(kind: RuleKind, name: string, vms: readonly string[], options: AddOptions): Promise<void> {

@@ -1,12 +1,12 @@
 import { randomUUID } from "node:crypto";
 import type { Command } from "commander";
-import type { AnswerOf } from "@trunkline/api";
+import type { AnswerOf, Client } from "@trunkline/api";
 import { parse } from "yaml";
-import { table } from "@trunkline/model";
+import { messageOf, table } from "@trunkline/model";
 import { requestTimeout } from "../access/request-timeout.ts";
 import { withClient } from "../access/open-client.ts";
 import type { GlobalOptions } from "../context.ts";
-import { printJson, printText } from "../output/print.ts";
+import { note, printJson, printText } from "../output/print.ts";
 
 type Setting = AnswerOf<"service.set">;
 type Value = Setting["value"];
@@ -61,18 +61,25 @@ export function addSettingCommands(program: Command): void {
 }
 
 async function change(path: string, value: Value, options: GlobalOptions): Promise<void> {
-  const now = await withClient(
-    options,
-    { acts: true, needsService: true },
-    async ({ client }) =>
-      await client.call(
-        "service.set",
-        { body: { path, value } },
-        { signal: requestTimeout(), idempotencyKey: randomUUID() },
-      ),
-  );
-  if (options.json === true) printJson(now);
+  const { now, warnings } = await withClient(options, { acts: true, needsService: true }, async ({ client }) => {
+    const call = { signal: requestTimeout(), idempotencyKey: randomUUID() };
+    const setting = await client.call("service.set", { body: { path, value } }, call);
+    return { now: setting, warnings: await warningsOf(client, setting) };
+  });
+  if (options.json === true) printJson({ ...now, ...(warnings.length > 0 && { warnings }) });
   else printText(`${now.path} is ${textOf(now.value)}`);
+  for (const warning of warnings) note(`warning: ${warning}`);
+}
+
+/** Reports entries of a list that match nothing. Never rejects, because the setting is already changed. */
+async function warningsOf(client: Client, { path, value }: Setting): Promise<readonly string[]> {
+  if (!Array.isArray(value) || value.length === 0) return [];
+  try {
+    const { items } = await client.call("alarms.list", {}, { signal: requestTimeout("long") });
+    return items.flatMap(({ id, title }) => (id.startsWith(`name-unmatched:setting ${path} `) ? [title] : []));
+  } catch (error) {
+    return [`could not check the names in ${path}: ${messageOf(error)}`];
+  }
 }
 
 const textOf = (value: Value): string =>

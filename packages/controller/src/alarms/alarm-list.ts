@@ -58,6 +58,7 @@ export class AlarmList {
         plane.fabric.health(),
         plane.managers.alarms(signal),
       ]);
+    const unmatchedNames = await plane.rules.unmatchedNames();
     return findAlarms({
       snapshot,
       // An unfinished migration has a report only while its result is unknown.
@@ -78,6 +79,7 @@ export class AlarmList {
       loads: new Map(names.map((name) => [name, this.#loads.of(name)])),
       thresholds: this.#loads.thresholds,
       rules,
+      unmatchedNames,
       storage: plane.storage.observed(),
       storeProblem: this.#storeProblem(),
       findings: network.findings,

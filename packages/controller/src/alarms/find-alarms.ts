@@ -24,6 +24,7 @@ import type {
 } from "@trunkline/model";
 
 import { hasCutOff } from "../moves/cut-off-vms.ts";
+import type { UnmatchedNames } from "../plane/control-plane.ts";
 import type { StoppedByDisk } from "../plane/storage-plane.ts";
 import { repeatsCutOff } from "../managers/network-alarms.ts";
 
@@ -62,6 +63,7 @@ export interface AlarmSources {
   readonly loads: ReadonlyMap<HostName, readonly LoadSample[]>;
   readonly thresholds: LoadThresholds;
   readonly rules: readonly RuleStatus[];
+  readonly unmatchedNames?: readonly UnmatchedNames[];
   readonly storage: { readonly pools: readonly StoragePool[]; readonly stopped: readonly StoppedByDisk[] };
   readonly findings: readonly Finding[];
   readonly network?: FabricIndex | undefined;
@@ -117,6 +119,7 @@ export function findAlarms(sources: AlarmSources): readonly Alarm[] {
       .filter((one) => isCriticalFinding(one) && !repeatsCutOff(one, sources.ofManagers))
       .map((finding) => ({ ...networkFault(finding), ...objectsOf(sources.network, finding) })),
     ...rules.filter(({ state }) => state === "broken" || state === "suspended").map(brokenRule),
+    ...(sources.unmatchedNames ?? []).map(unmatchedName),
     ...gaps.map(({ subject, why }) => ({
       ...warning("not-known", subject),
       title: `could not check ${subject}`,
@@ -493,4 +496,12 @@ const brokenRule = ({ rule, state, why }: RuleStatus): Untitled => ({
   why: why.join("; "),
   since: null,
   vms: rule.vms.map(({ name }) => name),
+});
+
+/** The ID changes with the names, so that an acknowledgement does not hide a further one. */
+const unmatchedName = ({ place: { kind, name }, names, problem, fix }: UnmatchedNames): Untitled => ({
+  ...warning("name-unmatched", `${kind} ${name} ${listText(names)}`),
+  title: `${problem} in the ${kind} ${name}`,
+  why: `such an entry has no effect, as after a rename or a removal; ${fix}`,
+  since: null,
 });

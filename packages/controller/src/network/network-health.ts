@@ -25,6 +25,7 @@ export async function healthOf(reading: Promise<NetworkReading>): Promise<Networ
           : verdict,
       findings: checkFabric(index),
       index: trafficIndex(index),
+      isWhole: isPartial !== true && silent.size === 0 && documentProblem === undefined,
       gaps: [...[...gaps].map(([subject, why]) => ({ subject, why })), ...document],
     };
   } catch (error) {

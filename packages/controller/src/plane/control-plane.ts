@@ -79,6 +79,8 @@ export interface NetworkHealth {
   readonly findings: readonly Finding[];
   /** Absent if the network could not be read. */
   readonly index?: FabricIndex;
+  /** True if every host and switch was read, so that a device or port that `index` lacks does not exist. */
+  readonly isWhole?: boolean;
   /** Parts that could not be read. Omits hosts and managers, which have their own alarms. */
   readonly gaps: readonly { readonly subject: string; readonly why: string }[];
 }
@@ -309,7 +311,17 @@ export interface BalancePlane {
   plan(request: BalanceRequest, signal: AbortSignal): Promise<BalancePlan>;
 }
 
+/** The names in one rule, pool or setting that match nothing. */
+export interface UnmatchedNames {
+  readonly place: { readonly kind: "rule" | "pool" | "setting"; readonly name: string };
+  readonly names: readonly string[];
+  readonly problem: string;
+  readonly fix: string;
+}
+
 export interface RulePlane {
+  /** Searches the enabled rules, the pools and the settings. Uses the last survey of the hosts. */
+  unmatchedNames(): Promise<readonly UnmatchedNames[]>;
   list(signal: AbortSignal): Promise<readonly RuleStatus[]>;
   /** Changes nothing. @throws the errors of `add`, except store.failed. */
   preview(spec: RuleSpec, signal: AbortSignal): Promise<RulePreview>;

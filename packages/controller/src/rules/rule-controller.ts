@@ -7,10 +7,12 @@ import type { BalanceLoop } from "../balance/balance-loop.ts";
 import type { CurrentIntents } from "../state/current-intents.ts";
 import { chooseVm } from "../state/choose-vm.ts";
 import type { ClusterView } from "../hosts/cluster-view.ts";
-import type { RulePlane, RuleSpec } from "../plane/control-plane.ts";
+import type { NetworkHealth, RulePlane, RuleSpec, UnmatchedNames } from "../plane/control-plane.ts";
 import type { UnfinishedMoves } from "../state/unfinished-moves.ts";
 import type { MoveEvents } from "../state/move-events.ts";
 import { ruleLimits } from "./limits.ts";
+import { unmatchedNames } from "./unmatched-names.ts";
+import type { NamingSettings } from "./unmatched-names.ts";
 
 const limits = {
   /** Maximum number of rules, because every plan checks all of them. */
@@ -26,6 +28,8 @@ export interface RuleControllerOptions {
   readonly unfinished: UnfinishedMoves;
   readonly moveEvents: MoveEvents;
   readonly balance: BalanceLoop;
+  readonly settings: NamingSettings;
+  readonly networkHealth: () => Promise<NetworkHealth>;
   /** Returns the harm that these rules would do to failover. */
   readonly warningsOf: (rules: readonly Rule[]) => readonly string[];
 }
@@ -44,6 +48,18 @@ export class RuleController implements RulePlane {
   async list(signal: AbortSignal): Promise<readonly RuleStatus[]> {
     await this.#options.cluster.observe(signal);
     return this.#statusesWith(this.#rules.all());
+  }
+
+  async unmatchedNames(): Promise<readonly UnmatchedNames[]> {
+    const { snapshot, intents, settings, networkHealth } = this.#options;
+    const { index, isWhole } = await networkHealth();
+    return unmatchedNames({
+      snapshot: snapshot(),
+      rules: this.#rules.all().filter(({ isEnabled }) => isEnabled),
+      pools: intents.pools.all(),
+      settings,
+      fabric: isWhole === true ? index?.fabric : undefined,
+    });
   }
 
   #ruleOf({ name, kind, level, vms, hosts, per, replace }: RuleSpec, createdBy: string): Rule {
@@ -117,7 +133,7 @@ export class RuleController implements RulePlane {
     const without = await balance.planWith(this.#withImported(this.#rules.all()), wanted, signal);
     const anyway = new Set(without.moves.map(({ vm, target }) => `${vm} ${target}`));
     const caused = plan.moves.filter(({ vm, target }) => !anyway.has(`${vm} ${target}`)).map(({ vm }) => vm);
-    return { status: { ...status, ...this.#warningsOf(rule) }, others, plan, caused };
+    return { status: withWarnings(status, this.#harmOf(rule)), others, plan, caused };
   }
 
   async add(spec: RuleSpec, actor: string): Promise<RuleStatus> {
@@ -144,19 +160,18 @@ export class RuleController implements RulePlane {
   }
 
   async #put(rule: Rule, change: "added" | "changed" | "enabled" | "disabled", by: string): Promise<RuleStatus> {
-    const warnings = this.#warningsOf(rule);
+    const harm = this.#harmOf(rule);
     await this.#rules.put(rule);
     await this.#options.moveEvents.publish({ kind: "rule", rule: rule.name, change, by });
     this.#options.balance.pollSoon();
-    return { ...this.#statusOf(rule.name), ...warnings };
+    return withWarnings(this.#statusOf(rule.name), harm);
   }
 
-  #warningsOf(rule: Rule): Pick<RuleStatus, "warnings"> {
+  #harmOf(rule: Rule): readonly string[] {
     const others = this.#rules.all().filter(({ name }) => name !== rule.name);
-    const warnings = rule.isEnabled
+    return rule.isEnabled
       ? this.#options.warningsOf(withMatchingVms([...others, rule], this.#options.snapshot().vms))
       : [];
-    return warnings.length === 0 ? {} : { warnings };
   }
 
   #find(name: string): Rule {
@@ -191,6 +206,17 @@ export class RuleController implements RulePlane {
   #statusesWith(rules: readonly Rule[]): readonly RuleStatus[] {
     const { snapshot, unfinished } = this.#options;
     const index = new RuleIndex({ ...snapshot(), rules: this.#withImported(rules) }, unfinished.all());
-    return withMissingVms(index.statuses(), snapshot());
+    const unmatched = new Map(
+      unmatchedNames({ snapshot: snapshot(), rules }).map(({ place, problem, fix }) => [
+        place.name,
+        [`${problem}; ${fix}`],
+      ]),
+    );
+    return withMissingVms(index.statuses(), snapshot()).map((status) =>
+      withWarnings(status, unmatched.get(status.rule.name) ?? []),
+    );
   }
 }
+
+const withWarnings = (status: RuleStatus, added: readonly string[]): RuleStatus =>
+  added.length === 0 ? status : { ...status, warnings: [...(status.warnings ?? []), ...added] };

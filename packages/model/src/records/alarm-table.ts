@@ -142,6 +142,11 @@ export const alarmTable = [
   },
   { kind: "rule-broken", severity: "warning", when: "a [rule](rules.md) is broken or suspended" },
   {
+    kind: "name-unmatched",
+    severity: "warning",
+    when: "a name or pattern in an enabled [rule](rules.md), a [resource pool](pools.md) or a [setting](configuration.md) matches no VM, host, switch or port. VMs count only after every host was read once, and switches and ports only while the whole network is read",
+  },
+  {
     kind: "not-known",
     severity: "warning",
     when: "something could not be checked, such as the VLAN of a manager's VM whose switch port is unknown",

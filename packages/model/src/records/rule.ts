@@ -41,6 +41,11 @@ export const ruleStatusSchema = record("RuleStatus", {
     .array(z.string())
     .describe("Names of the contradicting rules. If any one of them is removed, this rule can be kept."),
   missing: z.array(ruleVm).optional().describe("Members that no host has any more. Absent: none."),
-  warnings: z.array(z.string()).optional().describe("Harm to failover. Only for a rule that is added or enabled."),
+  warnings: z
+    .array(z.string())
+    .optional()
+    .describe(
+      "Names in the rule that match no host or VM. For a rule that is added or enabled, also its harm to failover.",
+    ),
 });
 export interface RuleStatus extends RecordOf<typeof ruleStatusSchema> {}

@@ -18,9 +18,13 @@ export function withMatchingVms(rules: readonly Rule[], vms: readonly VmObservat
   });
 }
 
+/** True if a VM that the snapshot lacks does not exist. The snapshot keeps the VMs of silent and sleeping hosts. */
+export const areAllVmsKnown = ({ hosts }: Pick<Snapshot, "hosts">): boolean =>
+  hosts.every((host) => host.figures !== null || isInStandby(host));
+
 /** Names the members that no host has. If another VM has taken the name, the rule is broken, because it does not cover that VM. */
 export function withMissingVms(statuses: readonly RuleStatus[], { hosts, vms }: Snapshot): readonly RuleStatus[] {
-  if (statuses.length === 0 || hosts.some((host) => host.figures === null && !isInStandby(host))) return statuses;
+  if (statuses.length === 0 || !areAllVmsKnown({ hosts })) return statuses;
   const [ids, names] = [new Set(vms.map(({ id }) => id)), new Set(vms.map(({ name }) => name))];
   return statuses.map((status) => {
     const { rule, state } = status;

@@ -17,7 +17,7 @@ const severities = {
   warning: { status: "warning", text: "Warning" },
 } as const;
 
-const pageOf = ({ kind, move, vm, host }: Alarm): string => {
+const pageOf = ({ id, kind, move, vm, host }: Alarm): string => {
   if (kind === "move-failed" && move !== undefined) return `/moves/${move}`;
   if (kind === "update-paused" || kind === "update-failed") return "/updates";
   if (kind === "failover-reserve" || kind === "failover-unprotected") return "/high-availability";
@@ -26,7 +26,9 @@ const pageOf = ({ kind, move, vm, host }: Alarm): string => {
   if (vm !== undefined) return `/vms/${vm}`;
   if (host !== undefined)
     return `/hosts/${encodeURIComponent(host)}${kind === "evacuation-stuck" ? "/maintenance" : ""}`;
-  return kind === "rule-broken" ? "/rules" : "/fabric";
+  if (id.startsWith("name-unmatched:setting failover.")) return "/high-availability";
+  if (id.startsWith("name-unmatched:pool ")) return "/cluster";
+  return kind === "rule-broken" || id.startsWith("name-unmatched:rule ") ? "/rules" : "/fabric";
 };
 
 export function ObjectAlarms({ of }: { readonly of: AlarmObject }) {

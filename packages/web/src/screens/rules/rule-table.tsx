@@ -75,7 +75,7 @@ const columns: readonly Column<RuleStatus>[] = [
     cell: ({ rule: { vms, patterns, kind, level, hosts } }) =>
       `${ruleMembers({ vms, patterns }).join(", ")} ${level} ${kindTexts[kind]} ${hosts.join(", ")}`.trim(),
   },
-  { title: "Reason", cell: ({ why }) => why.join("; ") },
+  { title: "Reason", cell: ({ why, warnings = [] }) => [...why, ...warnings].join("; ") },
   {
     title: "Actions",
     cell: (status) =>
